@@ -50,8 +50,8 @@ async function shrinkFailures(bug: string, scenario: string, wanted: number): Pr
 
 /** Formats a plan size as `median before -> median after (maximum after)`, such as `6 -> 0 (3)`. */
 function change(samples: readonly Sample[], count: keyof PlanSize): string {
-  const before = median(samples.map(({ shrunk }) => shrunk.before[count]));
-  const after = samples.map(({ shrunk }) => shrunk.after[count]);
+  const before = median(samples.map(({ shrunk }) => shrunk.before[count] ?? 0));
+  const after = samples.map(({ shrunk }) => shrunk.after[count] ?? 0);
   return `${before} -> ${median(after)} (${Math.max(...after)})`;
 }
 

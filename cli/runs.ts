@@ -21,6 +21,8 @@ export class Runs {
   /** The scenario as the user named it. */
   readonly scenario: string;
   readonly options: TargetOptions;
+  /** Closes the workers when it is aborted. */
+  readonly interrupted: AbortSignal;
   private readonly workers: Workers;
   private readonly spec: TargetSpec;
 
@@ -29,7 +31,9 @@ export class Runs {
     info: TargetInfo,
     spec: TargetSpec,
     options: TargetOptions,
+    interrupted: AbortSignal,
   ) {
+    this.interrupted = interrupted;
     this.workers = workers;
     this.info = info;
     this.spec = spec;
@@ -69,7 +73,17 @@ export class Runs {
     const workers = before?.workers ?? newWorkers(interrupted, jobs);
     const info = await workers.open(spec).catch(blamingNames(options.planFile));
     printNotes(options.impl ?? scenario, info.remarks ?? []);
-    return new Runs(workers, info, spec, options);
+    return new Runs(workers, info, spec, options, interrupted);
+  }
+
+  /** Runs one job in a new worker that ignores Ctrl-C. */
+  static async runOnce(scenario: string, options: TargetOptions, job: Job): Promise<JobReport> {
+    const runs = await Runs.next(undefined, scenario, options, new AbortController().signal);
+    try {
+      return (await runs.run(job))!;
+    } finally {
+      await runs.close();
+    }
   }
 
   /** Runs one job. Returns undefined if interrupted. */

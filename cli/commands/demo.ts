@@ -223,8 +223,7 @@ function printTotals(
 async function printShrunk(runs: Runs, seed: string, interrupted: AbortSignal): Promise<boolean> {
   const found = await runs.run({ from: { seed }, isTraced: false });
   if (found?.plan === undefined) return false;
-  const { verdict, signature = '', events } = found.result;
-  const failure = { plan: found.plan, failed: { verdict, signature, events } };
+  const failure = { ...found, plan: found.plan };
   const { plan, before, after } = await shrinkRuns(runs, failure, MAX_RUNS, interrupted);
   const folder = runFolder(runs.info.name, `${seed}-shrunk`);
   const report = await runs.run({

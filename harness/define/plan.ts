@@ -51,6 +51,11 @@ export interface Plan extends Decisions {
   readonly params: JsonObject;
   /** A limit of virtual time in ms, which applies if it is lower than the scenario's own. */
   readonly timeoutMs?: number | undefined;
+  /**
+   * The faults and steps that the run leaves out, although its scenario would inject them while it
+   * runs. Shrinking adds them. A fault is named by its ID; see also {@link Tester.skips}.
+   */
+  readonly skipped?: readonly string[] | undefined;
   /** The strategy with which a search has added faults to the plan, if it has. */
   readonly strategy?: string | undefined;
   /** True if a search has replaced the default disk profile with `disk`. */

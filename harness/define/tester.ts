@@ -98,6 +98,18 @@ export interface Tester<P, L> {
    * const healthy = t.keepHealthy({ majorityOf: servers });
    */
   keepHealthy(nodes: HealthyNodes): string[];
+  /**
+   * Returns true if shrinking has removed the step with this name. Ask before each operation or
+   * round that the scenario makes up while it runs, so that a failure can be shown without it.
+   * Faults need no such call. Draw a step's random values even if it is skipped, so that the later
+   * steps stay the same.
+   * @example
+   * for (let n = 0; n < 20; n++) {
+   *   const key = env.random.pick(keys);
+   *   if (!t.skips(`${env.id} get ${n}`)) await clerk.get(key);
+   * }
+   */
+  skips(step: string): boolean;
 
   /** Returns the true virtual time in ms, which clock faults do not affect. */
   now(): number;

@@ -67,6 +67,7 @@ const plan = z.strictObject({
   flushOnHeal: z.boolean().optional(),
   endsOnTime: z.boolean().optional(),
   endsAtStall: z.boolean().optional(),
+  skipped: z.array(z.string()).optional(),
   strategy: z.string().optional(),
   isDiskSearched: z.boolean().optional(),
   code: z

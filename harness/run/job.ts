@@ -63,6 +63,8 @@ export interface TargetInfo {
   readonly lighterParams?: Scenario['lighterParams'];
   /** The layers for which the code under test was loaded. */
   readonly layers?: readonly string[];
+  /** True if the code under test takes the place of a reference implementation. */
+  readonly hasReference?: boolean;
   /** Hash of all user code in the target. Undefined if there is none. */
   readonly codeHash?: string | undefined;
   /** The Go toolchain version and environment variables. Set only for code in Go. */
@@ -108,10 +110,12 @@ export interface CodeInfo {
 /** A request for one run. The options that it shares with `runPlan` are passed on unchanged. */
 export interface Job extends Pick<
   RunOptions,
-  'recordFates' | 'isPictured' | 'stopsAt' | 'hasBudget'
+  'recordFates' | 'isPictured' | 'stopsAt' | 'maxEvents' | 'hasBudget'
 > {
   /** A seed to draw a plan from, or a plan. */
   readonly from: { readonly seed: string } | { readonly plan: Plan; readonly file?: string };
+  /** Whether the reference implementation runs instead of the code under test. Default: false. */
+  readonly isReference?: boolean | undefined;
   /** Whether to record the history and the trace. */
   readonly isTraced: boolean;
   /** The trace's level of detail, if it is recorded. Default: `full`. */
@@ -184,6 +188,7 @@ export interface JobReport {
    * unless the job set `recordFates`.
    */
   readonly fates: readonly MessageOverride[];
+  readonly injected?: Run['injected'];
   /** Every call that a node made to its env. Filled only if the job set `recordCalls`. */
   readonly calls?: readonly EnvCall[] | undefined;
   /** The scenario's output files, as pairs of name and content. */
@@ -259,6 +264,7 @@ export async function runJob(
     prolongedFaults: run.prolongedFaults,
     nodeIds: run.nodeIds,
     limits: run.limits,
+    injected: run.injected,
     history: isTraced ? run.history : [],
     model: scenario.checks.find(({ model }) => model !== undefined)?.model,
     trace: trace.toColumns(),

@@ -2,7 +2,6 @@ import {
   checkBudget,
   hashString,
   PlanError,
-  World,
   YIELD_EVERY,
   type CallRecorder,
   type FaultAction,
@@ -12,6 +11,7 @@ import {
   type Monitor,
   type RunMetrics,
   type TraceSink,
+  type World,
 } from '../../sim/index.ts';
 import { releaseRun } from '../../nodejs/running-node.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
@@ -36,6 +36,7 @@ import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
 import { type HostPorts, ScenarioTester, type ReadInput } from './scenario-tester.ts';
 import { storedCheckName } from '../judge/stored-check-names.ts';
 import { isIdle } from './idle-run.ts';
+import { ScenarioWorld, type Injected } from './scenario-world.ts';
 import { runToLimit } from './time-limit.ts';
 
 /** Options of {@link runPlan}. */
@@ -64,6 +65,11 @@ export interface RunOptions {
    * to know whether the failure recurs. By default the run continues to its end.
    */
   readonly stopsAt?: string | undefined;
+  /**
+   * The number of events after which the run ends as unfinished. Shrinking uses this, because it
+   * has no use for a longer run. Default: the limit for a run that never ends.
+   */
+  readonly maxEvents?: number | undefined;
   /** Called for every env call; see {@link crashPointsOf}. */
   readonly recordCalls?: CallRecorder | undefined;
   /**
@@ -107,6 +113,8 @@ export interface Run {
    * unless `recordFates` was set.
    */
   readonly fates: readonly MessageOverride[];
+  /** The faults and steps that the scenario has injected while it ran. */
+  readonly injected?: Injected | undefined;
   /** The scenario's output files, as pairs of name and content. */
   readonly outputs: readonly (readonly [string, string])[];
   /** The timeline of the run. */
@@ -168,6 +176,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     unmatchedTargets: tester.world.unmatchedTargets,
     prolongedFaults: tester.world.prolongedFaults,
     fates: tester.world.network.fates ?? [],
+    injected: world.injected,
     outputs: [...tester.outputs],
     spans: tester.timeline(),
     picture: options.isPictured === true ? pictureOf(scenario, tester) : undefined,
@@ -243,9 +252,8 @@ async function execute(
   const selectors = Object.entries(scenario.selectors ?? {}).map(
     ([name, select]) => [name, (): ReturnType<Selector> => select(tester, tester.cluster)] as const,
   );
-  const world: World = new World(plan.seed, {
+  const world: ScenarioWorld = new ScenarioWorld(plan, {
     host,
-    plan,
     trace,
     metrics,
     monitor,
@@ -273,6 +281,7 @@ async function execute(
     retainedBytes: host.retainedBytes ?? unknownHeap,
     readInput,
     isPictured: options.isPictured === true,
+    maxEvents: options.maxEvents ?? Infinity,
   });
   if (options.stopsAt !== undefined) stopAt(options.stopsAt, scenario, tester);
   monitor?.({ id: 'the set-up of the scenario', incarnation: 0 }, 0, 0);

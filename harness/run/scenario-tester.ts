@@ -6,7 +6,6 @@ import {
   type NodeOptions,
   type Problem,
   type Program,
-  type World,
 } from '../../sim/index.ts';
 import { tracked } from '../../nodejs/running-node.ts';
 import type { PlannedNode } from '../define/auto-faults.ts';
@@ -21,6 +20,7 @@ import { UserCodeError } from '../user-code/user-code-error.ts';
 import { assignToRun } from '../define/per-run.ts';
 import { describeIssue } from '../define/schema-problem.ts';
 import { ConditionWait, type Condition } from './eventually.ts';
+import type { ScenarioWorld } from './scenario-world.ts';
 import { RunChecks } from './run-checks.ts';
 import { RunOutput } from './run-output.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
@@ -32,13 +32,15 @@ export const TESTER = 'tester';
 /** Reads part of an input file; see {@link Tester.readInput}. */
 export type ReadInput = (file: string, from: number, to: number) => string;
 
-/** The host services that a scenario can use. */
+/** The host services that a scenario can use, and the settings of its run. */
 export interface HostPorts {
   readonly heapBytes: () => number | undefined;
   readonly retainedBytes: (roots: readonly object[]) => number | undefined;
   readonly readInput: ReadInput;
   /** Whether to store the state that the scenario reveals for the viewer. */
   readonly isPictured: boolean;
+  /** See {@link RunOptions.maxEvents}. */
+  readonly maxEvents: number;
 }
 
 /** Implements {@link Tester} for one run. It starts the scenario and its nodes. */
@@ -52,6 +54,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   hasFinished = false;
   readonly checks: RunChecks;
   readonly faults: ScriptedFaults;
+  declare readonly world: ScenarioWorld;
   readonly stallWatch: StallWatch;
   /** True if the run ends as soon as {@link stallWatch} has found a stall. */
   readonly endsAtStall: boolean;
@@ -79,9 +82,9 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   constructor(
     scenario: Scenario,
     plan: Plan,
-    world: World,
+    world: ScenarioWorld,
     implementation: Implementation,
-    { heapBytes, retainedBytes, readInput, isPictured }: HostPorts,
+    { heapBytes, retainedBytes, readInput, isPictured, maxEvents }: HostPorts,
   ) {
     super(world, isPictured);
     this.scenario = scenario;
@@ -100,7 +103,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
       (implementation.isSlow === true || !hasCourseRules(plan.params));
     const ownLimitMs = timeLimit(scenario.maxSimMs, plan.params);
     this.maxSimMs = Math.min(ownLimitMs, plan.timeoutMs ?? Infinity);
-    this.maxEvents = eventLimit(implementation, ownLimitMs);
+    this.maxEvents = Math.min(maxEvents, eventLimit(implementation, ownLimitMs));
     this.heapBytes = heapBytes;
     this.retainedBytes = retainedBytes;
     this.readInput = readInput;
@@ -197,6 +200,10 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
 
   keepHealthy(nodes: HealthyNodes): string[] {
     return this.faults.keepHealthy(nodes);
+  }
+
+  skips(step: string): boolean {
+    return this.world.skipsStep(step);
   }
 
   now(): number {

@@ -1,6 +1,7 @@
-import { PlanError, type World } from '../../sim/index.ts';
+import { PlanError } from '../../sim/index.ts';
 import type { HealthyNodes, InjectedFault } from '../define/tester.ts';
 import { faultyNodes } from './healthy-nodes.ts';
+import type { ScenarioWorld } from './scenario-world.ts';
 import type { PassEvidence } from './pass-evidence.ts';
 
 /** Starts and ends the faults that a scenario scripts. `Tester` documents the methods. */
@@ -12,19 +13,27 @@ export class ScriptedFaults {
   readonly ownCrashes: string[][] = [];
   /** The nodes that {@link crash} is keeping down. */
   private readonly crashed = new Set<string>();
+  /** The nodes that would be down, if the plan had not skipped their crash. */
+  private readonly spared = new Set<string>();
+  /** Number of calls of {@link crash} that have named a running node. */
+  private crashes = 0;
   /** Number of injected faults that were given a generated ID. */
   private unnamedFaults = 0;
-  private readonly world: World;
+  private readonly world: ScenarioWorld;
   private readonly evidence: PassEvidence;
 
-  constructor(world: World, evidence: PassEvidence) {
+  constructor(world: ScenarioWorld, evidence: PassEvidence) {
     this.world = world;
     this.evidence = evidence;
   }
 
   crash(nodes: string | readonly string[]): void {
-    for (const id of [nodes].flat()) {
-      if (this.crashed.has(id)) continue;
+    const running = [nodes].flat().filter((id) => !this.crashed.has(id) && !this.spared.has(id));
+    if (running.length > 0 && this.world.skipsFault(`scripted crash ${++this.crashes}`)) {
+      for (const id of running) this.spared.add(id);
+      return;
+    }
+    for (const id of new Set(running)) {
       this.crashed.add(id);
       this.evidence.isHealedAtStart = false;
       this.world.holdDown(id);
@@ -34,7 +43,10 @@ export class ScriptedFaults {
 
   restart(nodes: string | readonly string[]): void {
     this.crash(nodes);
-    for (const id of [nodes].flat()) if (this.crashed.delete(id)) this.world.letUp(id);
+    for (const id of [nodes].flat()) {
+      this.spared.delete(id);
+      if (this.crashed.delete(id)) this.world.letUp(id);
+    }
   }
 
   partition(...groups: readonly (readonly string[])[]): string {
@@ -60,7 +72,7 @@ export class ScriptedFaults {
     this.evidence.isHealedAtStart ||= this.world.now() === 0;
     this.confinement = undefined;
     this.world.heal();
-    this.restart([...this.crashed]);
+    this.restart([...this.crashed, ...this.spared]);
   }
 
   keepHealthy(nodes: HealthyNodes): string[] {
@@ -68,7 +80,7 @@ export class ScriptedFaults {
     const faulty = faultyNodes(world, nodes);
     this.evidence.isHealedAtStart ||= this.world.now() === 0;
     world.confineFaults(faulty);
-    this.restart([...this.crashed].filter((id) => !faulty.includes(id)));
+    this.restart([...this.crashed, ...this.spared].filter((id) => !faulty.includes(id)));
     this.confinement =
       faulty.length === 0 ? undefined : { atMs: this.world.now(), faulty: faulty.toSorted() };
     return world.targets().filter((id) => !faulty.includes(id));

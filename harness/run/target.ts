@@ -9,7 +9,7 @@ import {
 } from './job.ts';
 import { describeThrown, PlanError, Trace, type Monitor } from '../../sim/index.ts';
 import { withDiagnosis } from '../record/diagnosis.ts';
-import type { Implementation } from '../define/implementation.ts';
+import { ours, type Implementation } from '../define/implementation.ts';
 import { ParamsError } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
 import type { ProbeBound } from '../judge/check.ts';
@@ -86,6 +86,7 @@ export class ScenarioTarget {
     const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
     const identity = {
       codeHash,
+      hasReference: implementation !== ours,
       layers: loaded.layers,
       lighterParams: scenario.lighterParams,
       ...(runtime && { runtime }),
@@ -113,12 +114,13 @@ export class ScenarioTarget {
     if (!('plan' in from)) watch?.planned(plan);
     const { spec } = this;
     const scenario = vary(this.scenario);
-    const implementation = sharesModules ? evaluatedOnce(this.implementation) : this.implementation;
+    const code = job.isReference === true ? ours : this.implementation;
+    const implementation = sharesModules ? evaluatedOnce(code) : code;
     const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
     const report = await (job.isRecorded === true
       ? this.record(run, plan, job, vary)
       : this.runJob(run, plan, job));
-    for (const code of this.code) code.rejectUnsupported?.(report.result);
+    for (const one of this.code) one.rejectUnsupported?.(report.result);
     // Report faults that had no effect only if the user supplied the faults. It is normal for a
     // randomly drawn fault to have no effect.
     const isWritten = 'seed' in from && spec.overrides.faults !== undefined;
@@ -131,7 +133,7 @@ export class ScenarioTarget {
     const decoders = job.isTraced || job.isPictured === true ? this.code : [];
     return {
       ...report,
-      trace: decoders.reduce((trace, code) => code.decodeMessages?.(trace) ?? trace, report.trace),
+      trace: decoders.reduce((trace, one) => one.decodeMessages?.(trace) ?? trace, report.trace),
       result: { ...report.result, ...this.mapped(report.result), ...idle, ...warned, ...untried },
       focus: job.isTraced ? { lowerLayerNames, relatedFields, operationNames } : undefined,
       newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,

@@ -1,4 +1,5 @@
 import type { JsonObject, Plan } from '../define/plan.ts';
+import type { Injected } from '../run/scenario-world.ts';
 import { intentPlaces, withOnlyIntents } from './edit-plan.ts';
 import { minimise } from './minimise.ts';
 import type { Trials } from './trials.ts';
@@ -10,6 +11,25 @@ export const fewerFaults: Pass = async (plan, { fails }) => ({
   ...plan,
   faults: await minimise(plan.faults, (faults) => fails({ ...plan, faults })),
 });
+
+/** Returns a pass that leaves out faults or steps that the scenario injects while it runs. */
+export function fewerInjections(kind: keyof Injected): Pass {
+  return async (plan, trials) => {
+    const names = trials.injectedBy(plan)?.[kind] ?? [];
+    const keeping = (some: readonly string[]): Plan => {
+      const kept = new Set(some);
+      const more = names.filter((name) => !kept.has(name));
+      return more.length === 0 ? plan : { ...plan, skipped: [...(plan.skipped ?? []), ...more] };
+    };
+    if (names.length === 0) return plan;
+    // A script may assert the effect of its own fault, such as that an isolated node rejects
+    // writes. Correct code fails that check without the fault, which only a reference can show.
+    if (kind === 'faults' && !(await trials.hasReference()) && (await trials.fails(keeping([]))))
+      return plan;
+    const fails = (some: readonly string[]): Promise<boolean> => trials.fails(keeping(some));
+    return keeping(await minimise(names, fails, () => trials.hasGivenUp));
+  };
+}
 
 export const fewerOverrides: Pass = async (plan, { fails }) => ({
   ...plan,

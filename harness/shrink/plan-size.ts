@@ -1,4 +1,5 @@
 import type { Plan } from '../define/plan.ts';
+import type { Injected } from '../run/scenario-world.ts';
 
 /** The counts by which shrinking measures a plan and its run. */
 export interface PlanSize {
@@ -6,16 +7,26 @@ export interface PlanSize {
   readonly clients: number;
   readonly intents: number;
   readonly overrides: number;
+  /** Number of faults that the scenario has injected while it ran. Undefined if there were none. */
+  readonly scriptedFaults?: number;
+  /** Number of steps that the scenario has let shrinking remove. Undefined if there were none. */
+  readonly scriptedSteps?: number;
   /** Number of events in the run. */
   readonly events: number;
 }
 
-export function planSize(plan: Plan, events: number): PlanSize {
+export function planSize(
+  plan: Plan,
+  { events, injected }: { readonly events: number; readonly injected?: Injected | undefined },
+): PlanSize {
+  const { faults = [], steps = [] } = injected ?? {};
   return {
     faults: plan.faults.length,
     clients: plan.clients.length,
     intents: countIntents(plan),
     overrides: plan.overrides.length,
+    ...(faults.length > 0 && { scriptedFaults: faults.length }),
+    ...(steps.length > 0 && { scriptedSteps: steps.length }),
     events,
   };
 }

@@ -8,6 +8,7 @@ import {
   fewerClients,
   fewerEvents,
   fewerFaults,
+  fewerInjections,
   fewerIntents,
   fewerNodes,
   fewerOverrides,
@@ -36,6 +37,11 @@ export const MAX_RUNS = 1000;
 export interface ShrinkLimits {
   /** Maximum number of runs. A count, unlike a time limit, keeps shrinking deterministic. */
   readonly maxRuns?: number | undefined;
+  /**
+   * The number of events that all runs together may cost, including a fixed cost for each run.
+   * Default: no limit.
+   */
+  readonly eventBudget?: number | undefined;
   /** Called before each run. Return true to stop with the smallest plan so far. */
   readonly isStopped?: (() => boolean) | undefined;
   /** Called after each run. */
@@ -67,8 +73,12 @@ export interface Shrunk {
 export interface Failure {
   readonly plan: Plan;
   /** The plan's failure. The run that produced it counts towards `maxRuns`. */
-  readonly failed: Pick<TrialRun, 'verdict' | 'events'> & { readonly signature: string };
+  readonly failed: Pick<TrialRun, 'verdict' | 'events' | 'injected'> & {
+    readonly signature: string;
+  };
   readonly run: RunPlan;
+  /** Runs a plan on the reference implementation, which a smaller plan must pass. Default: none. */
+  readonly runReference?: RunPlan | undefined;
   /** Names of the parameters that set the number of nodes. */
   readonly sizes: readonly string[];
   /** Changes of parameters that may save events. Default: none. */
@@ -81,24 +91,27 @@ export interface Failure {
  * the plan never change.
  */
 export async function shrinkPlan(
-  { plan, failed, run, sizes, lighterParams = [] }: Failure,
+  { plan, failed, run, runReference, sizes, lighterParams = [] }: Failure,
   limits: ShrinkLimits = {},
 ): Promise<Shrunk> {
   const { maxRuns = MAX_RUNS, isStopped = () => false, seen = () => {} } = limits;
-  const { signature, verdict, events } = failed;
-  const before = planSize(plan, events);
+  const { signature, verdict, events, injected } = failed;
+  const before = planSize(plan, failed);
   let size = before;
   const trials = new Trials({
     run,
+    runReference,
     original: plan,
+    injected,
     wanted: { signature, verdict },
     // Removing a search's losses and crashes lets the nodes do more, so those runs may grow.
     maxEvents: aimedEntries(plan).length > 0 ? 4 * events : events,
     // Reserve two runs: the original failure and the final confirmation.
     maxRuns: maxRuns - 2,
+    eventBudget: limits.eventBudget,
     isStopped,
-    seen: (candidate, failedAfter, runs) => {
-      if (failedAfter !== undefined) size = planSize(candidate, failedAfter);
+    seen: (candidate, found, runs) => {
+      if (found !== undefined) size = planSize(candidate, found);
       seen({ runs: runs + 1, maxRuns, size });
     },
   });
@@ -113,7 +126,7 @@ export async function shrinkPlan(
     verdict,
     signature: last.signature,
     before,
-    after: planSize(smallest, last.events),
+    after: planSize(smallest, last),
     runs: trials.runs + 1,
     isMinimal: !trials.hasGivenUp,
   };
@@ -125,6 +138,9 @@ function fewerThings(sizes: readonly string[]): readonly Pass[] {
     onlyClients,
     fewerFaults,
     fewerOverrides,
+    // Steps come first, because the IDs of a script's faults depend on the steps that it has taken.
+    fewerInjections('steps'),
+    fewerInjections('faults'),
     fewerTargets,
     openCrashPoints,
     fewerClients,

@@ -1,8 +1,9 @@
+import { ours } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { runPlan, type RunOptions } from '../run/run-plan.ts';
 import { shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
-import type { RunPlan, TrialRun } from './trials.ts';
+import { trialRunOf, type RunPlan, type TrialRun } from './trials.ts';
 
 /** Options of {@link shrink}: how to run plans, and when to stop. */
 export interface ShrinkOptions
@@ -19,13 +20,15 @@ export async function shrink(
   plan: Plan,
   options: ShrinkOptions,
 ): Promise<Shrunk | undefined> {
-  const run = async (candidate: Plan, how: Parameters<RunPlan>[1]): Promise<TrialRun> => {
-    const { result, fates, limits } = await runPlan(scenario, candidate, { ...options, ...how });
-    return { ...result, fates, limits };
-  };
+  const runOn =
+    (implementation: RunOptions['implementation']) =>
+    async (candidate: Plan, how: Parameters<RunPlan>[1]): Promise<TrialRun> =>
+      trialRunOf(await runPlan(scenario, candidate, { ...options, implementation, ...how }));
+  const run = runOn(options.implementation);
   const { signature, ...failed } = await run(plan, {});
   if (signature === undefined) return undefined;
   const { sizes = [], lighterParams } = scenario;
-  const failure = { plan, failed: { ...failed, signature }, run, sizes, lighterParams };
-  return await shrinkPlan(failure, options);
+  const runReference = (options.implementation ?? ours) === ours ? undefined : runOn(ours);
+  const failure = { plan, failed: { ...failed, signature }, run, runReference };
+  return await shrinkPlan({ ...failure, sizes, lighterParams }, options);
 }

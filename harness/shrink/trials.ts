@@ -2,6 +2,8 @@ import type { MessageOverride } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { Tolerance, type FaultLimits } from '../define/tolerance.ts';
 import type { Verdict } from '../judge/verdict.ts';
+import type { Injected } from '../run/scenario-world.ts';
+import type { JobReport } from '../run/job.ts';
 import type { RunOptions } from '../run/run-plan.ts';
 
 /** The part of a run's result that shrinking needs. */
@@ -17,6 +19,18 @@ export interface TrialRun {
   readonly fates: readonly MessageOverride[];
   /** The faults that the protocol tolerates. Default: all. */
   readonly limits?: FaultLimits | undefined;
+  /** The faults and steps that the scenario has injected while it ran. Default: none. */
+  readonly injected?: Injected | undefined;
+}
+
+/** Returns the part of a finished run that shrinking needs. */
+export function trialRunOf({
+  result,
+  fates,
+  limits,
+  injected,
+}: Pick<JobReport, 'result' | 'fates' | 'limits' | 'injected'>): TrialRun {
+  return { ...result, fates, limits, injected };
 }
 
 /**
@@ -25,7 +39,7 @@ export interface TrialRun {
  */
 export type RunPlan = (
   plan: Plan,
-  how: Pick<RunOptions, 'recordFates' | 'stopsAt'>,
+  how: Pick<RunOptions, 'recordFates' | 'stopsAt' | 'maxEvents'>,
 ) => Promise<TrialRun | undefined>;
 
 /**
@@ -42,7 +56,11 @@ export function isRefusal(error: unknown): boolean {
 /** Options of {@link Trials}: the failure to reproduce, and how to run plans. */
 export interface TrialOptions {
   readonly run: RunPlan;
+  /** Runs a plan on the reference implementation. Undefined if there is none. */
+  readonly runReference?: RunPlan | undefined;
   readonly original: Plan;
+  /** The injections of the original run. */
+  readonly injected?: Injected | undefined;
   readonly wanted: { readonly signature: string; readonly verdict: Verdict };
   /**
    * A candidate plan with more events is rejected, even if it fails. The exception is a plan that
@@ -51,11 +69,22 @@ export interface TrialOptions {
   readonly maxEvents: number;
   /** Maximum total number of runs. */
   readonly maxRuns: number;
+  /** The number of events that all runs together may cost. Default: no limit. */
+  readonly eventBudget?: number | undefined;
   /** Called before each run. Return true to stop. */
   readonly isStopped: () => boolean;
-  /** Called after each run. `events` is undefined if the plan did not reproduce the failure. */
-  readonly seen: (plan: Plan, events: number | undefined, runs: number) => void;
+  /** Called after each run. `found` is undefined if the plan did not reproduce the failure. */
+  readonly seen: (plan: Plan, found: Reproduction | undefined, runs: number) => void;
 }
+
+/** Starting a run costs about as much time as this many events. */
+const RUN_COST = 150;
+
+/** With a budget, a trial ends after this many times the events of the shortest failure so far. */
+const TRIAL_SLACK = 2;
+
+/** The reference may need this many times the events of the code under test for the same steps. */
+const REFERENCE_SLACK = 4;
 
 /**
  * Removes the parts of a signature that depend on the size of the plan: the contents of a printed
@@ -79,14 +108,14 @@ export function failureKey({
 }
 
 /** The run of a plan that reproduces the failure. */
-interface Reproduction {
-  readonly events: number;
+export interface Reproduction extends Pick<TrialRun, 'events' | 'injected'> {
   readonly signature: string;
 }
 
 /**
- * Tests whether candidate plans reproduce a failure. No plan is run twice. After `maxRuns` runs,
- * every new candidate is treated as not failing, so shrinking ends with the smallest plan so far.
+ * Tests whether candidate plans reproduce a failure. No plan is run twice. Once the runs or
+ * the events are used up, every new candidate is treated as not failing, so shrinking ends with the
+ * smallest plan so far.
  */
 export class Trials {
   runs = 0;
@@ -101,6 +130,12 @@ export class Trials {
    */
   private readonly known = new Map<string, Reproduction | undefined>();
   private maxEvents: number;
+  /** The number of events in the shortest run that has reproduced the failure. */
+  private fewestEvents = Infinity;
+  private eventsLeft: number;
+  /** Whether the reference passes, by the JSON of what the plan skips. */
+  private readonly fairSkips = new Map<string, boolean>();
+  private referencePassesOriginal: boolean | undefined;
   /** False once a plan without any fault has reproduced the failure. */
   private needsFaults = true;
   /** Known after the first trial, which has no faults and is therefore always tolerated. */
@@ -108,6 +143,7 @@ export class Trials {
 
   constructor(options: TrialOptions) {
     this.maxEvents = options.maxEvents;
+    this.eventsLeft = options.eventBudget ?? Infinity;
     this.options = options;
   }
 
@@ -127,7 +163,7 @@ export class Trials {
       if (!this.mayRun()) return false;
       const found = await this.reproduce(plan);
       this.known.set(text, found);
-      this.options.seen(plan, found?.events, this.runs);
+      this.options.seen(plan, found, this.runs);
     }
     return this.known.get(text) !== undefined;
   }
@@ -135,6 +171,20 @@ export class Trials {
   /** Returns the run of a plan that is known to fail. */
   reproductionOf(plan: Plan): Reproduction | undefined {
     return this.known.get(JSON.stringify(plan));
+  }
+
+  /** Returns what the scenario injects in the run of a plan that is known to fail. */
+  injectedBy(plan: Plan): Injected | undefined {
+    return (this.reproductionOf(plan) ?? this.options).injected;
+  }
+
+  /** Returns true if there is a reference implementation, and it passes the original plan. */
+  async hasReference(): Promise<boolean> {
+    const { original, maxEvents } = this.options;
+    this.referencePassesOriginal ??=
+      this.options.runReference !== undefined &&
+      (await this.referencePasses(original, REFERENCE_SLACK * (maxEvents + RUN_COST)));
+    return this.referencePassesOriginal;
   }
 
   /** Returns true if the protocol has to survive the plan. */
@@ -145,15 +195,16 @@ export class Trials {
   /** Returns the fate of every message in a plan's run, or undefined if no runs are left. */
   async fatesOf(plan: Plan): Promise<readonly MessageOverride[] | undefined> {
     if (!this.mayRun()) return undefined;
-    const fates = (await this.options.run(plan, { recordFates: true }))?.fates;
+    const fates = (await this.charged(this.options.run(plan, { recordFates: true })))?.fates;
     this.tolerance?.allowFates(plan, fates ?? []);
     return fates;
   }
 
   /**
-   * Reruns a failing plan to its end, and returns true if it still has the wanted failure. Trials
-   * normally stop at the wanted failure, but a complete run may end with a different one. In that
-   * case the cached results are discarded. All later trials run to their end.
+   * Reruns a failing plan to its end, and returns true if it still has the wanted failure, and the
+   * reference passes it. Trials normally stop at the wanted failure, but a complete run may end
+   * with a different one. In that case the cached results are discarded. All later trials run to
+   * their end, and also on the reference.
    */
   async confirm(plan: Plan): Promise<boolean> {
     const text = JSON.stringify(plan);
@@ -161,7 +212,7 @@ export class Trials {
     this.runs++;
     this.endsEarly = false;
     const found = await this.reproduce(plan);
-    this.options.seen(plan, found?.events, this.runs);
+    this.options.seen(plan, found, this.runs);
     if (found === undefined) this.known.clear();
     else this.known.set(text, found);
     return found !== undefined;
@@ -169,7 +220,7 @@ export class Trials {
 
   private mayRun(): boolean {
     const { maxRuns, isStopped } = this.options;
-    if (this.runs < maxRuns && !isStopped()) {
+    if (this.runs < maxRuns && this.eventsLeft > 0 && !isStopped()) {
       this.runs++;
       return true;
     }
@@ -179,22 +230,69 @@ export class Trials {
 
   private async reproduce(plan: Plan): Promise<Reproduction | undefined> {
     const { run, wanted, original } = this.options;
+    // Faults and latency can shorten a run that fails anyway, by slowing a node that polls.
+    const mayGrow = this.needsFaults && plan.faults.length + plan.overrides.length === 0;
+    const maxEvents = this.eventLimit(mayGrow);
+    const stopsAt = this.endsEarly ? wanted.signature : undefined;
     try {
-      const found = await run(plan, { stopsAt: this.endsEarly ? wanted.signature : undefined });
+      const found = await this.charged(run(plan, { stopsAt, maxEvents: maxEvents + 1 }));
       this.tolerance ??= found?.limits && new Tolerance(found.limits, original);
       if (found?.signature === undefined || found.verdict !== wanted.verdict) return undefined;
-      const { signature, events } = found;
-      const isSame = outlineOf(signature) === outlineOf(wanted.signature);
-      // Faults and latency can shorten a run that fails anyway, by slowing a node that polls.
-      if (isSame && this.needsFaults && plan.faults.length + plan.overrides.length === 0) {
+      const { signature, events, injected } = found;
+      if (outlineOf(signature) !== outlineOf(wanted.signature) || events > maxEvents)
+        return undefined;
+      if (!(await this.isFair(plan, events))) return undefined;
+      if (mayGrow) {
         this.needsFaults = false;
         this.maxEvents = Math.max(this.maxEvents, events);
       }
-      return isSame && events <= this.maxEvents ? { signature, events } : undefined;
+      this.fewestEvents = Math.min(this.fewestEvents, events);
+      return { signature, events, injected };
     } catch (error) {
       // An invalid plan does not reproduce the failure.
       if (isRefusal(error)) return undefined;
       throw error;
     }
+  }
+
+  /** Returns the number of events beyond which a trial is of no use, and is therefore ended. */
+  private eventLimit(mayGrow: boolean): number {
+    if (this.options.eventBudget === undefined) return mayGrow ? Infinity : this.maxEvents;
+    if (!this.endsEarly) return this.maxEvents;
+    return Math.min(this.maxEvents, TRIAL_SLACK * this.fewestEvents + RUN_COST);
+  }
+
+  /**
+   * Returns false if the reference fails a plan too. A plan's own faults stay within what the
+   * protocol tolerates, so until the confirmation only the skipped injections need this test.
+   */
+  private async isFair(plan: Plan, events: number): Promise<boolean> {
+    if (this.options.runReference === undefined) return true;
+    if (!this.endsEarly) return (await this.referencePasses(plan)) || !(await this.hasReference());
+    if (plan.skipped === undefined || !(await this.hasReference())) return true;
+    const key = JSON.stringify(plan.skipped);
+    if (!this.fairSkips.has(key))
+      this.fairSkips.set(
+        key,
+        await this.referencePasses(plan, REFERENCE_SLACK * (events + RUN_COST)),
+      );
+    return this.fairSkips.get(key)!;
+  }
+
+  /** @param maxEvents a run that has not failed within this many events counts as a pass */
+  private async referencePasses(plan: Plan, maxEvents: number = Infinity): Promise<boolean> {
+    try {
+      const found = await this.charged(this.options.runReference!(plan, { maxEvents }));
+      return found !== undefined && (found.verdict === 'pass' || found.events >= maxEvents);
+    } catch (error) {
+      if (isRefusal(error)) return false;
+      throw error;
+    }
+  }
+
+  private async charged(run: ReturnType<RunPlan>): ReturnType<RunPlan> {
+    const found = await run;
+    this.eventsLeft -= RUN_COST + (found?.events ?? 0);
+    return found;
   }
 }

@@ -77,6 +77,8 @@ export class RpcFaults {
   /** Undefined unless the workload runs in rounds, each of which gets one trial. */
   private round: { trial?: string; hasUntried: boolean } | undefined;
   private trials = 0;
+  /** Number of calls of {@link start}. */
+  private workloads = 0;
   private stopListening: (() => void) | undefined;
 
   constructor(t: Tester<unknown, unknown>, targetOf: TargetOf) {
@@ -87,6 +89,7 @@ export class RpcFaults {
 
   /** Starts each trial at its first opportunity. Use it for a workload that cannot be repeated. */
   start(): void {
+    this.workloads++;
     this.countdowns.clear();
     this.stopListening?.();
     this.stopListening = this.t.world.network.tap((message) => this.onMessage(message), false);
@@ -145,6 +148,8 @@ export class RpcFaults {
       const key = [trial.name, type, roleOf(from), roleOf(to), target.variant].join();
       const left = countdowns.get(key) ?? this.random.between(0, trial.maxSkipped);
       if (left < 0) continue;
+      // A trial that shrinking has removed takes no round, so that the run gets shorter too.
+      if (t.skips(`workload ${this.workloads}: ${key}`)) continue;
       countdowns.set(key, left - 1);
       if (round !== undefined) round.hasUntried = true;
       if (left > 0) continue;

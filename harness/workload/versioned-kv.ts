@@ -113,14 +113,16 @@ const KEYS = ['k0', '', 'a b', '__proto__', 'constructor'];
  * sends a future version.
  */
 export async function putAtAnyVersion(
+  t: Pick<Tester<unknown, unknown>, 'skips'>,
+  { id, random }: Env,
   clerk: VersionedClerk,
-  random: Random,
   puts: number,
 ): Promise<void> {
   for (let i = 0; i < puts; i++) {
-    const key = random.pick(KEYS);
+    const [key, offset] = [random.pick(KEYS), random.between(-2, 2)];
+    if (t.skips(`${id} put ${i + 1}`)) continue;
     const { version } = await clerk.get(key);
-    await clerk.put(key, i % 3 === 0 ? '' : `${i}`, Math.max(0, version + random.between(-2, 2)));
+    await clerk.put(key, i % 3 === 0 ? '' : `${i}`, Math.max(0, version + offset));
   }
 }
 
@@ -132,15 +134,18 @@ const VALUES = ['', ' ', 'a b', 'a\nb', '"', '\\', 'a,b:c=d|e', 'é✓', '__prot
  * and values, of keys that exist and that do not, and with current, past and future versions.
  */
 export async function sendAnyRequests(
+  t: Pick<Tester<unknown, unknown>, 'skips'>,
+  { id, random }: Env,
   clerk: VersionedClerk,
-  random: Random,
   puts: number,
 ): Promise<void> {
   for (let i = 0; i < puts; i++) {
     const isNew = random.chance(1, 3);
     const key = isNew ? `new/${random.below(puts)}` : random.pick([...KEYS, 'a\nb']);
-    const { version } = await clerk.get(key);
     const offset = random.pick(isNew ? [0, 1, 1, 1] : [-1, 0, 0, 1]);
-    await clerk.put(key, random.pick(VALUES), Math.max(0, version + offset));
+    const value = random.pick(VALUES);
+    if (t.skips(`${id} put ${i + 1}`)) continue;
+    const { version } = await clerk.get(key);
+    await clerk.put(key, value, Math.max(0, version + offset));
   }
 }

@@ -21,6 +21,7 @@ export function planChanges(a: Plan, b: Plan): PlanChange[] {
     ...changes('world', worldOf(a), worldOf(b)),
     ...changes('param', paramsOf(a), paramsOf(b)),
     ...changes('fault', a.faults.map(faultEntry), b.faults.map(faultEntry)),
+    ...changes('fault', skippedOf(a), skippedOf(b)),
     ...clientChanges(a.clients, b.clients),
     ...changes('override', a.overrides.map(overrideEntry), b.overrides.map(overrideEntry)),
   ];
@@ -45,6 +46,10 @@ function worldOf(plan: Plan): Entry[] {
 
 function paramsOf({ params }: Plan): Entry[] {
   return Object.entries(params).map(([name, value]) => [name, toJson(value)]);
+}
+
+function skippedOf({ skipped = [] }: Plan): Entry[] {
+  return skipped.map((name) => [name, 'skipped']);
 }
 
 function faultEntry(action: FaultAction): Entry {

@@ -15,25 +15,27 @@ const MAX_CLIENT_LINES = 20;
 const ROWS: readonly (readonly [noun: string, count: keyof PlanSize])[] = [
   ['fault', 'faults'],
   ['message fault', 'overrides'],
+  ['scripted fault', 'scriptedFaults'],
+  ['scripted step', 'scriptedSteps'],
   ['client', 'clients'],
   ['operation', 'intents'],
   ['event', 'events'],
 ];
+
+const ALWAYS_LISTED: ReadonlySet<keyof PlanSize> = new Set(['faults', 'overrides', 'events']);
 
 /**
  * Returns the rows that apply to a plan. A plan does not list the clients and operations that are
  * fixed in its scenario's code, so a count of 0 would wrongly suggest that the run has none.
  */
 function sizeRows(size: PlanSize): typeof ROWS {
-  return ROWS.filter(
-    ([, count]) => size[count] > 0 || (count !== 'clients' && count !== 'intents'),
-  );
+  return ROWS.filter(([, count]) => ALWAYS_LISTED.has(count) || (size[count] ?? 0) > 0);
 }
 
 /** Formats the size of a plan in one line, such as `2 faults, 0 message faults, 80 events`. */
 export function sizeText(size: PlanSize): string {
   return sizeRows(size)
-    .map(([noun, count]) => counted(size[count], noun))
+    .map(([noun, count]) => counted(size[count] ?? 0, noun))
     .join(', ');
 }
 
@@ -46,7 +48,7 @@ export function shrunkBlock(
   const rows = sizeRows(before).map(([noun, count]) => [
     `  ${noun}s`,
     `${before[count]}`,
-    `${after[count]}`,
+    `${after[count] ?? 0}`,
   ]);
   const table = [['', 'before', 'after'], ...rows];
   const [heading = '', ...sizes] = alignColumns(table, { isRight: (column) => column > 0 });

@@ -424,7 +424,7 @@ export class Cluster {
       kind: `${id} leaves while ${missing} of ${this.outputNames.size} outputs are missing`,
       message:
         `${id} exited while ${missing} of ${this.outputNames.size} output files were still ` +
-        'missing',
+        `missing${missing === 1 ? ':' : ', such as'} ${absent[0]}`,
     }));
   }
 }

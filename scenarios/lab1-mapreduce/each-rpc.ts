@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import { RPC_FAULTS, RpcFaults } from '../../harness/workload/rpc-faults.ts';
 import { wordCount, type MakeApplication } from '../../mapreduce/index.ts';
@@ -18,6 +19,10 @@ export const eachRpc: Scenario = defineScenario({
   description:
     "each kind of RPC meets a worker's crash, a lost reply and an outage, in both phases",
   layers: mapReduceLayers,
+  params: z.strictObject({
+    tasks: z.int().min(1).max(100).describe('number of tasks in each phase').default(TASKS),
+  }),
+  sizes: ['tasks'],
   checks: [outputsAreWrittenOnce],
   atLeast: { [RPC_FAULTS]: 4 },
   setup(t) {
@@ -35,9 +40,9 @@ export const eachRpc: Scenario = defineScenario({
       },
     });
     const cluster = new Cluster(t, {
-      ...drawInputs(t.world, { files: TASKS, words: 30, vocabulary: 150 }),
+      ...drawInputs(t.world, { files: t.params.tasks, words: 30, vocabulary: 150 }),
       workers: 2,
-      reduces: TASKS,
+      reduces: t.params.tasks,
       makeApplication,
       intermediate: 'shared',
       expiryMs: EXPIRY_MS,

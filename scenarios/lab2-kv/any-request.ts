@@ -29,7 +29,7 @@ export async function tryAnyRequests(
   reencode: () => void | Promise<void>,
 ): Promise<void> {
   for (const id of CLIENTS) {
-    t.addClient(id, (env) => sendAnyRequests(makeClerk(env), env.random, PUTS));
+    t.addClient(id, (env) => sendAnyRequests(t, env, makeClerk(env), PUTS));
   }
   const others = t.world.targets().filter((id) => !CLIENTS.includes(id));
   t.inject({ kind: 'loss', between: [CLIENTS, others], ppm: 200_000 });
@@ -64,9 +64,11 @@ async function revealPendingWrites(t: Tester<unknown, KvLayers>): Promise<void> 
   const random = t.world.streams.stream('pending writes');
   const key = 'pending';
   for (let round = 0; round < PENDING_WRITES; round++) {
+    const waitMs = random.between(1, 8);
+    if (t.skips(`pending write ${round + 1}`)) continue;
     const { version } = await onlooker.ask((clerk) => clerk.get(key));
     const put = writer.ask((clerk) => clerk.put(key, `written in round ${round}`, version));
-    await t.sleep(random.between(1, 8));
+    await t.sleep(waitMs);
     const cut = t.inject({ kind: 'cut', from: writer.id, to: SERVER });
     await onlooker.ask<unknown>((clerk) =>
       round % 2 === 0 ? clerk.get(key) : clerk.put(key, `rival of round ${round}`, version),
@@ -93,7 +95,7 @@ export const kvAnyRequest: Scenario = defineScenario({
       (env) => addRecordedClerk(t, env),
       async () => {
         t.restart(SERVER);
-        await awaitCompaction(t);
+        if (!t.skips('compaction')) await awaitCompaction(t);
         t.restart(SERVER);
       },
     );

@@ -15,7 +15,7 @@ export const kvAnyVersion: Scenario = defineScenario({
   plan: () => ({ profile: 'lab-reliable' }),
   setup(t) {
     addServer(t);
-    t.addClient('c0', (env) => putAtAnyVersion(addRecordedClerk(t, env), env.random, PUTS));
+    t.addClient('c0', (env) => putAtAnyVersion(t, env, addRecordedClerk(t, env), PUTS));
   },
   run: finishWithoutStall,
 });

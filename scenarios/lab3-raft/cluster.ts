@@ -115,6 +115,7 @@ export class Cluster {
   /** For each disconnected server, the id of the network fault that isolates it. */
   private readonly cuts = new Map<number, string>();
   private cutsMade = 0;
+  private crashesMade = 0;
   /**
    * Maps a log index to the servers that take an extra snapshot when they apply that index, in
    * addition to the periodic snapshots.
@@ -225,7 +226,7 @@ export class Cluster {
    * Crashes a server. It stays down until {@link restart} is called, regardless of other faults.
    */
   crash(i: number): void {
-    if (this.crashed.has(i)) return;
+    if (this.crashed.has(i) || this.t.skips(`crash of a server ${++this.crashesMade}`)) return;
     this.crashed.add(i);
     this.t.world.holdDown(this.ids[i]!);
   }

@@ -44,6 +44,7 @@ export const tests3C: readonly OfficialTest[] = [
     async script(official, cluster, t) {
       const { size } = cluster;
       for (let round = 0; round < 5; round++) {
+        if (t.skips(`round ${round + 1}`)) continue;
         await official.agree();
         const leader = await official.checkOneLeader();
         const place = (offset: number): number => (leader + offset) % size;

@@ -75,6 +75,7 @@ export const tests3D: readonly OfficialTest[] = [
       const { size } = cluster;
       await official.agree();
       for (let round = 0; round < 5; round++) {
+        if (t.skips(`round ${round + 1}`)) continue;
         await many(official, size, someCommands(official));
         const before = await official.agree();
         crashAll(cluster);
@@ -118,6 +119,7 @@ async function throughSnapshots(
   await official.agree();
   let leader = await official.checkOneLeader();
   for (let round = 0; round < 30; round++) {
+    if (cluster.t.skips(`round ${round + 1}`)) continue;
     const follower = (leader + 1) % size;
     const [victim, sender] = round % 3 === 1 ? [leader, follower] : [follower, leader];
     const healthy = trouble === 'none' ? size : size - 1;

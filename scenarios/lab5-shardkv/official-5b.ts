@@ -40,6 +40,7 @@ export const tests5B: readonly ScriptedTest[] = [
     async script(run) {
       const { client } = await begin(run);
       for (let round = 0; round < ROUNDS; round++) {
+        if (run.t.skips(`round ${round + 1}`)) continue;
         await cutOffInAChange(run, round);
         await client.checkAll();
       }

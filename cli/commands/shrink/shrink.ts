@@ -17,7 +17,7 @@ import { Runs } from '../../runs.ts';
 import { selectedSeeds } from '../../options/seeds.ts';
 import { shrinkRuns } from '../../running/shrink-runs.ts';
 import { blaming } from '../../options/error-lines.ts';
-import { subject, type Subject, type SubjectOptions } from '../../options/subject.ts';
+import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { trySaving } from '../../../report/store/node-file-errors.ts';
 
 export interface ShrinkOptions extends SubjectOptions {
@@ -43,16 +43,16 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
       ? runs.run({ ...found.job, isTraced: false }).catch(blaming(found.file))
       : runUntilFailure(runs, seeds));
     if (first === undefined) return ExitCode.interrupted;
-    const { signature, ...failed } = first.result;
-    if (signature === undefined) return printPass(first.result, options);
+    if (first.result.signature === undefined) return printPass(first.result, options);
     const plan = planOf(first);
     const target = runFolder(runs.info.name, `${plan.seed}-shrunk`);
     // Warn before the long wait if the result cannot be saved.
     trySaving(target, () => prepareFolder(target));
     const saved = options.save === undefined ? undefined : regressionName(options.save, plan);
-    const failure = { plan, failed: { ...failed, signature } };
-    const shrunk = await shrinkRuns(runs, failure, maxRuns, interrupted);
-    const report = await record(found, shrunk.plan, target);
+    const shrunk = await shrinkRuns(runs, { ...first, plan }, maxRuns, interrupted);
+    // A fresh worker shows whether the failure depends on earlier runs.
+    const from = { plan: shrunk.plan, file: join(target, 'plan.json') };
+    const report = await Runs.runOnce(found.scenario, found.choices, { from, isTraced: true });
     const folder = writeRun(target, report);
     if (!isSameFailure(shrunk, report.result)) return printNondeterminism(shrunk, report.result);
     if (saved !== undefined) saveRegression(saved, report);
@@ -100,20 +100,6 @@ function planOf({ plan, result }: JobReport): Plan {
     `${result.reason}. A run that kills its worker cannot be shrunk. Use "faultlab run" to ` +
       'see where it happened.',
   );
-}
-
-/** Reruns the shrunk plan with its trace, in a fresh worker that ignores Ctrl-C. */
-async function record({ scenario, choices }: Subject, plan: Plan, to: string): Promise<JobReport> {
-  const runs = await Runs.open(scenario, choices, new AbortController().signal);
-  try {
-    const from = { plan, file: join(to, 'plan.json') };
-    const report = await runs.run({ from, isTraced: true });
-    if (report === undefined)
-      throw new Error('the final run was interrupted, although it ignores Ctrl-C');
-    return report;
-  } finally {
-    await runs.close();
-  }
 }
 
 function printPass(result: RunResult, { json }: ShrinkOptions): number {

@@ -57,6 +57,7 @@ class LogShaper {
 
   async run(): Promise<void> {
     for (let round = 0; round < ROUNDS; round++) {
+      if (this.cluster.t.skips(`round ${round + 1}`)) continue;
       const [preferred, ...voters] = this.drawMajority();
       let leader = await this.director.elect(preferred!, voters);
       if (round === 0 || this.random.chance(3, 4)) {

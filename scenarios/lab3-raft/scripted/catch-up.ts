@@ -44,6 +44,7 @@ async function fallBehindInRounds(
   const { random } = official;
   const all = [...cluster.ids.keys()];
   for (let round = 0; round < ROUNDS; round++) {
+    if (cluster.t.skips(`round ${round + 1}`)) continue;
     const behind = random.chance(1, 3) ? await official.checkOneLeader() : random.pick(all);
     cluster.disconnect(behind);
     // If the server is the leader, these commands become conflicting entries.

@@ -11,9 +11,7 @@ export const kvRaftAnyVersion: Scenario = scriptedScenario({
   servers: 3,
   maxRaftState: -1,
   async script({ t, replicas }) {
-    t.addClient('c0', (env) =>
-      putAtAnyVersion(addRecordedClerk(t, env, replicas.ids), env.random, 60),
-    );
+    t.addClient('c0', (env) => putAtAnyVersion(t, env, addRecordedClerk(t, env, replicas.ids), 60));
     await finishWithoutStall(t);
   },
 });

@@ -17,6 +17,7 @@ export const kvRestarts: Scenario = scriptedScenario({
   async script({ t, replicas, addClient }) {
     const client = addClient('c0');
     for (let round = 0; round < ROUNDS; round++) {
+      if (t.skips(`round ${round + 1}`)) continue;
       const value = `${round}`;
       await client.putAtLeastOnce('x', value);
       await client.putAtLeastOnce('y', value);

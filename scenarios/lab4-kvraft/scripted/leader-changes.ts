@@ -74,7 +74,8 @@ class LeaderChanger {
   }
 
   async changeInEveryWay(): Promise<void> {
-    for (const handover of this.random.shuffle([...HANDOVERS])) await this.change(handover);
+    for (const handover of this.random.shuffle([...HANDOVERS]))
+      if (!this.run.t.skips(`handover by ${handover}`)) await this.change(handover);
   }
 
   private async change(handover: Handover): Promise<void> {

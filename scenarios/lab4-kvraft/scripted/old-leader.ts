@@ -22,6 +22,7 @@ export const kvOldLeader: Scenario = scriptedScenario({
     const reader = addClient('reader');
     const all = [...replicas.ids.keys()];
     for (let round = 0; round < ROUNDS; round++) {
+      if (t.skips(`round ${round + 1}`)) continue;
       await writer.putAtLeastOnce('x', `${round}`);
       // Read once, so that the reader's clerk knows the current leader.
       await reader.get('x');

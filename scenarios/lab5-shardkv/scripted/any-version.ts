@@ -10,7 +10,7 @@ export const anyVersion: ScriptedTest = {
   atLeast: { ErrVersion: 20, 'shards moved': 6 },
   async script(run) {
     const { t, cluster, ctrler } = await begin(run);
-    t.addClient('c0', (env) => putAtAnyVersion(cluster.clerk(env), env.random, 60));
+    t.addClient('c0', (env) => putAtAnyVersion(t, env, cluster.clerk(env), 60));
     await ctrler.join(addGroup(run));
     await finishWithoutStall(t);
   },

@@ -1,0 +1,73 @@
+/** Shrinks a failed run of a loaded target, on any platform. */
+import type { Plan } from '../define/plan.ts';
+import type { RunResult } from '../judge/result.ts';
+import type { Repeatable } from '../record/record-run.ts';
+import type { Job, JobReport, TargetInfo } from '../run/job.ts';
+import { shrinkPlan, type Failure, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
+import { trialRunOf, type RunPlan } from './trials.ts';
+
+/** A scenario and its code, in which a failed run can be repeated. */
+export interface Runs {
+  readonly info: TargetInfo;
+  /** Returns undefined if interrupted. */
+  run(job: Job): Promise<JobReport | undefined>;
+}
+
+/** The events that shrinking may spend for a report. They take a few seconds. */
+const REPORT_BUDGET = 100_000;
+
+/** A report does not try to shrink a run of which its budget pays for fewer trials. */
+const MIN_TRIALS = 8;
+
+/** Shrinks the plan of a run that has failed. */
+export async function shrinkRun(
+  runs: Runs,
+  report: JobReport & { readonly plan: Plan },
+  limits: ShrinkLimits,
+): Promise<Shrunk> {
+  const { sizes, lighterParams, hasReference } = runs.info;
+  const runOn =
+    (isReference: boolean): RunPlan =>
+    async (plan, how) => {
+      // Without a trace, this discards what the code prints.
+      const job = { from: { plan }, isTraced: false, tracesConsole: true, isReference };
+      const trial = await runs.run({ ...job, ...how });
+      return trial && trialRunOf(trial);
+    };
+  const failure: Failure = {
+    plan: report.plan,
+    failed: { ...trialRunOf(report), signature: report.result.signature! },
+    run: runOn(false),
+    runReference: hasReference === true ? runOn(true) : undefined,
+    sizes,
+    lighterParams,
+  };
+  return await shrinkPlan(failure, limits);
+}
+
+/** Returns true if a report can afford to shrink a run. Runs of Go code take too long for that. */
+export function isShrunkForReport({ once, runtime }: TargetInfo, result: RunResult): boolean {
+  const isFailure = result.signature !== undefined && result.verdict !== 'unknown';
+  const isRepeatable = !once && result.digest !== '';
+  const isQuick = runtime === undefined && result.events * MIN_TRIALS <= REPORT_BUDGET;
+  return isFailure && isRepeatable && isQuick;
+}
+
+/** Shrinks a failed run within {@link REPORT_BUDGET}. Returns undefined if none is smaller. */
+export async function shrinkForReport(
+  runs: Runs,
+  run: Repeatable | JobReport,
+  progress: Pick<ShrinkLimits, 'isStopped' | 'seen'> = {},
+): Promise<Shrunk | undefined> {
+  const { result, plan } = run;
+  if (!isShrunkForReport(runs.info, result)) return undefined;
+  const from = plan === undefined ? { seed: result.seed } : { plan };
+  const report =
+    'fates' in run ? run : await runs.run({ from, isTraced: false, tracesConsole: true });
+  if (report?.plan === undefined || report.result.signature !== result.signature) return undefined;
+  const limits = { ...progress, eventBudget: REPORT_BUDGET };
+  const shrunk = await shrinkRun(runs, { ...report, plan: report.plan }, limits);
+  const { before, after } = shrunk;
+  const counts = Object.keys(before) as (keyof typeof before)[];
+  return counts.some((count) => (after[count] ?? 0) < before[count]!) ? shrunk : undefined;
+}
