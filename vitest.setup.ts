@@ -13,3 +13,5 @@ else {
 
 // Many tests record what a scenario does in their own variables, and others check determinism.
 process.env['FAULTLAB_REPEAT'] = '0';
+// Shrinking would add seconds to each failing command. The tests of that step turn it on.
+process.env['FAULTLAB_NO_SHRINK'] = '1';

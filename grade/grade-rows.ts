@@ -78,17 +78,17 @@ export interface FailureKind {
   readonly hint?: Hint | undefined;
   /** The section that states the violated rule, if the solution's folder has the handouts. */
   readonly handout?: string | undefined;
-  /** The folder of the saved run, or of its shrunk version if there is one. */
+  /** The folder of the saved run. */
   readonly folder?: string | undefined;
   /** The time from which to print the saved run, in ms. Set if the whole trace is very long. */
   readonly fromMs?: number | undefined;
-  /** The lines that explain {@link smallest}. */
+  /** The lines that explain {@link smallest}, or a smaller run that fails in the same way. */
   readonly explanation?: readonly string[] | undefined;
   /** Sentences on whether the cause may be in an earlier lab. */
   readonly advice?: readonly string[] | undefined;
   /** Why the failure could not be shrunk or saved. */
   readonly shrinkError?: string | undefined;
-  /** The message of the saved run. After shrinking, it may name other nodes and values. */
+  /** The message of the explained run. After shrinking, it may name other nodes and values. */
   readonly shrunkReason?: string | undefined;
   /** The number of faults in the plan before and after shrinking. */
   readonly faults?: readonly [before: number, after: number] | undefined;

@@ -3,7 +3,7 @@ import { Option, type Command } from 'commander';
 import { traceLevels } from '../../sim/trace/level.ts';
 import { numberOfLab } from '../options/lab-names.ts';
 import { collect, withPacks, withTargetOptions } from '../options/target-options.ts';
-import { JOBS, SCENARIO, withSeedRange, withResultOptions } from './shared.ts';
+import { JOBS, noShrinkOption, SCENARIO, withSeedRange, withResultOptions } from './shared.ts';
 
 export function addRun(root: Command): void {
   const command = root
@@ -19,6 +19,7 @@ export function addRun(root: Command): void {
         .default('full'),
     )
     .option('--metrics', 'also print message, latency and event metrics (with --json: on line 2)')
+    .addOption(noShrinkOption())
     .option('--nearby <n>', 'number of variations of a passing regression to try (default: 200)')
     .option('--update', "replace a regression's plan with a variation that still fails")
     .option('--input <files>', 'input files of a MapReduce job: names or quoted patterns', collect)
@@ -40,6 +41,7 @@ export function addSweep(root: Command): void {
     .option('--fresh', 'use new seeds, by giving them a random prefix')
     .option('--jobs <n>', JOBS)
     .option('--resume', 'continue an interrupted sweep that had the same options')
+    .addOption(noShrinkOption())
     .option('--only-failed', 'rerun only the seeds that failed in the last sweep')
     .option('--watch', 'sweep again whenever one of your files changes, until Ctrl-C')
     .option(

@@ -18,6 +18,12 @@ export const REPORTERS =
 
 export const JOBS = 'number of worker threads (default: up to one per core)';
 
+/** Returns the option of the commands that shrink a failure before they explain it. */
+export function noShrinkOption(): Option {
+  const help = 'explain a failure as it was found, instead of shrinking it first';
+  return new Option('--no-shrink', help).env('FAULTLAB_NO_SHRINK');
+}
+
 /**
  * Adds `--seeds`, `--count` and `--seed` to a command that runs a range of seeds. `--seed N` is
  * passed to the command as `--seeds N`.

@@ -83,6 +83,7 @@ export function together(...reporters: readonly Reporter[]): Hooks {
     onGradeResume: forward('onGradeResume'),
     onPlan: forward('onPlan'),
     onStep: forward('onStep'),
+    onShrink: forward('onShrink'),
     onFailure: forward('onFailure'),
     onVerdict: forward('onVerdict'),
     onFirstDetails: forward('onFirstDetails'),

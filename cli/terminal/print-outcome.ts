@@ -1,9 +1,29 @@
+import type { JobReport } from '../../harness/run/job.ts';
 import { explainedOutcome } from '../../report/text/node-explained-failure.ts';
-import { print } from './output.ts';
+import type { Shrinking } from '../../report/text/node-smaller-run.ts';
+import type { OutcomeOptions } from '../../report/text/outcome.ts';
+import { sizeText } from '../../report/text/shrink.ts';
+import { Runs } from '../runs.ts';
+import { print, ProgressLine } from './output.ts';
 
-/** Prints each part of {@link explainedOutcome} as soon as it is ready. */
+/**
+ * Prints each part of {@link explainedOutcome} as soon as it is ready. A failure is shrunk first if
+ * the command has the option `--no-shrink`, and the user has not given it.
+ */
 export async function printExplainedOutcome(
-  ...args: Parameters<typeof explainedOutcome>
+  runs: Runs,
+  report: JobReport,
+  options: Omit<OutcomeOptions, 'width'> = {},
 ): Promise<void> {
-  for await (const text of explainedOutcome(...args)) print(text);
+  const status = new ProgressLine();
+  const shrinking: Shrinking = {
+    interrupted: runs.interrupted,
+    runAfterInterrupt: (job) => Runs.runOnce(runs.scenario, runs.options, job),
+    seen: ({ size }) => status.show(`Shrinking (Ctrl-C stops): ${sizeText(size)}`),
+  };
+  const all = runs.options.shrink === true ? { ...options, shrinking } : options;
+  for await (const text of explainedOutcome(runs, report, all)) {
+    status.stop();
+    print(text);
+  }
 }

@@ -34,6 +34,8 @@ export class Exchanges {
   private readonly messages: Messages;
   /** The exchanges by the record of their request's arrival, and of their reply's send. */
   private readonly byRecord = new Map<TraceRecord | undefined, Exchange>();
+  /** For each type of reply that occurs, the links on which one matches no known request. */
+  private readonly strayReplies = new Map<string, Set<string>>();
 
   constructor(past: Past) {
     this.past = past;
@@ -70,6 +72,8 @@ export class Exchanges {
       // A replicated service replies after other events, so the causes may not lead to the request.
       const causes = this.causesOf(event).flatMap((one) => this.byRecord.get(one) ?? []);
       const exchange = open.size === 1 ? [...open][0] : causes.find((one) => open.has(one));
+      const stray = this.strayReplies.get(label) ?? new Set();
+      this.strayReplies.set(label, exchange === undefined ? stray.add(`${to} ${from}`) : stray);
       if (exchange === undefined) continue;
       exchange.reply = record;
       this.byRecord.set(record, exchange);
@@ -86,6 +90,19 @@ export class Exchanges {
 
   isReplyLost({ reply }: Exchange): boolean {
     return reply !== undefined && this.messages.end(reply)?.kind === 'lost';
+  }
+
+  /** Returns true if no reply was sent to a request, although others of its type get one. */
+  isUnanswered({ request: { from, to, label }, reply }: Exchange): boolean {
+    return (
+      reply === undefined && this.strayReplies.get(label + REPLY)?.has(`${from} ${to}`) === false
+    );
+  }
+
+  /** Returns what is unusual about the arrival of a reply, such as `after 812 ms`, or `''`. */
+  remarksOnReply({ reply }: Exchange): string {
+    const end = reply && this.messages.end(reply);
+    return end === undefined ? '' : this.messages.remarks(end);
   }
 
   /** Returns true if the reply has reached the sender by the end of an event. */

@@ -1,5 +1,5 @@
-/** The facts from which the timeline of a failure is chosen. */
-import type { SubjectEntry, SubjectParts } from '../../harness/judge/subject.ts';
+/** The facts of which the timeline of a failure consists. */
+import type { SubjectParts } from '../../harness/judge/subject.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 
 export interface Fact {
@@ -14,32 +14,31 @@ export interface Fact {
   readonly sender?: string | undefined;
   /** The time at which the reply that a request's text shows was sent, in µs. */
   readonly repliedUs?: number | undefined;
-  /** Facts of one kind differ only in their details, so the latest ones can stand for the rest. */
-  readonly kind: string;
   /** The fields, lists and files that a change has touched, or only those that have the subject. */
   readonly places?: readonly string[];
   /** True if the fact contains data of the failure's subject, or is part of a failing operation. */
   readonly isAboutSubject?: boolean;
-  /** True for a change of which a part was written to a disk. */
-  readonly isSaved?: boolean;
-  /** True for a change that a node has published as it restarted. */
-  readonly isAtRestart?: boolean;
-  /** The nodes that a fault has crashed. */
-  readonly crashed?: readonly string[];
-  /** True if the fact results from a request about other data, such as another key. */
-  readonly isAboutOther?: boolean;
-  /** True for a request that is repeated for each shard, so that one line stands for all. */
-  readonly isOneOfMany?: boolean;
-  /** True for a request of a type that the subject names. */
-  readonly isNamed?: boolean;
   /** True if the failed check has named the fact itself, or has failed in it. */
   readonly isCited?: boolean;
-  /** True if a message was lost, or a value was removed, replaced in a list, or lowered. */
-  readonly isLoss?: boolean;
+  /**
+   * True for a message between servers that was on time, and changed no published or saved state.
+   */
+  readonly isQuiet?: boolean;
+  /** Undefined if the fact is never folded. */
+  readonly repeats?: Repeats;
   /** Returns the fact in about `room` characters. */
   text(room: number): string;
   /** Describes what led to the fact in about `room` characters, or as briefly as possible. */
   cause?(room: number): string;
+}
+
+/** Says which later facts can be counted on the line of a fact. */
+export interface Repeats {
+  /** Names the facts that are compared with each other, such as the requests on one link. */
+  readonly series: string;
+  isRepeatedBy(next: Fact): boolean;
+  /** Default: `3 times`. */
+  readonly countText?: (count: number) => string;
 }
 
 /** The part of a run that precedes its failure. */
@@ -54,20 +53,17 @@ export interface Past {
   readonly isStall: boolean;
   /** Returns true for a message type, file or field of a layer that the timeline leaves out. */
   isHidden(name: string): boolean;
-  /** See {@link Pack.relatedFields}. */
-  readonly relatedFields: readonly string[];
+  /**
+   * Returns the data of the subject that a fact of these nodes can be about. Every node has its own
+   * indexes and terms, so a number counts only on the nodes that the subject names.
+   */
+  dataFor(nodes: readonly (string | undefined)[]): SubjectParts['data'];
+  /** Returns true if a value in a fact of these nodes contains data of the subject. */
+  readonly mentions: (value: unknown, nodes: readonly (string | undefined)[]) => boolean;
   /** See {@link Pack.operationNames}. */
   readonly operationNames: Readonly<Record<string, string>>;
   /** Formats a value in about `room` characters, and prefers the parts that have the subject. */
   quote(value: unknown, room: number): string;
-}
-
-/** With at most this many faults in a run, the timeline has room for the effect of each. */
-export const FEW_FAULTS = 4;
-
-/** Returns the part of a fact's kind that says which data of the subject it contains. */
-export function kindOfMentions(mentions: readonly SubjectEntry[]): string {
-  return [...new Set(mentions.map((entry) => entry.join('=')))].toSorted().join();
 }
 
 export function byTime(a: Fact, b: Fact): number {

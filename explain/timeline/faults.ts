@@ -1,11 +1,8 @@
 /** Describes the faults, crashes and disk errors of a run. */
 import { groupBy } from '../../harness/group-by.ts';
 import type { TraceRecord } from '../../sim/index.ts';
-import { blocksOf } from '../trace/cuts.ts';
 import { faultSpans } from '../trace/fault-spans.ts';
-import { FEW_FAULTS, timeText, type Fact, type Past } from './fact.ts';
-
-const OUTAGES: ReadonlySet<string> = new Set(['crash', 'cut', 'partition']);
+import { timeText, type Fact, type Past } from './fact.ts';
 
 export function faultFacts({ records }: Past): Fact[] {
   const spans = faultSpans(records);
@@ -14,10 +11,9 @@ export function faultFacts({ records }: Past): Fact[] {
     .filter(({ action }) => !action.kind.startsWith('crash'))
     .map(({ id, text, fromUs, untilUs, action, nodes }) => {
       const start = starts.find(({ label, timeUs }) => label === id && timeUs === fromUs)!;
-      if (action.kind === 'reset')
-        return faultAt(start, resetText(start, nodes, records) ?? text, 'fault');
+      if (action.kind === 'reset') return faultAt(start, resetText(start, nodes, records) ?? text);
       const end = untilUs === Infinity ? '' : `, until ${timeText(untilUs)}`;
-      return faultAt(start, text + end, OUTAGES.has(action.kind) ? 'outage' : 'fault');
+      return faultAt(start, text + end);
     });
   const errors = records.flatMap((record) => {
     const { kind, node, label, payload } = record;
@@ -27,7 +23,7 @@ export function faultFacts({ records }: Past): Fact[] {
     };
     return call === undefined
       ? []
-      : [faultAt(record, `${call} of ${file} fails on ${node} with ${label}`, 'error')];
+      : [faultAt(record, `${call} of ${file} fails on ${node} with ${label}`)];
   });
   return [...lasting, ...crashFacts(records), ...errors];
 }
@@ -48,21 +44,6 @@ function resetText(
   return ends.length === 0 ? undefined : `reset the connection between ${ends.join(', ')}`;
 }
 
-/**
- * Returns a test for whether a message was lost while its link was cut, or one end was down. The
- * test is always false in a run with few faults, whose losses are worth a line.
- */
-export function outageTest(records: readonly TraceRecord[]): (lost: TraceRecord) => boolean {
-  const spans = faultSpans(records);
-  if (spans.length <= FEW_FAULTS) return () => false;
-  return ({ timeUs, from = '', to = '', label }) =>
-    spans.some(({ fromUs, untilUs, nodes, action }) => {
-      if (timeUs < fromUs || timeUs > untilUs) return false;
-      if (action.kind === 'crash') return nodes.has(from) || nodes.has(to);
-      return blocksOf(action, label)?.(from, to) === true;
-    });
-}
-
 /** Returns the nodes whose disk a fault's record wipes. */
 export function wipedBy({ kind, payload }: TraceRecord): string[] {
   const { wipe, node = [] } = (kind === 'fault' ? (payload ?? {}) : {}) as {
@@ -72,9 +53,9 @@ export function wipedBy({ kind, payload }: TraceRecord): string[] {
   return wipe === true ? [node].flat() : [];
 }
 
-function faultAt(record: TraceRecord, text: string, kind: 'outage' | 'fault' | 'error'): Fact {
+function faultAt(record: TraceRecord, text: string): Fact {
   const { event, timeUs } = record;
-  return { type: 'fault', record, event, timeUs, nodes: [], kind, text: () => text };
+  return { type: 'fault', record, event, timeUs, nodes: [], text: () => text };
 }
 
 /** Returns one fact for the nodes that crash at the same time, and restart at the same time. */
@@ -95,6 +76,6 @@ function crashFacts(records: readonly TraceRecord[]): Fact[] {
     // A process that an uncaught error has ended is listed under its own name, and not as a fault.
     const isInjected = crash.label === 'crash';
     const text = `${isInjected ? `crash ${nodes.join(' ')}` : crash.label}${end}`;
-    return { ...faultAt(crash, text, 'outage'), nodes: isInjected ? [] : nodes, crashed: nodes };
+    return { ...faultAt(crash, text), nodes: isInjected ? [] : nodes };
   });
 }

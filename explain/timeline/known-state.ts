@@ -22,12 +22,10 @@ export interface StateEntry {
 export class NodeState {
   isDown = false;
   /** The published fields. A crash leaves them, so that a restart can be compared with them. */
-  readonly fields: Record<string, unknown> = {};
+  readonly fields: Map<string, unknown> = new Map();
   /** The fields that the running incarnation has published. */
   readonly current: Set<string> = new Set();
   readonly files: Map<string, File> = new Map();
-  /** The names of the files that were ever read. */
-  readonly readFiles: Set<string> = new Set();
   /** The names of the files whose content a fault has changed. */
   readonly damagedFiles: Set<string> = new Set();
   /** For each field of the files, the names of the files that have ever had it. */
@@ -36,7 +34,7 @@ export class NodeState {
   /** Returns the published fields and the saved ones. A field that is both appears once. */
   entries(): StateEntry[] {
     const published = [...this.current].map((name) => ({
-      ...{ name, path: [name], value: this.fields[name], isOnDisk: false },
+      ...{ name, path: [name], value: this.fields.get(name), isOnDisk: false },
     }));
     const partsOf = (path: Path, value: unknown): StateEntry[] =>
       isRecord(value) &&
@@ -49,7 +47,7 @@ export class NodeState {
       .flatMap(([file, { value }]) => partsOf([file], value))
       .filter(({ path, value }) => {
         const name = String(path.at(-1));
-        return !this.current.has(name) || !isEqual(value, this.fields[name]);
+        return !this.current.has(name) || !isEqual(value, this.fields.get(name));
       });
     return [...published, ...saved];
   }

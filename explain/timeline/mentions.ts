@@ -2,7 +2,6 @@
 import { countMentions, type SubjectEntry } from '../../harness/judge/subject.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { isComposite } from '../../harness/decoded.ts';
-import type { Past } from './fact.ts';
 import type { Difference } from './differences.ts';
 
 /** Only this many parts of one value are searched. */
@@ -55,8 +54,17 @@ export function mentionsInChange(
   });
 }
 
+/** Matches a word that looks like the name of an item, such as `p1`, `order-14` or `58.w0.1`. */
+const ITEM_NAME = /(?<![\w.-])(?=[\w.-]*[a-z])(?=[\w.-]*\d)\w[\w.-]*\w/gi;
+
+/** Returns the items that a failure's message names, for a check that has no subject. */
+export function itemsIn(message: string, nodes: ReadonlySet<unknown>): SubjectEntry[] {
+  const names = [...new Set(message.split('\n')[0]!.match(ITEM_NAME))];
+  return names.filter((name) => !nodes.has(name)).map((name) => ['value', name]);
+}
+
 /**
- * Returns the entries by which facts about a subject can be recognized. A version or a short value
+ * Returns the entries by which facts about a subject can be recognized. A version or a value
  * belongs to its key, and other keys have the same one by chance.
  */
 export function distinctiveData(
@@ -67,20 +75,8 @@ export function distinctiveData(
   return data.filter(
     ([name, value]) =>
       [...relatedFields, 'key'].includes(name) ||
-      (typeof value === 'string' && value.length >= EMBEDDED_MIN),
+      (typeof value === 'string' && value.length >= EMBEDDED_MIN && /\d/.test(value)),
   );
-}
-
-/** Returns true if a request is for other data than the subject, such as another key or shard. */
-export function isAboutOther(
-  { subject: { data }, relatedFields }: Past,
-  request: unknown,
-): boolean {
-  const own = data.filter(([name]) => isComposite(request) && request[name] !== undefined);
-  const related = own.filter(([name]) => relatedFields.includes(name));
-  if (related.length > 0) return mentionsIn(related, request).length === 0;
-  const hasString = own.some(([, value]) => typeof value === 'string');
-  return hasString && mentionsIn(data, request).length === 0;
 }
 
 /** Returns true if a request is for a key of the subject. */

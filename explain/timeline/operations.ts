@@ -5,7 +5,7 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import type { StoryLine } from '../../harness/judge/verdict.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
-import { fitting, kindOfMentions, timeText, type Fact, type Past } from './fact.ts';
+import { fitting, timeText, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
 import { isEqual } from './differences.ts';
 import { callText, operationName } from '../../harness/value-text.ts';
@@ -38,6 +38,7 @@ export function operationsOf(
   const unmatched = new Set(story);
   const attempts = new Map<Exchange, number>();
   const covered = new Set<Exchange>();
+  const contents = new Map<Fact, unknown>();
   const facts = history.flatMap((line): Fact[] => {
     const { client, input, output, invokedUs, completedUs } = line;
     const told = story.find(
@@ -51,7 +52,7 @@ export function operationsOf(
     const end = hasReturned ? line.event! : Infinity;
     // A client that calls again has given up, or runs several operations at once.
     const nextCall = nextCalls.get(line) ?? Infinity;
-    const mentions = mentionsIn(subject.data, hasReturned ? [input, output] : input);
+    const mentions = mentionsIn(past.dataFor([client]), hasReturned ? [input, output] : input);
     const isFailing =
       told?.isCulprit === true ||
       subject.events.includes(line.event ?? -1) ||
@@ -61,29 +62,29 @@ export function operationsOf(
         subject.nodes.includes(client));
     const isCited = isFailing || told !== undefined;
     const own = between(bySender.get(client) ?? [], called, Math.min(end, nextCall));
-    const isEcho = ({ reply }: Exchange): boolean => hasReturned && isEqual(reply?.payload, output);
+    const isEcho = (one: Exchange): boolean =>
+      hasReturned && exchanges.isAnsweredBy(one, end) && isEqual(one.reply?.payload, output);
     const isPlain = own.length === 1 && own[0]!.reply !== undefined && hasReturned;
-    // Of the many operations in progress, only those that write a value of the subject matter.
-    const hasValue = mentions.some(([name]) => name === 'value');
-    const isAside = subject.data.length > 0 && !hasValue && !past.isStall;
     for (const one of own) {
       if (isFailing && !isPlain) attempts.set(one, end);
-      else if (isPlain || isAside || isEcho(one)) covered.add(one);
+      else if (isPlain || isEcho(one)) covered.add(one);
     }
-    if (!hasReturned && !isCited && !hasValue && !past.isStall) return [];
     const repliers = own.filter((one) => hasSeveralServers && exchanges.isAnsweredBy(one, end));
     const fact: Fact = {
       ...{ type: 'operation', nodes: [client], event: hasReturned ? line.event! : called, isCited },
       timeUs: hasReturned ? completedUs! : invokedUs,
-      kind: `${operationName(input) ?? ''} ${hasReturned} ${kindOfMentions(mentions)}`,
       isAboutSubject: mentions.length > 0,
-      isLoss: !hasReturned,
+      repeats: {
+        series: `operation ${client}`,
+        isRepeatedBy: (next) => isEqual(contents.get(next), contents.get(fact)),
+      },
       // Only a model can describe an operation that has no name.
       text: (room) =>
         (operationName(input) === undefined ? told?.text : undefined) ??
         fitting(room, (left) => operationText(past, line, hasReturned, left)),
       cause: (room) => (hasReturned ? timingText(line, repliers, room) : ''),
     };
+    contents.set(fact, [input, hasReturned && [line.status, output]]);
     return [fact];
   });
   const others = [...unmatched].map((told) => storyFact(past, told));
@@ -110,7 +111,6 @@ function storyFact({ records }: Past, { timeUs, who, text }: StoryLine): Fact {
     event,
     timeUs,
     nodes: [who],
-    kind: '',
     isCited: true,
     text: () => text,
   };

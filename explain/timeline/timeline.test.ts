@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World, type Env, type FaultAction, type Subject } from '../../sim/index.ts';
-import { failureTimelineLines } from '../../report/text/failure-timeline.ts';
+import { sum } from '../../harness/sum.ts';
+import { failureTimelineLines, type TimelineOptions } from '../../report/text/failure-timeline.ts';
 import { failureTimeline, type TracedFailure } from './timeline.ts';
-import { decoded } from '../../harness/decoded.ts';
-import { differences } from './differences.ts';
 
-interface Setting extends Pick<TracedFailure, 'focus'> {
+interface Setting extends Pick<TracedFailure, 'focus'>, TimelineOptions {
+  readonly reason?: string;
   readonly disk?: string;
   readonly method?: string;
   readonly subject?: Subject;
@@ -22,8 +22,9 @@ interface Setting extends Pick<TracedFailure, 'focus'> {
 async function timelineOf(
   put: (env: Env, args: never) => unknown,
   requests: readonly unknown[],
-  { focus, crashMs, disk = 'perfect', method = 'put', faults = [], ...failure }: Setting = {},
+  setting: Setting = {},
 ): Promise<string[]> {
+  const { focus, crashMs, disk = 'perfect', method = 'put', faults = [], ...failure } = setting;
   const trace = new Trace();
   const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan', disk, faults } });
   world.addNode('s', (env) => env.serve({ put: (args: never) => put(env, args) }));
@@ -40,7 +41,7 @@ async function timelineOf(
   }
   await world.run({ untilMs: 10_000 });
   const result = { verdict: 'violation', ...failure } as RunResult;
-  const lines = failureTimelineLines({ result, focus, trace: trace.toColumns() }, 100);
+  const lines = failureTimelineLines({ result, focus, trace: trace.toColumns() }, 100, setting);
   return lines.map((line) =>
     stripVTControlCharacters(line)
       .replace(/^ +(\d\.\d{3} +)?/, '')
@@ -70,30 +71,100 @@ test('shows what was written, what a crash lost, and the final state', async () 
   ]);
 });
 
-test('a stall is not explained by a lost request if a later one has arrived', async () => {
-  const requests = Array.from({ length: 12 }, (_, i) => ({ key: `k${i}` }));
-  const faults: FaultAction[] = [{ id: 'f', kind: 'loss', ppm: 500_000, atMs: 0, untilMs: 100 }];
-  const losses = async (kind: RunResult['class']): Promise<string[]> =>
-    (await timelineOf(() => 'ok', requests, { faults, class: kind })).filter((line) =>
-      line.includes(' lost)'),
-    );
+const keyed = (count: number): { key: string }[] =>
+  Array.from({ length: count }, (_, i) => ({ key: `k${i}` }));
 
-  expect(await losses('safety')).not.toEqual([]);
-  expect(await losses('liveness')).toEqual([]);
-});
-
-test('a subject selects its changes and its refused requests from many others', async () => {
-  const keys = ['early', ...Array.from({ length: 40 }, (_, i) => `k${i}`)];
-  const requests = [{ key: 'early', isRefused: true }, ...keys.map((key) => ({ key }))];
+test('a small run is shown whole, and the lines about the subject are marked', async () => {
+  const requests = [{ key: 'k1', isRefused: true }, ...keyed(60)];
   const put = (env: Env, args: { isRefused?: true }): unknown =>
     args.isRefused ? 'no' : append(env, args);
-  const lines = await timelineOf(put, requests, { subject: { key: 'early' } });
+  const lines = await timelineOf(put, requests, { subject: { key: 'k1' } });
 
-  expect(lines.slice(1, -2)).toEqual([
-    's put {key:early isRefused:true} -> no <- c',
-    's disk log[0] = {key:early} <- put {key:early} from c',
+  expect(lines.filter((line) => line.includes('disk log['))).toHaveLength(60);
+  expect(lines.filter((line) => line.startsWith('*'))).toEqual([
+    '* s put {key:k1 isRefused:true} -> no <- c',
+    '* s disk log[1] = {key:k1} <- put {key:k1} from c',
   ]);
-  expect((await timelineOf(put, requests)).join()).not.toContain('= {key:early}');
+});
+
+test('a check without a subject marks the items that its message names', async () => {
+  const lines = await timelineOf(append, keyed(5), { reason: 'the log lacks k3' });
+
+  expect(lines.filter((line) => line.startsWith('*'))).toEqual([
+    '* s disk log[3] = {key:k3} <- put {key:k3} from c',
+  ]);
+});
+
+test('a long run has its gaps in their places, and they account for every line', async () => {
+  const setting = { subject: { key: 'k50' }, crashMs: 1000 };
+  const lines = await timelineOf(append, keyed(200), setting);
+  const whole = await timelineOf(append, keyed(200), { ...setting, maxLines: Infinity });
+
+  const steps = lines.slice(1, -2);
+  const gaps = steps.flatMap((line) => /^\.\.\. (\d+) lines are left out$/.exec(line)?.[1] ?? []);
+  expect(steps).toHaveLength(40);
+  expect(steps.slice(0, 4)).toEqual([
+    '... 50 lines are left out',
+    '* s disk log[50] = {key:k50} <- put {key:k50} from c',
+    expect.stringMatching(/^\.\.\. \d+ lines/),
+    expect.stringMatching(/^fault crash s/),
+  ]);
+  expect(steps.length - gaps.length + sum(gaps, Number)).toBe(whole.length - 3);
+  expect(whole.join()).not.toContain('left out');
+});
+
+test.each([true, false])('only a shrunk run shows all faults (shrunk: %s)', async (isShrunk) => {
+  const faults = Array.from({ length: 60 }, (_, i): FaultAction => {
+    const times = { atMs: 20 * i + 1, untilMs: 20 * i + 2 };
+    return { id: `f${i}`, kind: 'disk-slow', node: 's', extraMs: [1, 1], ...times };
+  });
+  const lines = await timelineOf(append, keyed(200), { faults, isShrunk });
+
+  const shown = lines.filter((line) => line.startsWith('fault')).length;
+  const inGaps = lines.flatMap((line) => /with (\d+) faults?$/.exec(line)?.[1] ?? []);
+  expect(shown === 60).toBe(isShrunk);
+  expect(shown + sum(inGaps, Number)).toBe(60);
+});
+
+test('repeated requests are counted, and one that differs keeps its line', async () => {
+  const lines = await timelineOf((_, n) => n, [1, 1, 1, 2, 1, 1]);
+
+  expect(lines.slice(1)).toEqual([
+    expect.stringMatching(/^s put 1 -> 1 <- c, 3 times until 0\.03\d$/),
+    's put 2 -> 2 <- c',
+    expect.stringMatching(/^s put 1 -> 1 <- c, 2 times until 0\.06\d$/),
+  ]);
+});
+
+test('a burst of steps that only raise a counter shares a line', async () => {
+  const put = async (env: Env): Promise<void> => {
+    for (const length of [1, 2, 3, 4, 2, 3]) {
+      env.show({ length });
+      await env.sleep(0.1);
+    }
+  };
+  const texts = (await timelineOf(put, [null])).slice(1, -2).map((line) => line.split(' <- ')[0]);
+
+  expect(texts).toEqual([
+    's length = 1',
+    's length: 1 -> 4',
+    's length: 4 -> 2',
+    's length: 2 -> 3',
+  ]);
+});
+
+test('what a node logs is shown, but a long run keeps only the end of it', async () => {
+  const log = (env: Env, { key }: { key: string }): void => {
+    for (const step of 'abcdefghij') env.log(`${step} of ${key}`);
+  };
+  const printed = async (count: number): Promise<string[]> =>
+    (await timelineOf(log, keyed(count))).filter((line) => / print/.test(line));
+
+  expect(await printed(3)).toHaveLength(30);
+  const long = await printed(30);
+  expect(long[0]).toBe('Timeline (seconds; only the last 20 printed lines):');
+  expect(long).toHaveLength(21);
+  expect(long.at(-1)).toBe('s prints "j of k29"');
 });
 
 test('a lower layer is left out, unless the subject has one of its names', async () => {
@@ -129,57 +200,6 @@ test('a deleted file is called that', async () => {
   );
 });
 
-test.each([
-  [1, ['b', 'c']],
-  [5, ['c']],
-])('with %i cuts, the lost messages to %s are listed', (cuts, receivers) => {
-  const trace = new Trace();
-  const at = { event: 1, cause: 1, timeUs: 0 };
-  const payload = { kind: 'cut', to: 'b', types: ['store'] };
-  for (let i = 0; i < cuts; i++)
-    trace.record({ ...at, kind: 'fault', label: `f${i}`, text: 'cut store of all > b', payload });
-  for (const to of ['b', 'c']) {
-    trace.record({ ...at, kind: 'start', node: to, label: 'start' });
-    trace.record({ ...at, kind: 'lost', node: 'a', from: 'a', to, label: 'store', n: 0 });
-  }
-  const { lines } = failureTimeline({ result: {} as RunResult, trace: trace.toColumns() });
-
-  const lost = lines.filter(({ text }) => text === 'store (request lost)');
-  expect(lost.flatMap(({ nodes }) => nodes).toSorted()).toEqual(receivers);
-});
-
-const counts = Array.from({ length: 40 }, (_, i) => i + 1);
-
-test('the write from which a node restarts is shown despite many later ones', async () => {
-  const save = ({ disk }: Env, count: number): void => disk.save('count', `${count}`);
-  const lines = await timelineOf(save, counts, { crashMs: 100 });
-
-  expect(lines[lines.findIndex((line) => line.includes('crash s')) - 1]).toContain('8 -> 9');
-  expect(lines.length).toBeLessThan(12);
-});
-
-test('only the changes that can have influenced the failing node are shown', async () => {
-  const trace = new Trace();
-  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan' } });
-  world.addNode('failing', (env) => env.serve({ put: () => env.show({ isWrong: true }) }));
-  for (const id of ['sender', 'bystander']) {
-    world.addNode(id, async (env) => {
-      await env.sleep(10);
-      env.show({ [`${id}Before`]: true });
-      await env.sleep(10);
-      if (id === 'sender') void env.call('failing', 'put', {});
-      await env.sleep(10);
-      env.show({ [`${id}After`]: true });
-    });
-  }
-  await world.run();
-  const result = { subject: { node: 'failing' } } as unknown as RunResult;
-
-  const { lines } = failureTimeline({ result, trace: trace.toColumns() });
-
-  expect(lines.map(({ text }) => text)).toEqual(['senderBefore = true', 'isWrong = true']);
-});
-
 test('an entry that only moves to another file is no change', async () => {
   const entry = { term: 1, command: 'x' };
   const put = (env: Env, step: number): void => {
@@ -188,16 +208,7 @@ test('an entry that only moves to another file is no change', async () => {
     env.disk.remove('log');
   };
 
-  expect((await timelineOf(put, [1, 2]))[2]).toBe('s disk term = 7 <- put 2 from c');
-});
-
-test('checksummed records, JSON in strings and saved maps are compared as data', () => {
-  const saved = (value: string): unknown =>
-    decoded(`0badc0de ${JSON.stringify({ state: JSON.stringify([['k', value]]) })}`);
-
-  expect(differences(saved('a'), saved('b'), [])).toEqual([
-    { path: ['state', 'k'], old: 'a', value: 'b' },
-  ]);
+  expect((await timelineOf(put, [1, 2]))[2]).toBe('s disk state.term = 7 <- put 2 from c');
 });
 
 test('equal changes share a line only if the first node has not changed again', async () => {
@@ -245,20 +256,6 @@ test.each([
   expect(lines.at(-1)).toMatchObject({ timeUs: 10_000, nodes: ['a', 'b'], cause });
 });
 
-test('a file that is never read is left out, unless only it has the subject', async () => {
-  const setting = { subject: { key: 'one' }, crashMs: 100 };
-  const logging = (isStored: boolean) => (env: Env, order: unknown) => {
-    env.disk.read('log');
-    append(env, isStored ? order : 'nothing');
-    env.disk.append('access', `${JSON.stringify(order)}\n`);
-  };
-
-  expect((await timelineOf(logging(true), [{ key: 'one' }], setting)).join()).not.toContain(
-    'access',
-  );
-  expect((await timelineOf(logging(false), [{ key: 'one' }], setting)).join()).toContain('access');
-});
-
 test('a change says whether it was saved, if its node crashes', async () => {
   const put = (env: Env, term: number): void => {
     env.show({ term });
@@ -271,23 +268,13 @@ test('a change says whether it was saved, if its node crashes', async () => {
   ]);
 });
 
-test('the changes that requests about another key have caused are left out', async () => {
-  const put = ({ disk }: Env, { key }: { key: string }): void => disk.save(key, '1');
-  const lines = await timelineOf(put, [{ key: 'one' }, { key: 'two' }], {
-    subject: { key: 'one' },
-  });
-
-  expect(lines.join()).toContain('disk one = 1');
-  expect(lines.join()).not.toContain('two = 1');
-});
-
-test("a change that a request for the subject's key has caused is shown", async () => {
+test("a change that a request for the subject's key has caused is marked", async () => {
   const put = ({ disk }: Env, { value }: { value: number }): void => disk.save('data', `${value}`);
-  const requests = [1, 2, 3, 4].map((value) => ({ key: 'k', value }));
+  const requests = [1, 2, 3, 4, 5, 6].map((value) => ({ key: value > 4 ? 'other' : 'k', value }));
 
   const lines = await timelineOf(put, requests, { subject: { key: 'k' } });
 
-  expect(lines.filter((line) => line.startsWith('s disk data'))).toHaveLength(4);
+  expect(lines.filter((line) => line.startsWith('* s disk data'))).toHaveLength(4);
 });
 
 test('a request shows the time of its reply if another line precedes that reply', async () => {
@@ -323,24 +310,48 @@ async function retryTimeline(subject: Subject): Promise<string[]> {
   return lines.map(({ nodes, text }) => `${nodes.join()} ${text}`);
 }
 
-test('all attempts of the failing operation are shown, but only the last of another', async () => {
+test('equal replies from several servers share a line', async () => {
   expect(await retryTimeline({ node: 'client', key: 'one' })).toEqual([
     'client calls put {key:one}',
-    'a put {key:one} -> elsewhere',
-    'b put {key:one} -> elsewhere',
-    'c put {key:one} -> ok',
-    'client isDone = true',
-  ]);
-  expect(await retryTimeline({ key: 'one' })).toEqual([
+    'a,b put {key:one} -> elsewhere',
     'c put {key:one} -> ok',
     'client isDone = true',
   ]);
 });
 
-test('every request of a type that the subject names is shown', async () => {
-  const lines = await timelineOf(() => 'ok', counts.slice(0, 8), { subject: { request: 'put' } });
+/** A server replies to each write of a client only when a replica has acknowledged it. */
+async function replicatedTimeline(writes: number): Promise<string[]> {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan' } });
+  world.addNode('replica', (env) =>
+    env.serve({ copy: (key: string) => void (env.show({ key }), env.call('s', 'ack', key)) }),
+  );
+  world.addNode('s', (env) => {
+    let acknowledged = (): void => {};
+    env.serve({
+      ack: () => acknowledged(),
+      put(key: string) {
+        env.show({ key });
+        void env.call('replica', 'copy', key);
+        return new Promise((resolve) => (acknowledged = () => resolve('ok')));
+      },
+    });
+  });
+  world.addNode('c', async (env) => {
+    for (const { key } of keyed(writes)) await env.call('s', 'put', key);
+  });
+  await world.run();
+  const result = { verdict: 'violation', subject: { key: 'k1' } } as unknown as RunResult;
+  const { lines, omissions } = failureTimeline({ result, trace: trace.toColumns() });
+  return [...omissions, ...lines.map(({ text }) => text).filter((text) => text.startsWith('ack'))];
+}
 
-  expect(lines.slice(1)).toEqual(counts.slice(0, 8).map((n) => `s put ${n} -> ok <- c`));
+test('messages that change nothing are left out only of a longer run, which says so', async () => {
+  expect(await replicatedTimeline(3)).toEqual(['ack k0', 'ack k1', 'ack k2']);
+  expect(await replicatedTimeline(15)).toEqual([
+    'without messages that changed no shown state',
+    'ack k1',
+  ]);
 });
 
 test('a misdirected write says where it has landed', async () => {
@@ -355,50 +366,4 @@ test('a misdirected write says where it has landed', async () => {
 
   expect(lines).toContain('s disk b = b-data (misdirected to a) <- put "b" from c');
   expect(lines.join()).not.toContain('b=b-data');
-});
-
-test("a request for the subject's file is shown if it never got a reply", async () => {
-  const put = ({ disk }: Env, { name, text }: { name: string; text?: string }): void =>
-    text === undefined ? undefined : disk.save(name, text);
-  const writes = [
-    { name: 'one', text: 'wanted' },
-    { name: 'two', text: 'other' },
-  ];
-  const faults: FaultAction[] = [{ id: 'f', kind: 'loss', ppm: 1_000_000, atMs: 0, untilMs: 9000 }];
-  const trace = new Trace();
-  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan', faults } });
-  world.addNode('s', (env) => writes.forEach((one) => put(env, one)));
-  world.addNode('c', async (env) => {
-    for (const { name } of writes) await env.call('s', 'fetch', { name });
-  });
-  await world.run();
-  const result = { subject: { value: 'wanted' } } as unknown as RunResult;
-
-  const { lines } = failureTimeline({ result, trace: trace.toColumns() });
-
-  expect(lines.map(({ text }) => text).filter((text) => text.startsWith('fetch'))).toEqual([
-    'fetch {name:one} (request lost)',
-  ]);
-});
-
-test('a stall shows the write from which a node has restarted', async () => {
-  const trace = new Trace();
-  const world = new World(1, { host: nodeHost(), trace });
-  world.addNode('s', async (env) => {
-    env.show({ count: env.disk.load('count', 0) });
-    if (env.incarnation === 1) env.disk.save('count', '7');
-    for (const name of 'abcdefghijklmnopqrstuvwxyz') {
-      await env.sleep(2);
-      env.show({ [name]: env.incarnation });
-    }
-  });
-  await world.run({ untilMs: 5 });
-  world.crash('s');
-  world.restart('s');
-  await world.run();
-  const result = { class: 'liveness' } as RunResult;
-
-  const { lines } = failureTimeline({ result, trace: trace.toColumns() });
-
-  expect(lines.map(({ text }) => text)).toContain('disk count = 7');
 });

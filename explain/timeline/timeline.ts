@@ -1,41 +1,34 @@
 /**
- * Chooses the few recorded facts that concern a failure, as a model checker shows a counterexample.
- * It needs only the trace, and knows no protocol.
+ * Tells the run that led to a failure, as a model checker shows a counterexample. It lists every
+ * fault, change of state, lost or late message, reply to a client and printed line, and marks those
+ * that mention the check's subject. It needs only the trace, and knows no protocol.
  */
 import type { HistoryLine } from '../../harness/define/history.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../sim/index.ts';
+import { changeFacts } from './change-facts.ts';
 import { Changes } from './changes.ts';
 import { Exchanges } from './exchanges.ts';
-import { byTime, timeText, type Fact, type Past } from './fact.ts';
+import { byTime, type Fact, type Past } from './fact.ts';
 import { faultFacts } from './faults.ts';
-import { distinctiveData, mentionsIn, relatedData } from './mentions.ts';
+import { withGaps } from './gaps.ts';
+import { linesOf, type TimelineLine } from './lines.ts';
+import { distinctiveData, itemsIn, mentionsIn, relatedData } from './mentions.ts';
 import { operationsOf } from './operations.ts';
 import { outputFacts } from './output.ts';
-import { byRelevance, nearestFaults } from './relevance.ts';
+import { foldRepeats } from './repeats.ts';
 import { requestFacts } from './requests.ts';
 import { statesOf, type TimelineState } from './states.ts';
 import { valueText } from '../../harness/value-text.ts';
 
-export interface TimelineLine {
-  /** The number of the event in the trace, or 0 if it is unknown. */
-  readonly event: number;
-  readonly timeUs: number;
-  /** Empty for a fault. */
-  readonly nodes: readonly string[];
-  readonly text: string;
-  /** The message, timer or restart that led to the line, or `''`. */
-  readonly cause: string;
-}
-
-export type { TimelineState };
+export type { TimelineLine, TimelineState };
 
 export interface FailureTimeline {
   /** In the order of time. */
   readonly lines: readonly TimelineLine[];
-  /** The number of faults before the failure that `lines` leaves out. */
-  readonly omittedFaults: number;
+  /** Phrases for the heading, which say what kinds of line are left out without a gap. */
+  readonly omissions: readonly string[];
   /** The time of the failure, and of `states`, in µs. */
   readonly endUs: number;
   /** The nodes that the failure is about come first. */
@@ -46,148 +39,130 @@ export interface FailureTimeline {
 
 /** A failed run with its trace. */
 export type TracedFailure = Pick<JobReport, 'result' | 'trace' | 'focus'> &
-  Partial<Pick<JobReport, 'history'>>;
+  Partial<Pick<JobReport, 'history' | 'limits'>>;
 
 export interface TimelineSize {
-  /** The maximum number of lines and states together. Default: 20. */
+  /**
+   * The maximum number of lines and states together, which may be `Infinity`. Default: a small run
+   * is shown whole, and a long one with gaps.
+   */
   readonly lines?: number | undefined;
   /** The number of characters for the nodes, the text and the cause of a line. Default: 86. */
   readonly room?: number | undefined;
+  /** True if no gap may contain a fault, because the run has been shrunk. Default: false. */
+  readonly showsAllFaults?: boolean | undefined;
 }
 
 /** To limit memory, messages and timers are read only from this many records before the failure. */
 const RECENT_RECORDS = 200_000;
 const TRANSIENT: ReadonlySet<Topic> = new Set(['network', 'timer']);
 
-const LINES_MAX = 16;
+/** A run with at most this many lines is small, and is shown whole. */
+const WHOLE_LINES = 100;
 
-/** The shares of the lines that faults and states can claim. */
-const FAULT_SHARE = 1 / 3;
-const STATE_SHARE = 1 / 4;
+/**
+ * The number of lines to which a long run is cut. A shorter timeline has its quiet messages too.
+ */
+const SCREEN_LINES = 40;
 
-/** A long cause leaves this many characters to the text. */
-const TEXT_MIN = 40;
+const STATE_LINES = 5;
+const OUTPUT_LINES = 20;
 
 /** A check fails in the handling of a message if that arrived at most this long ago, in µs. */
 const HANDLING_US = 50_000;
 
-/** Separates the text of a line from its cause. */
-export const ARROW = '  <- ';
-
-export function failureTimeline(
-  failure: TracedFailure,
-  { lines: maxLines = 20, room = 86 }: TimelineSize = {},
-): FailureTimeline {
+export function failureTimeline(failure: TracedFailure, size: TimelineSize = {}): FailureTimeline {
+  const { room = 86, showsAllFaults = false } = size;
   const past = pastOf(failure);
   const changes = new Changes(past);
-  const faults = faultFacts(past)
-    .filter(({ event }) => event <= past.lastEvent)
-    .toSorted(byTime);
-  const facts = byRelevance(factsOf(failure, past, changes), faults, past);
+  const all = factsOf(failure, past, changes);
   // A service without clients has no facts of its own, so those of the layer below are shown.
-  if (facts.length === 0 && failure.focus !== undefined)
-    return failureTimeline({ ...failure, focus: undefined }, { lines: maxLines, room });
-  const best = facts.slice(0, LINES_MAX);
-  const stateLines = Math.min(
-    statesOf(past, changes.states, best, room).length,
-    Math.floor(maxLines * STATE_SHARE),
-  );
-  const textRoom = room - Math.max(5, ...best.map(({ nodes }) => nodesText(nodes).length));
-  const lines = new Map<Fact, TimelineLine>();
-  let left = Math.min(LINES_MAX, maxLines - stateLines);
-  const take = (candidates: readonly Fact[], reserved: number): void => {
-    for (const fact of candidates) {
-      const line = lineOf(fact, textRoom);
-      const length = line.text.length + (line.cause === '' ? 0 : (ARROW + line.cause).length);
-      const height = length > textRoom && fact.type !== 'fault' ? 2 : 1;
-      if (height > left - reserved) break;
-      lines.set(fact, line);
-      left -= height;
-    }
-  };
-  const faultLines = Math.min(faults.length, Math.floor(left * FAULT_SHARE));
-  take(best, faultLines);
-  const chosen = [...lines.keys()];
-  take(nearestFaults(faults, chosen).slice(0, Math.max(faultLines, chosen.length)), 0);
-  const states = statesOf(past, changes.states, chosen, room);
-  const shown = [...lines.keys()].toSorted(
-    (a, b) => byTime(a, b) || orderOf(a, past) - orderOf(b, past),
-  );
-  const stateCount = maxLines - Math.min(LINES_MAX, maxLines - stateLines) + left;
+  if (all.every(({ type }) => type === 'fault') && failure.focus !== undefined)
+    return failureTimeline({ ...failure, focus: undefined }, size);
+  const maxStates = size.lines === undefined ? STATE_LINES : Math.floor(size.lines / 4);
+  const stateLines = Math.min(changes.states.size, maxStates);
+  const maxLines =
+    size.lines === undefined || size.lines === Infinity ? size.lines : size.lines - stateLines;
+  const { facts, omissions } = withoutRoutine(all, maxLines);
+  const rows =
+    facts.length <= (maxLines ?? WHOLE_LINES)
+      ? facts
+      : withGaps(facts, maxLines ?? SCREEN_LINES, showsAllFaults);
+  const shown = rows.filter((row): row is Fact => !Array.isArray(row));
+  const states = statesOf(past, changes.states, shown, room);
   return {
-    lines: shown.map((fact, i) => {
-      const above = shown[i - 1];
-      const isCauseAbove =
-        above?.type === 'request' && above.event === fact.event && above.nodes[0] === fact.nodes[0];
-      const line = withReplyTime(lines.get(fact)!, fact, shown[i + 1], textRoom);
-      return { ...line, ...(isCauseAbove && fact.type === 'change' && { cause: '' }) };
-    }),
-    omittedFaults: faults.length - (lines.size - chosen.length),
+    lines: linesOf(rows, room),
+    omissions,
     endUs: past.records.at(-1)?.timeUs ?? 0,
-    states: states.slice(0, stateCount),
-    omittedNodes: states.slice(stateCount).flatMap(({ nodes }) => nodes).length,
+    states: states.slice(0, maxStates),
+    omittedNodes: states.slice(maxStates).flatMap(({ nodes }) => nodes).length,
   };
 }
 
-/** Orders the facts of one event. A client's operation returns before it calls the next one. */
-function orderOf({ record, isLoss }: Fact, { records }: Past): number {
-  const position = record === undefined ? -1 : records.lastIndexOf(record);
-  return position === -1 ? records.length + Number(isLoss === true) : position;
+/**
+ * Folds the facts. If they are still many, leaves out the messages that had no visible effect, and
+ * then the earlier output of a program that prints much.
+ */
+function withoutRoutine(
+  all: readonly Fact[],
+  maxLines: number | undefined,
+): { facts: Fact[]; omissions: string[] } {
+  const omissions: string[] = [];
+  let facts = foldRepeats(all);
+  if (facts.length > (maxLines ?? SCREEN_LINES) && all.some(({ isQuiet }) => isQuiet)) {
+    facts = foldRepeats(all.filter(({ isQuiet }) => isQuiet !== true));
+    omissions.push('without messages that changed no shown state');
+  }
+  const early = new Set(facts.filter(({ type }) => type === 'output').slice(0, -OUTPUT_LINES));
+  if (facts.length > (maxLines ?? WHOLE_LINES) && early.size > 0) {
+    facts = facts.filter((fact) => !early.has(fact));
+    omissions.push(`only the last ${OUTPUT_LINES} printed lines`);
+  }
+  return { facts, omissions };
 }
 
-/** Returns the changes, requests and operations of a run, in the order of time. */
-function factsOf({ history = [], result }: TracedFailure, past: Past, changes: Changes): Fact[] {
+/** Returns the facts up to the failure, in the order of time. */
+function factsOf(failure: TracedFailure, past: Past, changes: Changes): Fact[] {
+  const { history = [], result } = failure;
   const exchanges = new Exchanges(past);
   const operations = operationsOf(past, history, result, exchanges);
   const cited = (past.isStall ? [] : past.subject.events).flatMap((event) => {
     const [cause, timeUs = 0] = [exchanges.causeOf(event), past.events.get(event)?.timeUs];
     return cause === undefined || timeUs - cause.timeUs > HANDLING_US ? [] : [exchanges.of(cause)];
   });
-  // The line of a change has its request as the cause, but lacks the request's reply.
-  const changing = changes.events().map((event) => exchanges.causeOf(event));
-  const covered = changing.filter((cause) => exchanges.of(cause)?.request === cause);
-  return [
-    ...changes.facts(exchanges, operations.attempts),
+  const changed = changeFacts(past, changes, exchanges, operations.attempts);
+  const facts = [
+    ...faultFacts(past),
+    ...changed,
     ...operations.facts,
-    ...outputFacts(past, result.reason),
+    ...outputFacts(past),
     ...requestFacts(past, exchanges, {
+      ...operations,
       cited: new Set(cited),
-      attempts: operations.attempts,
-      files: changes.filesOfSubject(),
-      covered: new Set([...operations.covered, ...covered.map((cause) => exchanges.of(cause))]),
+      changing: new Set(changes.events().map((event) => exchanges.of(exchanges.causeOf(event)))),
+      stateful: new Set(changed.flatMap(({ nodes }) => nodes)),
+      clients: clientsOf(failure, exchanges),
     }),
-  ].toSorted(byTime);
+  ];
+  // A client's operation has no record, and returns before the client calls the next one.
+  const positions = new Map(past.records.map((record, i) => [record, i]));
+  const positionOf = ({ record }: Fact): number => positions.get(record!) ?? positions.size;
+  return facts
+    .filter(({ event, isCited }) => event <= past.lastEvent || isCited === true)
+    .toSorted((a, b) => byTime(a, b) || positionOf(a) - positionOf(b));
 }
 
-/** The text gets its room first. A cited fact gets a second line if that shows it whole. */
-function lineOf(fact: Fact, room: number): TimelineLine {
-  const { event, timeUs, nodes } = fact;
-  const brief = fact.cause?.(0) ?? '';
-  const left = Math.max(TEXT_MIN, brief === '' ? room : room - (ARROW + brief).length);
-  const whole = fact.isCited === true ? fact.text(left + room - TEXT_MIN / 2) : '…';
-  const text = whole.includes('…') ? fact.text(left) : whole;
-  const cause = fact.cause?.(room - text.length - ARROW.length) ?? '';
-  return { event, timeUs, nodes, text, cause };
-}
-
-/** Adds the time of a request's reply to its line, if the next line precedes that reply. */
-function withReplyTime(
-  line: TimelineLine,
-  fact: Fact,
-  next: Fact | undefined,
-  room: number,
-): TimelineLine {
-  const { repliedUs = 0, timeUs } = fact;
-  if (next === undefined || next.timeUs >= repliedUs || repliedUs - timeUs < 1000) return line;
-  const cause = `${line.cause}, replied at ${timeText(repliedUs)}`;
-  const hasTwoLines = (line.text + ARROW + line.cause).length > room;
-  return hasTwoLines ? { ...line, cause } : lineOf({ ...fact, cause: () => cause }, room);
-}
-
-/** Names the nodes of a line, or only the first if they are many. */
-export function nodesText(nodes: readonly string[]): string {
-  const all = nodes.join(' ');
-  return all.length <= 11 || nodes.length === 1 ? all : `${nodes[0]} +${nodes.length - 1}`;
+/** Returns the scenario's clients, and the other nodes that send requests but receive none. */
+function clientsOf(
+  { history = [], limits }: TracedFailure,
+  { all }: Exchanges,
+): Set<string | undefined> {
+  const servers = new Set(all.map(({ request }) => request.to));
+  return new Set([
+    ...history.map(({ client }) => client),
+    ...(limits?.nodes ?? []).filter(({ isClient }) => isClient).map(({ id }) => id),
+    ...all.map(({ request }) => request.from).filter((node) => !servers.has(node)),
+  ]);
 }
 
 function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Past {
@@ -208,9 +183,13 @@ function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Pas
     if (isRecent || !TRANSIENT.has(topicOf(record.kind))) records.push(record);
   }
   const named = { event: result.event ?? [], ...result.subject };
-  const subject = partsOfSubject(named, new Set(records.map(({ node }) => node)));
+  const nodes = new Set(records.map(({ node }) => node));
+  const subject = partsOfSubject(named, nodes);
   const { relatedFields = [] } = focus;
-  const own = distinctiveData(subject.data, relatedFields);
+  const isGuessed = subject.data.length === 0 && result.verdict === 'violation';
+  const own = isGuessed
+    ? itemsIn(result.reason ?? '', nodes)
+    : distinctiveData(subject.data, relatedFields);
   const data = [...own, ...relatedData(records, own, relatedFields)];
   // An operation that has returned too late, or with too old a value, has not stalled.
   const hasReturned = (line: HistoryLine): boolean => line.event === citedEvent;
@@ -220,12 +199,18 @@ function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Pas
   const isHidden = (name: string): boolean => !isAboutLower && isLower(name);
   const weigh = (name: string, part: unknown): number =>
     isHidden(name) ? -1 : mentionsIn(data, part, name).length + Number(name === 'key');
+  const shared = data.filter(
+    ([name, value]) => typeof value === 'string' || relatedFields.includes(name),
+  );
+  const dataFor: Past['dataFor'] = (some) =>
+    subject.nodes.length === 0 || some.some((id) => subject.nodes.includes(id!)) ? data : shared;
   return {
     records,
     events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
     subject: { ...subject, data },
     isStall,
-    relatedFields,
+    dataFor,
+    mentions: (value, some) => mentionsIn(dataFor(some), value).length > 0,
     operationNames: focus.operationNames ?? {},
     lastEvent:
       isStall || toldUs >= 0 || subject.events.length === 0

@@ -41,12 +41,7 @@ export interface TestInvocation {
 /** How many bytes are saved from each end of an output that is longer than twice this size. */
 const SAVED_END_BYTES = 2 ** 25;
 
-/** A report fits in 40 lines of 100 columns, with its indentation, its title and Output. */
-const DETAIL_LINES = 38;
 const DETAIL_WIDTH = 94;
-
-/** The explanation gets this many lines even after a very long reason. */
-const MIN_CODE_LINES = 18;
 
 /** Returns true if a run failed or was inconclusive. */
 export function isUnsuccessful({ status }: SeedOutcome): boolean {
@@ -230,20 +225,13 @@ export class FailureRecorder {
       ...invariantNotes(traced).flatMap(wrapDetail),
       ...(isSaved ? [`View: npx faultlab view ${quoted(folder)}`] : []),
     ];
-    const used =
-      wrapDetail(reason).length +
-      [...head, ...tail, `Repeat: ${repro}`].flatMap(wrapCommand).length;
-    const room = Math.max(MIN_CODE_LINES, DETAIL_LINES - used);
     const files = traced.recording.files.map((file) => ({
       ...file,
       path: this.shortPath(file.path),
     }));
     const recording = { ...traced.recording, files };
-    return [
-      ...head,
-      ...plainLines(explainedLines({ ...run, recording }, room, DETAIL_WIDTH + 3)),
-      ...tail,
-    ];
+    const options = { width: DETAIL_WIDTH + 3, folder: isSaved ? folder : undefined };
+    return [...head, ...plainLines(explainedLines({ ...run, recording }, options)), ...tail];
   }
 
   /** Names a file outside the working directory as the stacks do, relative to the labs. */

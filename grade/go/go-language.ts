@@ -24,8 +24,7 @@ import { wrapDetail } from './failure-report.ts';
 
 const NOT_COMPILED = 'the lab does not compile';
 
-/** The room that a screen of 30 by 100 has left after a failure's other lines and indentation. */
-const STORY_LINES = 21;
+/** The columns that a screen of 100 has left after a failure's indentation. */
 const STORY_WIDTH = 97;
 
 const MAX_CALLERS = 3;
@@ -96,8 +95,7 @@ export class GoLanguage implements Language {
     if (report?.plan === undefined) return undefined;
     // The reporter prints the innermost frame itself.
     const callers = plainLines(stackLines(failure.stack ?? '')).slice(1, 1 + MAX_CALLERS);
-    const room = STORY_LINES - callers.length;
-    const size = { maxLines: room, width: STORY_WIDTH };
+    const size = { width: STORY_WIDTH };
     // A scored grade prints hints and saves runs after its last test.
     if (this.job.isQuick !== true) {
       return [...callers, ...plainLines(await explanationOf(runs, report, size))];

@@ -2,7 +2,6 @@
 import pc from 'picocolors';
 import type { FailureKind } from '../grade-rows.ts';
 import { failureLine, failureTitle } from '../../report/failed-check.ts';
-import { quoted } from '../../report/shell-word.ts';
 import { counted, wrap } from '../../report/text/run.ts';
 
 /** The maximum number of kinds of failure that are listed without an explanation. */
@@ -14,14 +13,6 @@ const MAX_TESTS = 2;
 export function testNames(names: readonly string[]): string {
   const more = names.length > MAX_TESTS ? ` and ${names.length - MAX_TESTS} more` : '';
   return names.slice(0, MAX_TESTS).join(', ') + more;
-}
-
-/** Returns the lines that follow the report once its first failure has been shrunk. */
-export function shrunkText({ test, folder = '', faults, shrinkError }: FailureKind): string {
-  if (shrinkError !== undefined) return ` The failure was not shrunk: ${oneLine(shrinkError)}`;
-  const [before = 0, after = 0] = faults ?? [];
-  const size = after < before ? `${after} of its ${counted(before, 'fault')}` : 'fewer operations';
-  return ` ${test.name} also fails with ${size}:\n       npx faultlab view ${quoted(folder)}`;
 }
 
 /**

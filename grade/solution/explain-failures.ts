@@ -1,4 +1,4 @@
-/** Adds hints and explanations to the failures of a grade, as they were found. */
+/** Adds hints and explanations to the failures of a grade. */
 import { stripVTControlCharacters } from 'node:util';
 import type { FailureKind } from '../grade-rows.ts';
 import { hintToShow } from '../grading.ts';
@@ -11,6 +11,9 @@ import { packs } from '../../scenarios/loaded-packs.ts';
 import type { OpenTest } from '../run-test.ts';
 import { unlessClosed } from '../../harness/workers/node-workers.ts';
 import { explanationOf } from '../../report/text/node-explained-failure.ts';
+import { smallerRun, type Shrinking } from '../../report/text/node-smaller-run.ts';
+import type { Job, JobReport } from '../../harness/run/job.ts';
+import { isShrunkForReport } from '../../harness/shrink/shrink-run.ts';
 import { keptFolder } from '../class/kept.ts';
 import { handoutFor } from './handout.ts';
 import { runOptionsOf, type GradeHost, type GradeJob, type GradeListener } from './job.ts';
@@ -67,13 +70,53 @@ export async function explainFailures(
       job,
       interrupted,
       async (runs) => {
-        const lines = await explanationOf(runs, { result: kind.smallest });
-        const explained = { ...kind, explanation: lines.map(stripVTControlCharacters) };
-        return await saveFailure(runs, explained, job).catch(withError(explained));
+        const saved = await saveFailure(runs, kind, job).catch(withError(kind));
+        const shrinks = job.shrinks === true && isShrunkForReport(runs.info, kind.smallest);
+        if (shrinks) listener.onShrink?.(kind);
+        const runAfterInterrupt = (run: Job): Promise<JobReport | undefined> =>
+          runUninterrupted(host, kind, job, run);
+        return await explainFailure(
+          runs,
+          saved,
+          job,
+          shrinks ? { interrupted, runAfterInterrupt } : undefined,
+        );
       },
     );
   }
   return ordered;
+}
+
+async function explainFailure(
+  runs: OpenTest,
+  kind: FailureKind,
+  { isAdvised }: GradeJob,
+  shrinking: Shrinking | undefined,
+): Promise<FailureKind> {
+  const run = { result: kind.smallest };
+  const smaller = shrinking && (await smallerRun(runs, run, kind.folder, shrinking));
+  // The report of a class goes to a student, who does not have the saved runs.
+  const folder = isAdvised === true ? kind.folder : undefined;
+  const lines = await explanationOf(runs, run, { smaller, folder });
+  const explained = { ...kind, explanation: lines.map(stripVTControlCharacters) };
+  if (smaller === undefined) return explained;
+  const { before, after } = smaller.shrunk;
+  const shrunkReason = smaller.report.result.reason;
+  return { ...explained, shrunkReason, faults: [before.faults, after.faults] };
+}
+
+async function runUninterrupted(
+  host: GradeHost,
+  { file, test }: FailureKind,
+  job: GradeJob,
+  run: Job,
+): Promise<JobReport | undefined> {
+  const runner = host.newRunner(new AbortController().signal);
+  try {
+    return await (await runner.open(test.scenario, runOptionsOf(job, file, test))).run(run);
+  } finally {
+    await runner.close();
+  }
 }
 
 /** Adds advice to the first failure if it may come from one of the solution's earlier labs. */
@@ -104,7 +147,7 @@ export async function withLayerAdvice(
  * Opens the scenario of a failure, and returns the failure as `extend` has changed it. Never
  * throws, because the score is already known.
  */
-export async function withRunsOf(
+async function withRunsOf(
   host: GradeHost,
   kind: FailureKind,
   job: GradeJob,
@@ -149,7 +192,7 @@ function suffixOf(settings: readonly string[]): string {
 }
 
 /** Returns the fields of a failure that describe its saved run. */
-export function savedRun(
+function savedRun(
   folder: string,
   { events, simMs, reason }: RunResult,
 ): Pick<FailureKind, 'folder' | 'fromMs' | 'shrunkReason'> {

@@ -4,9 +4,8 @@ import type { GradedTest } from '../grading.ts';
 import type { TestSelection } from '../plan.ts';
 import type { TestRun } from '../run-graded.ts';
 import type { CodeInfo } from '../../harness/run/job.ts';
-import type { GradeRow } from '../grade-rows.ts';
-import type { OpenTest, TestHost, TestOptions } from '../run-test.ts';
-import type { Failure, Shrunk } from '../../harness/shrink/shrink-plan.ts';
+import type { FailureKind, GradeRow } from '../grade-rows.ts';
+import type { TestHost, TestOptions } from '../run-test.ts';
 import { isUsage } from '../../harness/judge/usage-error.ts';
 import type { StoredFailure } from './stored-failures.ts';
 
@@ -30,6 +29,8 @@ export interface GradeJob extends TestSelection {
   readonly jobs: number | undefined;
   /** The number of different failures that are explained and saved. */
   readonly maxExplained: number;
+  /** True to shrink a failure before it is explained. Default: false. */
+  readonly shrinks?: boolean | undefined;
   /** True to repeat the first failure on the reference implementation of the earlier labs. */
   readonly isAdvised?: boolean;
   /** True for a quick grade, which has no score and limits the time for Faultlab's scenarios. */
@@ -74,13 +75,6 @@ export interface GradeHost {
     interrupted: AbortSignal,
     layers?: readonly string[],
   ): Promise<CodeInfo>;
-  /** Shrinks a failing plan. If interrupted, returns the smallest plan so far. */
-  shrink(
-    runs: OpenTest,
-    failure: Pick<Failure, 'plan' | 'failed'>,
-    maxRuns: number,
-    interrupted: AbortSignal,
-  ): Promise<Shrunk>;
 }
 
 /** The hooks of a reporter that a grade calls while it runs. */
@@ -98,6 +92,8 @@ export interface GradeListener {
   /** Called with the first lines of that row's details, while the others are being computed. */
   onFirstDetails?(lines: readonly string[]): void;
   onRow?(row: GradeRow): void;
+  /** Called before a failure is shrunk, which may take a few seconds. */
+  onShrink?(kind: FailureKind): void;
   /** Called with a description of each step that starts. */
   onStep?(step: string): void;
 }

@@ -130,6 +130,19 @@ export function writeTrace(
   return writeLines(join(folder, TRACE), header, trace, maxBytes);
 }
 
+/**
+ * Saves the plan of a smaller run next to the original one, which `latest` still names.
+ * @returns the file, or undefined if it could not be saved
+ */
+export function writeShrunkPlan(folder: string, plan: Plan): string | undefined {
+  const file = `${folder}/shrunk.json`;
+  const isSaved = trySaving(folder, () => {
+    prepareFolder(folder);
+    writeExport(file, [`${JSON.stringify(plan, undefined, 2)}\n`]);
+  });
+  return isSaved ? file : undefined;
+}
+
 /** Removes a file from an earlier run, which would be mistaken for part of this run. */
 function removeStale(file: string): void {
   orFileError(file, () => rmSync(file, { force: true }));

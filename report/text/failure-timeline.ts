@@ -2,22 +2,34 @@
 import pc from 'picocolors';
 import { describeThrown } from '../../sim/index.ts';
 import { timeText } from '../../explain/timeline/fact.ts';
+import { ARROW, nodesText } from '../../explain/timeline/lines.ts';
 import {
-  ARROW,
   failureTimeline,
-  nodesText,
+  type FailureTimeline,
   type TracedFailure,
 } from '../../explain/timeline/timeline.ts';
 import { clean, ellipsized, padded, splitLine, widthOf } from './fold.ts';
-import { counted } from './run.ts';
+import { counted, wrap } from './run.ts';
 
 const INDENT = '   ';
 
-/** The columns that the indentation and the spaces between the cells take. */
-const MARGIN = 7;
+/** The columns that the indentation, the mark and the spaces between the cells take. */
+const MARGIN = 8;
 
-/** The number of lines of a whole timeline, with its headings and the nodes' state. */
-export const TIMELINE_LINES = 22;
+/** The lines for the headings of the timeline and of the state. */
+const HEADINGS = 2;
+
+/** A line that needs more rows than this is cut. */
+const ROWS_MAX = 3;
+
+export interface TimelineOptions {
+  /** The number of lines, which may be `Infinity`. Default: a small run is shown whole. */
+  readonly maxLines?: number | undefined;
+  /** True if the run has been shrunk, so that each of its faults matters. Default: false. */
+  readonly isShrunk?: boolean | undefined;
+  /** The command that prints the whole timeline. It is shown if something is left out. */
+  readonly wholeCommand?: string | undefined;
+}
 
 /**
  * Returns the timeline and then the nodes' state as indented lines. Never throws, because the
@@ -26,47 +38,70 @@ export const TIMELINE_LINES = 22;
 export function failureTimelineLines(
   failure: TracedFailure,
   width: number,
-  maxLines: number = TIMELINE_LINES,
+  options: TimelineOptions = {},
 ): string[] {
+  const { maxLines, isShrunk, wholeCommand } = options;
+  if (maxLines !== undefined && maxLines <= HEADINGS) return [];
   try {
-    return formatted(failure, width, maxLines);
+    const seconds = timeText(failure.trace.numbers.timeUs.at(-1) ?? 0);
+    const timeline = failureTimeline(failure, {
+      lines: maxLines === undefined ? undefined : maxLines - HEADINGS,
+      room: width - MARGIN - seconds.length,
+      showsAllFaults: isShrunk,
+    });
+    const isPart = timeline.omissions.length > 0 || timeline.lines.some(({ isGap }) => isGap);
+    const more = isPart && wholeCommand !== undefined;
+    return [
+      ...stepLines(timeline, width),
+      ...(more ? [pc.dim(`${INDENT}All lines: ${wholeCommand}`)] : []),
+      ...stateLines(timeline, width),
+    ];
   } catch (error) {
     return [pc.yellow(`${INDENT}No timeline: internal error: ${describeThrown(error).message}.`)];
   }
 }
 
-function formatted(failure: TracedFailure, width: number, maxLines: number): string[] {
-  const seconds = timeText(failure.trace.numbers.timeUs.at(-1) ?? 0);
-  const size = { lines: maxLines - 2, room: width - MARGIN - seconds.length };
-  if (size.lines < 1) return [];
-  const {
-    lines,
-    omittedFaults,
-    endUs,
-    states: shown,
-    omittedNodes: others,
-  } = failureTimeline(failure, size);
-  const names = lines.map(({ nodes }) => clean(nodesText(nodes)) || 'fault');
-  const nameWidth = Math.max(0, ...names.map(widthOf));
-  const timeWidth = timeText(lines.at(-1)?.timeUs ?? 0).length;
-  const rows = lines.flatMap(({ timeUs, nodes, text, cause }, i) => {
-    const time = timeText(timeUs).padStart(timeWidth);
-    const start = `${INDENT}${time}  ${padded(names[i]!, nameWidth)}  `;
-    const rest = clean(cause === '' ? text : text + ARROW + cause);
-    if (nodes.length === 0) return pc.yellow(ellipsized(start + rest, width));
-    const [first, second] = splitLine(rest, width - widthOf(start));
-    const more = second === undefined ? [] : [' '.repeat(widthOf(start) + 2) + second];
-    return [start + first, ...more].map((row) => ellipsized(row, width));
+function stepLines({ lines, omissions }: FailureTimeline, width: number): string[] {
+  if (lines.length === 0) return [];
+  const names = lines.map(({ nodes, isGap }) =>
+    isGap === true ? '...' : clean(nodesText(nodes)) || 'fault',
+  );
+  const nameWidth = names.reduce((max, name) => Math.max(max, widthOf(name)), 0);
+  const timeWidth = timeText(lines.at(-1)!.timeUs).length;
+  const hasMarks = lines.some(({ isMarked }) => isMarked);
+  const rows = lines.flatMap(({ timeUs, nodes, text, cause, isMarked, isGap }, i) => {
+    const time = (isGap === true ? '' : timeText(timeUs)).padStart(timeWidth);
+    const mark = isMarked === true ? '* ' : hasMarks ? '  ' : ' ';
+    const start = `${INDENT}${time} ${mark}${padded(names[i]!, nameWidth)}  `;
+    const own = rowsOf(start, clean(cause === '' ? text : text + ARROW + cause), width);
+    if (isGap === true) return own.map(pc.dim);
+    return nodes.length === 0 ? own.map(pc.yellow) : own;
   });
-  const omitted = omittedFaults > 0 ? `; ${counted(omittedFaults, 'more fault')} not shown` : '';
-  const stateNames = shown.map(({ nodes }) => clean(nodesText(nodes)));
-  const stateWidth = Math.max(0, ...stateNames.map(widthOf));
-  const unlisted = others > 0 ? ` (${counted(others, 'more node')} not shown)` : '';
+  const notes = ['seconds', ...(hasMarks ? ['* is about the failed check'] : []), ...omissions];
+  return [...wrap(`Timeline (${notes.join('; ')}):`, INDENT, width).map(pc.dim), ...rows];
+}
+
+function rowsOf(start: string, text: string, width: number): string[] {
+  const rows: string[] = [];
+  for (let rest: string | undefined = text; rest !== undefined;) {
+    const indent = rows.length === 0 ? start : ' '.repeat(widthOf(start) + 2);
+    const [row, more]: readonly [string, (string | undefined)?] =
+      rows.length === ROWS_MAX - 1 ? [rest] : splitLine(rest, width - widthOf(indent));
+    rows.push(ellipsized(indent + row, width));
+    rest = more;
+  }
+  return rows;
+}
+
+function stateLines({ states, endUs, omittedNodes }: FailureTimeline, width: number): string[] {
+  if (states.length === 0) return [];
+  const names = states.map(({ nodes }) => clean(nodesText(nodes)));
+  const nameWidth = Math.max(...names.map(widthOf));
+  const unlisted = omittedNodes > 0 ? ` (${counted(omittedNodes, 'more node')} not shown)` : '';
   return [
-    ...(rows.length === 0 ? [] : [pc.dim(`${INDENT}Timeline (seconds${omitted}):`), ...rows]),
-    ...(shown.length === 0 ? [] : [pc.dim(`${INDENT}State at ${timeText(endUs)} s${unlisted}:`)]),
-    ...shown.map(({ text }, i) =>
-      ellipsized(`${INDENT}${padded(stateNames[i]!, stateWidth)}  ${clean(text)}`, width),
+    pc.dim(`${INDENT}State at ${timeText(endUs)} s${unlisted}:`),
+    ...states.map(({ text }, i) =>
+      ellipsized(`${INDENT}${padded(names[i]!, nameWidth)}  ${clean(text)}`, width),
     ),
   ];
 }

@@ -5,74 +5,58 @@ import { excerptWindow, mayHaveExcerpt, tryToExplain } from '../../explain/code/
 import type { Explanation } from '../../harness/record/explanation.ts';
 import { recordRun, type Repeatable } from '../../harness/record/record-run.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
-import type { Job, JobReport, TargetInfo } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/run/job.ts';
+import { isShrunkForReport, type Runs } from '../../harness/shrink/shrink-run.ts';
+import { quoted } from '../shell-word.ts';
 import { explanationLines } from './explanation.ts';
-import { failureTimelineLines, TIMELINE_LINES } from './failure-timeline.ts';
-import { failureFacts, outcomeText, type OutcomeOptions } from './outcome.ts';
+import { failureTimelineLines } from './failure-timeline.ts';
+import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.ts';
+import { hasTimeline, outcomeText, replayAllCommand, type OutcomeOptions } from './outcome.ts';
+import { smallerRunText } from './smaller-run.ts';
 import { failureFoot, failureHead, wrap } from './run.ts';
 import type { TracedFailure } from '../../explain/timeline/timeline.ts';
 import { Trace } from '../../sim/index.ts';
 import { textWidth } from './node-width.ts';
 
-/** A scenario and its code, in which a failed run can be repeated. */
-export interface Runs {
-  readonly info: TargetInfo;
-  /** Returns undefined if interrupted. */
-  run(job: Job): Promise<JobReport | undefined>;
-}
+/** The number of lines for the excerpt of the code. */
+const CODE_LINES = 16;
 
-/** A failure's whole report fits in this many lines. */
-const SCREEN_LINES = 40;
-
-/** The lines that the timeline leaves to the code, however long the headline is. */
-const CODE_LINES = 12;
-
-/** A run that has stopped at a broken rule needs less of a timeline, and more of its statement. */
-const RULE_CODE_LINES = 16;
-
-/** The usual number of lines for the stack of a call that has not returned. */
-const STACK_LINES = 4;
-
-function codeLinesFor(result: RunResult): number {
-  if (!mayHaveExcerpt(result)) return 0;
-  return result.rule === undefined ? CODE_LINES : RULE_CODE_LINES;
-}
-
-/** The lines for the empty ones and for the end of a report. */
-const FRAME_LINES = 6;
-
-/** The lines for the timeline and the code in a report that has its own headline. */
-const EXPLANATION_LINES = 32;
+/** If a report has a limit on its lines, the excerpt gets at most this share of them. */
+const CODE_SHARE = 0.4;
 
 /** A report shows the code of a longer run only on request, because recording it takes too long. */
 const MAX_RECORDED_EVENTS = { typescript: 50_000, go: 20_000 };
 
-/** A timeline gets this many lines even after a very long headline. */
-const TIMELINE_LINES_MIN = 8;
-
 /**
- * Yields the report of a run's outcome in parts. The timeline of a failure comes at once, and the
- * excerpt follows when the run has been repeated with its code recorded.
+ * Yields the report of a run's outcome in parts. The headline of a failure comes at once. The
+ * timeline follows when the run has been shrunk, and the excerpt when its code has been recorded.
  */
 export async function* explainedOutcome(
   runs: Runs,
   report: JobReport,
-  options: Omit<OutcomeOptions, 'width'> = {},
+  options: Omit<OutcomeOptions, 'width'> & { readonly shrinking?: Shrinking } = {},
 ): AsyncGenerator<string, void, void> {
   const [{ result }, width] = [report, textWidth()];
-  if (!isExplainable(runs, result)) return yield outcomeText(report, { ...options, width });
-  const foot = failureFoot(result, options.folder, width, options.notes);
-  const head = failureHead({ ...result, story: undefined }, width);
-  const left = SCREEN_LINES - FRAME_LINES - codeLinesFor(result) - head.length;
-  const facts = failureFacts(
-    report,
-    width,
-    Math.min(Math.max(left, TIMELINE_LINES_MIN), TIMELINE_LINES),
-  );
-  yield facts.join('\n');
-  const room = Math.max(CODE_LINES, SCREEN_LINES - facts.length - foot.length - 1);
-  const code = await codeLinesOf(runs, report, { maxLines: room, width });
-  yield [...code, ...(code.length > 0 ? [''] : []), ...foot].join('\n');
+  const { folder, notes = [], shrinking } = options;
+  const shrinks =
+    shrinking !== undefined && !isAsExpected(result) && isShrunkForReport(runs.info, result);
+  if (!shrinks && !(isExplainable(runs, result) && hasTimeline(report)))
+    yield outcomeText(report, { ...options, width });
+  else {
+    // The timeline has the operations that the check has listed.
+    const head = failureHead({ ...result, story: undefined }, width);
+    yield [...head, ...(shrinks ? [`   rerun    ${result.repro}`] : []), ''].join('\n');
+    const smaller = shrinks ? await smallerRun(runs, report, folder, shrinking) : undefined;
+    const timeline = timelineLines(report, smaller, { folder, width });
+    if (timeline.length > 0) yield [...timeline, ''].join('\n');
+    const code = await codeLinesOf(runs, smaller?.report ?? report, CODE_LINES, { width });
+    const original = smaller === undefined ? [] : ['The rest describes the original run.'];
+    const foot = failureFoot(shrinks ? { ...result, repro: '' } : result, folder, width, [
+      ...original,
+      ...notes,
+    ]);
+    yield [...code, ...(code.length > 0 ? [''] : []), ...foot].join('\n');
+  }
 }
 
 /** Repeats a failed run with a trace. Returns undefined if that does not work. */
@@ -88,14 +72,20 @@ export async function tracedRun(
 }
 
 interface ExplanationOptions {
-  /** With `Infinity`, the whole trail is shown. Default: the rest of a screen. */
+  /**
+   * With `Infinity`, the whole timeline and trail are shown. Default: a small run is shown whole.
+   */
   readonly maxLines?: number | undefined;
   /** The packages whose code the explanation follows too. Default: none. */
   readonly recordsPackages?: readonly string[] | undefined;
   /** True if the user has asked for the code, so that even a long run is recorded. */
   readonly isRequested?: boolean;
-  /** Receives the timeline before the code is recorded. It then leaves a fixed room to the code. */
+  /** Receives the timeline before the code is recorded. */
   readonly onTimeline?: (lines: readonly string[]) => void;
+  /** The run to explain instead of the original. Default: none. */
+  readonly smaller?: SmallerRun | undefined;
+  /** The folder of the saved run. Without it, the report names no commands. */
+  readonly folder?: string | undefined;
   readonly width?: number;
 }
 
@@ -105,29 +95,50 @@ export async function explanationOf(
   run: Repeatable | JobReport,
   options: ExplanationOptions = {},
 ): Promise<string[]> {
-  const { maxLines = EXPLANATION_LINES, width = textWidth() } = options;
+  const { maxLines, smaller } = options;
   if (!isFailure(run.result)) return [];
-  const traced = 'trace' in run && run.trace.level === 'full' ? run : await tracedRun(runs, run);
-  const codeRoom = Math.min(
-    maxLines,
-    Math.max(codeLinesFor(run.result), maxLines - TIMELINE_LINES - 1),
-  );
-  const reserved = run.result.class === 'liveness' ? STACK_LINES : codeLinesFor(run.result);
-  const early = options.onTimeline && timelineOf(traced, reserved, maxLines, width);
-  if (early !== undefined) options.onTimeline?.(early);
-  const code = await codeLinesOf(runs, run, { ...options, maxLines: codeRoom, width });
-  return joined(early ?? timelineOf(traced, code.length, maxLines, width), code);
+  const shown: Repeatable | JobReport = smaller?.report ?? run;
+  const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
+  const codeLines = codeLinesWithin(maxLines);
+  const reserved = maxLines !== Infinity && mayHaveExcerpt(run.result) ? codeLines + 1 : 0;
+  const own = { ...options, maxLines: maxLines === undefined ? undefined : maxLines - reserved };
+  const timeline =
+    traced === undefined ? [] : timelineLines({ ...traced, result: run.result }, smaller, own);
+  options.onTimeline?.(timeline);
+  return joined(timeline, await codeLinesOf(runs, shown, codeLines, options));
 }
 
-/** Returns the timeline that fits into the lines which the code leaves. */
-function timelineOf(
-  traced: TracedFailure | undefined,
-  codeLines: number,
-  maxLines: number,
-  width: number,
+function isTraced(run: Repeatable | JobReport): run is JobReport {
+  return 'trace' in run && run.trace.level === 'full';
+}
+
+function codeLinesWithin(maxLines: number | undefined): number {
+  if (maxLines === undefined || maxLines === Infinity) return maxLines ?? CODE_LINES;
+  return Math.min(CODE_LINES, Math.floor(maxLines * CODE_SHARE));
+}
+
+/** Returns the timeline of the smaller run with an introduction, or else that of the original. */
+function timelineLines(
+  original: TracedFailure,
+  smaller: SmallerRun | undefined,
+  { maxLines, folder, width = textWidth() }: ExplanationOptions,
 ): string[] {
-  const room = Math.min(TIMELINE_LINES, maxLines - codeLines - 1);
-  return traced === undefined ? [] : failureTimelineLines(traced, width, room);
+  if (smaller === undefined) {
+    const wholeCommand = replayAllCommand(folder);
+    return failureTimelineLines(original, width, { maxLines, wholeCommand });
+  }
+  const { report } = smaller;
+  const file = folder === undefined ? undefined : smaller.file;
+  const intro = [
+    ...wrap(smallerRunText(report.result, original.result), '   ', width),
+    ...(file === undefined ? [] : [pc.dim(`   To open it: npx faultlab view ${quoted(file)}`)]),
+  ];
+  const timeline = failureTimelineLines(report, width, {
+    maxLines: maxLines === undefined ? undefined : maxLines - intro.length,
+    isShrunk: true,
+    wholeCommand: replayAllCommand(file),
+  });
+  return [...intro, ...timeline];
 }
 
 function joined(timeline: readonly string[], code: readonly string[]): string[] {
@@ -138,9 +149,10 @@ function joined(timeline: readonly string[], code: readonly string[]): string[] 
 async function codeLinesOf(
   runs: Runs,
   run: Repeatable,
-  options: ExplanationOptions & { readonly maxLines: number; readonly width: number },
+  maxLines: number,
+  options: ExplanationOptions,
 ): Promise<string[]> {
-  const { maxLines, width, recordsPackages = [], isRequested = false } = options;
+  const { width = textWidth(), recordsPackages = [], isRequested = false } = options;
   if (!isExplainable(runs, run.result)) return [];
   // No single statement exceeds a bound on a resource, so such a failure has only a trail.
   if (!isRequested && run.result.class === 'performance') return [];
@@ -176,16 +188,15 @@ async function codeLinesOf(
 /** Like {@link explanationOf}, for a run that has been recorded already. Never throws. */
 export function explainedLines(
   run: TracedFailure & Pick<JobReport, 'recording'>,
-  maxLines: number = EXPLANATION_LINES,
-  width: number = textWidth(),
+  options: Pick<ExplanationOptions, 'maxLines' | 'folder' | 'width'> = {},
 ): string[] {
   const explanation = tryToExplain({ ...run, trace: Trace.from(run.trace) });
-  const codeRoom = Math.max(
-    CODE_LINES,
-    Math.min(RULE_CODE_LINES, maxLines - TIMELINE_LINES_MIN - 1),
+  const code = formatted(
+    explanation,
+    codeLinesWithin(options.maxLines),
+    options.width ?? textWidth(),
   );
-  const code = formatted(explanation, codeRoom, width);
-  return joined(timelineOf(run, code.length, maxLines, width), code);
+  return joined(timelineLines(run, undefined, options), code);
 }
 
 function isFailure(result: RunResult): boolean {

@@ -1,5 +1,6 @@
 import { isAsExpected } from '../../harness/judge/result.ts';
 import type { TracedFailure } from '../../explain/timeline/timeline.ts';
+import { quoted } from '../shell-word.ts';
 import { failureTimelineLines } from './failure-timeline.ts';
 import { failureFoot, failureHead, runLine } from './run.ts';
 
@@ -14,23 +15,22 @@ export interface OutcomeOptions {
 
 /** Formats the outcome of a traced run. A failure comes with its timeline. */
 export function outcomeText(run: TracedFailure, { width, folder, notes }: OutcomeOptions): string {
-  if (isAsExpected(run.result)) return runLine(run.result, width);
-  return [...failureFacts(run, width), ...failureFoot(run.result, folder, width, notes)].join('\n');
+  const { result } = run;
+  if (isAsExpected(result)) return runLine(result, width);
+  const foot = failureFoot(result, folder, width, notes);
+  const wholeCommand = replayAllCommand(folder);
+  const timeline = hasTimeline(run) ? failureTimelineLines(run, width, { wholeCommand }) : [];
+  if (timeline.length === 0) return [...failureHead(result, width), ...foot].join('\n');
+  // The timeline has the operations that the check has listed.
+  const head = failureHead({ ...result, story: undefined }, width);
+  return [...head, '', ...timeline, '', ...foot].join('\n');
 }
 
-/**
- * Returns the part of a failure's report that needs no recorded code: the verdict and the timeline.
- * @param maxTimelineLines default: a whole timeline
- */
-export function failureFacts(
-  run: TracedFailure,
-  width: number,
-  maxTimelineLines?: number,
-): string[] {
-  const { result } = run;
-  const hasTimeline = result.verdict !== 'pass' && run.trace.numbers.event.length > 0;
-  const timeline = hasTimeline ? failureTimelineLines(run, width, maxTimelineLines) : [];
-  if (timeline.length === 0) return failureHead(result, width);
-  // The timeline has the operations that the check has listed.
-  return [...failureHead({ ...result, story: undefined }, width), '', ...timeline, ''];
+export function hasTimeline({ result, trace }: TracedFailure): boolean {
+  return result.verdict !== 'pass' && trace.numbers.event.length > 0;
+}
+
+/** Returns the command that prints the whole timeline of a saved run or plan. */
+export function replayAllCommand(path: string | undefined): string | undefined {
+  return path === undefined ? undefined : `npx faultlab replay ${quoted(path)} --more`;
 }

@@ -79,12 +79,12 @@ interface MomentProps {
 }
 
 function Moment({ app, moment, isCurrent }: MomentProps): VNode {
-  const { number, nodes, text, cause, timeUs, code } = moment;
+  const { number, nodes, text, cause, timeUs, code, isGap } = moment;
   return (
     <li class={isCurrent ? 'is-current' : ''}>
       <button type="button" class="moment" onClick={() => app.showCode(moment)}>
         <span class={number === undefined ? 'moment-number is-plain' : 'moment-number'}>
-          {number ?? (nodes.length === 0 && <span aria-hidden="true">⚡</span>)}
+          {number ?? (nodes.length === 0 && <span aria-hidden="true">{isGap ? '…' : '⚡'}</span>)}
         </span>
         <span>
           <span class="moment-words">

@@ -47,8 +47,6 @@ import { asTests } from '../../reporters/grade/tests.ts';
 import { together, type Reporter } from '../../reporters/reporter.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import { rangeText } from '../../../harness/define/seed-range.ts';
-import { shrinkFirstFailure } from '../../../grade/solution/shrink-failure.ts';
-import { shrunkText } from '../../../grade/report/failures.ts';
 import { clean } from '../../../report/text/fold.ts';
 import { typeErrorLines, typeErrors } from './watch/type-errors.ts';
 
@@ -60,6 +58,7 @@ export interface GradeOptions extends JobsOption, ModeOptions, PackOptions, Repo
   readonly resume?: boolean;
   readonly watch?: boolean;
   readonly verbose?: boolean;
+  readonly shrink?: boolean;
   readonly bail?: string | true;
   readonly timeout?: string;
 }
@@ -106,7 +105,7 @@ export async function gradeCommand(
     const solution = { name: watched[0]!, file: watched[0]!, pack: undefined, labs, reference };
     const limits = { range: seedRange({ seeds, count }), timeoutMs: parseTimeout(options.timeout) };
     const job = { ...solution, ...limits, requiresLabs: labs.length > 0, jobs, maxExplained: 0 };
-    return await watchCourse(job, interrupted);
+    return await watchCourse({ ...job, shrinks: options.shrink }, interrupted);
   }
   // As in `sweep`, `--only-failed` continues to repeat a failure after an edit has fixed it.
   const seen = new Map<string, StoredFailure>();
@@ -148,7 +147,16 @@ async function gradeOnce(
   const file = mayBeQuick ? await findSolution(name, marks) : undefined;
   const mode = chooseMode(options, file !== undefined && isGoCode(file));
   const rerun = rerunOf(names, mode, options, readFailures);
-  const common = { pack, reference, labs, tests, jobs, timeoutMs, ...rerun };
+  const common = {
+    pack,
+    reference,
+    labs,
+    tests,
+    jobs,
+    timeoutMs,
+    shrinks: options.shrink,
+    ...rerun,
+  };
   if (mode === 'quick') {
     const range = seedRange({ count: '1' });
     const job = { ...common, name, file: file!, range, isQuick: true, maxExplained: 0 };
@@ -170,15 +178,13 @@ async function gradeScored(
   round: Round,
 ): Promise<number> {
   const { options, interrupted } = round;
-  const { csv, json = false, resume: isResumed = false } = options;
+  const { csv, resume: isResumed = false } = options;
   if (csv !== undefined) prepareCsv(csv, names);
   limitPrinting(MAX_PRINTED_BYTES);
   const isClass = names.length > 1;
   const isText = printsText(options);
   const reporter = reporterFor(round, isClass ? classReporter(names) : terminalReporter(), true);
   const isIsolated = isClass || gradescopeFile(options) !== undefined;
-  // With these options, the user is waiting to edit the code.
-  const shrinks = options.watch !== true && options.bail === undefined;
   const isAdvised = isText && !isIsolated && !isGoCode(names[0]!);
   if (isAdvised)
     typeErrorLines(await typeErrors(names[0]!, interrupted), textWidth()).forEach(print);
@@ -189,7 +195,6 @@ async function gradeScored(
       job: { ...job, isAdvised },
       isResumed,
       isIsolated,
-      shrinksFirst: shrinks && json,
     },
     interrupted,
     isClass ? reporter : together(reporter, storing(job)),
@@ -199,8 +204,6 @@ async function gradeScored(
   const exitCode = grades.length < names.length ? ExitCode.interrupted : exitCodeOfGrades(grades);
   if (!isText) return exitCode;
   if (isClass) printClassEnding(grades, exitCode === ExitCode.interrupted);
-  else if (shrinks && !isIsolated && grades[0] !== undefined)
-    await printShrunk(grades[0], job, interrupted);
   return exitCode;
 }
 
@@ -218,18 +221,6 @@ function checkGradescope(options: GradeOptions, names: readonly string[]): boole
 /** @param text prints the grade, unless the options select another way to print it */
 function reporterFor({ options, reporter }: Round, text: Reporter, isScored: boolean): Reporter {
   return together(printsText(options) ? text : {}, reporter, asTests(reporter, isScored));
-}
-
-async function printShrunk(
-  result: Grade,
-  job: ClassJob['job'],
-  interrupted: AbortSignal,
-): Promise<void> {
-  const [first] = result.kinds;
-  if (first === undefined) return;
-  const own = { ...job, name: result.file, file: first.file };
-  const [shrunk] = (await shrinkFirstFailure(host, result, own, interrupted)).kinds;
-  if (shrunk !== first) print(shrunkText(shrunk!));
 }
 
 function printClassEnding(grades: readonly Grade[], isInterrupted: boolean): void {

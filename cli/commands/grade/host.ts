@@ -1,4 +1,3 @@
-import { shrinkRuns } from '../../running/shrink-runs.ts';
 import { TestRunner } from '../../running/test-runner.ts';
 import { inspectCode } from '../../runs.ts';
 import type { GradeHost } from '../../../grade/solution/job.ts';
@@ -7,5 +6,4 @@ import type { GradeHost } from '../../../grade/solution/job.ts';
 export const host: GradeHost = {
   newRunner: (interrupted) => new TestRunner(interrupted),
   inspectCode,
-  shrink: shrinkRuns,
 };

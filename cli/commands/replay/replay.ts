@@ -62,7 +62,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (options.package !== undefined) throw new UsageError('--package is only for JavaScript');
     const { report } = test;
     if (printsOnlyExplanation(options))
-      explainedLines(report, maxLinesOf(options)).forEach((line) => print(line));
+      explainedLines(report, { maxLines: maxLinesOf(options) }).forEach((line) => print(line));
     else {
       await printReplay(report, view, options, () => {
         const [result, width] = [report.result, textWidth()];

@@ -191,26 +191,29 @@ function FrameButton({ frame, isCurrent, onClick }: FrameProps): VNode {
 function Timeline({ ide, run }: Props): VNode | null {
   const { timeline } = run.report.details!;
   if (timeline === undefined) return null;
-  const { lines, states, omittedFaults } = timeline;
+  const { lines, states, omissions } = timeline;
+  const hasMarks = lines.some(({ isMarked }) => isMarked);
+  const notes = ['times in seconds', ...(hasMarks ? ['* is about the failed check'] : [])];
   return (
     <>
       {lines.length > 0 && (
         <h3>
-          What happened{' '}
-          <span class="dim">
-            times in seconds{omittedFaults > 0 && `; ${omittedFaults} of the faults not shown`}
-          </span>
+          What happened <span class="dim">{[...notes, ...omissions].join('; ')}</span>
         </h3>
       )}
       <ol class="timeline">
-        {lines.map(({ event, timeUs, nodes, text, cause }, i) => (
+        {lines.map(({ event, timeUs, nodes, text, cause, isMarked, isGap }, i) => (
           <MomentRow
             key={i}
             ide={ide}
             moment={nodes.length > 0 ? { event } : undefined}
             timeUs={timeUs}
           >
-            <b>{nodes.join(' ') || 'fault'}</b> {text}
+            <b>
+              {isMarked === true && '* '}
+              {isGap === true ? '…' : nodes.join(' ') || 'fault'}
+            </b>{' '}
+            {text}
             {cause && (
               <>
                 {' '}

@@ -19,6 +19,9 @@ import { packs } from '../../../../scenarios/loaded-packs.ts';
 import { unlessClosed } from '../../../../harness/workers/node-workers.ts';
 import { TestRunner } from '../../../running/test-runner.ts';
 import { explanationOf } from '../../../../report/text/node-explained-failure.ts';
+import { smallerRun } from '../../../../report/text/node-smaller-run.ts';
+import { runFolder } from '../../../../report/store/node-output-folder.ts';
+import { keptFolder } from '../../../../grade/class/kept.ts';
 import { textWidth } from '../../../../report/text/node-width.ts';
 import { watchRounds } from '../../../watch/watch-rounds.ts';
 import { planGrade } from '../../../../grade/solution/grade-plan.ts';
@@ -130,8 +133,15 @@ class Round {
     if (obstacle.kind !== 'failed') return;
     screen.show({ status: 'Explaining the failure' });
     const runs = await runner.open(test.scenario, runOptionsOf(job, job.file, test));
+    const folder = runFolder(runs.info.name, obstacle.result.seed, keptFolder(job.name));
+    const shrinking = { interrupted: this.outdated };
+    const smaller =
+      job.shrinks === true ? await smallerRun(runs, obstacle, folder, shrinking) : undefined;
     const explanation = await explanationOf(runs, obstacle, {
       maxLines: screen.bodyLines - body.length - 1,
+      smaller,
+      // Only the smaller plan is saved.
+      folder: smaller && folder,
     });
     screen.show({ body: [...body, '', ...explanation], status: 'Checking the earlier labs' });
     const lower = await lowerLayerAdvice(runner, job, this.authorship, { test, ...obstacle });

@@ -1,0 +1,87 @@
+/** Words the facts and gaps of a timeline, so that each fits into a line or two. */
+import { timeText, type Fact } from './fact.ts';
+import type { Gap } from './gaps.ts';
+
+export interface TimelineLine {
+  /** The number of the event in the trace, or 0 if it is unknown. */
+  readonly event: number;
+  readonly timeUs: number;
+  /** Empty for a fault and for a gap. */
+  readonly nodes: readonly string[];
+  readonly text: string;
+  /** The message, timer or restart that led to the line, or `''`. */
+  readonly cause: string;
+  /** True if the check cites the line, or the line mentions the check's subject. */
+  readonly isMarked?: boolean;
+  /** True if the line stands for those that are left out in its place. */
+  readonly isGap?: boolean;
+}
+
+/** Separates the text of a line from its cause. */
+export const ARROW = '  <- ';
+
+/** A long cause leaves this many characters to the text. */
+const TEXT_MIN = 40;
+
+/** If this share of the lines mentions the subject, only the cited ones are marked. */
+const MARKED_MAX = 0.8;
+
+/** A second row is indented, and a break between words wastes a part of the first. */
+const WRAP_LOSS = 14;
+
+/** @param room the number of characters for the nodes, the text and the cause of a line */
+export function linesOf(rows: readonly (Fact | Gap)[], room: number): TimelineLine[] {
+  const facts = rows.filter((row): row is Fact => !Array.isArray(row));
+  const left = room - Math.max(5, ...facts.map(({ nodes }) => nodesText(nodes).length));
+  // A mark on nearly every line would say nothing, as in a run that has only one key.
+  const steps = facts.filter(({ type }) => type !== 'fault');
+  const isMarkUseful = steps.filter((one) => one.isAboutSubject).length < MARKED_MAX * steps.length;
+  return rows.map((row, i) => {
+    if (Array.isArray(row)) return gapLine(row);
+    const [above, next] = [rows[i - 1], [rows[i + 1] ?? []].flat()[0]];
+    const isCauseAbove =
+      row.type === 'change' &&
+      !Array.isArray(above) &&
+      above?.type === 'request' &&
+      above.event === row.event &&
+      above.nodes[0] === row.nodes[0];
+    const fact = isCauseAbove ? { ...row, cause: () => '' } : withReplyTime(row, next);
+    const isMarked = row.isCited === true || (isMarkUseful && row.isAboutSubject === true);
+    return { ...lineOf(fact, left), isMarked };
+  });
+}
+
+/** Names the nodes of a line, or only the first if they are many. */
+export function nodesText(nodes: readonly string[]): string {
+  const all = nodes.join(' ');
+  return all.length <= 11 || nodes.length === 1 ? all : `${nodes[0]} +${nodes.length - 1}`;
+}
+
+/** The text gets its room first. A cited fact gets a second row if that shows it whole. */
+function lineOf(fact: Fact, room: number): TimelineLine {
+  const { event, timeUs, nodes, isCited = false } = fact;
+  const brief = fact.cause?.(0) ?? '';
+  const causeLength = brief === '' ? 0 : (ARROW + brief).length;
+  const twoRows = 2 * room - WRAP_LOSS;
+  const whole = isCited || fact.type === 'output' ? fact.text(twoRows - causeLength) : undefined;
+  const isWhole = whole !== undefined && (!whole.includes('…') || fact.type === 'output');
+  const text = isWhole ? whole : fact.text(Math.max(TEXT_MIN, room - causeLength));
+  const lineRoom = text.length + causeLength > room ? twoRows : room;
+  const cause = fact.cause?.(lineRoom - text.length - ARROW.length) ?? '';
+  return { event, timeUs, nodes, text, cause };
+}
+
+/** Adds the time of a request's reply to its cause, if the next line precedes that reply. */
+function withReplyTime(fact: Fact, next: Fact | undefined): Fact {
+  const { repliedUs = 0, timeUs } = fact;
+  if (next === undefined || next.timeUs >= repliedUs || repliedUs - timeUs < 1000) return fact;
+  return { ...fact, cause: (room) => `${fact.cause?.(room)}, replied at ${timeText(repliedUs)}` };
+}
+
+function gapLine(gap: Gap): TimelineLine {
+  const { event, timeUs } = gap[0]!;
+  const faults = gap.filter(({ type }) => type === 'fault').length;
+  const among = faults === 0 ? '' : `, with ${faults} ${faults === 1 ? 'fault' : 'faults'}`;
+  const text = `${gap.length} lines are left out${among}`;
+  return { event, timeUs, nodes: [], text, cause: '', isGap: true };
+}
