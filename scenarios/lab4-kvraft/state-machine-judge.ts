@@ -358,7 +358,11 @@ export class StateMachineJudge {
       const other = first.node === node ? 'before a restart it' : first.node;
       return {
         kind: `${here} and answers ${answers[0]}; ${there} and answered ${answers[1]}`,
-        subject: { node: [node, first.node], index },
+        // Replicas that apply the same request differ in their data, and not in the log.
+        subject: {
+          ...(first.request === mine.request ? subjectOfRecords([request]) : { index }),
+          node: [node, first.node],
+        },
         message:
           `replicas differ at index ${index}: ${node} applied ${jsonText(mine.request)} and ` +
           `returned ${results[0]}, but ${other} applied ${jsonText(first.request)} and ` +
