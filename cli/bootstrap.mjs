@@ -171,7 +171,7 @@ function sources(folder) {
     .readdirSync(absolute, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && /(?<!\.test)\.(tsx?|[cm]js|css|html)$/.test(entry.name))
     .map((entry) => path.relative(root, path.join(entry.parentPath, entry.name)))
-    .filter((file) => !/.[\\/](testing|node_modules|course[\\/]app)[\\/]/.test(file));
+    .filter((file) => !/^ide[\\/]app[\\/]|.[\\/](testing|node_modules)[\\/]/.test(file));
 }
 
 // --- deep tests ---------------------------------------------------------------------------------
