@@ -1,10 +1,11 @@
-import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { orFileError } from './node-file-errors.ts';
 import { makeFolder } from './node-make-folder.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import { FileError } from '../../harness/files/file-error.ts';
 import { parseRegression, type Regression } from '../../harness/files/regression-file.ts';
+import { packageFile } from '../../harness/files/node-package-file.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { portableCode } from '../../harness/regression/node-code-paths.ts';
@@ -14,7 +15,7 @@ const OWN = join('scenarios', 'regressions');
 
 /** Returns the path of a named regression, relative to the working directory. */
 export function regressionFile(name: string): string {
-  return join(existsSync(OWN) ? OWN : 'regressions', `${name}.json`);
+  return join(resolve(OWN) === packageFile(OWN) ? OWN : 'regressions', `${name}.json`);
 }
 
 /**
