@@ -61,3 +61,11 @@ test('finds the failure that an earlier round has hidden', async () => {
   expect(later.map(({ result }) => result.check)).toEqual(['put succeeds']);
   expect(await run(later[0]!.options)).toMatchObject({ digest: later[0]!.result.digest });
 });
+
+test("a repetition keeps the test's code and settings", async () => {
+  const options = { impl: 'solution.ts', set: ['skippedFaults=[]'], schedule: 'late-wakes' };
+
+  const [later] = await failuresOfLaterRounds(host, { options, results: [await run(options)] });
+
+  expect(later!.options).toEqual({ ...options, set: [...options.set, expect.any(String)] });
+});

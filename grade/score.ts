@@ -13,7 +13,7 @@ import { sum } from '../harness/sum.ts';
 import { worstVerdict } from '../harness/sweep/summary.ts';
 import type { Authorship } from './authorship.ts';
 import { coverageOf, EVENTS_PART } from './coverage.ts';
-import { counts, rowOf, type Grade, type Share, type UnitCap } from './grade-rows.ts';
+import { counts, rowOf, type Grade, type GradeRow, type Share, type UnitCap } from './grade-rows.ts';
 import type { GradedTest } from './grading.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -43,8 +43,15 @@ export interface UnitScore extends Share {
   readonly events?: Share | undefined;
 }
 
+/** An outcome, and the row that reports it. */
+type Reported = Outcome & { readonly row: GradeRow };
+
+export function withRows(file: string, outcomes: readonly Outcome[]): Reported[] {
+  return outcomes.map((outcome) => ({ ...outcome, row: rowOf(file, outcome) }));
+}
+
 /** Returns the score of each unit, in the order of their first tests. */
-export function scoreUnits(outcomes: readonly Outcome[]): UnitScore[] {
+export function scoreUnits(outcomes: readonly Reported[]): UnitScore[] {
   const units = groupBy(
     outcomes.filter(canCostPoints),
     ({ test }) => `${test.component} ${labPartOf(test)}`,
@@ -60,7 +67,7 @@ export function scoreUnits(outcomes: readonly Outcome[]): UnitScore[] {
     const caps = capsOf(own).map((cap) => ({ unit: name, component, part, ...cap }));
     // The checks on reported events count as one test of their own, and the other tests are scored
     // without them. Leaving out the events can therefore only lower a score.
-    const state = coverageOf(own.map((one) => rowOf('', one))).events;
+    const state = coverageOf(own.map(({ row }) => row)).events;
     const events = state && { counted: Number(state === 'held'), tests: 1 };
     const { counted, tests } = total([
       shareOf(own.filter((one) => isScored(one) || isRequiredPart(one))),
@@ -111,8 +118,8 @@ function isRequiredPart({ kind, test }: Outcome): boolean {
   return kind === 'notImplemented' && test.isRequired === true;
 }
 
-function shareOf(outcomes: readonly Outcome[]): Share {
-  const counted = outcomes.filter((one) => counts(rowOf('', one))).length;
+function shareOf(outcomes: readonly Reported[]): Share {
+  const counted = outcomes.filter(({ row }) => counts(row)).length;
   return { counted, tests: outcomes.length };
 }
 
@@ -135,8 +142,9 @@ export interface GradeParts extends Pick<
 
 /** Computes the score and the verdict of a solution. A grade without any test is not a pass. */
 export function gradeOf(parts: GradeParts): Grade {
-  const { outcomes, isNondeterministic: _, ...given } = parts;
-  const rows = outcomes.map((one) => rowOf(given.file, one));
+  const { outcomes: unreported, isNondeterministic: _, ...given } = parts;
+  const outcomes = withRows(given.file, unreported);
+  const rows = outcomes.map(({ row }) => row);
   const units = scoreUnits(outcomes);
   const all = total(units);
   const events = total(units.map((unit) => unit.events));
@@ -164,19 +172,19 @@ export function gradeOf(parts: GradeParts): Grade {
       ...(events.tests === 0 ? [] : [{ part: EVENTS_PART, ...events }]),
     ],
     courseFailures: [...new Set(outcomes.flatMap(courseFailureOf))],
-    ...verdictOf(parts),
+    ...verdictOf(outcomes, parts),
   };
 }
 
-function verdictOf(parts: GradeParts): Pick<Grade, 'verdict' | 'exitCode'> {
-  const { outcomes, authorship, isNondeterministic, isInterrupted } = parts;
-  const all = outcomes.filter(({ kind }) => WORTH[kind].hasVerdict).map((one) => rowOf('', one));
+function verdictOf(outcomes: readonly Reported[], parts: GradeParts): Pick<Grade, 'verdict' | 'exitCode'> {
+  const { authorship, isNondeterministic, isInterrupted } = parts;
+  const all = outcomes.filter(({ kind }) => WORTH[kind].hasVerdict).map(({ row }) => row);
   const rows = all.filter(({ isUnscored }) => isUnscored !== true);
   // If Faultlab could not run an official test, it cannot say that the solution passes.
   const unsupported = outcomes.filter(
     ({ kind, test }) => kind === 'unsupported' && test.isOfficial,
   );
-  const deciding = [...rows, ...unsupported.map((one) => rowOf('', one))];
+  const deciding = [...rows, ...unsupported.map(({ row }) => row)];
   const verdicts = deciding.map(({ verdict }) => verdict);
   const onEvents = rows.flatMap((row) =>
     row.lab !== undefined ? [] : (row.stricter?.verdict ?? []),
@@ -201,7 +209,7 @@ function verdictOf(parts: GradeParts): Pick<Grade, 'verdict' | 'exitCode'> {
 }
 
 /** Returns the results of the parts of labs in course order, followed by those of systems. */
-function sharesByPart(outcomes: readonly Outcome[]): Grade['parts'] {
+function sharesByPart(outcomes: readonly Reported[]): Grade['parts'] {
   const ofLabs = outcomes.flatMap(({ test }) => labPartOf(test) ?? []);
   const parts = new Set([...ofLabs.toSorted(), ...outcomes.map(({ test }) => test.part)]);
   return [...parts].map((part) => ({

@@ -5,12 +5,12 @@ import { packs } from '../scenarios/index.ts';
 import { componentsOf } from '../harness/define/lab-component.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import type { LayerSource, TargetInfo } from '../harness/run/job.ts';
-import { packWithScenario, scenarioLayers } from './grading.ts';
+import { gradedTests, packWithScenario, scenarioLayers } from './grading.ts';
 import type { Outcome } from './outcome.ts';
 import { planTests } from './plan.ts';
 import { GradeRunner, outcomeOf } from './run-graded.ts';
 import type { OpenTest, TestHost } from './run-test.ts';
-import { scoreUnits, type UnitScore } from './score.ts';
+import { scoreUnits, withRows, type UnitScore } from './score.ts';
 
 const SYSTEMS = ['paxos', 'chain-replication'];
 const LABS = ['1', '2', '3', '4', '5', ...SYSTEMS];
@@ -32,9 +32,11 @@ function componentsRunBy(scenario: string): string[] {
   return NAMES.filter((name) => LAYERS.get(name)!.some((layer) => used.includes(layer)));
 }
 
-function hostFor(solution: Solution): TestHost {
+/** @param only the scenarios in which the components have their states. Default: all */
+function hostFor(solution: Solution, only?: readonly string[]): TestHost {
   const resultOf = (scenario: string, seed: string): RunResult => {
-    const states = new Set(componentsRunBy(scenario).map((name) => solution[name]));
+    const components = only?.includes(scenario) === false ? [] : componentsRunBy(scenario);
+    const states = new Set(components.map((name) => solution[name]));
     const run = {
       scenario,
       seed,
@@ -86,7 +88,7 @@ async function unitsOf(solution: Solution): Promise<UnitScore[]> {
   const outcomes = missing.map((one): Outcome => ({ kind: 'noCode', test: one, seeds: 0 }));
   for await (const { task, attempt } of results)
     outcomes.push(outcomeOf(task.test, attempt, range));
-  return scoreUnits(outcomes);
+  return scoreUnits(withRows('', outcomes));
 }
 
 const WORKING: Solution = Object.fromEntries(NAMES.map((name) => [name, 'works']));
@@ -131,4 +133,22 @@ test.each([
   const { points, tests } = units.find(({ component }) => component === 'paxos')!;
 
   expect(points / tests).toBe(share);
+});
+
+test('hangs in one part of a lab forfeit the later parts, but not the earlier ones', async () => {
+  const testsOf = (part: string) => gradedTests(packs, [part], ['makeRaft']).slice(0, 2);
+  const hanging = testsOf('3B').map(({ scenario }) => scenario);
+  // A schedule may run the parts in any order.
+  const tests = ['3B', '3A', '3C'].flatMap(testsOf);
+
+  const results = new GradeRunner(packs).run([hostFor({ raft: 'hangs' }, hanging)], {
+    tasks: tests.map((one) => ({ test: one })),
+    start: () => ({ options: {}, range: { prefix: '', first: 1, last: 1 }, workers: 1 }),
+    isAboutCode: (_error): _error is Error => false,
+  });
+
+  const lastOfPart: Record<string, string> = {};
+  for await (const { task, attempt } of results)
+    lastOfPart[task.test.part] = 'kind' in attempt ? attempt.kind : 'ran';
+  expect(lastOfPart).toMatchObject({ '3A': 'ran', '3C': 'forfeited' });
 });

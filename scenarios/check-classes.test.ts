@@ -97,6 +97,13 @@ test('every listed check exists, and every commitment has a run that does harm',
   expect(listed.filter((check) => checkClasses[check] === 'commitment')).toEqual(Object.keys(HARM));
 });
 
+test("the five safety properties of Raft's Figure 3 are promises", () => {
+  const properties = Object.values(RAFT_CHECKS).filter((check) => /\(.+\)$/.test(check));
+
+  expect(properties).toHaveLength(5);
+  expect(properties.filter((check) => check in checkClasses)).toEqual([]);
+});
+
 test.each(Object.entries(HARM))(
   'a promise breaks unless %s',
   async (check, [{ file, changes }, name, seed]) => {

@@ -3,9 +3,10 @@ import { z } from 'zod';
 import type { JsonObject, Plan } from '../define/plan.ts';
 import { rulesField } from '../define/params.ts';
 import { ours } from '../define/implementation.ts';
-import { defineScenario } from '../define/scenario.ts';
+import { defineScenario, type Scenario } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
 import type { RunResult } from '../judge/result.ts';
+import { searchRuns } from '../search/search.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
 import { runPlan } from './run-plan.ts';
@@ -21,15 +22,15 @@ interface Options {
   readonly isSlow?: boolean;
 }
 
-async function resultOf(options: Options = {}): Promise<RunResult> {
-  const { script = (t) => t.clientsDone(), retryMs = 50, params = {}, isSlow = false } = options;
-  const scenario = defineScenario({
+function scenarioOf(options: Options, readyMs: number = READY_MS): Scenario {
+  const { script = (t) => t.clientsDone(), retryMs = 50 } = options;
+  return defineScenario({
     name: 'stall',
     description: 'a client retries until its server is ready',
     params: z.object({ rules: rulesField }),
     plan: () => ({ endsAtStall: true }),
     setup(t) {
-      t.addNode('server', (env) => env.serve({ get: () => t.now() >= READY_MS }));
+      t.addNode('server', (env) => env.serve({ get: () => t.now() >= readyMs }));
       t.addClient('c0', (env) =>
         t.record(env, 'get', async () => {
           while ((await env.call('server', 'get', {})) !== true) await env.sleep(retryMs);
@@ -38,6 +39,11 @@ async function resultOf(options: Options = {}): Promise<RunResult> {
     },
     run: async (t) => void (await script(t)),
   });
+}
+
+async function resultOf(options: Options = {}): Promise<RunResult> {
+  const { params = {}, isSlow = false } = options;
+  const scenario = scenarioOf(options);
   const plan = { ...makePlan(scenario, '1', { params }), ...options.plan };
   const implementation = { ...ours, isSlow };
   return (await runPlan(scenario, plan, { host: nodeHost(), implementation })).result;
@@ -78,4 +84,17 @@ test.each<[string, Options]>([
   ['the plan was stored without the field', { plan: { endsAtStall: undefined } }],
 ])('a slow operation may finish if %s', async (_, options) => {
   expect(await resultOf(options)).toMatchObject({ verdict: 'pass', operations: 1 });
+});
+
+test('a search turns the watch off after its first run, since faults cause delays', async () => {
+  const scenario = scenarioOf({}, 200);
+  const isWatched: boolean[] = [];
+  const runs = searchRuns(makePlan(scenario, '1'), {
+    run: (plan, how) => runPlan(scenario, plan, { ...how, host: nodeHost() }),
+  });
+
+  for await (const { plan } of runs) isWatched.push(plan.endsAtStall === true);
+
+  expect(isWatched.length).toBeGreaterThan(1);
+  expect(isWatched.lastIndexOf(true)).toBe(0);
 });

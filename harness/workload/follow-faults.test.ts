@@ -10,7 +10,7 @@ const clients: ClientPlan[] = ['c0', 'c1', 'c2', 'c3'].map((id) => ({
   intents: Array.from({ length: 500 }, (_, n) => ({ op: 'put', n })),
 }));
 const moments = momentsOf([
-  { id: 'a', kind: 'crash', node: 's0', atMs: 700, untilMs: 1300 },
+  { id: 'a', kind: 'crash', node: 's0', atMs: 400, untilMs: 700 },
   { id: 'b', kind: 'crash', node: 's1', atMs: 1300 },
 ]);
 
@@ -31,7 +31,7 @@ test('operations are dense just before a fault starts or ends, and rare elsewher
   const before = (endMs: number): number =>
     times.filter((atMs) => atMs >= endMs - LEAD_MS && atMs <= endMs).length;
 
-  expect(moments).toEqual([700, 1300]);
+  expect(moments).toEqual([400, 700, 1300]);
   expect(before(1000)).toBeGreaterThan(0);
   for (const moment of moments) expect(before(moment)).toBeGreaterThan(5 * before(1000));
   expect(Math.max(...times)).toBeGreaterThan(2000);
