@@ -3,10 +3,9 @@ import { worldChoices } from '../harness/define/world-choices.ts';
 import type { KnownBug } from '../harness/define/known-bug.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { replayLine, reproLine } from '../report/repro.ts';
-import type { Limits, SlowRun } from '../harness/workers/node-limits.ts';
+import { limitsOfEnvironment, type SlowRun } from '../harness/workers/node-limits.ts';
 import { Workers } from '../harness/workers/node-workers.ts';
 import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../harness/run/job.ts';
-import { UsageError } from '../harness/judge/usage-error.ts';
 import { blamingFaults, blamingNames } from './options/error-lines.ts';
 import type { TargetOptions } from './options/target-options.ts';
 import { planCode, targetSpec } from './options/target-spec.ts';
@@ -216,7 +215,13 @@ export function newWorkers(
   count: number,
   catalogue: URL = CATALOGUE,
 ): Workers {
-  return new Workers({ catalogue, signal, count, onSlowRun: printSlowRun, ...limits() });
+  return new Workers({
+    catalogue,
+    signal,
+    count,
+    onSlowRun: printSlowRun,
+    ...limitsOfEnvironment(),
+  });
 }
 
 function printSlowRun({ seed, node, timeUs, event }: SlowRun): void {
@@ -227,21 +232,4 @@ function printSlowRun({ seed, node, timeUs, event }: SlowRun): void {
   process.stderr.write(
     `${erase}running: seed ${seed} is at ${seconds} s of virtual time (${place})\n`,
   );
-}
-
-/** Reads the limits for the code under test from the environment. */
-function limits(): Limits {
-  return {
-    hangMs: limitOf('FAULTLAB_HANG_MS', 'ms', 100, 3_600_000),
-    memoryMb: limitOf('FAULTLAB_MEMORY_MB', 'MB', 100, 4096),
-  };
-}
-
-function limitOf(name: string, unit: string, min: number, max: number): number | undefined {
-  const text = process.env[name] ?? '';
-  if (text === '') return undefined;
-  const limit = Number(text);
-  if (Number.isInteger(limit) && limit >= min && limit <= max) return limit;
-  const expected = `expected an integer from ${min} to ${max} (in ${unit})`;
-  throw new UsageError(`${name}: ${expected}, not "${text}"`);
 }

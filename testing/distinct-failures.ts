@@ -5,9 +5,11 @@ import type { Run } from '../harness/run/run-plan.ts';
 import { shrinkPlan, type ShrinkProgress } from '../harness/shrink/shrink-plan.ts';
 import { failureKey, type RunPlan } from '../harness/shrink/trials.ts';
 import { storedCheckName } from '../harness/judge/stored-check-names.ts';
+import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import { visible } from '../report/text/fold.ts';
 import { counted } from '../report/text/run.ts';
-import { printNow } from './node-test-runner.ts';
+import { isAbandoned } from './node-repeat.ts';
+import { printNow, type InCall } from './node-test-runner.ts';
 import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
 
 /** The maximum number of failures that are shrunk and reported. */
@@ -25,12 +27,12 @@ const ENDLESS_SHRINK_EVENTS = 400_000;
 /** The interval between two lines of progress, in ms. */
 const PROGRESS_MS = 2000;
 
-type Options = CodeUnderTest & { readonly quiet?: boolean | undefined };
+type Options = CodeUnderTest & InCall & { readonly quiet?: boolean | undefined };
 
 /** Collects one run for each distinct failure, and shrinks each without losing its failure. */
 export class DistinctFailures {
-  /** True once a run has hung. The search then ends, because each hang takes seconds. */
-  hasHang = false;
+  /** True once a run has hung or exhausted memory. That takes seconds, so the search then ends. */
+  hasAbandonedRun = false;
   /** True if a plan could be shrunk further with more events. */
   isCutShort = false;
   private readonly scenario: Scenario;
@@ -59,7 +61,7 @@ export class DistinctFailures {
   /** Stores a failing run, unless a simpler one has the same failure. */
   private add(run: Run): void {
     const { result } = run;
-    this.hasHang ||= result.check === 'hang';
+    this.hasAbandonedRun ||= isAbandoned(result);
     const before = this.runs.get(failureKey(result));
     const alike = [...this.runs.values()].filter((other) => other.result.check === result.check);
     const hasRoom = this.runs.size < MAX_FAILURES && alike.length < MAX_PER_CHECK;
@@ -80,7 +82,7 @@ export class DistinctFailures {
     const { plan, result } = failed;
     const { signature, check } = result;
     // A run that does not repeat cannot be compared with a smaller one.
-    if (signature === undefined || check === 'leak' || this.hasHang) return failed;
+    if (signature === undefined || check === 'leak' || this.mustEnd()) return failed;
     const code = { ...this.code, repeat: false };
     const isEndless = check === storedCheckName('the run finishes');
     const tried = isEndless ? withShorterLimit(scenario, failed) : scenario;
@@ -100,7 +102,7 @@ export class DistinctFailures {
     };
     const { sizes = [], lighterParams } = scenario;
     const failure = { plan, failed: { ...result, signature }, run, sizes, lighterParams };
-    const isStopped = (): boolean => this.hasHang || eventsLeft < result.events;
+    const isStopped = (): boolean => this.mustEnd() || eventsLeft < result.events;
     const shrunk = await shrinkPlan(failure, { isStopped, seen: this.progress() });
     this.isCutShort ||= !shrunk.isMinimal && eventsLeft < result.events;
     const smallest = shrunk.runs === 1 ? failed : await runInTest(scenario, shrunk.plan, code);
@@ -108,11 +110,15 @@ export class DistinctFailures {
     return isAsExpected(smallest.result) ? failed : smallest;
   }
 
+  private mustEnd(): boolean {
+    return this.hasAbandonedRun || this.code.call?.stopReason !== undefined;
+  }
+
   private progress(): (progress: ShrinkProgress) => void {
-    let printedAt = performance.now();
+    let printedAt = realTimeMs();
     return ({ runs, size }) => {
-      if (performance.now() - printedAt < PROGRESS_MS) return;
-      printedAt = performance.now();
+      if (realTimeMs() - printedAt < PROGRESS_MS) return;
+      printedAt = realTimeMs();
       const left = `${counted(size.faults + size.overrides, 'fault')} and ${size.events} events`;
       this.print(`is shrinking: ${left} are left after ${counted(runs, 'run')}`);
     };

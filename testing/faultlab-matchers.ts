@@ -2,6 +2,7 @@ import type { Model, Operation } from '../porcupine-ts/index.ts';
 import type { HistoryLine } from '../harness/define/history.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import { judgeHistory } from './judge-history.ts';
+import { assertionOf } from './node-assertion.ts';
 import { failureText, passText, resultOf, type Judged } from './node-failure-text.ts';
 import { warnOnce } from './node-warning.ts';
 
@@ -9,6 +10,9 @@ import { warnOnce } from './node-warning.ts';
 export interface MatcherResult {
   readonly pass: boolean;
   readonly message: () => string;
+  /** The values of the failed assertion that ended the run, of which the runner shows a diff. */
+  readonly expected?: unknown;
+  readonly actual?: unknown;
 }
 
 /**
@@ -47,5 +51,7 @@ function judge(judged: Judged): MatcherResult {
   const pass = isAsExpected(resultOf(judged));
   // Build the message eagerly, because that also saves the failing plan.
   const text = pass ? passText(judged) : failureText(judged);
-  return { pass, message: () => text };
+  const assertion = pass || !('thrown' in judged) ? undefined : assertionOf(judged.thrown);
+  const values = assertion && { expected: assertion.expected, actual: assertion.actual };
+  return { pass, message: () => text, ...values };
 }

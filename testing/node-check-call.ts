@@ -8,7 +8,7 @@ import { isScenario } from '../harness/user-code/exported-scenario.ts';
 import type { CodeUnderTest } from './node-run-plan.ts';
 import { warnOnce } from './node-warning.ts';
 
-const CODE = ['layers', 'implementation', 'code', 'repeat'];
+const CODE = ['layers', 'implementation', 'code', 'repeat', 'signal'];
 const PLAN = ['params', 'faults', 'timeoutMs', ...worldChoices];
 const REPLAY = ['nearby', 'update', 'autoFaults'];
 const SEARCH = ['runs', 'durationMs', 'jobs', 'seed', 'plans', 'regressions', 'quiet'];
@@ -112,7 +112,9 @@ function nameProblem(
   return `unknown option "${name}"; did you mean "${intended}"?`;
 }
 
-function codeProblem({ layers, implementation, code }: CodeUnderTest): string | undefined {
+function codeProblem({ layers, implementation, code, signal }: CodeUnderTest): string | undefined {
+  if (signal !== undefined && typeof signal?.aborted !== 'boolean')
+    return `signal: expected an AbortSignal, got ${inspect(signal, { depth: 0 })}`;
   if (implementation !== undefined) {
     if (typeof implementation?.evaluate === 'function') return undefined;
     return 'implementation: expected the result of "await loadImplementation(file)"';

@@ -6,6 +6,7 @@ import { packageFile } from '../harness/files/node-package-file.ts';
 import { identityOf } from '../harness/judge/result.ts';
 import { failureTimelineLines } from '../report/text/failure-timeline.ts';
 import { Trace } from '../sim/index.ts';
+import { isAbandoned } from './node-repeat.ts';
 import { runInTest } from './node-run-plan.ts';
 import type { RunScenarioOptions, ScenarioRun } from './run-scenario.ts';
 
@@ -34,7 +35,7 @@ export async function timelineOf(
   { plan, result }: ScenarioRun,
   options: RunScenarioOptions,
 ): Promise<string[]> {
-  if (scenario.once === true || result.verdict === 'pass') return [];
+  if (scenario.once === true || result.verdict === 'pass' || isAbandoned(result)) return [];
   const trace = new Trace();
   const again = await runInTest(scenario, plan, options, { trace });
   if (identityOf(again.result) !== identityOf(result)) return [];

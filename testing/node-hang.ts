@@ -1,117 +1,154 @@
-/** Ends a run whose code loops forever in the test's own thread. */
-import { writeSync } from 'node:fs';
+/** Ends code in the test's own thread if it loops forever, exhausts memory or outlives its test. */
 import { createRequire } from 'node:module';
 import { extname } from 'node:path';
+import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
 import { threadId, Worker } from 'node:worker_threads';
 import type * as esbuild from 'esbuild';
-import { formatUs, leaveAllGuards, type Host } from '../sim/index.ts';
+import { leaveAllGuards, type Host, type World } from '../sim/index.ts';
 import { isDebugged } from '../nodejs/load/is-debugged.ts';
-import type { Plan } from '../harness/define/plan.ts';
-import type { Scenario } from '../harness/define/scenario.ts';
+import type { Finding } from '../harness/judge/verdict.ts';
 import { nodeHost } from '../harness/run/node-host.ts';
-import type { Run, RunOptions } from '../harness/run/run-plan.ts';
-import { killedRun } from '../harness/workers/killed-run.ts';
-import { hangExcess, HANG_MS } from '../harness/workers/node-limits.ts';
+import type { RunOptions } from '../harness/run/run-plan.ts';
+import { killedFinding } from '../harness/workers/killed-run.ts';
+import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import {
   watchdogMemory,
   WatchdogReader,
   WatchdogWriter,
 } from '../harness/workers/node-watchdog.ts';
 import type { WatcherData } from './node-hang-watcher.ts';
+import type { TestCall } from './node-test-runner.ts';
+import { memoryUse, ThreadLimits, type MemoryUse } from './node-thread-limits.ts';
 
-type Watched = Pick<RunOptions, 'host' | 'monitor' | 'judging'>;
+/** The options that supervised work must pass to `runPlan`. */
+type Watched = Pick<RunOptions, 'host' | 'monitor' | 'judging' | 'attach'>;
+
+/** The work that the watcher follows. */
+interface Supervised {
+  readonly limits: ThreadLimits;
+  /** False while the work has left the thread to other code. */
+  isRunning: boolean;
+  abandon(finding: Finding): void;
+}
 
 const memory = watchdogMemory();
 const writer = new WatchdogWriter(memory);
-const flags = new Int32Array(new SharedArrayBuffer(8));
-// Captured now, because a test may install fake timers later.
-const hostSetImmediate = setImmediate;
-let watcher: Worker | undefined;
-let abandonRun: (() => void) | undefined;
-/** The tail of the queue of runs. The watcher follows one run at a time. */
-let lastRun: Promise<unknown> = Promise.resolve();
+const sharedInt = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
+const shared = { alarmMs: sharedInt(), alarmMb: sharedInt(), isQueued: sharedInt() };
+// During a run, `Atomics.wait` is simulated.
+const { wait } = Atomics;
+let watcher: Promise<void> | undefined;
+let supervised: Supervised | undefined;
+/** The tail of the queue of work. The watcher follows one run at a time. */
+let lastWork: Promise<unknown> = Promise.resolve();
+
+/** The memory that was in use at the first run of each call. */
+const memoryBefore = new WeakMap<TestCall, MemoryUse>();
 
 /**
- * Calls `run`, which must pass the given options to `runPlan`. If one event takes more CPU time
- * than `FAULTLAB_HANG_MS`, the result is a crash with the check `hang`.
+ * Calls `work`, and abandons it if it exceeds `FAULTLAB_HANG_MS` or `FAULTLAB_MEMORY_MB`. If `call`
+ * is stopped, the work's world ends early, and its result is meaningless.
+ * @param onExcess returns the result of work that was abandoned, or throws
  */
-export function runUnlessHung(
-  scenario: Scenario,
-  plan: Plan,
-  run: (watched: Watched) => Promise<Run>,
-): Promise<Run> {
-  // At a breakpoint, code does not return for as long as the user looks at it.
-  if (isDebugged()) return run({ host: nodeHost() });
-  const next = lastRun.then(() => watch(scenario, plan, run));
-  lastRun = next.catch(() => {});
+export function withinLimits<T>(
+  work: (watched: Watched) => T | Promise<T>,
+  onExcess: (finding: Finding) => T,
+  call?: TestCall,
+): Promise<T> {
+  const queuedAtMs = realTimeMs();
+  const next = lastWork.then(async () => {
+    if (call !== undefined) call.waitedMs += realTimeMs() - queuedAtMs;
+    // At a breakpoint, code does not return for as long as the user looks at it.
+    if (isDebugged()) return await work({ host: nodeHost() });
+    await (watcher ??= startWatcher());
+    const outcome = await supervise(work, call);
+    return 'excess' in outcome ? onExcess(outcome.excess) : outcome.value;
+  });
+  lastWork = next.catch(() => {});
   return next;
 }
 
-async function watch(
-  scenario: Scenario,
-  plan: Plan,
-  run: (watched: Watched) => Promise<Run>,
-): Promise<Run> {
-  watcher ??= startWatcher();
-  const limitMs = hangLimitMs();
+function supervise<T>(
+  work: (watched: Watched) => T | Promise<T>,
+  call: TestCall | undefined,
+): Promise<{ readonly value: T } | { readonly excess: Finding }> {
+  const before = (call && memoryBefore.get(call)) ?? memoryUse();
+  if (call !== undefined) memoryBefore.set(call, before);
+  const limits = new ThreadLimits(before);
   const real = nodeHost();
-  let isRunning = false;
-  let isAbandoned = false;
-  const host: Host = {
-    ...real,
-    // The step loop may have queued its next turn before the code started to loop.
-    drain: (next) => real.drain(() => isAbandoned || next()),
-    runStarts: (listener) => real.runStarts(listener).then(() => void (isRunning = true)),
-    runEnds() {
-      if (isRunning) real.runEnds();
-      isRunning = false;
-    },
-  };
-  const hung = new Promise<Run>((resolve) => {
-    abandonRun = () => {
-      isAbandoned = true;
-      const failed = hungRun(scenario, plan, limitMs);
-      // Print the seed now, because the test's own timeout may expire first and hide the result.
-      const { reason, stack = '' } = failed.result;
-      const [line] = stack.split('\n');
-      writeSync(2, `faultlab: ${scenario.name} seed ${plan.seed}: ${reason}\n${line}\n`);
-      host.runEnds();
-      hostSetImmediate(() => resolve(failed));
+  let world: World | undefined;
+  let hasStarted = false;
+  return new Promise((resolve, reject) => {
+    const end = (): void => {
+      if (supervised !== own) return;
+      supervised = undefined;
+      Atomics.store(shared.alarmMs, 0, 0);
     };
+    const own: Supervised = {
+      limits,
+      isRunning: true,
+      abandon(excess) {
+        end();
+        host.runEnds();
+        setImmediate(() => resolve({ excess }));
+      },
+    };
+    const host: Host = {
+      ...real,
+      // The step loop may have queued its next turn before the work was abandoned.
+      drain: (next) => real.drain(() => supervised === own && next()),
+      yield(next) {
+        const yieldedAtMs = realTimeMs();
+        own.isRunning = false;
+        real.yield(() => {
+          if (supervised !== own) return;
+          own.isRunning = true;
+          if (call !== undefined) call.waitedMs += realTimeMs() - yieldedAtMs;
+          if (call?.isStopped === true) world?.kernel.fail('crash', 'stopped', call.stopReason);
+          next();
+        });
+      },
+      runStarts: (listener) => real.runStarts(listener).then(() => void (hasStarted = true)),
+      runEnds() {
+        if (hasStarted) real.runEnds();
+        hasStarted = false;
+      },
+    };
+    const { monitor, judging } = writer;
+    const start = async (): Promise<{ value: T }> => ({
+      value: await work({ host, monitor, judging, attach: (started) => (world = started) }),
+    });
+    supervised = own;
+    writer.loading();
+    Atomics.store(shared.alarmMb, 0, limits.alarmMb);
+    Atomics.store(shared.alarmMs, 0, limits.alarmMs);
+    // Terminating code discards the queued microtasks too, so the work gets its own macrotask.
+    host.yield(() => void start().finally(end).then(resolve, reject));
   });
-  writer.loading();
-  Atomics.store(flags, 0, limitMs);
-  try {
-    return await Promise.race([
-      run({ host, monitor: writer.monitor, judging: writer.judging }),
-      hung,
-    ]);
-  } finally {
-    Atomics.store(flags, 0, 0);
-  }
 }
 
-function hangLimitMs(): number {
-  const text = process.env['FAULTLAB_HANG_MS'] || String(HANG_MS);
-  if (/^\d{3,7}$/.test(text)) return Number(text);
-  throw new RangeError(`FAULTLAB_HANG_MS: expected an integer of at least 100, not "${text}"`);
-}
-
-function startWatcher(): Worker {
+/** Resolves once the watcher is running, because code could fill the heap before that. */
+function startWatcher(): Promise<void> {
   // A test runner may load this module several times in one thread.
-  const key = `faultlab.interrupt.${process.hrtime.bigint()}`;
-  Object.defineProperty(globalThis, Symbol.for(key), { value: interrupted });
-  const expression = `globalThis[Symbol.for('${key}')]()`;
-  const workerData: WatcherData = { memory, flags, threadId, expression };
+  const key = `faultlab.interrupt.${realTimeMs()}`;
+  const handler = `globalThis[Symbol.for('${key}')]`;
+  const workerData: WatcherData = { memory, ...shared, threadId, handler };
   const isBuilt = extname(import.meta.url) === '.js';
   const code = isBuilt ? new URL('./node-hang-watcher.js', import.meta.url) : compiledWatcher();
-  const worker = new Worker(code, { workerData, execArgv: [], eval: !isBuilt });
-  worker.on('error', ({ message }: Error) =>
-    process.emitWarning(`Endless loops cannot be detected: ${message}`, 'Faultlab'),
-  );
-  worker.unref();
-  return worker;
+  // By default a thread reserves so much address space that it may exceed `ulimit -v`.
+  const resourceLimits = { codeRangeSizeMb: 16 };
+  const worker = new Worker(code, { workerData, execArgv: [], eval: !isBuilt, resourceLimits });
+  const value = (heldMs: number): void => interrupted(worker, heldMs);
+  Object.defineProperty(globalThis, Symbol.for(key), { value });
+  return new Promise<void>((resolve) => {
+    worker.on('error', ({ message }: Error) => {
+      const text = `Endless loops and exhausted memory cannot be detected: ${message}`;
+      process.emitWarning(text, 'Faultlab');
+      resolve();
+    });
+    worker.once('message', () => resolve());
+  }).then(() => worker.unref());
 }
 
 /** Compiles the watcher's sources, because a test runner's loader may not reach a new thread. */
@@ -122,13 +159,24 @@ function compiledWatcher(): string {
   return built.outputFiles[0]!.text;
 }
 
-/** Runs on top of the looping code's stack, just before the watcher discards that stack. */
-function interrupted(): void {
+/** Runs on top of the interrupted code's stack, and tells the watcher whether to discard it. */
+function interrupted(worker: Worker, heldMs: number): void {
+  const work = supervised;
+  // The memory or the time of another test must not fail the run.
+  const excess = work?.isRunning === true ? work.limits.excess(heldMs) : undefined;
+  if (work === undefined || excess === undefined) {
+    if (work !== undefined) Atomics.store(shared.alarmMs, 0, work.limits.alarmMs);
+    return worker.postMessage(false);
+  }
   leaveAllGuards();
-  abandonRun?.();
+  // The frames above the inspector's expression are this module's own.
+  const frames = (new Error('interrupted').stack ?? '').split('\n');
+  const below = frames.slice(frames.findIndex((at) => at.includes('<anonymous>:1:')) + 1);
+  work.abandon(killedFinding(new WatchdogReader(memory).lastSeen(), excess, below.join('\n')));
   forgetAsyncScopes();
-  Atomics.wait(flags, 1, 0, 10_000);
-  Atomics.store(flags, 1, 0);
+  worker.postMessage(true);
+  wait(shared.isQueued, 0, 0, 10_000);
+  Atomics.store(shared.isQueued, 0, 0);
 }
 
 /**
@@ -139,22 +187,6 @@ function forgetAsyncScopes(): void {
   const { _fatalException: handleUncaught } = process as { _fatalException?(error: Error): void };
   const isCaptured = process.hasUncaughtExceptionCaptureCallback();
   if (!isCaptured) process.setUncaughtExceptionCaptureCallback(() => {});
-  handleUncaught?.(new Error('Faultlab has interrupted an endless loop'));
+  handleUncaught?.(new Error('Faultlab has interrupted the code under test'));
   if (!isCaptured) process.setUncaughtExceptionCaptureCallback(null);
-}
-
-function hungRun(scenario: Scenario, plan: Plan, limitMs: number): Run {
-  const { node, incarnation, timeUs, event } = new WatchdogReader(memory).lastSeen();
-  const where = `${incarnation === 0 ? node : `${node}#${incarnation}`} at ${formatUs(timeUs)}`;
-  // The frames above the inspector's expression are this module's own.
-  const frames = (new Error('hang').stack ?? '').split('\n');
-  const stack = frames
-    .slice(frames.findIndex((at) => at.includes('<anonymous>:1:')) + 1)
-    .join('\n');
-  const { check, what, kind } = hangExcess(limitMs);
-  const wording = { message: `${where} ${what}`, kind: `${where} ${kind}` };
-  const finding = { verdict: 'crash', check, ...wording, where, event, stack } as const;
-  const killed = killedRun(scenario, plan.seed, { kind: 'killed', finding, plan, wallMs: 0 });
-  const lost = { unmatchedTargets: [], picture: undefined, healedMs: undefined };
-  return { ...killed, ...lost, plan, nodes: [], nodeIds: [], isIdle: false };
 }

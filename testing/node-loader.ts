@@ -3,12 +3,14 @@ import { ours, type Implementation } from '../harness/define/implementation.ts';
 import type { PlanCode } from '../harness/define/plan.ts';
 import { Registry } from '../harness/define/registry.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
+import { builtins } from '../harness/user-code/builtins.ts';
 import { scenarioOf } from '../harness/user-code/exported-scenario.ts';
 import { loadUserFolder } from '../harness/user-code/node-user-folder.ts';
 import { isPath, loadTarget, type LoadSpec } from '../harness/user-code/node-load-target.ts';
 import { loadUserCode, type UserCode } from '../harness/user-code/node-user-code.ts';
 import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import { callerFile } from '../nodejs/runtime/call-sites.ts';
+import { withinLimits } from './node-hang.ts';
 import { findPath } from './node-paths.ts';
 import { warnOnce } from './node-warning.ts';
 import { isFolder } from '../harness/user-code/node-source-folder.ts';
@@ -32,9 +34,23 @@ export function bundlesOf(...values: readonly object[]): UserCode[] {
 
 async function loadFile(path: string, layers?: readonly string[]): Promise<UserCode> {
   const { userModules } = await import('../scenarios/node-user-modules.ts');
+  builtins().retake();
   return await (layers !== undefined && isFolder(path)
     ? loadUserFolder(path, userModules, layers)
     : loadUserCode(path, userModules));
+}
+
+/** @throws UserCodeError if the module's own code loops forever or exhausts memory */
+function evaluateWithinLimits<T>(code: UserCode, evaluate: () => T): Promise<T> {
+  return withinLimits(
+    () => {
+      builtins().retake();
+      return evaluate();
+    },
+    ({ message, stack = '' }) => {
+      throw new UserCodeError(`${code.name}: ${message}\n${code.mapStack(stack).split('\n')[0]}`);
+    },
+  );
 }
 
 /**
@@ -53,7 +69,7 @@ export async function loadImplementation(
 ): Promise<Implementation> {
   const layers = scenario === undefined ? courseLayers : Object.keys(scenario.layers);
   const code = await loadFile(findPath(file, callerFile(loadImplementation)), layers);
-  code.load();
+  await evaluateWithinLimits(code, () => code.load());
   const implementation = { name: code.name, evaluate: () => code.evaluate() };
   files.set(implementation, code);
   return implementation;
@@ -68,7 +84,7 @@ export async function loadImplementation(
  */
 export async function loadScenario(file: string | URL, name?: string): Promise<Scenario> {
   const code = await loadFile(findPath(file, callerFile(loadScenario)));
-  const scenario = scenarioOf(code, name);
+  const scenario = await evaluateWithinLimits(code, () => scenarioOf(code, name));
   if (name !== undefined && scenario.name !== name) {
     throw new UserCodeError(
       `${code.name} has no scenario "${name}"; it defines "${scenario.name}"`,
@@ -106,6 +122,7 @@ export async function loadCode(
   );
   const { packs } = hasName ? await import('../scenarios/catalogue.ts') : { packs: [] };
   const { userModules, loaders } = await import('../scenarios/node-user-modules.ts');
+  builtins().retake();
   const loaded = await loadTarget(new Registry(packs), spec, userModules, loaders);
   const { scenario, implementation, underTest, code, remarks } = loaded;
   for (const remark of remarks) warnOnce(remark);

@@ -8,6 +8,7 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { fromHere } from '../harness/regression/node-code-paths.ts';
 import { loadCode, loadedFileOf, specOf } from './node-loader.ts';
+import { isAbandoned } from './node-repeat.ts';
 import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
 
 /** The folders of Faultlab's own scenarios and of the functions that define scenarios. */
@@ -76,8 +77,7 @@ async function reproduces(plan: Plan, { result }: Run, options: CodeUnderTest): 
   try {
     const { scenario, implementation } = await loadCode(specOf(plan.scenario, plan.code!));
     if (scenario.name !== plan.scenario) return false;
-    // A run that hangs has no digest, and repeating it would take as long again.
-    if (result.check === 'hang') return true;
+    if (isAbandoned(result)) return true;
     const code = partsOf(options).length > 0 ? options : { implementation };
     const again = await runInTest(scenario, plan, { ...code, repeat: false });
     return again.result.digest === result.digest;

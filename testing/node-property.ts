@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type * as fc from 'fast-check';
 import type { AutoFaults } from '../harness/define/auto-faults.ts';
@@ -7,7 +6,7 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import { worldChoicesOf } from '../harness/define/world-choices.ts';
 import { FileError } from '../harness/files/file-error.ts';
 import { fromHere } from '../harness/regression/node-code-paths.ts';
-import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
+import type { PlanOverrides } from '../harness/run/make-plan.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { hasAimedFaults } from '../harness/define/tolerance.ts';
 import { callerFile } from '../nodejs/runtime/call-sites.ts';
@@ -18,17 +17,19 @@ import { counted } from '../report/text/run.ts';
 import { planLines } from '../report/text/shrink.ts';
 import { Coverage, type PropertyReport } from './coverage.ts';
 import { DistinctFailures } from './distinct-failures.ts';
+import { causedBy } from './node-assertion.ts';
 import { timelineOf } from './node-explanation.ts';
 import { failureText, plain } from './node-failure-text.ts';
 import { candidatePaths } from './node-paths.ts';
 import { PropertyFailed, replayOwn, type RegressionOptions } from './node-regressions.ts';
 import { loadedFileOf } from './node-loader.ts';
+import { planInTest } from './node-run-plan.ts';
 import { Search } from './node-search.ts';
 import { trialsOf } from './node-search-threads.ts';
 import { SearchBudget } from './node-search-budget.ts';
 import { withCommand } from './run-scenario.ts';
 import { checkCall } from './node-check-call.ts';
-import { awaitedInTest } from './node-test-runner.ts';
+import { awaitedInTest, Stopped, type TestCall } from './node-test-runner.ts';
 import { warnOnce } from './node-warning.ts';
 
 /** Options of {@link testProperty}. */
@@ -83,17 +84,19 @@ export async function testProperty(
   const { regressions = 'regressions' } = options;
   const folders =
     regressions === false ? [] : candidatePaths(regressions, callerFile(testProperty));
-  return await awaitedInTest('testProperty', () => runProperty(scenario, folders, options));
+  return await awaitedInTest('testProperty', options, (inCall) =>
+    runProperty(scenario, folders, inCall),
+  );
 }
 
 /** @param folders the folders whose regressions are replayed. New ones are saved in the first. */
 async function runProperty(
   scenario: Scenario,
   folders: readonly string[],
-  options: PropertyOptions,
+  options: PropertyOptions & { readonly call: TestCall },
 ): Promise<PropertyReport> {
-  const { runs, durationMs } = options;
-  const seed = String(options.seed ?? (process.env['FAULTLAB_SEED'] || randomSeed()));
+  const { runs, durationMs, call } = options;
+  const seed = String(options.seed ?? (process.env['FAULTLAB_SEED'] || call.randomSeed()));
   const [folder] = folders;
   const replayed = await replayOwn(scenario, folders, {
     ...options,
@@ -101,61 +104,93 @@ async function runProperty(
   });
   const coverage = new Coverage(scenario);
   const failures = new DistinctFailures(scenario, options);
-  const { autoFaults = needsAutoFaults(scenario, options) } = options;
+  const autoFaults = options.autoFaults ?? (await needsAutoFaults(scenario, options));
   const search = new Search(scenario, { ...options, seed, autoFaults }, (text) =>
     warnOnce(`${scenario.name} seed ${seed}: ${text}`, scenario.name + text.replaceAll(/\d+/g, '')),
   );
-  const budget = new SearchBudget(runs, durationMs);
+  const budget = new SearchBudget(runs, durationMs, call);
+  let isStopped = false;
   try {
-    for await (const trial of trialsOf(search, options.jobs)) {
+    for await (const trial of trialsOf(search, options.jobs, call)) {
       coverage.add(trial);
       const { result, failed } = trial;
       if (failed !== undefined) failures.addFound(failed, seed);
-      if (!budget.spend(result, failed !== undefined) || failures.hasHang) break;
+      if (!budget.spend(result, failed !== undefined) || failures.hasAbandonedRun) break;
     }
+  } catch (error) {
+    if (!(error instanceof Stopped)) throw error;
+    isStopped = true;
   } finally {
     budget.close();
   }
-  const smallest = await failures.shrinkAll();
-  if (smallest.length > 0) {
-    const texts: string[] = [];
-    // The first failure is described last, so that `.faultlab/latest` points to it.
-    for (const run of smallest.toReversed())
-      texts.unshift(await describe(scenario, run, folder, { ...options, seed }));
-    if (failures.isCutShort)
-      texts.push(
-        'Shrinking stopped at its limit of events. "faultlab shrink" continues from a saved plan.',
-      );
-    const found = counted(smallest.length, 'distinct failure');
-    const heading = `${scenario.name}: ${found} in ${counted(coverage.runs, 'run')} (seed ${seed})`;
-    throw new PropertyFailed([heading, ...texts].join('\n\n'));
+  call.isReporting = true;
+  const extent = `${counted(coverage.runs, 'run')} (seed ${seed})`;
+  await throwFailures(scenario, failures, folder, extent, { ...options, seed });
+  if (isStopped) {
+    throw new Stopped(
+      `${scenario.name}: the search was stopped after ${extent}, because ${call.stopReason}. ` +
+        'No run had failed.',
+    );
   }
   const isLimited = coverage.runs !== runs;
   const vacuity = coverage.vacuity(autoFaults !== false && isLimited);
   if (vacuity !== undefined) throw new PropertyFailed(vacuity);
   coverage.warn(
     options.autoFaults !== false,
-    isLimited ? longerSearch(scenario, options) : undefined,
+    isLimited ? longerSearch(scenario, options, autoFaults !== false) : undefined,
   );
   const report = coverage.report(seed, replayed, budget.ending);
   if (options.quiet !== true) console.log(report.text);
   return report;
 }
 
-const randomSeed = (): string => randomBytes(4).toString('hex');
+/**
+ * Shrinks, saves and reports the failures of a search, if it has found any.
+ * @param extent the number of runs and the seed
+ */
+async function throwFailures(
+  scenario: Scenario,
+  failures: DistinctFailures,
+  folder: string | undefined,
+  extent: string,
+  options: PropertyOptions & { readonly seed: string; readonly call: TestCall },
+): Promise<void> {
+  const smallest = await failures.shrinkAll();
+  if (smallest.length === 0) return;
+  const { stopReason } = options.call;
+  const texts: string[] = [];
+  // The first failure is described last, so that `.faultlab/latest` points to it.
+  for (const run of smallest.toReversed())
+    texts.unshift(await describe(scenario, run, folder, options));
+  if (failures.isCutShort || stopReason !== undefined) {
+    const why = stopReason === undefined ? 'at its limit of events' : `because ${stopReason}`;
+    texts.push(`Shrinking stopped ${why}. "faultlab shrink" continues from a saved plan.`);
+  }
+  const heading = `${scenario.name}: ${counted(smallest.length, 'distinct failure')} in ${extent}`;
+  throw new PropertyFailed([heading, ...texts].join('\n\n'), causedBy(smallest));
+}
 
 /** Says how to search for longer. The command is offered only if it would run the same test. */
-function longerSearch(scenario: Scenario, options: PropertyOptions): string {
-  const inTest = 'pass { durationMs: 600_000 } to testProperty';
+function longerSearch(scenario: Scenario, options: PropertyOptions, addsFaults: boolean): string {
+  const inTest = 'pass { durationMs: 600_000 } to testProperty, with a longer timeout for the test';
   const file = loadedFileOf(scenario)?.name;
   const isPlain = Object.keys(options).every((name) => SEARCH_SIZES.has(name));
-  if (file === undefined || !isPlain || !needsAutoFaults(scenario, options)) return inTest;
+  if (file === undefined || !isPlain || !addsFaults) return inTest;
   const sweep = `npx faultlab sweep ${quoted(fromHere(file))} --faults auto --duration 10m`;
   return `${inTest}, or run: ${sweep}`;
 }
 
 /** The options that do not change what is tested. */
-const SEARCH_SIZES = new Set(['seed', 'runs', 'durationMs', 'jobs', 'regressions', 'quiet']);
+const SEARCH_SIZES = new Set([
+  'seed',
+  'runs',
+  'durationMs',
+  'jobs',
+  'regressions',
+  'quiet',
+  'signal',
+  'call',
+]);
 
 function settingsOf(scenario: Scenario, { autoFaults }: PropertyOptions): AutoFaults {
   return { ...scenario.autoFaults, ...(typeof autoFaults === 'object' && autoFaults) };
@@ -165,11 +200,12 @@ function settingsOf(scenario: Scenario, { autoFaults }: PropertyOptions): AutoFa
  * Returns false if the scenario has its own faults, because its checks may assume that there are no
  * others.
  */
-function needsAutoFaults(scenario: Scenario, options: PropertyOptions): boolean {
+async function needsAutoFaults(scenario: Scenario, options: PropertyOptions): Promise<boolean> {
   if (scenario.autoFaults !== undefined) return true;
   if (scenario.lab !== undefined || scenario.contract !== undefined) return false;
-  const plans = Array.from({ length: 10 }, (_, i) => makePlan(scenario, String(i + 1), options));
-  return plans.every(({ faults }) => faults.length === 0);
+  for (let seed = 1; seed <= 10; seed++)
+    if ((await planInTest(scenario, String(seed), options)).faults.length > 0) return false;
+  return true;
 }
 
 /** Explains a shrunk failure, and saves it as a regression. */

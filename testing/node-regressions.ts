@@ -10,10 +10,12 @@ import { isAsExpected } from '../harness/judge/result.ts';
 import { checkFixed } from '../harness/regression/check-fixed.ts';
 import { codeOfPlan } from '../harness/regression/node-code-paths.ts';
 import { conflictingSetting, isRuledOut } from '../harness/regression/ownership.ts';
+import type { Run } from '../harness/run/run-plan.ts';
 import { isRefusal } from '../harness/shrink/trials.ts';
 import { callerFile } from '../nodejs/runtime/call-sites.ts';
 import { quoted } from '../report/shell-word.ts';
 import { regressionFiles, updateRegression } from '../report/store/node-regression-file.ts';
+import { causedBy } from './node-assertion.ts';
 import { failureText } from './node-failure-text.ts';
 import { loadCode, specOf } from './node-loader.ts';
 import { placesOf } from './node-locate-code.ts';
@@ -21,7 +23,7 @@ import { findPath } from './node-paths.ts';
 import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
 import { runUnchecked, withCommand } from './run-scenario.ts';
 import { checkCall } from './node-check-call.ts';
-import { awaitedInTest } from './node-test-runner.ts';
+import { awaitedInTest, Stopped } from './node-test-runner.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';
 
 /** Options of {@link testRegressions}. */
@@ -52,8 +54,8 @@ export interface RegressionReport {
 
 /** Thrown by {@link testRegressions} and `testProperty`. The message describes each failure. */
 export class PropertyFailed extends Error {
-  constructor(message: string) {
-    super(message);
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options);
     this.name = 'PropertyFailed';
   }
 }
@@ -74,7 +76,7 @@ export async function testRegressions(
   const found = findPath(path, callerFile(testRegressions));
   const files = regressionFiles(found);
   if (files.length === 0) throw new FileError(found, 'contains no regression');
-  return await awaitedInTest('testRegressions', () => replayAll(files, options));
+  return await awaitedInTest('testRegressions', options, (inCall) => replayAll(files, inCall));
 }
 
 /** Like {@link testRegressions}, for one property test's regressions. No folder needs to exist. */
@@ -136,20 +138,23 @@ async function replayAll(
   isCodeGiven = Object.keys(options.implementation ?? options.layers ?? {}).length > 0,
 ): Promise<RegressionReport> {
   const failures: string[] = [];
+  const failedRuns: Run[] = [];
   let nearbyPlans = 0;
   for (const file of files) {
     const saved = parsePlanOrRegression(readText(file), file);
     try {
-      const { failure, tried = 0 } = await replay(file, saved, options, isCodeGiven);
+      const { failure, run, tried = 0 } = await replay(file, saved, options, isCodeGiven);
       if (failure !== undefined) failures.push(failure);
+      if (run !== undefined) failedRuns.push(run);
       nearbyPlans += tried;
     } catch (error) {
+      if (error instanceof Stopped && failures.length > 0) break;
       const { name, message } = error as Error;
       if (!isRefusal(error) && name !== 'UnknownNameError' && name !== 'FileError') throw error;
       failures.push(`The regression ${file} cannot run: ${message.replace(`${file}: `, '')}`);
     }
   }
-  if (failures.length > 0) throw new PropertyFailed(failures.join('\n\n'));
+  if (failures.length > 0) throw new PropertyFailed(failures.join('\n\n'), causedBy(failedRuns));
   return { regressions: files.length, nearbyPlans };
 }
 
@@ -158,7 +163,7 @@ async function replay(
   { plan, expected }: ReturnType<typeof parsePlanOrRegression>,
   options: RegressionOptions,
   isCodeGiven: boolean,
-): Promise<{ failure?: string; tried?: number }> {
+): Promise<{ failure?: string; run?: Run; tried?: number }> {
   const given = options.scenarios?.find(({ name }) => name === plan.scenario);
   const named = codeOfPlan(plan, file, isCodeGiven);
   const spec = specOf(plan.scenario, named);
@@ -172,7 +177,7 @@ async function replay(
   const run = await runUnchecked(scenario, plan, code);
   if (!isAsExpected(run.result)) {
     const advice = 'If the protocol need not tolerate its faults, delete the file.';
-    return { failure: `The regression ${file} fails. ${advice}\n${failureText(run)}` };
+    return { failure: `The regression ${file} fails. ${advice}\n${failureText(run)}`, run };
   }
   const { tried, failure } = await checkFixed({
     file,
@@ -196,5 +201,5 @@ async function replay(
       ? 'The file now holds that plan.'
       : `To save that plan in its place, ${how}pass { update: true }.`;
   const heading = `The regression ${file} passes, but ${failure.summary}.`;
-  return { failure: `${heading}\n${offer}\n${failureText(again)}`, tried };
+  return { failure: `${heading}\n${offer}\n${failureText(again)}`, run: again, tried };
 }

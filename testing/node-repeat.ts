@@ -3,6 +3,7 @@
  * host's modules, and the globals that it saved before the guards replaced them.
  */
 import { createHook } from 'node:async_hooks';
+import { setTimeout } from 'node:timers';
 import { isDebugged } from '../nodejs/load/is-debugged.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { signatureOf } from '../harness/judge/verdict.ts';
@@ -25,8 +26,13 @@ const RESOURCES: readonly (readonly [type: RegExp, name: string])[] = [
   [/^(PROCESSWRAP|WORKER)$/, 'a real process or thread'],
 ];
 
-// Captured now, because a test may install fake timers later.
-const hostSetTimeout = setTimeout;
+/**
+ * Returns true for a run that was ended at a limit of time or memory. Such a run has no digest, and
+ * repeating it takes seconds.
+ */
+export function isAbandoned({ check, digest }: RunResult): boolean {
+  return digest === '' && (check === 'hang' || check === 'out of memory');
+}
 
 /** The runs of one scenario with one implementation. Each key of `next` is a part of the code. */
 interface RunCounts {
@@ -67,7 +73,7 @@ export async function runRepeatably(
   const first = await execute(false);
   const { check, digest, seed } = first.result;
   if (check === 'leak') return withAdvice(first);
-  if (check === 'hang') return first;
+  if (isAbandoned(first.result)) return first;
   const own = countsOf([scenario, ...code]);
   const isSampled = own.runs++ % REPEAT_EVERY === 0;
   // A node that waits for a real timer looks as if it were stuck.
@@ -76,7 +82,7 @@ export async function runRepeatably(
     process.env['FAULTLAB_REPEAT'] !== '0' && (isSampled || isSuspect) && !isDebugged();
   if (!(repeat ?? isDefault)) return first;
   // Let the host's clock advance, so that code that reads it sees another value.
-  await new Promise((resolve) => hostSetTimeout(resolve, 2));
+  await new Promise((resolve) => setTimeout(resolve, 2));
   const { result, used, drewRandom } = await watchingResources(() => execute(true));
   if (used === undefined && result.digest === digest) return first;
   own.hasDiffered = true;

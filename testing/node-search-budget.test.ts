@@ -1,35 +1,45 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { RunResult } from '../harness/judge/result.ts';
+import { realTimeMs, ThreadTime } from '../harness/workers/node-thread-time.ts';
 import { SearchBudget } from './node-search-budget.ts';
+import { TestCall } from './node-test-runner.ts';
 
-test("on a busy machine, only the default search ends before the test's timeout", ({ task }) => {
-  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-  const budgets = [new SearchBudget(undefined, undefined), new SearchBudget(100, undefined)];
-  onTestFinished(() => {
-    clock.mockRestore();
-    for (const budget of budgets) budget.close();
-  });
-  const spend = (): boolean[] => budgets.map((one) => one.spend({ events: 1 } as RunResult, false));
+function budgetOf(
+  runs: number | undefined,
+  durationMs: number | undefined,
+  call: object,
+): SearchBudget {
+  const budget = new SearchBudget(runs, durationMs, Object.assign(new TestCall(), call));
+  onTestFinished(() => budget.close());
+  return budget;
+}
 
-  expect(spend()).toEqual([true, true]);
-  clock.mockReturnValue(0.9 * task.timeout);
-  expect(spend()).toEqual([false, true]);
-  expect(budgets[0]!.ending).toContain("raise the test's timeout");
+const spend = (budget: SearchBudget): boolean => budget.spend({ events: 1 } as RunResult, false);
+
+test("only the default search ends before the test's timeout, even under fake timers", () => {
+  const late = { timesOutAtMs: realTimeMs() };
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const usual = budgetOf(undefined, undefined, late);
+
+  expect(spend(usual)).toBe(false);
+  expect(usual.ending).toContain("raise the test's timeout");
+  expect(spend(budgetOf(100, undefined, late))).toBe(true);
+  expect(spend(budgetOf(undefined, undefined, {}))).toBe(true);
 });
 
-test('a search that starts late in a test ends before the timeout', ({ task }) => {
-  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-  task.result!.startTime! -= 0.7 * task.timeout;
-  const budget = new SearchBudget(undefined, undefined);
-  onTestFinished(() => {
-    clock.mockRestore();
-    budget.close();
-  });
+test.each([true, false])(
+  "other tests' CPU time does not count (concurrent: %s)",
+  (isConcurrent) => {
+    const clock = vi.spyOn(ThreadTime.prototype, 'look').mockReturnValue(2000);
+    const call = Object.assign(new TestCall(), { isConcurrent });
+    const budget = new SearchBudget(undefined, 1000, call);
+    onTestFinished(() => (budget.close(), clock.mockRestore()));
+    call.waitedMs = realTimeMs();
 
-  expect(budget.spend({ events: 1 } as RunResult, false)).toBe(true);
-  clock.mockReturnValue(0.25 * task.timeout);
-  expect(budget.spend({ events: 1 } as RunResult, false)).toBe(false);
-});
+    expect(spend(budget)).toBe(isConcurrent);
+  },
+);
 
 test.each([
   [1, 'the limit of runs'],

@@ -2,10 +2,11 @@ import type { RunResult } from '../harness/judge/result.ts';
 import {
   clocksOf,
   LOOK_MS,
+  realTimeMs,
   systemThreadId,
   ThreadTime,
 } from '../harness/workers/node-thread-time.ts';
-import { currentTest, timeLeftInTestMs } from './node-test-runner.ts';
+import { TestCall } from './node-test-runner.ts';
 
 /**
  * The default budget counts work, so that a seed gives the same verdict on every machine. It is
@@ -31,18 +32,28 @@ export class SearchBudget {
   /** Vitest's timeout counts wall time, which runs out before the CPU time on a busy machine. */
   private readonly deadlineMs: number;
   private readonly cpuTime: ThreadTime;
+  private readonly call: TestCall;
+  /** The clocks at the previous look at the CPU time. */
+  private before: { readonly cpuMs: number; readonly nowMs: number; readonly waitedMs: number };
+  private usedMs = 0;
   private runsLeft: number;
   private eventsLeft: number;
   private nextLookMs = 0;
 
-  constructor(runs: number | undefined, durationMs: number | undefined) {
+  constructor(
+    runs: number | undefined,
+    durationMs: number | undefined,
+    call: TestCall = new TestCall(),
+  ) {
+    const nowMs = realTimeMs();
+    this.call = call;
+    this.before = { cpuMs: 0, nowMs, waitedMs: call.waitedMs };
     this.isDefault = runs === undefined && durationMs === undefined;
     this.runsLeft = runs ?? (this.isDefault ? DEFAULT_RUNS : Infinity);
     this.eventsLeft = this.isDefault ? DEFAULT_EVENTS : Infinity;
     // Vitest's default timeout of 5 s is too short for a whole search.
-    const timeoutMs = currentTest()?.timeout || Infinity;
-    const defaultMs = Math.min(DEFAULT_CPU_MS, 0.6 * timeoutMs);
-    this.deadlineMs = this.isDefault ? performance.now() + 0.8 * timeLeftInTestMs() : Infinity;
+    const defaultMs = Math.min(DEFAULT_CPU_MS, 0.6 * call.timeoutMs);
+    this.deadlineMs = this.isDefault ? nowMs + 0.8 * (call.timesOutAtMs - nowMs) : Infinity;
     this.maxMs = durationMs ?? (this.isDefault ? defaultMs : Infinity);
     const thread = systemThreadId();
     this.cpuTime = new ThreadTime(() => clocksOf(thread));
@@ -62,7 +73,7 @@ export class SearchBudget {
   private reachedLimit(): string | undefined {
     if (this.runsLeft <= 0) return 'at the limit of runs; raise runs';
     if (this.eventsLeft <= 0) return 'at the limit of events; set runs or durationMs';
-    const isLate = performance.now() >= this.deadlineMs;
+    const isLate = realTimeMs() >= this.deadlineMs;
     if (!isLate && this.hasCpuTime()) return undefined;
     const when = isLate ? 'before the test timed out' : `after ${this.maxMs / 1000} CPU seconds`;
     if (!this.isDefault) return `${when}; raise durationMs`;
@@ -78,10 +89,16 @@ export class SearchBudget {
 
   /** Reading the CPU clock is slow, so it is not done after every run. */
   private hasCpuTime(): boolean {
-    // Unlike `performance.now()`, the uptime keeps running under a test's fake timers.
-    const nowMs = 1000 * process.uptime();
+    const nowMs = realTimeMs();
     if (nowMs < this.nextLookMs) return true;
-    const leftMs = this.maxMs - this.cpuTime.look();
+    const { before } = this;
+    const { waitedMs, isConcurrent } = this.call;
+    const cpuMs = this.cpuTime.look();
+    // Concurrent tests share the thread, whose CPU time is divided like its wall time.
+    const othersShare = isConcurrent ? (waitedMs - before.waitedMs) / (nowMs - before.nowMs) : 0;
+    this.usedMs += (cpuMs - before.cpuMs) * Math.max(0, 1 - othersShare);
+    this.before = { cpuMs, nowMs, waitedMs };
+    const leftMs = this.maxMs - this.usedMs;
     this.nextLookMs = nowMs + Math.min(leftMs, LOOK_MS);
     return leftMs > 0;
   }

@@ -2,6 +2,7 @@
 import { workerData } from 'node:worker_threads';
 import { adoptBundles } from '../nodejs/load/compiled-bundle.ts';
 import { loadImplementation, loadScenario } from './node-loader.ts';
+import { isAbandoned } from './node-repeat.ts';
 import { Search } from './node-search.ts';
 import type { HelperData, PartReport } from './node-search-threads.ts';
 
@@ -25,10 +26,10 @@ if (first?.result.digest !== shared.digest) {
   );
 }
 
-for (let hasHung = false; !hasHung;) {
+for (let hasAbandoned = false; !hasAbandoned;) {
   const part = Atomics.add(shared.unclaimed, 0, 1);
   const all = await search.allTrials(part).catch(() => undefined);
   const trials = all?.every(({ failed }) => failed === undefined) === true ? all : undefined;
   shared.port.postMessage({ part, trials, warnings: warnings.splice(0) } satisfies PartReport);
-  hasHung = all?.at(-1)?.result.check === 'hang';
+  hasAbandoned = all?.some(({ result }) => isAbandoned(result)) === true;
 }

@@ -5,6 +5,7 @@
  * part itself, so that a failure or an error is the same as without helpers.
  */
 import { extname, resolve } from 'node:path';
+import { setTimeout } from 'node:timers';
 import {
   MessageChannel,
   receiveMessageOnPort,
@@ -13,10 +14,12 @@ import {
 } from 'node:worker_threads';
 import { worldChoicesOf } from '../harness/define/world-choices.ts';
 import { availableCores } from '../harness/workers/node-cores.ts';
+import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import { builtBundles, type BuiltBundles } from '../nodejs/load/compiled-bundle.ts';
 import { isDebugged } from '../nodejs/load/is-debugged.ts';
 import { loadedFileOf } from './node-loader.ts';
 import type { Search, SearchOptions, Trial } from './node-search.ts';
+import type { TestCall } from './node-test-runner.ts';
 import { warnOnce } from './node-warning.ts';
 
 /** A thread takes about a second to start, so a search that ends sooner than this needs none. */
@@ -29,9 +32,6 @@ const DEFAULT_MAX_JOBS = 4;
 const MAX_AHEAD = 64;
 
 const POLL_MS = 2;
-
-// Captured now, because a test may install fake timers later.
-const hostSetTimeout = setTimeout;
 
 /** The data that a helper is started with. */
 export interface HelperData {
@@ -61,13 +61,14 @@ export interface PartReport {
 export async function* trialsOf(
   search: Search,
   jobs: number | undefined,
+  call: TestCall,
 ): AsyncGenerator<Trial, void, void> {
   const obstacle = whyAlone(search);
   if (obstacle !== undefined && (jobs ?? 1) > 1)
     warnOnce(`testProperty ignores "jobs", because ${obstacle}`);
   const count = obstacle === undefined ? (jobs ?? Math.min(DEFAULT_MAX_JOBS, availableCores())) : 1;
-  const helpAtMs = 1000 * process.uptime() + (jobs === undefined ? ALONE_MS : 0);
-  const parts = new SharedParts(search);
+  const helpAtMs = realTimeMs() + (jobs === undefined ? ALONE_MS : 0);
+  const parts = new SharedParts(search, call);
   let digest: string | undefined;
   try {
     for (let part = 0; ;) {
@@ -76,7 +77,7 @@ export async function* trialsOf(
         hasFailed ||= trial.failed !== undefined;
         digest ??= trial.result.digest;
         yield trial;
-        if (!hasFailed && 1000 * process.uptime() >= helpAtMs) parts.addHelpers(count - 1, digest);
+        if (!hasFailed && realTimeMs() >= helpAtMs) parts.addHelpers(count - 1, digest);
       }
       part = hasFailed ? search.afterRoundOf(part) : part + 1;
     }
@@ -99,6 +100,7 @@ function whyAlone({ scenario, options }: Search): string | undefined {
 
 class SharedParts {
   private readonly search: Search;
+  private readonly call: TestCall;
   private readonly unclaimed = new Int32Array(new SharedArrayBuffer(4));
   private readonly helpers: { readonly worker: Worker; readonly port: MessagePort }[] = [];
   /** The parts that were run before their turn. */
@@ -106,8 +108,9 @@ class SharedParts {
   /** True once a helper has ended, because nobody may then report the part that it had claimed. */
   private hasLostHelper = false;
 
-  constructor(search: Search) {
+  constructor(search: Search, call: TestCall) {
     this.search = search;
+    this.call = call;
   }
 
   /** Starts helpers until there are `count`. */
@@ -132,7 +135,7 @@ class SharedParts {
     while (!this.claim(part)) {
       this.receive();
       const report = this.ready.get(part);
-      if (report === undefined && !this.hasLostHelper) {
+      if (report === undefined && !this.hasLostHelper && !this.call.isStopped) {
         await this.workAhead(part);
         continue;
       }
@@ -170,7 +173,7 @@ class SharedParts {
   /** Runs a later part while a helper is busy with the one that is due. */
   private async workAhead(due: number): Promise<void> {
     if (Atomics.load(this.unclaimed, 0) > due + MAX_AHEAD)
-      return await new Promise((wake) => hostSetTimeout(wake, POLL_MS));
+      return await new Promise((wake) => setTimeout(wake, POLL_MS));
     const part = Atomics.add(this.unclaimed, 0, 1);
     // An error recurs when its part is due, unless the search ends before that.
     const trials = await this.search.allTrials(part).catch(() => undefined);

@@ -5,11 +5,12 @@ import { parseSeedRange, seedsIn } from '../harness/define/seed-range.ts';
 import { belowBounds, type SweepSummary } from '../harness/sweep/summary.ts';
 import { summarise } from '../harness/sweep/tally.ts';
 import { counted } from '../report/text/run.ts';
+import { causedBy } from './node-assertion.ts';
 import { timelineOf } from './node-explanation.ts';
 import { failureText, sweepText } from './node-failure-text.ts';
 import { runUnchecked, type RunScenarioOptions } from './run-scenario.ts';
 import { checkCall } from './node-check-call.ts';
-import { awaitedInTest } from './node-test-runner.ts';
+import { awaitedInTest, type TestCall } from './node-test-runner.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';
 
 /** Options of {@link overSeeds}. */
@@ -37,7 +38,7 @@ export async function overSeeds(
 ): Promise<SweepSummary> {
   checkCall('overSeeds', [scenario], options);
   if (options.seeds === undefined) throw new TypeError('overSeeds: "seeds" is missing');
-  const summary = await awaitedInTest('overSeeds', () => sweep(scenario, options));
+  const summary = await awaitedInTest('overSeeds', options, (inCall) => sweep(scenario, inCall));
   warnOfGaps(summary);
   if (summary.isFaultless === true && options.faults === undefined && scenario.once !== true) {
     warnOnce(
@@ -50,16 +51,17 @@ export async function overSeeds(
 
 async function sweep(
   scenario: Scenario,
-  { seeds, atLeast, ...options }: OverSeedsOptions,
+  { seeds, atLeast, ...options }: OverSeedsOptions & { readonly call: TestCall },
 ): Promise<SweepSummary> {
   const results: RunResult[] = [];
   for (const seed of listOf(seeds)) {
     const run = await runUnchecked(scenario, seed, options);
     results.push(run.result);
     if (!isAsExpected(run.result)) {
+      options.call.isReporting = true;
       const before = counted(results.length - 1, 'seed');
       const text = failureText(run, undefined, await timelineOf(scenario, run, options));
-      throw new SeedsFailed(`${text}\n   ${before} passed before this failure`);
+      throw new SeedsFailed(`${text}\n   ${before} passed before this failure`, causedBy([run]));
     }
     // One run is enough, because the result of a `once` scenario does not depend on the seed.
     if (scenario.once === true) break;
@@ -75,8 +77,8 @@ async function sweep(
 
 /** Thrown if a seed fails, or if a sweep missed a probe or had too little activity. */
 export class SeedsFailed extends Error {
-  constructor(message: string) {
-    super(message);
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options);
     this.name = 'SeedsFailed';
   }
 }

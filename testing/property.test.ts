@@ -141,12 +141,9 @@ describe('testProperty', () => {
     onTestFinished(() => void vi.restoreAllMocks());
 
     await expect(testProperty(journal(), quickly)).rejects.toThrow('before any fault was tried');
-    // The budget reads the CPU clock only after some wall time has passed.
-    let seconds = 0;
-    const uptime = vi.spyOn(process, 'uptime').mockImplementation(() => ++seconds);
-    for (let run = 1; run < 10; run++) clock.mockReturnValueOnce(0);
-    await testProperty(journal(), quickly);
-    uptime.mockRestore();
+    // The budget reads the CPU clock after every run only if almost no time is left.
+    for (let run = 1; run < 10; run++) clock.mockReturnValueOnce(999.999);
+    await testProperty(journal(), { ...quickly, durationMs: 1000 });
     expect(warn.mock.calls.join(' ')).toContain('10 runs passed, but that is too few');
   });
 

@@ -4,13 +4,13 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import { reproLine } from '../report/repro.ts';
 import { worldChoicesOf } from '../harness/define/world-choices.ts';
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
-import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
+import type { PlanOverrides } from '../harness/run/make-plan.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { summarise } from '../harness/sweep/tally.ts';
 import { counted } from '../report/text/run.ts';
 import { recordOutcome } from './failure-keeping.ts';
 import { locateCode } from './node-locate-code.ts';
-import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import { partsOf, planInTest, runInTest, type CodeUnderTest } from './node-run-plan.ts';
 import { checkCall } from './node-check-call.ts';
 import { awaitedInTest } from './node-test-runner.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';
@@ -41,7 +41,9 @@ export async function runScenario(
 ): Promise<ScenarioRun> {
   checkCall('runScenario', [scenario], options, typeof from === 'object');
   checkSource(scenario, from, options);
-  const run = await awaitedInTest('runScenario', () => runUnchecked(scenario, from, options));
+  const run = await awaitedInTest('runScenario', options, (inCall) =>
+    runUnchecked(scenario, from, inCall),
+  );
   warnOfPass(scenario, run.result, typeof from !== 'object');
   return run;
 }
@@ -53,7 +55,7 @@ export async function runUnchecked(
   options: RunScenarioOptions,
 ): Promise<ScenarioRun> {
   const isFromSeed = typeof from !== 'object';
-  const plan = isFromSeed ? makePlan(scenario, String(from), options) : from;
+  const plan = isFromSeed ? await planInTest(scenario, String(from), options) : from;
   const done = await runInTest(scenario, plan, options, { trace: options.trace });
   // It is normal for a generated fault to have no effect, but not for one that the user wrote.
   const { idleFaults } = done;

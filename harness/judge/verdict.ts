@@ -57,6 +57,8 @@ export interface Finding {
   /** The place as text, such as `s4#2 at 1.500000 s`. */
   readonly where?: string | undefined;
   readonly stack?: string | undefined;
+  /** The value that the code threw. It is not part of the result, which is plain data. */
+  readonly thrown?: unknown;
   /** The few operations that explain the failure, in chronological order. */
   readonly story?: readonly StoryLine[] | undefined;
 }

@@ -173,6 +173,7 @@ function fromFailure(failure: Failure, tester: ScenarioTester): Finding {
     where: placeOf(failure),
     // A failed assertion is explained by its message, so only a crash needs a stack.
     stack: isViolation ? undefined : failure.stack,
+    thrown: tester.world.kernel.failureCause,
   };
 }
 
@@ -226,6 +227,7 @@ function judgeOne(
       kind: 'the check throws',
       message: `the check threw an error: ${message}`,
       stack,
+      thrown: error,
     };
   }
 }

@@ -1,11 +1,13 @@
 import { appendFileSync } from 'node:fs';
+import { nextTick } from 'node:process';
+import { setImmediate } from 'node:timers';
 import { promiseHooks } from 'node:v8';
 import { retainedBytes } from './node-retained-bytes.ts';
 import type { RunOptions } from './run-plan.ts';
 
-// Capture the real scheduling functions at load time. The simulator's determinism guards, or a
-// test's fake timers, may replace the global ones later.
-const tick = process.nextTick.bind(process);
+// The simulator's determinism guards and a test's fake timers replace the global scheduling
+// functions, and a setup file may do so before this module is loaded.
+const tick = nextTick;
 const macrotask = setImmediate;
 const settled = Promise.resolve();
 // Bound now, in case user code replaces Promise.prototype.then.

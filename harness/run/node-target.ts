@@ -83,16 +83,18 @@ function readText(file: string): string {
 
 let collect: (() => void) | undefined;
 
-/** Returns the number of heap bytes in use after a full garbage collection. */
-export function collectedHeapBytes(): number {
+/**
+ * Returns the number of heap bytes in use after a full garbage collection.
+ * @param passes the number of collections. Some garbage is freed only by the second
+ */
+export function collectedHeapBytes(passes: number = 2): number {
   if (collect === undefined) {
     setFlagsFromString('--expose-gc');
     // Otherwise V8 discards the code of idle functions, which hides a leak of the same size.
     setFlagsFromString('--no-flush-bytecode');
     collect = runInNewContext('gc') as () => void;
   }
-  collect();
-  collect();
+  for (let pass = 0; pass < passes; pass++) collect();
   return process.memoryUsage().heapUsed;
 }
 

@@ -96,6 +96,8 @@ export interface Run {
   readonly plan: Plan;
   /** The run's result. The caller must fill in `wallMs` and `repro`. */
   readonly result: RunResult;
+  /** The value that the code threw, if that has failed the run. */
+  readonly thrown?: unknown;
   readonly history: readonly HistoryLine[];
   /**
    * Number of the plan's message overrides (drops, delays, duplicates) whose message was never
@@ -170,6 +172,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   const run: Run = {
     plan: started,
     result: finding === undefined ? withGaps(result, scenario, tester, options) : result,
+    ...(finding?.verdict === 'crash' && { thrown: finding.thrown }),
     history: tester.history.lines,
     unmatchedOverrides: tester.world.network.overrides.unmatched,
     idleFaults: tester.world.idleFaults,

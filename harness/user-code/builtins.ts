@@ -39,7 +39,7 @@ export interface BuiltinChange {
 
 /** A snapshot of the builtins, which can detect and undo later changes. */
 export class Builtins {
-  private readonly holders: readonly Holder[];
+  private holders: readonly Holder[] = [];
   private readonly globals: readonly PropertyKey[];
   private readonly realm: object;
 
@@ -47,7 +47,12 @@ export class Builtins {
   constructor(realm: object = globalThis) {
     this.realm = realm;
     this.globals = ownKeys(realm);
-    const own = realm as Readonly<Record<string, object>>;
+    this.retake();
+  }
+
+  /** Accepts the builtins as they are now, because a test may mock them between its calls. */
+  retake(): void {
+    const own = this.realm as Readonly<Record<string, object>>;
     this.holders = SHARED.flatMap((name) => {
       const object = own[name]!;
       const prototype = (object as { prototype?: object }).prototype;

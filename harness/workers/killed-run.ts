@@ -1,6 +1,21 @@
-import { Trace } from '../../sim/index.ts';
-import { signatureOf } from '../judge/verdict.ts';
+import { formatUs, Trace } from '../../sim/index.ts';
+import { signatureOf, type Finding } from '../judge/verdict.ts';
 import type { JobReport, Killed, TargetInfo } from '../run/job.ts';
+import { shortenMiddle } from '../shorten.ts';
+import type { LastSeen } from './node-watchdog.ts';
+
+/** Describes code that had to be ended, given the last event that entered it. */
+export function killedFinding(
+  { node, incarnation, timeUs, event }: LastSeen,
+  { check, what, kind }: Readonly<Record<'check' | 'what' | 'kind', string>>,
+  stack: string | undefined,
+): Finding {
+  const who = incarnation === 0 ? node : `${node}#${incarnation}`;
+  const where =
+    node === '' ? 'the code under test, while loading,' : `${who} at ${formatUs(timeUs)}`;
+  const message = `${where} ${shortenMiddle(what)}`;
+  return { verdict: 'crash', check, message, kind: `${where} ${kind}`, where, event, stack };
+}
 
 /**
  * Builds the report of a run whose code killed its worker. It contains only the finding, because

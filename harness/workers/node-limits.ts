@@ -1,4 +1,5 @@
 import { isDebugged } from '../../nodejs/load/is-debugged.ts';
+import { UsageError } from '../judge/usage-error.ts';
 import { memoryMbOf } from './node-stack.ts';
 import { clocksOf, LOOK_MS, ThreadTime } from './node-thread-time.ts';
 import type { LastSeen, WatchdogReader } from './node-watchdog.ts';
@@ -35,7 +36,7 @@ const MEMORY_PAUSE_MS = 1000;
  * Distinguishes a hang from running out of memory. If code that has not returned gains this many MB
  * within a tenth of the hang limit, it is not yet reported as hung.
  */
-const GROWTH_MB = 32;
+export const GROWTH_MB = 32;
 
 /** A limit that a worker exceeded: the name of the failed check, and a description. */
 export interface Excess {
@@ -50,6 +51,38 @@ export interface Excess {
 
 /** The default of {@link Limits.hangMs}. */
 export const HANG_MS = 10_000;
+
+/** The default of {@link Limits.memoryMb}. */
+export const MEMORY_MB = 2048;
+
+/**
+ * Reads the limits for the code under test from the environment.
+ * @throws UsageError
+ */
+export function limitsOfEnvironment(): Limits {
+  return {
+    hangMs: limitOf('FAULTLAB_HANG_MS', 'ms', 100, 3_600_000),
+    memoryMb: limitOf('FAULTLAB_MEMORY_MB', 'MB', 100, 4096),
+  };
+}
+
+function limitOf(name: string, unit: string, min: number, max: number): number | undefined {
+  const text = process.env[name] ?? '';
+  if (text === '') return undefined;
+  const limit = Number(text);
+  if (Number.isInteger(limit) && limit >= min && limit <= max) return limit;
+  const expected = `expected an integer from ${min} to ${max} (in ${unit})`;
+  throw new UsageError(`${name}: ${expected}, not "${text}"`);
+}
+
+/** Describes code that has used more memory than the limit. */
+export function memoryExcess(takenMb: number, limitMb: number): Excess {
+  return {
+    check: 'out of memory',
+    what: `used ${takenMb} MB of memory; the limit is ${limitMb} MB (FAULTLAB_MEMORY_MB)`,
+    kind: `has taken ${takenMb} MB, more than ${limitMb}`,
+  };
+}
 
 /** Describes code that has not returned within the limit. */
 export function hangExcess(limitMs: number): Excess {
@@ -70,7 +103,7 @@ export function hangExcess(limitMs: number): Excess {
 export function watchLimits(
   threadId: number,
   watchdog: WatchdogReader,
-  { hangMs: limitMs = HANG_MS, memoryMb = 2048 }: Limits,
+  { hangMs: limitMs = HANG_MS, memoryMb = MEMORY_MB }: Limits,
   exceeded: (excess: Excess) => void,
   onSlow?: () => void,
 ): () => void {
@@ -89,13 +122,7 @@ export function watchLimits(
     if (!isLate && !(isLarge && performance.now() >= nextMemoryMs)) return undefined;
     const takenMb = memoryMbOf(threadId);
     nextMemoryMs = performance.now() + MEMORY_PAUSE_MS;
-    if (takenMb > memoryMb) {
-      return {
-        check: 'out of memory',
-        what: `used ${takenMb} MB of memory; the limit is ${memoryMb} MB (FAULTLAB_MEMORY_MB)`,
-        kind: `has taken ${takenMb} MB, more than ${memoryMb}`,
-      };
-    }
+    if (takenMb > memoryMb) return memoryExcess(takenMb, memoryMb);
     if (!isLate) return undefined;
     // Report a hang only if memory has stopped growing. Otherwise wait for the memory limit.
     if (takenMb < largestMb + GROWTH_MB) {

@@ -1,4 +1,6 @@
 import { readFileSync, readlinkSync } from 'node:fs';
+// Unlike the globals, these imports are not affected by a test's fake timers and spies.
+import { cpuUsage, uptime } from 'node:process';
 
 /** Interval between two samples of a thread's CPU time, in ms. */
 export const LOOK_MS = 250;
@@ -8,6 +10,11 @@ export const LOOK_MS = 250;
  * stops blocked code eventually, without mistaking a page fault or a suspended machine for a hang.
  */
 const BLOCKED_SHARE = 0.1;
+
+/** Returns the time since the process started, in ms. Fake timers do not change it. */
+export function realTimeMs(): number {
+  return 1000 * uptime();
+}
 
 /** Clock readings in ms. Only differences between readings are meaningful. */
 export interface Clocks {
@@ -74,9 +81,9 @@ export function systemThreadId(): number {
 
 /** Reads the clocks of a thread, given its ID from {@link systemThreadId}. */
 export function clocksOf(threadId: number): Clocks {
-  const { user, system } = process.cpuUsage();
+  const { user, system } = cpuUsage();
   const [ranMs, waitedMs] = scheduled(threadId);
-  return { wallMs: performance.now(), processMs: (user + system) / 1000, ranMs, waitedMs };
+  return { wallMs: realTimeMs(), processMs: (user + system) / 1000, ranMs, waitedMs };
 }
 
 /** Returns the time that a thread has spent running and waiting for a CPU, in ms. */

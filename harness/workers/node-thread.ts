@@ -1,10 +1,9 @@
 import { PassThrough } from 'node:stream';
 import { Worker } from 'node:worker_threads';
-import { formatUs } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
-import type { Finding } from '../judge/verdict.ts';
 import type { Answer, Order, PortableError, Envelope, InputsNotice } from './node-protocol.ts';
 import type { JobReport, Killed } from '../run/job.ts';
+import { killedFinding } from './killed-run.ts';
 import { HEAP_LIMIT_MB, watchLimits, type Excess, type Limits } from './node-limits.ts';
 import { shortenMiddle } from '../shorten.ts';
 import { stackOf } from './node-stack.ts';
@@ -171,20 +170,7 @@ export class Thread {
   }
 
   private reportKilled(check: string, what: string, stack?: string, kind: string = what): void {
-    const { node, incarnation, timeUs, event } = this.watchdog.lastSeen();
-    const who = incarnation === 0 ? node : `${node}#${incarnation}`;
-    const where =
-      node === '' ? 'the code under test, while loading,' : `${who} at ${formatUs(timeUs)}`;
-    const message = `${where} ${shortenMiddle(what)}`;
-    const finding: Finding = {
-      verdict: 'crash',
-      check,
-      message,
-      kind: `${where} ${kind}`,
-      where,
-      event,
-      stack,
-    };
+    const finding = killedFinding(this.watchdog.lastSeen(), { check, what, kind }, stack);
     const wallMs = Math.round(performance.now() - this.askedAtMs);
     this.settle?.({ kind: 'killed', finding, plan: this.plan, wallMs });
   }

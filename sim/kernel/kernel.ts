@@ -76,6 +76,8 @@ export class Kernel {
   /** True once the run has failed or was asked to stop. */
   stopped = false;
   failure: Failure | undefined = undefined;
+  /** The value that was thrown to cause {@link failure}. */
+  failureCause: unknown = undefined;
   /**
    * If true, mutexes record the stack of each caller. This is slow, and does not change the run.
    */
@@ -394,6 +396,7 @@ export class Kernel {
     this.stopped = true;
     if (this.failure !== undefined) return;
     this.trace?.failed?.();
+    this.failureCause = reason;
     const errorKind = kindOfError(reason);
     const uncaughtKind = errorKind === undefined ? undefined : messageOf(rule, reason, errorKind);
     this.failure = {
