@@ -50,6 +50,7 @@ export type { Condition, Mutex } from './node/mutex.ts';
 export type { WaitGroup } from './node/wait-group.ts';
 export type { Content } from './disk/content.ts';
 export type { Disk } from './disk/disk.ts';
+export type { DiskUse } from './disk/disk-effect.ts';
 export { DiskError, type DiskErrorCode } from './disk/disk-error.ts';
 export {
   clockProfile,

@@ -9,6 +9,7 @@ const ms = z.number().min(0);
 const ppm = z.int().min(0).max(1_000_000);
 const range = z.tuple([z.int().min(0), z.int().min(0)]);
 const flapMs = z.tuple([z.number(), z.number()]).optional();
+const failingDisk = { restartMs: ms.optional(), nth: z.int().min(1).optional() };
 
 const target = z.union(
   [
@@ -74,9 +75,9 @@ const fields = {
     node: target,
     ops: z.array(z.enum(['read', 'write', 'fsync'])).optional(),
     ppm,
-    restartMs: ms.optional(),
+    ...failingDisk,
   },
-  'disk-full': { node: target, restartMs: ms.optional(), shortWrite: z.boolean().optional() },
+  'disk-full': { node: target, ...failingDisk, shortWrite: z.boolean().optional() },
   'bit-rot': { node: target, ppm },
   'misdirected-write': { node: target, ppm },
   'stale-read': { node: target, ppm },

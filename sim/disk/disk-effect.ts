@@ -7,6 +7,9 @@ import type { Operation } from './operation.ts';
  */
 export type DiskAccess = 'read' | 'write' | 'fsync';
 
+/** An access, a write that needs more space, or a write that a full disk can cut short. */
+export type DiskUse = DiskAccess | 'growth' | 'short write';
+
 /**
  * The hooks through which an active fault affects a disk. Effects never modify stored bytes. They
  * change what reads return, so the damage disappears when the fault ends.

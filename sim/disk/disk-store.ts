@@ -7,7 +7,7 @@ import type { CrashListener, Incarnation } from '../node/incarnation.ts';
 import { scale } from '../random/bits.ts';
 import type { Streams } from '../random/streams.ts';
 import { hashContent, tracedText, type Content } from './content.ts';
-import type { DiskAccess, DiskEffect } from './disk-effect.ts';
+import type { DiskAccess, DiskEffect, DiskUse } from './disk-effect.ts';
 import type { DiskErrorCode } from './disk-error.ts';
 import type { DiskProfile } from './disk-profile.ts';
 import { apply, Operation, type Files, type FileState } from './operation.ts';
@@ -38,6 +38,8 @@ export class DiskStore implements CrashListener {
   private readonly streams: Streams;
   private readonly durableFiles: Files;
   private readonly unsynced = new Unsynced();
+  /** If set, is called for each use of the disk at which a fault could make it fail. */
+  recordUse: ((use: DiskUse) => void) | undefined = undefined;
   /** Writes and fsyncs from nodes with a lower fencing epoch than this fail. See `Disk.fence`. */
   fencedBelow = 0;
   /** Number of changes that nodes have requested so far. */
@@ -92,6 +94,8 @@ export class DiskStore implements CrashListener {
    */
   admit(access: DiskAccess, grows: boolean, epoch: number): DiskErrorCode | undefined {
     if (access === 'write') this.version++;
+    this.recordUse?.(access);
+    if (grows) this.recordUse?.('growth');
     let code: DiskErrorCode | undefined;
     for (const effect of this.effects) {
       const wanted = effect.errorOf?.(access, grows);
@@ -102,6 +106,7 @@ export class DiskStore implements CrashListener {
 
   /** Returns true if a fault has cut a write short; see {@link DiskEffect.fillsWith}. */
   fillsWith(writePart: () => void): boolean {
+    this.recordUse?.('short write');
     return [...this.effects].some((effect) => effect.fillsWith?.(writePart) === true);
   }
 

@@ -1,6 +1,6 @@
 import type { DiskAccess } from '../disk/disk-effect.ts';
 import { scale } from '../random/bits.ts';
-import { failDisks, restartProblem, type FailingDisk } from './failing-disk.ts';
+import { failDisks, failingDiskProblem, type FailingDisk } from './failing-disk.ts';
 import { namesProblem, ppmProblem, type FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
@@ -23,17 +23,22 @@ export const diskError: FaultKind<DiskErrors> = {
   problem: (action) =>
     ppmProblem('ppm', action.ppm) ??
     namesProblem('ops', action.ops, ACCESSES) ??
-    restartProblem(action),
-  describe: ({ node, ops, ppm }) =>
-    `disk-error ${describeTarget(node)}, ${ppm} ppm of ${ops?.join(' ') ?? 'all operations'}`,
+    failingDiskProblem(action),
+  describe({ node, ops, ppm, nth }) {
+    const share = `${ppm} ppm of ${ops?.join(' ') ?? 'all operations'}`;
+    const only = nth === undefined ? '' : `, only number ${nth}`;
+    return `disk-error ${describeTarget(node)}, ${share}${only}`;
+  },
   start: (site, { ops, ...action }) =>
     failDisks(site, action, (disk) => {
       const name = `fault/${action.id}/${disk.name}`;
+      let hits = 0;
       return {
         errorOf(access) {
           const draw = site.streams.stream(`${name}/${access}`).uint32();
           const isMeant = ops === undefined || ops.includes(access);
-          return isMeant && scale(draw, 1_000_000) < action.ppm ? 'EIO' : undefined;
+          if (!isMeant || scale(draw, 1_000_000) >= action.ppm) return undefined;
+          return ++hits === (action.nth ?? hits) ? 'EIO' : undefined;
         },
       };
     }),

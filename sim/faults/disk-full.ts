@@ -1,4 +1,4 @@
-import { failDisks, restartProblem, type FailingDisk } from './failing-disk.ts';
+import { failDisks, failingDiskProblem, type FailingDisk } from './failing-disk.ts';
 import { flagProblem, type FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
@@ -17,16 +17,24 @@ export interface DiskFull extends FailingDisk {
 
 export const diskFull: FaultKind<DiskFull> = {
   isAwaited: () => true,
-  problem: (action) => restartProblem(action) ?? flagProblem('shortWrite', action.shortWrite),
-  describe: ({ node, shortWrite }) =>
-    `disk-full ${describeTarget(node)}${shortWrite === true ? ', after a short write' : ''}`,
+  problem: (action) => failingDiskProblem(action) ?? flagProblem('shortWrite', action.shortWrite),
+  describe({ node, shortWrite, nth = 1 }) {
+    const from = nth === 1 ? '' : `, from write number ${nth}`;
+    const short = shortWrite === true ? ', after a short write' : '';
+    return `disk-full ${describeTarget(node)}${from}${short}`;
+  },
   start: (site, action) =>
     failDisks(site, action, () => {
-      let isFull = action.shortWrite !== true;
+      const { shortWrite = false, nth = 1 } = action;
+      let isFull = !shortWrite && nth === 1;
+      let writes = 0;
       return {
-        errorOf: (_, grows) => (grows && isFull ? 'ENOSPC' : undefined),
+        errorOf(_, grows) {
+          if (grows && !shortWrite && ++writes === nth) isFull = true;
+          return grows && isFull ? 'ENOSPC' : undefined;
+        },
         fillsWith(writePart) {
-          if (isFull) return false;
+          if (isFull || !shortWrite || ++writes < nth) return false;
           writePart();
           isFull = true;
           return true;

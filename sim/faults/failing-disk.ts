@@ -13,9 +13,16 @@ export interface FailingDisk extends DiskFault {
    * the fault ends. By default, an uncaught error fails the run.
    */
   readonly restartMs?: number | undefined;
+  /**
+   * Counts the operations that the fault would hit, starting at 1. A `disk-error` then fails only
+   * that one, and a `disk-full` starts with it. Default: all of them are hit.
+   */
+  readonly nth?: number | undefined;
 }
 
-export function restartProblem({ restartMs }: FailingDisk): Problem | undefined {
+export function failingDiskProblem({ restartMs, nth = 1 }: FailingDisk): Problem | undefined {
+  if (!Number.isInteger(nth) || nth < 1)
+    return { field: 'nth', why: `expected a positive integer, got ${formatValue(nth)}` };
   if (restartMs === undefined || (isTime(restartMs) && restartMs >= 1)) return undefined;
   const why = `expected milliseconds from 1 to ${MAX_MS}, got ${formatValue(restartMs)}`;
   return { field: 'restartMs', why };
