@@ -1,6 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import * as fc from 'fast-check';
 import type { FaultAction, Scenario } from 'faultlab';
-import { runScenario, testProperty } from 'faultlab/testing';
+import { readPlan, runScenario, testProperty } from 'faultlab/testing';
 import { expect, test } from 'vitest';
 
 const page = readFileSync(new URL('../../docs/gallery.md', import.meta.url), 'utf8');
@@ -8,6 +10,8 @@ const failures = [...page.matchAll(/^VIOLATION +(\S+) +([^`]+)/gm)].map(([, name
   name: name!,
   lines: lines!.trim().split(/\n\s*/),
 }));
+
+const regressions = new URL('regressions/', import.meta.url);
 
 async function loadScenario(name: string): Promise<Scenario> {
   return ((await import(`./${name}.scenario.ts`)) as { default: Scenario }).default;
@@ -28,10 +32,10 @@ test.for(failures)(
   async ({ name, lines }) => {
     const scenario = await loadScenario(name);
     const options = { seed: 1, regressions: false, quiet: true } as const;
-    const report = await testProperty(scenario, { ...options, runs: 1500 }).then(
-      () => 'passed',
-      String,
-    );
+    const file = readdirSync(regressions).find((one) => one.startsWith(name))!;
+    const plans = fc.constant(readPlan(fileURLToPath(new URL(file, regressions))));
+    const saved = { ...options, plans, autoFaults: false, runs: 1 };
+    const report = await testProperty(scenario, saved).then(() => 'passed', String);
 
     for (const line of lines) expect(report).toContain(line);
     await testProperty(scenario, { ...options, runs: 200, params: { fixed: true } });
