@@ -8,7 +8,9 @@ import { packageFile } from '../harness/files/node-package-file.ts';
 import { groupBy } from '../harness/group-by.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
-import { searchRuns, strategyNames, type Runner } from '../harness/search/search.ts';
+import { Origin } from '../harness/search/origin.ts';
+import type { Runner } from '../harness/search/runner.ts';
+import { searchRuns, strategyNames } from '../harness/search/search.ts';
 import type { testProperty } from '../testing/node-property.ts';
 import { runInTest } from '../testing/node-run-plan.ts';
 import { SearchBudget } from '../testing/node-search-budget.ts';
@@ -51,9 +53,11 @@ export async function attempt(url: string, seed: number, options: Options): Prom
   const budget = new SearchBudget(undefined, undefined);
   let runs = 0;
   const { value: last, cpuMs } = await time(async () => {
-    for (let n = 1; ; n++) {
-      const first = makePlan(scenario, `${seed}-${n}`, { params: { fixed } });
-      for await (const one of searchRuns(first, runner)) {
+    let origin: Origin | undefined;
+    for (let number = 1; ; number++) {
+      const first = makePlan(scenario, `${seed}-${number}`, { params: { fixed } });
+      origin ??= new Origin(first);
+      for await (const one of searchRuns(first, runner, { origin, number })) {
         const { result } = one.run;
         runs++;
         if (!isAsExpected(result) || !budget.spend(result, false)) return one.run;

@@ -6,7 +6,8 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import { isDiskChosen, makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
 import { drawKinds, withAimedFault } from '../harness/search/aim-fault.ts';
-import { searchRuns, type SearchRun } from '../harness/search/search.ts';
+import type { SearchRun } from '../harness/search/runner.ts';
+import { searchRuns } from '../harness/search/search.ts';
 import { keepingFailure } from './failure-keeping.ts';
 import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
 import { simplifying } from './plans.ts';
@@ -50,8 +51,8 @@ export async function aimedPlans(
       const random = new Streams(String(n)).stream('aim');
       const base = random.pick(learned);
       const kinds = drawKinds(base, random);
-      const aimed = isAsExpected(base.run.result) && withAimedFault(base, kinds, random);
-      return simplifying(aimed || base.plan, {});
+      const aimed = isAsExpected(base.run.result) ? withAimedFault(base, kinds, random) : undefined;
+      return simplifying((aimed ?? base).plan, {});
     }),
   );
 }

@@ -3,7 +3,7 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import { settingsFor } from '../harness/define/searched-faults.ts';
 import { SweepTally } from '../harness/sweep/tally.ts';
 import { counted, seconds } from '../report/text/run.ts';
-import { untriedText } from '../report/text/untried.ts';
+import { untriedText } from '../report/text/search.ts';
 import type { Trial } from './node-search.ts';
 import type { RegressionReport } from './node-regressions.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';

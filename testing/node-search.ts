@@ -8,7 +8,8 @@ import { isAsExpected } from '../harness/judge/result.ts';
 import { isDiskChosen, makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import type { SearchedKinds } from '../harness/search/exposure.ts';
-import { ROUND_PARTS, startRound, type Round, type Runner } from '../harness/search/search.ts';
+import type { Runner } from '../harness/search/runner.ts';
+import { ROUND_PARTS, startRound, type Round } from '../harness/search/search.ts';
 import { sampleOne } from './fast-check-versions.ts';
 import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
 

@@ -21,11 +21,13 @@ export function defaultReporter(): Reporter {
   let before = 0;
   let startedMs = 0;
   let bad = '';
+  /** The number of runs that the seeds have searched with `--faults auto`. */
+  let runs = 0;
   /** The failures that are printed together with their explanations. */
   let deferred: SweepSummary['groups'] = [];
   return {
     onSweepStart({ scenario }, count) {
-      [name, of, before, bad] = [scenario, count, 0, ''];
+      [name, of, before, bad, runs] = [scenario, count, 0, '', 0];
       startedMs = performance.now();
     },
     onSweepResume(done) {
@@ -38,9 +40,9 @@ export function defaultReporter(): Reporter {
       const isEnding = of < ENDLESS;
       const left = isEnding ? `, ${roughly((of - done) / perMs)} left` : '';
       const share = isEnding ? `${done} of ${of} seeds` : `${done} seeds`;
-      status.show(
-        `${name}  ${share}, ${Math.round(perMs * 1000)}/s${left}, ${failures} failures${bad}`,
-      );
+      runs += result.search?.runs ?? 0;
+      const work = runs > 0 ? `${runs} runs` : `${Math.round(perMs * 1000)}/s`;
+      status.show(`${name}  ${share}, ${work}${left}, ${failures} failures${bad}`);
     },
     onSweepEnd({ summary, folders }, explained = []) {
       status.stop();

@@ -1,4 +1,5 @@
 import type { UntriedFaults } from '../define/auto-faults.ts';
+import type { SearchExtent } from '../define/search-extent.ts';
 import { shortenMiddle } from '../shorten.ts';
 import type { Subject } from '../../sim/index.ts';
 import type { HandoutRule } from '../define/handout-rule.ts';
@@ -94,6 +95,8 @@ export interface RunResult {
   readonly unchecked?: readonly string[] | undefined;
   /** The faults that a search has left out. Set only for a seed that has passed a search. */
   readonly untried?: UntriedFaults | undefined;
+  /** How far the search of this seed got. Set only with `--faults auto`. */
+  readonly search?: SearchExtent | undefined;
   /** The command that reproduces the run. */
   readonly repro: string;
 }

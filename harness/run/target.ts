@@ -13,11 +13,12 @@ import { ours, type Implementation } from '../define/implementation.ts';
 import { ParamsError } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
 import type { ProbeBound } from '../judge/check.ts';
-import { isAsExpected, type RunResult } from '../judge/result.ts';
+import type { RunResult } from '../judge/result.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { VERSION } from '../define/version.ts';
 import { builtins } from '../user-code/builtins.ts';
-import { searchRuns, type Runner, type SearchRun } from '../search/search.ts';
+import type { Runner } from '../search/runner.ts';
+import { SeedSearch, type SearchedSeed } from '../search/seed-search.ts';
 import { runPlan } from './run-plan.ts';
 import { isDiskChosen, makePlan, type PlanOverrides } from './make-plan.ts';
 import type { Recording } from '../record/recording.ts';
@@ -58,6 +59,7 @@ export class ScenarioTarget {
   private readonly implementation: Implementation;
   private readonly code: readonly UserCode[];
   private readonly reloadScenario: () => Scenario;
+  private readonly search = new SeedSearch((seed) => this.draw(seed));
 
   constructor(spec: TargetSpec, loaded: LoadedTarget, platform: TargetPlatform) {
     this.platform = platform;
@@ -107,10 +109,8 @@ export class ScenarioTarget {
     watch?.monitor({ id: 'the plan of the scenario', incarnation: 0 }, 0, 0);
     const warnings: string[] = [];
     const warn = (text: string): void => void warnings.push(text);
-    const { plan, kinds } =
-      'plan' in from
-        ? { plan: from.plan, kinds: undefined }
-        : await this.planOf(from.seed, watch, warn);
+    const { plan, ...searched } =
+      'plan' in from ? { plan: from.plan } : await this.planOf(from.seed, watch, warn);
     if (!('plan' in from)) watch?.planned(plan);
     const { spec } = this;
     const scenario = vary(this.scenario);
@@ -128,13 +128,12 @@ export class ScenarioTarget {
     const idle = isWritten && idleFaults.length > 0 ? { idleFaults } : {};
     warnings.push(...(report.result.warnings ?? []));
     const warned = warnings.length > 0 ? { warnings } : {};
-    const untried = kinds && isAsExpected(report.result) && { untried: kinds.untried };
     const { lowerLayerNames, relatedFields, operationNames } = this.pack ?? {};
     const decoders = job.isTraced || job.isPictured === true ? this.code : [];
     return {
       ...report,
       trace: decoders.reduce((trace, one) => one.decodeMessages?.(trace) ?? trace, report.trace),
-      result: { ...report.result, ...this.mapped(report.result), ...idle, ...warned, ...untried },
+      result: { ...report.result, ...this.mapped(report.result), ...idle, ...warned, ...searched },
       focus: job.isTraced ? { lowerLayerNames, relatedFields, operationNames } : undefined,
       newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
     };
@@ -183,18 +182,14 @@ export class ScenarioTarget {
     }
   }
 
-  /**
-   * Returns a seed's plan. With aimed faults, that is the first that fails, or else the last that
-   * had a fault. Some strategies add none, for example if there is only one server.
-   */
+  /** Returns a seed's plan, which a search chooses if the target has automatic faults. */
   private async planOf(
     seed: string,
     watch: JobWatch | undefined,
     warn: Runner['warn'],
-  ): Promise<Pick<SearchRun, 'plan' | 'kinds'>> {
+  ): Promise<SearchedSeed | { readonly plan: Plan }> {
     const { scenario, implementation, spec } = this;
-    let last = this.draw(seed);
-    if (spec.hasAutoFaults !== true) return { plan: last };
+    if (spec.hasAutoFaults !== true) return { plan: this.draw(seed) };
     const options = { ...watch, implementation, isStrict: spec.isStrict };
     const planned = (plan: Plan): void => watch?.planned(plan);
     const run: Runner['run'] = (plan, how) => {
@@ -202,13 +197,7 @@ export class ScenarioTarget {
       return runPlan(scenario, plan, { ...this.platformOfRun(), ...options, ...how });
     };
     const keepsDisk = (first: Plan): boolean => isDiskChosen(scenario, first, spec.overrides);
-    let kinds: SearchRun['kinds'];
-    for await (const one of searchRuns(last, { run, keepsDisk, planned, warn })) {
-      const { plan, run: tried } = one;
-      kinds ??= one.kinds;
-      if (tried.result.isFaultless !== true || !isAsExpected(tried.result)) last = plan;
-    }
-    return { plan: last, kinds };
+    return await this.search.run(seed, { run, keepsDisk, planned, warn });
   }
 
   /** Draws the plan of a seed. The fields of `more` replace those of the target's overrides. */

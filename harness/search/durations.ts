@@ -6,6 +6,9 @@ import type { Observer } from './observer.ts';
 /** The simulator rejects a fault that delays messages by more than an hour. */
 const MAX_FAULT_MS = 3_600_000;
 
+/** The simulator rejects a larger offset of a clock. */
+export const MAX_CLOCK_MS = 1e9;
+
 /** Returns the times of a fault that starts at `atUs`. */
 export function lasting(atUs: number, ms: number): { atMs: number; untilMs: number } {
   return { atMs: atUs / 1000, untilMs: (atUs + ms * 1000) / 1000 };

@@ -9,7 +9,7 @@ import type {
 import type { Plan } from '../define/plan.ts';
 import type { InjectedFault } from '../define/tester.ts';
 import type { Tolerance } from '../define/tolerance.ts';
-import { nextFaultId, type ObservedPlan } from './aim-fault.ts';
+import { nextFaultId, type ObservedPlan } from './add-faults.ts';
 import { drawTimeoutMs, lasting, longestFaultMs, withDeadline } from './durations.ts';
 import { connectionsOf, type Ends } from './exposure.ts';
 import type { Listener, Observer } from './observer.ts';
@@ -89,8 +89,8 @@ export class Injector implements Stage {
     return action;
   }
 
-  /** Ends a fault at the start of another one, if it is active then. */
-  replace(old: FaultAction, { atMs }: FaultAction): void {
+  /** Ends a fault early, if it is active at `atMs`. Default: right after the current event. */
+  end(old: FaultAction, atMs: number = (this.world.kernel.now + 1) / 1000): void {
     if (atMs <= old.atMs || atMs >= old.untilMs!) return;
     const { world, plan } = this;
     plan.faults[plan.faults.indexOf(old)] = { ...old, untilMs: atMs };

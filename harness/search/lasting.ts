@@ -1,16 +1,13 @@
 import type { Random } from '../../sim/index.ts';
 import { optionalKinds } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
-import { nextFaultId, withFaults, type ObservedPlan } from './aim-fault.ts';
+import { nextFaultId, withFault, type ObservedPlan } from './add-faults.ts';
 import { addConditions, type ConditionStage } from './conditions.ts';
-import { drawTimeoutMs, lasting, longestFaultMs } from './durations.ts';
+import { drawTimeoutMs, lasting, longestFaultMs, MAX_CLOCK_MS } from './durations.ts';
 import { connectionsOf, exposedTargets } from './exposure.ts';
 
 /** The lengths of conditions, as multiples of the run without faults. Faults prolong a run. */
 const LENGTHS = [1, 2, 4];
-
-/** The simulator rejects a larger offset of a clock. */
-const MAX_CLOCK_MS = 1e9;
 
 /** Returns the plan with up to `count` lasting conditions that the protocol tolerates. */
 export function withConditions(observed: ObservedPlan, count: number, random: Random): Plan {
@@ -47,7 +44,7 @@ export function withConditions(observed: ObservedPlan, count: number, random: Ra
             ? 0
             : random.between(0, latestStartMs);
       const action = { ...fault, id: nextFaultId(plan), ...lasting(1000 * atMs, ms) };
-      const longer = withFaults({ ...observed, plan }, [action]);
+      const longer = withFault({ ...observed, plan }, action);
       plan = longer ?? plan;
       return longer && action;
     },

@@ -1,4 +1,5 @@
 import type { InterceptedMessage } from '../../sim/index.ts';
+import { groupBy } from '../group-by.ts';
 import type { Strategy } from './injector.ts';
 
 /** The number of rounds after which the network works normally again. */
@@ -49,6 +50,42 @@ export const bareMajorities: Strategy = (injector) => {
       }
       const isMissed = round.missed.includes(message.to);
       return isMissed ? injector.withhold(message) : injector.delay(message, round.lateMs);
+    },
+  };
+};
+
+/**
+ * Gives each receiver of a broadcast its own fate. The message is on time for one receiver, late
+ * for some and lost for a minority, so that other requests can overtake a quorum as it forms.
+ */
+export const scatteredBroadcasts: Strategy = (injector) => {
+  const { random, world, servers, survey } = injector;
+  const toServers = survey.messages.filter(({ to }) => servers.includes(to));
+  /** The servers that receive each type of message. */
+  const receivers = new Map<string, string[]>();
+  for (const [type, messages] of groupBy(toServers, (one) => one.type))
+    receivers.set(type, [...new Set(messages.map(({ to }) => to))]);
+  const maxLateTimeouts = random.pick([0.5, 1, 1, 3]);
+  /** For each type of message, true if it is late in this run. */
+  const lateTypes = new Map<string, boolean>();
+  let round = { event: -1, order: servers };
+  let rounds = 0;
+  return {
+    onMessage(message) {
+      const { from, to, type, isReply } = message;
+      if (isReply || !servers.includes(to)) return undefined;
+      const group = receivers.get(type) ?? servers;
+      if (round.event !== world.events) {
+        if (++rounds > MAX_ROUNDS) return undefined;
+        round = { event: world.events, order: random.shuffle(group.filter((id) => id !== from)) };
+      }
+      const rank = round.order.indexOf(to);
+      if (rank >= round.order.length - ((group.length - 1) >> 1)) return injector.withhold(message);
+      const isLate = lateTypes.get(type) ?? random.chance(1, 2);
+      lateTypes.set(type, isLate);
+      // A sender that belongs to the group is itself the member that is on time.
+      if (!isLate || (rank === 0 && !group.includes(from))) return undefined;
+      return injector.delay(message, injector.drawMs(0, maxLateTimeouts));
     },
   };
 };

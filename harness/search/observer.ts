@@ -1,25 +1,17 @@
 import {
   isEvent,
   operatingSystems,
+  type DiskUse,
   type InterceptedMessage,
   type OverrideFate,
   type TraceRecord,
   type TraceSink,
   type World,
 } from '../../sim/index.ts';
+import { Sites } from './sites.ts';
 
 /** A message that was sent in a run. */
-export interface SentMessage extends Pick<InterceptedMessage, 'from' | 'to' | 'type'> {
-  readonly atUs: number;
-}
-
-/** An env call whose effect outlives a crash of its node: a message or a write to the disk. */
-export interface DurableStep {
-  readonly node: string;
-  readonly life: number;
-  /** The number of the env call within the incarnation. */
-  readonly call: number;
-  readonly type: string;
+interface SentMessage extends Pick<InterceptedMessage, 'from' | 'to' | 'type'> {
   readonly atUs: number;
 }
 
@@ -33,7 +25,7 @@ export interface Step {
   /** For a message that a node sends while it handles another one, the types of both. */
   readonly reaction?: { readonly handled: string; readonly sent: string } | undefined;
   /** The env call that is about to write to the disk. Undefined for other effects. */
-  readonly write?: Pick<DurableStep, 'life' | 'call'>;
+  readonly write?: { readonly life: number; readonly call: number };
   /** The name of that call, such as `disk.append`. */
   readonly writeType?: string;
   /** True for a write to the disk that follows another one in the same event. */
@@ -51,7 +43,7 @@ const SENDS = new Set(['send', 'call', 'request', 'reply']);
 const UNSYNCED = new Set(['disk.write', 'disk.append', 'disk.rename', 'disk.remove']);
 const WRITES = new Set([...UNSYNCED, 'disk.save', 'disk.fsync', 'disk.flush']);
 
-/** Limits the memory for a long run. Faults are aimed at its first messages and steps. */
+/** Limits the memory for a long run, of which only the first messages and writes are listed. */
 const MAX_OBSERVED = 50_000;
 
 /**
@@ -61,7 +53,7 @@ const MAX_OBSERVED = 50_000;
 export class Observer implements TraceSink {
   readonly ignoresContent = true;
   readonly messages: SentMessage[] = [];
-  readonly steps: DurableStep[] = [];
+  readonly sites: Sites = new Sites();
   readonly stepKinds: Set<string> = new Set();
   /** The nodes that have written to their disks. */
   readonly diskUsers: Set<string> = new Set();
@@ -90,6 +82,11 @@ export class Observer implements TraceSink {
   private eventLabel = '';
   private sender: string | undefined;
   private writesInEvent = 0;
+  /** The name of the latest env call that used a disk in this event. */
+  private diskCall = '';
+  /** The number of occurrences of each key in the microsecond `countedUs`. */
+  private readonly counts = new Map<string, number>();
+  private countedUs = -1;
 
   /** Starts to follow a world that has no nodes yet. */
   attach(world: World, listener?: Listener): this {
@@ -110,6 +107,7 @@ export class Observer implements TraceSink {
       this.eventLabel = label;
       this.sender = record.from;
       this.writesInEvent = 0;
+      this.diskCall = '';
     }
   }
 
@@ -129,20 +127,25 @@ export class Observer implements TraceSink {
     if (this.listener !== undefined) return this.listener.onMessage?.(message);
     if (type === 'tcp.syn' && from !== to)
       this.tcpPeers.set(from, (this.tcpPeers.get(from) ?? new Set<string>()).add(to));
-    if (this.messages.length < MAX_OBSERVED)
-      this.messages.push({ from, to, type, atUs: this.endUs });
+    const atUs = this.endUs;
+    if (this.messages.length < MAX_OBSERVED) this.messages.push({ from, to, type, atUs });
+    const { link, n } = message;
+    const place = { node: from, peer: to, type, atUs };
+    this.sites.add({ kind: 'message', ...place, link, n });
+    if (this.countNow(`burst ${link} ${type}`) === 1) this.sites.add({ kind: 'burst', ...place });
+    if (type.startsWith('tcp.') && this.countNow(`connection ${link}`) === 1)
+      this.sites.add({ kind: 'connection', ...place });
     return undefined;
   }
 
   private onCall(node: string, life: number, type: string, call: number): void {
     this.hasBuggifyPoints ||= type === 'buggify';
     const isWrite = WRITES.has(type);
-    if (this.listener === undefined && this.isOpen(node)) this.classify(node, type);
-    const isRecorded = this.listener === undefined && this.steps.length < MAX_OBSERVED;
-    if (!(isWrite || (isRecorded && SENDS.has(type))) || !this.isOpen(node)) return;
-    const atUs = this.world.kernel.now;
-    if (isRecorded) this.steps.push({ node, life, call, type: `${type} on ${node}`, atUs });
-    if (!isWrite) return;
+    if (this.listener === undefined && this.isOpen(node)) {
+      this.classify(node, type);
+      this.recordCall(node, life, type, call);
+    }
+    if (!isWrite || !this.isOpen(node)) return;
     this.diskUsers.add(node);
     const kind = `${this.eventLabel}:save${++this.writesInEvent}`;
     const isLaterWrite = this.writesInEvent > 1;
@@ -155,6 +158,38 @@ export class Observer implements TraceSink {
       writeType: type,
       isLaterWrite,
     });
+  }
+
+  private recordCall(node: string, life: number, name: string, call: number): void {
+    if (name.startsWith('disk.')) {
+      this.diskCall = name;
+      this.world.disk(node).recordUse ??= (use) => this.onDiskUse(use);
+    }
+    const kind = WRITES.has(name) ? 'write' : SENDS.has(name) ? 'send' : undefined;
+    if (kind === undefined) return;
+    const type = `${this.eventLabel}:${name}`;
+    this.sites.add({ kind, node, type, atUs: this.world.kernel.now, life, call });
+  }
+
+  private onDiskUse(use: DiskUse): void {
+    const { current, now: atUs } = this.world.kernel;
+    if (current === undefined) return;
+    const { id: node } = current;
+    // A fault counts the uses by all nodes that share the disk.
+    const nth = this.countNow(`${use} ${this.world.disk(node).name}`);
+    const type = `${this.eventLabel}:${this.diskCall}:${use}`;
+    if (this.isOpen(node)) this.sites.add({ kind: 'disk', node, type, atUs, use, nth });
+  }
+
+  /** Counts an occurrence of a key, and returns its number within the current microsecond. */
+  private countNow(key: string): number {
+    const { counts } = this;
+    const { now } = this.world.kernel;
+    if (now !== this.countedUs) counts.clear();
+    this.countedUs = now;
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    return count;
   }
 
   /** Notes which of the rarer kinds of fault can affect a node that has made an env call. */
@@ -175,7 +210,10 @@ export class Observer implements TraceSink {
   private onStep(step: Step): void {
     this.endUs = this.world.kernel.now;
     if (this.listener !== undefined) return this.listener.onStep?.(step);
-    this.stepKinds.add(step.kind);
+    const { kind: type, node } = step;
+    this.stepKinds.add(type);
+    if (this.countNow(`instant ${node}`) === 1)
+      this.sites.add({ kind: 'instant', node, type, atUs: this.endUs });
   }
 
   private isOpen(node: string): boolean {

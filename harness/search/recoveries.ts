@@ -52,7 +52,7 @@ class Outages {
     const started = injector.add(fault, ms);
     this.nextMs = injector.world.now() + ms;
     if (started === undefined) return;
-    if (current !== undefined) injector.replace(current, started);
+    if (current !== undefined) injector.end(current, started.atMs);
     this.current = started;
   }
 }
@@ -139,6 +139,6 @@ export const interruptedTakeovers: Strategy = (injector) => {
 };
 
 /** Returns the types of message of normal operation. A run often starts with an election. */
-function usualTypes({ survey: { messages } }: Injector): Set<string> {
+export function usualTypes({ survey: { messages } }: Injector): Set<string> {
   return new Set(messages.slice(messages.length >> 1).map(({ type }) => type));
 }

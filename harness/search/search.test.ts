@@ -9,7 +9,8 @@ import { isDiskChosen, makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
 import { shrink } from '../shrink/shrink.ts';
-import { searchRuns, type Runner } from './search.ts';
+import type { Runner } from './runner.ts';
+import { searchRuns } from './search.ts';
 import { searchNearby } from './nearby-plans.ts';
 
 const scenario = defineScenario({

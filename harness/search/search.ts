@@ -1,39 +1,31 @@
 import { PlanError, Streams } from '../../sim/index.ts';
 import { checkAutoFaults } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
-import { Tolerance } from '../define/tolerance.ts';
+import type { SearchExtent } from '../define/search-extent.ts';
+import { aimedEntries } from '../define/tolerance.ts';
 import { isAsExpected } from '../judge/result.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
-import { drawKinds, withAimedFault, type ObservedPlan } from './aim-fault.ts';
+import { drawKinds, withAimedFault } from './aim-fault.ts';
 import { MAX_CONDITIONS } from './conditions.ts';
 import { withVolatileDisk } from './disks.ts';
-import { exposedTargets, searchedKinds, type SearchedKinds } from './exposure.ts';
+import { exposedTargets, searchedKinds } from './exposure.ts';
 import { Injector, type Strategy } from './injector.ts';
 import { withConditions } from './lasting.ts';
-import { bareMajorities } from './majorities.ts';
+import { bareMajorities, scatteredBroadcasts } from './majorities.ts';
 import { Observer } from './observer.ts';
+import type { Origin } from './origin.ts';
 import { powerCuts } from './power-cuts.ts';
 import { interruptedRecoveries, interruptedTakeovers } from './recoveries.ts';
+import { heldClients, movingCuts } from './role-changes.ts';
+import { observe, withoutStallCheck, type Runner, type SearchRun } from './runner.ts';
+import { MAX_SINGLES_PER_ROUND } from './single-faults.ts';
 import { Triggers } from './triggers.ts';
 
-/** Runs the plans of a search. */
-export interface Runner {
-  readonly run: (plan: Plan, options: Pick<RunOptions, 'attach'>) => Promise<Run>;
-  /** Returns true if the user has chosen the disk of a round's first plan. Default: false. */
-  readonly keepsDisk?: ((first: Plan) => boolean) | undefined;
-  /** Called whenever the plan of the current run grows, in case that run never returns. */
-  readonly planned?: ((plan: Plan) => void) | undefined;
-  /** Called with a description of each failure that did not repeat, and each undecided check. */
-  readonly warn?: ((text: string) => void) | undefined;
-  /** One of {@link strategyNames} to leave out, for benchmarks. */
-  readonly without?: string | undefined;
-}
-
-/** One run of a search. `seen` is empty if the run's faults were chosen while it ran. */
-export interface SearchRun extends ObservedPlan {
-  readonly run: Run;
-  /** Set only for the first run of a round, if that has passed. */
-  readonly kinds?: SearchedKinds | undefined;
+/** The position of a round in its search, which selects the single faults that the round tries. */
+export interface RoundPosition {
+  readonly origin: Origin;
+  /** Counts from 1. Round 1 starts with the plan of `origin`, and round 0 has no single faults. */
+  readonly number: number;
 }
 
 type Runs = AsyncGenerator<SearchRun, void, void>;
@@ -47,28 +39,31 @@ const LIVE_STRATEGIES = {
   'bare majorities': bareMajorities,
   'interrupted recoveries': interruptedRecoveries,
   'interrupted takeovers': interruptedTakeovers,
+  'moving cuts': movingCuts,
+  'held clients': heldClients,
+  'scattered broadcasts': scatteredBroadcasts,
   'power cuts': powerCuts,
 } satisfies Record<string, Strategy>;
 
 type MixedStrategy = keyof typeof LIVE_STRATEGIES | 'lasting conditions';
 
 /** The name of a strategy, as failures report it. */
-type StrategyName = MixedStrategy | 'aimed faults';
+type StrategyName = MixedStrategy | 'single faults' | 'aimed faults';
 
 export const strategyNames: readonly string[] = [
-  ...(['aimed faults', 'lasting conditions'] satisfies StrategyName[]),
+  ...(['single faults', 'aimed faults', 'lasting conditions'] satisfies StrategyName[]),
   ...Object.keys(LIVE_STRATEGIES),
 ];
 
 type Mix = readonly (readonly [runs: number, ...strategies: MixedStrategy[]])[];
 
 /**
- * The number of runs in a round that use each combination of strategies. They follow the aimed
- * faults. `npm run bench -- gallery --without NAME` shows what a strategy contributes.
+ * The number of runs in a round that use each combination of strategies. They follow the single
+ * and aimed faults. `npm run bench -- gallery --without NAME` shows what a strategy contributes.
  */
 const MIX: Mix = [
-  [11, 'triggers'],
-  [6, 'lasting conditions'],
+  [8, 'triggers'],
+  [4, 'lasting conditions'],
   [5, 'bare majorities'],
   [6, 'interrupted recoveries'],
   [3, 'interrupted takeovers'],
@@ -77,6 +72,9 @@ const MIX: Mix = [
   [1, 'bare majorities', 'lasting conditions'],
   [1, 'interrupted recoveries', 'lasting conditions'],
   [2, 'interrupted takeovers', 'lasting conditions'],
+  [3, 'scattered broadcasts'],
+  [1, 'held clients'],
+  [6, 'moving cuts'],
 ];
 
 /** The runs that a round adds if a crash can lose unsynced writes. */
@@ -96,19 +94,23 @@ const ROUND = [...runsOf(MIX), ...runsOf(DISK_MIX)]
   .map((one, variant) => ({ ...one, variant }))
   .toSorted((a, b) => a.place - b.place);
 
-/** The number of parts of a round. The first has the plan itself and the aimed faults. */
-export const ROUND_PARTS: number = 1 + ROUND.length;
+/** The part of a round that has the aimed faults. The plan itself and single faults precede it. */
+const AIMED_PART = 1 + MAX_SINGLES_PER_ROUND;
+
+export const ROUND_PARTS: number = AIMED_PART + 1 + ROUND.length;
 
 /** Runs one part of a round. The parts do not depend on each other, so threads can share them. */
 export type Round = (part: number) => Runs;
 
 /**
- * Runs a plan, and then a round of 45 to 62 variants of it with added faults. Ends after the first
- * run that fails. The runs depend only on the plan, the scenario's limits and the code.
+ * Runs a plan, the round's single faults, and then about 50 variants of the plan with added faults.
+ * Ends after the first run that fails. The runs depend only on the arguments, the scenario's limits
+ * and the code.
+ * @param position if undefined, the round has no single faults
  * @throws PlanError if `autoFaults` is invalid
  */
-export async function* searchRuns(first: Plan, runner: Runner): Runs {
-  const round = await startRound(first, runner);
+export async function* searchRuns(first: Plan, runner: Runner, position?: RoundPosition): Runs {
+  const round = await startRound(first, runner, position);
   for (let part = 0; part < ROUND_PARTS; part++) {
     for await (const one of round(part)) {
       yield one;
@@ -117,23 +119,53 @@ export async function* searchRuns(first: Plan, runner: Runner): Runs {
   }
 }
 
+/** Returns the extent of a search that consists of one run. */
+export function extentOf({ plan, run, singleFaults = 0 }: SearchRun): SearchExtent {
+  const isSingle = plan.strategy === ('single faults' satisfies StrategyName);
+  return {
+    runs: 1,
+    singleFaults: { tried: Number(isSingle), total: singleFaults },
+    combinations: Number(aimedEntries(plan).length > 1),
+    ...(!isAsExpected(run.result) && { failedRun: 1 }),
+  };
+}
+
 /**
  * Runs the first plan of a round, from which all of its parts start.
+ * @param position if undefined, the round has no single faults
  * @throws PlanError if `autoFaults` is invalid
  */
-export async function startRound(first: Plan, runner: Runner): Promise<Round> {
+export async function startRound(
+  first: Plan,
+  runner: Runner,
+  position?: RoundPosition,
+): Promise<Round> {
   const observed = await observe(first, runner);
+  if (!isAsExpected(observed.run.result)) {
+    return async function* (part) {
+      if (part === 0) yield observed;
+    };
+  }
   const { autoFaults, nodes } = observed.tolerance.limits;
-  const hasPassed = isAsExpected(observed.run.result);
-  if (hasPassed) checkAutoFaults(autoFaults, nodes);
-  const kinds = hasPassed ? searchedKinds(observed, runner.keepsDisk?.(first) ?? false) : undefined;
-  // The faults of a search can delay an operation for any time, which is not a stall.
-  const { endsAtStall: _, ...unwatched } = first;
-  const plan = autoFaults.maxMs === undefined ? unwatched : { ...unwatched, endsOnTime: true };
+  checkAutoFaults(autoFaults, nodes);
+  const kinds = searchedKinds(observed, runner.keepsDisk?.(first) ?? false);
+  const base = { ...observed, plan: withoutStallCheck(observed), kinds };
+  const hasSingles = position !== undefined && runner.without !== 'single faults';
+  const origin = hasSingles ? await position.origin.run(runner, observed) : undefined;
+  async function* runsOfPart(part: number): Runs {
+    if (part >= AIMED_PART) return yield* variantsOf(base, part - AIMED_PART, runner);
+    if (part === 0) {
+      yield { ...observed, kinds, singleFaults: origin?.singles?.total };
+      if (origin?.warning !== undefined) runner.warn?.(origin.warning);
+      return yield* position?.number === 1 ? (origin?.runs ?? []) : [];
+    }
+    const single = origin?.singles?.planOf(position!.number, part - 1);
+    if (single === undefined) return;
+    const plan = { ...single, seed: first.seed, strategy: 'single faults' satisfies StrategyName };
+    yield { ...observed, plan, run: await runner.run(plan, {}), seen: new Observer() };
+  }
   return async function* (part) {
-    if (part === 0) yield { ...observed, kinds };
-    if (!hasPassed) return;
-    for await (const one of variantsOf({ ...observed, plan, kinds }, part, runner)) {
+    for await (const one of runsOfPart(part)) {
       // Faults leave operations pending, which can make a history too hard to check.
       if (one.run.result.verdict === 'unknown' && !isAsExpected(one.run.result)) {
         const { checkTitle, reason } = one.run.result;
@@ -147,6 +179,7 @@ export async function startRound(first: Plan, runner: Runner): Promise<Round> {
   };
 }
 
+/** @param part 0 for the aimed faults, and otherwise the position in {@link ROUND}, from 1 */
 async function* variantsOf(base: SearchRun, part: number, runner: Runner): Runs {
   const isUsed = (name: StrategyName): boolean => name !== runner.without;
   const { strategies = [], variant = -1 } = ROUND[part - 1] ?? {};
@@ -173,22 +206,13 @@ async function* aimedRuns(first: SearchRun, runner: Runner): Runs {
   const random = new Streams(first.plan.seed).stream('auto faults');
   const kinds = drawKinds(first, random);
   // Each fault is aimed at the previous run, so it can hit the recovery from an earlier fault.
-  for (let last = first, left = AIMED_FAULTS; left > 0; left--) {
-    const plan = withAimedFault(last, kinds, random);
-    if (plan === undefined) break;
-    last = await observe({ ...plan, strategy: 'aimed faults' }, runner, first.tolerance);
+  for (let last = first, fromUs = 0, left = AIMED_FAULTS; left > 0; left--) {
+    const aimed = withAimedFault(last, kinds, random, fromUs);
+    if (aimed === undefined) break;
+    fromUs = aimed.atUs;
+    last = await observe({ ...aimed.plan, strategy: 'aimed faults' }, runner, first.tolerance);
     yield last;
   }
-}
-
-/** Runs a plan, and records its messages and steps. */
-async function observe(plan: Plan, runner: Runner, known?: Tolerance): Promise<SearchRun> {
-  let seen = new Observer();
-  const run = await runner.run(plan, {
-    attach: (world) => void (seen = new Observer().attach(world)),
-  });
-  const tolerance = known ?? new Tolerance(run.limits ?? { autoFaults: {}, nodes: [] }, plan);
-  return { plan, run, seen, tolerance };
 }
 
 /**

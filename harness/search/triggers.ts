@@ -129,7 +129,7 @@ export class Triggers implements Listener {
     if (fault?.kind === 'partition') {
       // A new partition ends the previous one, so that some majority can usually make progress.
       if (this.partition !== undefined) {
-        injector.replace(this.partition.fault, fault);
+        injector.end(this.partition.fault, fault.atMs);
         latest.delete(this.partition.key);
       }
       this.partition = { key, fault };

@@ -52,6 +52,8 @@ export interface SweepSummary {
   readonly unchecked?: readonly string[];
   /** The faults that the search has left out. Set only with `--faults auto`. */
   readonly untried?: RunResult['untried'];
+  /** How far the searches of all seeds got together. Set only with `--faults auto`. */
+  readonly search?: RunResult['search'];
   /** The first warning of any run, its seed, and the number of seeds that had a warning. */
   readonly warning?: { readonly text: string; readonly seed: string; readonly seeds: number };
   /** A hash of the digests of all runs, in seed order. */

@@ -1,6 +1,7 @@
 import { Digest } from '../../sim/index.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import type { Latencies, Latency } from '../define/latency.ts';
+import { addExtents } from '../define/search-extent.ts';
 import { isAsExpected, type RunResult } from '../judge/result.ts';
 import type { Verdict } from '../judge/verdict.ts';
 import { isTooRare } from './chance.ts';
@@ -61,6 +62,7 @@ export class SweepTally {
   /** The invariants that no passing run has checked so far. Undefined until a run has passed. */
   private unchecked: readonly string[] | undefined = undefined;
   private untried: RunResult['untried'] = undefined;
+  private search: RunResult['search'] = undefined;
   private warning: SweepSummary['warning'] = undefined;
   /** The reason why the latest run proves nothing, while that is true of all runs. */
   private vacuity: string | undefined = undefined;
@@ -81,6 +83,7 @@ export class SweepTally {
     if (this.seeds === 0 || this.vacuity !== undefined) this.vacuity = result.vacuity;
     this.seeds++;
     this.untried ??= result.untried;
+    if (result.search !== undefined) this.search = addExtents(this.search, result.search);
     if (result.isFaultless === true) this.faultless++;
     mixHex(this.digest, result.digest);
     this.simUs += Math.round(result.simMs * 1000);
@@ -136,6 +139,7 @@ export class SweepTally {
       ...(this.seeds > 0 && this.faultless === this.seeds && { isFaultless: true }),
       ...(unchecked.length > 0 && { unchecked }),
       ...(this.untried && { untried: this.untried }),
+      ...(this.search && { search: this.search }),
       ...(this.warning && { warning: this.warning }),
       digest: this.digest.hex(),
       simMs: this.simUs / 1000,

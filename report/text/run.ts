@@ -6,7 +6,7 @@ import { checkLabel, failureName } from '../failed-check.ts';
 import { quoted } from '../shell-word.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { clean, padded, visible, widthOf } from './fold.ts';
-import { untriedText } from './untried.ts';
+import { extentText, FEW_RUNS, smallSearchText, untriedText } from './search.ts';
 import { alignColumns } from './table.ts';
 
 /** The default line width, in columns. */
@@ -43,6 +43,7 @@ export function runLine(result: RunResult, width: number = WIDTH): string {
 export function gapLines(result: RunResult, width: number = WIDTH): string[] {
   return [
     ...uncheckedLines(result.unchecked),
+    ...extentLines(result, width),
     ...untriedLines(result, width),
     ...(result.vacuity === undefined ? [] : wrap(`warning: ${result.vacuity}`, '  ', width)).map(
       pc.yellow,
@@ -54,6 +55,16 @@ export function gapLines(result: RunResult, width: number = WIDTH): string[] {
 function nameSuffix(result: RunResult): string {
   const name = failureName(result);
   return name === undefined ? '' : `  ${pc.bold(name)}`;
+}
+
+function extentLines({ search }: Pick<RunResult, 'search'>, width: number): string[] {
+  return search === undefined ? [] : wrap(extentText(search), '  ', width);
+}
+
+function smallSearchLines({ search }: SweepSummary, width: number): string[] {
+  if (search === undefined || search.runs >= FEW_RUNS) return [];
+  const text = smallSearchText(search.runs, 'raise --count or --duration');
+  return wrap(`warning: ${text}`, '  ', width).map((line) => pc.yellow(line));
 }
 
 function untriedLines({ untried }: Pick<RunResult, 'untried'>, width: number): string[] {
@@ -166,12 +177,13 @@ export function failureFoot(
   width: number = WIDTH,
   notes: readonly string[] = [],
 ): string[] {
-  const { event, events, digest, repro, verdict, strategy } = result;
+  const { event, events, digest, repro, verdict, strategy, search } = result;
   const facts = [
     locationText(result),
     event === undefined ? '' : `at event ${event} of ${events}`,
     `digest ${digest || '-'}`,
     strategy === undefined ? '' : `search strategy "${strategy}"`,
+    search?.failedRun === undefined ? '' : `found at run ${search.failedRun} of this seed`,
   ];
   const isShrinkable = verdict !== 'pass' && folder?.endsWith('-shrunk') === false;
   const view = `   view     npx faultlab view ${quoted(folder ?? '')}`;
@@ -214,6 +226,7 @@ export function sweepBlock(
       `${failures === 0 ? total : `${failures} of ${total} failed`}; ` +
       `${seconds(simMs)} simulated in ${seconds(wallMs)}`,
     ...bugLines(summary.bug, '  '),
+    ...extentLines(summary, width),
     ...(seeds === 0
       ? []
       : wrap(`median per run: ${activityText(medians)}`, '  ', width, AFTER_COMMA)),
@@ -223,7 +236,9 @@ export function sweepBlock(
       ? [pc.yellow('  no fault was injected in any seed; try --faults auto')]
       : []),
     ...uncheckedLines(summary.unchecked),
-    ...(failures === 0 ? untriedLines(summary, width) : []),
+    ...(failures === 0
+      ? [...untriedLines(summary, width), ...smallSearchLines(summary, width)]
+      : []),
     ...sweepWarningLines(summary),
     ...lateLines(summary.activity.find((r) => r.name === ANSWERED_LATE)?.median, '  ', width),
     `  digest ${digest}`,

@@ -1,0 +1,45 @@
+import type { Plan } from '../define/plan.ts';
+import { Tolerance } from '../define/tolerance.ts';
+import type { Run, RunOptions } from '../run/run-plan.ts';
+import type { ObservedPlan } from './add-faults.ts';
+import type { SearchedKinds } from './exposure.ts';
+import { Observer } from './observer.ts';
+
+/** Runs the plans of a search. */
+export interface Runner {
+  readonly run: (plan: Plan, options: Pick<RunOptions, 'attach'>) => Promise<Run>;
+  /** Returns true if the user has chosen the disk of a round's first plan. Default: false. */
+  readonly keepsDisk?: ((first: Plan) => boolean) | undefined;
+  /** Called whenever the plan of the current run grows, in case that run never returns. */
+  readonly planned?: ((plan: Plan) => void) | undefined;
+  /** Called with a description of each failure that did not repeat, and each undecided check. */
+  readonly warn?: ((text: string) => void) | undefined;
+  /** The name of a strategy to leave out, for benchmarks. */
+  readonly without?: string | undefined;
+}
+
+/** One run of a search. `seen` is empty unless another fault is to be aimed at the run. */
+export interface SearchRun extends ObservedPlan {
+  readonly run: Run;
+  /** Set only for the first run of a round, if that has passed. */
+  readonly kinds?: SearchedKinds | undefined;
+  /** The number of single faults in the whole search. Set only for the first run of a round. */
+  readonly singleFaults?: number | undefined;
+}
+
+/** Runs a plan, and records its messages and steps. */
+export async function observe(plan: Plan, runner: Runner, known?: Tolerance): Promise<SearchRun> {
+  let seen = new Observer();
+  const run = await runner.run(plan, {
+    attach: (world) => void (seen = new Observer().attach(world)),
+  });
+  const tolerance = known ?? new Tolerance(run.limits ?? { autoFaults: {}, nodes: [] }, plan);
+  return { plan, run, seen, tolerance };
+}
+
+/** The faults of a search can delay an operation for any time, which is not a stall. */
+export function withoutStallCheck({ plan, tolerance }: ObservedPlan): Plan {
+  const { endsAtStall: _, ...unwatched } = plan;
+  const { maxMs } = tolerance.limits.autoFaults;
+  return maxMs === undefined ? unwatched : { ...unwatched, endsOnTime: true };
+}
