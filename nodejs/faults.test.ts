@@ -1,6 +1,7 @@
 /** Tests what programs observe under faults, which real Node.js on loopback cannot show. */
 import { existsSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { failureTimeline } from '../explain/timeline/timeline.ts';
 import type { FaultAction } from '../sim/index.ts';
 import { simulatorOf, writeSources } from './testing/run-sources.ts';
 
@@ -211,6 +212,21 @@ describe('files', () => {
       { id: 'full', kind: 'disk-full', node: 'server', atMs: 0, shortWrite: true },
     ];
     expect((await simulate(['short'], { faults })).lines).toEqual(['2 ab', 'ENOSPC']);
+  });
+
+  test('the timeline shows the result and the caller of a call that a fault has hit', async () => {
+    const faults: FaultAction[] = [
+      { id: 'full', kind: 'disk-full', node: 'server', atMs: 0, shortWrite: true },
+    ];
+    const { result, trace } = await simulate(['short'], { faults });
+    const { lines } = failureTimeline({ result, trace: trace.toColumns() });
+    const line =
+      MAIN.split('\n').findIndex((text) => text.includes("fs.writeSync(fs.openSync('a'")) + 1;
+
+    expect(lines.map(({ text }) => text).filter((text) => text.startsWith('on server'))).toEqual([
+      `on server, write of /app/a wrote 2 of 4 bytes, called at main.cjs:${line}`,
+      `on server, write of /app/a fails with ENOSPC, called at main.cjs:${line + 1}`,
+    ]);
   });
 
   test('copied files are there again after the disk is wiped', async () => {

@@ -15,17 +15,28 @@ export function faultFacts({ records }: Past): Fact[] {
       const end = untilUs === Infinity ? '' : `, until ${timeText(untilUs)}`;
       return faultAt(start, text + end);
     });
+  const calls = records.filter(isFaultedCall);
+  const described = new Set(calls.map(({ event }) => event));
   const errors = records.flatMap((record) => {
     const { kind, node, label, payload } = record;
     const { call, file } = (kind === 'save' ? (payload ?? {}) : {}) as {
       call?: string;
       file?: string;
     };
-    return call === undefined
+    return call === undefined || described.has(record.event)
       ? []
       : [faultAt(record, `${call} of ${file} fails on ${node} with ${label}`)];
   });
-  return [...lasting, ...crashFacts(records), ...errors];
+  return [...lasting, ...crashFacts(records), ...errors, ...calls.map(callFact)];
+}
+
+/** Returns true for the record of a Node.js program's call that a fault has hit. */
+export function isFaultedCall({ kind, label }: TraceRecord): boolean {
+  return kind === 'log' && label === 'faulted call';
+}
+
+function callFact(record: TraceRecord): Fact {
+  return faultAt(record, `on ${record.node}, ${record.text}`);
 }
 
 /** Names both ends of the connections that a fault has reset. Undefined if it hit none at once. */

@@ -158,13 +158,13 @@ test('what a node logs is shown, but a long run keeps only the end of it', async
     for (const step of 'abcdefghij') env.log(`${step} of ${key}`);
   };
   const printed = async (count: number): Promise<string[]> =>
-    (await timelineOf(log, keyed(count))).filter((line) => / print/.test(line));
+    (await timelineOf(log, keyed(count))).filter((line) => / printed| log: /.test(line));
 
   expect(await printed(3)).toHaveLength(30);
   const long = await printed(30);
   expect(long[0]).toBe('Timeline (seconds; only the last 20 printed lines):');
   expect(long).toHaveLength(21);
-  expect(long.at(-1)).toBe('s prints "j of k29"');
+  expect(long.at(-1)).toBe('s log: j of k29');
 });
 
 test('a lower layer is left out, unless the subject has one of its names', async () => {

@@ -1,8 +1,10 @@
 /** The callback and promise forms of the file operations. */
 import { promisify } from 'node:util';
+import type { DiskError } from '../../sim/index.ts';
 import { complete, mapValues, promised, type Callback } from '../runtime/callbacks.ts';
 import { abortError, fileError, requireFunction, requireType } from '../runtime/errors.ts';
 import { bytesOf, optionsOf } from './arguments.ts';
+import { noteFaultedCall, withCaller } from './faulted-calls.ts';
 import { fileSystem } from './file-system.ts';
 import { onFile, operations, type Operation } from './operations.ts';
 import { inThreadPool } from './thread-pool.ts';
@@ -30,8 +32,12 @@ const basic: Record<string, Start> = mapValues(operations, withCallback);
 
 /** Unlike other operations, an fsync takes the time that the disk profile gives it. */
 function fsync(fd: unknown, callback: Callback): void {
-  const finish = (error: { code: string } | undefined): void =>
-    callback(error ? fileError(error.code === 'ENOSPC' ? 'ENOSPC' : 'EIO', 'fsync') : null);
+  const finish = withCaller((error: DiskError | undefined): void => {
+    if (error === undefined) return callback(null);
+    const code = error.code === 'ENOSPC' ? 'ENOSPC' : 'EIO';
+    noteFaultedCall(`fsync of ${error.file} fails with ${code}`);
+    callback(fileError(code, 'fsync'));
+  });
   const work = onFile('fsync', fd, ({ path }) => fileSystem().sync(path, finish));
   requireFunction(callback, 'cb');
   inThreadPool(() => complete(work, (error) => error && callback(error)));

@@ -1,6 +1,7 @@
 import { withBytesAt } from '../../sim/index.ts';
 import { perProcess } from '../runtime/current.ts';
 import { OPEN_FLAGS } from './arguments.ts';
+import { noteFaultedCall } from './faulted-calls.ts';
 import {
   fileSystem,
   FileSystemError,
@@ -68,7 +69,10 @@ export class OpenFile {
     const part = data.subarray(0, data.length >> 1);
     const isAtEnd = this.flags & O_APPEND || (position ?? this.position) >= this.size;
     const mayBeCut = part.length > 0 && isAtEnd && this.path !== NULL_DEVICE;
-    if (mayBeCut && this.files.fillsWith(() => this.write(part, position))) return part.length;
+    if (mayBeCut && this.files.fillsWith(() => this.write(part, position))) {
+      noteFaultedCall(`write of ${this.path} wrote ${part.length} of ${data.length} bytes`);
+      return part.length;
+    }
     this.write(data, position);
     return data.length;
   }

@@ -5,6 +5,7 @@ import { isOldPlan } from '../running-node.ts';
 import { perProcess } from '../runtime/current.ts';
 import { fileError, type SystemCode } from '../runtime/errors.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
+import { noteFaultedCall } from './faulted-calls.ts';
 import { Inodes } from './inodes.ts';
 
 /** The folder in which a program finds its own code. */
@@ -38,7 +39,10 @@ export function systemCall<T>(syscall: string, paths: readonly string[], work: (
     return work();
   } catch (error) {
     if (!(error instanceof FileSystemError || error instanceof DiskError)) throw error;
-    throw fileError(error.code === 'EFENCED' ? 'EIO' : error.code, syscall, ...paths);
+    const code = error.code === 'EFENCED' ? 'EIO' : error.code;
+    if (error instanceof DiskError)
+      noteFaultedCall(`${syscall} of ${error.file} fails with ${code}`);
+    throw fileError(code, syscall, ...paths);
   }
 }
 

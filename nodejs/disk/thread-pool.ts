@@ -1,6 +1,7 @@
 /** Runs asynchronous file operations, which Node.js hands to a pool of threads. */
 import { isOldPlan } from '../running-node.ts';
 import { perProcess } from '../runtime/current.ts';
+import { withCaller } from './faulted-calls.ts';
 
 /** The duration of an operation that is alone, and the range for one that is not, in µs. */
 const ALONE_US = 50;
@@ -13,8 +14,9 @@ export function inThreadPool(work: () => void): void {
   const own = pool();
   const isAlone = own.pending++ === 0 || isOldPlan(own.owner.run);
   const us = isAlone ? ALONE_US : own.random.between(...CONCURRENT_US);
+  const run = withCaller(work);
   own.owner.loop.operation(() => {
     own.pending--;
-    work();
+    run();
   }, us / 1000);
 }

@@ -34,7 +34,7 @@ type Simulate = (
   parts: readonly string[],
   world?: Partial<Decisions>,
   options?: SimulationOptions,
-) => Promise<{ lines: string[]; result: RunResult; labels: Set<string> }>;
+) => Promise<{ lines: string[]; result: RunResult; labels: Set<string>; trace: Trace }>;
 
 /**
  * Returns a function that runs a program on the nodes `server` and `client` for 20 s. Each of its
@@ -59,6 +59,6 @@ export function simulatorOf(file: (name: string) => string): Simulate {
     });
     const plan = { ...makePlan(scenario, String(seed), {}), ...(version && { faultlab: version }) };
     const { result } = await runScenario(scenario, plan, { trace, repeat: false });
-    return { lines, result, labels: new Set([...trace].map(({ label }) => label)) };
+    return { lines, result, trace, labels: new Set([...trace].map(({ label }) => label)) };
   };
 }
