@@ -9,9 +9,11 @@ import { classOf, types, UNREADABLE } from './introspection.ts';
 /** Returns how much a field or an element says about a failure. */
 type Weigh = (name: string, value: unknown) => number;
 
+/** The words that stand for other values than strings. */
+const KEYWORDS = 'true|false|null|none|nil|undefined|function|NaN|Infinity|Promise|Proxy';
+
 /** Matches a string that can be printed without quotes. */
-const WORD =
-  /^(?!(true|false|null|none|nil|undefined|function|NaN|Infinity|Promise|Proxy)$)[a-z/][\w./:@#+-]*$/i;
+const WORD = new RegExp(String.raw`^(?!(${KEYWORDS})$)[a-z/][\w./:@#+-]*$`, 'i');
 
 /** A value of this length is never abbreviated. */
 const ROOM_MIN = 18;

@@ -110,7 +110,7 @@ export interface CodeInfo {
 /** A request for one run. The options that it shares with `runPlan` are passed on unchanged. */
 export interface Job extends Pick<
   RunOptions,
-  'recordFates' | 'isPictured' | 'stopsAt' | 'maxEvents' | 'hasBudget'
+  'recordFates' | 'isPictured' | 'stopsAt' | 'maxEvents' | 'maxMs' | 'hasBudget'
 > {
   /** A seed to draw a plan from, or a plan. */
   readonly from: { readonly seed: string } | { readonly plan: Plan; readonly file?: string };

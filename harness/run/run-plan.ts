@@ -70,6 +70,8 @@ export interface RunOptions {
    * has no use for a longer run. Default: the limit for a run that never ends.
    */
   readonly maxEvents?: number | undefined;
+  /** Like `maxEvents`, in ms of virtual time. Default: the scenario's limit. */
+  readonly maxMs?: number | undefined;
   /** Called for every env call; see {@link crashPointsOf}. */
   readonly recordCalls?: CallRecorder | undefined;
   /**
@@ -285,6 +287,7 @@ async function execute(
     readInput,
     isPictured: options.isPictured === true,
     maxEvents: options.maxEvents ?? Infinity,
+    maxMs: options.maxMs ?? Infinity,
   });
   if (options.stopsAt !== undefined) stopAt(options.stopsAt, scenario, tester);
   monitor?.({ id: 'the set-up of the scenario', incarnation: 0 }, 0, 0);

@@ -41,6 +41,8 @@ export interface HostPorts {
   readonly isPictured: boolean;
   /** See {@link RunOptions.maxEvents}. */
   readonly maxEvents: number;
+  /** See {@link RunOptions.maxMs}. */
+  readonly maxMs: number;
 }
 
 /** Implements {@link Tester} for one run. It starts the scenario and its nodes. */
@@ -84,7 +86,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     plan: Plan,
     world: ScenarioWorld,
     implementation: Implementation,
-    { heapBytes, retainedBytes, readInput, isPictured, maxEvents }: HostPorts,
+    { heapBytes, retainedBytes, readInput, isPictured, maxEvents, maxMs }: HostPorts,
   ) {
     super(world, isPictured);
     this.scenario = scenario;
@@ -102,7 +104,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
       plan.faults.length === 0 &&
       (implementation.isSlow === true || !hasCourseRules(plan.params));
     const ownLimitMs = timeLimit(scenario.maxSimMs, plan.params);
-    this.maxSimMs = Math.min(ownLimitMs, plan.timeoutMs ?? Infinity);
+    this.maxSimMs = Math.min(ownLimitMs, plan.timeoutMs ?? Infinity, maxMs);
     this.maxEvents = Math.min(maxEvents, eventLimit(implementation, ownLimitMs));
     this.heapBytes = heapBytes;
     this.retainedBytes = retainedBytes;

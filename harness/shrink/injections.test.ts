@@ -107,7 +107,7 @@ test.each([
 test('a budget of events ends the shrinking early, and always at the same plan', async () => {
   const within = (eventBudget: number): Promise<Shrunk> =>
     shrunk(store(LAYERS), losesKey7, { eventBudget });
-  const [first, second, whole] = [await within(1000), await within(1000), await within(100_000)];
+  const [first, second, whole] = [await within(1500), await within(1500), await within(100_000)];
 
   expect(first).toEqual(second);
   expect([first.isMinimal, whole.isMinimal]).toEqual([false, true]);

@@ -15,7 +15,7 @@ export const fewerFaults: Pass = async (plan, { fails }) => ({
 /** Returns a pass that leaves out faults or steps that the scenario injects while it runs. */
 export function fewerInjections(kind: keyof Injected): Pass {
   return async (plan, trials) => {
-    const names = trials.injectedBy(plan)?.[kind] ?? [];
+    const names = trials.runOf(plan).injected?.[kind] ?? [];
     const keeping = (some: readonly string[]): Plan => {
       const kept = new Set(some);
       const more = names.filter((name) => !kept.has(name));
@@ -71,13 +71,10 @@ export function fewerNodes(sizes: readonly string[]): Pass {
   };
 }
 
-/**
- * Returns a pass that applies each change of parameters with which the run has fewer events.
- * @param maxEvents the number of events in the original run
- */
-export function fewerEvents(changes: readonly JsonObject[], maxEvents: number): Pass {
+/** Returns a pass that applies each change of parameters with which the run has fewer events. */
+export function fewerEvents(changes: readonly JsonObject[]): Pass {
   return async (plan, trials) => {
-    const eventsOf = (one: Plan): number => trials.reproductionOf(one)?.events ?? maxEvents;
+    const eventsOf = (one: Plan): number => trials.runOf(one).events;
     let lightest = plan;
     for (const change of changes) {
       const candidate = { ...lightest, params: { ...lightest.params, ...change } };

@@ -51,7 +51,8 @@ function withoutWait(plan: Plan, { atMs, untilMs = atMs }: FaultAction): Plan {
   return withoutInterval(plan, atMs, untilMs);
 }
 
-function withoutInterval(plan: Plan, fromMs: number, toMs: number): Plan {
+/** Moves the faults that start after an interval, as if no time passed in it. */
+export function withoutInterval(plan: Plan, fromMs: number, toMs: number): Plan {
   const earlier = (ms: number): number => wholeUs(ms - (toMs - fromMs));
   const faults = plan.faults.map((fault) => {
     const { atMs, untilMs } = fault;

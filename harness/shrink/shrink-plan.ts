@@ -1,6 +1,7 @@
 import type { JsonObject, Plan } from '../define/plan.ts';
 import { aimedEntries } from '../define/tolerance.ts';
 import type { Verdict } from '../judge/verdict.ts';
+import { leaps } from './leaps.ts';
 import { minimise, minimiseCoarsely } from './minimise.ts';
 import { onlyClients, lessNoise, namedMessages } from './noise.ts';
 import { earlierIntents, earlierOverrides, simplerOverrides } from './overrides.ts';
@@ -32,6 +33,9 @@ import { Trials, type RunPlan, type TrialRun } from './trials.ts';
 
 /** Default of {@link ShrinkLimits.maxRuns}. */
 export const MAX_RUNS = 1000;
+
+/** Delta debugging does not start if the budget pays for fewer whole runs. */
+export const MIN_TRIALS = 12;
 
 /** Limits and progress callbacks for shrinking. */
 export interface ShrinkLimits {
@@ -73,7 +77,7 @@ export interface Shrunk {
 export interface Failure {
   readonly plan: Plan;
   /** The plan's failure. The run that produced it counts towards `maxRuns`. */
-  readonly failed: Pick<TrialRun, 'verdict' | 'events' | 'injected'> & {
+  readonly failed: Pick<TrialRun, 'verdict' | 'events' | 'simMs' | 'injected'> & {
     readonly signature: string;
   };
   readonly run: RunPlan;
@@ -95,14 +99,14 @@ export async function shrinkPlan(
   limits: ShrinkLimits = {},
 ): Promise<Shrunk> {
   const { maxRuns = MAX_RUNS, isStopped = () => false, seen = () => {} } = limits;
-  const { signature, verdict, events, injected } = failed;
+  const { signature, verdict, events } = failed;
   const before = planSize(plan, failed);
   let size = before;
   const trials = new Trials({
     run,
     runReference,
     original: plan,
-    injected,
+    originalRun: failed,
     wanted: { signature, verdict },
     // Removing a search's losses and crashes lets the nodes do more, so those runs may grow.
     maxEvents: aimedEntries(plan).length > 0 ? 4 * events : events,
@@ -117,10 +121,17 @@ export async function shrinkPlan(
   });
   // Lighter parameters come late, because a simple plan depends less on the order of simultaneous
   // events, and because background activity can take the place of clients that are then removed.
-  const passes = [...fewerThings(sizes), fewerEvents(lighterParams, events), ...smallerNumbers];
-  let smallest = await repeat(plan, trials, passes);
+  const passes = [...fewerThings(sizes), fewerEvents(lighterParams), ...smallerNumbers];
+  // A budget may end long before those passes do, so the steps that save the most events go first.
+  const { eventBudget = Infinity } = limits;
+  const first =
+    eventBudget === Infinity ? [] : [onlyClients, leaps(lighterParams), fewerEvents(lighterParams)];
+  let smallest = plan;
+  for (const pass of first) smallest = await pass(smallest, trials);
+  if (trials.runOf(smallest).events * MIN_TRIALS > eventBudget) trials.hasGivenUp = true;
+  smallest = await repeat(smallest, trials, passes);
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
-  const last = trials.reproductionOf(smallest) ?? failed;
+  const last = trials.runOf(smallest);
   return {
     plan: smallest,
     verdict,

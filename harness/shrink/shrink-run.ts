@@ -3,7 +3,13 @@ import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Repeatable } from '../record/record-run.ts';
 import type { Job, JobReport, TargetInfo } from '../run/job.ts';
-import { shrinkPlan, type Failure, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
+import {
+  MIN_TRIALS,
+  shrinkPlan,
+  type Failure,
+  type ShrinkLimits,
+  type Shrunk,
+} from './shrink-plan.ts';
 import { trialRunOf, type RunPlan } from './trials.ts';
 
 /** A scenario and its code, in which a failed run can be repeated. */
@@ -16,8 +22,11 @@ export interface Runs {
 /** The events that shrinking may spend for a report. They take a few seconds. */
 const REPORT_BUDGET = 100_000;
 
-/** A report does not try to shrink a run of which its budget pays for fewer trials. */
-const MIN_TRIALS = 8;
+/** A report does not try to shrink a longer run, because repeating it would take too long. */
+const LONG_EVENTS = 50_000;
+
+/** A run with this many events is short enough to read as it is. */
+const SMALL_EVENTS = 40;
 
 /** Shrinks the plan of a run that has failed. */
 export async function shrinkRun(
@@ -45,12 +54,14 @@ export async function shrinkRun(
   return await shrinkPlan(failure, limits);
 }
 
-/** Returns true if a report can afford to shrink a run. Runs of Go code take too long for that. */
+/** Returns true if a report shrinks a run. Runs of Go code take too long for that. */
 export function isShrunkForReport({ once, runtime }: TargetInfo, result: RunResult): boolean {
   const isFailure = result.signature !== undefined && result.verdict !== 'unknown';
   const isRepeatable = !once && result.digest !== '';
-  const isQuick = runtime === undefined && result.events * MIN_TRIALS <= REPORT_BUDGET;
-  return isFailure && isRepeatable && isQuick;
+  // No trial reaches a missed deadline early.
+  const maxEvents = result.class === 'liveness' ? REPORT_BUDGET / MIN_TRIALS : LONG_EVENTS;
+  const isQuick = runtime === undefined && result.events <= maxEvents;
+  return isFailure && isRepeatable && isQuick && result.events > SMALL_EVENTS;
 }
 
 /** Shrinks a failed run within {@link REPORT_BUDGET}. Returns undefined if none is smaller. */

@@ -12,6 +12,8 @@ export interface TrialRun {
   readonly signature?: string | undefined;
   readonly verdict: Verdict;
   readonly events: number;
+  /** The virtual time at which the run ended, in ms. Default: unknown. */
+  readonly simMs?: number | undefined;
   /**
    * Overrides that reproduce the delay, loss or duplication of every message in the run. Empty
    * unless `recordFates` was set.
@@ -39,7 +41,7 @@ export function trialRunOf({
  */
 export type RunPlan = (
   plan: Plan,
-  how: Pick<RunOptions, 'recordFates' | 'stopsAt' | 'maxEvents'>,
+  how: Pick<RunOptions, 'recordFates' | 'stopsAt' | 'maxEvents' | 'maxMs'>,
 ) => Promise<TrialRun | undefined>;
 
 /**
@@ -59,8 +61,7 @@ export interface TrialOptions {
   /** Runs a plan on the reference implementation. Undefined if there is none. */
   readonly runReference?: RunPlan | undefined;
   readonly original: Plan;
-  /** The injections of the original run. */
-  readonly injected?: Injected | undefined;
+  readonly originalRun: Reproduction;
   readonly wanted: { readonly signature: string; readonly verdict: Verdict };
   /**
    * A candidate plan with more events is rejected, even if it fails. The exception is a plan that
@@ -80,8 +81,9 @@ export interface TrialOptions {
 /** Starting a run costs about as much time as this many events. */
 const RUN_COST = 150;
 
-/** With a budget, a trial ends after this many times the events of the shortest failure so far. */
-const TRIAL_SLACK = 2;
+/** With a budget, a trial ends at this multiple of the events or time of the shortest failure. */
+const TRIAL_SLACK = 1.25;
+const SLACK_MS = 500;
 
 /** The reference may need this many times the events of the code under test for the same steps. */
 const REFERENCE_SLACK = 4;
@@ -108,7 +110,7 @@ export function failureKey({
 }
 
 /** The run of a plan that reproduces the failure. */
-export interface Reproduction extends Pick<TrialRun, 'events' | 'injected'> {
+export interface Reproduction extends Pick<TrialRun, 'events' | 'simMs' | 'injected'> {
   readonly signature: string;
 }
 
@@ -130,8 +132,8 @@ export class Trials {
    */
   private readonly known = new Map<string, Reproduction | undefined>();
   private maxEvents: number;
-  /** The number of events in the shortest run that has reproduced the failure. */
-  private fewestEvents = Infinity;
+  /** The run with the fewest events that has reproduced the failure. */
+  private shortest: Pick<TrialRun, 'events' | 'simMs'>;
   private eventsLeft: number;
   /** Whether the reference passes, by the JSON of what the plan skips. */
   private readonly fairSkips = new Map<string, boolean>();
@@ -144,6 +146,7 @@ export class Trials {
   constructor(options: TrialOptions) {
     this.maxEvents = options.maxEvents;
     this.eventsLeft = options.eventBudget ?? Infinity;
+    this.shortest = options.originalRun;
     this.options = options;
   }
 
@@ -151,17 +154,22 @@ export class Trials {
   readonly fails = async (plan: Plan): Promise<boolean> =>
     !this.hasGivenUp && this.isTolerated(plan) && (await this.reproduces(plan));
 
+  /** Like {@link fails}, but the failure must come within this many events. */
+  async failsWithin(plan: Plan, maxEvents: number): Promise<boolean> {
+    return this.isTolerated(plan) && (await this.reproduces(plan, maxEvents));
+  }
+
   /**
    * Like {@link fails}, but also accepts a plan that is not tolerated. Use it only for the steps
    * towards a plan that is then checked with {@link isTolerated}.
    */
-  async reproduces(plan: Plan): Promise<boolean> {
+  async reproduces(plan: Plan, maxEvents: number = Infinity): Promise<boolean> {
     // The passes may propose thousands of further plans, and serializing those takes minutes.
     if (this.hasGivenUp) return false;
     const text = JSON.stringify(plan);
     if (!this.known.has(text)) {
       if (!this.mayRun()) return false;
-      const found = await this.reproduce(plan);
+      const found = await this.reproduce(plan, maxEvents);
       this.known.set(text, found);
       this.options.seen(plan, found, this.runs);
     }
@@ -169,21 +177,21 @@ export class Trials {
   }
 
   /** Returns the run of a plan that is known to fail. */
-  reproductionOf(plan: Plan): Reproduction | undefined {
-    return this.known.get(JSON.stringify(plan));
+  runOf(plan: Plan): Reproduction {
+    return this.known.get(JSON.stringify(plan)) ?? this.options.originalRun;
   }
 
-  /** Returns what the scenario injects in the run of a plan that is known to fail. */
-  injectedBy(plan: Plan): Injected | undefined {
-    return (this.reproductionOf(plan) ?? this.options).injected;
+  /** The share of the budget of events that has not been spent. It is 0 if there is no budget. */
+  get budgetLeft(): number {
+    return this.options.eventBudget === undefined ? 0 : this.eventsLeft / this.options.eventBudget;
   }
 
   /** Returns true if there is a reference implementation, and it passes the original plan. */
   async hasReference(): Promise<boolean> {
-    const { original, maxEvents } = this.options;
+    const { original, maxEvents, eventBudget = Infinity } = this.options;
+    const limit = Math.min(REFERENCE_SLACK * (maxEvents + RUN_COST), eventBudget / 10);
     this.referencePassesOriginal ??=
-      this.options.runReference !== undefined &&
-      (await this.referencePasses(original, REFERENCE_SLACK * (maxEvents + RUN_COST)));
+      this.options.runReference !== undefined && (await this.referencePasses(original, limit));
     return this.referencePassesOriginal;
   }
 
@@ -228,17 +236,19 @@ export class Trials {
     return false;
   }
 
-  private async reproduce(plan: Plan): Promise<Reproduction | undefined> {
+  private async reproduce(plan: Plan, limit: number = Infinity): Promise<Reproduction | undefined> {
     const { run, wanted, original } = this.options;
     // Faults and latency can shorten a run that fails anyway, by slowing a node that polls.
     const mayGrow = this.needsFaults && plan.faults.length + plan.overrides.length === 0;
-    const maxEvents = this.eventLimit(mayGrow);
+    const maxEvents = Math.min(limit, this.eventLimit(mayGrow));
+    const maxMs = this.timeLimitMs();
     const stopsAt = this.endsEarly ? wanted.signature : undefined;
     try {
-      const found = await this.charged(run(plan, { stopsAt, maxEvents: maxEvents + 1 }));
+      const found = await this.charged(run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs }));
       this.tolerance ??= found?.limits && new Tolerance(found.limits, original);
       if (found?.signature === undefined || found.verdict !== wanted.verdict) return undefined;
-      const { signature, events, injected } = found;
+      const { signature, events, simMs, injected } = found;
+      if (simMs !== undefined && simMs >= maxMs) return undefined;
       if (outlineOf(signature) !== outlineOf(wanted.signature) || events > maxEvents)
         return undefined;
       if (!(await this.isFair(plan, events))) return undefined;
@@ -246,8 +256,8 @@ export class Trials {
         this.needsFaults = false;
         this.maxEvents = Math.max(this.maxEvents, events);
       }
-      this.fewestEvents = Math.min(this.fewestEvents, events);
-      return { signature, events, injected };
+      if (events <= this.shortest.events) this.shortest = { events, simMs };
+      return { signature, events, simMs, injected };
     } catch (error) {
       // An invalid plan does not reproduce the failure.
       if (isRefusal(error)) return undefined;
@@ -259,7 +269,13 @@ export class Trials {
   private eventLimit(mayGrow: boolean): number {
     if (this.options.eventBudget === undefined) return mayGrow ? Infinity : this.maxEvents;
     if (!this.endsEarly) return this.maxEvents;
-    return Math.min(this.maxEvents, TRIAL_SLACK * this.fewestEvents + RUN_COST);
+    return Math.min(this.maxEvents, Math.ceil(TRIAL_SLACK * this.shortest.events) + RUN_COST);
+  }
+
+  private timeLimitMs(): number {
+    const isLimited = this.options.eventBudget !== undefined && this.endsEarly;
+    const { simMs = Infinity } = this.shortest;
+    return isLimited ? Math.ceil(TRIAL_SLACK * simMs) + SLACK_MS : Infinity;
   }
 
   /**
