@@ -70,6 +70,8 @@ export interface OutputLine {
 /** The facts that repeating a run with its code recorded has added. */
 export interface RunDetails {
   readonly plan: Plan;
+  /** The shrunk run that the following fields describe. Unset if they describe the run itself. */
+  readonly shrunk?: { readonly plan: Plan; readonly result: RunResult };
   /** The last lines that the run printed, and their total number. Unset if it was not repeated. */
   readonly output?: { readonly lines: readonly OutputLine[]; readonly total: number };
   /** The time at which the cluster view opens, in ms. Unset if the run cannot be watched. */

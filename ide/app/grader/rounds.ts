@@ -65,7 +65,7 @@ export class Rounds {
           reports[unit] = { ...report, obstacle };
           if (!explaining.has(key)) {
             const inputs = { unit, reference, test: run.test, seed: run.result.seed };
-            const work = solution.explain(inputs, run.result).then((details) => {
+            const work = solution.explain(inputs, run.result, true).then((details) => {
               explained.set(key, details);
               if (!signal.aborted) onChange();
             });

@@ -103,10 +103,17 @@ export class Solution implements TestHost {
     });
   }
 
-  /** Repeats a run with its code recorded. */
-  async explain(run: OwnRun, result: RunResult): Promise<RunDetails> {
+  /**
+   * Repeats a run with its code recorded.
+   * @param shrinks true to shrink a failure first
+   */
+  async explain(run: OwnRun, result: RunResult, shrinks: boolean = false): Promise<RunDetails> {
     const [code, known] = [await this.codeOf(run), { result, plan: run.plan }];
-    return await this.pool.use(this.signal, (runner) => runner.call('explain', code, known), true);
+    return await this.pool.use(
+      this.signal,
+      (runner) => runner.call('explain', code, known, shrinks),
+      true,
+    );
   }
 
   async frameAt(run: OwnRun, result: RunResult, at: Moment): Promise<CodeFrame | undefined> {

@@ -54,7 +54,7 @@ export class RecordedRun {
     return missing.length === 0 ? first : await attempt(missing);
   }
 
-  details(): RunDetails {
+  details(isShrunk: boolean = false): RunDetails {
     const { report, trace, explanation } = this;
     const always = { plan: report.plan!, output: this.output() };
     if (explanation === undefined) return { ...always, watchMs: 0 };
@@ -63,7 +63,7 @@ export class RecordedRun {
     const failure = {
       ...always,
       watchMs: failedUs === undefined ? simMs : failedUs / 1000,
-      timeline: failureTimeline(report, { room: 110 }),
+      timeline: failureTimeline(report, { room: 110, showsAllFaults: isShrunk }),
     };
     if (typeof explanation === 'string') return { ...failure, notes: [withoutCode(explanation)] };
     const { findings, stacks, excerpts, trail, limits } = explanation;

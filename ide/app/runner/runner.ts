@@ -8,6 +8,7 @@ import {
 } from '../../../harness/live/playground-spec.ts';
 import type { CodeInfo, Job, JobReport, TargetInfo } from '../../../harness/run/job.ts';
 import type { JobWatch } from '../../../harness/run/target.ts';
+import { isShrunkForReport, shrinkForReport } from '../../../harness/shrink/shrink-run.ts';
 import type { Bundle } from '../../../harness/user-code/compile.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { describeCode } from '../../../harness/user-code/user-code.ts';
@@ -61,6 +62,20 @@ async function record(code: TargetCode, known: Repeatable): Promise<RecordedRun 
   return again;
 }
 
+async function explainShrunk(code: TargetCode, known: Repeatable): Promise<RunDetails | undefined> {
+  const { info } = await loadTarget(code);
+  if (!isShrunkForReport(info, known.result)) return undefined;
+  const from = known.plan === undefined ? { seed: known.result.seed } : { plan: known.plan };
+  const original = await run(code, { from, isTraced: false });
+  const runs = { info, run: (job: Job) => run(code, job) };
+  const { plan } = (await shrinkForReport(runs, original, { isStopped: () => isCancelled })) ?? {};
+  if (plan === undefined) return undefined;
+  const { result } = await run(code, { from: { plan }, isTraced: false });
+  const again = await record(code, { plan, result });
+  if (typeof again === 'string') return undefined;
+  return { ...again.details(true), plan: original.plan!, shrunk: { plan, result } };
+}
+
 /** The facts about the whole solution that free play needs. */
 export interface PlayedSolution {
   readonly exported: readonly string[];
@@ -79,10 +94,13 @@ const calls = {
     return (await loadTarget(code)).info;
   },
 
-  async explain(code: TargetCode, known: Repeatable): Promise<RunDetails> {
+  /** @param shrinks true to explain a smaller run that fails in the same way, if there is one */
+  async explain(code: TargetCode, known: Repeatable, shrinks: boolean): Promise<RunDetails> {
     const { verdict, reason = '', seed } = known.result;
     // Recording a run that does not end would take minutes, and a loop's error names its line.
     const isEndless = verdict === 'unknown' || reason.includes(ENDLESS_LOOP);
+    const smaller = shrinks && !isEndless ? await explainShrunk(code, known) : undefined;
+    if (smaller !== undefined) return smaller;
     const again = isEndless ? undefined : await record(code, known);
     if (typeof again === 'object') return again.details();
     const plan = known.plan ?? (await loadTarget(code)).draw(seed);

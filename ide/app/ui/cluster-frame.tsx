@@ -14,11 +14,10 @@ interface Props {
 
 async function addressOf({ state }: Ide, { run, ms }: ClusterRequest): Promise<string> {
   if (run === undefined) return formatAddress({ system: state.unit.system });
-  const {
-    result: { scenario, seed, digest },
-    details,
-  } = run.report;
-  const spec = { scenario, seed, plan: details!.plan };
+  const { details } = run.report;
+  const { plan, result } = details!.shrunk ?? { plan: details!.plan, result: run.report.result };
+  const { scenario, seed, digest } = result;
+  const spec = { scenario, seed, plan };
   return formatAddress({ t: String(ms ?? details!.watchMs), run: await encodeRun(spec, digest) });
 }
 

@@ -1,5 +1,6 @@
 /** Shows one run. For a failure, that is the broken rule, the code and the timeline. */
 import type { ComponentChildren, VNode } from 'preact';
+import { smallerRunText } from '../../../report/text/smaller-run.ts';
 import { timeText } from '../../../explain/timeline/fact.ts';
 import type { Files } from '../../page-data.ts';
 import type { CodeFrame, Moment, Place } from '../reports.ts';
@@ -59,6 +60,7 @@ export function RunCard({ ide, run }: Props): VNode {
         )}
         <Actions ide={ide} run={run} />
       </div>
+      {details?.shrunk && <p>{smallerRunText(details.shrunk.result, result)}</p>}
       {details && <Code ide={ide} run={run} />}
       {details && <Timeline ide={ide} run={run} />}
       {details?.trail !== undefined && details.trail.length > 0 && (

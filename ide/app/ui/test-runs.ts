@@ -168,7 +168,10 @@ export class TestRuns {
   private async visit(at: Moment, before: readonly Visit[], question?: string): Promise<boolean> {
     const run = shownRunOf(this.ide.state)!;
     const { inputs, report } = run;
-    const frame = await this.grader.call('frameAt', inputs, report.result, at).catch(() => {});
+    const { plan, result } = report.details?.shrunk ?? { plan: inputs.plan, result: report.result };
+    const frame = await this.grader
+      .call('frameAt', { ...inputs, plan }, result, at)
+      .catch(() => {});
     if (!isSameRun(keyOf(run), shownRunOf(this.ide.state))) return true;
     if (frame) this.showVisits([...before, { frame, ...(question !== undefined && { question }) }]);
     return frame !== undefined;
