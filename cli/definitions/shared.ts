@@ -20,8 +20,9 @@ export const JOBS = 'number of worker threads (default: up to one per core)';
 
 /** Returns the option of the commands that shrink a failure before they explain it. */
 export function noShrinkOption(): Option {
-  const help = 'explain a failure as it was found, instead of shrinking it first';
-  return new Option('--no-shrink', help).env('FAULTLAB_NO_SHRINK');
+  const help =
+    'explain a failure as it was found, without shrinking it first (or set FAULTLAB_NO_SHRINK=1)';
+  return new Option('--no-shrink', help).default(process.env['FAULTLAB_NO_SHRINK'] !== '1');
 }
 
 /**

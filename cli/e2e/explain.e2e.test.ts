@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import { EXAMPLES, run } from '../testing/built-command.ts';
+import { EXAMPLES, run, SHRINKING, start } from '../testing/built-command.ts';
 
 const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab explain-')));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -52,18 +52,56 @@ async function trailOf(file: string): Promise<string> {
   return (await run(['replay', file, '--seed', '1', '--more'], { cwd })).out;
 }
 
-test('a report fits on one screen, and leads from a stale leader to its voter', async () => {
+test('the report of a long run has gaps, and leads from a stale leader to its voter', async () => {
   const impl = raftWith('length.ts', /lastLogTerm > ownTerm .*/, 'lastLogIndex >= log.lastIndex;');
   const { out, code } = await run(['run', 'raft/chaos-5', '--impl', impl, '--seed', '5'], { cwd });
   const lines = out.trimEnd().split('\n');
 
   expect(code).toBe(1);
-  expect(out).toMatch(/Timeline[^]*voteGranted:true[^]*State at /);
-  expect(lines.length).toBeLessThanOrEqual(40);
+  expect(out).toMatch(/Timeline[^]*left out[^]*voteGranted:true[^]*All lines: [^]*State at /);
   expect(lines.filter(({ length }) => length > 100)).toEqual([]);
   expect(out.split(/^ +> /m).length).toBeLessThanOrEqual(2);
-  expect(lines.filter((line) => line.includes('npx faultlab'))).toEqual([lines.at(-1)]);
   expect(out).toMatch(/length\.ts:\d+ in requestVote[^]*\| +lastLogIndex >= log\.lastIndex;/);
+});
+
+test('run explains a shrunk run and saves its plan, unless --no-shrink is given', async () => {
+  const command = 'run raft/chaos-5 --bug R2 --seed 2';
+  const { out } = await run(command, { cwd, env: SHRINKING });
+  const original = await run(`${command} --no-shrink`, { cwd, env: SHRINKING });
+  const [, file] = /To open it: npx faultlab view (.+)/.exec(out)!;
+  const [, events] = /after (\d+) events instead of/.exec(out)!;
+  const shrunk = await run(['run', file!, '--json'], { cwd });
+
+  expect(out).toMatch(/rerun .*--seed 2[^]*This is a shrunk run[^]*Timeline/);
+  expect(out.split('the original run.')[1]).toContain(/digest \w+/.exec(original.out)![0]);
+  expect(original.out).not.toContain('shrunk');
+  expect(JSON.parse(shrunk.out)).toMatchObject({ verdict: 'violation', event: Number(events) });
+});
+
+test.each(['sweep raft/chaos-5 --bug R5 --count 1', 'grade stays.ts --lab 3A --count 1 --bail'])(
+  '%s explains a shrunk run, and leaves the original as the latest',
+  async (line) => {
+    raftWith('stays.ts', 'reply?.voteGranted === true', 'reply !== undefined');
+    const { out } = await run(line, { cwd, env: SHRINKING });
+    const planOf = (name: string): { seed: string } =>
+      JSON.parse(readFileSync(path.join(cwd, '.faultlab/latest', name), 'utf8')) as {
+        seed: string;
+      };
+
+    expect(out).toMatch(/npx faultlab run .*--seed 1[^]*This is a shrunk run[^]*Timeline/);
+    expect(planOf('shrunk.json').seed).toBe(planOf('plan.json').seed);
+    expect(planOf('shrunk.json')).not.toEqual(planOf('plan.json'));
+  },
+);
+
+test('Ctrl-C ends the shrinking, and the report still has a timeline', async () => {
+  const { child, done } = start('run raft/chaos-5 --bug R5 --seed 1', { cwd, env: SHRINKING });
+  // The headline is the first output, and shrinking starts right after it.
+  child.stdout!.once('data', () => child.kill('SIGINT'));
+  const { out, code } = await done;
+
+  expect(code).toBe(130);
+  expect(out).toMatch(/rerun [^]*Timeline[^]*digest/);
 });
 
 test('a rule that is checked after doOp shows its last change, and not a counter', async () => {
@@ -285,7 +323,7 @@ test("replay shows an event's code, and console.log with its node and time", asy
   const event = /^ *(\d+) +\d+\.\d+ +server#1 +got 2$/m.exec(whole.out)?.[1] ?? '';
   const one = await run(['replay', file, '--seed', '1', '--event', event], { cwd });
 
-  expect(whole.out.match(/got 2/g)).toHaveLength(1);
+  expect(whole.out.split('Timeline').map((part) => part.match(/got 2/g)?.length)).toEqual([1, 1]);
   expect(one.out).toMatch(/logs\.ts:6 +add +state\.sum = n;.*\/\/ 1 -> 2/);
 });
 

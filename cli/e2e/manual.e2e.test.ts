@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { run, start } from '../testing/built-command.ts';
+import { run, SHRINKING, start } from '../testing/built-command.ts';
 
 const UPDATE_COMMAND = 'UPDATE_DOCS=1 npx vitest run cli/e2e/manual.e2e.test.ts';
 
@@ -83,7 +83,8 @@ function applyDiff(diff: string): void {
 function abridged(command: string, out: string): string {
   const GAP = '   ...\n';
   if (command.startsWith('shrink')) return out;
-  if (!command.startsWith('replay')) return out.replace(/^\n {3}Timeline[^]*\n\n/m, GAP);
+  if (!command.startsWith('replay'))
+    return out.replace(/^\n {3}This is a shrunk run[^]*\n\n/m, GAP);
   // The auditor has the first column, and its reads end the run.
   return out.replace(/^ +\d+ +[\d.]+ {2}\| \S[^]*?\n(?=\n)/m, GAP).replace(/\nVIOLATION[^]*/, '');
 }
@@ -99,7 +100,7 @@ test('the commands of docs/tutorial.md print what it shows, and its fix works', 
       continue;
     }
     // Each command needs its own process, because a process loads a pack only once.
-    const { code, out, err } = await start(command[1]!, { cwd: folder }).done;
+    const { code, out, err } = await start(command[1]!, { cwd: folder, env: SHRINKING }).done;
     exitCodes.push(code);
     const shown = abridged(command[1]!, out);
     current += `${command[0]}\n${err}${shown}\`\`\``.replaceAll(folder, '/path/to/faultlab');

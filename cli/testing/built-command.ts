@@ -34,6 +34,9 @@ function withoutProgress(outcome: Outcome): Outcome {
   return { ...outcome, err: outcome.err.replaceAll(/^running: .*\n/gm, '') };
 }
 
+/** The environment in which a report shrinks its failure, which the tests otherwise turn off. */
+export const SHRINKING: NodeJS.ProcessEnv = { FAULTLAB_NO_SHRINK: '0' };
+
 /** Returns an environment without colours or a terminal width. */
 const plainEnv = (): NodeJS.ProcessEnv => ({
   ...process.env,

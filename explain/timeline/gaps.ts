@@ -1,7 +1,8 @@
 /**
  * Shortens the timeline of a run that is too long to show whole. The facts that the check cites,
  * and the first one about its subject, always stay. The remaining lines go in turn to the latest
- * fact about the subject, the latest fault, and the latest fact of any kind. The rest become gaps.
+ * fact about the subject, the latest fault, the latest fact of a node that the check names, and the
+ * latest fact of any node. The other facts become gaps.
  */
 import type { Fact } from './fact.ts';
 
@@ -12,18 +13,21 @@ export type Gap = Fact[];
  * Returns the facts and gaps of a timeline with at most `maxLines` lines, unless the facts that
  * always stay need more.
  * @param facts in the order of time
+ * @param named the nodes that the check names
  * @param showsAllFaults if true, the faults always stay too
  */
 export function withGaps(
   facts: readonly Fact[],
   maxLines: number,
+  named: readonly string[],
   showsAllFaults: boolean,
 ): (Fact | Gap)[] {
   const faults = facts.filter(({ type }) => type === 'fault');
   const marked = facts.filter(({ isAboutSubject }) => isAboutSubject);
   const cited = facts.filter(({ isCited }) => isCited).slice(-Math.ceil(maxLines / 3));
   const kept = new Set([...cited, ...marked.slice(0, 1), ...(showsAllFaults ? faults : [])]);
-  const queues = [marked, faults, [...facts]];
+  const ofNamed = facts.filter(({ nodes }) => nodes.some((node) => named.includes(node)));
+  const queues = [marked, faults, ofNamed, [...facts]];
   let lines = linesOf(facts, kept);
   for (let turn = 0; kept.size < facts.length; turn++) {
     const queue = queues[turn % queues.length]!;

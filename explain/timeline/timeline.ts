@@ -87,7 +87,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const rows =
     facts.length <= (maxLines ?? WHOLE_LINES)
       ? facts
-      : withGaps(facts, maxLines ?? SCREEN_LINES, showsAllFaults);
+      : withGaps(facts, maxLines ?? SCREEN_LINES, past.subject.nodes, showsAllFaults);
   const shown = rows.filter((row): row is Fact => !Array.isArray(row));
   const states = statesOf(past, changes.states, shown, room);
   return {
@@ -141,7 +141,7 @@ function factsOf(failure: TracedFailure, past: Past, changes: Changes): Fact[] {
       cited: new Set(cited),
       changing: new Set(changes.events().map((event) => exchanges.of(exchanges.causeOf(event)))),
       stateful: new Set(changed.flatMap(({ nodes }) => nodes)),
-      clients: clientsOf(failure, exchanges),
+      clients: clientsOf(failure, exchanges, changes),
     }),
   ];
   // A client's operation has no record, and returns before the client calls the next one.
@@ -152,12 +152,17 @@ function factsOf(failure: TracedFailure, past: Past, changes: Changes): Fact[] {
     .toSorted((a, b) => byTime(a, b) || positionOf(a) - positionOf(b));
 }
 
-/** Returns the scenario's clients, and the other nodes that send requests but receive none. */
+/**
+ * Returns the scenario's clients, and the other nodes that send requests, but receive none and
+ * publish no state.
+ */
 function clientsOf(
   { history = [], limits }: TracedFailure,
   { all }: Exchanges,
+  { states }: Changes,
 ): Set<string | undefined> {
-  const servers = new Set(all.map(({ request }) => request.to));
+  const publishing = [...states].filter(([, { fields }]) => fields.size > 0).map(([node]) => node);
+  const servers = new Set([...all.map(({ request }) => request.to), ...publishing]);
   return new Set([
     ...history.map(({ client }) => client),
     ...(limits?.nodes ?? []).filter(({ isClient }) => isClient).map(({ id }) => id),

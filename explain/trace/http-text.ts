@@ -21,5 +21,8 @@ export function httpOf(payload: unknown): HttpText | undefined {
     const colon = line.indexOf(':');
     return [line.slice(0, colon), line.slice(colon + 1).trim()] as const;
   });
-  return { start, headers, body: data.slice(end + 4) };
+  const body = data.slice(end + 4);
+  const isChunked = lines.some((line) => /^transfer-encoding: *chunked/i.test(line));
+  // Each chunk starts with a line that holds its size.
+  return { start, headers, body: isChunked ? body.replaceAll(/(^|\r\n)[\da-f]+\r\n/gi, '') : body };
 }
