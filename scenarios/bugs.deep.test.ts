@@ -1,4 +1,16 @@
-import { test } from 'vitest';
-import { expectCaught, rows } from './testing/caught.ts';
+import { expect, test } from 'vitest';
+import { bugsOf } from '../harness/define/pack.ts';
+import { packs } from './catalogue.ts';
+import { proveBug } from '../testing/index.ts';
 
-test.each(rows)('$id is caught by $scenario, and the reference passes the same plan', expectCaught);
+/**
+ * The maximum number of seeds for catching a bug. It is higher than in the other tests, which
+ * start a rare bug at a seed that is known to fail.
+ */
+const MAX_SEEDS = 500;
+
+const bugs = packs.flatMap((pack) => bugsOf(pack).map((bug) => [bug.id, bug, pack] as const));
+
+test.each(bugs)('%s is caught by each of its scenarios', async (_, bug, pack) => {
+  expect(await proveBug(pack, bug, MAX_SEEDS)).toHaveLength(bug.scenarios.length);
+});

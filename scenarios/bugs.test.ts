@@ -1,11 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { packageFile } from '../harness/files/node-package-file.ts';
+import { parseRegression } from '../harness/files/regression-file.ts';
+import { storedCheckName } from '../harness/judge/stored-check-names.ts';
 import { RAFT_CHECKS } from '../raft/check-names.ts';
+import { regressionFiles } from '../report/store/node-regression-file.ts';
 import { observers } from './stricter.ts';
-import { CAUGHT, expectCaught, open, registry, rows, bugs } from './testing/caught.ts';
+import { open, registry } from './testing/caught.ts';
 
-// The observers are off for known bugs, so handout-rules.test.ts makes those invariants fail.
+const bugs = registry.bugs.filter(({ lab }) => lab !== undefined);
+
+// The observers are off for known bugs, so wrong-solutions.test.ts makes those invariants fail.
 const INVARIANTS = Object.values(RAFT_CHECKS).filter((name) => !observers.includes(name));
 
 /**
@@ -34,14 +39,6 @@ const FROM_OUTSIDE: Readonly<Record<string, readonly [string, number, RegExp]>> 
 };
 
 describe('the known bugs', () => {
-  // Test one bug per lab. The saved plans in regressions/ cover all bugs with shorter runs, and
-  // bugs.deep.test.ts checks that every listed scenario finds them.
-  const first = rows.filter(({ bug }, at) => bug.lab !== rows[at - 1]?.bug.lab);
-  test.each(first)(
-    '$id is caught by $scenario, and the reference passes the same plan',
-    expectCaught,
-  );
-
   const hidden = Object.entries(FROM_OUTSIDE).map(([id, [scenario, within, check]]) => ({
     id,
     scenario,
@@ -60,9 +57,12 @@ describe('the known bugs', () => {
   });
 
   test('every Raft invariant catches at least one bug', async () => {
-    const tripped = new Set<string>();
-    const checks = Object.values(CAUGHT).flatMap((scenarios) => Object.values(scenarios));
-    for (const [, check] of checks) tripped.add(check.source.replace(/^\^|\$$|\\/g, ''));
+    const signatures = regressionFiles(packageFile('scenarios/regressions')).map(
+      (file) => parseRegression(readFileSync(file, 'utf8'), file).expected.signature,
+    );
+    const isSaved = (name: string): boolean =>
+      signatures.some((signature) => signature.startsWith(`${storedCheckName(name)}:`));
+    const tripped = new Set<string>(INVARIANTS.filter(isSaved));
     for (const [name, [id, scenario]] of Object.entries(TRIPPED_BY)) {
       const target = await open(scenario, id);
       for (let seed = 1; seed <= 40 && !tripped.has(name); seed++) {
@@ -73,27 +73,6 @@ describe('the known bugs', () => {
 
     expect(INVARIANTS).toHaveLength(11);
     expect(INVARIANTS.filter((name) => !tripped.has(name))).toEqual([]);
-  });
-
-  test('every bug has a seed limit for each of its scenarios', () => {
-    const ids = bugs.map(({ id }) => id);
-
-    expect(ids.slice(0, 16)).toEqual([
-      ...['MR1', 'MR3', 'MR5', 'MR7', 'MR9', 'MR11', 'MR13'],
-      'KV1',
-      'KV3',
-      'KV5',
-      'KV7',
-      'KV9',
-      'LK1',
-      'LK3',
-      'LK5',
-      'LK7',
-    ]);
-    expect(Object.keys(CAUGHT)).toEqual(ids);
-    for (const { id, scenarios } of bugs) {
-      expect(Object.keys(CAUGHT[id] ?? {}).toSorted()).toEqual(scenarios.toSorted());
-    }
   });
 
   test.each(bugs.map((bug) => ({ id: bug.id, bug })))(

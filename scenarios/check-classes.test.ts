@@ -4,14 +4,13 @@ import { RAFT_CHECKS } from '../raft/check-names.ts';
 import { packs } from './catalogue.ts';
 import { checkClasses } from './check-classes.ts';
 import type { Change } from './source-changes.ts';
-import { brokenRules } from './testing/broken-rules/broken-rules.ts';
-import { registry } from './testing/caught.ts';
 import { runGraded, testsOf } from './testing/graded-run.ts';
-import { loadBug, loadChanged } from './testing/node-changed-example.ts';
+import { loadChanged } from './testing/node-changed-example.ts';
+import { wrongEdits } from './testing/wrong-solutions/table.ts';
 
 type Edit = { readonly file: string; readonly changes: readonly Change[] };
 
-const editOf = (title: string): Edit => brokenRules.find(({ rule }) => rule === title)!;
+const editOf = (title: string): Edit => wrongEdits.find(({ rule }) => rule === title)!;
 const change = (example: string, ...one: Change): Edit => ({
   file: `examples/${example}-async.ts`,
   changes: [one],
@@ -55,7 +54,7 @@ const HARM: Readonly<Record<string, readonly [Edit, test: string, seed: number]>
       '(firstNew));\n      this',
       '(firstNew));\nif (this.env.incarnation === 1) this',
     ),
-    'TestPersist13C',
+    'TestPersist23C',
     1,
   ],
   'a saved snapshot is replaced only by another snapshot': [
@@ -117,48 +116,3 @@ test.each(Object.entries(HARM))(
     expect(result.advice?.map((ignored) => ignored.check)).toContain(check);
   },
 );
-
-// With `--bug`, these runs stop at the ignored advice. The same code from a user must fail too.
-test.each([
-  ['R5', 'raft/deaf-leader', 1],
-  ['R7', 'raft/useless-requests', 1],
-  ['R8', 'raft/network-chaos', 2],
-  ['R10', 'raft/late-replies', 1],
-  ['R14', 'raft/useless-requests', 1],
-  ['R19', 'raft/network-chaos', 1],
-  ['R21', 'raft/network-chaos', 2],
-  ['R37', 'raft/snapshot-overtaken', 1],
-  ['R41', 'raft/slow-service', 1],
-])('the code of bug %s fails %s for harm, which advice explains', async (id, name, seed) => {
-  const code = { ...(await loadBug(registry.bug(id))), isKnownBug: false };
-  const { verdict, advice } = await runGraded(testNamed(name), seed, code);
-
-  expect([verdict, advice?.length]).toEqual(['violation', expect.any(Number)]);
-});
-
-test.each([
-  {
-    bug: "an earlier attempt's timer takes a task from a later one",
-    edit: change(
-      'mapreduce',
-      "(row.state === 'running' && row.attempt === attempt) row.state = 'idle';\n" +
-        '    this.mutex.unlock();\n  }',
-      "(row.state === 'running') row.state = 'idle';\nthis.mutex.unlock();\n}",
-    ),
-    name: 'mapreduce/any-duration',
-  },
-  {
-    bug: 'a change with the next number replaces an unfinished one',
-    edit: change('shardkv', 'num < config.num && current.config.num + 1 <', 'num + 1 <'),
-    name: 'shardkv/any-stall',
-  },
-  {
-    bug: 'a denied vote resets the election timer',
-    edit: editOf('rule 6 of lab 3A'),
-    name: 'raft/stale-candidates',
-  },
-])('$name finds the harm if $bug', async ({ edit: { file, changes }, name }) => {
-  const result = await runGraded(testNamed(name), 1, await loadChanged(file, changes));
-
-  expect(result.verdict).toBe('violation');
-});

@@ -1,27 +1,11 @@
-/** Tests that every numbered rule of the handouts is checked by a test of its own part. */
+/** Tests that every numbered rule of the handouts has checks, and an edit that breaks it. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { JsonObject } from '../harness/define/plan.ts';
-import { Registry } from '../harness/define/registry.ts';
 import { packageFile } from '../harness/files/node-package-file.ts';
-import { gradedTests } from '../grade/grading.ts';
-import { runScenario } from '../testing/run-scenario.ts';
 import { packs } from './catalogue.ts';
-import { courseLayers } from './lab-components.ts';
-import { lab1Rules } from './lab1-mapreduce/rules.ts';
-import { lab2Rules } from './lab2-kv/rules.ts';
-import { lab3Rules } from './lab3-raft/rules.ts';
-import { lab4Rules } from './lab4-kvraft/rules.ts';
-import { lab5Rules } from './lab5-shardkv/rules.ts';
 import { observers } from './stricter.ts';
-import { loadChanged } from './testing/node-changed-example.ts';
-import { brokenRules as edits } from './testing/broken-rules/broken-rules.ts';
-
-const registry = new Registry(packs);
-const lists = [lab1Rules, lab2Rules, lab3Rules, lab4Rules, lab5Rules].flat();
-const rules = lists.flatMap(({ name, part, rules: numbered }) =>
-  Object.keys(numbered).map((number) => ({ title: `rule ${number} of ${name}`, part })),
-);
+import { lists, partsOfRules } from './testing/rule-lists.ts';
+import { wrongEdits } from './testing/wrong-solutions/table.ts';
 
 /** Returns the numbered lists of a handout, except for its suggested orders of work. */
 function listsIn(file: string): { anchors: string[]; numbers: string[] }[] {
@@ -74,33 +58,6 @@ describe('the tables of rules', () => {
   });
 
   test('have an edit that breaks each rule', () => {
-    expect(edits.map(({ rule }) => rule)).toEqual(rules.map(({ title }) => title));
+    expect(wrongEdits.flatMap(({ rule }) => rule ?? [])).toEqual([...partsOfRules.keys()]);
   });
 });
-
-test.each(edits)(
-  '$rule: $bug',
-  async ({ rule, file, changes, shows: [name, seed], cites = rule, isAdvice }) => {
-    const { part } = rules.find(({ title }) => title === rule)!;
-    const graded = gradedTests(packs, [part], courseLayers).find((one) => one.name === name)!;
-    const params: JsonObject = Object.fromEntries([
-      ...graded.set
-        .map((setting) => setting.split('='))
-        .map(([key, value]) => [key, Number(value)]),
-      // An official test costs a point only if it fails by the course's own rules.
-      ...(graded.isOfficial ? [['rules', 'course']] : []),
-    ]);
-    const implementation = await loadChanged(file, changes);
-    const scenario = registry.scenario(graded.scenario);
-    const { result } = await runScenario(scenario, seed, { implementation, params });
-
-    expect(seed).toBeLessThanOrEqual(Math.ceil(10 * graded.weight));
-    const [ignored] = result.advice ?? [];
-    const broken =
-      isAdvice === true ? scenario.ruleOf!(ignored!.check, ignored!.subject) : result.rule;
-    expect([result.verdict, broken?.title ?? null]).toEqual([
-      isAdvice === true ? 'pass' : 'violation',
-      cites,
-    ]);
-  },
-);

@@ -17,7 +17,7 @@ import {
 import { intermediateName } from '../../mapreduce/names.ts';
 import { encode } from '../../mapreduce/pairs.ts';
 import { packs } from '../catalogue.ts';
-import { lab1Edits } from '../testing/broken-rules/lab1.ts';
+import { lab1Edits } from '../testing/wrong-solutions/lab1.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import {
   firstFailure,

@@ -17,7 +17,7 @@ import {
   type ServerRules,
 } from '../../kvsrv/index.ts';
 import { packs } from '../catalogue.ts';
-import { lab2Edits } from '../testing/broken-rules/lab2.ts';
+import { lab2Edits } from '../testing/wrong-solutions/lab2.ts';
 import { Registry } from '../../harness/define/registry.ts';
 import { findDiscrepancies, withTitles, type BrokenCase } from '../../testing/broken-code.ts';
 

@@ -1,4 +1,5 @@
 import type { Implementation } from '../../harness/define/implementation.ts';
+import type { JsonObject } from '../../harness/define/plan.ts';
 import type { Scenario } from '../../harness/define/scenario.ts';
 import { gradedTests, type GradedTest } from '../../grade/grading.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
@@ -12,17 +13,24 @@ export function testsOf(parts: readonly string[]): readonly GradedTest[] {
   return gradedTests(packs, parts, courseLayers);
 }
 
-/** Runs one seed of a graded test. `changes` replaces fields of its scenario. */
+/** Changes to a graded test. */
+interface TestChanges extends Pick<Partial<Scenario>, 'checkClasses'> {
+  /** Parameters in addition to the test's own. */
+  readonly params?: JsonObject;
+}
+
+/** Runs one seed of a graded test. */
 export async function runGraded(
-  { scenario, set }: GradedTest,
-  seed: number,
+  { scenario, set, schedule }: GradedTest,
+  seed: number | string,
   implementation: Implementation,
-  changes: Partial<Scenario> = {},
+  { params: added, ...changes }: TestChanges = {},
 ): Promise<RunResult> {
   const settings = set.map((setting) => setting.split('='));
-  const params = Object.fromEntries(settings.map(([key, value]) => [key!, Number(value)]));
+  const own = Object.fromEntries(settings.map(([key, value]) => [key!, Number(value)]));
   const changed = { ...registry.scenario(scenario), ...changes };
-  return (await runScenario(changed, seed, { implementation, params })).result;
+  const params = { ...own, ...added };
+  return (await runScenario(changed, seed, { implementation, params, schedule })).result;
 }
 
 /** Runs the seeds from 1 to `seeds` of each test, and describes the runs that do not pass. */

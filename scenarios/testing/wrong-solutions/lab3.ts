@@ -1,6 +1,7 @@
-import type { BrokenRules } from './broken-rule.ts';
+import { otherLab3Edits } from './lab3-other.ts';
+import type { WrongEdits } from './wrong-solution.ts';
 
-export const lab3Edits: BrokenRules = {
+export const lab3Edits: WrongEdits = {
   file: 'examples/raft-async.ts',
   edits: [
     {
@@ -337,5 +338,6 @@ this.persist(snapshot);
       ],
       shows: ['raft/growth', 1],
     },
+    ...otherLab3Edits,
   ],
 };

@@ -1,6 +1,6 @@
-import type { BrokenRules } from './broken-rule.ts';
+import type { WrongEdits } from './wrong-solution.ts';
 
-export const lab4Edits: BrokenRules = {
+export const lab4Edits: WrongEdits = {
   file: 'examples/kvraft-async.ts',
   edits: [
     {
@@ -182,6 +182,69 @@ if (n === 100) return { value: '', version: 0, err: 'ErrNoKey' };
         ["{ ...row, err: 'OK' }", "{ value: row.value, version: row.version, err: 'OK' }"],
       ],
       shows: ['kvraft/growth', 1],
+    },
+    {
+      bug: 'a lab 4 clerk returns ErrMaybe for every rejection',
+      changes: [["isMaybe && err !== 'OK'", "err !== 'OK'"]],
+      shows: ['kvraft/any-request', 1],
+      check: 'a clerk returns the result that the server sent',
+    },
+    {
+      bug: 'a server that believes it is the leader serves gets locally',
+      changes: [
+        [
+          "get: ({ key }: GetArgs) => this.answer(['get', key]),",
+          `get: ({ key }) => rsm.getState().isLeader
+        ? new Promise((done) => rsm.readAt(0, key, done))
+        : this.answer(['get', key]),`,
+        ],
+      ],
+      shows: ['kvraft/old-leader', 1],
+      check: 'the history is linearizable',
+    },
+    {
+      bug: 'a woken handler returns the result of the last applied request',
+      changes: [
+        [
+          'if (own === ticket) return { result };',
+          'if (own === ticket) return Object.assign((this.last ??= {}), { result });',
+        ],
+      ],
+      shows: ['kvraft/chaos-3 late-wakes', 1],
+      check: 'the history is linearizable',
+    },
+    {
+      bug: 'a woken handler reports failure if its server is no longer the leader',
+      changes: [
+        [
+          "if (typeof end === 'string') {",
+          "if (typeof end === 'string' || !this.raft.getState().isLeader) {",
+        ],
+      ],
+      shows: ['rsm/any-raft', 1],
+      check: 'a request that was reported as rejected is never applied',
+    },
+    {
+      bug: "tickets start again after a restart, and the RSM also compares the entry's index",
+      changes: [
+        ['${this.env.incarnation}/', ''],
+        ['if (own === ticket) return', 'if (own === ticket && operation.index === index) return'],
+      ],
+      shows: ['rsm/any-raft', 1],
+      check: 'a request returns the result of its own log entry',
+      says: /returned OK/,
+    },
+    {
+      bug: 'a snapshot is built in a plain object',
+      changes: [
+        [
+          'JSON.stringify([...this.rows])',
+          'JSON.stringify(Object.entries(Object.assign({}, Object.fromEntries(this.rows))))',
+        ],
+      ],
+      shows: ['kvraft/any-snapshot', 1],
+      check: 'all replicas compute the same result for each request',
+      says: /__proto__/,
     },
   ],
 };

@@ -1,6 +1,6 @@
-import type { BrokenRules } from './broken-rule.ts';
+import type { WrongEdits } from './wrong-solution.ts';
 
-export const lab1Edits: BrokenRules = {
+export const lab1Edits: WrongEdits = {
   file: 'examples/mapreduce-async.ts',
   edits: [
     {
@@ -121,6 +121,49 @@ const key = whole.split(' ')[0];`,
         ['await this.fetch(source.owner, file)', 'await host.files.read(file)'],
       ],
       shows: ['mapreduce/growth', 1],
+    },
+    {
+      bug: 'two attempts write to one temporary file',
+      changes: [['`tmp-${task}-${attempt}`', '`tmp-${task}`']],
+      shows: ['mapreduce/chaos-shared', 1],
+      check: 'outputs are written once',
+    },
+    {
+      bug: 'a map task reports its output before fsync has returned',
+      changes: [['await env.disk.fsync(file);', 'void env.disk.fsync(file);']],
+      shows: ['mapreduce/unsynced-local', 1],
+      check: 'uncaught error',
+    },
+    {
+      bug: 'a worker that has lost its disk serves empty files',
+      changes: [['return reply.text;', "return reply.text ?? '';"]],
+      shows: ['mapreduce/moved-outputs', 1],
+      check: 'the output equals the output of a sequential run',
+    },
+    {
+      bug: 'a fetch from a dead worker is retried forever',
+      changes: [['tries < 4;', 'tries < Infinity;']],
+      shows: ['mapreduce/dead-worker', 1],
+      check: 'the job finishes in time',
+    },
+    {
+      bug: 'an idle worker polls without a pause',
+      changes: [['      else await env.sleep(100);\n', '']],
+      shows: ['mapreduce/dead-worker', 1],
+      check: 'a worker pauses before it asks for a task again',
+    },
+    {
+      bug: "an earlier attempt's timer takes a task from a later one",
+      changes: [
+        [
+          `(row.state === 'running' && row.attempt === attempt) row.state = 'idle';
+    this.mutex.unlock();
+  }`,
+          "(row.state === 'running') row.state = 'idle';\nthis.mutex.unlock();\n}",
+        ],
+      ],
+      shows: ['mapreduce/any-duration', 1],
+      check: 'a task is reassigned only after its timeout',
     },
   ],
 };

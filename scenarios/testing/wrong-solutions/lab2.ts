@@ -1,6 +1,6 @@
-import type { BrokenRules } from './broken-rule.ts';
+import type { WrongEdits } from './wrong-solution.ts';
 
-export const lab2Edits: BrokenRules = {
+export const lab2Edits: WrongEdits = {
   file: 'examples/kv-async.ts',
   edits: [
     {
@@ -140,6 +140,67 @@ if (value !== this.ticket) { await this.env.sleep(10); continue; }`,
       ],
       shows: ['lock/any-outcome', 1],
       cites: 'rule 2 of the lock in lab 2',
+    },
+    {
+      bug: 'a put with a future version is accepted',
+      changes: [['row.version !== version', 'row.version > version']],
+      shows: ['kv/any-request', 1],
+      check: 'the history is linearizable',
+    },
+    {
+      bug: 'a server looks keys up in an object',
+      changes: [
+        [
+          'const row = this.table.get(key);\n    this.mutex.unlock();',
+          `const row = (Object.fromEntries(this.table) as Record<string, Row>)[key];
+    this.mutex.unlock();`,
+        ],
+      ],
+      shows: ['kv/any-request', 1],
+      check: 'the history is linearizable',
+    },
+    {
+      bug: 'a put is acknowledged before it is saved',
+      changes: [['await this.saved();', 'void this.saved();']],
+      shows: ['kv/crash-points', 10],
+      check: 'the history is linearizable',
+      params: { checkRules: false },
+    },
+    {
+      bug: 'a clerk returns ErrMaybe for a retry that succeeded',
+      changes: [["isRetry && err !== 'OK'", 'isRetry']],
+      shows: ['kv/each-rpc', 1],
+      check: 'a clerk returns the result that the server sent',
+    },
+    {
+      bug: 'a clerk returns ErrMaybe when its first attempt is rejected',
+      changes: [["isRetry && err !== 'OK'", "err !== 'OK'"]],
+      shows: ['kv/any-request', 1],
+      check: 'a clerk returns the result that the server sent',
+    },
+    {
+      bug: 'a clerk returns OK when its retry is rejected',
+      changes: [["? 'ErrMaybe' : err", "? 'OK' : err"]],
+      shows: ['kv/chaos', 2],
+      check: 'the history is linearizable',
+      params: { checkRules: false },
+    },
+    {
+      bug: 'a release frees the lock even if another client holds it',
+      changes: [['if (value !== this.ticket) return;', "if (value === '') return;"]],
+      shows: ['lock/any-outcome', 1],
+      check: 'at most one client holds a lock at a time',
+    },
+    {
+      bug: 'the server remembers every version in memory',
+      changes: [
+        [
+          'put: (args) => this.put(args)',
+          'put: (args) => (this[`v${args.version}`] = 1) && this.put(args)',
+        ],
+      ],
+      shows: ['kv/growth', 1],
+      check: 'the memory holds nothing per client or request',
     },
   ],
 };

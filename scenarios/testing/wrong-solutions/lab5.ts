@@ -1,6 +1,6 @@
-import type { BrokenRules } from './broken-rule.ts';
+import type { WrongEdits } from './wrong-solution.ts';
 
-export const lab5Edits: BrokenRules = {
+export const lab5Edits: WrongEdits = {
   file: 'examples/shardkv-async.ts',
   edits: [
     {
@@ -296,6 +296,169 @@ let tries = 0;`,
         ],
       ],
       shows: ['shardkv/any-stall', 1],
+    },
+    {
+      bug: 'the leader of a group serves gets locally',
+      changes: [
+        [
+          "get: (args) => this.submit({ op: 'get', ...args }),",
+          `get: ({ key }) =>
+        this.getState().isLeader ? this.machine.get(key) : this.submit({ op: 'get', key }),`,
+        ],
+      ],
+      shows: ['shardkv/old-owner', 1],
+      check: 'the history is linearizable',
+    },
+    {
+      bug: 'a stale delete request removes a frozen shard',
+      changes: [
+        [
+          `if (num < own.num) return { err: 'ErrOldConfig', num: own.num };
+    if (num > own.num ||`,
+          `if (num < own.num && own.status !== 'frozen') return { err: 'OK' };
+    num = Math.max(num, own.num);
+    if (num > own.num ||`,
+        ],
+      ],
+      shows: ['shardkv/any-move-request', 1],
+      check: 'a group accepts the next step of a move',
+      params: { view: false },
+    },
+    {
+      bug: 'the clerk assumes that a put which a deposed leader rejected was not applied',
+      changes: [[' || rejection.isMaybe === true', '']],
+      shows: ['shardkv/deposed-put', 1],
+      check: 'the history is linearizable',
+      params: { checkRules: false },
+    },
+    {
+      bug: 'a frozen shard still serves gets',
+      changes: [
+        [
+          `    if (status !== 'serving') return WRONG_GROUP;
+    const row = entries.get(key);
+    return row`,
+          `    if (status === 'absent') return WRONG_GROUP;
+    const row = entries.get(key);
+    return row`,
+        ],
+      ],
+      shows: ['shardkv/ctrler-crash', 3],
+      check: 'the history is linearizable',
+    },
+    {
+      bug: 'the configuration is published before the old shards are deleted',
+      changes: [
+        [
+          'await this.step(num, (givesUp) => source.deleteShard({ shard, num }, givesUp));',
+          `this.env.spawn('delete', async () => {
+      await this.step(num, (givesUp) => source.deleteShard({ shard, num }, givesUp));
+    });`,
+        ],
+      ],
+      shows: ['shardkv/ctrler-crash', 9],
+      check: 'moved shards are deleted',
+    },
+    {
+      bug: 'a controller gives up a freeze after a hundred requests',
+      changes: [
+        [
+          'await this.step(num, (givesUp) => source.freezeShard({ shard, num }, givesUp));',
+          '(await source.freezeShard({ shard, num }, (sent) => sent >= 100)).reply;',
+        ],
+      ],
+      shows: ['shardkv/each-rpc', 1],
+      check: 'all clients finish after the faults have ended',
+      params: { checkRules: false },
+    },
+    {
+      bug: 'a deletion is tried once',
+      changes: [
+        [
+          'await this.step(num, (givesUp) => source.deleteShard({ shard, num }, givesUp));',
+          'await source.deleteShard({ shard, num }, () => true);',
+        ],
+      ],
+      shows: ['shardkv/chaos-3', 4],
+      check: 'the cluster converges after the faults have ended',
+    },
+    {
+      bug: 'shards are moved before the controller has claimed the number',
+      changes: [
+        [
+          '      if (isThere || (await',
+          `      const moves = movesBetween(current.config, config);
+      if (!isThere) {
+        await Promise.all(moves.map((move) => this.move(move, current.config, config)));
+      }
+      if (isThere || (await`,
+        ],
+      ],
+      shows: ['shardkv/ctrler-crash', 2],
+      check: 'the group that owns a shard serves it',
+    },
+    {
+      bug: 'a controller treats ErrMaybe as success',
+      changes: [
+        [
+          "(await this.store.put(NEXT, text, next.version)) === 'OK'",
+          "(await this.store.put(NEXT, text, next.version)) !== 'ErrVersion'",
+        ],
+      ],
+      shows: ['TestAcquireLockConcurrentUnreliable5C', 2],
+      check: 'each shard has one owner per configuration',
+    },
+    {
+      bug: 'recovery assumes that the two configurations it read are consecutive',
+      changes: [
+        [
+          'else if (next.config.num <= current.config.num + 1) return { current, next };',
+          'else return { current, next };',
+        ],
+      ],
+      shows: ['shardkv/slow-ctrler', 1],
+      check: 'uncaught error',
+    },
+    {
+      bug: 'initConfig overwrites an existing configuration',
+      changes: [
+        [
+          '    await this.store.put(CURRENT, configText(config), 0);\n',
+          `    for (;;) {
+      const version = (await this.read(CURRENT))?.version ?? 0;
+      const outcome = await this.store.put(CURRENT, configText(config), version);
+      if (outcome === 'OK') return;
+    }
+`,
+        ],
+      ],
+      shows: ['shardkv/slow-ctrler', 1],
+      check: 'the current configuration is the one that was requested',
+      params: { checkRules: false },
+    },
+    {
+      bug: 'a group clerk ignores requests that a deposed leader may have started',
+      changes: [
+        [
+          'if (rejection === undefined || rejection.isMaybe === true) failed++;',
+          'if (rejection === undefined) failed++;',
+        ],
+      ],
+      shows: ['shardkv/chaos-5', 22],
+      check: 'the history is linearizable',
+      params: { checkRules: false },
+    },
+    {
+      bug: 'group clerks are cached by gid alone',
+      changes: [['const name = `${gid} at ${servers.join()}`;', 'const name = String(gid);']],
+      shows: ['shardkv/gid-again', 1],
+      check: 'a configuration change finishes in time',
+    },
+    {
+      bug: 'a change with the next number replaces an unfinished one',
+      changes: [['num < config.num && current.config.num + 1 <', 'num + 1 <']],
+      shows: ['shardkv/any-stall', 1],
+      check: 'the group that owns a shard serves it',
     },
   ],
 };

@@ -1,0 +1,43 @@
+/** The wrong solutions of the labs. scenarios/wrong-solutions.test.ts runs every row. */
+import type { Implementation } from '../../../harness/define/implementation.ts';
+import { registry } from '../caught.ts';
+import { loadBug, loadChanged } from '../node-changed-example.ts';
+import { knownBugs, ONLY_ADVICE } from './known-bugs.ts';
+import { lab1Edits } from './lab1.ts';
+import { lab2Edits } from './lab2.ts';
+import { lab3Edits } from './lab3.ts';
+import { lab4Edits } from './lab4.ts';
+import { lab5Edits } from './lab5.ts';
+import type { Catch, WrongEdit } from './wrong-solution.ts';
+
+/** The edits of all labs, each with the example that it changes. */
+export const wrongEdits: readonly (WrongEdit & { readonly file: string })[] = [
+  lab1Edits,
+  lab2Edits,
+  lab3Edits,
+  lab4Edits,
+  lab5Edits,
+].flatMap(({ file, edits }) => edits.map((edit) => ({ ...edit, file })));
+
+interface WrongSolution extends Catch {
+  readonly title: string;
+  /** The example that the solution is an edit of. Unset for a known bug. */
+  readonly file?: string;
+  /** Loads the solution as a user's code. */
+  load(): Promise<Implementation>;
+}
+
+export const wrongSolutions: readonly WrongSolution[] = [
+  ...wrongEdits.map((edit) => ({
+    ...edit,
+    title: edit.rule === undefined ? edit.bug : `${edit.rule}: ${edit.bug}`,
+    load: () => loadChanged(edit.file, edit.changes),
+  })),
+  ...Object.entries(knownBugs).map(([id, [test, seed, check]]): WrongSolution => ({
+    title: `known bug ${id}`,
+    shows: [test, seed],
+    check,
+    isAdvice: ONLY_ADVICE.includes(id),
+    load: async () => ({ ...(await loadBug(registry.bug(id))), isKnownBug: false }),
+  })),
+];

@@ -1,0 +1,55 @@
+/** Tests that a default grade finds every wrong solution, with the expected check. */
+import { expect, test } from 'vitest';
+import { weighted } from '../grade/grading.ts';
+import { DEFAULT_SEEDS } from '../grade/limits.ts';
+import type { RunResult } from '../harness/judge/result.ts';
+import { storedCheckName } from '../harness/judge/stored-check-names.ts';
+import { partsOfRules } from './testing/rule-lists.ts';
+import { registry } from './testing/caught.ts';
+import { runGraded, testsOf } from './testing/graded-run.ts';
+import { loadChanged } from './testing/node-changed-example.ts';
+import { knownBugs, NOT_GRADED } from './testing/wrong-solutions/known-bugs.ts';
+import { wrongSolutions } from './testing/wrong-solutions/table.ts';
+
+const LABS = ['1', '2', '3', '4', '5'];
+
+test('the table has every known bug of the labs', () => {
+  const ids = registry.bugs.filter(({ lab }) => lab !== undefined).map(({ id }) => id);
+
+  expect([...Object.keys(knownBugs), ...NOT_GRADED].toSorted()).toEqual(ids.toSorted());
+});
+
+test.each(wrongSolutions.map((row) => [row.title, row] as const))('%s', async (_, row) => {
+  const { shows, rule, cites = rule, check, says = /^/, isAdvice = false, file } = row;
+  // A rule must be noticed by its own part, and cost a point there.
+  const tests = testsOf(rule === undefined ? LABS : [partsOfRules.get(rule)!]);
+  const graded = tests.find(({ name }) => name === shows[0])!;
+  const params = { ...row.params, ...(rule && graded.isOfficial && { rules: 'course' }) };
+  const { last } = weighted({ prefix: '', first: 1, last: DEFAULT_SEEDS }, graded);
+  const isFound = ({ verdict, advice }: RunResult): boolean =>
+    verdict !== 'pass' || (isAdvice && advice !== undefined);
+
+  // A change of the scenario can move the bug to another seed, so the others are tried too.
+  const implementation = await row.load();
+  let result = await runGraded(graded, shows[1], implementation, { params });
+  for (let seed = 1; seed <= last && !isFound(result); seed++)
+    result = await runGraded(graded, seed, implementation, { params });
+
+  const failure = isAdvice ? result.advice?.[0] : result;
+  expect(Number(result.seed)).toBeLessThanOrEqual(last);
+  expect(result.reason ?? '').toMatch(says);
+  expect(result.verdict).toBe(
+    isAdvice ? 'pass' : check === 'uncaught error' ? 'crash' : 'violation',
+  );
+  if (rule !== undefined) {
+    const { ruleOf } = registry.scenario(graded.scenario);
+    const cited = isAdvice ? ruleOf!(failure!.check!, failure!.subject) : result.rule;
+    expect(cited?.title ?? null).toBe(cites);
+    return;
+  }
+  expect(storedCheckName(failure?.check ?? '')).toBe(storedCheckName(check!));
+  // A general check could have failed for another reason. The saved plans show this for known bugs.
+  if (file === undefined) return;
+  const unedited = await runGraded(graded, result.seed, await loadChanged(file, []), { params });
+  expect(unedited.verdict).toBe('pass');
+});
