@@ -11,7 +11,7 @@ import { Node } from './node.ts';
 import { bitcoin } from './system.ts';
 import * as lazy from './testing/lazy.ts';
 
-testSystem(bitcoin, { slow: ['attack'] });
+testSystem(bitcoin, { figures: { attack: { x: 2, runs: 150 } } });
 testFake(bitcoin, 'bitcoin/invalid-blocks', lazy);
 
 const scenarioOf = (name: string) =>

@@ -13,10 +13,7 @@ import * as noPrepare from './testing/no-prepare.ts';
 
 const chaos = chardonnay.scenarios.find(({ name }) => name === 'chardonnay/chaos')!;
 
-testSystem(chardonnay, {
-  seeds: 1,
-  slow: ['CD4', 'chardonnay/replace-servers', 'chardonnay/isolate-role'],
-});
+testSystem(chardonnay, { seeds: 1 });
 testFake(chardonnay, 'chardonnay/lost-range', lazy);
 testFake(chardonnay, 'chardonnay/epochs', lazy);
 testFake(chardonnay, 'chardonnay/contention', noPrepare);

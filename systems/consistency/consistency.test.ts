@@ -11,7 +11,7 @@ const partition: Scenario = consistency.scenarios.find(
   ({ name }) => name === 'consistency/partition',
 )!;
 
-testSystem(consistency);
+testSystem(consistency, { figures: { 4: { x: 0, set: { reads: 2000 } } } });
 testFake(consistency, 'consistency/causal-moves', noSessions);
 
 test.each([

@@ -115,17 +115,17 @@ export function expectCommitOrder(t: Run, layout: Layout, traffic: Traffic): voi
   // The IDs of attempts are the coordinator's own, so compare only how many have reached each step.
   const committedUs = [...order.committedUs.values()];
   const changesBalance = ({ steps }: Transaction): boolean => !steps.every(isRead);
-  const returnedUs = t.history.lines
-    .flatMap(({ input, completedUs, status }) =>
-      status === 'ok' && changesBalance(input as Transaction) ? completedUs! : [],
-    )
-    .toSorted((a, b) => a - b);
+  const returned = t.history.lines
+    .filter(({ input, status }) => status === 'ok' && changesBalance(input as Transaction))
+    .toSorted((a, b) => a.completedUs! - b.completedUs!);
+  const returnedUs = returned.map(({ completedUs }) => completedUs!);
   const early = returnedUs.findIndex((us, i) => us < (committedUs[i] ?? Infinity));
   t.expect(ORDER_CHECK, early === -1, () => ({
     message:
       `at ${returnedUs[early]} µs, ${early + 1} transactions that write had returned, but fewer ` +
       'had a COMMIT-PRIMARY record stored at a primary',
     kind: 'a commit was reported too early',
+    subject: { node: returned[early]!.client },
   }));
 }
 

@@ -16,8 +16,7 @@ const { scenarios, figures = [] } = farm;
 
 testSystem(farm, {
   seeds: 1,
-  slow: ['FA3', 'farm/one-by-one', 'farm/crash-points'],
-  firstSeeds: { FA1: 12, FA2: 18, FA4: 5, FA8: 11 },
+  firstSeeds: { FA1: 12, FA2: 18, FA3: 50, FA4: 5, FA8: 11 },
 });
 testFake(farm, 'farm/commit-order', lazy);
 testFake(farm, 'farm/quiet', noValidation);

@@ -3,7 +3,7 @@ import { defineScenario } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { runScenario } from '../../testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
-import { testFiguresBreak, testSystem } from '../testing/system-tests.ts';
+import { testSystem } from '../testing/system-tests.ts';
 import { figure3 } from './figure.ts';
 import { Placement } from './placement.ts';
 import { gfsLayers, settingsOf } from './reference.ts';
@@ -13,13 +13,10 @@ import { lazy } from './testing/lazy.ts';
 import * as noOrder from './testing/no-order.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 
-testSystem(gfs, { seeds: 1, slow: [figure3.name] });
+// The figure transfers 1 GB per client.
+testSystem(gfs, { seeds: 1, figures: { [figure3.name]: { set: { megabytes: 64 }, runs: 1 } } });
 testFake(gfs, 'gfs/outage', lazy);
 testFake(gfs, 'gfs/rival-writes', noOrder);
-
-// The figure transfers 1 GB per client, which is too slow for a test. Use one run of 64 MB instead.
-const curves = figure3.curves.map((curve) => ({ ...curve, set: { ...curve.set, megabytes: 64 } }));
-testFiguresBreak({ ...gfs, figures: [{ ...figure3, runs: 1, curves }] });
 
 test('a new master does not place a chunk on the only chunkserver that has reported', async () => {
   // With this seed, the first append reaches the master before two of the three chunkservers have

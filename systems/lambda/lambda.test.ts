@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runScenario } from '../../testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
-import { testFiguresBreak, testSystem } from '../testing/system-tests.ts';
+import { testSystem } from '../testing/system-tests.ts';
 import { fifthStripe } from './figure.ts';
 import type { Manifest } from './contract.ts';
 import { Origin, type Root } from './origin.ts';
@@ -11,13 +11,10 @@ import { lazyLayers } from './testing/lazy.ts';
 import * as plainCopies from './testing/plain-copies.ts';
 import { decode, encode, FOUR_OF_FIVE } from './zone.ts';
 
-testSystem(lambda, { seeds: 1, slow: [fifthStripe.name] });
+// The figure's first points need about 100,000 reads.
+testSystem(lambda, { seeds: 1, figures: { [fifthStripe.name]: { x: 10 } } });
 testFake(lambda, 'lambda/lost-cache', plainCopies);
 testFake(lambda, 'lambda/burst', lazyLayers);
-
-// The figure's first points need about 100,000 reads, so test only the last point of each curve.
-const curves = fifthStripe.curves.map((curve) => ({ ...curve, points: curve.points.slice(-1) }));
-testFiguresBreak({ ...lambda, figures: [{ ...fifthStripe, curves }] });
 
 const scenarioOf = (name: string) => lambda.scenarios.find((one) => one.name === name)!;
 

@@ -11,7 +11,11 @@ import { pbft } from './system.ts';
 import * as lazy from './testing/lazy.ts';
 import * as oneView from './testing/one-view.ts';
 
-testSystem(pbft, { seeds: 1, firstSeeds: { PB4: 3 } });
+testSystem(pbft, {
+  seeds: 1,
+  firstSeeds: { PB4: 3 },
+  figures: { 'silent-primaries': { x: 3, set: { f: 3 } } },
+});
 testFake(pbft, 'pbft/two-faced', oneView, 6);
 
 const scenarioOf = (name: string) => pbft.scenarios.find((one) => one.name === `pbft/${name}`)!;

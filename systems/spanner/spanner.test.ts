@@ -7,21 +7,15 @@ import { type SpannerLayers, spannerLayers } from './reference.ts';
 import { spanner } from './system.ts';
 import { unreplicated, withoutCommitWait } from './testing/lazy.ts';
 import * as noLocks from './testing/no-locks.ts';
-import { bugsOf } from '../../harness/define/pack.ts';
 
 const chaos = spanner.scenarios.find(({ name }) => name === 'spanner/chaos')!;
+const FEW_GROUPS = { groups: 20, replicas: 3 };
 
 testSystem(spanner, {
   seeds: 1,
   firstSeeds: { SP2: 7, SP4: 6 },
-  slow: [
-    '5',
-    '5-reads',
-    'spanner/zone-failure',
-    leaderHard.name,
-    'spanner/turns',
-    'spanner/takeovers',
-  ],
+  params: { [leaderHard.name]: FEW_GROUPS },
+  figures: { 5: { x: 50, set: FEW_GROUPS }, '5-reads': { x: 9 } },
 });
 testFake(spanner, 'spanner/outage', unreplicated);
 testFake(spanner, 'spanner/true-time', withoutCommitWait);
@@ -32,16 +26,6 @@ test('writes of one account each wait for twice the error bound, one after the o
 
   const waits = result.table!.map((row) => Math.floor(Number(Object.values(row)[1]) / 400));
   expect(waits.toSorted((a, b) => a - b)).toEqual([1, 2, 3]);
-});
-
-test('half of the groups have a new leader after half a lease, unless SP4 is enabled', async () => {
-  const params = { groups: 20, replicas: 3, left: 50 };
-  const { layers } = bugsOf(spanner).find(({ id }) => id === 'SP4')!;
-  const correct = await runScenario(leaderHard, 1, { params });
-  const buggy = await runScenario(leaderHard, 1, { params, layers });
-
-  expect(Math.abs(correct.result.activity['s without a leader']! - 5)).toBeLessThan(0.7);
-  expect(buggy.result.activity['s without a leader']).toBeLessThan(1);
 });
 
 test('a replica that reports no events passes, with its invariants unchecked', async () => {

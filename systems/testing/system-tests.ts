@@ -1,6 +1,7 @@
 /** Defines the standard tests for a system's scenarios, known bugs and figures. */
 import { expect, test } from 'vitest';
 import { bugsOf } from '../../harness/define/pack.ts';
+import type { JsonObject } from '../../harness/define/plan.ts';
 import type { Figure, FigureCurve, Pack, Scenario } from '../../harness/index.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 import { overSeeds } from '../../testing/index.ts';
@@ -13,11 +14,19 @@ export interface SystemTestOptions {
   readonly seeds?: number;
   /** The first seed to try for each known bug, by the bug's ID. Default: 1. */
   readonly firstSeeds?: Readonly<Record<string, number>>;
-  /**
-   * The names or IDs of scenarios, bugs and figures to skip because they are slow. The
-   * `*.deep.test.ts` files still run them.
-   */
-  readonly slow?: readonly string[];
+  /** Parameters that make a costly scenario smaller, by the scenario's name. */
+  readonly params?: Readonly<Record<string, JsonObject>>;
+  /** Cheaper forms of costly figures, by the figure's name. */
+  readonly figures?: Readonly<Record<string, CheapFigure>>;
+}
+
+/** The changes that make a figure cheap to measure. Its tolerance stays the same. */
+interface CheapFigure {
+  /** The x value of the only point to measure. Default: each point until one shows the bug. */
+  readonly x?: number;
+  /** Parameters that override those of each curve. */
+  readonly set?: JsonObject;
+  readonly runs?: number;
 }
 
 /**
@@ -33,21 +42,22 @@ export const MAX_BUG_SEEDS = 60;
  * - Each figure deviates from the paper when the bug in its `brokenBy` field is injected.
  */
 export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
-  const { seeds = 2, firstSeeds = {}, slow = [] } = options;
-  const scenarios = pack.scenarios.filter(({ name }) => !slow.includes(name));
-  const bugs = bugsOf(pack).filter(({ id }) => !slow.includes(id));
+  const { seeds = 2, firstSeeds = {}, params = {}, figures = {} } = options;
 
-  test.each(scenarios.map((scenario) => [scenario.name, scenario] as const))(
+  test.each(pack.scenarios.map((scenario) => [scenario.name, scenario] as const))(
     '%s ends as expected',
-    async (_, scenario: Scenario) => {
-      const { verdict, activity } = await overSeeds(scenario, { seeds });
+    async (name, scenario: Scenario) => {
+      const { verdict, activity } = await overSeeds(scenario, {
+        seeds,
+        params: params[name] ?? {},
+      });
       expect(verdict).toBe('pass');
-      const operations = activity.find(({ name }) => name === 'operations')!.total;
+      const operations = activity.find((row) => row.name === 'operations')!.total;
       expect(operations).toBeGreaterThanOrEqual(minOperations(scenario, seeds));
     },
   );
 
-  test.each(bugs.map((bug) => [bug.id, bug.title, bug] as const))(
+  test.each(bugsOf(pack).map((bug) => [bug.id, bug.title, bug] as const))(
     '%s is caught: %s',
     async (id, _, bug) => {
       const caught = await catchBug(pack, bug, MAX_BUG_SEEDS, firstSeeds[id]);
@@ -61,7 +71,7 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
     },
   );
 
-  testFiguresBreak(pack, slow);
+  testFiguresBreak(pack, figures);
 }
 
 /**
@@ -79,15 +89,15 @@ function minOperations(scenario: Scenario, seeds: number): number {
  * Tests that each figure can detect a bug. Some part of the figure must match the paper with the
  * correct implementation, but not when the bug in the figure's `brokenBy` field is injected.
  */
-export function testFiguresBreak(pack: Pack, slow: readonly string[] = []): void {
-  const figures = (pack.figures ?? []).filter(({ name }) => !slow.includes(name));
+export function testFiguresBreak(pack: Pack, cheap: SystemTestOptions['figures'] = {}): void {
+  const { figures = [] } = pack;
   test.each(figures.map((figure) => [figure.name, figure.brokenBy, figure] as const))(
     'figure %s deviates from its reference values when bug %s is injected',
-    async (_, id, figure) => {
+    async (name, id, figure) => {
       const bug = bugsOf(pack).find((one) => one.id === id);
       expect(figure.kind).toBeDefined();
       expect(bug?.layers).toBeDefined();
-      for (const part of partsOf(figure)) {
+      for (const part of partsOf(figure, cheap[name])) {
         const [broken] = await measureFigure(pack, part, bug!.layers);
         if (broken!.isWithin) continue;
         expect(await measureFigure(pack, part)).toMatchObject([{ isWithin: true }]);
@@ -102,11 +112,14 @@ export function testFiguresBreak(pack: Pack, slow: readonly string[] = []): void
  * Splits a figure into the smallest figures that can be measured alone: one per point if the figure
  * varies a parameter, and otherwise one per curve.
  */
-function partsOf(figure: Figure): Figure[] {
+function partsOf(figure: Figure, { x: only, set, runs }: CheapFigure = {}): Figure[] {
   const pointsOf = (curve: FigureCurve): FigureCurve[] =>
     curve.points
-      .filter(([x]) => curve.judged?.includes(x) !== false)
+      .filter(([x]) => curve.judged?.includes(x) !== false && x === (only ?? x))
       .map((point) => ({ ...curve, points: [point] }));
   const curves = figure.vary === undefined ? figure.curves : figure.curves.flatMap(pointsOf);
-  return curves.map((curve) => ({ ...figure, curves: [curve] }));
+  return curves.map((curve) => ({
+    ...figure,
+    curves: [{ ...curve, set: { ...curve.set, ...set }, runs: runs ?? curve.runs }],
+  }));
 }

@@ -11,7 +11,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 import type { Cluster } from '../../harness/index.ts';
 import type { ZooKeeperObserver } from './invariants.ts';
 
-testSystem(zookeeper, { seeds: 1, firstSeeds: { ZK4: 19 }, slow: ['8', 'zookeeper/failures'] });
+testSystem(zookeeper, { seeds: 1, firstSeeds: { ZK4: 19 } });
 testFake(zookeeper, 'zookeeper/watches', lazy);
 
 test.each([
