@@ -13,7 +13,14 @@ import { sum } from '../harness/sum.ts';
 import { worstVerdict } from '../harness/sweep/summary.ts';
 import type { Authorship } from './authorship.ts';
 import { coverageOf, EVENTS_PART } from './coverage.ts';
-import { counts, rowOf, type Grade, type GradeRow, type Share, type UnitCap } from './grade-rows.ts';
+import {
+  counts,
+  rowOf,
+  type Grade,
+  type GradeRow,
+  type Share,
+  type UnitCap,
+} from './grade-rows.ts';
 import type { GradedTest } from './grading.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -176,7 +183,10 @@ export function gradeOf(parts: GradeParts): Grade {
   };
 }
 
-function verdictOf(outcomes: readonly Reported[], parts: GradeParts): Pick<Grade, 'verdict' | 'exitCode'> {
+function verdictOf(
+  outcomes: readonly Reported[],
+  parts: GradeParts,
+): Pick<Grade, 'verdict' | 'exitCode'> {
   const { authorship, isNondeterministic, isInterrupted } = parts;
   const all = outcomes.filter(({ kind }) => WORTH[kind].hasVerdict).map(({ row }) => row);
   const rows = all.filter(({ isUnscored }) => isUnscored !== true);

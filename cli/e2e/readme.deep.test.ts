@@ -8,7 +8,7 @@ import { withoutWallTimes } from '../testing/demo-table.ts';
 
 const TABLE = /^Labs: each official test once [^]*?^ digest [0-9a-f]{16} /m;
 
-const file = path.resolve(import.meta.dirname, '../../docs/labs.md');
+const file = path.resolve(import.meta.dirname, '../../docs/installation.md');
 const read = (): string => readFileSync(file, 'utf8');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-demo-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -7,7 +7,7 @@ import { run, start } from '../testing/built-command.ts';
 import { withoutWallTimes } from '../testing/demo-table.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
-const labsPage = readFileSync(path.join(root, 'docs/labs.md'), 'utf8');
+const demoPage = readFileSync(path.join(root, 'docs/installation.md'), 'utf8');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readme-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -17,7 +17,7 @@ test('the demo starts as the manual shows, and stops on Ctrl-C', async () => {
   child.stdout?.on('data', (text: string) => text.includes('MapReduce') && child.kill('SIGINT'));
   const { code, out } = await done;
   const promised =
-    /^Labs: each official test once [^]*?^ 1 MapReduce.*\n/m.exec(labsPage)?.[0] ?? '-';
+    /^Labs: each official test once [^]*?^ 1 MapReduce.*\n/m.exec(demoPage)?.[0] ?? '-';
   expect(withoutWallTimes(out)).toContain(promised);
   expect(code).toBe(130);
 });
