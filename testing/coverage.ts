@@ -1,9 +1,10 @@
 import type { UntriedFaults } from '../harness/define/auto-faults.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
+import { addExtents, type SearchExtent } from '../harness/define/search-extent.ts';
 import { settingsFor } from '../harness/define/searched-faults.ts';
 import { SweepTally } from '../harness/sweep/tally.ts';
 import { counted, seconds } from '../report/text/run.ts';
-import { untriedText } from '../report/text/search.ts';
+import { extentText, FEW_RUNS, smallSearchText, untriedText } from '../report/text/search.ts';
 import type { Trial } from './node-search.ts';
 import type { RegressionReport } from './node-regressions.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';
@@ -13,6 +14,8 @@ export interface PropertyReport extends RegressionReport {
   /** Pass this as `seed` to repeat the search. */
   readonly seed: string;
   readonly runs: number;
+  /** How far the search for faults got. Undefined if no faults were added to the plans. */
+  readonly search?: SearchExtent;
   /** The number of operations that clients recorded and completed, in all runs. */
   readonly operations: number;
   readonly messages: number;
@@ -29,15 +32,13 @@ export interface PropertyReport extends RegressionReport {
 /** If a limit allows fewer runs than this, and none had a fault, a pass proves nothing. */
 const MIN_RUNS = 20;
 
-/** A search that a limit ends before this many runs has tried each strategy only a few times. */
-const FEW_RUNS = 200;
-
 const NO_SEARCH =
   "faults not tried: any but the scenario's own; to add more, pass autoFaults: true";
 
 /** Adds up the runs of a property test. */
 export class Coverage {
   runs = 0;
+  extent: SearchExtent | undefined;
   /** True once a plan had a fault, even if that had no effect. */
   private hasTriedFault = false;
   private hasHadEffect = false;
@@ -60,8 +61,9 @@ export class Coverage {
     this.tally = new SweepTally({ scenario: scenario.name, probes: scenario.probes, atLeast: {} });
   }
 
-  add({ plan, result, idleFaults, unmatchedOverrides, messageTypes, kinds }: Trial): void {
+  add({ plan, result, idleFaults, unmatchedOverrides, messageTypes, kinds, extent }: Trial): void {
     this.runs++;
+    if (extent !== undefined) this.extent = addExtents(this.extent, extent);
     const tried = plan.faults.length + plan.overrides.length;
     this.hasTriedFault ||= tried > 0;
     this.hasHadEffect ||= tried > idleFaults.length + unmatchedOverrides;
@@ -116,13 +118,13 @@ export class Coverage {
     if (expectsFaults && isFaultless && !this.hasHadEffect) {
       warnOnce(`${heading} no fault had an effect. Check autoFaults, and when t.heal() is called.`);
     } else if (longer !== undefined && this.runs < FEW_RUNS) {
-      this.smallness = `that is too few to trust. For a longer search, ${longer}`;
-      warnOnce(`${heading} ${this.smallness}`);
+      this.smallness = smallSearchText(this.runs, longer);
+      warnOnce(`${summary.scenario}: ${this.smallness}`);
     }
   }
 
   report(seed: string, replayed: RegressionReport, ending?: string): PropertyReport {
-    const { runs, faults, probes, scenario } = this;
+    const { runs, faults, probes, scenario, extent: search } = this;
     const { activity, simMs, unchecked = [] } = this.tally.summary(false);
     const totalOf = (counter: string): number =>
       activity.find(({ name }) => name === counter)?.total ?? 0;
@@ -141,13 +143,13 @@ export class Coverage {
     const untried = ineffective.filter((kind) => !this.triedKinds.has(kind));
     const lines = [
       `pass  ${scenario.name}  ${searched}, ${seconds(simMs)} simulated`,
+      search !== undefined && extentText(search),
       `faults: ${listed(faults) || 'none had an effect'}`,
       idle.length > 0 && `faults tried without effect: ${idle.join(', ')}`,
       untried.length > 0 && `faults never tried: ${untried.join(', ')}`,
       this.untried === undefined ? NO_SEARCH : (untriedText(this.untried) ?? false),
       ending ?? false,
-      this.smallness !== undefined &&
-        `warning: ${counted(runs, 'run')} passed, but ${this.smallness}`,
+      this.smallness !== undefined && `warning: ${this.smallness}`,
       `messages: ${messages}${messageTypes.length > 0 ? ` (${messageTypes.join(', ')})` : ''}`,
       operations > 0 && `recorded operations: ${operations}`,
       Object.keys(probes).length > 0 && `runs that reached a probe: ${listed(probes)}`,
@@ -157,6 +159,7 @@ export class Coverage {
       ...skipped.map((file) => `not replayed, because it has other settings: ${file}`),
     ];
     const text = lines.filter((line) => line !== false).join('\n  ');
-    return { ...replayed, seed, runs, operations, messages, faults, messageTypes, probes, text };
+    const counts = { runs, ...(search && { search }), operations, messages, faults };
+    return { ...replayed, seed, ...counts, messageTypes, probes, text };
   }
 }

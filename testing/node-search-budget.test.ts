@@ -52,3 +52,11 @@ test.each([
 
   expect(budget.ending).toContain(limit);
 });
+
+test('runs of a million events do not end the default search before its first faults', () => {
+  const budget = budgetOf(undefined, undefined, {});
+  let runs = 1;
+  while (budget.spend({ events: 1_000_000 } as RunResult, false)) runs++;
+
+  expect(runs).toBe(20);
+});

@@ -16,6 +16,9 @@ import { TestCall } from './node-test-runner.ts';
 const DEFAULT_RUNS = 1500;
 const DEFAULT_EVENTS = 800_000;
 
+/** No run spends more of the default events than this, so that long runs still get some faults. */
+const MAX_EVENTS_PER_RUN = DEFAULT_EVENTS / 20;
+
 /** Ends the default search early if the scenario's events are slow, as in a large program. */
 const DEFAULT_CPU_MS = 10_000;
 
@@ -38,6 +41,7 @@ export class SearchBudget {
   private usedMs = 0;
   private runsLeft: number;
   private eventsLeft: number;
+  private hasFailed = false;
   private nextLookMs = 0;
 
   constructor(
@@ -62,8 +66,9 @@ export class SearchBudget {
   /** Counts a run, and returns true if the search may continue. */
   spend({ events }: RunResult, hasFailed: boolean): boolean {
     this.runsLeft = Math.min(this.runsLeft - 1, hasFailed ? RUNS_AFTER_FAILURE : Infinity);
-    this.eventsLeft =
-      Math.min(this.eventsLeft, hasFailed ? EVENTS_AFTER_FAILURE : Infinity) - events;
+    this.hasFailed ||= hasFailed;
+    this.eventsLeft = Math.min(this.eventsLeft, hasFailed ? EVENTS_AFTER_FAILURE : Infinity);
+    this.eventsLeft -= this.hasFailed ? events : Math.min(events, MAX_EVENTS_PER_RUN);
     const limit = this.reachedLimit();
     if (limit !== undefined) this.ending = `stopped ${limit} for more`;
     return limit === undefined;

@@ -4,12 +4,14 @@ import { Streams } from '../sim/index.ts';
 import type { AutoFaults } from '../harness/define/auto-faults.ts';
 import type { Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
+import type { SearchExtent } from '../harness/define/search-extent.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import { isDiskChosen, makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import type { SearchedKinds } from '../harness/search/exposure.ts';
+import { Origin } from '../harness/search/origin.ts';
 import type { Runner } from '../harness/search/runner.ts';
-import { ROUND_PARTS, startRound, type Round } from '../harness/search/search.ts';
+import { extentOf, ROUND_PARTS, startRound, type Round } from '../harness/search/search.ts';
 import { sampleOne } from './fast-check-versions.ts';
 import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
 
@@ -26,6 +28,8 @@ export interface Trial extends Pick<Run, 'plan' | 'result' | 'idleFaults' | 'unm
   readonly messageTypes: readonly string[];
   /** Set for the first run of a round. */
   readonly kinds?: SearchedKinds | undefined;
+  /** The run's share of the search. Undefined if the plans run as they are. */
+  readonly extent?: SearchExtent | undefined;
   /** The whole run, if it has failed. */
   readonly failed?: Run | undefined;
 }
@@ -38,6 +42,7 @@ export class Search {
   private readonly partsPerRound: number;
   private readonly numbers: ReturnType<Streams['stream']>;
   private readonly runner: Runner;
+  private origin: Origin | undefined;
   private latest: { readonly number: number; readonly round: Round } | undefined;
 
   constructor(scenario: Scenario, options: SearchOptions, warn: (text: string) => void) {
@@ -58,10 +63,14 @@ export class Search {
     const number = Math.floor(part / this.partsPerRound) + 1;
     if (this.options.autoFaults === false)
       return yield trialOf(await this.runner.run(await this.planOf(number), {}), []);
-    if (this.latest?.number !== number)
-      this.latest = { number, round: await startRound(await this.planOf(number), this.runner) };
-    for await (const { run, seen, kinds } of this.latest.round(part % ROUND_PARTS)) {
-      yield { ...trialOf(run, [...new Set(seen.messages.map(({ type }) => type))]), kinds };
+    if (this.latest?.number !== number) {
+      const origin = (this.origin ??= new Origin(await this.planOf(1)));
+      const first = number === 1 ? origin.plan : await this.planOf(number);
+      this.latest = { number, round: await startRound(first, this.runner, { origin, number }) };
+    }
+    for await (const one of this.latest.round(part % ROUND_PARTS)) {
+      const types = [...new Set(one.seen.messages.map(({ type }) => type))];
+      yield { ...trialOf(one.run, types), kinds: one.kinds, extent: extentOf(one) };
     }
   }
 

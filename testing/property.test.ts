@@ -71,6 +71,10 @@ describe('testProperty', () => {
     const report = await testProperty(journal(), quickly);
 
     expect(report).toMatchObject({ runs: 150, seed: '1', messageTypes: ['add'] });
+    expect(report.search?.singleFaults.tried).toBe(report.search?.singleFaults.total);
+    expect(report.text).toMatch(
+      /150 runs tried all \d\d single faults of one schedule, and \d\d c/,
+    );
     expect(Object.keys(report.faults).toSorted().join(' ')).toBe(
       'clog crash crash-point cut delay duplicate loss partition pause priorities',
     );
@@ -105,10 +109,10 @@ describe('testProperty', () => {
       ...journal(),
       async run(t) {
         await t.sleep(50);
-        t.expect('is lucky', ++runs !== 15, () => 'bad luck');
+        t.expect('is lucky', t.plan.strategy !== 'triggers' || ++runs > 1, () => 'bad luck');
       },
     });
-    await testProperty(flaky, { ...quickly, runs: 20, repeat: false });
+    await testProperty(flaky, { ...quickly, runs: 70, repeat: false });
 
     expect(warn.mock.calls.join(' ')).toMatch(/passed when it was replayed.*is lucky: bad luck/s);
   });
