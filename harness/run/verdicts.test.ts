@@ -228,7 +228,9 @@ describe('a run that does not finish is a liveness violation', () => {
     expect(result).toMatchObject({ verdict: 'violation', check: told });
   });
 
-  test('too many events at one instant', async () => {
+  const PAST_LIMIT = { meta: { budget: [1_100_000, 'the limit is a million events'] } } as const;
+
+  test('too many events at one instant', PAST_LIMIT, async () => {
     const again = (env: Env): void => env.spawn('again', () => again(env));
     const result = await resultOf(scenarioOf(again));
 

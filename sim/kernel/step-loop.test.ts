@@ -140,7 +140,9 @@ describe('the host', () => {
   });
 });
 
-describe('time that stands still', () => {
+const PAST_LIMIT = { meta: { budget: [1_300_000, 'the limit is a million events'] } } as const;
+
+describe('time that stands still', PAST_LIMIT, () => {
   test('is a violation that names the node, rather than an endless run', async () => {
     const world = new World(1, { host: nodeHost() });
     world.addNode('bystander', (env) => void env.setTimer(10, () => {}));
