@@ -18,7 +18,7 @@ const ACTIVITY: Readonly<Record<string, Least>> = {
   'kv/reliable-put': { operations: 12, OK: 2, ErrVersion: 2, ErrNoKey: 2 },
   'kv/put-concurrent-reliable': { operations: 1250, OK: 125, ErrVersion: 125 },
   'kv/memory-many-clerks': { messages: 6000 },
-  'kv/memory-many-clerks-2025': { messages: 100_000 },
+  'kv/memory-many-clerks-2025': { messages: 6000 },
   'kv/unreliable-net': { operations: 500, lost: 50, ErrMaybe: 10, OK: 125 },
   'lock/basic': { operations: 5, acquired: 2 },
   'lock/nested': { operations: 10, acquired: 5 },
@@ -47,19 +47,22 @@ test('every scenario of lab 2 has a bound on its activity here', () => {
 });
 
 // The memory scenarios are slow at their full size, so only the deep tests run them that way.
-const quick = names.filter((name) => name !== 'kv/memory-many-clerks-2025');
-const FEWER: Readonly<Record<string, JsonObject>> = { 'kv/memory-many-clerks': { clerks: 8000 } };
+const FEWER: Readonly<Record<string, JsonObject>> = {
+  'kv/memory-many-clerks': { clerks: 8000 },
+  'kv/memory-many-clerks-2025': { clerks: 8000 },
+};
 
 describe.each([
-  { whose: 'our own code', impl: undefined, scenarios: quick },
+  { whose: 'our own code', impl: undefined },
   {
     whose: 'the independent implementation',
     impl: packageFile('examples/kv-async.ts'),
-    scenarios: quick,
   },
-])('$whose', ({ impl, scenarios }) => {
-  test.each(scenarios)('passes %s with enough activity', async (name) => {
-    const done = await results(name, { seeds: SEEDS, impl, params: FEWER[name] });
+])('$whose', ({ impl }) => {
+  test.each(names)('passes %s with enough activity', async (name) => {
+    // The long workload of kv/growth differs little between seeds.
+    const seeds = name === 'kv/growth' ? 1 : SEEDS;
+    const done = await results(name, { seeds, impl, params: FEWER[name] });
 
     expect(expectPass(name, done, ACTIVITY[name]).verdict).toBe('pass');
   });

@@ -74,13 +74,7 @@ test('every extra scenario without its own activity bounds has a bound here', ()
   expect(Object.keys(RARE)).toEqual(unbounded.map(({ name }) => name));
 });
 
-/**
- * The slowest scenarios, which this file skips. It runs only their variants with an unreliable
- * network, and seeds.deep.test.ts runs these.
- */
-const LONG = ['shardkv/many-clerks', 'shardkv/partition-recovery-clerks'];
-
-test.each(Object.entries({ ...OFFICIAL, ...RARE }).filter(([name]) => !LONG.includes(name)))(
+test.each(Object.entries({ ...OFFICIAL, ...RARE }))(
   'the reference passes %s with enough activity',
   async (name, atLeast) => {
     expectPass(name, await results(name, { seeds: 1 }), atLeast);
