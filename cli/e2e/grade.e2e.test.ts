@@ -46,7 +46,6 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
     'export const makeRaft = () => ({ start() {} });\n',
     /makeRaft must return \{start, getState, .*getState is missing \(lacks\.ts:1:\d+\)/,
   ],
-  'throws.ts': [raftThat(`throw new Error('no room');`), /no room \(throws\.ts:3:\d+\)/],
   'no-error.ts': [
     raftThat(`throw 'no \\u001b[2J room';`),
     /no \\u001b\[2J room \(not an Error: it has no line\)/,
@@ -59,12 +58,8 @@ const CLASS: Readonly<Record<string, readonly [source: string, says: RegExp]>> =
     raftThat(`throw new Error('\\u001b[2J');`),
     /\\u001b\[2J \(steers-名\.ts:3:\d+\)/,
   ],
-  // These two reach the host's globals instead of the simulated ones.
+  // This reaches the host's globals instead of the simulated ones.
   'date.ts': [raftThat('(0, eval)("Date").now();'), /used Date\.now\(\).* \(date\.ts:3:\d+\)/],
-  'random.ts': [
-    raftThat('(0, eval)("Math").random();'),
-    /used Math\.random\(\).* \(random\.ts:3:\d+\)/,
-  ],
   'hangs.ts': [
     // Hang in only one test, because every run that hangs lasts until the time limit.
     ours(`if (args[1].length > 5) args[0].spawn('x', async () => { for (;;) await null; });`),

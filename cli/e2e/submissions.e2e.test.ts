@@ -42,7 +42,8 @@ interface Results {
 async function resultsOf(source: string): Promise<Results> {
   mkdirSync(join(cwd, 'submission'), { recursive: true });
   writeFileSync(join(cwd, 'submission/kv.ts'), source);
-  await run(`grade submission ${OPTIONS} --reporter gradescope=results.json`, { cwd });
+  // The timeout ends the long tests of memory use, whose results do not matter here.
+  await run(`grade submission ${OPTIONS} --timeout 3s --reporter gradescope=results.json`, { cwd });
   return JSON.parse(read('results.json')) as Results;
 }
 
@@ -56,7 +57,9 @@ export const makeLock = () => { throw Error('unfinished'); };`,
   expect(score).toBeGreaterThan(0);
   expect(Math.floor(sum(tests, (one) => one.score))).toBe(score);
   expect(sum(tests, (one) => one.max_score)).toBeCloseTo(100);
-  expect(tests.find((one) => one.score === 0)?.output).toMatch(/unfinished[^]*--impl kv\.ts/);
+  expect(tests.filter((one) => one.score === 0).map((one) => one.output)).toContainEqual(
+    expect.stringMatching(/unfinished[^]*--impl kv\.ts/),
+  );
 });
 
 test.each([
