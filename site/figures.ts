@@ -138,7 +138,10 @@ function closenessOf(figure: Figure, curves: readonly MeasuredCurve[]): string {
   // A curve that may lie anywhere below its reference values is compared with a limit.
   const compared = curves.filter(({ tolerance: [below] }) => below < 1);
   const limit = compared.length < curves.length ? ', or below its limit' : '';
-  const largest = Math.max(0, ...compared.map(({ worst = 0 }) => Math.abs(worst)));
+  const points = compared.flatMap((curve) =>
+    curve.points.filter(({ x }) => curve.checked?.includes(x) !== false),
+  );
+  const largest = Math.max(0, ...points.map(({ deviation }) => Math.abs(deviation)));
   if (largest < 1e-9) return `is equal to the ${reference}${limit}`;
   return `is within ${percent(Math.ceil(largest * 1000) / 1000)} of the ${reference}${limit}`;
 }

@@ -18,7 +18,10 @@ export function addFigure(root: Command): void {
     .option('--csv <file>', 'also write a table with one row per point')
     .option('--html <file>', 'also write a page with the plot and the tables')
     .option('--json', 'print all points as one line of JSON')
-    .addHelpText('after', '\nExit codes: 0 every curve is within its tolerance, 1 otherwise.');
+    .addHelpText(
+      'after',
+      '\nExit codes: 0 every curve is within its tolerance or as recorded, 1 otherwise.',
+    );
   withPacks(command).action(async (name, options) => {
     const { figureCommand } = await import('../commands/figure/figure.ts');
     process.exitCode = await figureCommand(name, options);

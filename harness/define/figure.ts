@@ -27,6 +27,11 @@ export interface FigureCurve {
    * as "does not match" with this reason, even if it is within its tolerance.
    */
   readonly mismatch?: string | undefined;
+  /**
+   * For a curve that misses its tolerance, the simulator's own earlier measurement of each point.
+   * The figure then fails only if a point differs from that value by more than 5%.
+   */
+  readonly recorded?: readonly FigurePoint[] | undefined;
   /** The x values of the points that must be within the tolerance. Default: all points. */
   readonly judged?: readonly number[] | undefined;
   readonly runs?: number | undefined;

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Figure } from '../../harness/define/figure.ts';
-import { measuredCurves, runsOf } from './measured.ts';
+import { isExpected, measuredCurves, runsOf } from './measured.ts';
 import { figurePage } from './page.ts';
 import { figureSvg } from './svg.ts';
-import { figureCsv } from './text.ts';
+import { figureCsv, verdictOf } from './text.ts';
 
 const figure: Figure = {
   name: '1',
@@ -96,6 +96,25 @@ test('a page says which points are not checked', () => {
 
   expect(page).toContain('equal to the paper</span> at 1; the other points are not checked');
   expect(page).toContain('+400.0 % (not checked)');
+});
+
+test('the worst deviation includes the points that are not checked', () => {
+  const partly = { ...figure, curves: [{ ...figure.curves[1]!, judged: [1] }] };
+  const [curve] = measuredCurves(partly, [[100], [500]]);
+
+  expect(curve).toMatchObject({ worst: 4, isWithin: true });
+  expect(verdictOf(curve!)).toMatch(/\+400\.0 %.* at 1; no other point is checked/);
+});
+
+test('a curve that misses the paper is guarded by its recorded values', () => {
+  const recorded = [[1, 100] as const, [2, 200] as const];
+  const known = { ...figure, curves: [{ ...figure.curves[1]!, recorded, mismatch: 'a reason' }] };
+  const [same] = measuredCurves(known, [[100], [201]]);
+  const [flat] = measuredCurves(known, [[100], [100]]);
+
+  expect([same!.isWithin, isExpected(same!), isExpected(flat!)]).toEqual([false, true, false]);
+  expect(verdictOf(same!)).toMatch(/outside 10\.0 %.*does not match.*a reason/);
+  expect(verdictOf(flat!)).toContain('differs from the recorded curve');
 });
 
 test('a curve is wider where another one covers it', () => {

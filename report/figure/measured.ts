@@ -41,15 +41,23 @@ export interface MeasuredCurve {
   /** The allowed deviation below and above the paper's values, as fractions. */
   readonly tolerance: readonly [below: number, above: number];
   readonly points: readonly MeasuredPoint[];
-  /** The largest deviation among the checked points, or undefined if no point is checked. */
+  /** The largest deviation of any point, or undefined if no point is checked. */
   readonly worst: number | undefined;
+  /** The x values of the checked points. Set only if some point is not checked. */
+  readonly checked?: readonly number[] | undefined;
+  /** True if the checked points are within the tolerance. */
   readonly isWithin: boolean;
+  /** For a curve with recorded values, true if every point is still close to its value. */
+  readonly isAsRecorded?: boolean | undefined;
   /** Set if the curve is far from the paper's measurements. Gives the reason, if one is known. */
   readonly mismatch?: string | undefined;
 }
 
 /** A curve that deviates from the paper's measurements by more than this does not match them. */
 const MAX_MATCHING_DEVIATION = 0.25;
+
+/** The deviation from a curve's recorded values that counts as a regression. */
+const MAX_RECORDED_DEVIATION = 0.05;
 
 /** The reason that is given for a curve whose figure does not explain its deviation. */
 export const UNEXPLAINED = 'the figure gives no reason';
@@ -64,8 +72,6 @@ export function measuredCurves(
 ): MeasuredCurve[] {
   const runs = runsOf(figure);
   return figure.curves.map((curve) => {
-    const { name, tolerance: most, judged } = curve;
-    const tolerance = typeof most === 'number' ? ([most, most] as const) : most;
     const points = curve.points.map((point) => {
       const at = runs.findIndex((one) => one.curve === curve && (one.point ?? point) === point);
       const [measured, between] =
@@ -75,19 +81,50 @@ export function measuredCurves(
       const deviation = measured === expected ? 0 : measured / expected - 1;
       return { x, measured, between, expected, deviation };
     });
-    const off = points
-      .filter(({ x }) => judged?.includes(x) !== false)
-      .map(({ deviation }) => deviation)
-      .toSorted((a, b) => Math.abs(b) - Math.abs(a));
-    const [below, above] = tolerance;
-    const isWithin = off.every((deviation) => deviation >= -below && deviation <= above);
-    const [worst] = off;
-    const isFar =
-      referenceLabel(figure) === 'paper' && Math.abs(worst ?? 0) > MAX_MATCHING_DEVIATION;
-    // The stated reason explains only a deviation that the tolerance expects.
-    const mismatch = (isWithin ? curve.mismatch : undefined) ?? UNEXPLAINED;
-    return { curve: name, tolerance, points, worst, isWithin, ...(isFar && { mismatch }) };
+    return comparedCurve(figure, curve, points);
   });
+}
+
+function comparedCurve(
+  figure: Figure,
+  curve: FigureCurve,
+  points: readonly MeasuredPoint[],
+): MeasuredCurve {
+  const { name, tolerance: most, judged, recorded } = curve;
+  const tolerance = typeof most === 'number' ? ([most, most] as const) : most;
+  const [below, above] = tolerance;
+  const checked = points.filter(({ x }) => judged?.includes(x) !== false);
+  const isWithin = checked.every(({ deviation }) => deviation >= -below && deviation <= above);
+  const earlier = recorded && new Map(recorded);
+  const isAsRecorded =
+    earlier &&
+    points.every(
+      ({ x, measured }) => Math.abs(measured / earlier.get(x)! - 1) <= MAX_RECORDED_DEVIATION,
+    );
+  const isFar =
+    referenceLabel(figure) === 'paper' && Math.abs(worstOf(checked) ?? 0) > MAX_MATCHING_DEVIATION;
+  // The stated reason explains only the deviation that is expected.
+  const mismatch = ((isAsRecorded ?? isWithin) ? curve.mismatch : undefined) ?? UNEXPLAINED;
+  return {
+    curve: name,
+    tolerance,
+    points,
+    worst: checked.length === 0 ? undefined : worstOf(points),
+    ...(checked.length < points.length && { checked: checked.map(({ x }) => x) }),
+    isWithin,
+    ...(isAsRecorded !== undefined && { isAsRecorded }),
+    ...(isFar && { mismatch }),
+  };
+}
+
+/** Returns the deviation that is farthest from 0, or undefined if there are no points. */
+export function worstOf(points: readonly MeasuredPoint[]): number | undefined {
+  return points.map(({ deviation }) => deviation).toSorted((a, b) => Math.abs(b) - Math.abs(a))[0];
+}
+
+/** Returns true if a curve is close to its recorded values or, without any, to the reference. */
+export function isExpected({ isAsRecorded, isWithin }: MeasuredCurve): boolean {
+  return isAsRecorded ?? isWithin;
 }
 
 /** Returns true if the point of a curve at `x` must be within the curve's tolerance. */

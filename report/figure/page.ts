@@ -1,6 +1,6 @@
 import { describeKind, referenceLabel, type Figure } from '../../harness/define/figure.ts';
 import { html, htmlDocument, Markup } from '../page/document.ts';
-import { isChecked, type MeasuredCurve } from './measured.ts';
+import { isChecked, isExpected, type MeasuredCurve } from './measured.ts';
 import { figureSvg } from './svg.ts';
 import { percent, short, signed } from './text.ts';
 
@@ -52,7 +52,7 @@ function toleranceText(figure: Figure, [below, above]: MeasuredCurve['tolerance'
 function toleranceVerdict(figure: Figure, measured: MeasuredCurve): Markup {
   const { curve, points, worst, isWithin, tolerance, mismatch } = measured;
   if (worst === undefined) return html`<span class="dim">not checked</span>`;
-  if (isWithin && mismatch !== undefined) {
+  if (isExpected(measured) && mismatch !== undefined) {
     return html`<span class="bad">does not match</span>: ${mismatch}`;
   }
   const verdict = `${isWithin ? '' : 'not '}${toleranceText(figure, tolerance)}`;

@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { describeKind, type Figure, referenceLabel } from '../../harness/define/figure.ts';
 import { alignColumns } from '../text/table.ts';
-import type { MeasuredCurve, MeasuredPoint } from './measured.ts';
+import { isExpected, type MeasuredCurve, type MeasuredPoint, worstOf } from './measured.ts';
 
 /** Formats a value with at least three significant digits. */
 export function short(value: number): string {
@@ -30,16 +30,21 @@ function pointLines(points: readonly MeasuredPoint[], reference: string): string
 }
 
 /** Formats one line that says whether a curve matches the paper. */
-export function verdictOf({ curve, worst, tolerance, isWithin, mismatch }: MeasuredCurve): string {
-  if (worst === undefined) return `${curve.padEnd(24)} not checked`;
-  const deviation = `${curve.padEnd(24)} worst deviation ${signed(worst).padStart(9)}`;
-  if (isWithin && mismatch !== undefined) {
-    return `${deviation}, ${pc.yellow('does not match')}: ${mismatch}`;
-  }
-  const verdict = isWithin ? pc.green('within') : pc.red('outside');
+export function verdictOf(measured: MeasuredCurve): string {
+  const { curve, points, checked, tolerance, isWithin, isAsRecorded, mismatch } = measured;
+  const worst = signed(worstOf(points) ?? 0);
+  const deviation = `${curve.padEnd(24)} worst deviation ${worst.padStart(9)}`;
+  if (measured.worst === undefined) return `${deviation}, not checked`;
   const [below, above] = tolerance.map(percent);
   const range = below === above ? above : `-${below} to +${above}`;
-  return `${deviation}, ${verdict} ${range}`;
+  if (isExpected(measured) && mismatch !== undefined) {
+    const missed = isWithin ? '' : `, outside ${range}`;
+    return `${deviation}${missed}, ${pc.yellow('does not match')}: ${mismatch}`;
+  }
+  const verdict = isWithin ? pc.green('within') : pc.red('outside');
+  const scope = checked === undefined ? '' : ` at ${checked.join(', ')}; no other point is checked`;
+  const change = isAsRecorded === false ? `, and ${pc.red('differs from the recorded curve')}` : '';
+  return `${deviation}, ${verdict} ${range}${scope}${change}`;
 }
 
 /** Formats the overall verdict, one line per curve and, optionally, each curve's points. */

@@ -122,12 +122,11 @@ export const table1: Figure = {
       name: 'Aurora',
       // Measure a writer that does not batch too, instead of failing its run.
       set: { maxRequests: 6 * GROUPS },
-      // Reports show this curve as not matching. The tolerance only guards against regressions.
-      tolerance: [0, 3.5],
+      tolerance: 0.25,
       mismatch:
         'the result depends on how long a batch collects records, which the paper does not say. ' +
         "Its value corresponds to about 4 ms, and the simulator's round trip takes 1 ms",
-      judged: [1],
+      recorded: [3.96, 1.98, 1.32, 0.99, 0.79, 0.66].map((ios, i) => [i + 1, ios]),
       points: [1, 2, 3, 4, 5, 6].map((x) => [x, IOS_PER_TRANSACTION]),
     },
   ],

@@ -87,11 +87,11 @@ export const sharingFigure: Figure = {
     {
       name: 'all writers',
       set: {},
-      // Reports show this curve as not matching. The tolerance only guards against regressions.
-      tolerance: [0, 0.5],
+      tolerance: 0.25,
       mismatch:
         'the paper gives no exact value, and the model omits the replication and the queues of ' +
         'Petal, which make each flush slower',
+      recorded: [2, 3, 4, 5, 6].map((x) => [x, 1.376]),
       points: [2, 3, 4, 5, 6].map((x) => [x, 1]),
     },
   ],

@@ -7,6 +7,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 import { overSeeds } from '../../testing/index.ts';
 import { catchBug } from '../../testing/prove-bug.ts';
 import { measureFigure } from './measure-figure.ts';
+import { isExpected } from '../../report/figure/measured.ts';
 
 /** Options of {@link testSystem}. Keep a system's tests under ten seconds. */
 export interface SystemTestOptions {
@@ -99,8 +100,8 @@ export function testFiguresBreak(pack: Pack, cheap: SystemTestOptions['figures']
       expect(bug?.layers).toBeDefined();
       for (const part of partsOf(figure, cheap[name])) {
         const [broken] = await measureFigure(pack, part, bug!.layers);
-        if (broken!.isWithin) continue;
-        expect(await measureFigure(pack, part)).toMatchObject([{ isWithin: true }]);
+        if (isExpected(broken!)) continue;
+        expect((await measureFigure(pack, part)).map(isExpected)).toEqual([true]);
         return;
       }
       expect.unreachable(`every curve still matches its reference values with bug ${id} injected`);

@@ -70,11 +70,14 @@ const LEADER_FAILS = { 116: 0.5, 215: 0.5 };
 const pointsOf = (thousands: Readonly<Record<number, number>>): FigurePoint[] =>
   Object.entries(thousands).map(([second, rate]) => [Number(second), 1000 * rate]);
 
-/**
- * The prediction was that every point is within 25%, and the curve misses that. The tolerance
- * allows for the known differences, so that it still detects a change. The two samples after a
- * leader's failure are not judged, because the paper's values are almost zero.
- */
+/** The simulator's own measurements, in the same units. */
+// prettier-ignore
+const RECORDED = {
+  25: 45.8, 51: 42.6, 72: 42.1, 87: 42.6, 104: 42.4, 116: 22.4, 140: 45.8,
+  162: 42.6, 174: 42.7, 185: 37.2, 200: 36.7, 215: 39.1, 235: 45.8, 270: 45.8,
+};
+
+/** The prediction was that every point is within 25%, and the curve misses that. */
 export const figure8: Figure = {
   name: '8',
   title: 'Throughput of five servers over time, while followers and leaders fail',
@@ -93,11 +96,11 @@ export const figure8: Figure = {
     {
       name: '30% writes',
       set: {},
-      tolerance: [0.35, 0.5],
+      tolerance: 0.25,
       mismatch:
         "the dips are shallower than the paper's, which fall to almost zero when the leader " +
         'fails, and at 200 s the clients still use only three servers',
-      judged: Object.keys({ ...BETWEEN_FAILURES, ...FOLLOWER_FAILS }).map(Number),
+      recorded: pointsOf(RECORDED),
       points: pointsOf({ ...BETWEEN_FAILURES, ...FOLLOWER_FAILS, ...LEADER_FAILS }),
     },
   ],

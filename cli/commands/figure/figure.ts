@@ -5,7 +5,12 @@ import { inOrder } from '../../../harness/workers/in-order.ts';
 import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
 import { isAsExpected } from '../../../harness/judge/result.ts';
 import { ExitCode } from '../../../harness/judge/exit-code.ts';
-import { type FigureRuns, measuredCurves, runsOf } from '../../../report/figure/measured.ts';
+import {
+  isExpected,
+  type FigureRuns,
+  measuredCurves,
+  runsOf,
+} from '../../../report/figure/measured.ts';
 import { figurePage } from '../../../report/figure/page.ts';
 import { figureSvg } from '../../../report/figure/svg.ts';
 import { figureCsv, figureText } from '../../../report/figure/text.ts';
@@ -47,7 +52,7 @@ export async function figureCommand(
   if (html !== undefined) writeExport(html, [figurePage(figure, curves)]);
   if (json) printJson({ format: 1, figure: name, kind: figure.kind, bug: options.bug, curves });
   else print(figureText(figure, curves, options.points === true, options.bug));
-  return curves.every(({ isWithin }) => isWithin) ? ExitCode.asExpected : ExitCode.violation;
+  return curves.every(isExpected) ? ExitCode.asExpected : ExitCode.violation;
 }
 
 function allFigures(of: readonly Pack[] = packs): { name: string; figure: Figure }[] {
