@@ -94,17 +94,17 @@ class LeasedMount implements Mount {
     return this.call(PETAL, 'read-log', { log });
   }
 
-  call<Reply>(to: string, method: string, args: object): Promise<Reply> {
+  call<Reply>(to: string, method: string, args: object, maySend?: () => boolean): Promise<Reply> {
     const request = { ...args, lease: this.lease, id: ++this.requests };
-    const options = { repeatMs: this.timing.retryMs, isOver: () => this.isLost };
+    const options = { repeatMs: this.timing.retryMs, isOver: () => this.isLost, maySend };
     return new Promise((resolve) =>
       retryUntilReply<Reply>(this.env, [to], method, request, resolve, options),
     );
   }
 
+  /** Writes to Petal. Neither the request nor a retransmission is sent during the margin. */
   private async write(method: string, args: object): Promise<void> {
-    while (!this.writeTerm.isHeld && !this.isLost) await this.env.sleep(this.timing.retryMs / 4);
-    await this.call(PETAL, method, args);
+    await this.call(PETAL, method, args, () => this.writeTerm.isHeld);
   }
 }
 

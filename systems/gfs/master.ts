@@ -45,6 +45,8 @@ export interface Location extends ChunkVersion {
   readonly chunks: number;
   readonly replicas: readonly string[];
   readonly error?: 'not-found' | undefined;
+  /** In HDFS, no other client has been allowed to write to the chunk from this version on. */
+  readonly ownSince?: number | undefined;
 }
 
 /**
@@ -150,7 +152,7 @@ export class Master {
   }
 
   /** Returns a chunk's location, or undefined if the client must ask again. */
-  private async onLocate(
+  protected async onLocate(
     request: LocateRequest,
     from: string,
   ): Promise<Partial<Location> | undefined> {
@@ -220,8 +222,8 @@ export class Master {
    */
   private async agreeOnVersion(chunk: Chunk): Promise<void> {
     const { handle, version: current } = chunk;
-    if (current === 0 && this.awaitsChunkservers()) return;
     const existing = this.currentReplicas(chunk);
+    if (this.awaitsChunkservers(current === 0 ? this.liveServers() : existing)) return;
     const missing = Math.max(0, REPLICAS - existing.length);
     const chosen = this.chooseServers(this.spareServers(chunk), missing, existing);
     // A new chunk is created empty on its chunkservers, so there is nothing to copy.
@@ -258,12 +260,12 @@ export class Master {
   }
 
   /**
-   * Returns true if the master has just started and has heard from too few chunkservers to place a
-   * new chunk. A chunk created at this point would have too few replicas until its lease expires.
+   * Returns true if the master has just started and knows too few servers for a chunk. A new
+   * version at this point would make the replicas that have not reported yet stale.
    */
-  private awaitsChunkservers(): boolean {
+  private awaitsChunkservers(known: readonly string[]): boolean {
     const isStarting = this.env.monotonic() < this.startedAt + ATTEMPTS * this.settings.retryMs;
-    return isStarting && this.liveServers().length < REPLICAS;
+    return isStarting && known.length < REPLICAS;
   }
 
   /**

@@ -6,6 +6,8 @@ export interface RetryOptions {
   readonly repeatMs: number;
   /** Returns true if the reply is no longer needed, which ends the retries. Default: never. */
   readonly isOver?: (() => boolean) | undefined;
+  /** Returns false while the request must not be sent, which delays it. Default: always true. */
+  readonly maySend?: (() => boolean) | undefined;
 }
 
 /**
@@ -21,12 +23,13 @@ export function retryUntilReply<Reply>(
   method: string,
   request: object,
   done: (reply: Reply, node: string) => void,
-  { repeatMs, isOver = () => false }: RetryOptions,
+  { repeatMs, isOver = () => false, maySend }: RetryOptions,
 ): void {
   let hasReply = false;
   let attempts = 0;
   const send = (attempt: number): void => {
     if (hasReply || isOver() || attempt < attempts) return;
+    if (maySend?.() === false) return void env.setTimer(repeatMs / 4, () => send(attempt));
     attempts = attempt + 1;
     const node = nodes[attempt % nodes.length]!;
     const onReply = (reply: unknown): void => {

@@ -8,8 +8,8 @@ const PACKET_BLOCKS = 2;
 interface Stream {
   /** The blocks that are not known to be stored. */
   unacknowledged: readonly string[];
-  /** The offset in the chunk at which the last pipeline was sent those blocks, if it failed. */
-  sentAt?: number | undefined;
+  /** The offset in the chunk and the generation stamp of those blocks in a failed pipeline. */
+  sent?: { readonly at: number; readonly version: number } | undefined;
   /** The offset in the file of the first stored block. */
   offset?: number | undefined;
   /** The offset in the file after the last stored block. */
@@ -26,9 +26,9 @@ export class HdfsClient extends GfsClient {
       const location = await this.locate({ path, index, isMutation: true });
       if (location.error !== undefined) return { error: location.error };
       const outcome = await this.writeTo(location, stream);
-      const isDone = outcome === 'flushed' || outcome === 'split';
+      const isDone = outcome === 'flushed' || outcome === 'unknown';
       await this.askMaster('close', { chunk: location.chunk, version: location.version, isDone });
-      if (outcome === 'split') return { isIncomplete: true };
+      if (outcome === 'unknown') return { isIncomplete: true };
       if (isDone) return { offset: stream.offset };
       index = location.index + Number(outcome === 'full');
     }
@@ -41,7 +41,7 @@ export class HdfsClient extends GfsClient {
   private async writeTo(
     location: Location,
     stream: Stream,
-  ): Promise<'flushed' | 'full' | 'failed' | 'split'> {
+  ): Promise<'flushed' | 'full' | 'failed' | 'unknown'> {
     const { chunk, version, index, replicas } = location;
     const { chunkBlocks } = this.settings;
     const acknowledge = (at: number, count: number): void => {
@@ -50,14 +50,18 @@ export class HdfsClient extends GfsClient {
         stream.continuesAt = index * chunkBlocks + at + count;
       }
       stream.unacknowledged = stream.unacknowledged.slice(count);
-      stream.sentAt = undefined;
+      stream.sent = undefined;
     };
-    if (stream.sentAt !== undefined) {
-      const request = { chunk, version, offset: stream.sentAt, size: chunkBlocks };
+    const { sent } = stream;
+    if (sent !== undefined) {
+      const request = { chunk, version, offset: sent.at, size: chunkBlocks };
       const { blocks } = await this.rpc(replicas[0]!, 'read', request);
       if (blocks === undefined) return 'failed';
       const survivors = stream.unacknowledged.filter((block, i) => blocks[i] === block);
-      acknowledge(stream.sentAt, survivors.length);
+      // If another writer has had the chunk since, equal blocks may be that writer's.
+      const isAlone = (location.ownSince ?? version) <= sent.version + 1;
+      if (survivors.length > 0 && !isAlone) return 'unknown';
+      acknowledge(sent.at, survivors.length);
       if (stream.unacknowledged.length === 0) return 'flushed';
     }
     const { offset: end } = await this.rpc(replicas[0]!, 'length', { chunk, version });
@@ -65,13 +69,13 @@ export class HdfsClient extends GfsClient {
     // If another writer has appended after a stored part of the record, the record can no longer
     // be completed. A write that fails after losing its lease leaves such a fragment in HDFS too.
     if (stream.continuesAt !== undefined && stream.continuesAt !== index * chunkBlocks + end) {
-      return 'split';
+      return 'unknown';
     }
     if (end + stream.unacknowledged.length > chunkBlocks) {
       const padding = Array.from({ length: chunkBlocks - end }, () => '');
       return (await this.flush(location, end, padding)) ? 'full' : 'failed';
     }
-    stream.sentAt = end;
+    stream.sent = { at: end, version };
     if (!(await this.flush(location, end, stream.unacknowledged))) return 'failed';
     acknowledge(end, stream.unacknowledged.length);
     return 'flushed';
