@@ -23,7 +23,7 @@ describe('an impossible history is rejected', () => {
 
   test('return before call', () => {
     expect(refusal(fine, done(2, 7, 4, write('b'), {}))).toBe(
-      'operation 1: return 4 is before call 7',
+      'operation 1: return 4 is before call 7; did the clock step back?',
     );
   });
 

@@ -71,7 +71,7 @@ export function timestampProblem(operation: AnyOperation): string | undefined {
     );
   }
   if (operation.return < operation.call) {
-    return `return ${operation.return} is before call ${operation.call}`;
+    return `return ${operation.return} is before call ${operation.call}; did the clock step back?`;
   }
   return undefined;
 }

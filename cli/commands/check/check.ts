@@ -25,6 +25,7 @@ import { withInitialState, modelNamed, modelOfFile } from './model.ts';
 import { outcomeJson, outcomeText } from './outcome.ts';
 import { SearchLimits } from './search-limits.ts';
 import { EVENTUAL_WORKLOADS, workloadNotes } from './workload-notes.ts';
+import { clockNotes } from './clock-notes.ts';
 
 type History = readonly Operation<unknown, unknown>[];
 
@@ -99,6 +100,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const isJepsenViolation = format === 'jepsen' && outcome.verdict === 'violation';
   const notes = [
     ...(read.warnings ?? []),
+    ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
     ...(isJepsenViolation ? workloadNotes(file, asked) : []),
   ];
   const warnings = [...notes, ...duplicateWarnings(outcome)];

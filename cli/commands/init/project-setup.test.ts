@@ -13,8 +13,11 @@ afterAll(() => rmSync(root, { recursive: true }));
 
 const read = (...path: string[]): string => readFileSync(join(root, ...path), 'utf8');
 
+/** npm replaces a UUID in its output with asterisks. */
+const UUID = '3f2b8c1e-7a4d-4e6b-9c05-1d2e3f4a5b6c';
+
 test("a clone uses the other machine's installation, and notices that it is outdated", () => {
-  const [clone, prefix] = [join(root, 'clone'), join(root, 'prefix')];
+  const [clone, prefix] = [join(root, 'clone'), join(root, UUID, 'prefix')];
   for (const name of writeSkeleton('paxos', join(root, 'first')))
     cpSync(join(root, 'first', name), join(clone, name));
   const env = { ...process.env, npm_config_prefix: prefix };
