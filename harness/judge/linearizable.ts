@@ -5,6 +5,7 @@ import {
   hasConsistencyLevels,
   linearizationInfo,
   OnlineChecker,
+  type CheckResult,
   type Model,
   type Operation,
   type Violation,
@@ -13,7 +14,8 @@ import type { Check, FinishedRun } from './check.ts';
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
 import { explainViolation } from './explain-violation.ts';
 import { subjectOfOperations } from './subject.ts';
-import type { StoryLine } from './verdict.ts';
+import type { Finding, StoryLine } from './verdict.ts';
+import { valueText } from '../value-text.ts';
 
 /**
  * Default limit of search steps per check, which takes a few seconds at worst. It counts steps
@@ -53,7 +55,14 @@ export function linearizable<S, I, O>(
     model: model.name,
     judge(run) {
       const [lines, operations] = readLines(run);
-      const result = checkOperations(model, operations, { maxSteps });
+      let result: CheckResult<I, O>;
+      try {
+        result = checkOperations(model, operations, { maxSteps });
+      } catch (error) {
+        const malformed = malformedResult(model, operations, lines);
+        if (malformed === undefined) throw error;
+        return malformed;
+      }
       if (result.verdict === 'unknown') {
         const message = `the linearizability search gave up after ${result.steps} steps`;
         return { verdict: 'unknown', message, kind: `undecided after ${result.steps} steps` };
@@ -90,6 +99,27 @@ export function linearizable<S, I, O>(
       return { info, ids: lines.map(({ id }) => id) };
     },
   };
+}
+
+/** Returns a violation for the first valid call whose result does not have the model's form. */
+function malformedResult<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+  lines: readonly HistoryLine[],
+): Omit<Finding, 'check'> | undefined {
+  for (const [i, { clientId, input, output }] of operations.entries()) {
+    const problem = model.validate?.(input, output);
+    if (problem === undefined || model.validate?.(input, undefined) !== undefined) continue;
+    return {
+      verdict: 'violation',
+      class: 'safety',
+      kind: 'a malformed result',
+      message: `${clientId} got a malformed result for ${valueText(input)}: ${problem}`,
+      event: lines[i]!.event,
+      subject: subjectOfOperations(lines, [i]),
+    };
+  }
+  return undefined;
 }
 
 /**

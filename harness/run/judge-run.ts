@@ -16,7 +16,11 @@ import { INTERNAL_ERROR } from '../judge/check-class.ts';
  */
 export function verdictOf(scenario: Scenario, tester: ScenarioTester): Finding | undefined {
   const { failure } = tester.world;
-  if (failure !== undefined && isInternal(scenario, failure)) return internalError(failure);
+  if (failure !== undefined && isInternal(scenario, failure)) {
+    // A script gets no result from a node that has ended itself.
+    const isDeserted = failure.node === TESTER && exitedNode(tester) !== undefined;
+    return isDeserted ? withOwnExit(deserted(failure), tester) : internalError(failure);
+  }
   const found = findingOf(tester);
   const finding = found && withConflict(withSubject(found, scenario, tester), scenario, tester);
   if (finding !== undefined && finding.class !== 'liveness') return finding;
@@ -33,6 +37,11 @@ function isInternal({ isBuiltIn }: Scenario, { rule, node, message }: Failure): 
   if (rule === INTERNAL_ERROR) return true;
   const isInScript = isBuiltIn === true && rule === 'uncaught error' && node === TESTER;
   return isInScript && /^(Type|Range)Error: /.test(message);
+}
+
+function deserted({ event }: Failure): Finding {
+  const message = 'the scenario could not continue';
+  return { verdict: 'violation', class: 'liveness', check: 'the run finishes', message, event };
 }
 
 function internalError({ message, stack }: Pick<Finding, 'message' | 'stack'>): Finding {

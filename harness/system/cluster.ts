@@ -44,10 +44,11 @@ export class SystemCluster implements Cluster {
     const invariants = system.invariants?.filter(
       ({ isObserved }) => isObserved === true || checksEvents(t.params),
     );
-    this.events = new EventDispatcher(t, this.observer, invariants ?? []);
+    const isReference = runsReference(t, system.layers, Object.keys(system.contract));
+    this.events = new EventDispatcher(t, this.observer, invariants ?? [], isReference);
     if (system.adversary !== undefined) startLying(t, system.adversary, this.observer);
     enforceRestrictions(t, system.roles);
-    const servers = this.addServers();
+    const servers = this.addServers(isReference);
     const otherEntries = new Set([...servers, ADVERSARY, DEPOSITIONS]);
     const clients = t.clients.filter(({ id }) => !otherEntries.has(id));
     this.clients = clients.map(({ id }) => id);
@@ -107,9 +108,8 @@ export class SystemCluster implements Cluster {
   }
 
   /** Adds the nodes of all roles, and returns their names. */
-  private addServers(): string[] {
+  private addServers(isReference: boolean): string[] {
     const { t, system } = this;
-    const isReference = runsReference(t, system.layers, Object.keys(system.contract));
     return Object.values(system.roles).flatMap((role) =>
       role.nodes(t.params).map((id, index) => {
         const isSynchronous = isReference && role.isSynchronous === true;

@@ -68,6 +68,8 @@ export interface EventInvariant<Event extends SystemEvent, Observer = unknown, P
 interface RunningInvariant<Event extends SystemEvent> {
   readonly name: string;
   readonly isOptional: boolean;
+  /** True if the code under test reports the events, which may therefore have any form. */
+  readonly isUntrusted: boolean;
   readonly check: EventCheck<Event>;
   /** The needed event types that have not been reported yet. */
   readonly missing: Set<string>;
@@ -76,6 +78,8 @@ interface RunningInvariant<Event extends SystemEvent> {
    * type that the invariant needs.
    */
   problem: Problem | undefined;
+  /** Why the invariant is turned off, if it could not read an event of the code under test. */
+  unreadable: string | undefined;
 }
 
 /** Passes the events of one run to the system's observer and then to its invariants. */
@@ -88,15 +92,18 @@ export class EventDispatcher<Event extends SystemEvent, Observer, Params> {
     t: Tester<Params, unknown>,
     observer: Observer,
     invariants: readonly EventInvariant<Event, Observer, Params>[],
+    isReference: boolean = true,
   ) {
     this.t = t;
     this.observer = observer;
     this.invariants = invariants.map((invariant) => ({
       name: invariant.name,
       isOptional: invariant.isOptional === true,
+      isUntrusted: !isReference && invariant.isObserved !== true,
       check: invariant.start(observer, t),
       missing: new Set(invariant.needs),
       problem: undefined,
+      unreadable: undefined,
     }));
   }
 
@@ -106,11 +113,13 @@ export class EventDispatcher<Event extends SystemEvent, Observer, Params> {
     return (event) => this.dispatch(event, source);
   }
 
-  /** Describes each required invariant whose events were not reported. */
+  /** Describes each required invariant whose events were not reported, or could not be read. */
   unchecked(): string[] {
-    return this.invariants
-      .filter(({ missing, isOptional }) => missing.size > 0 && !isOptional)
-      .map(({ name, missing }) => `${name} (no "${[...missing].join('" or "')}" event)`);
+    return this.invariants.flatMap(({ name, missing, isOptional, unreadable }) => {
+      if (unreadable !== undefined) return [`${name} (${unreadable})`];
+      if (missing.size === 0 || isOptional) return [];
+      return [`${name} (no "${[...missing].join('" or "')}" event)`];
+    });
   }
 
   private dispatch(event: Event, source: EventSource): void {
@@ -121,15 +130,34 @@ export class EventDispatcher<Event extends SystemEvent, Observer, Params> {
     const observer = this.observer as { onEvent?(event: Event, source: EventSource): void };
     observer?.onEvent?.(event, source);
     for (const invariant of this.invariants) {
-      const { name, missing } = invariant;
+      const { name, missing, unreadable } = invariant;
+      if (unreadable !== undefined) continue;
       if (missing.size > 0) missing.delete(event.type);
       const problem = (invariant.problem ??= withSubject(
-        this.t.checking(() => invariant.check(event, source)),
+        this.t.checking(() => checkEvent(invariant, event, source)),
         event,
         source,
       ));
       if (problem !== undefined && missing.size === 0) this.t.expect(name, false, () => problem);
     }
+  }
+}
+
+/**
+ * Passes an event to an invariant. A TypeError suggests that this event or an earlier one lacks a
+ * field, but does not prove it. The invariant is therefore turned off, and no node is blamed.
+ */
+function checkEvent<Event extends SystemEvent>(
+  invariant: RunningInvariant<Event>,
+  event: Event,
+  source: EventSource,
+): Problem | undefined {
+  try {
+    return invariant.check(event, source);
+  } catch (error) {
+    if (!invariant.isUntrusted || !(error instanceof TypeError)) throw error;
+    invariant.unreadable = `a "${event.type}" event or an earlier one does not match the contract`;
+    return undefined;
   }
 }
 

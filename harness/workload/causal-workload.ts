@@ -18,6 +18,7 @@ import {
 import { drawClients, remainingIntents } from './clients.ts';
 import { workFields } from './keyed.ts';
 import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
+import { checkedResult } from '../judge/checked-result.ts';
 
 /**
  * A client session of a store in which every key starts as null. Each method's `site` argument is
@@ -208,7 +209,11 @@ function intentProblem(
 
 async function execute(clerk: CausalClerk, input: CausalInput, site: number): Promise<object> {
   if (input.op === 'read') return { value: await clerk.read(input.key, site) };
-  if (input.op === 'snapshot') return { values: await clerk.snapshot!(input.keys, site) };
+  if (input.op === 'snapshot') {
+    return {
+      values: checkedResult('getTransaction', await clerk.snapshot!(input.keys, site), 'array'),
+    };
+  }
   await clerk.write(input.key, input.value, site);
   return {};
 }

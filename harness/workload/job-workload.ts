@@ -7,6 +7,7 @@ import { drawClients, remainingIntents } from './clients.ts';
 import { sleepUntil, startField } from './follow-faults.ts';
 import { loadOfClient, type Workload } from './workload.ts';
 import { jsonText } from '../value-text.ts';
+import { isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 /** One execution of a program. */
 export interface Job {
@@ -125,9 +126,9 @@ function sequentialResults(programs: JobPrograms): Check {
         if (status !== 'ok') continue;
         const job = input as Job;
         const [actual, expected] = [output, programs.runSequentially(job)].map((outcome) =>
-          JSON.stringify(outcome),
+          plainJson(outcome),
         );
-        if (actual === expected) continue;
+        if (isSameJson(actual, expected)) continue;
         const message =
           `job ${job.id} (${job.program}) returned ${jsonText(actual!, 200)}, but a sequential ` +
           `run returns ${jsonText(expected!, 200)}`;

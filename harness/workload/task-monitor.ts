@@ -3,6 +3,7 @@ import { CrashSignal, pack } from '../../sim/index.ts';
 import type { Graph, GraphVertex, Panel } from '../define/panels.ts';
 import type { Tester } from '../define/tester.ts';
 import { jsonText } from '../value-text.ts';
+import { canonicalJson, isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 /** One execution of a task. */
 export interface TaskRun {
@@ -47,11 +48,11 @@ export class TaskMonitor {
     t.count('tasks');
     if (nodes.length > 0) t.count('repeated tasks');
     t.reveal('tasks', '', () => run);
-    const key = `${run.name} ${JSON.stringify(input)}`;
-    const text = JSON.stringify(result);
+    const key = `${run.name} ${canonicalJson(input)}`;
+    const text = plainJson(result);
     const first = this.results.get(key) ?? text;
     this.results.set(key, first);
-    t.expect('tasks are deterministic', first === text, () => ({
+    t.expect('tasks are deterministic', isSameJson(first, text), () => ({
       kind: 'a task is not deterministic',
       message:
         `task ${run.name} returned ${jsonText(first, Infinity)} and later ` +

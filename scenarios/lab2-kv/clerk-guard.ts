@@ -7,6 +7,7 @@ import type {
 } from '../../kvsrv/index.ts';
 import type { Env, Peer } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
+import { checkedResult } from '../../harness/judge/checked-result.ts';
 
 type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'skipCheck' | 'world'>;
 
@@ -90,6 +91,7 @@ export class ClerkGuard {
           clerk,
           () => clerk.get(key),
           (reply, attempts) => this.checkAnswered('get', key, reply?.err, attempts),
+          (reply) => checkedResult('get', reply, { err: 'string' }),
         ),
       put: (key, value, version) =>
         this.operation(
@@ -99,6 +101,7 @@ export class ClerkGuard {
             clerk.lastRequests === undefined
               ? this.checkPut({ key, value, version }, outcome, attempts)
               : this.checkCoursePut({ key, value, version }, outcome, attempts),
+          (outcome) => checkedResult('put', outcome, 'string'),
         ),
     };
   }
@@ -125,20 +128,22 @@ export class ClerkGuard {
   /**
    * Runs an operation, and passes its result and its requests to `check`. Requests cannot be
    * assigned to one of several concurrent operations, so those are not checked.
+   * @param validate throws if the result does not have the type of the contract
    */
   private async operation<T>(
     clerk: KvClerk,
     work: () => Promise<T>,
     check: (result: T, attempts: readonly ClerkRequest[]) => void,
+    validate: (result: T) => T,
   ): Promise<T> {
     const own = (this.attempts = []);
     const wasIdle = this.running++ === 0;
     const result = await work().finally(() => this.running--);
-    if (!wasIdle || this.attempts !== own) return result;
+    if (!wasIdle || this.attempts !== own) return validate(result);
     const requests = clerk.lastRequests === undefined ? own : clerk.lastRequests();
     if (requests === undefined) this.t.skipCheck(PROVEN_RESULT, 'a request has no field Key');
     else if (requests.length > 0) check(result, requests);
-    return result;
+    return validate(result);
   }
 
   /** Checks that an operation ended with a server's result, and not with a failure or redirect. */

@@ -2,6 +2,7 @@ import type { ApplyMessage, Command } from '../../raft/index.ts';
 import { hashString, type Problem } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { jsonText } from '../../harness/value-text.ts';
+import { isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 export type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;
 
@@ -19,7 +20,7 @@ export class Chosen {
   }
 
   is(index: number, command: Command): boolean {
-    return this.commands[index] === commandText(command);
+    return isSameJson(this.commands[index], plainJson(command));
   }
 
   /**
@@ -27,10 +28,10 @@ export class Chosen {
    * the mismatch, or undefined if there is none.
    */
   disagreement(server: string, index: number, command: Command): Problem | undefined {
-    const text = commandText(command);
+    const text = plainJson(command);
     if (this.isChosen(index)) {
       const chosen = this.commands[index]!;
-      if (chosen === text) return undefined;
+      if (isSameJson(chosen, text)) return undefined;
       const other = `where another server applied ${shorten(chosen)}`;
       return {
         kind: `${server} applies ${shorten(text)} at index ${index}, ${other}`,
@@ -51,11 +52,6 @@ export class Chosen {
 /** Formats the JSON of a command for a message. */
 function quoteCommand(json: string): string {
   return /^[[{]/.test(json) ? jsonText(json, 60) : shorten(json);
-}
-
-/** Serializes a command to JSON for comparison. */
-export function commandText(command: Command): string {
-  return JSON.stringify(command) ?? 'nothing';
 }
 
 /** Truncates a string to 30 characters for use in a failure message. */
@@ -161,7 +157,7 @@ export class Service {
       snapshot === ''
         ? `${id} ${source} an empty snapshot`
         : `${id} ${source} a snapshot that is not what a service passed to Snapshot: ` +
-          shorten(commandText(snapshot)),
+          shorten(plainJson(snapshot)),
     );
     const [index, hash] = [Number(match?.[1]), match?.[2]];
     t.expect('all servers apply the same commands', chosen.hashes[index] === hash, () => ({

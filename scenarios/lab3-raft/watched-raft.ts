@@ -6,6 +6,7 @@ import type { Watch } from './invariants/watch.ts';
 import type { BlackBoxJudge } from './black-box.ts';
 import { BoundaryObserver, type ObserverHost } from './boundary-observer.ts';
 import type { StartCheck } from './start-check.ts';
+import { checkedResult } from '../../harness/judge/checked-result.ts';
 
 export interface Watchers {
   /** Receives all messages, and checks the invariants on servers that expose a view. */
@@ -51,7 +52,7 @@ export function watchedRaft(
     // The result that `getState` last returned since this server started.
     let reported: ServerState | undefined;
     const getState = (): ServerState => {
-      const state = answered('getState', raft.getState(), STATE);
+      const state = checkedResult('getState', raft.getState(), STATE);
       const { term, isLeader } = state;
       if (term !== reported?.term || isLeader !== reported.isLeader) {
         reported = { term, isLeader };
@@ -78,7 +79,7 @@ export function watchedRaft(
     };
     // Copy the methods one by one. A spread would miss them if the user's Raft is a class instance.
     return {
-      start: (command) => starting(command)(answered('start', raft.start(command), STARTED)),
+      start: (command) => starting(command)(checkedResult('start', raft.start(command), STARTED)),
       ...(raft.startInTime && {
         startInTime: (command, done) => {
           const started = starting(command);
@@ -101,22 +102,6 @@ const NO_VIEW: ViewProblem = { affects: 'everything', reason: 'the servers expos
 
 const STATE = { term: 'number', isLeader: 'boolean' };
 const STARTED = { index: 'number', ...STATE };
-
-/**
- * Returns `answer`, the result of a user's Raft method, if its fields have the given types.
- * @throws TypeError if they do not, for example because the method returned a promise
- */
-function answered<T>(method: string, answer: T, types: Readonly<Record<string, string>>): T {
-  const given: unknown = answer;
-  for (const key in types) {
-    if (isRecord(given) && typeof given[key] === types[key]) continue;
-    const found = isRecord(given) ? `${key}: ${typeof given[key]}` : String(given);
-    const actual = isPromise(given) ? 'a promise' : found;
-    const fields = Object.keys(types).join(', ');
-    throw new TypeError(`${method}() must return {${fields}}, not ${actual}`);
-  }
-  return answer;
-}
 
 /** Returns `raft` after validating it. Throws a TypeError that names any missing member. */
 function complete(raft: Raft): Raft {

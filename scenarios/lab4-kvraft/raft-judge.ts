@@ -5,8 +5,9 @@ import { Watch } from '../lab3-raft/invariants/watch.ts';
 import { hashString } from '../../sim/index.ts';
 import { observerHost } from '../lab3-raft/boundary-observer.ts';
 import { BlackBoxJudge } from '../lab3-raft/black-box.ts';
-import { shorten, commandText } from '../lab3-raft/service.ts';
+import { shorten } from '../lab3-raft/service.ts';
 import { watchedRaft, type Watchers } from '../lab3-raft/watched-raft.ts';
+import { canonicalJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,
@@ -94,12 +95,12 @@ export class RaftJudge {
       const { command } = message;
       const first = appliedCommands.add(index, command);
       t.expect('all servers apply the same commands', first === fingerprintOf(command), () => {
-        const mine = `${id} applies ${shorten(commandText(command))} at index ${index}`;
+        const mine = `${id} applies ${shorten(plainJson(command))} at index ${index}`;
         return {
           kind: `${mine}, where another server applied ${shorten(first)}`,
           subject: { node: id, index },
           message:
-            `${id} applied ${shorten(commandText(command))} at ` +
+            `${id} applied ${shorten(plainJson(command))} at ` +
             `index ${index}, but another server ` +
             `applied ${shorten(first)} at that index`,
         };
@@ -121,7 +122,7 @@ const KEPT = 40;
  * same few bytes of every command, which a test of the heap relies on.
  */
 function fingerprintOf(command: Command): string {
-  const text = commandText(command);
+  const text = canonicalJson(command);
   // `join` makes a new string. A slice would keep the whole text alive.
   return text.length <= KEPT ? text : [text.slice(0, KEPT), hashString(text)].join(' ');
 }

@@ -9,6 +9,7 @@ import {
 import type { Tester } from '../../harness/define/tester.ts';
 import { Counter, type CounterRequest } from './counter.ts';
 import { type Booted, Replicas } from './replicas.ts';
+import { checkedResult } from '../../harness/judge/checked-result.ts';
 
 /** The reference implementation of Raft and of the replicated state machine (4A). */
 export const rsmLayers: RaftLayers & RsmLayers = { makeRaft, makeRsm };
@@ -24,6 +25,8 @@ interface RsmServer extends Booted {
 
 /** Timeout for a request that a majority is able to apply, in ms. */
 const REQUEST_MS = 10_000;
+/** The fields of a successful reply. Every result of the counter is an object. */
+const APPLIED = { err: 'string', result: 'object' };
 /** Pause after a request has failed on every server, in ms. */
 const ROUND_PAUSE_MS = 50;
 
@@ -58,8 +61,10 @@ export class RsmCluster {
   /** Calls {@link Rsm.submit} on server `i`. Returns undefined if it is down or crashes first. */
   submit(i: number, op: CounterRequest['op']): Promise<SubmitResult | undefined> {
     return this.replicas.ask<SubmitResult>(i, ({ rsm }, done) => {
-      if (rsm.propose === undefined) void rsm.submit({ op }).then(done);
-      else rsm.propose({ op }, done);
+      const check = (reply: SubmitResult): void =>
+        done(reply.err === 'OK' ? checkedResult('submit', reply, APPLIED) : reply);
+      if (rsm.propose === undefined) void rsm.submit({ op }).then(check);
+      else rsm.propose({ op }, check);
     });
   }
 

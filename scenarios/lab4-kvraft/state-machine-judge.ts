@@ -13,6 +13,8 @@ import type { RowChange } from '../../harness/define/view.ts';
 import { MutationObserver, RestoreObserver } from './machine-contract.ts';
 import { brief, excerptsAtDifference } from './quotes.ts';
 import { jsonText, valueText } from '../../harness/value-text.ts';
+import { canonicalJson, isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
+import { checkedResult } from '../../harness/judge/checked-result.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,
@@ -61,7 +63,7 @@ export class StateMachineJudge {
   private readonly t: Judge;
   /** The requests of each log index. */
   private readonly firsts: FirstApplication[][] = [];
-  /** For each request as JSON, how many times it has been submitted but not yet applied. */
+  /** For each request as canonical JSON, how often it has been submitted but not yet applied. */
   private readonly unapplied = new Map<string, number>();
   private readonly present = new Map<string, RunningMachine>();
   /** The hashes of all snapshots that the state machines have returned. */
@@ -108,11 +110,13 @@ export class StateMachineJudge {
   private judgedRsm(node: string, rsm: Rsm): Rsm {
     /** Notes a new call, and returns the function that checks its result. */
     const judgeOf = (request: unknown): ((result: SubmitResult) => SubmitResult) => {
-      const [asked, firstFree] = [toJsonText(request), this.firsts.length];
-      this.addUnapplied(asked, 1);
+      const [asked, firstFree] = [plainJson(request), this.firsts.length];
+      const key = canonicalJson(request);
+      this.addUnapplied(key, 1);
       return (result) => {
+        checkedResult('submit', result, { err: 'string' });
         if (result.err === 'OK') this.expectOwnEntry(node, asked, result.index, firstFree);
-        else if (!result.isMaybe) this.addUnapplied(asked, -1);
+        else if (!result.isMaybe) this.addUnapplied(key, -1);
         return result;
       };
     };
@@ -147,7 +151,7 @@ export class StateMachineJudge {
   private expectOwnEntry(node: string, asked: string, index: number, firstFree: number): void {
     if (!this.hasIndices) return;
     const entry = this.firsts[index] ?? [];
-    const equal = entry.filter(({ request }) => request === asked);
+    const equal = entry.filter(({ request }) => isSameJson(request, asked));
     const first = equal.find(({ isReturned }) => isReturned !== true) ?? equal[0];
     this.t.expect('a request returns the result of its own log entry', first !== undefined, () => {
       const done = entry.map(({ request }) => request).join(', ') || 'nothing';
@@ -214,7 +218,7 @@ export class StateMachineJudge {
           answer !== undefined,
           () => ({
             kind:
-              `${node} carries out ${brief(toJsonText(request))} at ` +
+              `${node} carries out ${brief(plainJson(request))} at ` +
               `index ${index} and answers nothing`,
             subject: { node, index },
             message:
@@ -260,7 +264,7 @@ export class StateMachineJudge {
     const isBatched =
       index === present.last &&
       entry[count - 1]?.isLastOfEntry !== true &&
-      (count < entry.length || this.unapplied.has(toJsonText(request)));
+      (count < entry.length || this.unapplied.has(canonicalJson(request)));
     this.t.expect(ORDER_CHECK, index > last || isBatched, () => ({
       kind: `${node} carries out index ${index} after ${last}`,
       subject: { node, index },
@@ -341,12 +345,13 @@ export class StateMachineJudge {
     if (isWrite(request, answer)) this.t.reveal('keys', node, () => rowsOf(request, answer));
     const mine: FirstApplication = {
       node,
-      request: toJsonText(request),
-      answer: toJsonText(answer),
+      request: plainJson(request),
+      answer: plainJson(answer),
     };
     const first = ((this.firsts[index] ??= [])[position] ??= mine);
-    if (first === mine) this.addUnapplied(mine.request, -1);
-    const isAlike = first.request === mine.request && first.answer === mine.answer;
+    if (first === mine) this.addUnapplied(canonicalJson(request), -1);
+    const isAlike =
+      isSameJson(first.request, mine.request) && isSameJson(first.answer, mine.answer);
     this.t.expect('all replicas compute the same result for each request', isAlike, () => {
       const here = `${node} carries out ${brief(mine.request)} at index ${index}`;
       const there = `${first.node} did ${brief(first.request)} there`;
@@ -395,8 +400,4 @@ function withSerializableResults(machine: StateMachine): StateMachine {
     return answer;
   };
   return { ...machine, doOp };
-}
-
-function toJsonText(value: unknown): string {
-  return JSON.stringify(value) ?? 'nothing';
 }

@@ -39,6 +39,7 @@ import type { StepsUnderWay } from './ctrler-steps.ts';
 import { describeStep } from '../../harness/define/view.ts';
 import type { ShardChange } from './cluster-view.ts';
 import { ShardTimeline } from './shard-timeline.ts';
+import { checkedResult } from '../../harness/judge/checked-result.ts';
 
 /** The layers of lab 5, plus those of labs 2 and 4 that store the configurations. */
 export type Lab5Layers = ShardLayers &
@@ -288,7 +289,9 @@ export class ShardCluster {
         `change to configuration ${config.num}, ` +
         `with groups ${Object.keys(config.groups).join(', ')}`,
     );
-    const result = await ctrler.changeConfigTo(config);
+    const result = checkedResult('changeConfigTo', await ctrler.changeConfigTo(config), {
+      err: 'string',
+    });
     const isAsked = result.err !== 'OK' || !this.choosesOwners;
     return { result, config: isAsked ? config : await ctrler.query() };
   }

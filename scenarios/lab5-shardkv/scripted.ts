@@ -27,6 +27,7 @@ import {
 } from './cluster.ts';
 import { speedTestNetwork, stricter } from '../stricter.ts';
 import { valueText } from '../../harness/value-text.ts';
+import { checkedResult } from '../../harness/judge/checked-result.ts';
 
 type Run = Tester<unknown, Lab5Layers>;
 
@@ -53,7 +54,8 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
   }
 
   query(): Promise<ShardConfig> {
-    return this.ask((ctrler) => ctrler.query());
+    const types = { num: 'number', shards: 'array', groups: 'object' };
+    return this.ask(async (ctrler) => checkedResult('query', await ctrler.query(), types));
   }
 
   initConfig(config: ShardConfig): Promise<void> {

@@ -17,6 +17,7 @@ import type { BlockstackLayers } from './reference.ts';
 import type { BlockstackScenario } from './scenarios.ts';
 import type { BlockstackParams } from './workload.ts';
 import { jsonText } from '../../harness/value-text.ts';
+import { canonicalJson } from '../../sim/network/canonical-json.ts';
 
 type BlockstackTester = Tester<BlockstackParams, BlockstackLayers>;
 type Blocks = ReturnType<Miner['chain']>;
@@ -65,7 +66,7 @@ function differenceAt(
   names: ReadonlyMap<string, NameRecord>,
   expected: ExpectedBlock,
 ): string | undefined {
-  const listed = ({ operations }: Level): string[] => operations.map((one) => JSON.stringify(one));
+  const listed = ({ operations }: Level): string[] => operations.map(canonicalJson);
   const [applied, valid] = [listed(level), listed(expected.level)];
   const extra = applied.find((one, i) => !valid.includes(one) || applied.indexOf(one) < i);
   if (extra !== undefined)
@@ -235,9 +236,9 @@ const proofsWith = (kinds: readonly LieKind[]): Omit<BlockstackScenario, 'name'>
         const operations = await client.operationsAt(target, trusted, (height) =>
           Promise.resolve(source(fetches++, height)),
         );
-        return [operations && JSON.stringify(operations), fetches];
+        return [operations && canonicalJson(operations), fetches];
       };
-      const truth = JSON.stringify(levels[target]!.operations);
+      const truth = canonicalJson(levels[target]!.operations);
       const task = `block ${target}, from the trusted hash of block ${trusted.height}`;
       const forged = levels.slice(0, target);
       const invented = observer.transactionOf('x0', { op: 'revoke', name: 'any.id' }, '').data;

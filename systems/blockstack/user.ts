@@ -16,6 +16,7 @@ import type { Progress } from './nodes.ts';
 import type { BlockstackObserver } from './observer.ts';
 import type { LevelLie } from './relay.ts';
 import { valueText } from '../../harness/value-text.ts';
+import { canonicalJson } from '../../sim/network/canonical-json.ts';
 
 /** The name of the check on the results of lookups. */
 export const LOOKUP_CHECK = "a lookup returns the zone file that the name's owner has published";
@@ -169,7 +170,7 @@ export class User {
     const isRight =
       operations === undefined
         ? lie !== 'none'
-        : JSON.stringify(operations) === JSON.stringify(truth.operations);
+        : canonicalJson(operations) === canonicalJson(truth.operations);
     this.t.expect(
       'a thin client accepts genuine operations and rejects forged ones',
       isRight,

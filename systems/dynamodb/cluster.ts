@@ -20,6 +20,7 @@ import type { DynamoPartition, Outcome, ReadingEvent, Table } from './contract.t
 import { Ledger, type LedgerEvent, serveLedger } from './ledger.ts';
 import type { TableLayers } from './reference.ts';
 import { servePartition, type StorageEvent } from './storage-node.ts';
+import { checkedResult } from '../../harness/judge/checked-result.ts';
 
 /**
  * Any event that a node reports to the checks. A client reports `admitted` for each attempt that
@@ -147,6 +148,7 @@ export class TableObserver {
       if (event.state === 'COMMITTING') this.order.add(event.id);
       this.t.reveal('decisions', '', () => event);
     } else if (event.type === 'summary') {
+      checkedResult('summary', event.summary, { lsn: 'number', items: 'object' });
       this.t.reveal('items', node, () => {
         const pending = Object.fromEntries(this.partitions.get(node)!.pending());
         return { items: event.summary.items, pending };

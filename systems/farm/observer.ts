@@ -5,6 +5,7 @@ import type { FarmEvent, Outcome } from './contract.ts';
 import { type Layout, replicasOf } from './manager.ts';
 import type { Region } from './region.ts';
 import type { Server } from './server.ts';
+import { canonicalJson } from '../../sim/network/canonical-json.ts';
 
 /**
  * Collects the state that FaRM's checks need. It reads the membership, servers and regions
@@ -80,7 +81,7 @@ export class FarmObserver {
   /** Returns the name of a region whose live replicas store different data, or undefined. */
   findDivergedRegion(): string | undefined {
     const serialize = ({ objects }: Region): string =>
-      JSON.stringify([...objects].toSorted(([a], [b]) => (a < b ? -1 : 1)));
+      canonicalJson([...objects].toSorted(([a], [b]) => (a < b ? -1 : 1)));
     return this.layout.regions.find((name) => new Set(this.copiesOf(name).map(serialize)).size > 1);
   }
 

@@ -1,3 +1,5 @@
+import { isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
+
 /** A message with its author's signature, which lets the receiver prove its origin to others. */
 export interface Signed<Content> {
   readonly by: string;
@@ -24,7 +26,7 @@ export class Signatures {
   /** Returns the function that signs in the name of `by`. */
   signer(by: string): Sign {
     return (type, content) => {
-      const signature = this.signed.push(JSON.stringify([type, by, content])) - 1;
+      const signature = this.signed.push(plainJson([type, by, content])) - 1;
       const message = { by, content, signature };
       this.listener?.(type, message);
       return message;
@@ -54,6 +56,9 @@ export class Signatures {
    */
   verify(type: string, message: Signed<unknown>): boolean {
     if (typeof message?.signature !== 'number') return false;
-    return this.signed[message.signature] === JSON.stringify([type, message.by, message.content]);
+    return isSameJson(
+      this.signed[message.signature],
+      plainJson([type, message.by, message.content]),
+    );
   }
 }

@@ -12,6 +12,7 @@ import {
   type ProposalNumber,
 } from './contract.ts';
 import type { StoreEvent } from './store.ts';
+import { isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 /** An event of a peer, or of the store that runs on it. */
 export type ServerEvent = PaxosEvent | StoreEvent;
@@ -83,7 +84,7 @@ const safeProposals: Invariant = {
         promises.set(key, responses.set(node, event.accepted ?? undefined));
         return undefined;
       }
-      const value = JSON.stringify(event.value);
+      const value = plainJson(event.value);
       if (isAllowed(value, [...responses.values()], servers.length)) return undefined;
       const number = n.join('.');
       return {
@@ -102,7 +103,7 @@ function isAllowed(
   servers: number,
 ): boolean {
   return [undefined, ...responses].some((highest) => {
-    if (highest !== undefined && JSON.stringify(highest.value) !== value) return false;
+    if (highest !== undefined && !isSameJson(plainJson(highest.value), value)) return false;
     const notHigher = responses.filter(
       (other) => other === undefined || (highest !== undefined && compare(other.n, highest.n) <= 0),
     );
@@ -126,11 +127,11 @@ const oneValueChosen: Invariant = {
       const accepted = event.type === 'accepted' ? event : event.accepted;
       if (!accepted) return undefined;
       const { seq } = event;
-      const value = JSON.stringify(accepted.value);
+      const value = plainJson(accepted.value);
       const key = keyOf(seq, accepted.n);
       const proposal = proposals.get(key) ?? { value, acceptors: new Set() };
       proposals.set(key, proposal);
-      if (proposal.value !== value) {
+      if (!isSameJson(proposal.value, value)) {
         const number = accepted.n.join('.');
         return {
           message:
@@ -142,7 +143,9 @@ const oneValueChosen: Invariant = {
       if (!isMajority(proposal.acceptors.add(node).size, servers.length)) return undefined;
       const first = chosen.get(seq) ?? value;
       chosen.set(seq, first);
-      return first === value ? undefined : `in instance ${seq} ${first} was chosen, then ${value}`;
+      return isSameJson(first, value)
+        ? undefined
+        : `in instance ${seq} ${first} was chosen, then ${value}`;
     };
   },
 };
@@ -154,9 +157,9 @@ const onlyChosenLearned: Invariant = {
     ({ chosen }) =>
     (event, { node }) => {
       if (event.type !== 'learned') return undefined;
-      const value = JSON.stringify(event.value);
+      const value = plainJson(event.value);
       const actual = chosen.get(event.seq) ?? 'nothing';
-      if (actual === value) return undefined;
+      if (isSameJson(actual, value)) return undefined;
       return {
         message: `${node} learned ${value} in instance ${event.seq}, where ${actual} is chosen`,
         kind: `${node} announces ${value} in instance ${event.seq}, where ${actual} is chosen`,

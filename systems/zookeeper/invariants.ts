@@ -5,6 +5,7 @@ import { childrenOf } from './messages.ts';
 import type { AppliedEvent, Replica } from './replica.ts';
 import { childrenIn, type Nodes, parentOf } from './tree.ts';
 import { jsonText } from '../../harness/value-text.ts';
+import { isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 /**
  * Returns the names of the watches that a change to the tree must trigger. It compares the two
@@ -96,9 +97,9 @@ const sameEntries: Invariant = {
     return (event, { node }) => {
       const { zxid, nodes } = event.state;
       const { outcome } = event;
-      const result = JSON.stringify([outcome, outcome.changed.map((path) => nodes[path])]);
+      const result = plainJson([outcome, outcome.changed.map((path) => nodes[path])]);
       const firstResult = outcomes.get(zxid);
-      if (firstResult === result) return undefined;
+      if (isSameJson(firstResult, result)) return undefined;
       if (firstResult !== undefined) {
         return {
           message:

@@ -1,7 +1,8 @@
 /** Adapts a `view()` that returns a new object on each call to a live view for the checks. */
 import { logView } from '../../../raft/index.ts';
 import type { LogEntry, LogView, Raft, RaftView, Role } from '../../../raft/index.ts';
-import { describeThrown, pack } from '../../../sim/index.ts';
+import { describeThrown } from '../../../sim/index.ts';
+import { isSameJson, plainJson } from '../../../sim/network/canonical-json.ts';
 
 /** A reason to distrust a view. The checks that depend on the affected part are turned off. */
 export interface ViewProblem {
@@ -173,5 +174,5 @@ class LogCopy implements LogView {
 
 function isEqual(a: LogEntry | undefined, b: LogEntry | undefined): boolean {
   if (a === undefined || a.term !== b?.term) return false;
-  return a.command === b.command || pack(a.command).hash === pack(b.command).hash;
+  return a.command === b.command || isSameJson(plainJson(a.command), plainJson(b.command));
 }

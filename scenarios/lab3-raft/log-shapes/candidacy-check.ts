@@ -1,6 +1,6 @@
 import type { Cluster } from '../cluster.ts';
 import { termOf, type ObservedMessage } from '../invariants/observed-message.ts';
-import { commandText } from '../service.ts';
+import { plainJson } from '../../../sim/network/canonical-json.ts';
 
 /** The last entry that a server had applied when it was examined. */
 interface Applied {
@@ -34,7 +34,7 @@ export class CandidacyCheck {
   }
 
   submitted(command: number, term: number): void {
-    this.terms.set(commandText(command), term);
+    this.terms.set(plainJson(command), term);
   }
 
   /**

@@ -5,6 +5,7 @@ import { FIRST_NUM, shardOf, type Gid, type GroupClerk } from '../../../shardkv/
 import type { Random } from '../../../sim/index.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { keys, type ScriptedTest, type ScriptRun } from '../scripted.ts';
+import { checkedResult } from '../../../harness/judge/checked-result.ts';
 
 const GIDS = [FIRST_GID, FIRST_GID + 1] as const;
 const MOVES = 6;
@@ -20,6 +21,9 @@ interface Request {
   readonly name: string;
   send(group: GroupClerk, givesUp?: () => boolean): Promise<{ readonly reply: Reply }>;
 }
+
+/** Names a method of a group clerk in the error for a malformed result. */
+const CALL = 'GroupClerk.*';
 
 /** A node that sends requests to the groups through the group clerks under test. */
 class Sender extends ScriptedNode<(gid: Gid, only?: string) => GroupClerk> {
@@ -40,7 +44,9 @@ class Sender extends ScriptedNode<(gid: Gid, only?: string) => GroupClerk> {
   }
 
   async send(request: Request): Promise<Reply> {
-    const work = this.ask((clerkOf) => request.send(clerkOf(request.gid)));
+    const work = this.ask(async (clerkOf) =>
+      checkedResult(CALL, await request.send(clerkOf(request.gid)), { reply: 'object' }),
+    );
     await this.run.t.expectDone('a majority serves requests', REPLY_MS, work, () => ({
       kind: 'a group does not reply',
       message: `group ${request.gid} did not reply to ${request.name} within ${REPLY_MS / 1000} s`,
@@ -50,8 +56,8 @@ class Sender extends ScriptedNode<(gid: Gid, only?: string) => GroupClerk> {
 
   /** Sends a request once, to one server. */
   async sendTo(server: string, request: Request): Promise<Reply> {
-    const tried = await this.ask((clerkOf) =>
-      request.send(clerkOf(request.gid, server), () => true),
+    const tried = await this.ask(async (clerkOf) =>
+      checkedResult(CALL, await request.send(clerkOf(request.gid, server), () => true), 'object'),
     );
     return tried.reply;
   }

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest';
+import { canonicalJson, isSameJson, plainJson } from './canonical-json.ts';
+
+test.each([
+  [{ a: 1, b: [{ c: 2, d: 3 }] }, { b: [{ d: 3, c: 2 }], a: 1 }, true],
+  [{ a: 1, b: undefined }, { a: 1 }, true],
+  [{ id: 1n, a: 2 }, { a: 2, id: 1n }, true],
+  [{ a: 1, b: 2 }, { a: 2, b: 1 }, false],
+  [{ a: [1, 2] }, { a: [2, 1] }, false],
+  [{ a: 1 }, undefined, false],
+])('%o and %o are equal: %s', (one, other, isEqual) => {
+  expect(canonicalJson(one) === canonicalJson(other)).toBe(isEqual);
+  expect(isSameJson(plainJson(one), plainJson(other))).toBe(isEqual);
+});
