@@ -23,16 +23,18 @@ export const SERVER = 'server';
 
 /**
  * Adds the server. With `isDurable`, it must not reveal a write that a crash could undo.
+ * @param envOf returns the env that the server gets. Default: the node's own
  * @returns a function that measures the memory of the running server, if the host can do that
  */
 export function addServer<P>(
   t: Tester<P, KvLayers>,
   { isDurable = false }: { readonly isDurable?: boolean } = {},
+  envOf: (env: Env) => Env = (env) => env,
 ): () => number | undefined {
   const durable = isDurable ? new DurableReplies(t, SERVER) : undefined;
   let server: KvServer;
   t.addNode(SERVER, (env) => {
-    server = t.layers(env).makeKvServer(env);
+    server = t.layers(env).makeKvServer(envOf(env));
     env.serve(observed(t, server, durable));
   });
   return () =>

@@ -46,6 +46,7 @@ import { scriptedScenario } from './scripted.ts';
 import { snapshotOvertaken } from './scripted/snapshot-overtaken.ts';
 import { slowService } from './scripted/slow-service.ts';
 import { steady } from './scripted/steady.ts';
+import { staleRepairs } from './scripted/stale-repairs.ts';
 import { staleLeader } from './scripted/stale-leader.ts';
 import { staleCandidates } from './scripted/stale-candidates.ts';
 import { electionChaos } from './chaos/election-chaos.ts';
@@ -93,6 +94,7 @@ const scripted = [
   firstVotes,
   deafLeader,
   staleLeader,
+  staleRepairs,
   forgottenTerm,
   figure8ByHand,
   lateReplies,
@@ -184,6 +186,7 @@ export const lab3: Pack = definePack({
     { scenario: 'raft/slow-snapshots', part: '3D' },
     { scenario: 'raft/catch-up-by-snapshot', part: '3D' },
     { scenario: 'raft/growth', part: '3D', weight: 0.1 },
+    { scenario: 'raft/stale-repairs', part: '3D', weight: 0.1 },
     { scenario: 'raft/snapshot-overtaken', part: '3D' },
     { scenario: 'raft/hunt-5', part: '3D' },
     { scenario: 'raft/wrong-clocks', part: '3D' },

@@ -134,6 +134,19 @@ export class Replicas<B extends Booted> {
     return latest?.i;
   }
 
+  /** Tries for 5 s to make a server the leader. Returns its followers, or none if that fails. */
+  async elect(index: number): Promise<string[]> {
+    const { t, ids } = this;
+    const others = ids.toSpliced(index, 1);
+    if ((await this.leader()) === index) return others;
+    // Only the chosen server can send requests, and so collect votes.
+    const id = t.inject({ kind: 'cut', from: others, to: ids });
+    const untilMs = t.now() + 5000;
+    while (t.now() < untilMs && (await this.leader()) !== index) await t.sleep(20);
+    t.heal(id);
+    return t.now() < untilMs ? others : [];
+  }
+
   /** Returns the id of the last observed leader, without polling the servers. */
   knownLeader(): string | undefined {
     return this.rafts.leader(this.ids.filter((_, i) => this.present(i) !== undefined));

@@ -1,8 +1,11 @@
 import type { Scenario } from '../../../harness/define/scenario.ts';
 import { RPC_FAULTS, RpcFaults } from '../../../harness/workload/rpc-faults.ts';
 import { writeInRounds } from '../../../harness/workload/rival-writers.ts';
+import { ScriptedNode } from '../../../harness/workload/scripted-node.ts';
 import { addRecordedClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
+
+const NEWCOMER = 'newcomer';
 
 export const kvRaftEachRpc: Scenario = scriptedScenario({
   name: 'kvraft/each-rpc',
@@ -10,8 +13,27 @@ export const kvRaftEachRpc: Scenario = scriptedScenario({
   servers: 3,
   maxRaftState: -1,
   atLeast: { [RPC_FAULTS]: 6 },
-  script({ t, replicas: { ids: servers } }) {
-    const faults = new RpcFaults(t, () => ({ servers, outageMs: 10_000 }));
-    return writeInRounds(t, (env) => addRecordedClerk(t, env, servers), faults);
+  async script({ t, replicas }) {
+    const servers = replicas.ids;
+    let leader: string | undefined;
+    const faults = new RpcFaults(t, ({ from, to }) => {
+      if (leader === undefined) return { servers, outageMs: 10_000 };
+      return from === NEWCOMER && to === leader ? {} : undefined;
+    });
+    await writeInRounds(t, (env) => addRecordedClerk(t, env, servers), faults);
+    // A new clerk tries the servers in an unknown order. If each of them leads in turn, the reply
+    // that is lost is that of the clerk's first attempt, of its second, and of its last.
+    const newcomer = new ScriptedNode(t, NEWCOMER, (env) => addRecordedClerk(t, env, servers));
+    let keys = 0;
+    const put = (): Promise<unknown> => {
+      t.restart(NEWCOMER);
+      return newcomer.ask((clerk) => clerk.put(`new/${++keys}`, 'first', 0));
+    };
+    for (const [index, id] of servers.entries()) {
+      if (t.skips(`${id} as the leader`)) continue;
+      leader = id;
+      await replicas.elect(index);
+      await faults.inRounds(put, () => newcomer.ask((clerk) => clerk.get(`new/${keys}`)));
+    }
   },
 });

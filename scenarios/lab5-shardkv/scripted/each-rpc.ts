@@ -14,7 +14,6 @@ import {
 import { withKeyMoved } from './interrupted-moves.ts';
 
 const OUTAGE_MS = 20_000;
-const ELECTION_MS = 5000;
 
 /** In each round, a client writes a key while the key's shard moves to the other of two groups. */
 class MoveRounds {
@@ -48,7 +47,7 @@ class MoveRounds {
     for (const key of [stayingKey, this.movingKey]) await this.client.put(key, 'first', 0);
     const reader = new ScriptedClient(this.run, 'reader');
     const audit = async (): Promise<void> => {
-      const elections = this.gids.map((gid) => this.elect(gid, this.leaderIndex));
+      const elections = this.gids.map((gid) => cluster.group(gid).elect(this.leaderIndex));
       this.followers = (await Promise.all(elections)).flat();
       config = await this.ctrler.query();
       // A clerk with an old configuration could still find a shard that has failed to move.
@@ -64,20 +63,6 @@ class MoveRounds {
       await audit();
       await faults.inRounds(() => this.writeAndMove(config), audit);
     }
-  }
-
-  /** Tries to make a server the leader of its group. Returns the servers that do not lead. */
-  private async elect(gid: Gid, index: number): Promise<string[]> {
-    const { t, cluster } = this.run;
-    const group = cluster.group(gid);
-    const others = group.ids.toSpliced(index, 1);
-    if ((await group.leader()) === index) return others;
-    // Only the chosen server can send requests, and so collect votes.
-    const id = t.inject({ kind: 'cut', from: others, to: group.ids });
-    const untilMs = t.now() + ELECTION_MS;
-    while (t.now() < untilMs && (await group.leader()) !== index) await t.sleep(20);
-    t.heal(id);
-    return t.now() < untilMs ? others : [];
   }
 
   private async writeAndMove(config: ShardConfig): Promise<void> {

@@ -137,6 +137,35 @@ private readPersist(`,
   ],
 ];
 
+/** As in etcd, a reply is empty, and the answer follows in a call of its own. */
+const ANSWER_BY_CALL: readonly Change[] = [
+  ['=> this.requestVote(args),', '=> this.answer(args, this.requestVote(args)),'],
+  ['=> this.appendEntries(args),', '=> this.answer(args, this.appendEntries(args)),'],
+  [
+    '=> this.installSnapshot(args),',
+    `=> this.answer(args, this.installSnapshot(args)),
+Answer: ({ id, reply }) => (this.asked.get(id)?.(reply), {}),`,
+  ],
+  ['(await this.peers[to]!.call(method, args))', '(await this.ask(to, method, args))'],
+  [
+    '  private isLeading(',
+    `asked = new Map();
+ask(to, method, args) {
+  const id = this.env.random.token();
+  void this.peers[to].call(method, { ...args, id, from: this.me });
+  return new Promise((resolve) => {
+    this.asked.set(id, resolve);
+    this.env.setTimer(3000, () => (this.asked.delete(id), resolve()));
+  });
+}
+answer({ id, from }, reply) {
+  void this.peers[from].call('Answer', { id, reply });
+  return {};
+}
+private isLeading(`,
+  ],
+];
+
 const viewOf = (body: string): Change => ['    return this;\n', `${body}\n`];
 
 export const raftDesigns: readonly Design[] = [
@@ -157,6 +186,12 @@ export const raftDesigns: readonly Design[] = [
     edits: { [FILE]: EVENT_LOOP },
     parts: ['3'],
     tests: ['TestReElection3A', 'raft/forgotten-entry', 'raft/chaos-3'],
+  },
+  {
+    name: 'Raft that answers with calls of its own',
+    edits: { [FILE]: ANSWER_BY_CALL },
+    parts: ['3'],
+    tests: ['raft/deaf-leader', 'raft/late-votes'],
   },
   {
     name: 'Raft whose leader writes in parallel',
