@@ -20,6 +20,7 @@ import { isDebugged } from '../nodejs/load/is-debugged.ts';
 import { loadedFileOf } from './node-loader.ts';
 import type { Search, SearchOptions, Trial } from './node-search.ts';
 import type { TestCall } from './node-test-runner.ts';
+import { coverageProvider } from './node-vitest-files.ts';
 import { warnOnce } from './node-warning.ts';
 
 /** A thread takes about a second to start, so a search that ends sooner than this needs none. */
@@ -94,6 +95,7 @@ function whyAlone({ scenario, options }: Search): string | undefined {
     return 'the code under test does not come from loadImplementation';
   if (plans !== undefined) return 'the test generates the plans';
   if (repeat === false) return '"repeat: false" declares that runs have side effects';
+  if (coverageProvider() === 'v8') return "Vitest measures only the coverage of the test's thread";
   if (extname(import.meta.url) !== '.js') return 'Faultlab runs from its TypeScript sources';
   return isDebugged() ? 'a debugger is attached' : undefined;
 }

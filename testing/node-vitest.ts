@@ -22,9 +22,30 @@ export interface VitestTask {
   };
 }
 
+/** A module as Vite has transformed it. */
+export interface FetchedModule {
+  readonly code?: string;
+  readonly sourceMap?: string;
+  /** The temporary file that contains the code, if it is not sent. */
+  readonly tmp?: string;
+}
+
 /** The parts of the state of Vitest's worker that are used here. */
 export interface VitestWorker {
   readonly current?: VitestTask;
+  /** The running test file. */
+  readonly filepath?: string;
+  readonly config: {
+    readonly watch: boolean;
+    readonly coverage?: { readonly enabled: boolean; readonly provider: string };
+  };
+  readonly environment: { readonly name: string; readonly viteEnvironment?: string };
+  readonly moduleExecutionInfo: ReadonlyMap<string, { readonly startOffset: number }>;
+  readonly rpc: {
+    /** Makes a change of `file` rerun the test file `importer`. */
+    ensureModuleGraphEntry(file: string, importer: string): Promise<void>;
+    fetch(url: string, importer: undefined, environment: string): Promise<FetchedModule>;
+  };
 }
 
 /** Returns undefined if the test runner is not Vitest. */
