@@ -10,6 +10,7 @@ import { failureKey } from '../harness/shrink/trials.ts';
 import { familyOf } from './failure-keeping.ts';
 import { explanationOfFile } from './node-explanation.ts';
 import { keepPlan } from './node-kept-plan.ts';
+import { isAbandoned } from './node-repeat.ts';
 import type { ScenarioRun } from './run-scenario.ts';
 
 /** A run or its result, as the matchers accept it. */
@@ -25,18 +26,21 @@ export function resultOf(judged: Judged): RunResult {
  * @param seed the seed to show. A search passes its own, because the seed that it has derived for
  *   one plan does not repeat the added faults
  * @param timeline is shown if the command cannot explain the failure; see `timelineOf`
+ * @param isUrgent true to leave out the command's explanation, which takes seconds
  */
 export function failureText(
   judged: Judged,
   seed: string = resultOf(judged).seed,
   timeline: readonly string[] = [],
+  isUrgent: boolean = false,
 ): string {
   const { repro, file } = saved(judged);
   const result = { ...resultOf(judged), seed, repro };
   // While fast-check shrinks, every candidate fails with a message, and most are never shown.
   const isFinal = familyOf(judged) === undefined;
   const hasPlan = file !== undefined && 'plan' in judged;
-  const explained = isFinal && hasPlan ? explanationOfFile(file, judged.plan) : [];
+  const isExplained = isFinal && !isUrgent && !isAbandoned(result);
+  const explained = isExplained && hasPlan ? explanationOfFile(file, judged.plan) : [];
   // A single line only says why the command has no explanation.
   const body = explained.length > 1 ? explained : [...timeline, ...explained];
   const [title, ...head] = failureHead(body.length > 1 ? { ...result, story: undefined } : result);

@@ -7,6 +7,7 @@ import type { Plan, PlanCode } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { fromHere } from '../harness/regression/node-code-paths.ts';
+import { isTestFile } from '../harness/regression/node-moved-scenario.ts';
 import { loadCode, loadedFileOf, specOf } from './node-loader.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
@@ -62,15 +63,24 @@ async function search(
 export function placesOf(scenario: Scenario): PlanCode[] {
   const loaded = loadedFileOf(scenario);
   if (loaded !== undefined) return [{ scenarioFile: fromHere(loaded.name) }];
-  const frames = originOf(scenario).matchAll(/(?:\(|at (?:async )?)((?:file:|\/|\w:).*?):\d+:\d+/g);
-  const files = Array.from(frames, ([, at = '']) => pathOf(at));
-  const isOwn = (file: string): boolean => OWN.some((folder) => file.startsWith(folder));
-  const isBuiltIn = files.length > 0 && files.every((file) => isOwn(file) && !isTest(file));
+  const files = framesOf(scenario);
+  const isBuiltIn = files.length > 0 && files.every((file) => isOwn(file) && !isTestFile(file));
   if (isBuiltIn || scenario.lab !== undefined) return [{}];
   return [...new Set(files)]
     .filter((file) => !isOwn(file) && isLoadable(file))
     .map((file) => fromHere(file))
     .flatMap((file) => [{ scenarioFile: file }, { packs: [file] }]);
+}
+
+/** Returns the user's files that were on the stack when a scenario was defined, innermost first. */
+export function originFilesOf(scenario: Scenario): string[] {
+  if (scenario.isBuiltIn === true || scenario.lab !== undefined) return [];
+  return framesOf(scenario).filter((file) => !isOwn(file) && !/[/\\]node_modules[/\\]/.test(file));
+}
+
+function framesOf(scenario: Scenario): string[] {
+  const frames = originOf(scenario).matchAll(/(?:\(|at (?:async )?)((?:file:|\/|\w:).*?):\d+:\d+/g);
+  return Array.from(frames, ([, at = '']) => pathOf(at));
 }
 
 async function reproduces(plan: Plan, { result }: Run, options: CodeUnderTest): Promise<boolean> {
@@ -88,11 +98,11 @@ async function reproduces(plan: Plan, { result }: Run, options: CodeUnderTest): 
 }
 
 const pathOf = (at: string): string => (at.startsWith('file:') ? fileURLToPath(at) : at);
-const isTest = (file: string): boolean => /\.(test|spec)\.\w+$/.test(file);
+const isOwn = (file: string): boolean => OWN.some((folder) => file.startsWith(folder));
 
 /** Returns false for files that must not be evaluated again, such as the test itself. */
 function isLoadable(file: string | undefined): file is string {
-  if (file === undefined || !existsSync(file) || isTest(file)) return false;
+  if (file === undefined || !existsSync(file) || isTestFile(file)) return false;
   if (file === process.argv[1] || /node_modules[/\\]@?vite/.test(file)) return false;
   if (statSync(file).isDirectory()) return true;
   return !/['"](vitest|node:test|faultlab\/testing)['"]/.test(readFileSync(file, 'utf8'));
@@ -120,5 +130,5 @@ function fileOfFunction(layer: object): string | undefined {
   Reflect.deleteProperty(globalThis, key);
   session.disconnect();
   const file = url === undefined ? undefined : pathOf(url);
-  return OWN.some((folder) => file?.startsWith(folder)) ? undefined : file;
+  return file === undefined || isOwn(file) ? undefined : file;
 }

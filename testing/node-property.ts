@@ -5,7 +5,7 @@ import type { Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { worldChoicesOf } from '../harness/define/world-choices.ts';
 import { FileError } from '../harness/files/file-error.ts';
-import { fromHere } from '../harness/regression/node-code-paths.ts';
+import { fromHere, portablePath } from '../harness/regression/node-code-paths.ts';
 import type { PlanOverrides } from '../harness/run/make-plan.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { hasAimedFaults } from '../harness/define/tolerance.ts';
@@ -23,6 +23,8 @@ import { failureText, plain } from './node-failure-text.ts';
 import { candidatePaths } from './node-paths.ts';
 import { PropertyFailed, replayOwn, type RegressionOptions } from './node-regressions.ts';
 import { loadedFileOf } from './node-loader.ts';
+import { filesOf } from './node-regression-owner.ts';
+import { isAbandoned } from './node-repeat.ts';
 import { planInTest } from './node-run-plan.ts';
 import { Search } from './node-search.ts';
 import { trialsOf } from './node-search-threads.ts';
@@ -213,15 +215,17 @@ async function describe(
   scenario: Scenario,
   found: Run,
   folder: string | undefined,
-  options: PropertyOptions & { readonly seed: string },
+  options: PropertyOptions & { readonly seed: string; readonly call: TestCall },
 ): Promise<string> {
   const run = await withCommand(scenario, found, options);
   const { plan, result } = run;
-  const shrunk = ['The shrunk plan:', ...planLines(plan, run.prolongedFaults)].map(
+  const isStopped = options.call.stopReason !== undefined;
+  const title = isStopped || isAbandoned(result) ? 'The plan:' : 'The shrunk plan:';
+  const shrunk = [title, ...planLines(plan, run.prolongedFaults)].map(
     (line) => `   ${plain(line)}`,
   );
   const timeline = await timelineOf(scenario, run, options);
-  const lines = [failureText(run, options.seed, timeline), '', ...shrunk];
+  const lines = [failureText(run, options.seed, timeline, isStopped), '', ...shrunk];
   if (hasAimedFaults(plan)) {
     lines.push(
       '   If the protocol need not tolerate such faults, set autoFaults (docs/testing.md).',
@@ -236,14 +240,21 @@ async function describe(
   const { verdict, signature } = result;
   if (folder === undefined || signature === undefined) return lines.join('\n');
   const name = scenario.name.replaceAll(/[^\w.-]/g, '-');
-  const file = join(folder, `${name}-${planHash(plan).slice(0, 6)}.json`);
+  const [origin] = plan.code?.scenarioFile === undefined ? filesOf(scenario) : [];
+  const test = {
+    params: options.params,
+    ...worldChoicesOf(options),
+    file: origin && portablePath(origin, join(folder, name)),
+  };
+  // Two tests may find the same plan, and neither may overwrite the other's regression.
+  const file = join(folder, `${name}-${planHash([plan, test]).slice(0, 6)}.json`);
   try {
     writeRegression(file, {
       format: 1,
       kind: 'regression',
       plan,
       expected: { verdict, signature },
-      test: { params: options.params, ...worldChoicesOf(options) },
+      test,
     });
     lines.push(`   Saved as ${file}, which this test replays first from now on.`);
   } catch (error) {

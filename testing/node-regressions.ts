@@ -8,9 +8,10 @@ import { readText } from '../harness/files/node-read-text.ts';
 import { parsePlanOrRegression, type TestSettings } from '../harness/files/regression-file.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import { checkFixed } from '../harness/regression/check-fixed.ts';
-import { codeOfPlan } from '../harness/regression/node-code-paths.ts';
+import { codeOfPlan, movedScenarioFile, savedPath } from '../harness/regression/node-code-paths.ts';
 import { conflictingSetting, isRuledOut } from '../harness/regression/ownership.ts';
 import type { Run } from '../harness/run/run-plan.ts';
+import { userFile } from '../harness/user-code/node-user-code.ts';
 import { isRefusal } from '../harness/shrink/trials.ts';
 import { callerFile } from '../nodejs/runtime/call-sites.ts';
 import { quoted } from '../report/shell-word.ts';
@@ -18,8 +19,8 @@ import { regressionFiles, updateRegression } from '../report/store/node-regressi
 import { causedBy } from './node-assertion.ts';
 import { failureText } from './node-failure-text.ts';
 import { loadCode, specOf } from './node-loader.ts';
-import { placesOf } from './node-locate-code.ts';
 import { findPath } from './node-paths.ts';
+import { namesFileOf, otherOwner, scenarioIn } from './node-regression-owner.ts';
 import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
 import { runUnchecked, withCommand } from './run-scenario.ts';
 import { checkCall } from './node-check-call.ts';
@@ -48,7 +49,7 @@ export interface RegressionOptions extends CodeUnderTest {
 export interface RegressionReport {
   readonly regressions: number;
   readonly nearbyPlans: number;
-  /** The scenario's regressions that were not replayed, because they have other settings. */
+  /** The regressions that were not replayed, because they have other settings or another file. */
   readonly skipped?: readonly string[];
 }
 
@@ -93,7 +94,9 @@ export async function replayOwn(
       await rejectOrphan(file, saved.plan, scenario);
       continue;
     }
+    const owner = await otherOwner(scenario, file, saved);
     const conflict =
+      (owner && `scenario of ${owner}`) ??
       conflictingSetting(saved, scenario, options) ??
       (await conflictingFaults(saved.plan, scenario, options));
     if (conflict === undefined) files.push(file);
@@ -119,13 +122,11 @@ async function conflictingFaults(
  * replay it any more. Of the scenario files that exist, only that of `tested` is loaded.
  */
 async function rejectOrphan(file: string, plan: Plan, tested: Scenario): Promise<void> {
-  const { scenarioFile } = codeOfPlan(plan, file, true);
-  if (scenarioFile === undefined) return;
-  if (existsSync(scenarioFile)) {
-    if (!placesOf(tested).some((place) => place.scenarioFile === scenarioFile)) return;
-    const found = await loadCode(specOf(plan.scenario, { scenarioFile })).catch(() => undefined);
-    if (found?.scenario.name === plan.scenario) return;
-  }
+  if (plan.code?.scenarioFile === undefined) return;
+  const scenarioFile = savedPath(plan.code.scenarioFile, file);
+  if (existsSync(userFile(scenarioFile)) && !namesFileOf(tested, file, { plan })) return;
+  if ((await scenarioIn(scenarioFile, plan.scenario)) !== undefined) return;
+  if (movedScenarioFile(plan.scenario, scenarioFile, file, {}) !== undefined) return;
   throw new PropertyFailed(
     `The regression ${file} cannot run: the scenario "${plan.scenario}" no longer exists in ` +
       `${scenarioFile}. Correct the regression, or delete it.`,
@@ -160,12 +161,13 @@ async function replayAll(
 
 async function replay(
   file: string,
-  { plan, expected }: ReturnType<typeof parsePlanOrRegression>,
+  { plan, expected, test }: ReturnType<typeof parsePlanOrRegression>,
   options: RegressionOptions,
   isCodeGiven: boolean,
 ): Promise<{ failure?: string; run?: Run; tried?: number }> {
-  const given = options.scenarios?.find(({ name }) => name === plan.scenario);
-  const named = codeOfPlan(plan, file, isCodeGiven);
+  const alike = options.scenarios?.filter(({ name }) => name === plan.scenario) ?? [];
+  const given = alike.find((one) => namesFileOf(one, file, { plan, test })) ?? alike[0];
+  const named = given && isCodeGiven ? {} : codeOfPlan(plan, file, isCodeGiven, warnOnce);
   const spec = specOf(plan.scenario, named);
   const { scenario, implementation } = await loadCode({
     ...spec,

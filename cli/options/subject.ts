@@ -92,7 +92,8 @@ export function subject(what: string, options: SubjectOptions): Subject {
     return subject(unpackSentFailure(text, file), options);
   const { plan, expected } = parsePlanOrRegression(text, file);
   const resultFile = join(dirname(file), 'result.json');
-  const { scenarioFile, packs, impl, specimen: bug } = codeOfPlan(plan, file, isOtherCode);
+  const warn = (note: string): void => void process.stderr.write(`warning: ${note}\n`);
+  const { scenarioFile, packs, impl, specimen: bug } = codeOfPlan(plan, file, isOtherCode, warn);
   return {
     scenario: scenarioFile ?? plan.scenario,
     choices: {

@@ -19,6 +19,8 @@ export interface Regression {
 /** The options that distinguish several property tests of one scenario. */
 export interface TestSettings extends WorldChoices {
   readonly params?: JsonObject | undefined;
+  /** The file that defines the scenario, if the plan names none because the command cannot load it. */
+  readonly file?: string | undefined;
 }
 
 /** The failure that a regression causes when it runs with the original code. */
@@ -43,6 +45,7 @@ const regressionFormat: JsonFormat<Regression> = {
       .strictObject({
         ...Object.fromEntries(worldChoices.map((choice) => [choice, z.string().optional()])),
         params: z.record(z.string(), z.json()).optional(),
+        file: z.string().optional(),
       })
       .optional(),
   }),

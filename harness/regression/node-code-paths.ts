@@ -1,15 +1,24 @@
 /** Stores and finds the files that a saved plan names, whatever the working directory is. */
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import type { Plan, PlanCode } from '../define/plan.ts';
 import { FileError } from '../files/file-error.ts';
+import { userFile } from '../user-code/node-user-code.ts';
+import { filesDefining, isTestFile } from './node-moved-scenario.ts';
 
 /**
  * Returns the code with which a saved plan runs, with paths that work in the working directory.
  * @param isReplaced true if the caller has its own code under test, and needs only the scenario
- * @throws FileError if the plan does not name the code that failed
+ * @param warn receives a note if the scenario's file has moved
+ * @throws FileError if the plan does not name the code that failed, or if several files could be
+ *   that of its scenario
  */
-export function codeOfPlan({ code = {} }: Plan, file: string, isReplaced: boolean): PlanCode {
+export function codeOfPlan(
+  { scenario, code = {} }: Plan,
+  file: string,
+  isReplaced: boolean,
+  warn?: (text: string) => void,
+): PlanCode {
   if (code.isInline === true && !isReplaced) {
     throw new FileError(
       file,
@@ -18,7 +27,51 @@ export function codeOfPlan({ code = {} }: Plan, file: string, isReplaced: boolea
     );
   }
   const wanted = isReplaced ? { scenarioFile: code.scenarioFile, packs: code.packs } : code;
-  return mapPaths(wanted, (path) => locate(path, baseOf(file)));
+  const found = mapPaths(wanted, (path) => savedPath(path, file));
+  const { scenarioFile: path } = found;
+  if (path === undefined || existsSync(userFile(path))) return found;
+  return { ...found, scenarioFile: movedScenarioFile(scenario, path, file, { warn }) ?? path };
+}
+
+interface MoveOptions {
+  /** The real paths of a scenario that is known to have the name, starting with its own file. */
+  readonly own?: readonly string[];
+  /** True if a test file may define the scenario. */
+  readonly isInTest?: boolean;
+  readonly warn?: ((text: string) => void) | undefined;
+}
+
+/**
+ * Returns the file that now defines a saved plan's scenario, or undefined if none does.
+ * @param before the file that the plan names, which no longer defines the scenario
+ * @throws FileError if several files do
+ */
+export function movedScenarioFile(
+  name: string,
+  before: string,
+  file: string,
+  { own = [], isInTest = false, warn }: MoveOptions,
+): string | undefined {
+  const others = filesDefining(name, projectOf(file) ?? baseOf(file)).filter(
+    (path) => (isInTest || !isTestFile(path)) && !own.includes(realpathSync(path)),
+  );
+  const candidates = [...own.slice(0, 1), ...others];
+  const [found] = candidates.map(fromHere);
+  if (found === undefined) return undefined;
+  const gone = `the scenario "${name}" is no longer in ${before}`;
+  const field = `set "${isInTest ? 'file' : 'scenarioFile'}" to`;
+  const paths = candidates.map((path) => `"${portablePath(path, file)}"`).join(' or ');
+  if (candidates.length > 1) {
+    const both = candidates.map(fromHere).join(' and ');
+    throw new FileError(file, `${gone}, and ${both} each define it. To choose, ${field} ${paths}.`);
+  }
+  warn?.(`${file}: ${gone}, so the one in ${found} runs. To confirm, ${field} ${paths}.`);
+  return found;
+}
+
+/** Converts a path that a saved plan names to one that works in the working directory. */
+export function savedPath(path: string, file: string): string {
+  return locate(path, baseOf(file));
 }
 
 /**
@@ -26,14 +79,15 @@ export function codeOfPlan({ code = {} }: Plan, file: string, isReplaced: boolea
  * code and rerun after the code has changed.
  */
 export function portableCode(code: PlanCode, file: string): PlanCode {
+  return mapPaths(code, (path) => portablePath(path, file));
+}
+
+/** Converts a path to the form in which the saved plan `file` stores it. */
+export function portablePath(path: string, file: string): string {
   const base = baseOf(file);
-  const isInProject = (path: string): boolean =>
-    [base, projectOf(file) ?? '.', '.'].some((folder) => isInside(folder, path));
-  return mapPaths(code, (path) => {
-    // A name that is not a file is a package, or one of Faultlab's examples.
-    if (!existsSync(path) || (isAbsolute(path) && !isInProject(path))) return path;
-    return relativePath(base, path);
-  });
+  const isInProject = [base, projectOf(file) ?? '.', '.'].some((folder) => isInside(folder, path));
+  // A name that is not a file is a package, or one of Faultlab's examples.
+  return !existsSync(path) || (isAbsolute(path) && !isInProject) ? path : relativePath(base, path);
 }
 
 /** Makes a path relative to the working directory, if it is inside it. */

@@ -1,0 +1,66 @@
+/** Decides which of several scenarios with the same name a regression belongs to. */
+import { existsSync, realpathSync } from 'node:fs';
+import type { Scenario } from '../harness/define/scenario.ts';
+import type { Regression } from '../harness/files/regression-file.ts';
+import { fromHere, movedScenarioFile, savedPath } from '../harness/regression/node-code-paths.ts';
+import { definesScenario } from '../harness/regression/node-moved-scenario.ts';
+import { bundlesOf, loadCode, loadedFileOf, specOf } from './node-loader.ts';
+import { originFilesOf } from './node-locate-code.ts';
+import { warnOnce } from './node-warning.ts';
+
+type Saved = Pick<Regression, 'plan' | 'test'>;
+
+/** Returns a scenario's own file, followed by the others that it is made of. They may be unknown. */
+export function filesOf(scenario: Scenario): string[] {
+  const loaded = loadedFileOf(scenario);
+  const files = loaded ? [loaded.name, ...(loaded.imported?.() ?? [])] : originFilesOf(scenario);
+  return files.filter((file) => existsSync(file)).map((file) => realpathSync(file));
+}
+
+/** Returns true if the file that a regression names is one of a scenario's files. */
+export function namesFileOf(scenario: Scenario, file: string, saved: Saved): boolean {
+  const path = recordedPath(file, saved);
+  return path !== undefined && existsSync(path) && filesOf(scenario).includes(realpathSync(path));
+}
+
+/**
+ * Returns the file of another scenario that has the name of `scenario`, if the regression is that
+ * scenario's. Returns undefined if the regression belongs to `scenario`, or does not name a file.
+ * @throws FileError if the file that the regression names is gone, and several could replace it
+ */
+export async function otherOwner(
+  scenario: Scenario,
+  file: string,
+  saved: Saved,
+): Promise<string | undefined> {
+  const path = recordedPath(file, saved);
+  const own = filesOf(scenario);
+  if (path === undefined || own.length === 0 || namesFileOf(scenario, file, saved))
+    return undefined;
+  if (definesScenario(path, scenario.name)) return fromHere(path);
+  const isInTest = saved.plan.code?.scenarioFile === undefined;
+  const exported = isInTest ? undefined : await scenarioIn(path, scenario.name);
+  if (exported === undefined) {
+    movedScenarioFile(scenario.name, path, file, { own, isInTest, warn: warnOnce });
+    return undefined;
+  }
+  // The file may only export the tested scenario again.
+  const imported = bundlesOf(exported).flatMap((bundle) => bundle.imported?.() ?? []);
+  const isSame = imported.some((one) => existsSync(one) && realpathSync(one) === own[0]);
+  return isSame ? undefined : fromHere(path);
+}
+
+/** Returns the scenario with this name that a file exports, if there is one. */
+export async function scenarioIn(
+  scenarioFile: string,
+  name: string,
+): Promise<Scenario | undefined> {
+  if (!existsSync(scenarioFile)) return undefined;
+  const found = await loadCode(specOf(name, { scenarioFile })).catch(() => undefined);
+  return found?.scenario.name === name ? found.scenario : undefined;
+}
+
+function recordedPath(file: string, { plan, test }: Saved): string | undefined {
+  const recorded = plan.code?.scenarioFile ?? test?.file;
+  return recorded && savedPath(recorded, file);
+}
