@@ -5,9 +5,16 @@ import { mapValues } from '../runtime/callbacks.ts';
 /** The date at which every run starts: 2025-01-01T00:00:00Z. */
 export const EPOCH_MS: number = Date.UTC(2025, 0, 1);
 
-const HostDate = Date;
+/** Returns one of the host's globals, even if a test has installed fake timers, which store it. */
+function unfaked(name: string): unknown {
+  const value = Reflect.get(globalThis, name) as { clock?: Record<string, unknown> } | undefined;
+  return value?.clock?.[`_${name}`] ?? value;
+}
+
+const HostDate = unfaked('Date') as DateConstructor;
+const HostIntl = unfaked('Intl') as typeof Intl;
 const LOCALE = 'en-US';
-const { getTimezoneOffset, toUTCString } = Date.prototype;
+const { getTimezoneOffset, toUTCString } = HostDate.prototype;
 
 /** Returns the node's wall-clock time, as `Date.now` does. */
 export function now(): number {
@@ -88,12 +95,19 @@ const LOCAL_ACCESSORS = [...UNITS.flatMap((unit) => [`get${unit}`, `set${unit}`]
 /** For each builtin prototype, the methods that depend on the time zone or on the locale. */
 export const localMethods: readonly (readonly [object, Record<string, unknown>])[] = [
   [
-    Date.prototype,
+    HostDate.prototype,
     {
       ...Object.fromEntries(
-        LOCAL_ACCESSORS.map((name) => [name, methodsOf(Date.prototype)[name.replace('t', 'tUTC')]]),
+        LOCAL_ACCESSORS.map((name) => [
+          name,
+          methodsOf(HostDate.prototype)[name.replace('t', 'tUTC')],
+        ]),
       ),
-      ...localized(Date.prototype, ['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString']),
+      ...localized(HostDate.prototype, [
+        'toLocaleString',
+        'toLocaleDateString',
+        'toLocaleTimeString',
+      ]),
       getTimezoneOffset: () => 0,
       toString(this: Date) {
         return toText(this);
@@ -127,12 +141,12 @@ function formatsNodeTime(format: Intl.DateTimeFormat): Intl.DateTimeFormat {
   return format;
 }
 
-const { DateTimeFormat } = Intl;
+const { DateTimeFormat } = HostIntl;
 
 /** A copy of `Intl` whose constructors use the simulated defaults. */
 export const intl: object = Object.fromEntries(
-  Object.getOwnPropertyNames(Intl).map((name) => {
-    const member = methodsOf(Intl)[name]!;
+  Object.getOwnPropertyNames(HostIntl).map((name) => {
+    const member = methodsOf(HostIntl)[name]!;
     if (!('supportedLocalesOf' in member)) return [name, member];
     const create = (args: unknown[]): object => {
       const made = Reflect.construct(member, withDefaults(args)) as object;
@@ -159,8 +173,7 @@ interface HostTemporal {
 }
 
 /** Undefined before Node 26. */
-export const temporal: HostTemporal | undefined = Reflect.get(globalThis, 'Temporal') as
-  HostTemporal | undefined;
+export const temporal: HostTemporal | undefined = unfaked('Temporal') as HostTemporal | undefined;
 const instant = () => temporal!.Instant.fromEpochMilliseconds(now());
 const zoned = (zone: unknown = 'UTC'): ZonedTime => instant().toZonedDateTimeISO(zone);
 
