@@ -9,6 +9,7 @@ import { drawKinds, withAimedFault } from '../harness/search/aim-fault.ts';
 import type { SearchRun } from '../harness/search/runner.ts';
 import { searchRuns } from '../harness/search/search.ts';
 import { keepingFailure } from './failure-keeping.ts';
+import { isAbandoned } from './node-repeat.ts';
 import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
 import { simplifying } from './plans.ts';
 import { checkCall } from './node-check-call.ts';
@@ -33,7 +34,7 @@ export async function aimedPlans(
 ): Promise<fc.Arbitrary<Plan>> {
   checkCall('aimedPlans', [scenario], options);
   const learned: SearchRun[] = [];
-  for (let seed = 1; seed <= SEEDS && learned.at(-1)?.run.result.check !== 'hang'; seed++) {
+  for (let seed = 1; seed <= SEEDS && !learned.some(({ run }) => isAbandoned(run.result)); seed++) {
     const first = makePlan(scenario, `aimed-${seed}`, options);
     const runs = searchRuns(first, {
       run: (plan, how) => runInTest(scenario, plan, options, how),

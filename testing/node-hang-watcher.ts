@@ -5,7 +5,7 @@
  */
 import { Session } from 'node:inspector';
 import { parentPort, workerData } from 'node:worker_threads';
-import { clocksOf, LOOK_MS, ThreadTime } from '../harness/workers/node-thread-time.ts';
+import { clocksOf, LOOK_MS, realTimeMs, ThreadTime } from '../harness/workers/node-thread-time.ts';
 import { WatchdogReader } from '../harness/workers/node-watchdog.ts';
 
 /** The data that the watcher is started with. All arrays have one element in shared memory. */
@@ -29,18 +29,27 @@ export interface WatcherData {
 /** Code can fill the rest of a small heap in less than {@link LOOK_MS}. */
 const POLL_MS = 20;
 
+/** A large process is interrupted again once it has grown by this much, or after this time. */
+const RECHECK_MB = 16;
+const RECHECK_MS = 2000;
+
 const { memory, alarmMs, alarmMb, isQueued, threadId, handler } = workerData as WatcherData;
 const watchdog = new WatchdogReader(memory);
 const time = new ThreadTime(() => clocksOf(watchdog.systemThreadId));
 let heldMs = 0;
 let isInterrupting = false;
+let checked = { sizeMb: 0, atMs: 0 };
 
 setInterval(() => (heldMs = watchdog.heldMs(time.look())), LOOK_MS);
 setInterval(() => {
   const limitMs = Atomics.load(alarmMs, 0);
   if (limitMs === 0 || isInterrupting) return;
-  if (heldMs >= limitMs || process.memoryUsage.rss() > Atomics.load(alarmMb, 0) * 2 ** 20)
-    interrupt();
+  const now = { sizeMb: process.memoryUsage.rss() / 2 ** 20, atMs: realTimeMs() };
+  const isDue = now.sizeMb > checked.sizeMb + RECHECK_MB || now.atMs > checked.atMs + RECHECK_MS;
+  checked.sizeMb = Math.min(checked.sizeMb, now.sizeMb);
+  if (heldMs < limitMs && !(isDue && now.sizeMb > Atomics.load(alarmMb, 0))) return;
+  checked = now;
+  interrupt();
 }, POLL_MS);
 parentPort!.postMessage('ready');
 

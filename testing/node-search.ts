@@ -6,14 +6,14 @@ import type { Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import type { SearchExtent } from '../harness/define/search-extent.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
-import { isDiskChosen, makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
+import { isDiskChosen, type PlanOverrides } from '../harness/run/make-plan.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import type { SearchedKinds } from '../harness/search/exposure.ts';
 import { Origin } from '../harness/search/origin.ts';
 import type { Runner } from '../harness/search/runner.ts';
 import { extentOf, ROUND_PARTS, startRound, type Round } from '../harness/search/search.ts';
 import { sampleOne } from './fast-check-versions.ts';
-import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import { planInTest, runInTest, type CodeUnderTest } from './node-run-plan.ts';
 
 export interface SearchOptions extends CodeUnderTest, PlanOverrides {
   readonly seed: string;
@@ -88,7 +88,7 @@ export class Search {
   private async planOf(round: number): Promise<Plan> {
     const { plans, seed } = this.options;
     if (plans !== undefined) return await sampleOne(plans, this.numbers.uint32());
-    return makePlan(this.scenario, `${seed}-${round}`, this.options);
+    return await planInTest(this.scenario, `${seed}-${round}`, this.options);
   }
 }
 

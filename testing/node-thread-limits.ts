@@ -17,6 +17,15 @@ const HEAP_SHARE = 0.55;
 /** Garbage is collected only above this multiple of a limit, so that it is not done repeatedly. */
 const GARBAGE_FACTOR = 1.1;
 
+/** V8's limit includes the young generation, which may be as large as an old one that is set. */
+const oldSpaceMb = Number(
+  [
+    ...[process.env['NODE_OPTIONS'], ...process.execArgv]
+      .join(' ')
+      .matchAll(/max[-_]old[-_]space[-_]size=(\d+)/g),
+  ].at(-1)?.[1] ?? Infinity,
+);
+
 /** The memory that the thread uses, in MB. */
 export interface MemoryUse {
   readonly heapMb: number;
@@ -30,7 +39,7 @@ export function memoryUse(): MemoryUse {
   return {
     heapMb: used_heap_size / 2 ** 20,
     totalMb: (used_heap_size + external_memory) / 2 ** 20,
-    heapLimitMb: heap_size_limit / 2 ** 20,
+    heapLimitMb: Math.min(oldSpaceMb, heap_size_limit / 2 ** 20),
   };
 }
 
