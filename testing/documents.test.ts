@@ -13,6 +13,15 @@ test.each(['deposits.ts', 'deposits.scenario.ts', 'deposits.test.ts'])(
 test('README.md shows examples/raft.test.ts', () =>
   expect(read('README.md')).toContain(read('examples/raft.test.ts')));
 
+test('docs/api.md quotes the doc comments of AutoFaults', () => {
+  const words = (text: string): string => text.replaceAll(/^ *\*/gm, '').replaceAll(/\s+/g, ' ');
+  const source = /States (which faults[^]*?)^}/m.exec(read('harness/define/auto-faults.ts'))![1]!;
+  const comments = source.split('/**').map((part) => words(part.split('*/')[0]!).trim());
+
+  expect(comments.length).toBeGreaterThan(5);
+  expect(comments.filter((text) => !words(read('docs/api.md')).includes(text))).toEqual([]);
+});
+
 test('docs/scenarios.md lists every member of Env', () => {
   const body = read('sim/machine/env.ts').split(/^export interface Env\b/m)[1]!;
   const members = Array.from(body.matchAll(/^ {2}(?:readonly )?(\w+)/gm), (match) => match[1]!);
@@ -24,14 +33,16 @@ test('docs/scenarios.md lists every member of Env', () => {
 
 test('docs/testing.md quotes its checks from the gallery', () => {
   const unindented = (text: string): string => text.replaceAll(/^ +/gm, '');
-  const section = read('docs/testing.md').split('## Stating what must hold')[1]!.split('\n## ')[0]!;
+  const section = read('docs/testing.md')
+    .split('## Stating what must hold')[1]!
+    .split('\n## Faults')[0]!;
   const sources = section
     .match(/examples\/gallery\/[\w.-]+/g)!
     .map(read)
     .join('');
   const samples = [...section.matchAll(/```ts\n(.*?)```/gs)].map(([, code]) => code!);
 
-  expect(samples).toHaveLength(5);
+  expect(samples).toHaveLength(7);
   for (const code of samples) expect(unindented(sources)).toContain(unindented(code));
 });
 
