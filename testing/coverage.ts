@@ -156,7 +156,7 @@ export class Coverage {
       ...unreached.map(({ name }) => `probe not reached: ${name}`),
       ...unchecked.map((name) => `not checked: ${name}`),
       `regressions: ${regressions}, and ${counted(nearbyPlans, 'variation')} of their plans`,
-      ...skipped.map((file) => `not replayed, because it has other settings: ${file}`),
+      ...skipped.map((file) => `not replayed, because it belongs to another test: ${file}`),
     ];
     const text = lines.filter((line) => line !== false).join('\n  ');
     const counts = { runs, ...(search && { search }), operations, messages, faults };

@@ -8,7 +8,8 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { fromHere } from '../harness/regression/node-code-paths.ts';
 import { isTestFile } from '../harness/regression/node-moved-scenario.ts';
-import { loadCode, loadedFileOf, specOf } from './node-loader.ts';
+import { isInBundle } from '../harness/user-code/user-code.ts';
+import { bundlesOf, loadCode, loadedFileOf, specOf } from './node-loader.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
 
@@ -75,7 +76,14 @@ export function placesOf(scenario: Scenario): PlanCode[] {
 /** Returns the user's files that were on the stack when a scenario was defined, innermost first. */
 export function originFilesOf(scenario: Scenario): string[] {
   if (scenario.isBuiltIn === true || scenario.lab !== undefined) return [];
-  return framesOf(scenario).filter((file) => !isOwn(file) && !/[/\\]node_modules[/\\]/.test(file));
+  const [bundle] = bundlesOf(scenario);
+  const frames = originOf(scenario).split('\n').filter(isInBundle);
+  const files = bundle
+    ? frames.flatMap(
+        (frame) => /(?:\(|at )([^()]*):\d+:\d+/.exec(bundle.mapStack(frame))?.[1] ?? [],
+      )
+    : framesOf(scenario);
+  return files.filter((file) => !isOwn(file) && !/[/\\]node_modules[/\\]/.test(file));
 }
 
 function framesOf(scenario: Scenario): string[] {

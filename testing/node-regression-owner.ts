@@ -4,16 +4,15 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import type { Regression } from '../harness/files/regression-file.ts';
 import { fromHere, movedScenarioFile, savedPath } from '../harness/regression/node-code-paths.ts';
 import { definesScenario } from '../harness/regression/node-moved-scenario.ts';
-import { bundlesOf, loadCode, loadedFileOf, specOf } from './node-loader.ts';
+import { loadCode, loadedFileOf, specOf } from './node-loader.ts';
 import { originFilesOf } from './node-locate-code.ts';
 import { warnOnce } from './node-warning.ts';
 
 type Saved = Pick<Regression, 'plan' | 'test'>;
 
-/** Returns a scenario's own file, followed by the others that it is made of. They may be unknown. */
+/** Returns a scenario's own file, followed by those that took part in its definition. */
 export function filesOf(scenario: Scenario): string[] {
-  const loaded = loadedFileOf(scenario);
-  const files = loaded ? [loaded.name, ...(loaded.imported?.() ?? [])] : originFilesOf(scenario);
+  const files = [loadedFileOf(scenario)?.name ?? [], originFilesOf(scenario)].flat();
   return files.filter((file) => existsSync(file)).map((file) => realpathSync(file));
 }
 
@@ -45,9 +44,7 @@ export async function otherOwner(
     return undefined;
   }
   // The file may only export the tested scenario again.
-  const imported = bundlesOf(exported).flatMap((bundle) => bundle.imported?.() ?? []);
-  const isSame = imported.some((one) => existsSync(one) && realpathSync(one) === own[0]);
-  return isSame ? undefined : fromHere(path);
+  return own.includes(filesOf(exported).at(-1) ?? '') ? undefined : fromHere(path);
 }
 
 /** Returns the scenario with this name that a file exports, if there is one. */
