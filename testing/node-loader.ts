@@ -12,7 +12,7 @@ import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import { callerFile } from '../nodejs/runtime/call-sites.ts';
 import { withinLimits } from './node-hang.ts';
 import { findPath } from './node-paths.ts';
-import { reportBundledFiles } from './node-vitest-files.ts';
+import { reportingFiles } from './node-vitest-files.ts';
 import { warnOnce } from './node-warning.ts';
 import { isFolder } from '../harness/user-code/node-source-folder.ts';
 import { courseLayers } from '../scenarios/lab-components.ts';
@@ -36,11 +36,11 @@ export function bundlesOf(...values: readonly object[]): UserCode[] {
 async function loadFile(path: string, layers?: readonly string[]): Promise<UserCode> {
   const { userModules } = await import('../scenarios/node-user-modules.ts');
   builtins().retake();
-  return await (
+  return await reportingFiles(
     layers !== undefined && isFolder(path)
       ? loadUserFolder(path, userModules, layers)
-      : loadUserCode(path, userModules)
-  ).finally(reportBundledFiles);
+      : loadUserCode(path, userModules),
+  );
 }
 
 /** @throws UserCodeError if the module's own code loops forever or exhausts memory */

@@ -4,7 +4,7 @@ import { writeSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import { describeThrown } from '../sim/index.ts';
 import { realTimeMs } from '../harness/workers/node-thread-time.ts';
-import { reportBundledFiles } from './node-vitest-files.ts';
+import { reportingFiles } from './node-vitest-files.ts';
 import { callingTask, isConcurrent, timeLeftMs, type VitestTask } from './node-vitest.ts';
 
 /** Thrown if a call's test has ended, or if its signal is aborted. */
@@ -117,7 +117,7 @@ export async function awaitedInTest<Options extends { signal?: AbortSignal | und
   reportSandbox();
   const task = callingTask();
   const call = new TestCall(task, options.signal);
-  const outcome = work({ ...options, call }).finally(reportBundledFiles);
+  const outcome = reportingFiles(work({ ...options, call }));
   const pending = task && pendingOf(task);
   pending?.set(call, { name, outcome });
   await outcome.catch(() => {});

@@ -31,8 +31,16 @@ export function coverageProvider(): string | undefined {
   return coverage?.enabled === true ? coverage.provider : undefined;
 }
 
-/** Reports the files that have been bundled so far. Call it outside of any run. */
-export async function reportBundledFiles(): Promise<void> {
+/** Waits for work that may bundle files, and then reports them, even if the work has failed. */
+export async function reportingFiles<T>(work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } finally {
+    await reportBundledFiles();
+  }
+}
+
+async function reportBundledFiles(): Promise<void> {
   const worker = vitestWorker();
   if (worker?.filepath === undefined || inputs.size === 0) return;
   const { filepath, config, rpc } = worker;

@@ -39,7 +39,7 @@ const PRELUDE = `
   import { describe, expect, test, vi } from 'vitest';
   const scenario = await loadScenario('store.scenario.js');
   const inline = (name, client) =>
-    defineScenario({ name, description: '', setup: (t) => t.addClient('c', (env) => client(env, t)) });`;
+    defineScenario({ name, description: '', setup: (t) => t.addClient('c', client) });`;
 
 function project(files: Readonly<Record<string, string>>, config: object = {}): string {
   const folder = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-runner-')));
@@ -78,7 +78,8 @@ test('a failed assertion, exhausted memory and a timeout each fail only their ow
         let isStopped = false;
         test('endless', async () => {
           await new Promise((resolve) => setTimeout(resolve));
-          await testProperty(scenario, { durationMs: 1e9, jobs: 1, seed: 8 }).finally(() => (isStopped = true));
+          await testProperty(scenario, { durationMs: 1e9, jobs: 1, seed: 8 })
+            .finally(() => (isStopped = true));
         }, 200);
         test('other', () => vi.waitUntil(() => isStopped, 600_000));
       });

@@ -19,7 +19,7 @@ export interface Regression {
 /** The options that distinguish several property tests of one scenario. */
 export interface TestSettings extends WorldChoices {
   readonly params?: JsonObject | undefined;
-  /** The file that defines the scenario, if the plan names none because the command cannot load it. */
+  /** The file that defines the scenario, if the command cannot load it from there. */
   readonly file?: string | undefined;
 }
 
