@@ -116,26 +116,38 @@ function isLoadable(file: string | undefined): file is string {
   return !/['"](vitest|node:test|faultlab\/testing)['"]/.test(readFileSync(file, 'utf8'));
 }
 
+/** The URLs of the scripts that the inspector has listed so far, by their IDs. */
+const scriptUrls = new Map<string, string>();
+
+/** Returns a script's URL. Listing the scripts takes up to a second, so the list is cached. */
+function urlOfScript(session: Session, id: string): string | undefined {
+  if (!scriptUrls.has(id)) {
+    session.on('Debugger.scriptParsed', ({ params }) =>
+      scriptUrls.set(params.scriptId, params.url),
+    );
+    session.post('Debugger.enable');
+  }
+  return scriptUrls.get(id);
+}
+
 /** Asks the inspector for the file that defines a function. The replies are synchronous. */
 function fileOfFunction(layer: object): string | undefined {
   const session = new Session();
-  const urls = new Map<string, string>();
   const key = Symbol.for('faultlab.layer');
-  let url: string | undefined;
+  let scriptId: string | undefined;
   session.connect();
   Reflect.set(globalThis, key, layer);
-  session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
-  session.post('Debugger.enable');
   const expression = "globalThis[Symbol.for('faultlab.layer')]";
   session.post('Runtime.evaluate', { expression }, (_, evaluated) => {
     const { objectId = '' } = evaluated.result;
     session.post('Runtime.getProperties', { objectId, ownProperties: true }, (error, found) => {
       if (error !== null) return;
       const place = found.internalProperties?.find(({ name }) => name === '[[FunctionLocation]]');
-      url = urls.get((place?.value?.value as { scriptId: string } | undefined)?.scriptId ?? '');
+      scriptId = (place?.value?.value as { scriptId: string } | undefined)?.scriptId;
     });
   });
   Reflect.deleteProperty(globalThis, key);
+  const url = scriptId === undefined ? undefined : urlOfScript(session, scriptId);
   session.disconnect();
   const file = url === undefined ? undefined : pathOf(url);
   return file === undefined || isOwn(file) ? undefined : file;
