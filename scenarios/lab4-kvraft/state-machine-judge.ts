@@ -18,7 +18,7 @@ import { checkedResult } from '../../harness/judge/checked-result.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,
-  'expect' | 'expectInTime' | 'expectWithin' | 'count' | 'probe' | 'reveal' | 'skipCheck'
+  'expect' | 'expectInTime' | 'expectWithin' | 'count' | 'probe' | 'reveal' | 'skipCheck' | 'world'
 >;
 
 /**
@@ -44,6 +44,8 @@ interface RunningMachine {
   last: number | undefined;
   /** The number of requests that it has applied at that index. An entry may hold a batch. */
   count: number;
+  /** When it last restored a snapshot. Its state comes from there and from later requests. */
+  restored?: { readonly event: number; readonly timeMs: number };
 }
 
 /**
@@ -236,6 +238,7 @@ export class StateMachineJudge {
       },
       restore: (snapshot) => {
         present.last = undefined;
+        present.restored = { event: this.t.world.events, timeMs: this.t.world.now() };
         restores.restore(machine, snapshot, this.snapshots.has(hashString(snapshot ?? '')));
         // Count only snapshots that come from the leader, not the one that a server loads at
         // startup.
@@ -361,17 +364,22 @@ export class StateMachineJudge {
         jsonText(first.answer, Infinity),
       );
       const other = first.node === node ? 'before a restart it' : first.node;
+      // Replicas that apply the same request differ in their data, and not in the log.
+      const isData = first.request === mine.request;
+      const restored = isData ? this.present.get(node)?.restored : undefined;
+      const at = restored && (restored.timeMs / 1000).toFixed(3);
+      const origin = at === undefined ? '' : `; ${node} last restored a snapshot at ${at} s`;
       return {
         kind: `${here} and answers ${answers[0]}; ${there} and answered ${answers[1]}`,
-        // Replicas that apply the same request differ in their data, and not in the log.
         subject: {
-          ...(first.request === mine.request ? subjectOfRecords([request]) : { index }),
+          ...(isData ? subjectOfRecords([request]) : { index }),
+          ...(restored && { event: [restored.event, this.t.world.events] }),
           node: [node, first.node],
         },
         message:
           `replicas differ at index ${index}: ${node} applied ${jsonText(mine.request)} and ` +
           `returned ${results[0]}, but ${other} applied ${jsonText(first.request)} and ` +
-          `returned ${results[1]}`,
+          `returned ${results[1]}${origin}`,
       };
     });
   }
