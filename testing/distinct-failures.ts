@@ -1,16 +1,17 @@
+import { ours } from '../harness/define/implementation.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { aimedEntries, Tolerance } from '../harness/define/tolerance.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { shrinkPlan, type ShrinkProgress } from '../harness/shrink/shrink-plan.ts';
-import { failureKey, type RunPlan } from '../harness/shrink/trials.ts';
+import { failureKey, trialRunOf, type RunPlan } from '../harness/shrink/trials.ts';
 import { storedCheckName } from '../harness/judge/stored-check-names.ts';
 import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import { visible } from '../report/text/fold.ts';
 import { counted } from '../report/text/run.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { printNow, type InCall } from './node-test-runner.ts';
-import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
 
 /** The maximum number of failures that are shrunk and reported. */
 const MAX_FAILURES = 5;
@@ -94,14 +95,24 @@ export class DistinctFailures {
       // A smaller plan may also reword the failure that is being shrunk.
       const { class: kind, check: failedCheck } = trial.result;
       const isOther = kind !== 'liveness' && (failedCheck !== check || kind === undefined);
-      const isNew = !isAsExpected(trial.result) && isOther && tried === scenario;
+      // A scenario may rely on its own faults, so only a run with all of them can add a failure.
+      const isWhole = tried === scenario && candidate.skipped === undefined;
+      const isNew = !isAsExpected(trial.result) && isOther && isWhole;
       // While shrinking names the messages that a fault has hit, a plan can exceed `maxFaults`.
       if (isNew && (!trial.limits || new Tolerance(trial.limits, plan).allows(candidate)))
         this.add(trial);
-      return { ...trial.result, fates: trial.fates, limits: trial.limits };
+      return trialRunOf(trial);
+    };
+    const runReference: RunPlan = async (candidate, how) => {
+      const trial = await runInTest(tried, candidate, { ...code, implementation: ours }, how);
+      eventsLeft -= trial.result.events;
+      return trialRunOf(trial);
     };
     const { sizes = [], lighterParams } = scenario;
-    const failure = { plan, failed: { ...result, signature }, run, sizes, lighterParams };
+    const failure = {
+      ...{ plan, failed: { ...trialRunOf(failed), signature }, run, sizes, lighterParams },
+      runReference: partsOf(code).length > 0 ? runReference : undefined,
+    };
     const isStopped = (): boolean => this.mustEnd() || eventsLeft < result.events;
     const shrunk = await shrinkPlan(failure, { isStopped, seen: this.progress() });
     this.isCutShort ||= !shrunk.isMinimal && eventsLeft < result.events;
