@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { run, start } from '../testing/built-command.ts';
+import { run, SHRINKING, start } from '../testing/built-command.ts';
 import { withoutWallTimes } from '../testing/demo-table.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -28,7 +28,7 @@ test.each(['README.md', 'docs/debugging.md', 'docs/node.md'])(
     const text = readFileSync(path.join(root, page), 'utf8');
     const [, line, shown = ''] = /^\$ npx faultlab (run .*)\n([^]*?)^```/m.exec(text)!;
     const words = line!.split(' ').map((word) => word.replace(/^examples\//, `${root}/$&`));
-    const { code, out } = await run(words, { cwd: folder });
+    const { code, out } = await run(words, { cwd: folder, env: SHRINKING });
     // The example is outside the working directory, so the report gives a longer path.
     const printed = out.replaceAll(/\S+\/(?=examples\/)/g, '').replaceAll(/\s+/g, ' ');
 
