@@ -3,10 +3,12 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import { addExtents, type SearchExtent } from '../harness/define/search-extent.ts';
 import { settingsFor } from '../harness/define/searched-faults.ts';
 import { SweepTally } from '../harness/sweep/tally.ts';
+import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import { counted, seconds } from '../report/text/run.ts';
 import { extentText, FEW_RUNS, smallSearchText, untriedText } from '../report/text/search.ts';
 import type { Trial } from './node-search.ts';
 import type { RegressionReport } from './node-regressions.ts';
+import { printNow } from './node-test-runner.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';
 
 /** What a property test that passed has covered. */
@@ -32,6 +34,9 @@ export interface PropertyReport extends RegressionReport {
 /** If a limit allows fewer runs than this, and none had a fault, a pass proves nothing. */
 const MIN_RUNS = 20;
 
+/** The interval between two lines of progress, in ms. */
+const PROGRESS_MS = 5000;
+
 const NO_SEARCH =
   "faults not tried: any but the scenario's own; to add more, pass autoFaults: true";
 
@@ -42,6 +47,7 @@ export class Coverage {
   /** True once a plan had a fault, even if that had no effect. */
   private hasTriedFault = false;
   private hasHadEffect = false;
+  private printedMs = realTimeMs();
   /** The warning about a search that was too small. */
   private smallness: string | undefined;
   private readonly scenario: Scenario;
@@ -81,6 +87,13 @@ export class Coverage {
     }
     for (const name of Object.keys(result.probes)) this.probes[name] = (this.probes[name] ?? 0) + 1;
     for (const type of messageTypes) this.types.add(type);
+  }
+
+  /** Prints how far the search has got, unless that was done recently. */
+  printProgress(): void {
+    if (this.extent === undefined || realTimeMs() - this.printedMs < PROGRESS_MS) return;
+    this.printedMs = realTimeMs();
+    printNow(`${this.scenario.name} is searching: ${extentText(this.extent)}`);
   }
 
   private count(kind: string, setting: string | undefined): void {

@@ -14,6 +14,7 @@ import { quoted } from '../report/shell-word.ts';
 import { planHash } from '../report/store/node-output-folder.ts';
 import { writeRegression } from '../report/store/node-regression-file.ts';
 import { counted } from '../report/text/run.ts';
+import { extentText } from '../report/text/search.ts';
 import { planLines } from '../report/text/shrink.ts';
 import { Coverage, type PropertyReport } from './coverage.ts';
 import { DistinctFailures } from './distinct-failures.ts';
@@ -115,6 +116,7 @@ async function runProperty(
   try {
     for await (const trial of trialsOf(search, options.jobs, call)) {
       coverage.add(trial);
+      if (options.quiet !== true) coverage.printProgress();
       const { result, failed } = trial;
       if (failed !== undefined) failures.addFound(failed, seed);
       if (!budget.spend(result, failed !== undefined) || failures.hasAbandonedRun) break;
@@ -127,7 +129,8 @@ async function runProperty(
   }
   call.isReporting = true;
   const extent = `${counted(coverage.runs, 'run')} (seed ${seed})`;
-  await throwFailures(scenario, failures, folder, extent, { ...options, seed });
+  const found = coverage.extent === undefined ? '' : `\n  ${extentText(coverage.extent)}`;
+  await throwFailures(scenario, failures, folder, extent + found, { ...options, seed });
   if (isStopped) {
     throw new Stopped(
       `${scenario.name}: the search was stopped after ${extent}, because ${call.stopReason}. ` +
@@ -148,7 +151,7 @@ async function runProperty(
 
 /**
  * Shrinks, saves and reports the failures of a search, if it has found any.
- * @param extent the number of runs and the seed
+ * @param extent the number of runs, the seed, and the run that has failed first
  */
 async function throwFailures(
   scenario: Scenario,

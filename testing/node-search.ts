@@ -69,8 +69,9 @@ export class Search {
       this.latest = { number, round: await startRound(first, this.runner, { origin, number }) };
     }
     for await (const one of this.latest.round(part % ROUND_PARTS)) {
-      const types = [...new Set(one.seen.messages.map(({ type }) => type))];
-      yield { ...trialOf(one.run, types), kinds: one.kinds, extent: extentOf(one) };
+      const sites = [...one.seen.sites.groups.values()].map(({ stored }) => stored[0]!);
+      const types = sites.filter(({ kind }) => kind === 'message').map(({ type }) => type);
+      yield { ...trialOf(one.run, [...new Set(types)]), kinds: one.kinds, extent: extentOf(one) };
     }
   }
 

@@ -85,6 +85,7 @@ describe('testProperty', () => {
     const text = await messageOf(testProperty(journal({ forgets: true, repeats: true }), quickly));
 
     expect(text).toContain('journal: 2 distinct failures');
+    expect(text).toMatch(/\(seed 1\)\n {2}first failure found at run \d+ of \d+\n/);
     expect(text).toContain('an item was lost');
     expect(text).toContain('an item was stored twice');
   });
