@@ -50,8 +50,8 @@ ${embedded(html`<div class="cards">${cards}</div>`)}
 ## Test your own service
 [An unmodified Node.js program](docs/node.md) runs on simulated sockets and disks, and
 [a failure leads to its code](runs/orders.html). Faultlab has found
-[six bugs in npm packages](docs/libraries.md#nodejs-packages), such as aedes and Socket.IO. It finds
-[published bugs](docs/gallery.md) in models of Raft, Paxos and Kafka.
+[five bugs in npm packages](docs/libraries.md#nodejs-packages), such as aedes and Socket.IO. It
+finds [published bugs](docs/gallery.md) in models of Raft, Paxos and Kafka.
 
 ## Get Faultlab
 Download <a href="${tarball}" download>${tarball}</a>, and [install it](docs/installation.md) with
