@@ -1,7 +1,6 @@
 /**
  * Runs tests of the form "this broken code fails this check in this scenario, and the correct code
- * passes the same plan". The tests of known bugs, of other deliberate defects and of the labs'
- * assertions all use this module.
+ * passes the same plan". The tests of the labs' assertions and of the systems' examples use it.
  */
 import type { Implementation } from '../harness/define/implementation.ts';
 import type { JsonObject, Plan } from '../harness/define/plan.ts';
@@ -38,8 +37,6 @@ export interface BrokenCase<Layers extends object = object> extends BrokenCode<L
   readonly class?: ViolationClass | 'any';
   /** A pattern that the failure's reason must match. Default: any reason. */
   readonly says?: RegExp;
-  /** True if the failure must have a subject, which its timeline follows. Default: false. */
-  readonly hasSubject?: boolean;
 }
 
 /**
@@ -119,7 +116,6 @@ export async function findDiscrepancies(scenario: Scenario, test: BrokenCase): P
     says.test(broken.reason ?? '');
   return [
     ...(isExpected ? [] : [`broken: ${describeResult(broken)}`]),
-    ...(test.hasSubject === true && !broken.subject ? [`no subject: ${broken.reason}`] : []),
     ...(correct.verdict === 'pass' ? [] : [`correct: ${describeResult(correct)}`]),
   ];
 }
