@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { runInThisContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { labsOf } from '../../grade/grading.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
@@ -6,7 +7,7 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import { runScenario } from '../../testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 import { lab0 } from './pack.ts';
-import type * as reference from './solutions.ts';
+import * as reference from './solutions.ts';
 
 type Layers = Partial<typeof reference>;
 
@@ -22,168 +23,213 @@ async function firstFailure(part: string, layers: Layers): Promise<RunResult | u
   return undefined;
 }
 
-/** Returns a server that remembers results under `keyOf`, either before or after it has them. */
-function serverWith(keyOf: (client: string, id: number) => string, isEarly: boolean): Layers {
-  return {
-    serveAtMostOnce(env, execute) {
-      const results = new Map<string, string | Promise<string>>();
-      env.receive({
-        async request({ id, args }: reference.Request, client) {
-          const key = keyOf(client, id);
-          if (!results.has(key)) results.set(key, isEarly ? execute(args) : await execute(args));
-          env.send(client, 'reply', { id, result: await results.get(key) });
-        },
-      });
-    },
-  };
+type Solutions = typeof reference;
+
+/** Returns a reference solution with edits, each of which replaces a pattern in its source. */
+function edited(name: keyof Solutions, ...edits: readonly (readonly [RegExp, string])[]): Layers {
+  let source = reference[name].toString();
+  for (const [pattern, replacement] of edits) {
+    expect(source).toMatch(pattern);
+    source = source.replace(pattern, replacement);
+  }
+  return { [name]: runInThisContext(`(${source})`) as unknown };
 }
 
-/** Returns a caller that sends each attempt with a new ID, and that may ignore the replies' IDs. */
-function callerWith(matchesIds: boolean): NonNullable<Layers['makeTimedCaller']> {
-  return (env, server) => {
-    let lastId = 0;
-    let finish: ((result: string) => void) | undefined;
-    env.receive({
-      reply: (reply: { id: number; result: string }) =>
-        void ((!matchesIds || reply.id === lastId) && finish?.(reply.result)),
-    });
-    return {
-      call: (args, timeoutMs) =>
-        new Promise((resolve) => {
-          env.send(server, 'request', { id: ++lastId, args });
-          finish = resolve;
-          env.setTimer(timeoutMs, () => resolve(undefined));
-        }),
-    };
-  };
-}
+type Mistake = readonly [part: string, bug: string, named: RegExp, ...Parameters<typeof edited>];
 
-const OBVIOUS: readonly (readonly [part: string, rule: number, bug: string, Layers])[] = [
+/** The three most likely wrong answers of each step. */
+const MISTAKES: readonly Mistake[] = [
   [
     '0A',
-    1,
-    'collects the replies as they arrive',
-    {
-      async askAll(peers) {
-        const names: unknown[] = [];
-        await Promise.all(peers.map(async (peer) => names.push(await peer.call('name', null))));
-        return names;
-      },
-    },
+    'does not await the calls',
+    /rule 1.*promise until you await/,
+    'askAll',
+    [/await Promise.all/, ''],
   ],
   [
     '0A',
-    2,
+    'collects the replies as they arrive',
+    /rule 1.*position of its peer/,
+    'askAll',
+    [
+      /return await.*/,
+      'const all = []; for (const call of calls) call.then((name) => all.push(name)); await Promise.all(calls); return all;',
+    ],
+  ],
+  [
+    '0A',
     'asks one peer at a time',
-    {
-      async askAll(peers) {
-        const names = [];
-        for (const peer of peers) names.push(await peer.call('name', null));
-        return names;
-      },
-    },
+    /rule 2.*one call was in progress/,
+    'askAll',
+    [
+      /const calls.*/,
+      'const calls = []; for (const one of peers) calls.push(await one.call("name", null));',
+    ],
   ],
   [
     '0B',
-    1,
     'takes the seat after the charge',
-    {
-      makeBoxOffice(seats, charge) {
-        let free = seats;
-        return {
-          async sell(customer) {
-            if (free <= 0) return false;
-            await charge(customer);
-            free--;
-            return true;
-          },
-        };
-      },
-    },
+    /rule 1.*taken before the await/,
+    'makeBoxOffice',
+    [/(free--;)\s*(await.*)/, '$2 $1'],
+  ],
+  ['0B', 'does not await the charge', /rule 2.*Write await/, 'makeBoxOffice', [/await /, '']],
+  ['0B', 'returns nothing', /rule 2.*needs a return/, 'makeBoxOffice', [/return true;/, '']],
+  [
+    '0C',
+    'has no lock',
+    /rule 1.*both read \d+/,
+    'makeStoredCounter',
+    [/(await )?mutex\.(un)?lock\(\);/g, ''],
   ],
   [
     '0C',
-    1,
-    'has no lock',
-    {
-      makeStoredCounter: (_, store) => ({
-        add: async (amount) => await store.write((await store.read()) + amount),
-      }),
-    },
+    'does not await the read',
+    /rule 1.*await store.read/,
+    'makeStoredCounter',
+    [/await (store.read)/, '$1'],
+  ],
+  [
+    '0C',
+    'does not await the write',
+    /rule 1.*await store.write/,
+    'makeStoredCounter',
+    [/await (store.write)/, '$1'],
   ],
   [
     '0D',
-    1,
     'does not check again after waking',
-    {
-      makeWorkQueue(env) {
-        const jobs: string[] = [];
-        const mutex = env.mutex();
-        const changed = env.condition(mutex);
-        return {
-          put: (job) => void (jobs.push(job) && changed.broadcast()),
-          take: () =>
-            mutex.with(async () => {
-              if (jobs.length === 0) await changed.wait();
-              return jobs.shift()!;
-            }),
-        };
-      },
-    },
+    /rule 1.*check again/,
+    'makeWorkQueue',
+    [/while/, 'if'],
+  ],
+  [
+    '0D',
+    'does not wake a waiting call',
+    /rule 2.*put wakes/,
+    'makeWorkQueue',
+    [/changed.broadcast\(\);/, ''],
+  ],
+  [
+    '0D',
+    'waits without the lock',
+    /wait\(\) was called without the lock/,
+    'makeWorkQueue',
+    [/(await )?mutex\.(un)?lock\(\);/g, ''],
   ],
   [
     '0E',
-    1,
     'marks a page after fetching it',
-    {
-      async crawlSite(start, fetchLinks) {
-        const seen = new Set<string>();
-        const visit = async (url: string): Promise<void> => {
-          if (seen.has(url)) return;
-          const links = await fetchLinks(url);
-          seen.add(url);
-          await Promise.all(links.map(visit));
-        };
-        await visit(start);
-      },
-    },
+    /rule 1.*before you await/,
+    'crawlSite',
+    [/(seen.add.*)\s*(const links.*)/, '$2 $1'],
+  ],
+  [
+    '0E',
+    'does not wait for the links',
+    /rule 2.*not awaited/,
+    'crawlSite',
+    [/await Promise.all/, ''],
+  ],
+  [
+    '0E',
+    'fetches one page at a time',
+    /rule 3.*one fetch was in progress/,
+    'crawlSite',
+    [/await Promise.all.*/, 'for (const link of links) await visit(link);'],
   ],
   [
     '0F',
-    2,
     'waits for all votes',
-    {
-      async winsVote(_, voters) {
-        const votes = await Promise.all(voters.map((voter) => voter.call('vote', null)));
-        return 2 * votes.filter(Boolean).length > voters.length;
-      },
-    },
+    /rule 2.*is certain/,
+    'winsVote',
+    [/if \(yes >= majority\)/, 'if (yes + no < voters.length) return; $&'],
   ],
-  ['0G', 1, 'ignores the ID of a reply', { makeTimedCaller: callerWith(false) }],
+  [
+    '0F',
+    'takes half for a majority',
+    /rule 1.*Half is not a majority/,
+    'winsVote',
+    [/Math.floor(.*) \+ 1/, 'Math.ceil$1'],
+  ],
+  [
+    '0F',
+    'counts before the replies arrive',
+    /rule 1.*before any voter/,
+    'winsVote',
+    [/let no = 0;/, '$& resolve(false);'],
+  ],
+  [
+    '0G',
+    'ignores the ID of a reply',
+    /rule 1.*late reply to call/,
+    'makeTimedCaller',
+    [/id === lastId/, 'true'],
+  ],
+  ['0G', 'has no timer', /rule 2.*No timer ended/, 'makeTimedCaller', [/env.setTimer.*/, '']],
+  [
+    '0G',
+    'lets an old timer end the next call',
+    /timer must end only/,
+    'makeTimedCaller',
+    [/=> resolve\(/, '=> finish('],
+  ],
   [
     '0H',
-    2,
     'retries with a new ID',
-    {
-      makeRetryingCaller(env, server) {
-        const timed = callerWith(true)(env, server);
-        const call = async (args: string): Promise<string> =>
-          (await timed.call(args, 1000)) ?? (await call(args));
-        return { call };
-      },
-    },
+    /rule 2.*one id per call/,
+    'makeRetryingCaller',
+    [/const id =/, 'let id ='],
+    [/env.send/, 'id = ++lastId; $&'],
   ],
-  ['0I', 1, 'stores a result when it has it', serverWith((client, id) => `${client} ${id}`, false)],
-  ['0I', 2, 'confuses the IDs of two clients', serverWith((_, id) => String(id), true)],
+  [
+    '0H',
+    'sends only once',
+    /rule 2.*send the request again/,
+    'makeRetryingCaller',
+    [/(while.*)\s*(env.send[^]*?\);)/, '$2 $1'],
+  ],
+  [
+    '0H',
+    'uses one ID for all calls',
+    /rule 1.*its own id/,
+    'makeRetryingCaller',
+    [/\+\+lastId/, '1'],
+  ],
+  [
+    '0I',
+    'stores a result when it has it',
+    /rule 1.*before you await/,
+    'serveAtMostOnce',
+    [/execute\(args\)/, 'await $&'],
+  ],
+  [
+    '0I',
+    'confuses the IDs of two clients',
+    /rule 2.*include the client/,
+    'serveAtMostOnce',
+    [/const key.*/, 'const key = id;'],
+  ],
+  [
+    '0I',
+    'ignores a copy',
+    /rule 3.*reply to every copy/,
+    'serveAtMostOnce',
+    [/if \(!results/, 'if (results.has(key)) return; $&'],
+  ],
 ];
 
 test.each(lab0.labParts!)('the solution of $name passes', async ({ name }) => {
   expect(await firstFailure(name, {})).toBeUndefined();
 });
 
-test.each(OBVIOUS)('%s: rule %i fails code that %s', async (part, rule, _, layers) => {
-  expect((await firstFailure(part, layers))?.rule?.title).toBe(`rule ${rule} of lab ${part}`);
-});
+for (const [part, bug, named, ...edits] of MISTAKES) {
+  test(`${part} names the mistake of code that ${bug}`, async () => {
+    const failure = await firstFailure(part, edited(...edits));
+
+    expect(`${failure?.rule?.title}: ${failure?.reason}`).toMatch(named);
+  });
+}
 
 test('the handout shows the solutions that are tested', () => {
   const blocks = [...read('docs/handouts/lab0-tasks.md').matchAll(/^```ts\n([^]*?)^```/gm)];

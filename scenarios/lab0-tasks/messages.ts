@@ -2,7 +2,7 @@
 import { defineScenario } from '../../harness/define/scenario.ts';
 import type { Program } from '../../sim/index.ts';
 import { makeRetryingCaller, makeTimedCaller, serveAtMostOnce, type Request } from './solutions.ts';
-import { inputsOf, type Step } from './step.ts';
+import { inputsOf, naming, type Step } from './step.ts';
 import { valueText } from '../../harness/value-text.ts';
 
 const WORDS = ['ant', 'bee', 'cat', 'dog'];
@@ -24,11 +24,24 @@ const UNRELIABLE = {
 /** The virtual time after which a call counts as stuck, in ms. */
 const STUCK_MS = 60_000;
 
-/** Returns a server that replies with its argument in upper case, after that argument's delay. */
-function upperCaseServer(delaysMs: readonly number[]): Program {
+/** Names the mistake if a call has returned the result of an earlier call. */
+function earlierReply(result: unknown, word: string): string {
+  const earlier = WORDS.slice(0, WORDS.indexOf(word)).find((one) => one.toUpperCase() === result);
+  return naming(
+    earlier !== undefined,
+    `That is a late reply to call("${earlier}"): give each call its own id, and compare it with the reply's`,
+  );
+}
+
+/**
+ * Returns a server that replies with its argument in upper case, after that argument's delay.
+ * @param received collects the requests
+ */
+function upperCaseServer(delaysMs: readonly number[], received: Request[] = []): Program {
   return (env) =>
     env.receive({
       async request({ id, args }: Request, client) {
+        received.push({ id, args });
         // The student's message can contain anything.
         const i = WORDS.indexOf(args);
         await env.sleep(delaysMs[i] ?? 0);
@@ -68,12 +81,24 @@ export const timeouts: Step = {
           const isOwn = result === word.toUpperCase() || (isLate && result === undefined);
           t.expect(OWN_RESULT, isOwn, () => ({
             kind: 'wrong result',
-            message: `${outcome}, but the server's result for it is "${word.toUpperCase()}"`,
+            message:
+              `${outcome}, but the server's result for it is "${word.toUpperCase()}"` +
+              earlierReply(result, word) +
+              naming(
+                result === undefined && tookMs < TIMEOUT_MS,
+                'It ended before its timeout: a timer must end only the call that started it',
+              ),
           }));
           const isOnTime = result === undefined && tookMs >= TIMEOUT_MS && tookMs <= 120;
           t.expect(TIMES_OUT, !isLate || isOnTime, () => ({
             kind: 'wrong time',
-            message: `${outcome}, but its timeout is ${TIMEOUT_MS} ms`,
+            message:
+              `${outcome}, but its timeout is ${TIMEOUT_MS} ms` +
+              naming(result !== undefined, 'No timer ended the call: start one with env.setTimer') +
+              naming(
+                result === undefined && tookMs < TIMEOUT_MS,
+                'A timer must end only the call that started it',
+              ),
           }));
         }
       });
@@ -83,6 +108,22 @@ export const timeouts: Step = {
 };
 
 const RETRIED = 'a call returns although messages are lost';
+
+/** @param copies the requests of the waiting call that have reached the server */
+function retryMistake(copies: readonly Request[]): string {
+  const ids = new Set(copies.map(({ id }) => id)).size;
+  // The network may duplicate a single request.
+  return (
+    naming(
+      copies.length <= 2,
+      'Messages can be lost, so send the request again until you have its reply',
+    ) +
+    naming(
+      ids > 2,
+      `Its copies have ${ids} different ids. If each copy has a new id, a slow reply never matches: use one id per call`,
+    )
+  );
+}
 
 export const atLeastOnce: Step = {
   title: 'At least once',
@@ -96,8 +137,9 @@ export const atLeastOnce: Step = {
     world: UNRELIABLE,
     setup(t) {
       const random = inputsOf(t);
-      t.addNode('server', upperCaseServer(WORDS.map(() => (random.chance(1, 6) ? 2000 : 10))));
-      const state = { word: '' };
+      const state = { word: '', received: [] as Request[] };
+      const delaysMs = WORDS.map(() => (random.chance(1, 6) ? 2000 : 10));
+      t.addNode('server', upperCaseServer(delaysMs, state.received));
       t.addClient('client', async (env) => {
         const caller = t.layers(env).makeRetryingCaller(env, 'server');
         for (const word of WORDS) {
@@ -105,7 +147,10 @@ export const atLeastOnce: Step = {
           const result: unknown = await caller.call(word);
           t.expect(OWN_RESULT, result === word.toUpperCase(), () => ({
             kind: 'wrong result',
-            message: `call("${word}") returned ${valueText(result)}`,
+            message:
+              `call("${word}") returned ${valueText(result)}` +
+              earlierReply(result, word) +
+              naming(result === undefined, 'A call must retry until it has a result'),
           }));
         }
       });
@@ -114,7 +159,9 @@ export const atLeastOnce: Step = {
     run: (t, state) =>
       t.expectDone(RETRIED, STUCK_MS, t.clientsDone(), () => ({
         kind: 'no result',
-        message: `call("${state.word}") has not returned after 60 s`,
+        message:
+          `call("${state.word}") has not returned after 60 s` +
+          retryMistake(state.received.filter(({ args }) => args === state.word)),
       })),
   }),
 };
@@ -136,16 +183,26 @@ export const atMostOnce: Step = {
       const random = inputsOf(t);
       /** The receipt of each order that a client is waiting for. It is '' until it is executed. */
       const open = new Map<string, string>();
+      const executing = new Set<string>();
+      /** The client for which each receipt was issued. */
+      const owners = new Map<unknown, string>();
       let receipts = 0;
       t.addNode('server', (env) =>
         t.layers(env).serveAtMostOnce(env, async (order) => {
           t.expect(EXECUTED_ONCE, open.get(order) === '', () => ({
             kind: 'executed twice',
-            message: `the order ${valueText(order)} was executed more often than it was placed`,
+            message:
+              `the order ${valueText(order)} was executed more often than it was placed` +
+              (executing.has(order)
+                ? '. A copy arrived during the first execution: remember a request before you await it'
+                : '. A copy arrived after the execution: remember each result, and reply with it again'),
           }));
           const receipt = `receipt ${++receipts}`;
           open.set(order, receipt);
+          owners.set(receipt, order.split(' ').at(-1)!);
+          executing.add(order);
           await env.sleep(random.between(5, 150));
+          executing.delete(order);
           return receipt;
         }),
       );
@@ -161,13 +218,21 @@ export const atMostOnce: Step = {
               subject: { order },
               message:
                 `the reply to "${order}" contains ${valueText(result)}, but that request ` +
-                (receipt === '' ? 'was never executed' : `has the result "${receipt}"`),
+                (receipt === '' ? 'was never executed' : `has the result "${receipt}"`) +
+                naming(
+                  (owners.get(result) ?? id) !== id,
+                  `That result belongs to ${owners.get(result)}: two clients can use the same id, so include the client in your key`,
+                ),
             }));
           }
         });
       }
     },
     run: (t) =>
-      t.expectDone(REPLIED, STUCK_MS, t.clientsDone(), () => 'a client never got its reply'),
+      t.expectDone(REPLIED, STUCK_MS, t.clientsDone(), () => ({
+        kind: 'a client never got its reply',
+        message:
+          'a client never got its reply. Replies can be lost, so reply to every copy of a request',
+      })),
   }),
 };

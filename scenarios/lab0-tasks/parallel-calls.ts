@@ -3,11 +3,24 @@ import { fleet } from '../../harness/define/fleet.ts';
 import { defineScenario } from '../../harness/define/scenario.ts';
 import type { Random } from '../../sim/index.ts';
 import { askAll, crawlSite, winsVote } from './solutions.ts';
-import { inputsOf, type Step } from './step.ts';
+import { inputsOf, naming, Overlap, type Step } from './step.ts';
 import { valueText } from '../../harness/value-text.ts';
 
 const IN_ORDER = 'askAll returns the replies in the order of the peers';
 const ASKS_AT_ONCE = 'askAll returns within 200 ms';
+
+function mistakeIn(names: unknown, ids: readonly string[]): string {
+  if (!Array.isArray(names)) return naming(names === undefined, 'It needs a return statement');
+  const hasAll = names.length === ids.length && ids.every((id) => names.includes(id));
+  return (
+    naming(hasAll, 'All replies are there, but each belongs at the position of its peer') +
+    naming(names.length === 0, 'It returned without waiting for the replies') +
+    naming(
+      names.some((name) => name instanceof Promise),
+      'A call is a promise until you await it',
+    )
+  );
+}
 
 export const asking: Step = {
   title: 'Tasks',
@@ -20,23 +33,40 @@ export const asking: Step = {
     setup(t) {
       const random = inputsOf(t);
       const ids = fleet('s', 5);
+      const calls = new Overlap();
       for (const id of ids) {
         const delayMs = random.between(50, 100);
-        t.addNode(id, (env) => env.serve({ name: () => env.sleep(delayMs).then(() => id) }));
+        t.addNode(id, (env) =>
+          env.serve({
+            name() {
+              calls.start();
+              return env.sleep(delayMs).then(() => (calls.end(), id));
+            },
+          }),
+        );
       }
       t.addClient('c0', async (env) => {
         const names = await t.layers(env).askAll(ids.map((id) => env.peer(id)));
         t.expect(IN_ORDER, JSON.stringify(names) === JSON.stringify(ids), () => ({
           kind: 'wrong replies',
           subject: { request: 'name' },
-          message: `askAll returned ${valueText(names)} instead of ${valueText(ids)}`,
+          message:
+            `askAll returned ${valueText(names)} instead of ${valueText(ids)}` +
+            mistakeIn(names, ids),
         }));
       });
+      return calls;
     },
-    run: (t) =>
+    run: (t, calls) =>
       t.expectDone(ASKS_AT_ONCE, 200, t.clientsDone(), () => ({
         subject: { request: 'name' },
-        message: 'askAll took more than 200 ms',
+        kind: 'askAll took more than 200 ms',
+        message:
+          'askAll took more than 200 ms' +
+          naming(
+            calls.max === 1,
+            'Only one call was in progress at a time: start all calls before you await any of them',
+          ),
       })),
   }),
 };
@@ -69,6 +99,7 @@ export const crawler: Step = {
     setup(t) {
       const random = inputsOf(t);
       const site = drawSite(random);
+      const fetches = new Overlap();
       t.addNode('site', (env) =>
         env.serve({
           get: (url: string) => env.sleep(random.between(30, 60)).then(() => site.get(url) ?? []),
@@ -80,10 +111,16 @@ export const crawler: Step = {
           t.expect(FETCHED_ONCE, !started.has(url), () => ({
             kind: 'fetched twice',
             subject: { url },
-            message: `${url} was fetched a second time`,
+            message:
+              `${url} was fetched a second time` +
+              (fetched.has(url)
+                ? ', after its first fetch had ended. Remember which pages you have seen'
+                : ', while its first fetch was in progress. Mark a page as seen before you await its fetch'),
           }));
           started.add(url);
+          fetches.start();
           const links = (await env.call('site', 'get', url)) as string[];
+          fetches.end();
           fetched.add(url);
           return links;
         });
@@ -91,12 +128,26 @@ export const crawler: Step = {
         t.expect(ALL_FETCHED, left.length === 0, () => ({
           kind: 'pages left',
           subject: { url: left },
-          message: `crawlSite returned before it had fetched ${left.join(', ')}`,
+          message:
+            `crawlSite returned before it had fetched ${left.join(', ')}` +
+            naming(
+              fetches.current > 0,
+              'A fetch was still in progress, so something is not awaited. Note that forEach does not wait',
+            ),
         }));
       });
+      return fetches;
     },
-    run: (t) =>
-      t.expectDone(CRAWLS_AT_ONCE, 300, t.clientsDone(), () => 'crawlSite took more than 300 ms'),
+    run: (t, fetches) =>
+      t.expectDone(CRAWLS_AT_ONCE, 300, t.clientsDone(), () => ({
+        kind: 'crawlSite took more than 300 ms',
+        message:
+          'crawlSite took more than 300 ms' +
+          naming(
+            fetches.max === 1,
+            'Only one fetch was in progress at a time: start the visits of all links before you await any',
+          ),
+      })),
   }),
 };
 
@@ -122,8 +173,11 @@ export const votes: Step = {
         delayMs: random.chance(1, 4) ? 5000 : random.between(10, 100),
       }));
       const down = random.chance(1, 2) ? voters.find(({ vote }) => !vote) : undefined;
+      let replies = 0;
       for (const { id, vote, delayMs } of voters)
-        t.addNode(id, (env) => env.serve({ vote: () => env.sleep(delayMs).then(() => vote) }));
+        t.addNode(id, (env) =>
+          env.serve({ vote: () => env.sleep(delayMs).then(() => (replies++, vote)) }),
+        );
       const yes = voters.filter(({ vote }) => vote).length;
       const majority = Math.floor(voters.length / 2) + 1;
       const isWon = yes >= majority;
@@ -135,7 +189,12 @@ export const votes: Step = {
           kind: 'wrong outcome',
           message:
             `winsVote returned ${valueText(result)}, although ${yes} of ` +
-            `${voters.length} voters say yes`,
+            `${voters.length} voters say yes` +
+            naming(replies === 0, 'It returned before any voter had replied') +
+            naming(
+              replies > 0 && result === true && 2 * yes === voters.length,
+              `Half is not a majority, which needs ${majority} votes`,
+            ),
         }));
       });
       // A call to a node that is down fails within 100 ms.
@@ -152,7 +211,8 @@ export const votes: Step = {
         kind: 'undecided',
         message:
           `winsVote is still waiting, although ${share} ` +
-          (isWon ? 'have said yes' : 'have said no or cannot be reached'),
+          (isWon ? 'have said yes' : 'have said no or cannot be reached') +
+          `. The ${isWon ? 'win' : 'loss'} is certain, so do not wait for the other voters`,
       }));
     },
   }),

@@ -2,7 +2,7 @@
 import { fleet } from '../../harness/define/fleet.ts';
 import { defineScenario } from '../../harness/define/scenario.ts';
 import { makeBoxOffice, makeStoredCounter, makeWorkQueue } from './solutions.ts';
-import { inputsOf, type Step } from './step.ts';
+import { inputsOf, naming, type Step } from './step.ts';
 import { valueText } from '../../harness/value-text.ts';
 
 /** The virtual time after which a call counts as stuck, in ms. */
@@ -24,24 +24,42 @@ export const boxOffice: Step = {
     setup(t) {
       const random = inputsOf(t);
       const charged: string[] = [];
+      const charging = new Set<string>();
       t.addNode('office', (env) => {
         const office = t.layers(env).makeBoxOffice(SEATS, async (customer) => {
           t.expect(NOT_OVERSOLD, charged.length < SEATS, () => ({
             kind: 'oversold',
             subject: { customer },
-            message: `${customer} was charged, but ${charged.join(', ')} have all ${SEATS} seats`,
+            message:
+              `${customer} was charged, but ${charged.join(', ')} have all ${SEATS} seats` +
+              naming(
+                charging.size > 0,
+                `The charge of ${[...charging].join(', ')} was still in progress. A seat must count as taken before the await`,
+              ) +
+              naming(
+                charging.size === 0,
+                'All earlier charges had ended, so check how you count the free seats',
+              ),
           }));
           charged.push(customer);
+          charging.add(customer);
           await env.sleep(random.between(20, 60));
+          charging.delete(customer);
         });
         env.serve({
           async sell(_: null, customer) {
             const isSold: unknown = await office.sell(customer);
             const times = charged.filter((one) => one === customer).length;
-            t.expect(TRUE_IF_CHARGED, times <= 1 && isSold === (times === 1), () => ({
-              kind: 'wrong result',
+            const isRight = times <= 1 && isSold === (times === 1);
+            const isEarly = charging.has(customer);
+            t.expect(TRUE_IF_CHARGED, isRight && !isEarly, () => ({
+              kind: isRight ? 'not awaited' : 'wrong result',
               subject: { customer },
-              message: `sell returned ${valueText(isSold)} after ${times} charges of ${customer}`,
+              message: isRight
+                ? `sell returned true while the charge of ${customer} was still in progress. ` +
+                  'Write await before charge(customer)'
+                : `sell returned ${valueText(isSold)} after ${times} ${times === 1 ? 'charge' : 'charges'} of ${customer}` +
+                  naming(isSold === undefined, 'It needs a return statement'),
             }));
             return isSold;
           },
@@ -82,7 +100,7 @@ export const counter: Step = {
     setup(t) {
       const random = inputsOf(t);
       const first = 100 * random.between(1, 9);
-      const state = { stored: first, expected: first };
+      const state = { stored: first, expected: first, reads: [] as number[], writing: 0 };
       t.addNode('store', (env) => {
         const slowly = async (work: () => number): Promise<number> => {
           await env.sleep(random.between(5, 20));
@@ -96,8 +114,16 @@ export const counter: Step = {
       });
       t.addNode('counter', (env) => {
         const own = t.layers(env).makeStoredCounter(env, {
-          read: async () => (await env.call('store', 'read', null)) as number,
-          write: async (value) => void (await env.call('store', 'write', value)),
+          async read() {
+            const value = (await env.call('store', 'read', null)) as number;
+            state.reads.push(value);
+            return value;
+          },
+          async write(value) {
+            state.writing++;
+            await env.call('store', 'write', value);
+            state.writing--;
+          },
         });
         env.serve({ add: (amount: number) => own.add(amount).then(() => 'ok') });
       });
@@ -113,10 +139,21 @@ export const counter: Step = {
     },
     async run(t, state) {
       await t.expectDone(ADD_RETURNS, STUCK_MS, t.clientsDone(), () => 'add never returned');
+      const stale = state.reads.find((value, i) => state.reads.indexOf(value) < i);
       t.expect(NO_LOST_UPDATE, state.stored === state.expected, () => ({
         kind: 'lost update',
         subject: { request: ['read', 'write'] },
-        message: `the store holds ${valueText(state.stored)}, but the sum is ${state.expected}`,
+        message:
+          `the store holds ${valueText(state.stored)}, but the sum is ${state.expected}` +
+          (naming(
+            !Number.isFinite(state.stored),
+            'That is not a number: await store.read() before you add',
+          ) ||
+            naming(state.writing > 0, 'add returned during a write: await store.write()') ||
+            naming(
+              stale !== undefined,
+              `Two calls of add both read ${stale}, so one write replaced the other. Hold one shared lock from the read until the write has ended`,
+            )),
       }));
     },
   }),
@@ -136,6 +173,7 @@ export const workQueue: Step = {
     setup(t) {
       const random = inputsOf(t);
       const queued = new Set<unknown>();
+      const taken = new Set<unknown>();
       const workers = fleet('w', 3);
       t.addNode('queue', (env) => {
         const queue = t.layers(env).makeWorkQueue(env);
@@ -148,8 +186,15 @@ export const workQueue: Step = {
             const job: unknown = await queue.take();
             t.expect(TAKEN_ONCE, queued.delete(job), () => ({
               kind: 'no such job',
-              message: `take returned ${valueText(job)} to ${worker}, which is not in the queue`,
+              message:
+                `take returned ${valueText(job)} to ${worker}, which is not in the queue` +
+                naming(
+                  queued.size === 0 && job === undefined,
+                  'The queue was empty: wait in a loop, and check again after every wait',
+                ) +
+                naming(taken.has(job), 'That job was already taken: remove it from your list'),
             }));
+            taken.add(job);
             return job;
           },
         });
@@ -170,7 +215,12 @@ export const workQueue: Step = {
     run: (t, queued) =>
       t.expectDone(TAKE_WAKES, STUCK_MS, t.clientsDone(), () => ({
         kind: 'still waiting',
-        message: `a call is still waiting, although the queue has ${valueText([...queued])}`,
+        message:
+          `a call is still waiting, although the queue has ${valueText([...queued])}` +
+          naming(
+            queued.size > 0,
+            'Check that put wakes the waiting calls, and that take releases the lock',
+          ),
       })),
   }),
 };

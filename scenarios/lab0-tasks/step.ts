@@ -13,6 +13,26 @@ export interface Step {
   readonly question: string;
 }
 
+/** Counts the operations that are in progress, so that a failure can say whether any overlapped. */
+export class Overlap {
+  current = 0;
+  /** The most operations that were in progress at once. */
+  max = 0;
+
+  start(): void {
+    this.max = Math.max(this.max, ++this.current);
+  }
+
+  end(): void {
+    this.current--;
+  }
+}
+
+/** Returns the sentence that names a mistake if the run has shown it, for the end of a message. */
+export function naming(isShown: boolean, mistake: string): string {
+  return isShown ? `. ${mistake}` : '';
+}
+
 /** Returns the stream from which a test draws its delays and inputs. No node shares it. */
 export function inputsOf({ plan }: RunState): Random {
   return new Streams(plan.streamSeed).stream('inputs');

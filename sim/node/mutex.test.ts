@@ -132,7 +132,7 @@ describe('a condition', () => {
       await env.sleep(1);
       condition.signal();
     });
-    expect(logged).toEqual(['unlock of an unlocked mutex', 'woken']);
+    expect(logged).toEqual([expect.stringContaining('without the lock'), 'woken']);
   });
 });
 

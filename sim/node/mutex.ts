@@ -1,5 +1,8 @@
+import { withKind } from '../kernel/failure.ts';
 import type { BlockedMutex, LockCall } from './blocked-mutex.ts';
 import type { Incarnation } from './incarnation.ts';
+
+const NOT_LOCKED = 'unlock of an unlocked mutex';
 
 /** A lock for the tasks of one node. It is not re-entrant, and waiters are served in FIFO order. */
 export class Mutex {
@@ -33,12 +36,17 @@ export class Mutex {
   /** Releases the lock to the longest-waiting task, if any. Throws if the mutex is not locked. */
   unlock(): void {
     const call = this.owner.enter('mutex.unlock');
-    if (this.holder === undefined) throw new Error('unlock of an unlocked mutex');
+    if (this.holder === undefined) throw new Error(NOT_LOCKED);
     const next = this.waiting.shift();
     this.holder = next && { sinceUs: this.owner.kernel.now, stack: next.stack };
     if (this.waiting.length === 0) this.owner.contendedMutexes?.delete(this);
     if (next !== undefined) this.owner.wake(next.resume);
     this.owner.exit(call);
+  }
+
+  /** True while some task holds the lock. */
+  get isLocked(): boolean {
+    return this.holder !== undefined;
   }
 
   /** Describes the holder and the waiters, for failure reports. The mutex must be locked. */
@@ -72,6 +80,10 @@ export class Condition {
   /** Releases the mutex, waits for a signal and reacquires the mutex. The caller must hold it. */
   async wait(): Promise<void> {
     const call = this.owner.enter('condition.wait');
+    if (!this.mutex.isLocked) {
+      const text = 'wait() was called without the lock. Call await mutex.lock() first';
+      throw withKind(new Error(text), NOT_LOCKED);
+    }
     this.mutex.unlock();
     const signalled = new Promise<void>((resume) => this.waiting.push(resume));
     this.owner.exit(call);
