@@ -205,10 +205,11 @@ describePages('the page of the labs', (pages) => {
     expect(await page.locator('.report').innerText()).toContain('Not run in this page');
     const serverThat = (does: string): string => `export function makeKvServer() {\n${does}\n}`;
 
-    await replaceCode(serverThat('for (;;) try { [].push(0); } catch {}'));
+    await replaceCode(serverThat('console.log(41 + 1); for (;;) try { [].push(0); } catch {}'));
     await expectResult('this loop was stopped');
     expect(await page.locator('.card.bad').innerText()).toContain('kv.ts:2');
     await page.locator('.cm-lintRange-error').waitFor();
+    await button(/^Console \(1\)$/).waitFor();
 
     await replaceCode(serverThat('return Date.now();'));
     await expectResult('kv.ts:2 uses Date');

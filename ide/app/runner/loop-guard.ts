@@ -40,7 +40,10 @@ function guard(): void {
   if (turns < MAX_TURNS && elapsedMs < MAX_MS) return;
   // Throw at every further turn, in case the code catches the error.
   turns = MAX_TURNS;
-  throw new RangeError(`${ENDLESS_LOOP}, because it ran too long without waiting for the env`);
+  throw new RangeError(
+    `${ENDLESS_LOOP}, because it ran too long without waiting. ` +
+      'Check its condition, and that each env.sleep or call in it has an await',
+  );
 }
 
 /** Evaluates an expression whose loops are guarded. Its line numbers do not change. */

@@ -56,7 +56,7 @@ export class RecordedRun {
 
   details(isShrunk: boolean = false): RunDetails {
     const { report, trace, explanation } = this;
-    const always = { plan: report.plan!, output: this.output() };
+    const always = { plan: report.plan!, output: outputOf(trace) };
     if (explanation === undefined) return { ...always, watchMs: 0 };
     const { simMs, event } = report.result;
     const failedUs = trace.of(event ?? 0)[0]?.timeUs;
@@ -83,16 +83,6 @@ export class RecordedRun {
   frameAt(moment: Moment): CodeFrame | undefined {
     const step = 'step' in moment ? this.graph.step(moment.step) : this.stepOf(moment);
     return step && this.frameOf(new Excerpts(this.graph).of({ step }));
-  }
-
-  private output(): NonNullable<RunDetails['output']> {
-    const lines: OutputLine[] = [];
-    for (const { kind, event, timeUs, node = '', text = '' } of this.trace) {
-      if (kind !== 'log') continue;
-      const output = lines.at(-1)?.event === event ? lines.at(-1)!.output + 1 : 0;
-      lines.push({ event, output, timeUs, node, text });
-    }
-    return { lines: lines.slice(-MAX_OUTPUT_LINES), total: lines.length };
   }
 
   private stepOf({ event, output }: Extract<Moment, { event: number }>): GraphStep | undefined {
@@ -137,6 +127,20 @@ export class RecordedRun {
       lines: shown,
     };
   }
+}
+
+/** Returns the last lines that the nodes have printed in a run. */
+export function outputOf(trace: Trace): NonNullable<RunDetails['output']> {
+  const lines: OutputLine[] = [];
+  let total = 0;
+  for (const { kind, event, timeUs, node = '', text = '' } of trace) {
+    if (kind !== 'log') continue;
+    const output = lines.at(-1)?.event === event ? lines.at(-1)!.output + 1 : 0;
+    lines.push({ event, output, timeUs, node, text });
+    // An endless loop can print millions of lines.
+    if (++total % MAX_OUTPUT_LINES === 0) lines.splice(0, lines.length - MAX_OUTPUT_LINES);
+  }
+  return { lines: lines.slice(-MAX_OUTPUT_LINES), total };
 }
 
 function sourceOf({ source }: TracedValue, text: string): ShownValue['source'] {

@@ -15,17 +15,21 @@ import { describeCode } from '../../../harness/user-code/user-code.ts';
 import { handleRequest } from '../../../report/live/handle-request.ts';
 import { playedTarget } from '../../../harness/live/played-target.ts';
 import type { LocalRequest, WorkerReply } from '../../../report/live/protocol.ts';
+import { Trace } from '../../../sim/index.ts';
 import type { CodeFrame, Moment, RunDetails } from '../reports.ts';
 import { emit, serve } from '../rpc.ts';
 import { loadCode, loadTarget, registry, type TargetCode } from './load.ts';
 import { ENDLESS_LOOP, resetLoopGuard } from './loop-guard.ts';
-import { RecordedRun, withoutCode } from './recorded-run.ts';
+import { outputOf, RecordedRun, withoutCode } from './recorded-run.ts';
 
 /** The worker reports that it is alive at most this often, in ms. */
 const HEARTBEAT_MS = 1000;
 
 /** Reading the clock takes longer than a typical event, so most events skip it. */
 const EVENTS_PER_CLOCK = 64;
+
+/** The trace of a longer run could exhaust the tab's memory. */
+const MAX_TRACED_EVENTS = 2_000_000;
 
 const now = performance.now.bind(performance);
 let events = 0;
@@ -62,6 +66,11 @@ async function record(code: TargetCode, known: Repeatable): Promise<RecordedRun 
   return again;
 }
 
+/** Recording a run that does not end would take minutes, and a loop's error names its line. */
+function hasNoEnd({ result: { verdict, reason = '' } }: Repeatable): boolean {
+  return verdict === 'unknown' || reason.includes(ENDLESS_LOOP);
+}
+
 async function explainShrunk(code: TargetCode, known: Repeatable): Promise<RunDetails | undefined> {
   const { info } = await loadTarget(code);
   if (!isShrunkForReport(info, known.result)) return undefined;
@@ -96,15 +105,16 @@ const calls = {
 
   /** @param shrinks true to explain a smaller run that fails in the same way, if there is one */
   async explain(code: TargetCode, known: Repeatable, shrinks: boolean): Promise<RunDetails> {
-    const { verdict, reason = '', seed } = known.result;
-    // Recording a run that does not end would take minutes, and a loop's error names its line.
-    const isEndless = verdict === 'unknown' || reason.includes(ENDLESS_LOOP);
+    const isEndless = hasNoEnd(known);
     const smaller = shrinks && !isEndless ? await explainShrunk(code, known) : undefined;
     if (smaller !== undefined) return smaller;
     const again = isEndless ? undefined : await record(code, known);
     if (typeof again === 'object') return again.details();
-    const plan = known.plan ?? (await loadTarget(code)).draw(seed);
-    return { plan, notes: again === undefined ? [] : [withoutCode(again)] };
+    const plan = known.plan ?? (await loadTarget(code)).draw(known.result.seed);
+    const notes = again === undefined ? [] : [withoutCode(again)];
+    if (known.result.events > MAX_TRACED_EVENTS) return { plan, notes };
+    const { trace } = await run(code, { from: { plan }, isTraced: true, tracesConsole: true });
+    return { plan, notes, output: outputOf(Trace.from(trace)) };
   },
 
   async frameAt(
@@ -112,6 +122,7 @@ const calls = {
     known: Repeatable,
     moment: Moment,
   ): Promise<CodeFrame | undefined> {
+    if (hasNoEnd(known)) return undefined;
     const again = await record(code, known);
     return typeof again === 'string' ? undefined : again.frameAt(moment);
   },
