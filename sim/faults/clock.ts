@@ -58,7 +58,7 @@ export const clock: FaultKind<ClockFault> = {
       ...(offsetMs === 0 ? [] : [`${Math.abs(offsetMs)} ms ${offsetMs < 0 ? 'behind' : 'ahead'}`]),
       ...(driftPpm === 0
         ? []
-        : [`${Math.abs(driftPpm)} ppm too ${driftPpm < 0 ? 'slow' : 'fast'}`]),
+        : [`${Math.abs(driftPpm) / 10_000}% too ${driftPpm < 0 ? 'slow' : 'fast'}`]),
     ];
     return `clock of ${describeTarget(node)} ${parts.join(', ')}`;
   },

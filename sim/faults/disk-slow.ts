@@ -1,6 +1,6 @@
 import { scale } from '../random/bits.ts';
 import { overDisks, type DiskFault } from './disk-fault.ts';
-import { rangeProblem, type FaultKind } from './fault-kind.ts';
+import { rangeProblem, rangeText, type FaultKind } from './fault-kind.ts';
 import { describeTarget } from './target.ts';
 
 /** Adds a random delay to every fsync that starts while the fault is active. */
@@ -13,7 +13,7 @@ export interface DiskSlow extends DiskFault {
 export const diskSlow: FaultKind<DiskSlow> = {
   isAwaited: () => true,
   problem: ({ extraMs }) => rangeProblem('extraMs', extraMs),
-  describe: ({ node, extraMs }) => `disk-slow ${describeTarget(node)} by ${extraMs.join('-')} ms`,
+  describe: ({ node, extraMs }) => `disk-slow ${describeTarget(node)} by ${rangeText(extraMs)} ms`,
   start: (site, action) =>
     overDisks(site, action, (disk) => {
       const random = site.streams.stream(`fault/${action.id}/${disk.name}`);

@@ -121,3 +121,8 @@ export function formatValue(value: unknown): string {
   if (typeof value === 'object' || typeof value === 'string') return JSON.stringify(value);
   return String(value);
 }
+
+/** Formats a range, or its only value. */
+export function rangeText([min, max]: readonly [number, number]): string {
+  return min === max ? String(min) : `${min}-${max}`;
+}

@@ -1,4 +1,4 @@
-import { rangeProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
+import { rangeProblem, rangeText, type FaultBase, type FaultKind } from './fault-kind.ts';
 import { drawUs } from './message-rule.ts';
 
 /**
@@ -14,7 +14,7 @@ export interface LateWakes extends FaultBase {
 export const lateWakes: FaultKind<LateWakes> = {
   isAwaited: () => true,
   problem: ({ lateMs }) => rangeProblem('lateMs', lateMs),
-  describe: ({ lateMs }) => `delay task wake-ups by ${lateMs.join('-')} ms`,
+  describe: ({ lateMs }) => `delay task wake-ups by ${rangeText(lateMs)} ms`,
   start(site, { id, lateMs }) {
     const lifts = site.targets().map((name) => {
       const draws = site.streams.stream(`fault/${id}/${name}`);

@@ -1,4 +1,4 @@
-import { rangeProblem, type FaultBase, type FaultKind } from './fault-kind.ts';
+import { rangeProblem, rangeText, type FaultBase, type FaultKind } from './fault-kind.ts';
 import { drawUs } from './message-rule.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
@@ -12,7 +12,7 @@ export interface Slow extends FaultBase {
 
 export const slow: FaultKind<Slow> = {
   problem: ({ stepMs }) => rangeProblem('stepMs', stepMs),
-  describe: ({ node, stepMs }) => `slow ${describeTarget(node)}: ${stepMs.join('-')} ms per step`,
+  describe: ({ node, stepMs }) => `slow ${describeTarget(node)}: ${rangeText(stepMs)} ms per step`,
   start(site, { id, node, stepMs }) {
     const lifts = nodesOf(node).map((name) => {
       const draws = site.streams.stream(`fault/${id}/${name}`);
