@@ -20,6 +20,9 @@ const LESSONS = new Map(
 /** A table whose rows are longer than this is shown as a list, because the pane is narrow. */
 const MAX_ROW_LENGTH = 130;
 
+/** A table with more columns is shown in the same way, because each would have a word per line. */
+const MAX_COLUMNS = 3;
+
 /**
  * Replaces a handout's commands for a terminal with their counterparts in the page.
  * @param sections the page's own sections. Each replaces the section with the same heading
@@ -81,9 +84,9 @@ export function renderHandout(markdown: string, name: string, names: readonly st
       },
       table({ header, rows }: Tokens.Table) {
         const html = ({ tokens }: Tokens.TableCell): string => this.parser.parseInline(tokens);
-        const isWide = rows.some(
-          (row) => row.map(({ text }) => text).join('').length > MAX_ROW_LENGTH,
-        );
+        const isWide =
+          header.length > MAX_COLUMNS ||
+          rows.some((row) => row.map(({ text }) => text).join('').length > MAX_ROW_LENGTH);
         const heads = header.map((cell) => `<th>${html(cell)}</th>`).join('');
         const cells = (row: Tokens.TableCell[]): string =>
           row

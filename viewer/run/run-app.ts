@@ -77,7 +77,10 @@ export class RunApp extends App<Row> {
       hasCone: false,
       hasGraphs: false,
       // A failure without an excerpt opens the source pane only when an event is chosen.
-      hasSource: model.moments.length === 0 || model.moments.some(({ step }) => step !== undefined),
+      // The page of the labs, which embeds this one, already shows the code in its editor.
+      hasSource:
+        globalThis.parent === globalThis.self &&
+        (model.moments.length === 0 || model.moments.some(({ step }) => step !== undefined)),
       isDimmed: true,
       inspected: 'why',
       tab: 'Story',

@@ -4,6 +4,7 @@ import { countUnearned } from '../../../grade/coverage.ts';
 import {
   CourseProgress,
   type BlockedStep,
+  type PartProgress,
   type PassedVersions,
   type StepResult,
 } from '../../../grade/course-progress.ts';
@@ -111,7 +112,7 @@ export class LabGrader implements UnitGrader {
         .filter(([, state]) => state?.kind !== 'sampled' || this.scored === undefined),
     ].flatMap(([name, state]) => (state === undefined ? [] : [[name, state] as const]));
     return {
-      parts: Object.fromEntries(this.parts.map((name) => [name, progress.progressIn(name)])),
+      parts: Object.fromEntries(this.parts.map((name) => [name, this.progressIn(name)])),
       tests: Object.fromEntries(tests),
       passed,
       currentPart: current?.test.part,
@@ -124,6 +125,14 @@ export class LabGrader implements UnitGrader {
         ...progress.unchecked().map((text) => `Not checked: ${text}`),
       ],
     };
+  }
+
+  /** Testing stops at the first failure, but a score has run the remaining tests too. */
+  private progressIn(part: string): PartProgress {
+    const tested = this.progress.progressIn(part);
+    const outcomes = this.scored?.outcomes.filter(({ test }) => test.part === part) ?? [];
+    const passed = outcomes.filter((one) => stateOfOutcome(one)?.kind === 'passed').length;
+    return tested.state === 'failing' && this.scored !== undefined ? { ...tested, passed } : tested;
   }
 
   private version(): string {

@@ -44,6 +44,9 @@ interface RunsHost {
   notify(notice: string): void;
 }
 
+/** The label of a version that has no result yet. */
+const TESTED = 'Tested';
+
 export class TestRuns {
   readonly grader: Connection<GraderMethods>;
   private readonly ide: RunsHost;
@@ -84,7 +87,10 @@ export class TestRuns {
       return [one.id, { inputs: hashOfInputs(data, state, one), code }] as const;
     });
     const { id } = (this.round = { id: this.round.id + 1, units: Object.fromEntries(started) });
-    const version = { time: Date.now(), label: 'Tested', files };
+    const [newest] = work.history();
+    // Testing the same files again must not erase the results of the other units.
+    const isSame = JSON.stringify(newest?.files) === JSON.stringify(files);
+    const version = { time: Date.now(), label: isSame ? newest!.label : TESTED, files };
     if (!work.addVersion(version))
       this.ide.notify('The storage is full, so this version is not in the history.');
     store.set({
@@ -160,7 +166,8 @@ export class TestRuns {
    * @param ms the time at which the cluster view opens if none of that code was recorded
    */
   async showMoment(moment: Moment, ms: number): Promise<void> {
-    if (!(await this.visit(moment, [])))
+    const canWatch = shownRunOf(this.ide.state)!.report.details?.watchMs !== undefined;
+    if (!(await this.visit(moment, [])) && canWatch)
       this.ide.store.set({ cluster: { run: shownRunOf(this.ide.state)!, ms }, pane: 'result' });
   }
 
@@ -199,8 +206,12 @@ export class TestRuns {
     const labels = { error: 'has an error', unwritten: 'has work to do', failed: 'fails' };
     const test = obstacle?.kind === 'failed' ? ` ${obstacle.run.test}` : '';
     const result = obstacle ? labels[obstacle.kind] + test : isDone ? 'passes' : 'was tested';
+    const title = unit.lab === 0 ? `Step ${unit.id}` : unit.title;
+    const others = version.label
+      .split('; ')
+      .filter((one) => one !== TESTED && !one.startsWith(`${title} `));
     if (work.history()[0]?.time === version.time)
-      work.addVersion({ ...version, label: `${unit.title} ${result}` });
+      work.addVersion({ ...version, label: [...others, `${title} ${result}`].join('; ') });
   }
 
   private onReport({ id, units, status }: RoundReport): void {
