@@ -27,7 +27,7 @@ type Solutions = typeof reference;
 
 /** Returns a reference solution with edits, each of which replaces a pattern in its source. */
 function edited(name: keyof Solutions, ...edits: readonly (readonly [RegExp, string])[]): Layers {
-  let source = reference[name].toString();
+  let source = String(Reflect.get(reference, name));
   for (const [pattern, replacement] of edits) {
     expect(source).toMatch(pattern);
     source = source.replace(pattern, replacement);
