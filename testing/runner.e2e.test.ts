@@ -146,3 +146,11 @@ test('watch mode reruns a test if a file that its scenario imports changes', asy
 
   await expect.poll(() => text, { timeout: 120_000 }).toMatch(/RERUN.*store\.js[^]*1 passed/);
 });
+
+test("the README's property test runs as it is printed", () => {
+  const readme = fs.readFileSync(join(root, 'README.md'), 'utf8');
+  const [, name = '', source = ''] = /`(\S+\.test\.ts)`[^]*?```ts\n([^]*?)```/.exec(readme)!;
+  const [, filter = ''] = /`npx vitest run (.*?)`/.exec(readme)!;
+
+  expect(node(project({ [name]: source }), VITEST, 'run', filter)).toMatch(/Tests {2}1 passed/);
+});
