@@ -53,7 +53,8 @@ const MISTAKES: readonly Mistake[] = [
     'askAll',
     [
       /return await.*/,
-      'const all = []; for (const call of calls) call.then((name) => all.push(name)); await Promise.all(calls); return all;',
+      'const all = []; for (const call of calls) call.then((name) => ' +
+        'all.push(name)); await Promise.all(calls); return all;',
     ],
   ],
   [

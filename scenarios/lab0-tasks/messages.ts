@@ -29,7 +29,8 @@ function earlierReply(result: unknown, word: string): string {
   const earlier = WORDS.slice(0, WORDS.indexOf(word)).find((one) => one.toUpperCase() === result);
   return naming(
     earlier !== undefined,
-    `That is a late reply to call("${earlier}"): give each call its own id, and compare it with the reply's`,
+    `That is a late reply to call("${earlier}"): give each call its own ` +
+      `id, and compare it with the reply's`,
   );
 }
 
@@ -120,7 +121,8 @@ function retryMistake(copies: readonly Request[]): string {
     ) +
     naming(
       ids > 2,
-      `Its copies have ${ids} different ids. If each copy has a new id, a slow reply never matches: use one id per call`,
+      `Its copies have ${ids} different ids. If each copy has a new id, a slow ` +
+        'reply never matches: use one id per call',
     )
   );
 }
@@ -194,8 +196,10 @@ export const atMostOnce: Step = {
             message:
               `the order ${valueText(order)} was executed more often than it was placed` +
               (executing.has(order)
-                ? '. A copy arrived during the first execution: remember a request before you await it'
-                : '. A copy arrived after the execution: remember each result, and reply with it again'),
+                ? '. A copy arrived during the first execution: remember ' +
+                  'a request before you await it'
+                : '. A copy arrived after the execution: remember each ' +
+                  'result, and reply with it again'),
           }));
           const receipt = `receipt ${++receipts}`;
           open.set(order, receipt);
@@ -221,7 +225,8 @@ export const atMostOnce: Step = {
                 (receipt === '' ? 'was never executed' : `has the result "${receipt}"`) +
                 naming(
                   (owners.get(result) ?? id) !== id,
-                  `That result belongs to ${owners.get(result)}: two clients can use the same id, so include the client in your key`,
+                  `That result belongs to ${owners.get(result)}: two clients can use the ` +
+                    'same id, so include the client in your key',
                 ),
             }));
           }

@@ -115,7 +115,8 @@ export const crawler: Step = {
               `${url} was fetched a second time` +
               (fetched.has(url)
                 ? ', after its first fetch had ended. Remember which pages you have seen'
-                : ', while its first fetch was in progress. Mark a page as seen before you await its fetch'),
+                : ', while its first fetch was in progress. Mark a page as ' +
+                  'seen before you await its fetch'),
           }));
           started.add(url);
           fetches.start();
@@ -132,7 +133,8 @@ export const crawler: Step = {
             `crawlSite returned before it had fetched ${left.join(', ')}` +
             naming(
               fetches.current > 0,
-              'A fetch was still in progress, so something is not awaited. Note that forEach does not wait',
+              'A fetch was still in progress, so something is not awaited. ' +
+                'Note that forEach does not wait',
             ),
         }));
       });
@@ -145,7 +147,8 @@ export const crawler: Step = {
           'crawlSite took more than 300 ms' +
           naming(
             fetches.max === 1,
-            'Only one fetch was in progress at a time: start the visits of all links before you await any',
+            'Only one fetch was in progress at a time: start the visits ' +
+              'of all links before you await any',
           ),
       })),
   }),

@@ -34,7 +34,8 @@ export const boxOffice: Step = {
               `${customer} was charged, but ${charged.join(', ')} have all ${SEATS} seats` +
               naming(
                 charging.size > 0,
-                `The charge of ${[...charging].join(', ')} was still in progress. A seat must count as taken before the await`,
+                `The charge of ${[...charging].join(', ')} was still in progress. A seat ` +
+                  'must count as taken before the await',
               ) +
               naming(
                 charging.size === 0,
@@ -58,7 +59,8 @@ export const boxOffice: Step = {
               message: isRight
                 ? `sell returned true while the charge of ${customer} was still in progress. ` +
                   'Write await before charge(customer)'
-                : `sell returned ${valueText(isSold)} after ${times} ${times === 1 ? 'charge' : 'charges'} of ${customer}` +
+                : `sell returned ${valueText(isSold)} after ${times} ` +
+                  `${times === 1 ? 'charge' : 'charges'} of ${customer}` +
                   naming(isSold === undefined, 'It needs a return statement'),
             }));
             return isSold;
@@ -152,7 +154,8 @@ export const counter: Step = {
             naming(state.writing > 0, 'add returned during a write: await store.write()') ||
             naming(
               stale !== undefined,
-              `Two calls of add both read ${stale}, so one write replaced the other. Hold one shared lock from the read until the write has ended`,
+              `Two calls of add both read ${stale}, so one write replaced the other. Hold ` +
+                'one shared lock from the read until the write has ended',
             )),
       }));
     },
