@@ -55,5 +55,6 @@ function callerText(sites: readonly NodeJS.CallSite[]): string {
   const [inner] = frames;
   if (inner === undefined) return '';
   const own = frames.find(({ inPackage }) => inPackage === undefined);
-  return `, called at ${inner.text}${own === undefined || own === inner ? '' : ` from ${own.text}`}`;
+  const origin = own === undefined || own === inner ? '' : ` from ${own.text}`;
+  return `, called at ${inner.text}${origin}`;
 }
