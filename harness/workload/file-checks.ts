@@ -5,7 +5,7 @@ import type { Check } from '../judge/check.ts';
 import { linearizable } from '../judge/linearizable.ts';
 import { judgedOn } from '../judge/part-of-history.ts';
 
-/** A recorded file operation. Offsets count blocks, and every written block is a unique string. */
+/** A recorded file operation. Offsets count blocks. Only appended blocks may be repeated. */
 export interface FileInput {
   readonly op: 'create' | 'stat' | 'rename' | 'append' | 'write' | 'read';
   readonly path: string;
@@ -114,7 +114,8 @@ export const recordsAreAtTheirOffsets: Check = checkReads(
   'records are at their offsets',
   'every replica has an acknowledged record, whole, at the offset that the append returned',
   (blocks, read, accesses) => {
-    for (const append of accesses.filter((one) => one.op === 'append' && precedes(one, read))) {
+    const appends = accesses.filter((one) => one.op === 'append' && precedes(one, read));
+    for (const append of appends) {
       for (const [i, block] of append.blocks!.entries()) {
         const at = append.result.offset! + i;
         if (blocks[at] === block) continue;
@@ -124,7 +125,11 @@ export const recordsAreAtTheirOffsets: Check = checkReads(
         );
       }
     }
-    return undefined;
+    // Two equal records are both found at one offset, although one of them is lost.
+    const offsets = appends.map(({ result }) => result.offset!);
+    const shared = offsets.find((offset, i) => offsets.indexOf(offset) < i);
+    if (shared === undefined) return undefined;
+    return `found one record at offset ${shared}, where two appends were acknowledged`;
   },
 );
 
@@ -171,12 +176,19 @@ export const writesAreConsistent: Check = checkReads(
   },
 );
 
-/** Checks that no read finds a record twice. Record append in GFS does not promise this. */
+/** Checks that no append is stored twice. Record append in GFS does not promise this. */
 export const recordsAreUnique: Check = checkReads(
   'records are unique',
-  'a file contains each record at most once',
-  (blocks) => {
-    const repeated = blocks.find((block, i) => block !== '' && blocks.indexOf(block) < i);
-    return repeated === undefined ? undefined : `found "${repeated}" twice`;
+  'a file contains a record at most as often as it was appended',
+  (blocks, _, accesses) => {
+    const written = accesses.flatMap((one) => one.blocks ?? []);
+    const found = new Map<string, number>();
+    for (const block of blocks.filter((one) => one !== '')) {
+      const times = (found.get(block) ?? 0) + 1;
+      found.set(block, times);
+      if (times === 1 || times <= written.filter((one) => one === block).length) continue;
+      return `found "${block}" ${times === 2 ? 'twice' : `${times} times`}`;
+    }
+    return undefined;
   },
 );

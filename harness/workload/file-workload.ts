@@ -58,6 +58,7 @@ const intentSchema = z.strictObject({
   to: z.string().optional(),
   offset: z.int().min(0).default(0),
   size: z.int().min(1).max(1024).default(1),
+  text: z.string().min(1).optional(),
   replica: z.int().min(0).optional(),
   thinkMs: z.number().min(0).max(3_600_000),
   atMs: startField,
@@ -87,10 +88,12 @@ const hint: Hint = {
  * `/data0`, `/data1`, ..., and create and rename empty files.
  * @param ops the operations to draw from. Default: all, with mutations the most frequent
  * @param recordBlocks the maximum number of blocks in an appended record. Default: 2
+ * @param shortRecord the text of every record of one block. Default: all records are unique
  */
 export function fileWorkload(
   ops: readonly FileOp[] = USUAL_OPS,
   recordBlocks: number = 2,
+  shortRecord?: string,
 ): Workload<ClientLoad, FileClient> {
   return {
     params: {
@@ -107,9 +110,12 @@ export function fileWorkload(
       drawClients(stream, params.clients, (random, i) => {
         const load = loadOfClient(params, i, needs);
         const isReader = i === 0 && needs.hasReader === true;
-        return Array.from({ length: load.operations }, () =>
-          drawIntent(random, isReader ? 'read' : random.pick(ops), load, recordBlocks),
-        );
+        return Array.from({ length: load.operations }, () => {
+          const op = isReader ? 'read' : random.pick(ops);
+          const intent = drawIntent(random, op, load, recordBlocks);
+          const isShort = shortRecord !== undefined && op === 'append' && intent['size'] === 1;
+          return isShort ? { ...intent, text: shortRecord } : intent;
+        });
       }),
     addClient: addFileClient,
     async audit(t, connect) {
@@ -158,7 +164,7 @@ function addFileClient(
     const client = connect(env);
     const opened = new Set<string>();
     for (const [i, intent] of remainingIntents(intents)) {
-      const { op, path, to = path, offset, size, replica, thinkMs, atMs } = intent;
+      const { op, path, to = path, offset, size, text, replica, thinkMs, atMs } = intent;
       await sleepUntil(env, atMs);
       const record = (input: Partial<FileInput>, work: () => Promise<FileResult>) =>
         t.record(env, { op, path, ...input }, work, (result) =>
@@ -168,7 +174,7 @@ function addFileClient(
         opened.add(path);
         await record({ op: 'create' }, () => client.create(path));
       }
-      const blocks = Array.from({ length: size }, (_, part) => `${env.id}.${i}:${part}`);
+      const blocks = Array.from({ length: size }, (_, part) => text ?? `${env.id}.${i}:${part}`);
       if (op === 'append') await record({ blocks }, () => client.append(path, blocks));
       else if (op === 'write')
         await record({ offset, blocks }, () => client.write(path, offset, blocks));
