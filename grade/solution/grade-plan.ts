@@ -108,8 +108,9 @@ async function planGoGrade(
         `part. Found: ${modules.map(aboutOf).join('; ')}`,
     );
   }
-  const isAdditional = (stage: CourseStage | ScenarioStage): boolean =>
-    'suite' in stage ? stage.isRaced === true : !stage.tests[0]!.isOfficial;
+  // The official tests run first. The race detector is last, because it needs a build of its own.
+  const rankOf = (stage: CourseStage | ScenarioStage): number =>
+    'suite' in stage ? 2 * Number(stage.isRaced === true) : Number(!stage.tests[0]!.isOfficial);
   const unused = modules
     .filter((module) => !copies.some((copy) => copy.module === module))
     .map(({ root }) => relative('.', root));
@@ -122,7 +123,7 @@ async function planGoGrade(
     missing: job.requiresLabs === true ? missingGoTests(job, copies, stages.flatMap(testsOf)) : [],
     authorship: plans.flatMap(({ authorship = [] }) => authorship),
     code: combinedCode(plans.map(({ code }) => code)),
-    stages: stages.toSorted((a, b) => Number(isAdditional(a)) - Number(isAdditional(b))),
+    stages: stages.toSorted((a, b) => rankOf(a) - rankOf(b)),
     notes: [
       ...(modules.length > 1 ? sources : []),
       ...(unused.length > 0
