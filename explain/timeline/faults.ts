@@ -1,14 +1,18 @@
 /** Describes the faults, crashes and disk errors of a run. */
 import { groupBy } from '../../harness/group-by.ts';
 import type { TraceRecord } from '../../sim/index.ts';
-import { faultSpans } from '../trace/fault-spans.ts';
+import { faultSpans, type FaultSpan } from '../trace/fault-spans.ts';
 import { timeText, type Fact, type Past } from './fact.ts';
 
 export function faultFacts({ records }: Past): Fact[] {
   const spans = faultSpans(records);
   const starts = records.filter(({ kind }) => kind === 'fault');
+  const lossTimes = new Set(
+    records.filter(({ kind }) => kind === 'lost').map(({ timeUs }) => timeUs),
+  );
   const lasting = spans
     .filter(({ action }) => !action.kind.startsWith('crash'))
+    .filter((span) => !isWithoutEffect(span, lossTimes))
     .map(({ id, text, fromUs, untilUs, action, nodes }) => {
       const start = starts.find(({ label, timeUs }) => label === id && timeUs === fromUs)!;
       if (action.kind === 'reset') return faultAt(start, resetText(start, nodes, records) ?? text);
@@ -28,6 +32,15 @@ export function faultFacts({ records }: Past): Fact[] {
       : [faultAt(record, `${call} of ${file} fails on ${node} with ${label}`)];
   });
   return [...lasting, ...crashFacts(records), ...errors, ...calls.map(callFact)];
+}
+
+/** A script that rearranges the network passes through partitions that last no time. */
+function isWithoutEffect(
+  { action, fromUs, untilUs }: FaultSpan,
+  lossTimes: ReadonlySet<number>,
+): boolean {
+  const isOfLinks = action.kind === 'partition' || action.kind === 'cut';
+  return isOfLinks && fromUs === untilUs && !lossTimes.has(fromUs);
 }
 
 /** Returns true for the record of a Node.js program's call that a fault has hit. */

@@ -1,14 +1,20 @@
 /** Describes the lines that the nodes have printed or logged. */
+import type { TraceRecord } from '../../sim/index.ts';
 import type { Fact, Past } from './fact.ts';
 import { isFaultedCall } from './faults.ts';
 
 /** Matches the indented details of an error, and lines without words. */
 const NOISE = /^stderr: (\s|\W*$)|^\W*$/;
 
+/** Returns true for a printed or logged line, but not for a note that a tracer has added. */
+export function isOwnLine(record: TraceRecord): boolean {
+  return record.kind === 'log' && record.label !== 'note' && !isFaultedCall(record);
+}
+
 export function outputFacts({ records, mentions }: Past): Fact[] {
   return records.flatMap((record): Fact[] => {
-    const { kind, label, event, timeUs, node = '', text = '' } = record;
-    if (kind !== 'log' || isFaultedCall(record) || NOISE.test(text)) return [];
+    const { label, event, timeUs, node = '', text = '' } = record;
+    if (!isOwnLine(record) || NOISE.test(text)) return [];
     const shortened = (room: number): string => {
       const part = text.length + 9 > room ? `${text.slice(0, room - 10)}…` : text;
       // The simulator and the scenario may write to a node's log too.
