@@ -35,6 +35,11 @@ export function addReplay(root: Command): void {
     )
     .option('--topic <name,...>', `show only these topics: ${topics.join(', ')}`, collect)
     .option('--event <n|n..m>', 'show only these events, with their full payloads and code')
+    .option(
+      '--log [name]',
+      'print only what your code prints, with the faults; in Go, first turn on its usual ' +
+        'switches for logging, or this NAME or NAME=VALUE',
+    )
     .option('--explain', 'print only the explanation of the failure')
     .option('--more', 'explain the failure in more detail, with more of your functions')
     .option(

@@ -81,6 +81,11 @@ export function addTest(root: Command): void {
     .option('--stress', 'schedule goroutines at random, to find races that Go rarely exposes')
     .option('--race', "run under Go's race detector")
     .option('--no-vet', 'run the tests even if "go vet" finds a problem')
+    .option(
+      '--log [name]',
+      "show your code's own log before a failure, after turning on its usual switches such as " +
+        'Debug and VERBOSE, or this NAME or NAME=VALUE',
+    )
     .option('--debug', 'run one test with one seed in the debugger Delve')
     .option(
       '--stop-at <time>',

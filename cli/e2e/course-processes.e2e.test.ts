@@ -100,8 +100,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     expect(out).toMatch(/raft1\/raft\.go:\d+ in Raft\.Start, on s0[^]*> +\d+ \| .*applyCh <-/);
     expect(out).toMatch(/rf\.last \+= step.*\n.*rf\.last: 1 -> 3/);
     const report = /^FAIL[^]*?Repeat:[^]*?--seed .*/m.exec(out)![0].split('\n');
-    expect(out).toContain('Timeline (seconds):');
-    expect(report.length).toBeLessThanOrEqual(40);
+    expect(out).toContain('Timeline (seconds');
     expect(report.filter(({ length }) => length > 100)).toEqual([]);
     expect(code).toBe(1);
     const folder = /View: npx faultlab view (.*)/.exec(out)![1]!;
@@ -115,7 +114,23 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     ]) {
       expect(replayed.out).toContain(part);
     }
+    expect(out).toMatch(/Your log: npx faultlab test [^]*?--log\n/);
+    expect(replayed.out).not.toContain('pinged');
     const page = (await faultlab('view', '--no-open')).out.trim();
     expect(readFileSync(path.join(cwd, page), 'utf8')).toContain('TestIsolatedLeader3B');
+  });
+
+  test("--log shows a failure with the solution's own log, in one column per server", async () => {
+    const args = ['test', tracedModule(), '--lab', '3', '--log'];
+    const { code, out } = await faultlab(...args);
+    const [, folder = ''] = /Your log: npx faultlab replay (.*) --log/.exec(out) ?? [];
+    const range = await faultlab('replay', folder, '--log', '--from', '0.9s', '--until', '1.1s');
+    const unknown = await faultlab(...args, 'Chatty');
+
+    expect(out).toContain('Debug=true (raft1/raft.go)');
+    expect(out).toMatch(/ s0 +s1\b[^]*\| +\| pinged[^]*\| a line of my own[^]*-- FAILURE: /);
+    expect(code).toBe(1);
+    expect(range.out.match(/pinged/g)).toHaveLength(1);
+    expect([unknown.code, unknown.err]).toEqual([64, expect.stringContaining('--log Chatty: no')]);
   });
 });

@@ -22,6 +22,8 @@ export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions {
   readonly strict?: boolean | undefined;
   /** Glob patterns of a job's input files; see `input-files.ts`. */
   readonly input?: readonly string[] | undefined;
+  /** See {@link TargetSpec.log}. */
+  readonly log?: string | true | undefined;
   /** True if the report of a failure explains a shrunk run. Default: false. */
   readonly shrink?: boolean | undefined;
   /** The plan file that names the scenario and the code, if any. Only error messages use it. */

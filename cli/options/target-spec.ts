@@ -34,6 +34,7 @@ export function targetSpec(scenario: string, options: TargetOptions): TargetSpec
     reference,
     bug,
     isStrict: strict,
+    ...(options.log !== undefined && { log: options.log }),
     hasAutoFaults: faults === 'auto',
     scenarioName: options.scenarioName,
     overrides: {

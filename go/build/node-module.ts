@@ -5,6 +5,7 @@ import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { editionName, labNumberIn, type Edition } from './edition.ts';
 import { isStarted, SOLUTION_PACKAGES, type Lab } from './node-skeleton.ts';
 import { goFilesBelow, goFilesIn, readPackage, subfoldersOf } from './node-sources.ts';
+import type { LogSwitch } from './log-switches.ts';
 
 export type { Lab };
 
@@ -17,6 +18,8 @@ export interface LabModule {
   /** The import path of `root`, for example `6.5840` or `6.5840/src`. */
   readonly name: string;
   readonly edition: Edition;
+  /** The switches that a build turns on, so that the solution prints its log. Default: none. */
+  readonly logSwitches?: readonly LogSwitch[];
   /** The folder of the Raft package: `raft1` since 2025, `raft` before. */
   readonly raft: string;
   /** The folders of the packages in which the student has written code, relative to `root`. */

@@ -30,14 +30,15 @@ export function shortReason({ reason = '' }: TestOutcome): string {
 }
 
 /** Returns the lines that show where a test failed, and which goroutines were blocked. */
-export function explainOutcome({ stack, blocked }: TestOutcome): string[] {
+export function explainOutcome(outcome: TestOutcome): string[] {
+  const { stack, blocked } = outcome;
   const omitted = blocked.length - MAX_BLOCKED_GROUPS;
   const outer = stack.filter(({ file }) => !PLUMBING.test(file));
   return [
     ...(outer.length > 0 ? outer : stack)
       .slice(0, MAX_FRAMES)
       .map((frame) => `at ${describeFrame(frame)}`),
-    ...describeHolders(blocked),
+    ...describeHolders(outcome),
     ...(blocked.length > 0 ? ['Goroutines blocked in your code:'] : []),
     ...blocked.slice(0, MAX_BLOCKED_GROUPS).map((group) => `  ${describeGroup(group)}`),
     ...(omitted > 0
@@ -47,14 +48,16 @@ export function explainOutcome({ stack, blocked }: TestOutcome): string[] {
 }
 
 /** Returns the stacks at which the locks were taken that stuck goroutines wait for. */
-export function stuckHolders(blocked: readonly BlockedGoroutines[]): (readonly Frame[])[] {
+export function stuckHolders({ blocked, stop }: TestOutcome): (readonly Frame[])[] {
+  // If no goroutine can run, even the shortest wait lasts forever.
+  const minMs = stop === 'deadlock' ? 0 : STUCK_MS;
   return blocked.flatMap(({ holder = [], waitedMs }) =>
-    holder.length === 0 || waitedMs < STUCK_MS ? [] : [holder],
+    holder.length === 0 || waitedMs < minMs ? [] : [holder],
   );
 }
 
-function describeHolders(blocked: readonly BlockedGoroutines[]): string[] {
-  const lines = stuckHolders(blocked).map(
+function describeHolders(outcome: TestOutcome): string[] {
+  const lines = stuckHolders(outcome).map(
     (holder) => `A lock has not been released. It was taken at ${describeCalls(holder)}`,
   );
   return [...new Set(lines)].slice(0, MAX_HOLDERS);

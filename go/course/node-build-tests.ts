@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { UnsupportedGoError } from '../build/node-library-patch.ts';
+import { withSwitchesOn } from '../build/log-switches.ts';
 import { filesOf } from '../build/node-module.ts';
 import {
   buildWithOverlay,
@@ -168,7 +169,7 @@ type Sources = ReadonlyMap<string, string>;
 function sourcesOf({ module, files, testerName }: TestSuite): Sources {
   return new Map(
     [...files].map(([file, location]) => {
-      const source = readFileSync(location, 'utf8');
+      const source = withSwitchesOn(readFileSync(location, 'utf8'), file, module.logSwitches);
       const isOwn = location === path.join(module.root, file);
       const renamed = isOwn ? source : renameModule(source, testerName, module.name);
       return [file, withModuleImports(renamed, file, module)];

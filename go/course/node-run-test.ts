@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
 import { noSpaceLine, requireSpace, rethrowDiskError } from '../build/node-disk-space.ts';
+import { switchVariables } from '../build/log-switches.ts';
 import { guardGroup } from '../build/node-process-group.ts';
 import { subfoldersOf } from '../build/node-sources.ts';
 import type { TestBinaries } from './node-build-tests.ts';
@@ -164,6 +165,7 @@ function environmentOf(run: TestRun): NodeJS.ProcessEnv {
   const { test, seed, timeoutMs, isStress, pace = 'slowed', programs, variables } = run;
   return {
     ...process.env,
+    ...switchVariables(run.suite.module.logSwitches),
     ...variables,
     FAULTLAB_PROGRAMS: programs,
     FAULTLAB_PACE_RATIO: String(PACE_RATIO[pace]),

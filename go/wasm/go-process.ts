@@ -180,9 +180,10 @@ export class GoProcess implements LockWatcher {
     // file calls now, so that `main` can start.
     if (system !== undefined) this.executeFileCalls(system);
     this.program.enter(TO.seed, env.random.uint32() | 0, env.random.uint32() | 0, []);
+    // Only a traced run calls this function, and only such a run needs the program's trace.
     env.log(() => {
       this.program.enter(TO.trace, 0, 0, []);
-      return 'Go process started';
+      return NO_LINES;
     });
     this.applyEffects();
   }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { CodeRuntime } from '../../harness/define/code-runtime.ts';
+import { switchVariables } from '../build/log-switches.ts';
 import { sourcesOf, type LabModule } from '../build/node-module.ts';
 
 /** Names of variables whose values must not be copied into files that users share. */
@@ -20,7 +21,7 @@ export function passedVariables(module: LabModule): Readonly<Record<string, stri
       if (value !== undefined) variables[name] = value;
     }
   }
-  return variables;
+  return { ...variables, ...switchVariables(module.logSwitches) };
 }
 
 /**

@@ -16,6 +16,7 @@ import {
 } from './node-edition-params.ts';
 import { describeRuntime } from './node-environment.ts';
 import { aboutOf, findModule, type Lab, type LabModule } from '../build/node-module.ts';
+import { withLogging } from '../build/node-logging.ts';
 import { lab2Notes, unusableLab2Parts } from './node-lab2-parts.ts';
 import { findPersisterEdits } from './node-persister-edits.ts';
 import { loadProgram, reusingLastProgram, type LoadedProgram } from './node-program.ts';
@@ -199,14 +200,16 @@ type Loaded = Pick<
  * @param watch creates the checker of Raft's invariants, for {@link inferRaftFields}
  * @param wanted the names of the factories that the scenario uses. If undefined, nothing is
  * compiled, and the result only lists the factories that the solution provides.
+ * @param log see {@link TargetSpec.log}
  * @throws UserCodeError if there is no solution at `path`, or it does not compile
  */
 export async function loadGo(
   path: string,
   watch: WatchInvariants,
   wanted?: readonly string[],
+  log?: string | true,
 ): Promise<UserCode> {
-  const module = findModule(path);
+  const module = log === undefined ? findModule(path) : withLogging(findModule(path), log);
   const renamed = wanted && whyRenamed(module);
   if (renamed !== undefined) throw new UserCodeError(`${path} is not supported: ${renamed}`);
   const config = readConfig(module);

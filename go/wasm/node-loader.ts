@@ -25,8 +25,8 @@ export function createGoLoader(watch: WatchInvariants): CodeLoader {
   return {
     takes: isGoCode,
     // Imported on demand, because most runs have no Go code and the import is slow.
-    load: async (path, wanted) =>
-      await (await import('./node-load.ts')).loadGo(path, watch, wanted),
+    load: async (path, wanted, log) =>
+      await (await import('./node-load.ts')).loadGo(path, watch, wanted, log),
   };
 }
 

@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { packageFile } from '../../harness/files/node-package-file.ts';
 import { declaredNames, removeDeclarations } from '../build/declarations.ts';
+import { withSwitchesOn } from '../build/log-switches.ts';
 import { replaceImports, type GoImport } from '../build/imports.ts';
 import { instrument } from './instrument.ts';
 import { filesOf, sourcesOf, type LabModule } from '../build/node-module.ts';
@@ -66,7 +67,11 @@ export function createOverlay(module: LabModule): Overlay {
     if (isTesterFile(file)) overlay.set(absolute, undefined);
     else if (!/^(main|vendor)\//.test(file)) {
       const source = readFileSync(absolute, 'utf8');
-      const rewritten = rewriteSource(module, file, source);
+      const rewritten = rewriteSource(
+        module,
+        file,
+        withSwitchesOn(source, file, module.logSwitches),
+      );
       if (rewritten !== source) overlay.set(absolute, rewritten);
     }
   }

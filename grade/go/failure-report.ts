@@ -2,14 +2,27 @@
 import { closeSync, cpSync, openSync, readdirSync, readSync, rmSync, statSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { explainOutcome, shortReason } from '../../go/course/explain.ts';
-import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../go/course/node-run-test.ts';
+import { describeLogging, findLogSwitches, withLogging } from '../../go/build/node-logging.ts';
+import {
+  DEFAULT_TIMEOUT_MS,
+  OUTPUT_FILE,
+  type RunSettings,
+} from '../../go/course/node-run-test.ts';
 import type { SeedOutcome } from '../../go/course/node-test-runner.ts';
 import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
 import { describeRace, raceKey } from '../../go/course/races.ts';
 import { isStudentFrame } from '../../go/course/stacks.ts';
-import { isTraceable, RunTracer, type TracedRun } from '../../go/course/trace/node-trace-run.ts';
+import {
+  ChangedRun,
+  isTraceable,
+  RunTracer,
+  type TracedRun,
+} from '../../go/course/trace/node-trace-run.ts';
 import { describeViolation, mostSerious } from '../../go/course/trace/wrong-step.ts';
+import type { RunResult } from '../../harness/judge/result.ts';
+import { ownLogLines } from '../../report/text/own-log.ts';
 import { signatureOf } from '../../harness/judge/verdict.ts';
 import { quoted } from '../../report/shell-word.ts';
 import { orFileError } from '../../report/store/node-file-errors.ts';
@@ -36,12 +49,23 @@ export interface TestInvocation {
   readonly isRaced?: boolean | undefined;
   /** False if `go vet` was turned off. */
   readonly isVetted?: boolean | undefined;
+  /** The value of `--log`, with which a failure is traced. Default: the logging stays as it is. */
+  readonly log?: string | true | undefined;
 }
 
 /** How many bytes are saved from each end of an output that is longer than twice this size. */
 const SAVED_END_BYTES = 2 ** 25;
 
 const DETAIL_WIDTH = 94;
+
+/** A report shows this many of the lines that the solution has printed. */
+const LOG_LINES = 30;
+
+const NO_LOG = 'This run has no trace, so --log cannot show it. The output has what it printed.';
+
+const CHANGED_BY_LOG =
+  'The run was different with it, so any lines below are from the end of another run, which ' +
+  'may not fail.';
 
 /** Returns true if a run failed or was inconclusive. */
 export function isUnsuccessful({ status }: SeedOutcome): boolean {
@@ -118,6 +142,8 @@ export class FailureRecorder {
   private readonly invocation: TestInvocation;
   private readonly root: string | undefined;
   private readonly output: string | undefined;
+  /** The suite in which failures are traced. */
+  private readonly traced: TestSuite;
   private readonly tracer: RunTracer;
   private readonly details = new Map<CourseTest, string[]>();
   /** The test that has first failed in each way. */
@@ -135,7 +161,9 @@ export class FailureRecorder {
     this.invocation = invocation;
     this.root = root;
     this.output = output;
-    this.tracer = new RunTracer(suite, watchRaft, diagnoseRaftStall);
+    const { log } = invocation;
+    this.traced = log === undefined ? suite : { ...suite, module: withLogging(suite.module, log) };
+    this.tracer = new RunTracer(this.traced, watchRaft, diagnoseRaftStall);
   }
 
   /** Returns true for a test's first failure. A seed that really fails replaces a paced one. */
@@ -143,12 +171,16 @@ export class FailureRecorder {
     return !this.details.has(test) || (this.onlyPaced.has(test) && isUnsuccessful(run));
   }
 
-  /** @param source the run's temporary folder */
+  /**
+   * @param source the run's temporary folder
+   * @param onKnown receives the first of the details at once, because the others need a build
+   */
   async record(
     test: CourseTest,
     run: SeedOutcome,
     source: string,
     signal: AbortSignal,
+    onKnown?: (lines: readonly string[]) => void,
   ): Promise<void> {
     const outcome = failedRun(run);
     if (outcome === undefined) return;
@@ -180,10 +212,13 @@ export class FailureRecorder {
     this.explained.set(kind, test);
     // Even without a trace, `view` must not open an older failure instead.
     if (isSaved) pointTo(folder, this.output);
+    const known = explainOutcome(outcome).flatMap(wrapStack);
+    onKnown?.(known);
+    const noLog = this.invocation.log === undefined ? [] : wrapDetail(NO_LOG);
     const traced = isTraceable(test, outcome)
       ? await this.trace(test, outcome, folder, signal)
-      : explainOutcome(outcome);
-    this.details.set(test, [...traced, ...others, output]);
+      : noLog;
+    this.details.set(test, [...known, ...traced, ...others, output]);
   }
 
   /** Returns the lines that follow the reason of a test's first failure. */
@@ -210,19 +245,22 @@ export class FailureRecorder {
     try {
       traced = await this.tracer.trace(settings, outcome, signal);
     } catch (error) {
+      if (error instanceof ChangedRun && (this.traced.module.logSwitches ?? []).length > 0)
+        return await this.logOfChangedRun(settings, signal);
       // The verdict stands, even if Faultlab fails to explain it.
       const prefix = isUsage(error) ? '' : 'internal error: ';
       const note = `No trace: ${prefix}${describeThrown(error).message}`;
-      return [...explainOutcome(outcome), ...(await lastRpcs()), ...wrapDetail(note)];
+      return [...(await lastRpcs()), ...wrapDetail(note)];
     }
-    if (traced === undefined) return explainOutcome(outcome);
+    if (traced === undefined) return [];
     const repro = repeatCommand({ ...this.invocation, isRaced: false }, test, seed);
     const reason = shortReason(outcome);
     const { isSaved, ...run } = saveTrace(folder, { test, outcome, traced, reason, repro });
     const rpcs = traced.isTruncated ? await lastRpcs() : [];
-    const head = [...explainOutcome(outcome), ...rpcs].flatMap(wrapStack);
+    const head = rpcs.flatMap(wrapStack);
     const tail = [
       ...invariantNotes(traced).flatMap(wrapDetail),
+      ...this.logLines(traced, run.result, isSaved ? folder : undefined),
       ...(isSaved ? [`View: npx faultlab view ${quoted(folder)}`] : []),
     ];
     const files = traced.recording.files.map((file) => ({
@@ -232,6 +270,35 @@ export class FailureRecorder {
     const recording = { ...traced.recording, files };
     const options = { width: DETAIL_WIDTH + 3, folder: isSaved ? folder : undefined };
     return [...head, ...plainLines(explainedLines({ ...run, recording }, options)), ...tail];
+  }
+
+  /** Returns the end of the solution's own log with `--log`, or else the command that shows it. */
+  private logLines({ trace }: TracedRun, result: RunResult, folder: string | undefined): string[] {
+    if (this.invocation.log === undefined)
+      return findLogSwitches(this.suite.module).length > 0
+        ? [`Your log: ${result.repro} --log`]
+        : [];
+    const lines = ownLogLines(trace, result, { width: DETAIL_WIDTH, last: LOG_LINES });
+    const all =
+      folder === undefined ? [] : [`Your log: npx faultlab replay ${quoted(folder)} --log`];
+    return [
+      ...wrapDetail(describeLogging(this.traced.module)),
+      ...(lines.length === 0
+        ? ['Your code printed nothing before the failure.']
+        : [...lines, ...all]),
+    ].map((line) => stripVTControlCharacters(line));
+  }
+
+  /** Shows the end of the log of a run that the logging itself has changed. */
+  private async logOfChangedRun(settings: RunSettings, signal: AbortSignal): Promise<string[]> {
+    const traced = await this.tracer.trace(settings, undefined, signal).catch(() => {});
+    const result = { verdict: 'pass' } as RunResult;
+    const lines =
+      traced && ownLogLines(traced.trace, result, { width: DETAIL_WIDTH, last: LOG_LINES });
+    return [
+      ...wrapDetail(`${describeLogging(this.traced.module)} ${CHANGED_BY_LOG}`),
+      ...(lines ?? []).map((line) => stripVTControlCharacters(line)),
+    ];
   }
 
   /** Names a file outside the working directory as the stacks do, relative to the labs. */
@@ -252,11 +319,12 @@ function wrapStack(line: string): string[] {
   return wrap(line.trimStart(), /^ */.exec(line)![0], DETAIL_WIDTH);
 }
 
-/** Breaks a long `Repeat:` or `View:` line with backslashes, so that it can still be pasted. */
+/** Breaks a long command with backslashes, so that it can still be pasted. */
 export function wrapCommand(line: string): string[] {
-  if (line.length <= DETAIL_WIDTH || !/^(Repeat|View): /.test(line)) return [line];
+  const [label] = /^(Repeat|View|Your log|All lines):(?= )/.exec(line) ?? [];
+  if (line.length <= DETAIL_WIDTH || label === undefined) return [line];
   // An option stays with its value, and a quoted word stays whole.
-  const [label, ...words] = line.match(/(--\S+ (?!-))?('[^']*'|\\.|\S)+/g)!;
+  const words = line.slice(label.length).match(/(--\S+ (?!-))?('[^']*'|\\.|\S)+/g)!;
   const lines = [label];
   for (const word of words) {
     const last = lines.pop()!;
@@ -268,12 +336,11 @@ export function wrapCommand(line: string): string[] {
 
 /** Says what the check of Raft's invariants has found, apart from the failure's explanation. */
 function invariantNotes(traced: TracedRun): readonly string[] {
-  const { violations, facts, isChecked, briefRemarks, module } = traced;
+  const { violations, facts, briefRemarks, module } = traced;
   if (facts.broken !== undefined)
     return ['Debug: repeat the test with --debug --stop-at wrong-step', ...briefRemarks];
   const other = mostSerious(violations);
-  if (other === undefined)
-    return isChecked ? ["No violation of Raft's invariants was found."] : briefRemarks;
+  if (other === undefined) return briefRemarks;
   const fact = `Broken rule on ${other.node}, "${other.rule}": ${describeViolation(other, module)}`;
   return [fact, ...briefRemarks];
 }

@@ -112,7 +112,9 @@ export class GoLanguage implements Language {
     return [
       ...head,
       ...story,
-      ...(folder === undefined ? [] : [`Trace: npx faultlab replay ${quoted(folder)}`]),
+      ...(folder === undefined
+        ? []
+        : [`Trace: npx faultlab replay ${quoted(folder)}  # --log shows your own log`]),
     ];
   }
 }

@@ -44,6 +44,11 @@ export interface TargetSpec {
   readonly bug?: string | undefined;
   /** Enables the extra checks of {@link WorldOptions.isStrict}. Default: false. */
   readonly isStrict?: boolean | undefined;
+  /**
+   * Turns on the logging of a solution in Go: true for the usual switches, or else `NAME` or
+   * `NAME=VALUE`. Default: the code runs as it is.
+   */
+  readonly log?: string | true | undefined;
 }
 
 /**

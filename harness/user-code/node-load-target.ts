@@ -23,7 +23,7 @@ import { isFolder } from './node-source-folder.ts';
 /** Names what to load. A caller that already has the scenario or the bug passes it as a value. */
 export interface LoadSpec extends Pick<
   TargetSpec,
-  'scenarioName' | 'packs' | 'impl' | 'reference' | 'isStrict'
+  'scenarioName' | 'packs' | 'impl' | 'reference' | 'isStrict' | 'log'
 > {
   readonly scenario: string | Scenario;
   readonly bug?: string | KnownBug | undefined;
@@ -57,7 +57,7 @@ export async function loadTarget(
   const underTest =
     impl === undefined
       ? bug?.edit && (await loadUserCode(packageFile(bug.edit.file), modules, bug.edit))
-      : await loadImplementation(impl, modules, loaders, layers, isStrict);
+      : await loadImplementation(impl, modules, loaders, layers, spec);
   const bound = bindTarget(registry, scenario, underTest, spec.reference);
   return {
     ...bound,
@@ -92,10 +92,10 @@ export async function loadImplementation(
   modules: UserModules,
   loaders: readonly CodeLoader[] = [],
   wanted?: readonly string[],
-  isStrict?: boolean,
+  { isStrict, log }: Pick<TargetSpec, 'isStrict' | 'log'> = {},
 ): Promise<UserCode> {
   const loader = loaders.find((candidate) => candidate.takes(path));
-  if (loader !== undefined) return await loader.load(path, wanted);
+  if (loader !== undefined) return await loader.load(path, wanted, log);
   return await (isFolder(userFile(path))
     ? loadUserFolder(path, modules, wanted ?? [], isStrict)
     : loadUserCode(path, modules, undefined, isStrict));

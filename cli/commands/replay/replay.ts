@@ -12,7 +12,9 @@ import {
 } from '../../../report/text/run.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
-import type { JobReport } from '../../../harness/run/job.ts';
+import { ownLogLines } from '../../../report/text/own-log.ts';
+import type { TargetOptions } from '../../options/target-options.ts';
+import type { Job, JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
 import { explainedLines, explanationOf } from '../../../report/text/node-explained-failure.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
@@ -61,7 +63,8 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (options.metrics === true) throw new UsageError("the course's tests have no --metrics");
     if (options.package !== undefined) throw new UsageError('--package is only for JavaScript');
     const { report } = test;
-    if (printsOnlyExplanation(options))
+    if (options.log !== undefined) printOwnLog(report, view, NO_SAVED_LOG);
+    else if (printsOnlyExplanation(options))
       explainedLines(report, { maxLines: maxLinesOf(options) }).forEach((line) => print(line));
     else {
       await printReplay(report, view, options, () => {
@@ -90,7 +93,10 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (report === undefined) return ExitCode.interrupted;
     const { result } = report;
     if (!isTraced) print(`${runs.info.name} is a single measurement, so it runs without a trace`);
-    await printRun(runs, report, view, options);
+    if (options.log === undefined) await printRun(runs, report, view, options);
+    else printOwnLog(report, view, runs.info.runtime === undefined ? NO_LOG : NO_GO_LOG);
+    const isLogged = options.log !== undefined && runs.info.runtime !== undefined;
+    if (isLogged) return await compareWithoutLog(report, scenario, choices, job);
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
     if (drift === undefined) return exitCodeOf(result);
     process.stderr.write(`${pc.yellow(drift.text)}\n`);
@@ -98,6 +104,33 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   } finally {
     await runs.close();
   }
+}
+
+const NO_LOG = 'Your code printed nothing in this part of the run.';
+const NO_SAVED_LOG = `${NO_LOG} To turn its logging on, repeat the test with --log.`;
+const NO_GO_LOG = `${NO_LOG} To name your own switch, use --log NAME or --log NAME=VALUE.`;
+
+function printOwnLog({ trace, result }: JobReport, view: View, otherwise: string): void {
+  const lines = ownLogLines(Trace.from(trace), result, { ...view, width: pageWidth() });
+  for (const line of lines.length > 0 ? lines : [otherwise]) print(line);
+}
+
+/** Says so if turning on the logging of a solution in Go has changed its run. */
+async function compareWithoutLog(
+  { result }: JobReport,
+  scenario: string,
+  choices: TargetOptions,
+  job: Job,
+): Promise<number> {
+  const silent = { ...job, isTraced: false, tracesConsole: true };
+  const plain = await Runs.runOnce(scenario, { ...choices, log: undefined }, silent);
+  if (plain.result.digest !== result.digest) {
+    const warning =
+      `Turning on your logging has changed the run. Its verdict is ${result.verdict}, and ` +
+      `${plain.result.verdict} without the log.`;
+    process.stderr.write(`${pc.yellow(warning)}\n`);
+  }
+  return exitCodeOf(result);
 }
 
 /** Prints the trace, and then the user's code: that of the chosen events, or of the failure. */

@@ -53,6 +53,7 @@ export interface TestOptions
   /** False for `--no-vet`. */
   readonly vet?: boolean;
   readonly debug?: boolean;
+  readonly log?: string | true;
   readonly timeout?: string;
   readonly stress?: boolean;
   readonly verbose?: boolean;
@@ -96,7 +97,7 @@ export async function testCommand(path: string, options: TestOptions): Promise<n
   parseBail(options.bail);
   const timeoutMs = parseTimeout(options.timeout) ?? DEFAULT_TIMEOUT_MS;
   const { tests, stress: isStress, race: isRaced, vet: isVetted } = options;
-  const invocation = { path, tests, timeoutMs, isStress, isRaced, isVetted };
+  const invocation = { path, tests, timeoutMs, isStress, isRaced, isVetted, log: options.log };
   const selections = selectTests(path, options);
   if (options.debug === true) return await debugSelected(selections, options, timeoutMs);
   const debugOnly = (['stopAt', 'server', 'listen'] as const).some((name) => name in options);
@@ -217,15 +218,19 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
       if (verbose)
         (json ? process.stderr : process.stdout).write(readFileSync(join(folder, OUTPUT_FILE)));
       if (failedRun(outcome) === undefined) return;
-      const printed = failures.isFirst(test, outcome) ? 0 : failures.detailsOf(test).length;
+      const isFirst = failures.isFirst(test, outcome);
+      let printed = isFirst ? 0 : failures.detailsOf(test).length;
       // Print the verdict at once, because the explanation takes seconds.
-      if (printed === 0 && isText) print(describeFailure(test, outcome));
+      if (isFirst && isText) print(describeFailure(test, outcome));
       // With --bail, end the other runs first, so that they do not delay the explanation.
       if (outcome.status === 'failed') pass.onFailure();
       status.show(`explaining the failure of ${test.name}`);
-      await failures.record(test, outcome, folder, pass.interrupted);
-      const repeat =
-        printed === 0 ? [`Repeat: ${repeatCommand(invocation, test, outcome.seed)}`] : [];
+      await failures.record(test, outcome, folder, pass.interrupted, (known) => {
+        status.clear();
+        if (isText) for (const line of known) print(indented(line));
+        printed = known.length;
+      });
+      const repeat = isFirst ? [`Repeat: ${repeatCommand(invocation, test, outcome.seed)}`] : [];
       status.clear();
       if (isText)
         for (const line of [...failures.detailsOf(test).slice(printed), ...repeat].flatMap(

@@ -17,6 +17,7 @@ import { NetworkFaults } from './partitions.ts';
 import { describeChange, type BrokenRule } from './blame.ts';
 import type { ClerkCall } from './clerk-calls.ts';
 import type { ClerkOperation } from './history.ts';
+import { LastSaves } from './last-saves.ts';
 import { RaftChecks } from './raft-checks.ts';
 import { indexOffsetIn } from './raft-requests.ts';
 import { nodeName, studentFrames, type RawRecord, type RawSite } from './raw-trace.ts';
@@ -51,9 +52,8 @@ export interface ConvertedTrace extends Pick<TraceContext, 'module'> {
   readonly revealed: readonly Revealed[];
   /** The violations of Raft's rules, in order. */
   readonly violations: readonly BrokenRule[];
-  /** True if Raft's logs were checked until the end of the trace. */
-  readonly hasCheckedLogs: boolean;
   readonly applies: readonly Applied[];
+  readonly saves: LastSaves;
   /** The operations that the tester has recorded for its check of linearizability. */
   readonly operations: readonly ClerkOperation[];
   readonly rpcs: readonly Rpc[];
@@ -79,7 +79,7 @@ export async function convertTrace(
     await new Promise((resume) => setTimeout(resume));
   }
   const { trace, revealed } = converter.builder;
-  const { checks, operations, calls, applies, log, limitNs } = converter;
+  const { checks, operations, calls, applies, saves, log, limitNs } = converter;
   const rpcs = converter.rpcs.all;
   for (const rpc of rpcs) calls.get(rpc.invocation)?.rpcs.push(rpc);
   const problems =
@@ -90,9 +90,9 @@ export async function convertTrace(
   const { events, droppedUntil: thinnedUntil = 0 } = log.finish();
   const gapEnd = converter.paused.size > 0 ? converter.builder.event : converter.gapEnd;
   const droppedUntil = Math.max(thinnedUntil, gapEnd) || undefined;
-  const { violations, hasCheckedLogs } = checks;
+  const { violations } = checks;
   return {
-    ...{ trace, revealed, violations, hasCheckedLogs, applies, operations, rpcs },
+    ...{ trace, revealed, violations, applies, saves, operations, rpcs },
     module: context.module,
     calls: [...calls.values()],
     recording: { files, sites, events, droppedUntil, problems },
@@ -115,6 +115,7 @@ class Converter {
   readonly checks: RaftChecks;
   readonly operations: ClerkOperation[] = [];
   readonly applies: Applied[] = [];
+  readonly saves = new LastSaves();
   readonly rpcs: RpcConverter;
   readonly calls = new Map<number, ClerkCall>();
   readonly log = new StepLog();
@@ -228,15 +229,16 @@ class Converter {
     } else if (record.kind === 'print') {
       const lines = record.text.split('\n').filter((line) => !/^(=== RUN|\s*$)/.test(line));
       if (lines.length > 0) resume('print');
-      for (const line of lines) this.print(line);
+      for (const text of lines) builder.note({ kind: 'log', label: 'output', text });
     } else if (record.kind === 'save' && actor.isServer) {
       resume('persist');
+      this.saves.add(actor.node, record);
       builder.note({ kind: 'save', label: 'save', payload: 'raft' });
       checks.saved(actor, record, studentFrames(record.site.stack, this.context.module).length > 0);
     } else if (record.kind === 'apply') {
       resume('apply');
       this.applies.push(appliedBy(actor, builder.event, record));
-      this.print(describeApply(this.applies.at(-1)!));
+      this.remark(describeApply(this.applies.at(-1)!));
       checks.applied(actor, record);
     } else if (['call', 'handle', 'reply', 'return'].includes(record.kind)) {
       const rpc = rpcs.convert(record as Parameters<RpcConverter['convert']>[0]);
@@ -258,7 +260,7 @@ class Converter {
     }
     for (const change of changes) {
       const [frame] = studentFrames(change.site?.stack ?? [], context.module);
-      if (frame !== undefined) this.print(`${describeFrame(frame)} ${describeChange(change)}`);
+      if (frame !== undefined) this.remark(`${describeFrame(frame)} ${describeChange(change)}`);
     }
   }
 
@@ -278,8 +280,8 @@ class Converter {
     this.builder.note({ kind: 'crash', label: 'crash' });
   }
 
-  private print(text: string): void {
-    this.builder.note({ kind: 'log', label: 'log', text });
+  private remark(text: string): void {
+    this.builder.note({ kind: 'log', label: 'note', text });
   }
 }
 

@@ -24,6 +24,9 @@ const NO_PROGRESS = new RegExp(
 /** Matches the tester's complaints about sizes or speed. */
 const TOO_COSTLY = /too (slow|large|much|many|high)|not trimmed|snapshots? should/i;
 
+/** Matches the tester's complaints about the size of Raft's saved state. */
+const LARGE_LOG = /not trimmed|log size too large/i;
+
 /** Matches the tester's complaint that a group has not deleted a shard. */
 const UNDELETED = /too much space/;
 
@@ -36,7 +39,7 @@ export function failureFacts(traced: ConvertedTrace, context: FailureContext): F
   const facts = rejectionFacts(traced, context);
   const isStall = facts.class === 'liveness' && !context.isTruncated;
   // The state behind a lock that stays held is not recorded, so a diagnosis would use old values.
-  const isLocked = stuckHolders(context.outcome.blocked).length > 0;
+  const isLocked = stuckHolders(context.outcome).length > 0;
   const diagnosis = isStall && !isLocked ? context.diagnoseStall?.(traced.trace) : undefined;
   // A rule that Raft has broken may have nothing to do with the failure of a service above it.
   if (!context.isRaftTest) return { ...facts, diagnosis };
@@ -76,7 +79,8 @@ function rejectionFacts(
   }
   if (TOO_COSTLY.test(reason)) {
     const isMove = (rpc: Rpc): boolean => UNDELETED.test(reason) && movedShard(rpc) !== undefined;
-    return { ...about(undefined, traced.rpcs.findLast(isMove)), class: 'performance' };
+    const findings = LARGE_LOG.test(reason) ? traced.saves.describeLargest() : [];
+    return { ...about(undefined, traced.rpcs.findLast(isMove)), findings, class: 'performance' };
   }
   const history = WRONG_HISTORY.test(reason) ? explainHistory(operations) : undefined;
   if (history !== undefined) {

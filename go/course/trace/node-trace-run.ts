@@ -37,8 +37,6 @@ import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 
 /** The trace of a run. */
 export interface TracedRun extends ConvertedTrace {
-  /** True if Raft's invariants were checked on the whole run. */
-  readonly isChecked: boolean;
   /** True if the trace ends before the run does. */
   readonly isTruncated: boolean;
   readonly facts: FailureFacts;
@@ -62,6 +60,9 @@ const MAX_TRACING_S = 120;
 const TRACED_STALL_MS = 10_000;
 
 class TracingTimeout extends UserCodeError {}
+
+/** Thrown if a traced run has another digest than the run that it repeats. */
+export class ChangedRun extends UserCodeError {}
 
 interface TracingSettings extends RunSettings {
   readonly variant: Variant;
@@ -108,7 +109,6 @@ export class RunTracer {
     return (
       traced && {
         ...traced,
-        isChecked: false,
         remarks: [...traced.remarks, remark],
         briefRemarks: [...traced.briefRemarks, remark],
       }
@@ -220,7 +220,7 @@ export class RunTracer {
     const context = { outcome, diagnoseStall, isRaftTest, shardCount, isTruncated };
     const facts = failureFacts(converted, context);
     const rejected = describeRejected(records, outcome.reason ?? '', suite.module.name);
-    const isLocked = hasRaft && stuckHolders(outcome.blocked).length > 0;
+    const isLocked = hasRaft && stuckHolders(outcome).length > 0;
     const truncation = isTruncated && !interrupted.aborted ? [describeTruncation(converted)] : [];
     return {
       ...converted,
@@ -237,7 +237,6 @@ export class RunTracer {
       ),
       facts,
       isTruncated,
-      isChecked: converted.hasCheckedLogs && !isTruncated,
       remarks: [...(note === undefined ? [] : [note]), ...truncation],
       briefRemarks: [...(note === undefined ? [] : [UNCHECKED]), ...truncation],
     };
@@ -275,7 +274,7 @@ export class RunTracer {
     }
     if (outcome === undefined) return undefined;
     if (untraced !== undefined && outcome.digest !== untraced.digest) {
-      throw new UserCodeError("the run was different when it was repeated with Faultlab's hooks");
+      throw new ChangedRun("the run was different when it was repeated with Faultlab's hooks");
     }
     const output = path.join(folder, OUTPUT_FILE);
     if (statSync(output).size > MAX_OUTPUT_BYTES) throw new UserCodeError('the run is too long');

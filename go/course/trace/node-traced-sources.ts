@@ -67,8 +67,8 @@ const NETWORK_EDITS: Readonly<Record<string, Edit>> = {
 /** The edits of the tester's other files. They apply wherever they match. */
 const TESTER_EDITS: readonly Edit[] = [
   [
-    /\*Persister\) Save(?:RaftState|StateAndSnapshot)?\([^,)]*(?:, (\w+) \[\]byte)?\) +\{/g,
-    '$& faultlabTracer.Saved($1);',
+    /\*Persister\) Save(?:RaftState|StateAndSnapshot)?\((\w+)[^,)]*(?:, (\w+) \[\]byte)?\) +\{/g,
+    '$& faultlabTracer.Saved($1, $2);',
   ],
   [/\bfor m := range applyCh \{/g, '$& faultlabTracer.Applied(applyCh, m);'],
 ];

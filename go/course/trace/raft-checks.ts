@@ -102,11 +102,6 @@ export class RaftChecks {
     this.snapshotOf(node).saved(snapshot ?? undefined, isOwn ? { node, owner, site } : undefined);
   }
 
-  /** True if the checks on the logs have stayed on in all groups. */
-  get hasCheckedLogs(): boolean {
-    return this.watches.size > 0 && [...this.watches.values()].every((one) => one.checksLog);
-  }
-
   /** Reports that a server has sent a request, received one, or replied to one. */
   onRpc(actor: Actor, rpc: Rpc): void {
     const server = this.servers.get(actor.node);

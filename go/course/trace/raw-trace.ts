@@ -63,7 +63,7 @@ type Body =
   | { kind: 'peer'; end: string }
   | { kind: 'end'; name: string; value: ServerName }
   | { kind: 'link' | 'mode'; name: string; value: boolean }
-  | { kind: 'save'; site: RawSite; snapshot: RawSnapshot | null }
+  | { kind: 'save'; site: RawSite; bytes: number; snapshot: RawSnapshot | null }
   | { kind: 'apply'; value: Readonly<Record<string, unknown>>; site: RawSite | null }
   | { kind: 'fields'; held: string[]; changes: FieldChange[]; site: RawSite }
   | ({ kind: 'operation'; client: number; callNs: number; returnNs: number } & RawKvOperation)

@@ -189,7 +189,7 @@ func Network(kind string, name, value interface{}) {
 }
 
 // Saved is called when Raft saves its state, with the snapshot if the call has one.
-func Saved(snapshots ...[]byte) {
+func Saved(state []byte, snapshots ...[]byte) {
 	if !isTraced {
 		return
 	}
@@ -199,7 +199,7 @@ func Saved(snapshots ...[]byte) {
 	for _, bytes := range snapshots {
 		snapshot = fmt.Sprintf(`{"size":%d,"checksum":%d}`, len(bytes), crc32.ChecksumIEEE(bytes))
 	}
-	emit("save", "site", here.encode(), "snapshot", encodedJSON(snapshot))
+	emit("save", "site", here.encode(), "bytes", len(state), "snapshot", encodedJSON(snapshot))
 }
 
 // Applied is called when the tester has received a message from an applyCh.
