@@ -3,7 +3,7 @@ import type { TraceRecord } from '../../sim/index.ts';
 import { Gutter } from './gutter.ts';
 import type { Messages } from '../../explain/trace/messages.ts';
 import { clean, cut, fold, padded } from './fold.ts';
-import { rule, type TraceForm } from './trace-form.ts';
+import { linesFor, rule, type TraceForm } from './trace-form.ts';
 import { paintOf, wordsOf } from '../../explain/trace/words.ts';
 import { NodeStatuses } from '../trace/statuses.ts';
 
@@ -73,7 +73,7 @@ export class ColumnForm implements TraceForm {
       return rule(words, width).map((line) => this.left(record) + line);
     }
     const paint = paintOf(record, messages);
-    return fold(words, columnWidth - FRAME, MAX_LINES).map(
+    return fold(words, columnWidth - FRAME, linesFor(record, MAX_LINES)).map(
       (line) => this.left(record) + this.row(record.node, line, paint),
     );
   }

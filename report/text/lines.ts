@@ -3,7 +3,7 @@ import type { TraceRecord } from '../../sim/index.ts';
 import { Gutter } from './gutter.ts';
 import type { Messages } from '../../explain/trace/messages.ts';
 import { clean, cut, fold, padded, widthOf } from './fold.ts';
-import { rule, type TraceForm } from './trace-form.ts';
+import { linesFor, rule, type TraceForm } from './trace-form.ts';
 import { paintOf, wordsOf } from '../../explain/trace/words.ts';
 
 /** Maximum width of the column of node names. */
@@ -41,7 +41,7 @@ export class LineForm implements TraceForm {
       return rule(words, width - gutter.width).map((line, i) => this.left(record, i) + line);
     }
     const paint = paintOf(record, messages);
-    const lines = fold(words, width - gutter.width - nameWidth - 2, MAX_LINES);
+    const lines = fold(words, width - gutter.width - nameWidth - 2, linesFor(record, MAX_LINES));
     return lines.map((line, i) => {
       const name = i === 0 ? cut(formatNode(record), nameWidth) : '';
       return `${this.left(record, i)}${padded(name, nameWidth)}  ${paint(line)}`;

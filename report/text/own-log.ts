@@ -23,7 +23,8 @@ export function ownLogLines(trace: Trace, result: RunResult, options: OwnLogOpti
   const { filter = {}, last, width, isLines } = options;
   const failedAt = result.verdict === 'pass' ? undefined : (result.event ?? result.events);
   const lastEvent = last === undefined ? Infinity : (failedAt ?? Infinity);
-  const records = trace.records.filter((one) => one.event <= lastEvent && matches(one, filter));
+  const recorded = trace.records;
+  const records = recorded.filter((one) => one.event <= lastEvent && matches(one, filter));
   const own = records.filter(isOwnLine).slice(-(last ?? Infinity));
   if (own.length === 0) return [];
   const firstEvent = last === undefined ? 0 : own[0]!.event;
@@ -34,8 +35,8 @@ export function ownLogLines(trace: Trace, result: RunResult, options: OwnLogOpti
     ...faults,
     ...(failure && matches(failure, filter) ? [failure] : []),
   ]);
-  const end = trace.records.findLastIndex(({ event }) => event <= (failedAt ?? -1)) + 1;
-  const all = failure === undefined ? trace.records : trace.records.toSpliced(end, 0, failure);
+  const end = recorded.findLastIndex(({ event }) => event <= (failedAt ?? -1)) + 1;
+  const all = failure === undefined ? recorded : recorded.toSpliced(end, 0, failure);
   return [...tracePage(all, (record) => shown.has(record), { width, isLines })];
 }
 

@@ -10,6 +10,14 @@ export interface TraceForm {
   rows(record: TraceRecord): string[];
 }
 
+/** A printed line gets more room than other records, because nothing else shows its text. */
+const PRINTED_LINES = 20;
+
+/** Returns the maximum number of lines for a record. */
+export function linesFor({ kind }: TraceRecord, usual: number): number {
+  return kind === 'log' ? PRINTED_LINES : usual;
+}
+
 /** Formats a captioned horizontal rule, for events that belong to no node. */
 export function rule(text: string, width: number): string[] {
   const lines = fold(text, width - 4, 3);
