@@ -18,13 +18,28 @@ export function decodeMessages(trace: TraceColumns, descriptors: Descriptors): T
   const payloads = [...trace.payloads];
   for (const [i, id] of numbers.payload.entries()) {
     const payload = payloads[id - 1];
-    if (typeof payload !== 'string' || numbers.to[i] === 0) continue;
-    payloads[id - 1] = withPaperNames(
-      strings[numbers.label[i]! - 1]!,
-      decodeMessage(payload, descriptors),
-    );
+    if (payload === undefined || numbers.to[i] === 0) continue;
+    const type = strings[numbers.label[i]! - 1]!;
+    const decode = (bytes: Bytes): unknown =>
+      withPaperNames(type, decodeMessage(bytes, descriptors));
+    payloads[id - 1] =
+      typeof payload === 'string' ? decode(payload) : decodeSocketMessage(type, payload, decode);
   }
   return { ...trace, payloads };
+}
+
+/** Returns the method and arguments, or the reply, of net/rpc. Leaves other messages unchanged. */
+function decodeSocketMessage(
+  type: string,
+  payload: unknown,
+  decode: (bytes: Bytes) => unknown,
+): unknown {
+  const { method, args, answer } = (payload ?? {}) as Readonly<Record<string, unknown>>;
+  if (type === 'call' && typeof args === 'string') return { method, args: decode(args) };
+  if (type !== 'call.reply' || typeof answer !== 'string') return payload;
+  // ../shims/rpc/server.go defines the first byte of an answer.
+  if (answer === '') return { error: 'the process has exited' };
+  return answer[0] === 'e' ? { error: decodeUtf8(answer.slice(1)) } : decode(answer.slice(1));
 }
 
 /**

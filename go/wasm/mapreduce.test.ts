@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { RunResult } from '../../harness/judge/result.ts';
+import { Trace } from '../../sim/index.ts';
 import { hasGo, open, run, withFiles } from '../testing/node-solutions.ts';
 
 /** A 2020 module that writes one output file in place, and whose master calls its workers. */
@@ -29,6 +30,15 @@ describe.skipIf(!hasGo)('lab 1 in Go (skipped without Go)', () => {
   ])('fails only the stricter rules if it %s', async (habit, reason) => {
     expect((await wordCount(habit, 'all')).reason).toMatch(reason);
     expect(await wordCount(habit, 'course')).toMatchObject({ verdict: 'pass' });
+  });
+
+  test('a trace has the methods, arguments and replies of its RPCs', async () => {
+    const target = await open(oneWorker, 'mapreduce/wc', { params: { words: 60 } });
+    const { trace } = await target.run({ from: { seed: '1' }, isTraced: true });
+    const payloads = Trace.from(trace).records.map(({ payload }) => payload);
+
+    expect(payloads).toContainEqual({ method: 'Master.Finish', args: true });
+    expect(payloads).toContainEqual(expect.arrayContaining([expect.stringMatching(/\.txt$/)]));
   });
 
   test('names the exit of a coordinator that leaves a wrong output', async () => {

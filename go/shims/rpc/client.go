@@ -4,13 +4,13 @@ package rpc
 
 import (
 	"bytes"
-	"encoding/gob"
 	"errors"
 	"io"
 	"net"
 	"os"
 	"syscall"
 
+	"6.5840/faultlab/codec"
 	"6.5840/faultlab/host"
 )
 
@@ -54,7 +54,7 @@ func (c *Client) Call(method string, args interface{}, reply interface{}) error 
 		return ErrShutdown
 	}
 	var request bytes.Buffer
-	if err := gob.NewEncoder(&request).Encode(args); err != nil {
+	if err := codec.NewEncoder(&request).Encode(args); err != nil {
 		return err
 	}
 	response := host.CallSimulator("socket", "call", 0, c.connection, []byte(method), request.Bytes())
@@ -68,7 +68,7 @@ func (c *Client) Call(method string, args interface{}, reply interface{}) error 
 	case response[0] == errorPrefix:
 		return ServerError(response[1:])
 	}
-	err := gob.NewDecoder(bytes.NewReader(response[1:])).Decode(reply)
+	err := codec.NewDecoder(bytes.NewReader(response[1:])).Decode(reply)
 	if host.Traced && reply != nil {
 		host.TellCall(c.address, method, args, true, reply)
 	}

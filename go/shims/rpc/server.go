@@ -2,12 +2,12 @@ package rpc
 
 import (
 	"bytes"
-	"encoding/gob"
 	"errors"
 	"net"
 	"reflect"
 	"syscall/js"
 
+	"6.5840/faultlab/codec"
 	"6.5840/faultlab/host"
 )
 
@@ -80,7 +80,7 @@ func Handle(f host.Frame) {
 	reply, err := dispatch(f.Text(1), f.Parts[2])
 	content := bytes.NewBuffer([]byte{replyPrefix})
 	if err == nil {
-		err = gob.NewEncoder(content).EncodeValue(reply)
+		err = codec.NewEncoder(content).EncodeValue(reply)
 	}
 	response := content.Bytes()
 	if err != nil {
@@ -96,7 +96,7 @@ func dispatch(name string, content []byte) (reflect.Value, error) {
 	}
 	t := method.Type()
 	args := reflect.New(t.In(0))
-	if err := gob.NewDecoder(bytes.NewReader(content)).DecodeValue(args); err != nil {
+	if err := codec.NewDecoder(bytes.NewReader(content)).DecodeValue(args); err != nil {
 		return reflect.Value{}, err
 	}
 	reply := reflect.New(t.In(1).Elem())
