@@ -25,6 +25,9 @@ import type { CourseTest, TestSuite } from './node-test-suite.ts';
 import { vetFindings, vetFlags } from './node-vet.ts';
 import { tracedSources } from './trace/node-traced-sources.ts';
 
+/** The plain build, the race detector and the debugger each compile Go's library once. */
+export const FIRST_BUILD = 'the first build takes about two minutes on one core';
+
 /** The compiled tests of a package. */
 export interface TestBinaries {
   readonly binary: string;
