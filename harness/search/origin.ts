@@ -10,7 +10,9 @@ interface OriginRuns {
   readonly runs: readonly SearchRun[];
   /** Undefined if the run without faults has failed. */
   readonly singles?: SingleFaults;
-  /** Explains why there are no single faults, unless a failure among `runs` does. */
+  /** True if the run without faults is a failure of the code. */
+  readonly hasFailed?: boolean;
+  /** Explains why there are no single faults. */
   readonly warning?: string;
 }
 
@@ -48,6 +50,9 @@ async function runWithoutFaults(plan: Plan, runner: Runner, known: SearchRun): P
     last = await observe({ ...bare, disk: 'lossy', isDiskSearched: true }, runner, last.tolerance);
     runs.push(last);
   }
-  if (!isAsExpected(last.run.result)) return { runs };
+  if (!isAsExpected(last.run.result)) {
+    const why = `the run of seed ${plan.seed} without faults has failed`;
+    return { runs, hasFailed: true, warning: `no single faults were tried, because ${why}` };
+  }
   return { runs, singles: new SingleFaults({ ...last, plan: withoutStallCheck(last) }) };
 }

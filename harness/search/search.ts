@@ -156,7 +156,9 @@ export async function startRound(
     if (part >= AIMED_PART) return yield* variantsOf(base, part - AIMED_PART, runner);
     if (part === 0) {
       yield { ...observed, kinds, singleFaults: origin?.singles?.total };
-      if (origin?.warning !== undefined) runner.warn?.(origin.warning);
+      // The first round reports a failed run without faults itself.
+      const isReported = position?.number === 1 && origin?.hasFailed === true;
+      if (origin?.warning !== undefined && !isReported) runner.warn?.(origin.warning);
       return yield* position?.number === 1 ? (origin?.runs ?? []) : [];
     }
     const single = origin?.singles?.planOf(position!.number, part - 1);
