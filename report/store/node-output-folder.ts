@@ -29,6 +29,7 @@ export const OUTPUT = '.faultlab';
 
 const TRACE = 'trace.ndjson';
 const METRICS = 'metrics.json';
+const SHRUNK = 'shrunk.json';
 
 /** A larger trace is not saved with its run, because a stuck run can produce gigabytes. */
 const MAX_TRACE_MB = 256;
@@ -111,6 +112,7 @@ function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb
     writeResult(note);
     process.stderr.write(`${note}\n`);
   }
+  removeStale(join(folder, SHRUNK));
   if (metrics === undefined) removeStale(join(folder, METRICS));
   else write(METRICS, `${JSON.stringify(metricsFile(metrics, result))}\n`);
 }
@@ -135,7 +137,7 @@ export function writeTrace(
  * @returns the file, or undefined if it could not be saved
  */
 export function writeShrunkPlan(folder: string, plan: Plan): string | undefined {
-  const file = `${folder}/shrunk.json`;
+  const file = `${folder}/${SHRUNK}`;
   const isSaved = trySaving(folder, () => {
     prepareFolder(folder);
     writeExport(file, [`${JSON.stringify(plan, undefined, 2)}\n`]);
