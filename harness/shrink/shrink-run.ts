@@ -76,8 +76,19 @@ export async function shrinkForReport(
   const report =
     'fates' in run ? run : await runs.run({ from, isTraced: false, tracesConsole: true });
   if (report?.plan === undefined || report.result.signature !== result.signature) return undefined;
-  const limits = { ...progress, eventBudget: REPORT_BUDGET };
-  const shrunk = await shrinkRun(runs, { ...report, plan: report.plan }, limits);
+  // A trial that hangs or exhausts memory takes seconds but few events, so it ends the shrinking.
+  let hasKilledRun = false;
+  const watched: Runs = {
+    info: runs.info,
+    async run(job) {
+      const trial = await runs.run(job);
+      hasKilledRun ||= trial?.result.digest === '';
+      return trial;
+    },
+  };
+  const isStopped = (): boolean => hasKilledRun || progress.isStopped?.() === true;
+  const limits = { ...progress, isStopped, eventBudget: REPORT_BUDGET };
+  const shrunk = await shrinkRun(watched, { ...report, plan: report.plan }, limits);
   const { before, after } = shrunk;
   const counts = Object.keys(before) as (keyof typeof before)[];
   return counts.some((count) => (after[count] ?? 0) < before[count]!) ? shrunk : undefined;

@@ -4,6 +4,7 @@ import type { Repeatable } from '../../harness/record/record-run.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
 import type { ShrinkProgress, Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { shrinkForReport, type Runs } from '../../harness/shrink/shrink-run.ts';
+import { describeThrown } from '../../sim/index.ts';
 import { writeShrunkPlan } from '../store/node-output-folder.ts';
 
 /** How a command lets a report shrink its failure. */
@@ -36,7 +37,10 @@ export async function smallerRun(
   { interrupted, runAfterInterrupt, seen }: Shrinking,
 ): Promise<SmallerRun | undefined> {
   const isStopped = (): boolean => interrupted.aborted;
-  const shrunk = await shrinkForReport(runs, run, { isStopped, seen });
+  const shrunk = await shrinkForReport(runs, run, { isStopped, seen }).catch((error: unknown) => {
+    // The verdict and the original run stand, even if shrinking fails.
+    process.stderr.write(`The run was not shrunk: ${describeThrown(error).message}\n`);
+  });
   if (shrunk === undefined) return undefined;
   const job: Job = { from: { plan: shrunk.plan }, isTraced: true, tracesConsole: true };
   const report = (await runs.run(job)) ?? (await runAfterInterrupt?.(job));
