@@ -114,7 +114,11 @@ export class DistinctFailures {
       runReference: partsOf(code).length > 0 ? runReference : undefined,
     };
     const isStopped = (): boolean => this.mustEnd() || eventsLeft < result.events;
-    const shrunk = await shrinkPlan(failure, { isStopped, seen: this.progress() });
+    const shrunk = await shrinkPlan(failure, {
+      isStopped,
+      isRegression: true,
+      seen: this.progress(),
+    });
     this.isCutShort ||= !shrunk.isMinimal && eventsLeft < result.events;
     const smallest = shrunk.runs === 1 ? failed : await runInTest(scenario, shrunk.plan, code);
     // The plan may pass with the full time limit, or if the code has state outside the simulation.

@@ -71,6 +71,16 @@ test.each([
   expect(again.result.signature).toBe(signature);
 });
 
+test('without a reference, a regression keeps the faults, and a report warns', async () => {
+  const scenario = store({ ...LAYERS, isSaved: (key) => key !== 7 });
+  const kept = await shrunk(scenario, undefined, { isRegression: true });
+  const checked = await shrunk(store(LAYERS), losesKey7, { isRegression: true });
+
+  expect([kept.after.scriptedFaults, checked.after.scriptedFaults]).toEqual([3, 1]);
+  expect([kept.mayBeUnfair, checked.mayBeUnfair]).toEqual([undefined, undefined]);
+  expect((await shrunk(scenario)).mayBeUnfair).toBe(true);
+});
+
 /** Asserts the effect of its own partition, so that correct code fails without that fault. */
 function isolation(layers: typeof LAYERS): Scenario {
   return defineScenario({

@@ -24,8 +24,8 @@ export function fewerInjections(kind: keyof Injected): Pass {
     if (names.length === 0) return plan;
     // A script may assert the effect of its own fault, such as that an isolated node rejects
     // writes. Correct code fails that check without the fault, which only a reference can show.
-    if (kind === 'faults' && !(await trials.hasReference()) && (await trials.fails(keeping([]))))
-      return plan;
+    const isUnchecked = kind === 'faults' && !(await trials.hasReference());
+    if (isUnchecked && (trials.isRegression || (await trials.fails(keeping([]))))) return plan;
     const fails = (some: readonly string[]): Promise<boolean> => trials.fails(keeping(some));
     return keeping(await minimise(names, fails, () => trials.hasGivenUp));
   };

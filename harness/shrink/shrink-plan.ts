@@ -46,6 +46,11 @@ export interface ShrinkLimits {
    * Default: no limit.
    */
   readonly eventBudget?: number | undefined;
+  /**
+   * True if the result becomes a test that correct code must pass. The faults of the scenario's
+   * script then stay, unless a reference implementation passes without them. Default: false.
+   */
+  readonly isRegression?: boolean | undefined;
   /** Called before each run. Return true to stop with the smallest plan so far. */
   readonly isStopped?: (() => boolean) | undefined;
   /** Called after each run. */
@@ -71,6 +76,8 @@ export interface Shrunk {
   readonly runs: number;
   /** True if no shrinking step can make the plan smaller. False if shrinking stopped early. */
   readonly isMinimal: boolean;
+  /** Set if faults of the script were removed, and no reference implementation could check that. */
+  readonly mayBeUnfair?: true;
 }
 
 /** A failing plan, and the function that runs candidate plans. */
@@ -113,6 +120,7 @@ export async function shrinkPlan(
     // Reserve two runs: the original failure and the final confirmation.
     maxRuns: maxRuns - 2,
     eventBudget: limits.eventBudget,
+    isRegression: limits.isRegression,
     isStopped,
     seen: (candidate, found, runs) => {
       if (found !== undefined) size = planSize(candidate, found);
@@ -132,6 +140,7 @@ export async function shrinkPlan(
   smallest = await repeat(smallest, trials, passes);
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
   const last = trials.runOf(smallest);
+  const lacksFaults = failed.injected?.faults.some((name) => smallest.skipped?.includes(name));
   return {
     plan: smallest,
     verdict,
@@ -140,6 +149,7 @@ export async function shrinkPlan(
     after: planSize(smallest, last),
     runs: trials.runs + 1,
     isMinimal: !trials.hasGivenUp,
+    ...(lacksFaults === true && !(await trials.hasReference()) && { mayBeUnfair: true }),
   };
 }
 

@@ -72,6 +72,7 @@ export interface TrialOptions {
   readonly maxRuns: number;
   /** The number of events that all runs together may cost. Default: no limit. */
   readonly eventBudget?: number | undefined;
+  readonly isRegression?: boolean | undefined;
   /** Called before each run. Return true to stop. */
   readonly isStopped: () => boolean;
   /** Called after each run. `found` is undefined if the plan did not reproduce the failure. */
@@ -184,6 +185,11 @@ export class Trials {
   /** The share of the budget of events that has not been spent. It is 0 if there is no budget. */
   get budgetLeft(): number {
     return this.options.eventBudget === undefined ? 0 : this.eventsLeft / this.options.eventBudget;
+  }
+
+  /** True if the result becomes a test that correct code must pass. */
+  get isRegression(): boolean {
+    return this.options.isRegression === true;
   }
 
   /** Returns true if there is a reference implementation, and it passes the original plan. */

@@ -4,7 +4,9 @@ import type { Plan } from '../../../harness/define/plan.ts';
 import { isSameFailure, type RunResult } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
-import { counted, runLine } from '../../../report/text/run.ts';
+import { textWidth } from '../../../report/text/node-width.ts';
+import { counted, runLine, wrap } from '../../../report/text/run.ts';
+import { MAY_BE_UNFAIR } from '../../../report/text/smaller-run.ts';
 import { shrunkBlock } from '../../../report/text/shrink.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { MAX_RUNS, type Shrunk } from '../../../harness/shrink/shrink-plan.ts';
@@ -49,7 +51,13 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     // Warn before the long wait if the result cannot be saved.
     trySaving(target, () => prepareFolder(target));
     const saved = options.save === undefined ? undefined : regressionName(options.save, plan);
-    const shrunk = await shrinkRuns(runs, { ...first, plan }, maxRuns, interrupted);
+    const shrunk = await shrinkRuns(
+      runs,
+      { ...first, plan },
+      maxRuns,
+      interrupted,
+      saved !== undefined,
+    );
     // A fresh worker shows whether the failure depends on earlier runs.
     const from = { plan: shrunk.plan, file: join(target, 'plan.json') };
     const report = await Runs.runOnce(found.scenario, found.choices, { from, isTraced: true });
@@ -139,6 +147,7 @@ function printShrunk(shrunk: Shrunk, report: JobReport, end: End, { json }: Shri
     return;
   }
   print(shrunkBlock(shrunk, maxRuns, report.prolongedFaults));
+  if (shrunk.mayBeUnfair) for (const line of wrap(MAY_BE_UNFAIR, '  ', textWidth())) print(line);
   if (isInterrupted) print(pc.yellow('  Interrupted. This is the smallest plan so far.'));
   else if (!isMinimal) {
     print(
