@@ -128,7 +128,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     const unknown = await faultlab(...args, 'Chatty');
 
     expect(out).toContain('Debug=true (raft1/raft.go)');
-    expect(out).toMatch(/ s0 +s1\b[^]*\| +\| pinged[^]*\| a line of my own[^]*-- FAILURE: /);
+    expect(out).toMatch(/ s0 +s1\b[^]*\| +\| pinged[^]*\| a line of my own[^]*-- FAILED CHECK: /);
     expect(code).toBe(1);
     expect(range.out.match(/pinged/g)).toHaveLength(1);
     expect([unknown.code, unknown.err]).toEqual([64, expect.stringContaining('--log Chatty: no')]);

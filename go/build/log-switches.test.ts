@@ -22,6 +22,8 @@ test.each([
   '// const Debug = false',
   'func f() {\n\tvar debug = false\n}',
   'const lastLogIndex = 0',
+  'const enableLogCompaction = false',
+  'const DisableDebug = false',
 ])('%j is not a switch', (source) => {
   expect(switched(source)).toBe(source);
 });
@@ -37,4 +39,5 @@ test('an environment variable is set, unless it has nothing to do with logging',
   const source = 'var v, home = os.Getenv("VERBOSE"), os.Getenv("HOME")';
 
   expect(switchVariables(logSwitchesIn('util.go', source))).toEqual({ VERBOSE: '1' });
+  expect(switchVariables(logSwitchesIn('util.go', source, 'HOME=a=b'))).toEqual({ HOME: 'a=b' });
 });

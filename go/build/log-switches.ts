@@ -13,9 +13,12 @@ export interface LogSwitch {
 /** Matches the usual names, such as `Debug`, `RAFT_DEBUG`, `VERBOSE` and `enableLog`. */
 const USUAL_NAMES: readonly RegExp[] = [
   /debug|verbos|^dbg$/i,
-  /^(enable|is|use|do)_?(log|trace|print)/i,
+  /^(enable|is|use|do)_?(log(s|ging)?|trace|tracing|print)$/i,
   /^(log(s|ging)?|trace|print)_?(on|enabled?)$/i,
 ];
+
+/** Matches the names of switches that turn the logging off, such as `noDebug`. */
+const NEGATED_NAME = /^(no|disable)|(off|disabled?)$/i;
 
 /** Matches a declaration with its keyword, or an entry of a block of declarations. */
 const DECLARATION =
@@ -28,12 +31,14 @@ const ENVIRONMENT_READ = /\b(?:Getenv|LookupEnv)\("(\w+)"\)/g;
  * @param wanted `NAME` or `NAME=VALUE`. Default: every switch with a usual name
  */
 export function logSwitchesIn(file: string, source: string, wanted?: string): LogSwitch[] {
-  const [only, given] = wanted?.split('=') ?? [];
+  const [only, given] = /^([^=]*)(?:=(.*))?$/.exec(wanted ?? '')?.slice(1) ?? [];
   const isSwitch = (name: string): boolean =>
-    only === undefined ? USUAL_NAMES.some((usual) => usual.test(name)) : name === only;
+    wanted === undefined
+      ? USUAL_NAMES.some((usual) => usual.test(name)) && !NEGATED_NAME.test(name)
+      : name === only;
   const declared = declarationsIn(source).flatMap(([, , keyword, name, now]): LogSwitch[] => {
     // A block with numbers usually lists the levels of logging, of which one is called Debug.
-    const isOff = now === 'false' || (now === '0' && (keyword ?? only) !== undefined);
+    const isOff = now === 'false' || (now === '0' && (keyword ?? wanted) !== undefined);
     const value = given ?? (now === 'false' ? 'true' : '1');
     return isSwitch(name!) && (isOff || given !== undefined)
       ? [{ name: name!, value, file, isEnvironment: false }]

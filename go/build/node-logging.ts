@@ -29,9 +29,12 @@ export function findLogSwitches(module: LabModule, wanted?: string): LogSwitch[]
 export function withLogging(module: LabModule, log: string | true): LabModule {
   const logSwitches = findLogSwitches(module, log === true ? undefined : log);
   if (log === true || logSwitches.length > 0) return { ...module, logSwitches };
+  const [value, advice] = log.includes('=')
+    ? ['a number, a name, true or false as its value', 'Turn the logging on in your code.']
+    : ['the value false or 0', 'To replace another value, use --log NAME=VALUE.'];
   throw new UsageError(
-    `--log ${log}: no file of your solution declares this name with the value false or 0, or ` +
-      'reads it with os.Getenv. To replace another value, use --log NAME=VALUE.',
+    `--log ${log}: no file of your solution declares this name with ${value}, or reads it with ` +
+      `os.Getenv. ${advice}`,
   );
 }
 

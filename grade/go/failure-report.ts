@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { explainOutcome, shortReason } from '../../go/course/explain.ts';
+import type { LabModule } from '../../go/build/node-module.ts';
 import { describeLogging, findLogSwitches, withLogging } from '../../go/build/node-logging.ts';
 import {
   DEFAULT_TIMEOUT_MS,
@@ -61,11 +62,13 @@ const DETAIL_WIDTH = 94;
 /** A report shows this many of the lines that the solution has printed. */
 const LOG_LINES = 30;
 
-const NO_LOG = 'This run has no trace, so --log cannot show it. The output has what it printed.';
+const NO_LOG =
+  'This run has no trace, so --log has no effect. Turn the logging on in your code, and read the ' +
+  'output.';
 
 const CHANGED_BY_LOG =
-  'The run was different with it, so any lines below are from the end of another run, which ' +
-  'may not fail.';
+  'That has changed the run, so any lines below are from the end of another run, which may not ' +
+  'fail.';
 
 /** Returns true if a run failed or was inconclusive. */
 export function isUnsuccessful({ status }: SeedOutcome): boolean {
@@ -142,9 +145,9 @@ export class FailureRecorder {
   private readonly invocation: TestInvocation;
   private readonly root: string | undefined;
   private readonly output: string | undefined;
-  /** The suite in which failures are traced. */
-  private readonly traced: TestSuite;
   private readonly tracer: RunTracer;
+  /** The solution with its logging on, if `--log` was given. */
+  private readonly logging: { readonly module: LabModule; readonly tracer: RunTracer } | undefined;
   private readonly details = new Map<CourseTest, string[]>();
   /** The test that has first failed in each way. */
   private readonly explained = new Map<string, CourseTest>();
@@ -161,9 +164,12 @@ export class FailureRecorder {
     this.invocation = invocation;
     this.root = root;
     this.output = output;
+    const tracerOf = (module: LabModule): RunTracer =>
+      new RunTracer({ ...suite, module }, watchRaft, diagnoseRaftStall);
+    this.tracer = tracerOf(suite.module);
     const { log } = invocation;
-    this.traced = log === undefined ? suite : { ...suite, module: withLogging(suite.module, log) };
-    this.tracer = new RunTracer(this.traced, watchRaft, diagnoseRaftStall);
+    const module = log === undefined ? undefined : withLogging(suite.module, log);
+    this.logging = module && { module, tracer: tracerOf(module) };
   }
 
   /** Returns true for a test's first failure. A seed that really fails replaces a paced one. */
@@ -228,6 +234,7 @@ export class FailureRecorder {
 
   close(): void {
     this.tracer.close();
+    this.logging?.tracer.close();
   }
 
   private async trace(
@@ -241,12 +248,14 @@ export class FailureRecorder {
     const settings = { test, seed, timeoutMs, isStress };
     const lastRpcs = (): Promise<string[]> =>
       this.tracer.lastRpcs(settings, outcome, signal).catch(() => []);
-    let traced: TracedRun | undefined;
+    // If the run cannot be traced with the logging, a trace without it still explains the failure.
+    let loggingError: unknown;
+    let traced = await this.logging?.tracer
+      .trace(settings, outcome, signal)
+      .catch((error: unknown) => void (loggingError = error));
     try {
-      traced = await this.tracer.trace(settings, outcome, signal);
+      if (!signal.aborted) traced ??= await this.tracer.trace(settings, outcome, signal);
     } catch (error) {
-      if (error instanceof ChangedRun && (this.traced.module.logSwitches ?? []).length > 0)
-        return await this.logOfChangedRun(settings, signal);
       // The verdict stands, even if Faultlab fails to explain it.
       const prefix = isUsage(error) ? '' : 'internal error: ';
       const note = `No trace: ${prefix}${describeThrown(error).message}`;
@@ -260,7 +269,9 @@ export class FailureRecorder {
     const head = rpcs.flatMap(wrapStack);
     const tail = [
       ...invariantNotes(traced).flatMap(wrapDetail),
-      ...this.logLines(traced, run.result, isSaved ? folder : undefined),
+      ...(loggingError === undefined
+        ? this.logLines(traced, run.result, isSaved ? folder : undefined)
+        : await this.failedLogLines(loggingError, settings, signal)),
       ...(isSaved ? [`View: npx faultlab view ${quoted(folder)}`] : []),
     ];
     const files = traced.recording.files.map((file) => ({
@@ -274,31 +285,33 @@ export class FailureRecorder {
 
   /** Returns the end of the solution's own log with `--log`, or else the command that shows it. */
   private logLines({ trace }: TracedRun, result: RunResult, folder: string | undefined): string[] {
-    if (this.invocation.log === undefined)
-      return findLogSwitches(this.suite.module).length > 0
-        ? [`Your log: ${result.repro} --log`]
-        : [];
+    if (this.logging === undefined) {
+      const hasSwitch = findLogSwitches(this.suite.module).length > 0;
+      return hasSwitch ? [`Your log: ${result.repro} --log`] : [];
+    }
     const lines = ownLogLines(trace, result, { width: DETAIL_WIDTH, last: LOG_LINES });
-    const all =
-      folder === undefined ? [] : [`Your log: npx faultlab replay ${quoted(folder)} --log`];
     return [
-      ...wrapDetail(describeLogging(this.traced.module)),
-      ...(lines.length === 0
-        ? ['Your code printed nothing before the failure.']
-        : [...lines, ...all]),
+      ...wrapDetail(describeLogging(this.logging.module)),
+      ...(lines.length > 0 ? lines : ['Your code printed nothing before the step that failed.']),
+      ...(folder === undefined ? [] : [`Your log: npx faultlab replay ${quoted(folder)} --log`]),
     ].map((line) => stripVTControlCharacters(line));
   }
 
-  /** Shows the end of the log of a run that the logging itself has changed. */
-  private async logOfChangedRun(settings: RunSettings, signal: AbortSignal): Promise<string[]> {
-    const traced = await this.tracer.trace(settings, undefined, signal).catch(() => {});
-    const result = { verdict: 'pass' } as RunResult;
-    const lines =
-      traced && ownLogLines(traced.trace, result, { width: DETAIL_WIDTH, last: LOG_LINES });
-    return [
-      ...wrapDetail(`${describeLogging(this.traced.module)} ${CHANGED_BY_LOG}`),
-      ...(lines ?? []).map((line) => stripVTControlCharacters(line)),
-    ];
+  /** Says why the run could be traced only without the logging, and shows the log of another. */
+  private async failedLogLines(
+    error: unknown,
+    settings: RunSettings,
+    signal: AbortSignal,
+  ): Promise<string[]> {
+    const { module, tracer } = this.logging!;
+    const tried = describeLogging(module);
+    if (!(error instanceof ChangedRun))
+      return wrapDetail(`${tried} There is no log, because then ${describeThrown(error).message}`);
+    const traced = await tracer.trace(settings, undefined, signal).catch(() => {});
+    const options = { width: DETAIL_WIDTH, last: LOG_LINES };
+    const lines = traced === undefined ? [] : ownLogLines(traced.trace, undefined, options);
+    const plain = lines.map((line) => stripVTControlCharacters(line));
+    return [...wrapDetail(`${tried} ${CHANGED_BY_LOG}`), ...plain];
   }
 
   /** Names a file outside the working directory as the stacks do, relative to the labs. */

@@ -7,6 +7,9 @@ import { tracePage } from './trace.ts';
 
 const FAULTS: ReadonlySet<TraceRecord['kind']> = new Set(['fault', 'heal', 'crash', 'restart']);
 
+/** A run that goes on for this long after the failed step did not end because of it, in ms. */
+const LATE_MS = 1;
+
 export interface OwnLogOptions {
   readonly width: number;
   readonly filter?: TraceFilter;
@@ -19,9 +22,14 @@ export interface OwnLogOptions {
  * Returns the printed lines together with the faults and the moment of the failure. Returns no
  * lines if the program has printed none.
  */
-export function ownLogLines(trace: Trace, result: RunResult, options: OwnLogOptions): string[] {
+export function ownLogLines(
+  trace: Trace,
+  result: RunResult | undefined,
+  options: OwnLogOptions,
+): string[] {
   const { filter = {}, last, width, isLines } = options;
-  const failedAt = result.verdict === 'pass' ? undefined : (result.event ?? result.events);
+  const failed = result?.verdict === 'pass' ? undefined : result;
+  const failedAt = failed?.event ?? failed?.events;
   const lastEvent = last === undefined ? Infinity : (failedAt ?? Infinity);
   const recorded = trace.records;
   const records = recorded.filter((one) => one.event <= lastEvent && matches(one, filter));
@@ -29,7 +37,7 @@ export function ownLogLines(trace: Trace, result: RunResult, options: OwnLogOpti
   if (own.length === 0) return [];
   const firstEvent = last === undefined ? 0 : own[0]!.event;
   const faults = records.filter(({ kind, event }) => FAULTS.has(kind) && event >= firstEvent);
-  const failure = failureRecord(trace, result, failedAt);
+  const failure = failed && failureRecord(trace, failed);
   const shown = new Set([
     ...own,
     ...faults,
@@ -41,13 +49,13 @@ export function ownLogLines(trace: Trace, result: RunResult, options: OwnLogOpti
 }
 
 /** Returns a record without a node, which a page draws as a rule across all columns. */
-function failureRecord(
-  trace: Trace,
-  { reason = '' }: RunResult,
-  event: number | undefined,
-): TraceRecord | undefined {
-  const [first] = event === undefined ? [] : trace.of(event);
-  const text = `FAILURE: ${reason.split('\n')[0]}`;
+function failureRecord(trace: Trace, result: RunResult): TraceRecord | undefined {
+  const [first] = trace.of(result.event ?? result.events);
+  // A test of the course may notice a broken rule much later, and its trace may end early.
+  const isEarly = first !== undefined && result.simMs - first.timeUs / 1000 > LATE_MS;
+  const isLast = first?.event === trace.at(trace.length - 1).event;
+  const early = isLast ? 'the trace ends before the failure' : `FAILED CHECK: ${result.check}`;
+  const text = isEarly ? early : `FAILURE: ${(result.reason ?? '').split('\n')[0]}`;
   return (
     first && {
       event: first.event,

@@ -46,6 +46,17 @@ export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOption
   readonly package?: readonly string[];
 }
 
+const NOT_WITH_LOG = [
+  'json',
+  'step',
+  'explain',
+  'more',
+  'package',
+  'metrics',
+  'perfetto',
+  'shiviz',
+] as const;
+
 function printsOnlyExplanation(options: ReplayOptions): boolean {
   return options.explain === true || options.more === true || options.package !== undefined;
 }
@@ -57,6 +68,9 @@ function maxLinesOf({ more, package: packages }: ReplayOptions): number | undefi
 /** `replay <plan | folder | scenario>`: repeats a run and prints its trace. */
 export async function replayCommand(what: string, options: ReplayOptions): Promise<number> {
   const view = viewOf(options);
+  const ignored = NOT_WITH_LOG.find((name) => options[name] !== undefined);
+  if (options.log !== undefined && ignored !== undefined)
+    throw new UsageError(`--log prints only your log, so it cannot be used with --${ignored}`);
   prepareExports(options);
   const test = savedTestRun(what, options);
   if (test !== undefined) {
@@ -96,8 +110,8 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (options.log === undefined) await printRun(runs, report, view, options);
     else printOwnLog(report, view, runs.info.runtime === undefined ? NO_LOG : NO_GO_LOG);
     const isLogged = options.log !== undefined && runs.info.runtime !== undefined;
-    if (isLogged) return await compareWithoutLog(report, scenario, choices, job);
-    const drift = isOtherCode ? undefined : driftOf(recorded, report);
+    const plain = isLogged ? await runWithoutLog(report, scenario, choices, job) : report;
+    const drift = isOtherCode ? undefined : driftOf(recorded, plain);
     if (drift === undefined) return exitCodeOf(result);
     process.stderr.write(`${pc.yellow(drift.text)}\n`);
     return drift.isSameCode ? ExitCode.nondeterminism : exitCodeOf(result);
@@ -115,13 +129,13 @@ function printOwnLog({ trace, result }: JobReport, view: View, otherwise: string
   for (const line of lines.length > 0 ? lines : [otherwise]) print(line);
 }
 
-/** Says so if turning on the logging of a solution in Go has changed its run. */
-async function compareWithoutLog(
+/** Repeats a run of Go code without its logging, and says so if the logging has changed the run. */
+async function runWithoutLog(
   { result }: JobReport,
   scenario: string,
   choices: TargetOptions,
   job: Job,
-): Promise<number> {
+): Promise<JobReport> {
   const silent = { ...job, isTraced: false, tracesConsole: true };
   const plain = await Runs.runOnce(scenario, { ...choices, log: undefined }, silent);
   if (plain.result.digest !== result.digest) {
@@ -130,7 +144,7 @@ async function compareWithoutLog(
       `${plain.result.verdict} without the log.`;
     process.stderr.write(`${pc.yellow(warning)}\n`);
   }
-  return exitCodeOf(result);
+  return plain;
 }
 
 /** Prints the trace, and then the user's code: that of the chosen events, or of the failure. */
