@@ -116,6 +116,7 @@ class Converter {
   readonly operations: ClerkOperation[] = [];
   readonly applies: Applied[] = [];
   readonly saves = new LastSaves();
+  private hasFailed = false;
   readonly rpcs: RpcConverter;
   readonly calls = new Map<number, ClerkCall>();
   readonly log = new StepLog();
@@ -229,7 +230,10 @@ class Converter {
     } else if (record.kind === 'print') {
       const lines = record.text.split('\n').filter((line) => !/^(=== RUN|\s*$)/.test(line));
       if (lines.length > 0) resume('print');
-      for (const text of lines) builder.note({ kind: 'log', label: 'output', text });
+      // The report's headline already has the message with which the tester fails a test.
+      this.hasFailed ||= !actor.isServer && record.text.startsWith('Fatal: ');
+      const label = this.hasFailed && actor === builder.tester ? 'note' : 'output';
+      for (const text of lines) builder.note({ kind: 'log', label, text });
     } else if (record.kind === 'save' && actor.isServer) {
       resume('persist');
       this.saves.add(actor.node, record);
