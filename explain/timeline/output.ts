@@ -11,9 +11,18 @@ export function isOwnLine(record: TraceRecord): boolean {
   return record.kind === 'log' && record.label !== 'note' && !isFaultedCall(record);
 }
 
+/** Matches a terminal's code for a color, which follows an escape character. */
+const COLOR = /\p{Cc}\[[\d;]*m/gu;
+
+/** Removes the colors of a printed line, because a report would show their codes. */
+export function withoutColors(text: string = ''): string {
+  return text.replaceAll(COLOR, '');
+}
+
 export function outputFacts({ records, mentions }: Past): Fact[] {
   return records.flatMap((record): Fact[] => {
-    const { label, event, timeUs, node = '', text = '' } = record;
+    const { label, event, timeUs, node = '' } = record;
+    const text = withoutColors(record.text);
     if (!isOwnLine(record) || NOISE.test(text)) return [];
     const shortened = (room: number): string => {
       const part = text.length + 9 > room ? `${text.slice(0, room - 10)}…` : text;
@@ -24,7 +33,10 @@ export function outputFacts({ records, mentions }: Past): Fact[] {
       {
         ...{ type: 'output', record, event, timeUs, nodes: [node], text: shortened },
         isAboutSubject: mentions(text, [node]),
-        repeats: { series: `output ${node}`, isRepeatedBy: (next) => next.record!.text === text },
+        repeats: {
+          series: `output ${node}`,
+          isRepeatedBy: (next) => next.record!.text === record.text,
+        },
       },
     ];
   });

@@ -39,7 +39,10 @@ export interface FailureTimeline {
 
 /** A failed run with its trace. */
 export type TracedFailure = Pick<JobReport, 'result' | 'trace' | 'focus'> &
-  Partial<Pick<JobReport, 'history' | 'limits'>>;
+  Partial<Pick<JobReport, 'history' | 'limits'>> & {
+    /** True if the report shows the printed lines elsewhere. Default: false. */
+    readonly omitsOutput?: boolean;
+  };
 
 export interface TimelineSize {
   /**
@@ -135,7 +138,7 @@ function factsOf(failure: TracedFailure, past: Past, changes: Changes): Fact[] {
     ...faultFacts(past),
     ...changed,
     ...operations.facts,
-    ...outputFacts(past),
+    ...(failure.omitsOutput === true ? [] : outputFacts(past)),
     ...requestFacts(past, exchanges, {
       ...operations,
       cited: new Set(cited),

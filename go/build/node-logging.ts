@@ -46,6 +46,8 @@ export function describeLogging({ logSwitches = [] }: LabModule): string {
       'constant or environment variable with --log NAME or --log NAME=VALUE.'
     );
   }
-  const settings = logSwitches.map(({ name, value, file }) => `${name}=${value} (${file})`);
-  return `Your logging was turned on with ${settings.join(', ')}.`;
+  const settings = logSwitches.map(({ name, value, file, isEnvironment }) =>
+    isEnvironment ? `${name}=${value}` : `${name}=${value} (${file})`,
+  );
+  return `Your logging was turned on with ${[...new Set(settings)].join(', ')}.`;
 }

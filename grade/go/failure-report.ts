@@ -280,7 +280,9 @@ export class FailureRecorder {
     }));
     const recording = { ...traced.recording, files };
     const options = { width: DETAIL_WIDTH + 3, folder: isSaved ? folder : undefined };
-    return [...head, ...plainLines(explainedLines({ ...run, recording }, options)), ...tail];
+    const omitsOutput = this.logging !== undefined && loggingError === undefined;
+    const explained = explainedLines({ ...run, recording, omitsOutput }, options);
+    return [...head, ...plainLines(explained), ...tail];
   }
 
   /** Returns the end of the solution's own log with `--log`, or else the command that shows it. */

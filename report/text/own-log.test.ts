@@ -15,7 +15,7 @@ const chatty = defineScenario({
       t.addNode(id, async (env) => {
         for (let line = 1; line <= 3; line++) {
           await env.sleep(10 + i);
-          env.log(`${id} says ${line}`);
+          env.log(`${id} \u001B[31msays\u001B[0m ${line}`);
         }
       });
     }

@@ -1,7 +1,7 @@
 /** Formats what a program has printed, in one column per node. */
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Trace, TraceRecord } from '../../sim/index.ts';
-import { isOwnLine } from '../../explain/timeline/output.ts';
+import { isOwnLine, withoutColors } from '../../explain/timeline/output.ts';
 import { matches, type TraceFilter } from '../trace/filter.ts';
 import { tracePage } from './trace.ts';
 
@@ -31,7 +31,9 @@ export function ownLogLines(
   const failed = result?.verdict === 'pass' ? undefined : result;
   const failedAt = failed?.event ?? failed?.events;
   const lastEvent = last === undefined ? Infinity : (failedAt ?? Infinity);
-  const recorded = trace.records;
+  const recorded = trace.records.map((one) =>
+    isOwnLine(one) ? { ...one, text: withoutColors(one.text) } : one,
+  );
   const records = recorded.filter((one) => one.event <= lastEvent && matches(one, filter));
   const own = records.filter(isOwnLine).slice(-(last ?? Infinity));
   if (own.length === 0) return [];
