@@ -118,8 +118,12 @@ function linkOf({ request: { from, to, label } }: Exchange): string {
  * @param end the event in which the request's operation has returned
  */
 function fateOf(exchanges: Exchanges, exchange: Exchange, end: number): string {
-  if (exchange.request.kind === 'lost')
-    return exchange.isUnhandled ? ' (no handler)' : ' (request lost)';
+  if (exchange.request.kind === 'lost') {
+    if (exchange.isUnhandled) return ' (no handler)';
+    // A TCP segment may carry a reply, and its data may still arrive in a later segment.
+    const { socket } = (exchange.sent.payload ?? {}) as { socket?: unknown };
+    return socket === undefined ? ' (request lost)' : ' (packet lost)';
+  }
   if (exchanges.isReplyLost(exchange)) return ' (reply lost)';
   if (exchanges.isUnanswered(exchange)) return NO_REPLY;
   if (exchange.reply !== undefined && end < Infinity && !exchanges.isAnsweredBy(exchange, end))
