@@ -14,13 +14,18 @@ function argumentText(value: unknown): string {
   return typeof value === 'string' ? value : valueText(value, VALUE_ROOM);
 }
 
+/** Formats the arguments of `console.log` in one line. */
+export function consoleText(args: readonly unknown[]): string {
+  return nodeLogLine(args) ?? args.map(argumentText).join(' ');
+}
+
 /** While `work` runs, writes what is printed to the console into the trace instead. */
 export async function withConsoleIn<T>(trace: Trace, work: () => Promise<T>): Promise<T> {
   const write = (...args: unknown[]): void => {
     if (trace.level === 'off') return;
     const [running] = trace.length === 0 ? [] : trace.of(trace.at(trace.length - 1).event);
     const { event = 0, timeUs = 0, node, incarnation } = running ?? {};
-    const text = nodeLogLine(args) ?? args.map(argumentText).join(' ');
+    const text = consoleText(args);
     trace.record({
       event,
       cause: event,

@@ -67,6 +67,24 @@ export interface OutputLine {
   readonly text: string;
 }
 
+/** A line that a run has sent while it was in progress. */
+export interface LiveLine extends Pick<OutputLine, 'timeUs' | 'node' | 'text'> {
+  /** The line's position in the run's output, from 1. */
+  readonly number: number;
+}
+
+export const MAX_LIVE_LINES = 100;
+
+/** The last consecutive lines of a run that is still in progress, or that was stopped. */
+export interface UnfinishedOutput {
+  readonly scenario: string;
+  readonly seed: string;
+  readonly lines: readonly LiveLine[];
+}
+
+/** A message that the grader sends on its own. */
+export type GraderEvent = RoundReport | { readonly unfinished: UnfinishedOutput | undefined };
+
 /** The facts that repeating a run with its code recorded has added. */
 export interface RunDetails {
   readonly plan: Plan;

@@ -24,7 +24,7 @@ let rounds: Rounds;
 let singleRun = new AbortController();
 
 function solutionOf(files: Files, signal = new AbortController().signal, pool = testers): Solution {
-  return new Solution(files, bundler, pool, signal);
+  return new Solution(files, bundler, pool, signal, (unfinished) => emit({ unfinished }));
 }
 
 const methods = {
@@ -42,6 +42,7 @@ const methods = {
 
   test(request: RoundRequest): Promise<void> {
     singleRun.abort();
+    emit({ unfinished: undefined });
     return rounds.test(request);
   },
 
@@ -54,6 +55,7 @@ const methods = {
   async runOne(inputs: RunInputs): Promise<RunReport | string> {
     singleRun.abort();
     singleRun = new AbortController();
+    emit({ unfinished: undefined });
     const solution = solutionOf(inputs.files, singleRun.signal);
     try {
       const { result, plan } = await solution.runOnce(inputs);

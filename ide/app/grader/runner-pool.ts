@@ -1,5 +1,6 @@
 /** Shares the workers that run the student's code, and stops those that hang. */
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
+import type { LiveLine } from '../reports.ts';
 import { Remote } from '../rpc.ts';
 import type { RunnerMethods } from '../runner/runner.ts';
 
@@ -9,13 +10,14 @@ const MAX_SILENCE_MS = 60_000;
 /** A worker that has not reacted to a cancellation after this long is ended, in ms. */
 const MAX_CANCEL_MS = 1000;
 
-export type Runner = Remote<RunnerMethods, 'alive'>;
+export type Runner = Remote<RunnerMethods, 'alive' | LiveLine>;
 
 interface Slot {
   readonly runner: Runner;
   isBusy: boolean;
   /** The timer that ends the worker. */
   timer: number;
+  onLine?: ((line: LiveLine) => void) | undefined;
 }
 
 export class RunnerPool {
@@ -26,8 +28,12 @@ export class RunnerPool {
   constructor(url: string, size: number) {
     this.size = size;
     this.slots = Array.from({ length: size }, () => {
-      const onAlive = (): void => void (slot.isBusy && watchSilence(slot));
-      const slot: Slot = { runner: new Remote(url, onAlive), isBusy: false, timer: 0 };
+      const onEvent = (event: 'alive' | LiveLine): void => {
+        // Printing is no progress, because code that hangs may print too.
+        if (event !== 'alive') slot.onLine?.(event);
+        else if (slot.isBusy) watchSilence(slot);
+      };
+      const slot: Slot = { runner: new Remote(url, onEvent), isBusy: false, timer: 0 };
       return slot;
     });
   }
@@ -43,14 +49,17 @@ export class RunnerPool {
 
   /**
    * Lends a worker to `work`, which is cancelled if `signal` aborts.
-   * @param isPinned true for the first worker, ahead of other work. It keeps the last recording
+   * @param options.isPinned true for the first worker, ahead of other work. It keeps the last
+   * recording
+   * @param options.onLine receives the output of a run
    */
   async use<T>(
     signal: AbortSignal,
     work: (runner: Runner) => Promise<T>,
-    isPinned = false,
+    { isPinned, onLine }: { readonly isPinned?: boolean } & Pick<Slot, 'onLine'> = {},
   ): Promise<T> {
-    const slot = await this.acquire(isPinned ? this.slots[0] : undefined);
+    const slot = await this.acquire(isPinned === true ? this.slots[0] : undefined);
+    slot.onLine = onLine;
     const { runner } = slot;
     let deadline = 0;
     const setCancelled = (value: boolean): void =>

@@ -17,10 +17,11 @@ import {
 import { stubsIn, type Stub } from '../../../harness/user-code/stubs.ts';
 import { packs, testsOf } from '../../packs.ts';
 import { EXERCISE, EXERCISE_SCENARIO, EXERCISE_TESTS, type Files } from '../../page-data.ts';
-import type { CodeFrame, Moment, RunDetails, RunInputs } from '../reports.ts';
+import type { CodeFrame, Moment, RunDetails, RunInputs, UnfinishedOutput } from '../reports.ts';
 import type { TargetCode } from '../runner/load.ts';
 import type { Bundler } from './bundler.ts';
 import type { RunnerPool } from './runner-pool.ts';
+import { UnfinishedRuns } from './unfinished-runs.ts';
 
 const registry = new Registry(packs);
 
@@ -49,9 +50,17 @@ export class Solution implements TestHost {
   private readonly pool: RunnerPool;
   private readonly files: Files;
   private readonly bundler: Bundler;
+  private readonly unfinished: UnfinishedRuns;
   private folder: Promise<SourceFolder> | undefined;
 
-  constructor(files: Files, bundler: Bundler, pool: RunnerPool, signal: AbortSignal) {
+  constructor(
+    files: Files,
+    bundler: Bundler,
+    pool: RunnerPool,
+    signal: AbortSignal,
+    onOutput: (output: UnfinishedOutput | undefined) => void,
+  ) {
+    this.unfinished = new UnfinishedRuns((output) => void (signal.aborted || onOutput(output)));
     this.files = files;
     this.bundler = bundler;
     this.pool = pool;
@@ -112,13 +121,15 @@ export class Solution implements TestHost {
     return await this.pool.use(
       this.signal,
       (runner) => runner.call('explain', code, known, shrinks),
-      true,
+      { isPinned: true },
     );
   }
 
   async frameAt(run: OwnRun, result: RunResult, at: Moment): Promise<CodeFrame | undefined> {
     const [code, known] = [await this.codeOf(run), { result, plan: run.plan }];
-    return await this.pool.use(this.signal, (one) => one.call('frameAt', code, known, at), true);
+    return await this.pool.use(this.signal, (one) => one.call('frameAt', code, known, at), {
+      isPinned: true,
+    });
   }
 
   private async codeOf({ unit, reference, test: name, plan }: OwnRun): Promise<TargetCode> {
@@ -138,7 +149,10 @@ export class Solution implements TestHost {
   }
 
   private run(code: TargetCode, job: Job): Promise<JobReport> {
-    return this.pool.use(this.signal, (runner) => runner.call('run', code, job));
+    const { seed } = 'plan' in job.from ? job.from.plan : job.from;
+    return this.unfinished.follow({ scenario: code.spec.scenario, seed }, (onLine) =>
+      this.pool.use(this.signal, (runner) => runner.call('run', code, job), { onLine }),
+    );
   }
 
   /** Yields the results in the order of the seeds, and runs later seeds in idle workers. */

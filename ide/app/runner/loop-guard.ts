@@ -26,10 +26,24 @@ const now = performance.now.bind(performance);
 let turns = 0;
 let clockMs = 0;
 let elapsedMs = 0;
+let maxMs = MAX_MS;
 
 /** Starts to count from zero. Call it before each event. */
 export function resetLoopGuard(): void {
   turns = elapsedMs = 0;
+}
+
+/**
+ * Limits only the number of iterations while `work` repeats a run that is known to end. Recording
+ * makes loops much slower, so the time limit could stop one that the original run has finished.
+ */
+export async function withoutTimeLimit<T>(work: () => Promise<T>): Promise<T> {
+  maxMs = Infinity;
+  try {
+    return await work();
+  } finally {
+    maxMs = MAX_MS;
+  }
 }
 
 function guard(): void {
@@ -37,7 +51,7 @@ function guard(): void {
   const lastMs = clockMs;
   clockMs = now();
   if (turns > TURNS_PER_CLOCK) elapsedMs += Math.min(clockMs - lastMs, MAX_GAP_MS);
-  if (turns < MAX_TURNS && elapsedMs < MAX_MS) return;
+  if (turns < MAX_TURNS && elapsedMs < maxMs) return;
   // Throw at every further turn, in case the code catches the error.
   turns = MAX_TURNS;
   throw new RangeError(

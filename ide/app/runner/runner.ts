@@ -18,8 +18,9 @@ import type { LocalRequest, WorkerReply } from '../../../report/live/protocol.ts
 import { Trace } from '../../../sim/index.ts';
 import type { CodeFrame, Moment, RunDetails } from '../reports.ts';
 import { emit, serve } from '../rpc.ts';
+import { LiveOutput } from './live-output.ts';
 import { loadCode, loadTarget, registry, type TargetCode } from './load.ts';
-import { ENDLESS_LOOP, resetLoopGuard } from './loop-guard.ts';
+import { ENDLESS_LOOP, resetLoopGuard, withoutTimeLimit } from './loop-guard.ts';
 import { outputOf, RecordedRun, withoutCode } from './recorded-run.ts';
 
 /** The worker reports that it is alive at most this often, in ms. */
@@ -32,6 +33,7 @@ const EVENTS_PER_CLOCK = 64;
 const MAX_TRACED_EVENTS = 2_000_000;
 
 const now = performance.now.bind(performance);
+const output = new LiveOutput(emit, now);
 let events = 0;
 let heartbeatMs = 0;
 let isCancelled = false;
@@ -39,13 +41,15 @@ let recorded: { readonly key: string; readonly run: RecordedRun | string } | und
 
 // V8 keeps only ten frames by default, which may all be Faultlab's own.
 Object.assign(Error, { stackTraceLimit: 50 });
-// A shown run is repeated with the student's output in its trace. Other output only costs time.
-Object.assign(console, { log() {}, info() {}, debug() {} });
+// A shown run is repeated with the student's output in its trace, but a run may never end.
+const print = (...args: unknown[]): void => output.print(args);
+Object.assign(console, { log: print, info: print, debug: print, warn: print, error: print });
 
 const watch: JobWatch = {
   planned() {},
   judging: () => emit('alive'),
-  monitor() {
+  monitor({ id }, timeUs) {
+    output.enter(id, timeUs);
     resetLoopGuard();
     if (isCancelled) throw new UserCodeError('the run was cancelled');
     if (++events % EVENTS_PER_CLOCK !== 0 || now() - heartbeatMs < HEARTBEAT_MS) return;
@@ -61,7 +65,7 @@ async function run(code: TargetCode, job: Job): Promise<JobReport> {
 async function record(code: TargetCode, known: Repeatable): Promise<RecordedRun | string> {
   const key = `${known.result.digest} ${code.bundle.map}`;
   if (recorded?.key === key) return recorded.run;
-  const again = await RecordedRun.record((job) => run(code, job), known);
+  const again = await withoutTimeLimit(() => RecordedRun.record((job) => run(code, job), known));
   if (!isCancelled) recorded = { key, run: again };
   return again;
 }
@@ -92,7 +96,7 @@ export interface PlayedSolution {
 }
 
 const calls = {
-  run,
+  run: (code: TargetCode, job: Job): Promise<JobReport> => output.during(() => run(code, job)),
 
   async inspect(bundle: Bundle, name: string): Promise<CodeInfo> {
     resetLoopGuard();

@@ -75,10 +75,12 @@ function Foot({ ide }: Props): VNode {
     'results',
     'single',
     'tab',
+    'unfinished',
     'hasConsole',
   );
   const { file, saveProblem, received, hasConsole } = state;
-  const lines = shownRunOf(state)?.report.details?.output?.total ?? 0;
+  const lines =
+    shownRunOf(state)?.report.details?.output?.total ?? state.unfinished?.lines.at(-1)!.number ?? 0;
   const saved = (saveProblem ?? received) === undefined ? 'Saved in this browser' : 'Not saved';
   const remove = (): void => {
     if (ide.replaceFiles({ [file]: undefined }, `deletion of ${file}`))

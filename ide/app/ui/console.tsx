@@ -3,6 +3,7 @@ import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { timeText } from '../../../explain/timeline/fact.ts';
 import { useStore } from '../../../viewer/app/hooks.ts';
+import { MAX_LIVE_LINES, type OutputLine, type UnfinishedOutput } from '../reports.ts';
 import type { Ide } from './ide.ts';
 import { MomentRow } from './run-card.tsx';
 import { Splitter } from './splitter.tsx';
@@ -13,9 +14,9 @@ const MAX_ROWS = 500;
 
 /** Returns the run to repeat for its output if the last test has left no failure to show. */
 function runForOutput(state: IdeState): { test: string; seed: string } | undefined {
-  const { results, unit, part, status, single } = state;
+  const { results, unit, part, status, single, unfinished } = state;
   const { code, report } = results[unit.id] ?? {};
-  if (code === undefined || status !== undefined || single !== undefined) return undefined;
+  if (code === undefined || (status ?? single ?? unfinished) !== undefined) return undefined;
   const { obstacle } = report!;
   if (obstacle?.kind === 'unwritten')
     return { test: obstacle.run.test, seed: obstacle.run.result.seed };
@@ -24,16 +25,28 @@ function runForOutput(state: IdeState): { test: string; seed: string } | undefin
 }
 
 export function Console({ ide }: { readonly ide: Ide }): VNode {
-  const state = useStore(ide.store, 'results', 'single', 'tab', 'unit', 'status', 'path');
+  const state = useStore(
+    ide.store,
+    'results',
+    'single',
+    'tab',
+    'unit',
+    'status',
+    'path',
+    'unfinished',
+  );
   const [filter, setFilter] = useState('');
   const [run, wanted] = [shownRunOf(state), runForOutput(state)];
+  const unfinished = run?.report.details?.output === undefined ? state.unfinished : undefined;
   useEffect(() => void (wanted && ide.runs.runOne(wanted, false)), [wanted?.test, wanted?.seed]);
   return (
     <section class="console" aria-label="Console">
       <Splitter ide={ide} name="console" label="Height of the console" edge="top" />
       <div class="bar">
         <span class="dim">
-          {run && `Output of ${run.report.test} with seed ${run.report.result.seed}`}
+          {unfinished
+            ? `Output of ${unfinished.scenario} with seed ${unfinished.seed}`
+            : run && `Output of ${run.report.test} with seed ${run.report.result.seed}`}
         </span>
         <input
           type="search"
@@ -44,7 +57,9 @@ export function Console({ ide }: { readonly ide: Ide }): VNode {
         />
       </div>
       <div class="output" tabIndex={0}>
-        {run?.report.details ? (
+        {unfinished ? (
+          <OutputSoFar output={unfinished} filter={filter} />
+        ) : run?.report.details ? (
           <Output ide={ide} run={run} filter={filter} />
         ) : (
           <p class="dim">
@@ -59,16 +74,50 @@ export function Console({ ide }: { readonly ide: Ide }): VNode {
   );
 }
 
+function matcherOf(filter: string): (line: Omit<OutputLine, 'event' | 'output'>) => boolean {
+  const words = filter.toLowerCase().split(/\s+/);
+  return ({ node, text, timeUs }) =>
+    words.every((word) => `${timeText(timeUs)} ${node} ${text}`.toLowerCase().includes(word));
+}
+
+function OutputSoFar({
+  output: { lines },
+  filter,
+}: {
+  output: UnfinishedOutput;
+  filter: string;
+}): VNode {
+  const [first, last] = [lines[0]!.number, lines.at(-1)!.number];
+  return (
+    <>
+      <p class="dim">
+        This run has not finished. It has printed{' '}
+        {first === last ? `line ${last}` : `lines ${first} to ${last}`} with console.log
+        {last >= MAX_LIVE_LINES && ', and perhaps more'}.
+      </p>
+      <ol class="timeline">
+        {lines.filter(matcherOf(filter)).map(({ number, timeUs, node, text }) => (
+          <li key={number}>
+            <div>
+              <time>{timeText(timeUs)}</time>
+              <span>
+                <b>{node}</b> {text}
+              </span>
+            </div>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}
+
 function Output({ ide, run, filter }: { ide: Ide; run: ShownRun; filter: string }): VNode {
   const { output } = run.report.details!;
   if (output === undefined)
     return <p class="dim">This run could not be repeated to record its output.</p>;
   if (output.total === 0)
     return <p class="dim">This run printed nothing. Call console.log or env.log in your code.</p>;
-  const words = filter.toLowerCase().split(/\s+/);
-  const matching = output.lines.filter(({ node, text, timeUs }) =>
-    words.every((word) => `${timeText(timeUs)} ${node} ${text}`.toLowerCase().includes(word)),
-  );
+  const matching = output.lines.filter(matcherOf(filter));
   const rows = matching.slice(-MAX_ROWS);
   const searched =
     output.lines.length < output.total ? `last ${output.lines.length}` : output.total;

@@ -41,6 +41,7 @@ export class Ide {
       declarations: {},
       results: Object.fromEntries(results),
       single: undefined,
+      unfinished: undefined,
       onReference,
       status: undefined,
       path: undefined,
@@ -86,7 +87,14 @@ export class Ide {
     const handout = { name: unit.handout, anchor: part === unit.parts[0] ? '' : part.anchor };
     const tab = this.state.tab === 'run' ? 'tests' : this.state.tab;
     if (unit !== this.state.unit)
-      this.store.set({ unit, file: unit.files[0]!, single: undefined, cluster: undefined, tab });
+      this.store.set({
+        unit,
+        file: unit.files[0]!,
+        single: undefined,
+        unfinished: undefined,
+        cluster: undefined,
+        tab,
+      });
     this.store.set({ part: part.name, handout });
     this.work.saveProgress({ place: part.name });
   }

@@ -17,7 +17,7 @@ const assets = Object.fromEntries(urls) as Assets;
 
 const platform: Platform = {
   storage: () => localStorage,
-  connectGrader: (onReport) => new Remote(assets.grader, onReport),
+  connectGrader: (onEvent) => new Remote(assets.grader, onEvent),
   connectTypes: () => new Remote(assets.types),
   isTyping: () => Boolean(document.activeElement?.closest('.editor')),
   confirm: (question) => confirm(question),

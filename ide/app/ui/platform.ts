@@ -1,5 +1,5 @@
 import type { GraderMethods } from '../grader/grader.ts';
-import type { RoundReport } from '../reports.ts';
+import type { GraderEvent } from '../reports.ts';
 import type { Remote } from '../rpc.ts';
 import type { TypesMethods } from '../types/types.ts';
 
@@ -12,7 +12,7 @@ export type Connection<Methods extends Record<keyof Methods, (...args: never[]) 
 /** The browser's services, which a test replaces. */
 export interface Platform {
   readonly storage: () => Storage;
-  connectGrader(onReport: (report: RoundReport) => void): Connection<GraderMethods>;
+  connectGrader(onEvent: (event: GraderEvent) => void): Connection<GraderMethods>;
   connectTypes(): Connection<TypesMethods>;
   /** Returns true if the editor has the focus. */
   isTyping(): boolean;

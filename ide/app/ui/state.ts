@@ -8,7 +8,14 @@ import type { SentFailure } from '../../../harness/files/sent-failure-file.ts';
 import { fnv1a } from '../../../sim/random/fnv-1a.ts';
 import type { Files, PageData, Unit } from '../../page-data.ts';
 import { folderOf, projectPath, spellingsOf } from '../paths.ts';
-import type { CodeFrame, Place, RunInputs, RunReport, UnitReport } from '../reports.ts';
+import type {
+  CodeFrame,
+  Place,
+  RunInputs,
+  RunReport,
+  UnfinishedOutput,
+  UnitReport,
+} from '../reports.ts';
 import type { TypeProblem } from '../types/types.ts';
 
 export type Pane = 'handout' | 'code' | 'result';
@@ -64,6 +71,7 @@ export interface IdeState {
   /** The result of each unit's last test, by the unit's ID. */
   readonly results: Readonly<Record<string, UnitResult>>;
   readonly single: SingleRun | undefined;
+  readonly unfinished: UnfinishedOutput | undefined;
   readonly onReference: readonly number[];
   /** Describes the round of tests in progress. Undefined if none is. */
   readonly status: string | undefined;

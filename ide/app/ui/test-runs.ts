@@ -14,6 +14,7 @@ import type { Connection, Platform } from './platform.ts';
 import type { SavedWork, Version } from './saved-work.ts';
 import {
   hashOfInputs,
+  isFullLab,
   isSameRun,
   keyOf,
   ownFilesOf,
@@ -56,7 +57,9 @@ export class TestRuns {
 
   constructor(ide: RunsHost) {
     this.ide = ide;
-    this.grader = ide.platform.connectGrader((report) => this.onReport(report));
+    this.grader = ide.platform.connectGrader((event) =>
+      'unfinished' in event ? ide.store.set(event) : this.onReport(event),
+    );
   }
 
   /** Loads the workers. They run none of the student's code until they are asked to. */
@@ -251,8 +254,8 @@ export class TestRuns {
     if (isNew && result.rule) store.set({ handout: sectionOf(result.rule, state.unit) });
     if (details === undefined || (!isNew && before!.report.details !== undefined)) return;
     const { frames = [], trail = [] } = details;
-    // In a lab, a trail without an excerpt may start in correct code. The exercise has few lines.
-    const cited = frames.length === 0 && state.unit.lab !== undefined ? [] : [...frames, ...trail];
+    // A trail without an excerpt may start in correct code, unless the solution has few lines.
+    const cited = frames.length === 0 && isFullLab(state.unit) ? [] : [...frames, ...trail];
     const frame = cited.find(({ path }) => path !== EXERCISE_SCENARIO);
     if (frame !== undefined) store.set({ path: { run: keyOf(run), visits: [{ frame }] } });
     const { path, line } = frame ?? thrownAt ?? { path: '', line: 0 };
