@@ -29,7 +29,7 @@ export const boxOffice: Step = {
         const office = t.layers(env).makeBoxOffice(SEATS, async (customer) => {
           t.expect(NOT_OVERSOLD, charged.length < SEATS, () => ({
             kind: 'oversold',
-            subject: { customer },
+            subject: { node: 'office' },
             message:
               `${customer} was charged, but ${charged.join(', ')} have all ${SEATS} seats` +
               naming(
@@ -102,7 +102,9 @@ export const counter: Step = {
     setup(t) {
       const random = inputsOf(t);
       const first = 100 * random.between(1, 9);
-      const state = { stored: first, expected: first, reads: [] as number[], writing: 0 };
+      /** Each read, with the event in which the student's code received its value. */
+      const reads: { value: number; event: number }[] = [];
+      const state = { stored: first, expected: first, reads, writing: 0 };
       t.addNode('store', (env) => {
         const slowly = async (work: () => number): Promise<number> => {
           await env.sleep(random.between(5, 20));
@@ -118,7 +120,7 @@ export const counter: Step = {
         const own = t.layers(env).makeStoredCounter(env, {
           async read() {
             const value = (await env.call('store', 'read', null)) as number;
-            state.reads.push(value);
+            reads.push({ value, event: t.world.events });
             return value;
           },
           async write(value) {
@@ -141,10 +143,15 @@ export const counter: Step = {
     },
     async run(t, state) {
       await t.expectDone(ADD_RETURNS, STUCK_MS, t.clientsDone(), () => 'add never returned');
-      const stale = state.reads.find((value, i) => state.reads.indexOf(value) < i);
+      const readsOf = (value: number) => state.reads.filter((one) => one.value === value);
+      const stale = state.reads.find(({ value }) => readsOf(value).length > 1)?.value;
+      const racing = stale === undefined ? [] : readsOf(stale).slice(0, 2);
       t.expect(NO_LOST_UPDATE, state.stored === state.expected, () => ({
         kind: 'lost update',
-        subject: { request: ['read', 'write'] },
+        subject:
+          racing.length > 0
+            ? { event: [...racing.map(({ event }) => event), t.world.events] }
+            : { request: ['read', 'write'] },
         message:
           `the store holds ${valueText(state.stored)}, but the sum is ${state.expected}` +
           (naming(

@@ -62,6 +62,7 @@ class LockObserver {
   private readonly holders = new Map<string, string>();
   /** For each lock, when a call last started or returned while no client held it, in ms. */
   private readonly freeSinceMs = new Map<string, number>();
+  private readonly lastReleasers = new Map<string, string>();
   /** The pending call of each client. */
   private readonly calls = new Map<string, { op: string; name: string; sinceMs: number }>();
 
@@ -87,6 +88,7 @@ class LockObserver {
 
   async release(id: string, name: string, work: () => Promise<void>): Promise<void> {
     this.holders.delete(name);
+    this.lastReleasers.set(name, id);
     this.freeSinceMs.set(name, this.t.now());
     await this.call(id, 'release', name, work);
   }
@@ -99,7 +101,7 @@ class LockObserver {
       if (op === 'release') {
         t.expectInTime('release returns without waiting', t.now() - sinceMs < DONE_MS, () => ({
           kind: 'release is pending',
-          subject: { node: id },
+          subject: { node: id, key: name },
           message:
             `${id}'s release of lock "${name}" did not return within ${DONE_MS / 1000} s` +
             (holder === undefined ? '' : `, although ${holder} has acquired the lock since`),
@@ -108,7 +110,7 @@ class LockObserver {
         const waitedMs = t.now() - Math.max(sinceMs, freeSinceMs.get(name) ?? 0);
         t.expectInTime('a lock that was released can be acquired', waitedMs < DONE_MS, () => ({
           kind: 'acquire of a free lock is pending',
-          subject: { node: id },
+          subject: { node: [...new Set([id, this.lastReleasers.get(name) ?? id])], key: name },
           message:
             `${id}'s acquire of lock "${name}" did not return, although no client has held ` +
             `that lock for ${DONE_MS / 1000} s`,
