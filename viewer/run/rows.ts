@@ -50,6 +50,8 @@ export const TRACK_PX = 17;
 const MAX_TRACKS = 6;
 const LANE_PX = 52;
 const PLAIN_LANE_PX = 26;
+/** More lanes may not fit on a screen, so the nodes of a failure then come first. */
+const VISIBLE_LANES = 5;
 
 /**
  * The bars for faults, operations and tasks. They depend only on the run, so they are laid out
@@ -205,6 +207,9 @@ function laneRows(model: RunModel, { hiddenNodes, expanded, pinned }: RowChoices
     const isIdle = !isInStory && (part === 'tester' || marks[lane]!.length === 0);
     return !hiddenNodes.has(id) && !(isIdle && hiddenNodes.has('idle'));
   });
+  const rankOf = ([, { id }]: (typeof shown)[number]): number =>
+    Number(model.failure?.nodes.has(id) !== true);
+  if (shown.length > VISIBLE_LANES) shown.sort((a, b) => rankOf(a) - rankOf(b));
   return [
     section('nodes', 'Nodes', String(shown.length)),
     ...shown.flatMap(([lane, { id }]): Content[] => {
