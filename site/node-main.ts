@@ -15,7 +15,7 @@ import { parseArgs, promisify } from 'node:util';
 import { VERSION } from '../harness/define/version.ts';
 import { packageFile } from '../harness/files/node-package-file.ts';
 import { checkerPage, playgroundFiles } from '../report/page/node-html-page.ts';
-import { SITE_LINKS } from '../report/page/site-links.ts';
+import { SITE_LINKS, type SiteLinks } from '../report/page/site-links.ts';
 import { TOKENS } from '../report/page/tokens.ts';
 import { writeIde } from '../ide/node-build.ts';
 import { pageOf } from './node-links.ts';
@@ -37,6 +37,12 @@ const { values, positionals } = parseArgs({
 if (values.repository !== undefined && !/^https?:\/\/\S+$/.test(values.repository))
   throw new Error(`--repository: expected an https address, got "${values.repository}"`);
 const out = path.resolve(positionals[0] ?? path.join('.faultlab', 'site'));
+const repository = values.repository?.replace(/(\.git)?\/?$/, '');
+const links: SiteLinks = [
+  ...SITE_LINKS,
+  ...(values['no-course'] ? [] : [['Labs', 'course/index.html'] as const]),
+  ...(repository === undefined ? [] : [['Source', repository] as const]),
+];
 
 /** Runs a Node.js script in the root of the project, and returns its output. */
 async function node(script: string, ...args: string[]): Promise<string> {
@@ -63,14 +69,14 @@ async function writeManual(work: string): Promise<void> {
   const source = path.join(work, 'pages');
   const options: SiteOptions = {
     tarball: `faultlab-${VERSION}.tgz`,
-    repository: values.repository?.replace(/(\.git)?\/?$/, ''),
+    repository,
     hasCourse: !values['no-course'],
     api: values['no-api'] ? [] : await writeApi(path.join(source, 'api')),
   };
   const settings = {
     ...options,
     base: path.posix.join('/', values.base, '/'),
-    links: SITE_LINKS.slice(1),
+    links: links.slice(1),
     tokens: TOKENS,
     contents: contents().map(({ title, pages: items }) => ({
       text: title,
@@ -99,7 +105,8 @@ async function writeProduct(): Promise<void> {
   if (npm === undefined) throw new Error('Start this script with "npm run site".');
   await node(npm, 'pack', '--ignore-scripts', '--silent', '--pack-destination', out);
   const { scripts, page } = playgroundFiles('Playground · Faultlab', FIRST_SYSTEM);
-  writeFiles(out, [...scripts, [PLAY, page], [CHECK, checkerPage('Check a history · Faultlab')]]);
+  const checker = checkerPage('Check a history · Faultlab', links);
+  writeFiles(out, [...scripts, [PLAY, page], [CHECK, checker]]);
   if (!values['no-course']) await writeIde(out);
 }
 

@@ -57,6 +57,16 @@ describePages('a lesson', (pages) => {
     expect(problems).toEqual([]);
   }, 900_000);
 
+  test('shows all answers to its question on a phone', async () => {
+    const step = figure8.steps.find(({ ask }) => ask !== undefined)!;
+    const page = await open(`lesson=figure-8&step=${step.name}`, { width: 390, height: 700 });
+    await page.locator('.options').waitFor();
+    const hiddenPx = await page
+      .locator('.guide-text')
+      .evaluate(({ scrollHeight, clientHeight }) => scrollHeight - clientHeight);
+    expect(hiddenPx).toBe(0);
+  });
+
   test('on Figure 8 shows the five panels of the paper, by keyboard alone', async () => {
     const page = await open('lesson=figure-8&step=1');
     const seen: (string | null)[] = [];

@@ -15,6 +15,7 @@ import {
   type PlaygroundConfig,
   type SystemEntry,
 } from './playground-config.ts';
+import { LINKS_ID, SITE_LINKS, type SiteLinks } from './site-links.ts';
 
 /** The viewer page without data, as the build produces it. */
 const TEMPLATE = 'dist/viewer/page.html';
@@ -158,8 +159,12 @@ function embedded(config: PlaygroundConfig): string[] {
 }
 
 /** Returns a page in which the user can paste a history and check it. */
-export function checkerPage(title: string): string {
-  const page = filled(TEMPLATE, title, [holder('faultlab-checker', compressed(built(CHECKER)))]);
+export function checkerPage(title: string, links: SiteLinks = SITE_LINKS): string {
+  const encoded = encodeURIComponent(JSON.stringify(links));
+  const page = filled(TEMPLATE, title, [
+    holder('faultlab-checker', compressed(built(CHECKER))),
+    `<script id="${LINKS_ID}" type="text/plain">${encoded}</script>`,
+  ]);
   const manual = '<p>You can also <a href="docs/checker.html">use the command</a>.</p>';
   return page.replace('</noscript>', `${manual}</noscript>`);
 }

@@ -2,7 +2,13 @@
 export const PLAY = 'play.html';
 
 /** The links of the site's navigation bar, with paths relative to the root of the site. */
-export const SITE_LINKS: readonly (readonly [label: string, href: string])[] = [
+export type SiteLinks = readonly (readonly [label: string, href: string])[];
+
+/** The ID of the element in the checker's page that holds its links, as URI-encoded JSON. */
+export const LINKS_ID = 'faultlab-links';
+
+/** The links that every build of the site has. */
+export const SITE_LINKS: SiteLinks = [
   ['Faultlab', 'index.html'],
   ['Manual', 'docs/index.html'],
   ['API', 'api/index.html'],

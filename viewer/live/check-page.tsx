@@ -1,8 +1,9 @@
 import { render, type VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { PageFile } from '../../report/page/page-file.ts';
-import { SITE_LINKS } from '../../report/page/site-links.ts';
+import { LINKS_ID, type SiteLinks } from '../../report/page/site-links.ts';
 import { Page } from '../app/page.tsx';
+import { takeElementText } from '../app/start.tsx';
 import { HistoryApp } from '../history/history-app.ts';
 import { HistoryData } from '../history/history-data.ts';
 import { HISTORY_PAGE } from '../history/history-page.tsx';
@@ -19,11 +20,12 @@ const RESULT = '#result';
 
 /** Shows the site's navigation, and below it either the form for a history or the result. */
 export function showChecker(root: Element, worker: string): void {
+  const links = JSON.parse(decodeURIComponent(takeElementText(LINKS_ID)!)) as SiteLinks;
   root.replaceChildren();
-  render(<Checker worker={worker} />, root);
+  render(<Checker worker={worker} links={links} />, root);
 }
 
-function Checker({ worker }: { readonly worker: string }): VNode {
+function Checker({ worker, links }: { readonly worker: string; readonly links: SiteLinks }): VNode {
   const [request, setRequest] = useState({ text: EXAMPLES[0]!.text, model: '', level: '' });
   const [app, setApp] = useState<HistoryApp | undefined>(undefined);
   const [isShown, setShown] = useState(false);
@@ -41,7 +43,7 @@ function Checker({ worker }: { readonly worker: string }): VNode {
     setRequest((before) => ({ ...before, ...fields }));
   return (
     <div class="shell check-page">
-      <SiteBar />
+      <SiteBar links={links} />
       {isShown && app !== undefined ? (
         <>
           <Assumptions app={app} />
@@ -86,10 +88,10 @@ async function checkInWorker(worker: string, request: CheckRequest): Promise<Jud
   }
 }
 
-function SiteBar(): VNode {
+function SiteBar({ links }: { readonly links: SiteLinks }): VNode {
   return (
     <nav class="site-bar" aria-label="Site">
-      {SITE_LINKS.map(([label, href]) => (
+      {links.map(([label, href]) => (
         <a key={href} href={href} aria-current={href === 'check.html' ? 'page' : undefined}>
           {label}
         </a>

@@ -6,7 +6,7 @@ import { defineConfig } from 'vitepress';
 import { STANDALONE } from './standalone.mjs';
 
 const work = process.env.FAULTLAB_SITE_WORK;
-const { base, repository, hasCourse, links, tokens, contents, api } = JSON.parse(
+const { base, repository, links, tokens, contents, api } = JSON.parse(
   readFileSync(path.join(work, 'settings.json'), 'utf8'),
 );
 
@@ -19,11 +19,7 @@ const apiSidebar = [
   // A group that can be collapsed has a button inside a button, which screen readers cannot use.
   { text: 'Systems', items: modules.filter(isSystem).map(linkTo) },
 ];
-const nav = [
-  ...links,
-  ...(hasCourse ? [['Labs', 'course/index.html']] : []),
-  ...(repository === undefined ? [] : [['Source', repository]]),
-].map(([text, href]) => ({
+const nav = links.map(([text, href]) => ({
   text,
   link: href === repository ? href : `/${href}`,
   ...(href.endsWith('/index.html') && { activeMatch: `^/${path.posix.dirname(href)}/` }),
