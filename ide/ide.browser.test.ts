@@ -84,6 +84,7 @@ describePages('the page of the labs', (pages) => {
     await page.keyboard.press('Control+s');
     await page.locator('.cited:not(.breaks-rule)').waitFor();
     expect(await page.locator('.cm-focused .cm-activeLineGutter').innerText()).toBe('1');
+    await page.locator('.notation[open]').waitFor();
     await page.getByRole('button', { name: /last\.c0: \d -> 1/ }).click();
     await page.getByRole('button', { name: /^state\.last\["c0"\] = [23]$/ }).click();
     await page.getByRole('button', { name: /^Why state\.last.*deposits\.ts:12/ }).waitFor();
@@ -116,6 +117,9 @@ describePages('the page of the labs', (pages) => {
     await button('0b-await.ts').waitFor();
     await replaceCode(BOX_OFFICE);
     await expectResult('Read rule 1 of lab 0B');
+    await page.locator('.values', { hasText: 'free <= 0 is false' }).waitFor();
+    expect(await page.locator('.report .timeline').innerText()).toContain('sell returns true');
+    await page.locator('.notation:not([open])').waitFor();
     await button(/^Console \(\d\)$/).click();
     await page
       .locator('.console')
@@ -164,6 +168,26 @@ describePages('the page of the labs', (pages) => {
     await page.getByRole('heading', { name: 'tasks/box-office passes seed 17' }).waitFor();
     await button('Watch this run').click();
     await page.frameLocator('iframe').getByText('This run passes').waitFor();
+  });
+
+  test('a sleep without await is explained, and a run that hangs keeps its output', async () => {
+    await page.getByRole('link', { name: /^0H, / }).click();
+    await button('0h-at-least-once.ts').waitFor();
+    const callerThat = (does: string): string =>
+      `export const makeRetryingCaller = (env) => ({ async call(args) {\n${does}\n} });`;
+
+    await replaceCode(
+      callerThat("for (;;) { env.send('server', 'request', { args }); env.sleep(1); }"),
+    );
+    await expectResult('the last statement before the error');
+
+    await replaceCode(callerThat("console.log({ args }); /(a+)+b/.test('a'.repeat(99));"));
+    await page.keyboard.press('Control+s');
+    const line = page.locator('.console li', { hasText: 'client {args:ant}' });
+    await line.waitFor();
+    await button('Stop').click();
+    await page.getByText('No test is running').waitFor();
+    expect(await line.isVisible()).toBe(true);
   });
 
   test('the keyboard adds a file, renames across files, and goes to a definition', async () => {
@@ -316,7 +340,8 @@ describePages('the page of the labs', (pages) => {
       for (const name in assets) assets[name] = new URL(assets[name], location.href).href;
       const grader = new Worker(assets.grader, { type: 'module' });
       const call = (name, ...args) => new Promise((resolve, reject) => {
-        grader.onmessage = ({ data }) => (data.error ? reject(data.error) : resolve(data.value));
+        grader.onmessage = ({ data }) =>
+          data.event || (data.error ? reject(data.error) : resolve(data.value));
         grader.postMessage([0, name, args]);
       });
       await call('start', assets, {});

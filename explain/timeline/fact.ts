@@ -62,6 +62,8 @@ export interface Past {
   readonly mentions: (value: unknown, nodes: readonly (string | undefined)[]) => boolean;
   /** See {@link Pack.operationNames}. */
   readonly operationNames: Readonly<Record<string, string>>;
+  /** The text between a call and its result. */
+  readonly resultSign: string;
   /** Formats a value in about `room` characters, and prefers the parts that have the subject. */
   quote(value: unknown, room: number): string;
 }

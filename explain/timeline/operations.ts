@@ -138,7 +138,8 @@ function operationText(past: Past, line: HistoryLine, hasReturned: boolean, room
   const input = op === undefined ? line.input : { ...(line.input as object), op: op[1] };
   const call = callText(input, (value) => past.quote(value, room));
   if (!hasReturned) return `calls ${call}${past.isStall ? ', and gets no result' : ''}`;
-  return `${call} ${line.status === 'failed' ? 'failed' : `-> ${past.quote(line.output, room)}`}`;
+  if (line.status === 'failed') return `${call} failed`;
+  return `${call} ${past.resultSign} ${past.quote(line.output, room)}`;
 }
 
 /** Says when an operation was called and, if there is room, which nodes sent the last replies. */

@@ -139,7 +139,7 @@ function exchangeText(past: Past, { request, sent, reply }: Exchange, room: numb
   const result =
     reply?.payload === undefined
       ? ''
-      : ` -> ${past.quote(reply.payload, Math.max(room, REPLY_ROOM))}`;
+      : ` ${past.resultSign} ${past.quote(reply.payload, Math.max(room, REPLY_ROOM))}`;
   return messageName(request.label) + args + result;
 }
 

@@ -54,6 +54,8 @@ export interface TimelineSize {
   readonly room?: number | undefined;
   /** True if no gap may contain a fault, because the run has been shrunk. Default: false. */
   readonly showsAllFaults?: boolean | undefined;
+  /** The text between a call and its result. Default: `->`, which saves room in a terminal. */
+  readonly resultSign?: string | undefined;
 }
 
 /** To limit memory, messages and timers are read only from this many records before the failure. */
@@ -75,8 +77,8 @@ const OUTPUT_LINES = 20;
 const HANDLING_US = 50_000;
 
 export function failureTimeline(failure: TracedFailure, size: TimelineSize = {}): FailureTimeline {
-  const { room = 86, showsAllFaults = false } = size;
-  const past = pastOf(failure);
+  const { room = 86, showsAllFaults = false, resultSign = '->' } = size;
+  const past = pastOf(failure, resultSign);
   const changes = new Changes(past);
   const all = factsOf(failure, past, changes);
   // A service without clients has no facts of its own, so those of the layer below are shown.
@@ -173,7 +175,10 @@ function clientsOf(
   ]);
 }
 
-function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Past {
+function pastOf(
+  { result, trace, history = [], focus = {} }: TracedFailure,
+  resultSign: string,
+): Past {
   const all = Trace.from(trace);
   const records: TraceRecord[] = [];
   let end = all.length;
@@ -225,6 +230,7 @@ function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Pas
         ? Infinity
         : Math.max(...subject.events),
     isHidden,
+    resultSign,
     quote: (value, room) => valueText(value, room, weigh),
   };
 }

@@ -41,6 +41,14 @@ async function sceneOf(scenario: string, more: Partial<RunSpec> = {}): Promise<S
   return new Scene(runModel(new RunData(new PageFile(page))));
 }
 
+test('an operation has the label that its view gives it', async () => {
+  const { model, notes } = await sceneOf('raft/bank');
+  const { text } = model.operations.all[0]!;
+
+  expect(text).toMatch(/^(deposit|withdraw) \$\d+$/);
+  expect(notes.map((note) => note.text)).toContain(`c0 started “${text}”.`);
+});
+
 describe('pacing', () => {
   test('an election of one millisecond plays for longer than the idle time before it', async () => {
     const { pacing } = await sceneOf('raft/quiet');

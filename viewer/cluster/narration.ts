@@ -1,6 +1,6 @@
 /** Generates the sentences that describe a run's events during playback ("What just happened"). */
 import { groupBy } from '../../harness/group-by.ts';
-import { operationPhrase, resultText } from '../model/operations.ts';
+import { operationPhrase } from '../model/operations.ts';
 import { sidesOf, type Cut } from '../../explain/trace/cuts.ts';
 import type { RunModel } from '../model/run-model.ts';
 import { describeTarget } from '../../sim/faults/target.ts';
@@ -126,12 +126,14 @@ function operationSentences(
   for (let i = 0; i < data.length; i++) {
     const operation = data.kindAt(i) === 'invocation' ? operations.all[started++] : undefined;
     if (operation === undefined || !drawn.has(operation.client)) continue;
-    const { client, line } = operation;
-    const [text, result] = [operationPhrase(line.input), resultText(line)];
+    const { client, line, result } = operation;
+    const label = data.cluster.operationLabels?.[line.id];
+    const text = label === undefined ? operationPhrase(line.input) : `“${label}”`;
     if (!clients.has(client)) continue;
     sentences.push([data.event[i]!, `${client} started ${text}.`, operation.id]);
     if (line.event === undefined) continue;
-    const outcome = line.status === 'failed' ? ', which had no effect' : result && ` → ${result}`;
+    const outcome =
+      line.status === 'failed' ? ', which had no effect' : result && `, which returned ${result}`;
     sentences.push([line.event, `${client} finished ${text}${outcome}.`, operation.id]);
   }
   return sentences.toSorted(([a], [b]) => a - b);

@@ -5,7 +5,7 @@ import { slowFrom } from '../../explain/trace/messages.ts';
 import { cutsOf } from '../../explain/trace/cuts.ts';
 import { faultText } from './fault-text.ts';
 import type { Flights } from './flights.ts';
-import { operationText, resultText, type Operation, type Operations } from './operations.ts';
+import type { Operation, Operations } from './operations.ts';
 import type { RunData } from './run-data.ts';
 
 /** A fault or a client operation that takes part in a failure. */
@@ -92,17 +92,18 @@ export function failureOf(violation: number, run: Run): Failure {
     .flat();
   const writers = writersOf(subject, operations, data.timeUs[violation] ?? 0);
   const conflicting = [...new Set([...writers, ...implied, ...found])];
-  const listed = conflicting.slice(-MAX_OPERATIONS).map(({ client, line, fromUs }): Cause => {
-    const timeUs = line.completedUs ?? fromUs;
-    const record = line.event === undefined ? data.firstAt(timeUs) : data.firstOf(line.event);
-    const [input, output] = [operationText(line.input), resultText(line)];
-    return {
-      kind: 'operation',
-      timeUs,
-      record,
-      text: `${client}: ${input}${output && ` → ${output}`}`,
-    };
-  });
+  const listed = conflicting
+    .slice(-MAX_OPERATIONS)
+    .map(({ client, line, fromUs, text, result }): Cause => {
+      const timeUs = line.completedUs ?? fromUs;
+      const record = line.event === undefined ? data.firstAt(timeUs) : data.firstOf(line.event);
+      return {
+        kind: 'operation',
+        timeUs,
+        record,
+        text: `${client}: ${text}${result && ` returns ${result}`}`,
+      };
+    });
   const faults = faultsBefore(violation, run);
   const mentioned = [...nodes].filter((id) => subject.has(id));
   return {

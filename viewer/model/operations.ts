@@ -73,7 +73,7 @@ export class Operations {
         fromUs: line.invokedUs,
         untilUs: line.completedUs ?? data.endUs,
         status: line.status,
-        text: operationText(line.input),
+        text: data.cluster.operationLabels?.[line.id] ?? operationText(line.input),
         result: resultText(line),
         line,
         ...(found === undefined ? {} : { checked: found }),

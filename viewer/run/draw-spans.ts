@@ -51,7 +51,7 @@ export function drawOperationRow(
 function lookOf({ palette, model }: DiagramFrame, operation: Operation): BarLook {
   const { id, checked, result, status, text } = operation;
   const isConflicting = checked?.blame !== undefined || model.failure?.operations.has(id) === true;
-  const outcome = result === '' ? (status === 'ok' ? '' : `  (${status})`) : `  → ${result}`;
+  const outcome = result === '' ? (status === 'ok' ? '' : `  (${status})`) : ` returns ${result}`;
   return {
     hue: isConflicting ? palette.bad : status === 'ok' ? palette.good : palette.grey,
     alpha: isConflicting ? 0.85 : 0.18,

@@ -113,7 +113,7 @@ function wordsIn(app: RunApp, id: number): OperationWords {
   const { client = '', text = '', result = '' } = app.model.operations.get(id) ?? {};
   return {
     client: app.named(client),
-    text: app.named(result === '' ? text : `${text} → ${result}`),
+    text: app.named(result === '' ? text : `${text} returns ${result}`),
   };
 }
 
@@ -139,7 +139,7 @@ function Details({
         <span class="node-name">{app.named(client)}</span> {app.named(text)}
       </h2>
       <p>
-        {result === '' ? status : `→ ${app.named(result)}`}
+        {result === '' ? status : `returns ${app.named(result)}`}
         <span class="dim">
           {' '}
           from {clockText(fromUs, 1)} to {until}, {lengthText(untilUs - fromUs)}
@@ -203,7 +203,7 @@ function ByTime({ app, operation, isCurrent }: ByTimeProps): VNode {
         {result === '' ? (
           <i class="dim">{status}</i>
         ) : (
-          <span class="dim">→ {app.named(result)}</span>
+          <span class="dim">returns {app.named(result)}</span>
         )}
       </span>
     </button>

@@ -37,7 +37,7 @@ export function tooltipOf(model: RunModel, hit: Hit): string[] {
       const blame = checked?.blame === undefined ? [] : ['takes part in the violation'];
       return [
         `${client}: ${text}`,
-        result === '' ? status : `→ ${result}`,
+        result === '' ? status : `returns ${result}`,
         took,
         ...place,
         ...blame,

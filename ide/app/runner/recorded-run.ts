@@ -63,7 +63,11 @@ export class RecordedRun {
     const failure = {
       ...always,
       watchMs: failedUs === undefined ? simMs : failedUs / 1000,
-      timeline: failureTimeline(report, { room: 110, showsAllFaults: isShrunk }),
+      timeline: failureTimeline(report, {
+        room: 110,
+        showsAllFaults: isShrunk,
+        resultSign: 'returns',
+      }),
     };
     if (typeof explanation === 'string') return { ...failure, notes: [withoutCode(explanation)] };
     const { findings, stacks, excerpts, trail, limits } = explanation;

@@ -6,6 +6,7 @@ import type { Files } from '../../page-data.ts';
 import type { CodeFrame, Moment, Place } from '../reports.ts';
 import type { Ide } from './ide.ts';
 import { focusPane } from './keyboard.ts';
+import { Notation } from './notation.tsx';
 import { sectionOf, shownRunOf, visitsOf, type ShownRun } from './state.ts';
 import { sendFailure } from './transfer.ts';
 
@@ -60,6 +61,7 @@ export function RunCard({ ide, run }: Props): VNode {
         )}
         <Actions ide={ide} run={run} />
       </div>
+      {details?.shrunk && <h3>A simpler run with the same failure</h3>}
       {details?.shrunk && <p>{smallerRunText(details.shrunk.result, result)}</p>}
       {details && <Code ide={ide} run={run} />}
       {details && <Timeline ide={ide} run={run} />}
@@ -194,15 +196,14 @@ function Timeline({ ide, run }: Props): VNode | null {
   const { timeline } = run.report.details!;
   if (timeline === undefined) return null;
   const { lines, states, omissions } = timeline;
-  const hasMarks = lines.some(({ isMarked }) => isMarked);
-  const notes = ['times in seconds', ...(hasMarks ? ['* is about the failed check'] : [])];
   return (
     <>
       {lines.length > 0 && (
         <h3>
-          What happened <span class="dim">{[...notes, ...omissions].join('; ')}</span>
+          What happened <span class="dim">{omissions.join('; ')}</span>
         </h3>
       )}
+      {lines.length > 0 && <Notation ide={ide} run={run} />}
       <ol class="timeline">
         {lines.map(({ event, timeUs, nodes, text, cause, isMarked, isGap }, i) => (
           <MomentRow
@@ -211,11 +212,17 @@ function Timeline({ ide, run }: Props): VNode | null {
             moment={nodes.length > 0 ? { event } : undefined}
             timeUs={timeUs}
           >
-            <b>
-              {isMarked === true && '* '}
-              {isGap === true ? '…' : nodes.join(' ') || 'fault'}
-            </b>{' '}
-            {text}
+            {isGap === true ? (
+              <i class="dim">… {text}</i>
+            ) : (
+              <>
+                <b>
+                  {isMarked === true && '* '}
+                  {nodes.join(' ') || 'fault'}
+                </b>{' '}
+                {withWholeArrows(text)}
+              </>
+            )}
             {cause && (
               <>
                 {' '}
@@ -232,6 +239,19 @@ function Timeline({ ide, run }: Props): VNode | null {
         </p>
       ))}
     </>
+  );
+}
+
+/** A browser would break a line between the two characters of an arrow. */
+function withWholeArrows(text: string): ComponentChildren {
+  return text.split(/(->)/).map((part, i) =>
+    part === '->' ? (
+      <span key={i} class="sign">
+        {part}
+      </span>
+    ) : (
+      part
+    ),
   );
 }
 

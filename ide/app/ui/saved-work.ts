@@ -7,7 +7,9 @@
  * - `file.PATH` is the text of a file. A skeleton that was never edited has no key.
  * - `history` is a {@link StoredHistory} in JSON.
  * - `progress` is a {@link Progress} in JSON. It is only a cache.
- * - `running` describes the test that is running; see `unfinished-run.ts`.
+ * - `running` describes the test that is running, and `output` has its last lines in JSON; see
+ *   `unfinished-run.ts`.
+ * - `notation` names the first failure whose report has explained its notation.
  *
  * A write that fails changes nothing. Only the student deletes versions to make room.
  */

@@ -1,0 +1,43 @@
+/** Explains the notation of a failure's timeline. */
+import type { VNode } from 'preact';
+import { useEffect } from 'preact/hooks';
+import type { Ide } from './ide.ts';
+import type { ShownRun } from './state.ts';
+
+const KEY = 'notation';
+
+const SIGNS: readonly (readonly [example: string, meaning: string])[] = [
+  ['0.250 s1', 'The simulated time in seconds, and the node on which the line happened.'],
+  ['get returns 7', 'A request, and its reply.'],
+  ['n: 1 -> 2', 'The value of n changes from 1 to 2.'],
+  ['disk n = 1', 'The node saves n on its disk, which survives a crash.'],
+  ['{id:3}', 'An object whose field id is 3.'],
+  [
+    '← c0',
+    'What led to the line, such as a message from c0 or a timer, and how often it repeated.',
+  ],
+  ['*', 'The line is about the failed check.'],
+  ['(+2)', 'Two more changes or fields did not fit into the line.'],
+  ['…', 'A part of a value, or some lines, are left out.'],
+];
+
+/** The explanation is open for the first failure that a student sees, and folded for later ones. */
+export function Notation({ ide: { work }, run }: { ide: Ide; run: ShownRun }): VNode {
+  const failure = `${run.report.test} ${run.report.result.digest}`;
+  const isFirst = (work.read(KEY) ?? failure) === failure;
+  useEffect(() => void (isFirst && work.write(KEY, failure)), [failure]);
+  return (
+    <details key={failure} class="notation" open={isFirst}>
+      <summary>How to read these lines</summary>
+      <dl>
+        {SIGNS.map(([example, meaning]) => [
+          <dt key={example}>{example}</dt>,
+          <dd key={meaning}>{meaning}</dd>,
+        ])}
+      </dl>
+      <p class="small">
+        Click a line to see your code with the values that it had, or ▶ to watch that moment.
+      </p>
+    </details>
+  );
+}
