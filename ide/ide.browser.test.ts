@@ -38,6 +38,8 @@ const BOX_OFFICE = `export function makeBoxOffice(seats: number, charge: Functio
   return { sell };
 }`;
 
+const GRADES_LAB = { meta: { budget: [1_650_000, 'the command grades all of lab 2'] } } as const;
+
 let folder: string;
 let served: ServedSite;
 let page: Page;
@@ -222,37 +224,41 @@ describePages('the page of the labs', (pages) => {
     expect(await storedFile('lib/index.ts')).toBeNull();
   });
 
-  test('bad code is reported with its line, and the editor shows type errors', async () => {
-    await page.getByRole('link', { name: /^2, / }).click();
-    await page.getByRole('button', { name: 'kv.ts' }).waitFor();
-    await expectResult('To do: lab 2');
-    expect(await page.locator('.report').innerText()).toContain('Not run in this page');
-    const serverThat = (does: string): string => `export function makeKvServer() {\n${does}\n}`;
+  test(
+    'bad code is reported with its line, and the editor shows type errors',
+    GRADES_LAB,
+    async () => {
+      await page.getByRole('link', { name: /^2, / }).click();
+      await page.getByRole('button', { name: 'kv.ts' }).waitFor();
+      await expectResult('To do: lab 2');
+      expect(await page.locator('.report').innerText()).toContain('Not run in this page');
+      const serverThat = (does: string): string => `export function makeKvServer() {\n${does}\n}`;
 
-    await replaceCode(serverThat('console.log(41 + 1); for (;;) try { [].push(0); } catch {}'));
-    await expectResult('this loop was stopped');
-    expect(await page.locator('.card.bad').innerText()).toContain('kv.ts:2');
-    await page.locator('.cm-lintRange-error').waitFor();
-    await button(/^Console \(1\)$/).waitFor();
+      await replaceCode(serverThat('console.log(41 + 1); for (;;) try { [].push(0); } catch {}'));
+      await expectResult('this loop was stopped');
+      expect(await page.locator('.card.bad').innerText()).toContain('kv.ts:2');
+      await page.locator('.cm-lintRange-error').waitFor();
+      await button(/^Console \(1\)$/).waitFor();
 
-    await replaceCode(serverThat('return Date.now();'));
-    await expectResult('kv.ts:2 uses Date');
+      await replaceCode(serverThat('return Date.now();'));
+      await expectResult('kv.ts:2 uses Date');
 
-    await replaceCode(example('kv').replace("isRetry && err !== 'OK' ? 'ErrMaybe' : err", 'err'));
-    await expectResult('Read rule');
-    expect(await page.locator('article li.broken').innerText()).toContain('ErrMaybe');
+      await replaceCode(example('kv').replace("isRetry && err !== 'OK' ? 'ErrMaybe' : err", 'err'));
+      await expectResult('Read rule');
+      expect(await page.locator('article li.broken').innerText()).toContain('ErrMaybe');
 
-    await page.getByRole('button', { name: 'Score' }).click();
-    const impl = join(folder, 'kv.ts');
-    writeFileSync(impl, (await storedFile('kv.ts'))!);
-    const args = [packageFile('cli/faultlab.js'), 'grade', impl, '--lab', '2', '--jobs', '1'];
-    const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
-    const [, score] = /score ([1-9]\d):/.exec(stdout)!;
-    expect(await page.locator('.score').innerText()).toContain(`gives it ${score}.`);
+      await page.getByRole('button', { name: 'Score' }).click();
+      const impl = join(folder, 'kv.ts');
+      writeFileSync(impl, (await storedFile('kv.ts'))!);
+      const args = [packageFile('cli/faultlab.js'), 'grade', impl, '--lab', '2', '--jobs', '1'];
+      const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+      const [, score] = /score ([1-9]\d):/.exec(stdout)!;
+      expect(await page.locator('.score').innerText()).toContain(`gives it ${score}.`);
 
-    await replaceCode(serverThat(`throw new Error('<img src=x>');`));
-    await expectResult('<img src=x>');
-  });
+      await replaceCode(serverThat(`throw new Error('<img src=x>');`));
+      await expectResult('<img src=x>');
+    },
+  );
 
   test('an export can be imported, and a damaged one changes nothing', async () => {
     const exported = await storedFile('kv.ts');
