@@ -1,6 +1,7 @@
 /** Tests that a report leads from a failure to the user's line. */
 import {
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -67,14 +68,15 @@ test('the report of a long run has gaps, and leads from a stale leader to its vo
 test('run explains a shrunk run and saves its plan, unless --no-shrink is given', async () => {
   const command = 'run raft/chaos-5 --bug R2 --seed 2';
   const { out } = await run(command, { cwd, env: SHRINKING });
-  const original = await run(`${command} --no-shrink`, { cwd, env: SHRINKING });
   const [, file] = /To open it: npx faultlab view (.+)/.exec(out)!;
   const [, events] = /after (\d+) events instead of/.exec(out)!;
   const shrunk = await run(['run', file!, '--json'], { cwd });
+  const original = await run(`${command} --no-shrink`, { cwd, env: SHRINKING });
 
   expect(out).toMatch(/rerun .*--seed 2[^]*This is a shrunk run[^]*Timeline/);
   expect(out.split('the original run.')[1]).toContain(/digest \w+/.exec(original.out)![0]);
   expect(original.out).not.toContain('shrunk');
+  expect(existsSync(path.join(cwd, file!))).toBe(false);
   expect(JSON.parse(shrunk.out)).toMatchObject({ verdict: 'violation', event: Number(events) });
 });
 
@@ -208,8 +210,12 @@ test('a request that counts twice is shown with each change of the state', async
     '>= (state.last[client] ?? 0)',
   );
 
+  const deposit = String.raw`bank +deposit \{number:1 .* -> ok`;
+  const change = String.raw`\n.* bank +disk balance: \d+ -> \d+`;
   expect(out).toMatch(
-    /bank +disk balance: \d+ -> \d+ +<- deposit \{number:1 .* from c\d \(reply lost\)/,
+    new RegExp(
+      String.raw`${deposit} \(reply lost\) +<- (c\d)${change}[^]*${deposit} +<- \1${change}`,
+    ),
   );
 });
 
