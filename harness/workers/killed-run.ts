@@ -2,7 +2,15 @@ import { formatUs, Trace } from '../../sim/index.ts';
 import { signatureOf, type Finding } from '../judge/verdict.ts';
 import type { JobReport, Killed, TargetInfo } from '../run/job.ts';
 import { shortenMiddle } from '../shorten.ts';
-import type { LastSeen } from './node-watchdog.ts';
+
+/** The last event that entered the code under test. */
+export interface LastSeen {
+  readonly node: string;
+  readonly incarnation: number;
+  readonly timeUs: number;
+  /** Number of the event. */
+  readonly event: number;
+}
 
 /** Describes code that had to be ended, given the last event that entered it. */
 export function killedFinding(

@@ -2,7 +2,8 @@ import { isDebugged } from '../../nodejs/load/is-debugged.ts';
 import { UsageError } from '../judge/usage-error.ts';
 import { memoryMbOf } from './node-stack.ts';
 import { clocksOf, LOOK_MS, ThreadTime } from './node-thread-time.ts';
-import type { LastSeen, WatchdogReader } from './node-watchdog.ts';
+import type { LastSeen } from './killed-run.ts';
+import type { WatchdogReader } from './node-watchdog.ts';
 
 /** Resource limits for the code under test. */
 export interface Limits {

@@ -1,3 +1,4 @@
+import type { LastSeen } from './killed-run.ts';
 import type { Monitor } from '../../sim/index.ts';
 import { systemThreadId } from './node-thread-time.ts';
 
@@ -33,15 +34,6 @@ const SIMULATOR_FACTOR = 12;
 
 /** The checks at the end of a run may take this many times as long as the hang limit. */
 const CHECKS_FACTOR = 6;
-
-/** The last event that entered the code under test. */
-export interface LastSeen {
-  readonly node: string;
-  readonly incarnation: number;
-  readonly timeUs: number;
-  /** Number of the event. */
-  readonly event: number;
-}
 
 export function watchdogMemory(): SharedArrayBuffer {
   return new SharedArrayBuffer(NAME_OFFSET + NAME_BYTES);
