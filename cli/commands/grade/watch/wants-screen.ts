@@ -3,7 +3,9 @@ import { exportsBelow } from '../../../../harness/user-code/node-source-folder.t
 import { courseLayers } from '../../../../scenarios/lab-components.ts';
 
 /** The options of `grade` that the screen supports. Any other one asks for the full report. */
-const SUPPORTED = new Set('watch impl lab reference seed seeds count timeout jobs'.split(' '));
+const SUPPORTED = new Set(
+  'watch impl lab reference seed seeds count timeout jobs shrink'.split(' '),
+);
 
 /** Returns true if `grade --watch` shows one screen instead of repeating the full report. */
 export async function wantsScreen(
