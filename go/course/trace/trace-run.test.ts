@@ -58,7 +58,8 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tracing', { timeout: 30
     onTestFinished(() => timeout.mockRestore());
     // This system call waits in real time, so the run outlasts the shortened limit on any machine.
     const wait = 'syscall.Select(0, nil, nil, nil, &syscall.Timeval{Sec: 10})';
-    const slow = edited(tracedModule(), RAFT, 'os.Stdout', `${wait}; os.Stdout`);
+    const print = 'os.Stdout.WriteString("a line';
+    const slow = edited(tracedModule(), RAFT, print, `${wait}; ${print}`);
     await expect(traceFirstTest(edited(slow, RAFT, '"os"', '"os"; "syscall"'))).rejects.toThrow(
       "repeating the run with Faultlab's hooks took over 120 s",
     );
