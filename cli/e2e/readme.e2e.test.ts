@@ -30,7 +30,9 @@ test.each(['README.md', 'docs/debugging.md', 'docs/node.md'])(
     const words = line!.split(' ').map((word) => word.replace(/^examples\//, `${root}/$&`));
     const { code, out } = await run(words, { cwd: folder, env: SHRINKING });
     // The example is outside the working directory, so the report gives a longer path.
-    const printed = out.replaceAll(/\S+\/(?=examples\/)/g, '').replaceAll(/\s+/g, ' ');
+    const relative = out.replaceAll(/\S+\/(?=examples\/)/g, '');
+    // The samples leave out the version, which changes with every build.
+    const printed = relative.replace(/# faultlab \d.*/, '').replaceAll(/\s+/g, ' ');
 
     expect(code).toBe(1);
     for (const part of shown.split(/^ +\.\.\.\n/m))
