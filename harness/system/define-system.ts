@@ -105,7 +105,7 @@ export function defineSystem<
     name: system.name,
     scenarios: [
       ...scenarioSpecsOf(system, defaults).map((spec) =>
-        buildScenario({ ...system, hints }, params, spec),
+        buildScenario({ ...system, hints }, params, defaults, spec),
       ),
       ...(system.measurements ?? []).map((scenario) => ({ ...scenario, isGraded: false })),
     ],
@@ -181,7 +181,12 @@ function scenarioSpecsOf(system: AnyDefinition, defaults: Phases): ScenarioSpec[
   return [...specs.values()];
 }
 
-function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: ScenarioSpec): Scenario {
+function buildScenario(
+  shared: AnyDefinition,
+  common: ParamsSchema,
+  commonDefaults: Phases,
+  spec: ScenarioSpec,
+): Scenario {
   const params = paramsOf(shared, common, spec);
   const isMeasured = shared.figures?.some(({ scenario }) => scenario === spec.name) === true;
   const { basedOn: _, clientSide, invariants, layers, planFor, run, ...rest } = spec;
@@ -200,7 +205,9 @@ function buildScenario(shared: AnyDefinition, common: ParamsSchema, spec: Scenar
     invariants: invariants ?? shared.invariants ?? [],
   };
   const exports = Object.keys(system.contract);
-  const defaults = { ...params.parse({}), ...spec.defaults };
+  // Most commands define a thousand scenarios, so avoid parsing or compiling a schema for each.
+  const parsed = params === common ? commonDefaults : params.parse({}, { jitless: true });
+  const defaults = { ...parsed, ...spec.defaults };
   // Require minimum activity only in standard scenarios, which have a `planFor`. A system's own
   // scenario may draw any clients, so its activity cannot be predicted.
   const activity = planFor === undefined ? {} : system.workload.minimumActivity(defaults);
