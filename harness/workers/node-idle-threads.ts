@@ -1,26 +1,24 @@
 import type { Thread } from './node-thread.ts';
 
-/** Released worker threads that can be reused, each with a key for the code that it has loaded. */
-let idle: { readonly thread: Thread; readonly code: string }[] = [];
+/** Released worker threads that can be reused, each with the files that it has loaded. */
+let idle: { readonly thread: Thread; readonly files: readonly string[] }[] = [];
 
-export function keepIdle(thread: Thread, code: string): void {
-  idle.push({ thread, code });
+export function keepIdle(thread: Thread, files: readonly string[]): void {
+  idle.push({ thread, files });
 }
 
 /**
- * Returns an idle thread that is safe to reuse, if there is one.
- * @param code the key of the code to run. A thread that loaded other user code is never reused
- * @param ours the key of a thread that has loaded only Faultlab's own code
+ * Returns the idle thread that has loaded the most of the wanted files, if there is one. A thread
+ * that has loaded any other file is never reused.
  */
-export function takeIdle(code: string, ours: string): Thread | undefined {
+export function takeIdle(wanted: readonly string[]): Thread | undefined {
   // End the idle threads that have loaded a different user's code. When the submissions of a class
   // are graded one after another, an earlier submission is not needed again.
-  const over = idle.filter((one) => one.code !== code && one.code !== ours);
+  const over = idle.filter(({ files }) => files.some((file) => !wanted.includes(file)));
   for (const { thread } of over) void thread.kill();
-  const rest = idle.filter((one) => !over.includes(one));
-  const taken = rest.find((one) => one.code === code) ?? rest[0];
-  idle = rest.filter((one) => one !== taken);
-  return taken?.thread;
+  idle = idle.filter((one) => !over.includes(one));
+  idle.sort((a, b) => b.files.length - a.files.length);
+  return idle.shift()?.thread;
 }
 
 /** Ends all idle threads. The process cannot exit until this is called. */

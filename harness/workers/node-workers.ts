@@ -162,7 +162,7 @@ export class Workers {
   async release(): Promise<void> {
     for (const [at, thread] of this.threads.entries()) {
       if (thread === undefined || thread.isDead || thread.isBusy) continue;
-      keepIdle(thread, this.code());
+      keepIdle(thread, this.files());
       this.threads[at] = undefined;
     }
     await this.close();
@@ -222,17 +222,16 @@ export class Workers {
     if (this.isClosed) throw new WorkersClosed();
     const thread = this.threads[at];
     if (thread?.isDead === false) return await thread.ask(order, this.options);
-    const { catalogue } = this.options;
-    const fresh = takeIdle(this.code(), catalogue.href) ?? new Thread(catalogue);
+    const fresh = takeIdle(this.files()) ?? new Thread(this.options.catalogue);
     this.threads[at] = fresh;
     const isRun = order.kind === 'run' || order.kind === 'seeds';
     if (isRun && this.opened !== undefined) await this.openAt(at, this.opened.spec);
     return await fresh.ask(order, this.options);
   }
 
-  /** Returns a key that identifies the code that these workers have loaded. */
-  private code(): string {
-    return [this.options.catalogue.href, ...this.loaded].join('\n');
+  /** Returns the catalogue and the user's files that these workers have loaded. */
+  private files(): string[] {
+    return [this.options.catalogue.href, ...this.loaded];
   }
 
   /** Builds the report of a run that killed its worker. */
