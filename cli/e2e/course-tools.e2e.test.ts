@@ -37,8 +37,9 @@ describe.skipIf(!hasDetector)('--race', () => {
 
 describe.skipIf(!hasGo)('the watchdog', () => {
   test('names a server that loops without blocking', async () => {
-    const { code, out } = await run(['test', processTests, '--run', 'TestLoop'], { cwd });
-    expect(out).toMatch(/endless loop on s1: .*\n +at raft1\/raft\.go:\d+ \(Raft\.Ask\)/);
+    const env = { FAULTLAB_HANG_MS: '500' };
+    const { code, out } = await run(['test', processTests, '--run', 'TestLoop'], { cwd, env });
+    expect(out).toMatch(/endless loop on s1: .* 1 s .*\n +at raft1\/raft\.go:\d+ \(Raft\.Ask\)/);
     expect(code).toBe(1);
   });
 

@@ -5,6 +5,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
+import { HANG_MS, limitsOfEnvironment } from '../../harness/workers/node-limits.ts';
 import { noSpaceLine, requireSpace, rethrowDiskError } from '../build/node-disk-space.ts';
 import { switchVariables } from '../build/log-switches.ts';
 import { guardGroup } from '../build/node-process-group.ts';
@@ -19,6 +20,9 @@ export const DEFAULT_TIMEOUT_MS = 150_000;
 
 /** The limit for the CPU time of a run, in ms, as library/runtime/work.go estimates it. */
 const MAX_WORK_MS = 90_000;
+
+/** Returns the CPU time that a goroutine may use without blocking, in ms. */
+const maxTurnMs = (): number => 2 * (limitsOfEnvironment().hangMs ?? HANG_MS);
 
 /**
  * The mean virtual time of a goroutine switch, in ns. With `normal`, an RPC takes about as long as
@@ -137,7 +141,12 @@ async function runProcess(
       const reason = 'stopped because the test printed more than 2 GB';
       return { status: 'inconclusive', reason, stack: [], blocked: [] };
     }
-    const context = { test: test.name, module: suite.module.name, exit: code ?? signal };
+    const context = {
+      test: test.name,
+      module: suite.module.name,
+      exit: code ?? signal,
+      maxTurnMs: maxTurnMs(),
+    };
     if (run.isOutputFollowed !== true) removeAddresses(output);
     return parseTestOutput(readEnd(output).toString(), context);
   } finally {
@@ -173,6 +182,7 @@ function environmentOf(run: TestRun): NodeJS.ProcessEnv {
     FAULTLAB_SEED: `${test.name} ${seed}`,
     FAULTLAB_TIMEOUT_MS: String(timeoutMs),
     FAULTLAB_MAX_WORK_MS: String(MAX_WORK_MS),
+    FAULTLAB_MAX_TURN_MS: String(maxTurnMs()),
     FAULTLAB_SWITCH_NS: String(
       SWITCH_NS[test.name.startsWith('TestMem') ? 'memoryTest' : 'normal'],
     ),

@@ -3,7 +3,7 @@ import { vetFindings } from './node-vet.ts';
 import { confirmedOutcome } from './node-test-runner.ts';
 import { parseTestOutput } from './test-output.ts';
 
-const context = { test: 'TestOne', module: '6.5840', exit: 1 };
+const context = { test: 'TestOne', module: '6.5840', exit: 1, maxTurnMs: 20_000 };
 
 function access(kind: string, file: string, line: number): string {
   return (

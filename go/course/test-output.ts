@@ -59,6 +59,8 @@ export interface OutputContext {
   readonly module: string;
   /** The exit code, or the name of the signal that killed the process. */
   readonly exit: number | string;
+  /** The CPU time after which a goroutine that does not block is stopped, in ms. */
+  readonly maxTurnMs: number;
 }
 
 type Failure = Pick<
@@ -273,7 +275,8 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
         blocked,
       };
     case 'loop': {
-      const reason = `endless loop${where}: a goroutine used 20 s of CPU time without blocking`;
+      const used = `${context.maxTurnMs / 1000} s of CPU time`;
+      const reason = `endless loop${where}: a goroutine used ${used} without blocking`;
       return { status: 'failed', reason, stop: cause, stack: running, blocked: [] };
     }
     case 'stalled': {

@@ -13,7 +13,12 @@ test("a server's crash is explained at its own event, not where the tester gives
     `${printed(1e9)}panic: timed out\n\nfaultlab: process s0 ended with exit status 2\n` +
     `${printed(5e9)}no leader\nfaultlab: failed after 5000 ms\n\nfaultlab: test continues\n`;
   const module = '6.5840';
-  const outcome = parseTestOutput(output, { test: 'TestElection', module, exit: 1 });
+  const outcome = parseTestOutput(output, {
+    test: 'TestElection',
+    module,
+    exit: 1,
+    maxTurnMs: 20_000,
+  });
   const { records } = parseRawTrace(Buffer.from(output), outcome);
   const code = NO_CODE;
   const traced = await convertTrace(records, { module, fields: undefined, watch: watchRaft, code });

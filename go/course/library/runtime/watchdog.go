@@ -6,16 +6,17 @@ package runtime
 import "unsafe"
 
 const (
-	// A goroutine counts as being in an endless loop once it has used this many ms of CPU time
-	// without blocking. Real time would be unfair, because a busy machine may not run the process
-	// at all for a while.
-	faultlabMaxTurnCPUMs = 20_000
 	// A goroutine that runs this long without a switch, and uses little CPU time, is stuck in a
 	// system call.
 	faultlabMaxTurnRealMs = 300_000
 	faultlabMaxHeapBytes  = 3 << 30
 	faultlabCheckEveryMs  = 250
 )
+
+// A goroutine counts as being in an endless loop once it has used this many ms of CPU time
+// without blocking. Real time would be unfair, because a busy machine may not run the process
+// at all for a while.
+var faultlabMaxTurnCPUMs int64
 
 // faultlabIsAborting is true once the watchdog has started to end the process.
 var faultlabIsAborting bool
@@ -25,6 +26,7 @@ func faultlabStartWatchdog() {
 	if gogetenv("FAULTLAB_DEBUG") != "" {
 		return
 	}
+	faultlabMaxTurnCPUMs = faultlabSetting("FAULTLAB_MAX_TURN_MS")
 	systemstack(func() { newm(faultlabWatch, nil, -1) })
 }
 
