@@ -64,6 +64,7 @@ const folders: Readonly<Record<string, Folder>> = {
   },
   testing: {
     imports: ['sim', 'porcupine-ts', 'nodejs', 'harness', 'explain', 'report', 'scenarios'],
+    tests: ['cli/testing/built-command.ts'],
   },
   viewer: {
     imports: ['sim', 'porcupine-ts', 'harness', 'explain', 'report', 'scenarios'],

@@ -16,8 +16,10 @@ const folder = path.resolve(out, 'cli');
 /** The entry points for processes and threads. Each becomes a small file that loads the bundle. */
 const parts = {
   main: 'cli/start.ts',
-  // Used by tests, which run many commands in one process.
+  // The next three are used by tests, which run many commands in one process.
   program: 'cli/main.ts',
+  'loaded-packs': 'scenarios/loaded-packs.ts',
+  inputs: 'nodejs/load/inputs.ts',
   'node-on-demand': 'scenarios/node-on-demand.ts',
   'play-worker': 'cli/serve/play-worker.ts',
   'grade-process': 'cli/commands/grade/class/grade-process.ts',

@@ -2,11 +2,11 @@
  * Lists the slips after which a test could pass although the user's code did not run, no fault was
  * tried or a failure was dropped. Each slip is tried at every entry point that it applies to.
  */
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
+import { run } from '../cli/testing/built-command.ts';
 import { defineScenario, type Scenario } from '../harness/define/scenario.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
 import {
@@ -197,7 +197,7 @@ function projectWith({ scenario = ['', ''], code = ['', ''] }: Partial<Slip>): s
   return folder;
 }
 
-type Entry = (slip: Partial<Slip>) => Promise<Outcome> | Outcome;
+type Entry = (slip: Partial<Slip>) => Promise<Outcome>;
 
 function library(
   call: (scenario: Scenario, options: object, folder: string) => Promise<unknown>,
@@ -221,15 +221,9 @@ function library(
 }
 
 function command(line: string): Entry {
-  return (slip) => {
-    const args = [resolve(import.meta.dirname, '../dist/cli/main.js'), ...line.split(' ')];
-    const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1' };
-    const { status, stdout, stderr } = spawnSync(process.execPath, args, {
-      cwd: projectWith(slip),
-      encoding: 'utf8',
-      env,
-    });
-    return { hasPassed: status === 0, text: stdout + stderr };
+  return async (slip) => {
+    const { code, out, err } = await run(line, { cwd: projectWith(slip) });
+    return { hasPassed: code === 0, text: out + err };
   };
 }
 

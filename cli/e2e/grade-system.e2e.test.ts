@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Grade, GradeRow } from '../../grade/grade-rows.ts';
-import { run, start } from '../testing/built-command.ts';
+import { run } from '../testing/built-command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-grade-system-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -121,7 +121,7 @@ test('init takes the prefix of a system, and grade finds the solution in a folde
     join(folder, 'class/ada/two-phase-commit.ts'),
     'export const makeCommitWorker = () => ({});',
   );
-  const { err } = await start('grade class/ada', { cwd: folder }).done;
+  const { err } = await run('grade class/ada', { cwd: folder });
 
   expect(err).toMatch(/two-phase-commit\.ts does not export makeCommitCoordinator/);
   expect((await run('init 3pc x', { cwd: folder })).err).toMatch(/there is no lab "3pc"; choose/);

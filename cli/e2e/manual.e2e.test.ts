@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { run, SHRINKING, start } from '../testing/built-command.ts';
+import { run, SHRINKING } from '../testing/built-command.ts';
 
 const UPDATE_COMMAND = 'UPDATE_DOCS=1 npx vitest run cli/e2e/manual.e2e.test.ts';
 
@@ -99,8 +99,7 @@ test('the commands of docs/tutorial.md print what it shows, and its fix works', 
       current += part;
       continue;
     }
-    // Each command needs its own process, because a process loads a pack only once.
-    const { code, out, err } = await start(command[1]!, { cwd: folder, env: SHRINKING }).done;
+    const { code, out, err } = await run(command[1]!, { cwd: folder, env: SHRINKING });
     exitCodes.push(code);
     const shown = abridged(command[1]!, out);
     current += `${command[0]}\n${err}${shown}\`\`\``.replaceAll(folder, '/path/to/faultlab');

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { start, type Outcome } from '../testing/built-command.ts';
+import { run, type Outcome } from '../testing/built-command.ts';
 import { ExitCode } from '../../harness/judge/exit-code.ts';
 
 const FILES: Readonly<Record<string, string>> = {
@@ -27,8 +27,7 @@ const FILES: Readonly<Record<string, string>> = {
 const cwd = mkdtempSync(join(tmpdir(), 'faultlab-edited-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-/** Runs a command in a new process, because a process bundles each program only once. */
-const faultlab = (line: string): Promise<Outcome> => start(line, { cwd }).done;
+const faultlab = (line: string): Promise<Outcome> => run(line, { cwd });
 
 function writeFiles(edited?: string): void {
   for (const [name, text] of Object.entries(FILES)) {

@@ -78,8 +78,6 @@ export function run(
   line: string | readonly string[],
   { cwd, env = {}, input = '' }: StartOptions,
 ): Promise<Outcome> {
-  // A loaded pack stays in its process, where it would change what later commands list.
-  if (wordsOf(line).includes('--pack')) return start(line, { cwd, env, input }).done;
   const outcome = last.then(() => callHost({ words: wordsOf(line), cwd, env, input }));
   last = outcome.catch(() => {});
   return outcome;
@@ -101,8 +99,10 @@ async function callHost(call: object): Promise<Outcome> {
   });
   host.send(call);
   try {
-    const [outcome] = await Promise.race([once(host, 'message', ended), exit]);
-    return withoutProgress(outcome as Outcome);
+    const [reply] = await Promise.race([once(host, 'message', ended), exit]);
+    const { isReusable, ...outcome } = reply as Outcome & { isReusable: boolean };
+    if (!isReusable) host.disconnect();
+    return withoutProgress(outcome);
   } finally {
     exit.catch(() => {});
     ended.abort();

@@ -3,9 +3,11 @@
 
 import { createRequire } from 'node:module';
 import { Readable } from 'node:stream';
+import { cachedDataVersionTag } from 'node:v8';
 
 const require = createRequire(import.meta.url);
 const { stdout, stderr } = process;
+const cacheTag = cachedDataVersionTag();
 
 process.on('disconnect', () => process.exit());
 process.on('message', (call) => void answer(call));
@@ -20,12 +22,22 @@ async function answer({ words, cwd, env, input }) {
   Object.assign(process.env, env);
   process.exitCode = undefined;
   await require('../../dist/cli/program.js').main();
+  forgetUserCode();
   for (const name of Object.keys(env)) delete process.env[name];
   Object.assign(process.env, usual);
   for (const stream of [stdout, stderr]) stream.removeAllListeners('error');
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.removeAllListeners(signal);
   const [out, err] = written.map((texts) => texts.join(''));
-  process.send({ code: process.exitCode ?? 0, out, err });
+  // Measuring the heap changes V8's flags, after which each new worker rejects the code cache.
+  const isReusable = cachedDataVersionTag() === cacheTag;
+  process.send({ code: process.exitCode ?? 0, out, err, isReusable });
+}
+
+/** Makes the next command load its own packs and programs, as a new process would. */
+function forgetUserCode() {
+  const { packs, ownPacks } = require('../../dist/cli/loaded-packs.js');
+  packs.length -= ownPacks().length;
+  require('../../dist/cli/inputs.js').reportEdit();
 }
 
 /** Captures everything that is written to a stream from now on. */
