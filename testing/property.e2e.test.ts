@@ -4,6 +4,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { run } from '../cli/testing/built-command.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const folder = fs.mkdtempSync(join(tmpdir(), 'faultlab-project-'));
@@ -12,6 +13,11 @@ fs.mkdirSync(join(folder, 'node_modules'));
 fs.symlinkSync(root, join(folder, 'node_modules/faultlab'));
 fs.symlinkSync(join(root, 'node_modules/vitest'), join(folder, 'node_modules/vitest'));
 fs.writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+// Vite leaves an installed package to Node.js, but would transform each file of this linked one.
+fs.writeFileSync(
+  join(folder, 'vitest.config.js'),
+  String.raw`export default { test: { server: { deps: { external: [/\/dist\//] } } } };`,
+);
 
 function copyExample(name: string, from: string = '', to: string = ''): void {
   const text = fs.readFileSync(join(root, 'examples', name), 'utf8');
@@ -26,17 +32,20 @@ function node(...args: string[]): { code: number | null; text: string } {
   return { code: status, text: stdout + stderr };
 }
 
-const faultlab = (line: string): ReturnType<typeof node> =>
-  node(join(root, 'dist/cli/main.js'), ...line.split(' '));
+async function faultlab(line: string): Promise<ReturnType<typeof node>> {
+  const { code, out, err } = await run(line, { cwd: folder });
+  return { code, text: out + err };
+}
+
 const vitest = (...args: string[]): ReturnType<typeof node> =>
   node('node_modules/vitest/vitest.mjs', 'run', ...args);
 
-test('a failure in a test can be replayed, and its regression passes after the fix', () => {
+test('a failure in a test can be replayed, and its regression passes after the fix', async () => {
   copyExample('deposits.ts', 'number > (state.last[client] ?? 0)', 'number !== state.last[client]');
   copyExample('deposits.scenario.ts');
   copyExample('deposits.test.ts', '(scenario)', '(scenario, { runs: 2000 })');
   const none = expect.stringContaining('regressions: no such folder; save one with');
-  expect(faultlab('run regressions')).toEqual({ code: 64, text: none });
+  expect(await faultlab('run regressions')).toEqual({ code: 64, text: none });
   const failed = vitest('deposits');
   const [, rerun = ''] = /rerun +npx faultlab (.*?) {2}#/.exec(failed.text) ?? [];
   const [digest = 'no digest'] = /digest \w+/.exec(failed.text) ?? [];
@@ -44,27 +53,27 @@ test('a failure in a test can be replayed, and its regression passes after the f
   expect(failed.code).toBe(1);
   expect(failed.text).toContain('fails (before shrinking): the balance is');
   for (const line of [rerun, 'replay .faultlab/latest', 'run regressions']) {
-    expect(faultlab(line)).toEqual({ code: 1, text: expect.stringContaining(digest) });
+    expect(await faultlab(line)).toEqual({ code: 1, text: expect.stringContaining(digest) });
   }
-  const swept = faultlab('sweep deposits.scenario.ts --faults auto --bail --jobs 1');
+  const swept = await faultlab('sweep deposits.scenario.ts --faults auto --bail --jobs 1');
   expect(swept).toEqual({ code: 1, text: expect.stringContaining('the balance is') });
   copyExample('deposits.ts');
-  const fixed = faultlab('run regressions');
+  const fixed = await faultlab('run regressions');
   expect(fixed).toEqual({ code: 0, text: expect.stringContaining('None of 200 variations') });
   expect(fixed.text).not.toContain('the balance is');
   expect(swept.text + fixed.text).not.toContain(' 0 operations');
-  const passed = faultlab('sweep deposits.scenario.ts --faults auto --count 5 --jobs 1');
+  const passed = await faultlab('sweep deposits.scenario.ts --faults auto --count 5 --jobs 1');
   expect(passed).toEqual({ code: 0, text: expect.not.stringContaining('no fault was injected') });
   copyExample('deposits.scenario.ts', "name: 'deposits'", "name: 'payments'");
   const orphaned = expect.stringContaining('the scenario "deposits" no longer exists');
-  expect(faultlab('run regressions')).toEqual({ code: 64, text: orphaned });
+  expect(await faultlab('run regressions')).toEqual({ code: 64, text: orphaned });
   expect(vitest('deposits')).toEqual({ code: 1, text: orphaned });
 });
 
-test('the bug of "init system" is reported once, and not by the documented command', () => {
+test('the bug of "init system" is reported once, and not by the documented command', async () => {
   for (const name of ['deposits.ts', 'deposits.scenario.ts']) copyExample(name);
   copyExample('deposits.test.ts', '(scenario)', '(scenario, { runs: 5, regressions: false })');
-  faultlab('init system my-store');
+  await faultlab('init system my-store');
   const manual = fs.readFileSync(join(root, 'docs/testing.md'), 'utf8');
   const [, filter = ''] = /`npx vitest run ?(.*?)`/.exec(manual)!;
 
@@ -95,9 +104,9 @@ test('a search on two cores has the runs of a search on one, and finds a missing
   );
 });
 
-test.each(['forks', 'threads'])(
-  'a hang or a missing await fails only its own test in %s',
-  (pool) => {
+test.each(['--pool=forks', '--pool=threads --config=linked.config.js'])(
+  'a hang or a missing await fails only its own test with %s',
+  (options) => {
     const source = `
     import { defineScenario } from 'faultlab';
     import { overSeeds } from 'faultlab/testing';
@@ -109,7 +118,8 @@ test.each(['forks', 'threads'])(
     test('continues', () => overSeeds(scenario, { seeds: 2 }), 600_000);
     test('does not wait', () => void overSeeds(scenario, { seeds: '4..99' }));`;
     fs.writeFileSync(join(folder, 'loop.test.ts'), source);
-    const { text } = vitest('loop', `--pool=${pool}`);
+    fs.writeFileSync(join(folder, 'linked.config.js'), 'export default {};');
+    const { text } = vitest('loop', ...options.split(' '));
 
     expect(text).toMatch(/CRASH {2}scan {2}seed 3[^]*infinite loop[^]*loop\.test\.ts:6/);
     expect(text).toContain('The test ended while overSeeds was running');
