@@ -34,10 +34,10 @@ test.for(failures)(
     const options = { seed: 1, regressions: false, quiet: true } as const;
     const file = readdirSync(regressions).find((one) => one.startsWith(name))!;
     const plans = fc.constant(readPlan(fileURLToPath(new URL(file, regressions))));
-    // The samples have no excerpt, and no process is started for one if the file is unknown.
-    const code = { scenarioFile: 'unknown.js' };
-    const saved = { ...options, plans, code, autoFaults: false, runs: 1 };
-    const report = await testProperty(scenario, saved).then(() => 'passed', String);
+    // The samples have no excerpt, and no process is started for one if no file defines the plan.
+    const copy: Scenario = { ...scenario, plan: (...args) => scenario.plan(...args) };
+    const saved = { ...options, plans, autoFaults: false, runs: 1 };
+    const report = await testProperty(copy, saved).then(() => 'passed', String);
 
     for (const line of lines) expect(report).toContain(line);
     await testProperty(scenario, { ...options, runs: 200, params: { fixed: true } });
