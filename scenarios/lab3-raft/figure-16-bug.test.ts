@@ -6,4 +6,4 @@ import { lab3 } from './pack.ts';
 // results.
 const curves = figure16.curves.filter(({ name }) => name === '150-300 ms');
 
-testFiguresBreak({ ...lab3, figures: [{ ...figure16, curves }] });
+testFiguresBreak({ ...lab3, figures: [{ ...figure16, curves }] }, { 16: { runs: 200 } });
