@@ -128,7 +128,7 @@ func (ps *Persister) Save(state, snapshot []byte) {
       'shardkv/first.go':
         'package shardkv\nimport "6.5840/shardctrler"\nvar first shardctrler.Config',
     });
-    const target = await open(stale, 'shardkv/join-basic');
+    const target = await open(stale, 'shardkv/join-basic', { timeoutMs: 10_000 });
     expect(await explained(target)).toMatch(/shardkv\/server\.go:\d+ in Clerk\./);
   });
 
