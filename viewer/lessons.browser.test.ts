@@ -28,8 +28,36 @@ const MIN_TEXT_PX = 16;
 const wrongOptionOf = ({ ask }: LessonStep): string =>
   ask!.options.find((one) => one !== ask!.answer)!;
 
-function waitForStep(page: Page, { steps }: Lesson, step: LessonStep): Promise<void> {
-  return waitForText(page, '.guide-head', `Step ${steps.indexOf(step) + 1} of ${steps.length}`);
+const headOf = ({ steps }: Lesson, step: LessonStep): string =>
+  `Step ${steps.indexOf(step) + 1} of ${steps.length}`;
+
+function waitForStep(page: Page, lesson: Lesson, step: LessonStep): Promise<void> {
+  return waitForText(page, '.guide-head', headOf(lesson, step));
+}
+
+interface StepToPlay {
+  readonly place: string;
+  readonly title: string;
+  readonly head: string;
+  /** The index of the option to choose, if the step has a question. */
+  readonly answer: number | undefined;
+}
+
+/** Plays a step to its end. It runs in the browser, which is much cheaper than using locators. */
+async function playStep({ place, title, head, answer }: StepToPlay): Promise<void> {
+  const deadlineMs = performance.now() + 120_000;
+  const waitFor = async (selector: string, text: string): Promise<void> => {
+    do {
+      if (performance.now() > deadlineMs) throw new Error(`${place} does not show "${text}"`);
+      await new Promise(requestAnimationFrame);
+    } while (document.querySelector(selector)?.textContent.includes(text) !== true);
+  };
+  location.hash = place;
+  await waitFor('.place', title);
+  await waitFor('.guide-head', head);
+  if (answer !== undefined)
+    document.querySelectorAll<HTMLElement>('.options button')[answer]!.click();
+  await waitFor('.step-buttons', 'Watch again');
 }
 
 describePages('a lesson', (pages) => {
@@ -41,15 +69,13 @@ describePages('a lesson', (pages) => {
     for (const lesson of lessons) {
       for (const step of lesson.steps) {
         const place = `lesson=${lesson.name}&step=${step.name}`;
-        await page.evaluate((hash) => void (location.hash = hash), place);
-        await waitForText(page, '.place', lesson.title);
-        await waitForStep(page, lesson, step);
-        if (step.ask)
-          await page
-            .locator('.options button')
-            .nth(step.ask.options.indexOf(step.ask.answer))
-            .dispatchEvent('click');
-        await page.getByRole('button', { name: 'Watch again' }).waitFor();
+        const answer = step.ask?.options.indexOf(step.ask.answer);
+        await page.evaluate(playStep, {
+          place,
+          title: lesson.title,
+          head: headOf(lesson, step),
+          answer,
+        });
         const found = await page.evaluate(legibilityProblems, MIN_TEXT_PX);
         problems.push(...found.map((problem) => `${place}: ${problem}`));
       }
