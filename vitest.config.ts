@@ -120,18 +120,8 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: named('.test.ts'),
-          // The examples have their own project. Skeletons fail until a user completes them.
-          exclude: [...special, ...slow, ...go, 'examples/**'],
-          isolate,
-          ...common,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'examples',
-          include: ['examples/*.test.ts'],
-          exclude: [...slow, ...go],
+          // Skeletons fail until a user completes them.
+          exclude: [...special, ...slow, ...go, 'examples/*/**/*'],
           isolate,
           ...common,
         },
