@@ -280,7 +280,7 @@ function checkTimeless(file: string, text: string): string[] {
   return [`${file}: use maxSteps instead of ${found[0]}: a verdict may not depend on the machine`];
 }
 
-/** Reports overlong lines, since Prettier does not wrap comments or strings. URLs are exempt. */
+/** Reports overlong lines, since oxfmt does not wrap comments or strings. URLs are exempt. */
 function checkLineWidth(file: string, text: string): string[] {
   return text.split('\n').flatMap((line, index) => {
     if (line.length <= MAX_COLUMNS || /https?:/.test(line)) return [];

@@ -40,7 +40,8 @@ class Worker {
     if (host.holder === env.id) env.serve({ fetch: (args: FetchArgs) => this.heldHere(args) });
     for (;;) {
       const task = (await host.coordinator.call('assign', { worker: env.id })) as
-        AssignReply | undefined;
+        | AssignReply
+        | undefined;
       if (task?.kind === 'exit') return;
       if (task?.kind === 'map') await this.map(task);
       else if (task?.kind === 'reduce') await this.reduce(task);

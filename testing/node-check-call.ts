@@ -23,7 +23,12 @@ const OPTIONS = {
 } satisfies Record<Caller, string[]>;
 
 type Caller =
-  'runScenario' | 'overSeeds' | 'testProperty' | 'testRegressions' | 'aimedPlans' | 'plans';
+  | 'runScenario'
+  | 'overSeeds'
+  | 'testProperty'
+  | 'testRegressions'
+  | 'aimedPlans'
+  | 'plans';
 
 const ALL_OPTIONS = new Set(Object.values(OPTIONS).flat());
 

@@ -90,7 +90,8 @@ interface VitestRunner {
 /** Observes the start of each attempt of a test. A hook would apply to only one test file. */
 function followAttempts(): void {
   const vitest = Reflect.get(globalThis, '__vitest_index__') as
-    { readonly TestRunner?: { readonly prototype: VitestRunner } } | undefined;
+    | { readonly TestRunner?: { readonly prototype: VitestRunner } }
+    | undefined;
   const runner = vitest?.TestRunner?.prototype;
   const original = runner?.onBeforeTryTask;
   if (runner === undefined || original === undefined) return;

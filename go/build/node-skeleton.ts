@@ -4,7 +4,14 @@ import { functionsIn, type GoFunction } from './source-text.ts';
 
 /** A program that Faultlab can build from a module. Each has a folder of that name in shims/. */
 export type Lab =
-  'lab1' | 'lab2' | 'lab2-2024' | 'lab3' | 'lab4' | 'lab4-2024' | 'lab5' | 'lab5-2024';
+  | 'lab1'
+  | 'lab2'
+  | 'lab2-2024'
+  | 'lab3'
+  | 'lab4'
+  | 'lab4-2024'
+  | 'lab5'
+  | 'lab5-2024';
 
 /** A function that the course's skeleton leaves for the student to write. */
 interface Stub {

@@ -41,7 +41,8 @@ export interface HistoryRequest extends Pick<TransactionOptions, 'initialValueOf
    * the keys that are already known to be linearizable.
    */
   readonly whole?:
-    { readonly operations: number; readonly partitions: number; build(): History } | undefined;
+    | { readonly operations: number; readonly partitions: number; build(): History }
+    | undefined;
   /** The consistency level to check (see {@link levelsOf}). Default: the model's strongest. */
   readonly level?: string | undefined;
   readonly algorithm: 'auto' | 'search';

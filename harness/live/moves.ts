@@ -9,7 +9,13 @@ import type { Scenario } from '../define/scenario.ts';
  * its fault phase and heals everything.
  */
 export type Move =
-  NodeMove | TimeoutMove | PartitionMove | HealMove | MessageMove | RequestMove | FaultMove;
+  | NodeMove
+  | TimeoutMove
+  | PartitionMove
+  | HealMove
+  | MessageMove
+  | RequestMove
+  | FaultMove;
 
 /** Crashes or pauses a node, or ends a crash or pause. */
 export interface NodeMove {

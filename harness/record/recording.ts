@@ -23,7 +23,14 @@ export interface SourceFile {
  * - `resume`: the wait on the same line has ended. It has no values.
  */
 export type SiteKind =
-  'function' | 'condition' | 'assignment' | 'variable' | 'call' | 'return' | 'wait' | 'resume';
+  | 'function'
+  | 'condition'
+  | 'assignment'
+  | 'variable'
+  | 'call'
+  | 'return'
+  | 'wait'
+  | 'resume';
 
 /** A place in the user's code at which something is recorded. */
 export interface Site {

@@ -41,8 +41,8 @@ export class StallWatch {
   private activeUntilMs = 0;
   /** The replies to each node since the run became quiet. Undefined while it is not. */
   private quiet:
-    { readonly sinceMs: number; readonly replies: Map<string, number>; stop(): void } | undefined =
-    undefined;
+    | { readonly sinceMs: number; readonly replies: Map<string, number>; stop(): void }
+    | undefined = undefined;
 
   constructor(world: World, history: History) {
     this.world = world;

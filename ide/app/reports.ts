@@ -47,7 +47,8 @@ export interface ShownValue {
  * index `output`, or else the last one that has written something.
  */
 export type Moment =
-  { readonly step: number } | { readonly event: number; readonly output?: number };
+  | { readonly step: number }
+  | { readonly event: number; readonly output?: number };
 
 /** One call of a function in a run, up to a statement. */
 export interface CodeFrame extends StackFrame, Pick<Excerpt, 'remark' | 'breaksRule'> {

@@ -55,7 +55,8 @@ export class EventLoop {
 
   /** A program's settings on `Error`, which apply during its callbacks. Undefined for a library. */
   private readonly stackSettings:
-    Pick<ErrorConstructor, 'prepareStackTrace' | 'stackTraceLimit'> | undefined;
+    | Pick<ErrorConstructor, 'prepareStackTrace' | 'stackTraceLimit'>
+    | undefined;
 
   constructor(owner: LoopOwner) {
     this.owner = owner;

@@ -5,7 +5,8 @@ import type { LogEntry, Method, Request, Rpcs } from './messages.ts';
 export interface Changes {
   /** The current term and vote, if either changed. */
   readonly vote:
-    { readonly currentTerm: number; readonly votedFor: number | undefined } | undefined;
+    | { readonly currentTerm: number; readonly votedFor: number | undefined }
+    | undefined;
   /** New log entries, which replace everything from index `from` onwards. */
   readonly log: { readonly from: number; readonly entries: readonly LogEntry[] } | undefined;
   /** A new snapshot. If set, the whole state must be rewritten together with it. */

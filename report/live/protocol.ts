@@ -99,7 +99,12 @@ export interface ErrorReply {
 }
 
 export type WorkerReply =
-  SystemInfo | RunReply | VerdictReply | BarReply | MilestonesReply | ErrorReply;
+  | SystemInfo
+  | RunReply
+  | VerdictReply
+  | BarReply
+  | MilestonesReply
+  | ErrorReply;
 
 /** The body of a POST to {@link REQUEST_PATH}. The reply is a {@link WorkerReply} in JSON. */
 export interface LocalRequest {

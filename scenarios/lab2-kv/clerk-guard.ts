@@ -178,25 +178,22 @@ export class ClerkGuard {
     const deniesDone = outcome !== 'OK' && own.some(({ reply }) => reply?.err === 'OK');
     const doubtsRefusal =
       outcome === 'ErrMaybe' && attempts.length === 1 && REJECTIONS.has(own[0]?.reply?.err);
-    t.expect(
-      'a clerk returns the result that the server sent',
-      !deniesDone && !doubtsRefusal,
-      () =>
-        deniesDone
-          ? {
-              kind: `${env.id} was told that its put of ${key} is done, and says ${outcome}`,
-              subject: { node: env.id, key, value },
-              message:
-                `the server replied OK to ${env.id}'s put of ${key}, but the clerk ` +
-                `returned ${outcome}`,
-            }
-          : {
-              kind: `${env.id} has sent its put of ${key} once, was refused, and says ErrMaybe`,
-              subject: { node: env.id, key, value },
-              message:
-                `${env.id} sent its put of ${key} only once and the server rejected it, but the ` +
-                'clerk returned ErrMaybe',
-            },
+    t.expect('a clerk returns the result that the server sent', !deniesDone && !doubtsRefusal, () =>
+      deniesDone
+        ? {
+            kind: `${env.id} was told that its put of ${key} is done, and says ${outcome}`,
+            subject: { node: env.id, key, value },
+            message:
+              `the server replied OK to ${env.id}'s put of ${key}, but the clerk ` +
+              `returned ${outcome}`,
+          }
+        : {
+            kind: `${env.id} has sent its put of ${key} once, was refused, and says ErrMaybe`,
+            subject: { node: env.id, key, value },
+            message:
+              `${env.id} sent its put of ${key} only once and the server rejected it, but the ` +
+              'clerk returned ErrMaybe',
+          },
     );
     this.checkAnswered('put', key, outcome, attempts);
     if (own.length === attempts.length && own.every(isAsInHandout)) {

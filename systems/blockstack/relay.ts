@@ -131,7 +131,8 @@ function serveReads(env: Env, observer: BlockstackObserver): void {
       node: string;
     }) {
       const level = (await env.call(node, 'level', { height }, { timeoutMs: 300 })) as
-        Level | undefined;
+        | Level
+        | undefined;
       if (level === undefined || lie === 'none') return level;
       const { hash } = observer.cryptography;
       falseOperations ??= [

@@ -41,7 +41,8 @@ export type TransactionResult = 'committed' | Refusal;
  * `ReadingEvent`. It is undefined if the coordinator reported no such event.
  */
 export type ReadResult =
-  { readonly items: readonly Found[]; readonly place?: string | undefined } | 'conflict';
+  | { readonly items: readonly Found[]; readonly place?: string | undefined }
+  | 'conflict';
 
 /**
  * A write transaction with its timestamp. When sent to a partition, it contains only the operations

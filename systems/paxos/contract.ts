@@ -16,7 +16,8 @@ export interface Proposal {
 
 /** The state of a Paxos instance as one peer sees it: decided, pending or forgotten. */
 export type Status =
-  { readonly is: 'pending' | 'forgotten' } | { readonly is: 'decided'; readonly value: unknown };
+  | { readonly is: 'pending' | 'forgotten' }
+  | { readonly is: 'decided'; readonly value: unknown };
 
 /** One server's proposer, acceptor and learner for the instances 0, 1, 2, ... */
 export interface PaxosPeer {

@@ -10,7 +10,8 @@ export interface Place {
 
 /** A finished task's result: the value itself if it is small, or its location if it is large. */
 export type Result =
-  { readonly value: Value } | { readonly place: Place; readonly futures: readonly Future[] };
+  | { readonly value: Value }
+  | { readonly place: Place; readonly futures: readonly Future[] };
 
 /** The reply to `locate` and `execute`. It has no result if the owner of a needed future died. */
 export interface ResultReply {

@@ -66,7 +66,8 @@ function readTrueTime(state: ClusterState<Shown>): TimeIntervals {
   const ts = Math.round(1000 * commit.tsMs);
   const reply = later.find(({ type, content }) => type === 'commit.reply' && content === ts);
   const read = later.find(({ type }) => type === 'snapshot')?.content as
-    SnapshotRequest | undefined;
+    | SnapshotRequest
+    | undefined;
   const isSkipped = reply !== undefined && reply.atMs < commit.tsMs;
   const label = isSkipped ? 'skipped' : reply === undefined ? 'waiting' : 'waited';
   const wait = { fromMs: commit.atMs, untilMs: reply?.atMs, label };

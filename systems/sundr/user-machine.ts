@@ -17,7 +17,8 @@ export type FileRequest = { readonly number: number; readonly name: string } & (
  * operation, which may have taken effect. `alarm` means that the server was caught lying.
  */
 export type FileResult =
-  { readonly status: 'ok'; readonly content: string } | { readonly status: 'unknown' | 'alarm' };
+  | { readonly status: 'ok'; readonly content: string }
+  | { readonly status: 'unknown' | 'alarm' };
 
 interface MachineState {
   /** The last request of each application, and its result. */

@@ -71,7 +71,7 @@ const pointsOf = (thousands: Readonly<Record<number, number>>): FigurePoint[] =>
   Object.entries(thousands).map(([second, rate]) => [Number(second), 1000 * rate]);
 
 /** The simulator's own measurements, in the same units. */
-// prettier-ignore
+// oxfmt-ignore
 const RECORDED = {
   25: 45.8, 51: 42.6, 72: 42.1, 87: 42.6, 104: 42.4, 116: 22.4, 140: 45.8,
   162: 42.6, 174: 42.7, 185: 37.2, 200: 36.7, 215: 39.1, 235: 45.8, 270: 45.8,

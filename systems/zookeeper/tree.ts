@@ -70,7 +70,9 @@ export type ClientEntry =
  * no-op `lead` when it has been elected.
  */
 export type Entry =
-  ClientEntry | (Omit<Origin, 'link'> & { readonly op: 'expire' }) | { readonly op: 'lead' };
+  | ClientEntry
+  | (Omit<Origin, 'link'> & { readonly op: 'expire' })
+  | { readonly op: 'lead' };
 
 export type WriteError = 'no node' | 'node exists' | 'bad version' | 'not empty' | 'ephemeral';
 

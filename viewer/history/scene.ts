@@ -50,7 +50,15 @@ export function barsIn(scene: Scene, row: HistoryRow): { top: number; height: nu
  * The role of an operation, which determines its bar's style. The first role that applies is used.
  */
 export type Role =
-  'culprit' | 'stuck' | 'about' | 'current' | 'done' | 'later' | 'left' | 'elsewhere' | 'doubtful';
+  | 'culprit'
+  | 'stuck'
+  | 'about'
+  | 'current'
+  | 'done'
+  | 'later'
+  | 'left'
+  | 'elsewhere'
+  | 'doubtful';
 
 export function roleOf(scene: Scene, operation: number): Role {
   const { data, shown, state } = scene;

@@ -33,7 +33,8 @@ export type Conflict =
 
 /** Either a linearization, or the conflict that proves that there is none. */
 export type Placement =
-  { readonly order: Int32Array } | { readonly conflict: Conflict; readonly zones: Zones };
+  | { readonly order: Int32Array }
+  | { readonly conflict: Conflict; readonly zones: Zones };
 
 /**
  * Finds a linearization, given operations that are grouped into blocks, such as a write and the

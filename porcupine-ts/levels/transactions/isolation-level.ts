@@ -61,7 +61,9 @@ export type IsolationLevel = (typeof isolationLevels)[number];
  * - `strong-X`: X, and a transaction starts after all that returned before its call have committed.
  */
 export type AnyIsolationLevel =
-  IsolationLevel | 'repeatable-read' | `${'' | 'strong-' | 'strong-session-'}${LevelDefinition[0]}`;
+  | IsolationLevel
+  | 'repeatable-read'
+  | `${'' | 'strong-' | 'strong-session-'}${LevelDefinition[0]}`;
 
 export function definitionOf(level: AnyIsolationLevel): LevelDefinition {
   return DEFINITIONS[level];

@@ -15,7 +15,15 @@ import type { Window } from './patterns.ts';
  * - `delay`, `loss`: its messages in both directions are delayed, or randomly lost.
  */
 export type AimedKind =
-  'crash' | 'crash-point' | 'pause' | 'deaf' | 'mute' | 'off' | 'clog' | 'delay' | 'loss';
+  | 'crash'
+  | 'crash-point'
+  | 'pause'
+  | 'deaf'
+  | 'mute'
+  | 'off'
+  | 'clog'
+  | 'delay'
+  | 'loss';
 
 /** Describes random faults that target a role, such as the leader or the clients. */
 export interface AimedFaults {

@@ -4,7 +4,12 @@ import type { Window } from './patterns.ts';
 
 /** The kinds of disk fault that can be generated at random. */
 export type DiskRecipe =
-  'disk-slow' | 'disk-error' | 'disk-full' | 'bit-rot' | 'misdirected-write' | 'stale-read';
+  | 'disk-slow'
+  | 'disk-error'
+  | 'disk-full'
+  | 'bit-rot'
+  | 'misdirected-write'
+  | 'stale-read';
 
 /** Generates a disk fault on one server, plus a crash of that server while the fault is active. */
 export function drawDiskFault(

@@ -27,7 +27,8 @@ export const makeSundrClient: MakeSundrClient = (env, config) => {
       if ((versions.get(env.id)?.vector[env.id] ?? 0) < own.committed)
         throw new ServerMisbehaved('rollback');
       const table = (await retrieve(versions.get(owner)?.handle)) as
-        Record<string, string> | undefined;
+        | Record<string, string>
+        | undefined;
       const found = ((await retrieve(table?.[name])) as string | undefined) ?? '';
       let handle = versions.get(env.id)?.handle ?? '';
       if (content !== undefined) {
