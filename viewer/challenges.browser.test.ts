@@ -3,7 +3,7 @@
  */
 /* oxlint-disable no-await-in-loop -- a user makes one move after the other */
 import type { Page } from 'playwright-core';
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { Registry } from '../harness/define/registry.ts';
 import { attemptSpec, type Challenge } from '../harness/live/challenge.ts';
 import { executeSpec } from '../harness/live/execute-spec.ts';
@@ -110,21 +110,21 @@ async function seek(page: Page, fragment: string, atMs: number): Promise<void> {
 
 describePages('the challenge', (pages) => {
   const open = usePlayground(pages);
+  let page: Page;
+  beforeAll(async () => void (page = await open('')));
 
   test.each(challenges)('$name can be solved in the page', async ({ name, challenge }) => {
     const { solution } = challenge;
     let fragment = `challenge=${name}`;
-    let page: Page | undefined;
     for (const [i, move] of solution.entries()) {
       const atMs = isMessageMove(move) ? await sendTime(challenge, fragment, move) : move.atMs;
-      if (page === undefined) page = await open(`${fragment}&t=${atMs}`);
-      else await seek(page, fragment, atMs);
+      await seek(page, fragment, atMs);
       await makeMove(page, challenge, move);
       await page.locator('.moves li').nth(i).waitFor();
       fragment = await sharedFragment(page);
     }
     // The verdict appears only when the attempt has played to its end.
-    await page!.getByLabel('Position in the run').press('End');
-    expect(await page!.locator('[data-outcome]').getAttribute('data-outcome')).toBe('solved');
+    await page.getByLabel('Position in the run').press('End');
+    expect(await page.locator('[data-outcome]').getAttribute('data-outcome')).toBe('solved');
   });
 });
