@@ -3,6 +3,7 @@
  * in the runs that they describe.
  */
 import { readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { Registry } from '../harness/define/registry.ts';
 import { attemptSpec, gradeAttempt, type Challenge } from '../harness/live/challenge.ts';
@@ -44,6 +45,14 @@ async function view(spec: RunSpec): Promise<ViewedRun> {
   expect(split.filter((node) => !run.report.trace.strings.includes(node))).toEqual([]);
   expect(labels.find((label) => /undefined|NaN|\[object /.test(label))).toBeUndefined();
   return { ...run, cluster };
+}
+
+let lastStep: { readonly spec: RunSpec; readonly run: ViewedRun } | undefined;
+
+/** Like {@link view}, but consecutive steps that show parts of the same run share it. */
+async function viewStep(spec: RunSpec): Promise<ViewedRun> {
+  if (!isDeepStrictEqual(lastStep?.spec, spec)) lastStep = { spec, run: await view(spec) };
+  return lastStep!.run;
 }
 
 /**
@@ -124,7 +133,7 @@ describe.each(packs.filter(isPlayable).map((pack) => [pack.name, pack] as const)
       expect(pack.scenarios.map(({ name }) => name)).toContain(spec.scenario);
       // The page receives a lesson as JSON, in which `undefined` would not override a field.
       expect(Object.values(step.change ?? {})).not.toContain(undefined);
-      const run = await view(spec);
+      const run = await viewStep(spec);
       const { result } = run.report;
       expect(result.reason ?? '').toContain(reason ?? '');
       expect(result.verdict).toBe(reason === undefined ? 'pass' : 'violation');
