@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
+import { MEASURED } from '../../scenarios/testing/complete-plan.ts';
 import { makePlan } from '../run/make-plan.ts';
 import type { Plan } from '../define/plan.ts';
 import { FileError } from './file-error.ts';
@@ -17,7 +18,8 @@ function changed(change: (plan: Record<string, unknown>) => void): string {
 }
 
 describe('valid plans', () => {
-  test.each(registry.scenarios.map(({ name }) => name))('a generated plan of %s', (name) => {
+  // `expectCompletePlan` checks this for all other scenarios.
+  test.each(MEASURED)('a generated plan of %s', (name) => {
     const plan = makePlan(registry.scenario(name), '3');
 
     expect(parsePlan(JSON.stringify(plan), 'plan.json')).toEqual(plan);

@@ -7,7 +7,11 @@ import { runPlan } from '../../harness/run/run-plan.ts';
 import { registry } from './caught.ts';
 
 /** Scenarios that the plan replay tests skip, because they measure the heap and are slow. */
-const MEASURED = ['kv/memory-many-clerks', 'kv/memory-many-clerks-2025', 'raft/hour'];
+export const MEASURED: readonly string[] = [
+  'kv/memory-many-clerks',
+  'kv/memory-many-clerks-2025',
+  'raft/hour',
+];
 
 /** The scenarios that are fast enough for a test to run each plan twice. */
 export const planned: readonly string[] = registry.scenarios
@@ -28,8 +32,10 @@ export async function expectCompletePlan(name: string, maxSimMs?: number): Promi
       throw new Error('the generator was asked');
     },
   };
+  const parsed = parsePlan(JSON.stringify(plan), 'plan.json');
+  expect(parsed).toEqual(plan);
   // The seed in a plan is only a label, so replacing it must not change the run.
-  const stored = { ...parsePlan(JSON.stringify(plan), 'plan.json'), seed: 'forgotten' };
+  const stored = { ...parsed, seed: 'forgotten' };
 
   const original = await runPlan(scenario, plan, { host: nodeHost() });
   const again = await runPlan(bare, stored, { host: nodeHost() });
