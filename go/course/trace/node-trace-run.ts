@@ -80,6 +80,8 @@ type RawRun = RawTrace & { readonly outcome: TestOutcome; readonly code: Recorde
 
 /** Traces runs of one solution. The caller must close it. */
 export class RunTracer {
+  /** Replaces the usual limit on the number of records in a trace. */
+  maxRecords: number | undefined;
   private readonly suite: TestSuite;
   private readonly diagnoseStall: Pack['diagnoseStall'];
   private readonly watch: WatchInvariants;
@@ -343,7 +345,7 @@ export class RunTracer {
     }
     const output = path.join(folder, OUTPUT_FILE);
     if (statSync(output).size > MAX_OUTPUT_BYTES) throw new UserCodeError('the run is too long');
-    const raw = parseRawTrace(readFileSync(output), outcome);
+    const raw = parseRawTrace(readFileSync(output), outcome, this.maxRecords);
     rmSync(folder, { recursive: true });
     return { ...raw, outcome, code: built.code ?? NO_CODE };
   }

@@ -96,7 +96,11 @@ const FAILURE = /\nfaultlab: (failed after|stopped) /;
 const MAX_RECORDS = 800_000;
 
 /** Returns the records in a traced test's output. What follows the failure is only cleanup. */
-export function parseRawTrace(output: Buffer, outcome: TestOutcome): RawTrace {
+export function parseRawTrace(
+  output: Buffer,
+  outcome: TestOutcome,
+  maxRecords: number = MAX_RECORDS,
+): RawTrace {
   // Each record is decoded on its own, because a slice of one string would keep all of it alive.
   const bytes = output.toString('latin1');
   // The other servers continue for seconds before the tester misses one that has died.
@@ -108,7 +112,7 @@ export function parseRawTrace(output: Buffer, outcome: TestOutcome): RawTrace {
     const next = bytes.indexOf(RECORD_START, start + 1);
     const [lineEnd, stop] = [bytes.indexOf('\n', start), next === -1 ? end : Math.min(next, end)];
     const isCut = lineEnd === -1 || lineEnd >= stop || bytes.startsWith(TRUNCATED, start);
-    if (isCut || records.length === MAX_RECORDS) return { records, isTruncated: true };
+    if (isCut || records.length === maxRecords) return { records, isTruncated: true };
     const record = JSON.parse(output.toString('utf8', start + 1, lineEnd)) as RawRecord;
     const rest = (size: number): string =>
       output.toString('utf8', lineEnd + 1, Math.min(stop, lineEnd + 1 + size));

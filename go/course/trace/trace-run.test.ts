@@ -11,6 +11,7 @@ const RAFT = 'raft1/raft.go';
 async function traceFirstTest(module: string, isRepeated = false): Promise<TracedRun | undefined> {
   const suite = readTestSuite(findModule(module));
   const tracer = new RunTracer(suite, watchRaft);
+  tracer.maxRecords = 10_000;
   const ended = new AbortController();
   onTestFinished(() => {
     ended.abort();
@@ -38,7 +39,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tracing', { timeout: 30
   });
 
   test('records the code of a panic in a run that is too long for a trace', async () => {
-    const flood = 'for i := 0; i < 450_000; i++ { rf.mu.Lock(); rf.last++; rf.mu.Unlock() }';
+    const flood = 'for i := 0; i < 10_000; i++ { rf.mu.Lock(); rf.last++; rf.mu.Unlock() }';
     const panic = `${flood}; time.Sleep(time.Second); rf.heard[len(rf.peers)] = 1`;
     const print = 'os.Stdout.WriteString("a line';
     const module = edited(tracedModule(), RAFT, print, `${panic}; ${print}`);
