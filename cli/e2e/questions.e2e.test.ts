@@ -45,3 +45,14 @@ test.each(commands)('$command', async ({ command, exitCode, quotes }) => {
   if (exitCode === 1) expect(out).toContain('VIOLATION');
   for (const quote of quotes) expect(out.replaceAll(/\s+/g, ' ')).toContain(quote);
 });
+
+test('each replay in docs/questions.md accepts the run before it', async () => {
+  const page = readFileSync(path.join(systems, '../docs/questions.md'), 'utf8');
+  const pairs = [...page.matchAll(/^npx faultlab (run .*?) +#.*\nnpx faultlab (replay [^#\n]*)/gm)];
+
+  expect(pairs).toHaveLength(page.match(/^npx faultlab replay/gm)!.length);
+  for (const [, first = '', replay = ''] of pairs) {
+    await run(first, { cwd: folder });
+    expect(await run(replay.trim(), { cwd: folder })).toMatchObject({ err: '' });
+  }
+});
