@@ -132,7 +132,19 @@ test('an interrupted class resumes, and each solution gets a report', async () =
   expect(table()).toMatch(/^class\/ben,\w+,0,/m);
   expect(table()).toMatch(/^class\/eve\.zip,,.*points outside the archive/m);
 
-  const alone = await grade(['grade', 'class/=anna.zip', ...line.slice(2, 6), '--resume']);
+  // A saved grade applies only to the settings that produced it.
+  await grade([...line.with(1, 'class/*.zip'), '--resume', '--timeout', '200s']);
+
+  expect(table()).toMatch(/^class\/=anna\.zip,\w+,0,/m);
+
+  const alone = await grade([
+    'grade',
+    'class/=anna.zip',
+    ...line.slice(2, 6),
+    '--resume',
+    '--timeout',
+    '200s',
+  ]);
 
   expect(alone.out).toContain('makeRaft must return');
 });

@@ -119,6 +119,18 @@ test('keepHealthy picks any majority, and keeps the other nodes healthy too', as
   expect(chosen).toEqual(new Set(['a,b,client', 'a,c,client', 'b,c,client']));
 });
 
+test('keepHealthy restarts only the healthy nodes that the script has crashed', async () => {
+  let up: readonly string[] = [];
+  await resultOf(addIdleNodes, async (t) => {
+    for (const id of ['b', 'c']) t.crash(id);
+    t.keepHealthy(['a', 'b']);
+    await t.sleep(10);
+    up = NODES.filter((id) => t.world.machine(id).life?.alive === true);
+  });
+
+  expect(up).toEqual(['a', 'b']);
+});
+
 test('keepHealthy keeps more than half of an even number of nodes', async () => {
   let healthy: readonly string[] = [];
   await resultOf(addIdleNodes, async (t) => {
