@@ -5,7 +5,7 @@ import type { ObservedServer } from './observed-server.ts';
 /** Returns a follower whose log has the same hash at every index. */
 function followerWith(hash: number): ObservedServer {
   const view = { currentTerm: 1, log: { snapshotIndex: 0 } };
-  return { id: 's0', view, hash: (_: number) => hash } as ObservedServer;
+  return { id: 's0', view, hash: (_index: number) => hash } as ObservedServer;
 }
 
 test.each([
