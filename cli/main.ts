@@ -14,7 +14,7 @@ import { examplesOf } from './examples.ts';
 import { projectVersionNote } from './options/project-version.ts';
 import type { PackOptions } from './options/target-options.ts';
 import { formatShortHelp, HELP_ALL } from './short-help.ts';
-import { overrideProgress } from './terminal/output.ts';
+import { forgetNotes, overrideProgress } from './terminal/output.ts';
 import { exitCodeOfError, isUsage, UsageError } from '../harness/judge/usage-error.ts';
 import { drawRandomSeed } from './definitions/shared.ts';
 
@@ -80,6 +80,7 @@ export async function main(): Promise<void> {
   // If stderr is broken, the exit code still reports the failure.
   process.stderr.on('error', () => {});
   onBuildProgress(overrideProgress);
+  forgetNotes();
   try {
     const given = process.argv.slice(2);
     const root = program(given.includes(HELP_ALL));

@@ -10,6 +10,7 @@ import { blamingFaults, blamingNames } from './options/error-lines.ts';
 import type { TargetOptions } from './options/target-options.ts';
 import { planCode, targetSpec } from './options/target-spec.ts';
 import { unusedProjectNotes } from './options/unused-project.ts';
+import { printNotes } from './terminal/output.ts';
 
 /** The module from which workers load the scenarios. The build puts it next to the command. */
 export const CATALOGUE: URL = new URL('./node-on-demand.js', import.meta.url);
@@ -177,17 +178,6 @@ export class Runs {
 
   private reproOf(seed: string): string {
     return reproLine({ scenario: this.scenario, ...this.options }, seed, this.info.codeHash);
-  }
-}
-
-const printedNotes = new Set<string>();
-
-/** Prints each note to stderr only once, even if it applies to several scenarios. */
-function printNotes(code: string, remarks: readonly string[]): void {
-  for (const remark of remarks) {
-    const line = `${code}: ${remark}\n`;
-    if (!printedNotes.has(line)) process.stderr.write(line);
-    printedNotes.add(line);
   }
 }
 

@@ -9,6 +9,22 @@ export function printJson(value: unknown): void {
   process.stdout.write(`${toJson(value)}\n`);
 }
 
+const printedNotes = new Set<string>();
+
+/** Prints each note to stderr only once, even if it applies to several scenarios. */
+export function printNotes(code: string, remarks: readonly string[]): void {
+  for (const remark of remarks) {
+    const line = `${code}: ${remark}\n`;
+    if (!printedNotes.has(line)) process.stderr.write(line);
+    printedNotes.add(line);
+  }
+}
+
+/** Lets another command in the same process print the same notes. */
+export function forgetNotes(): void {
+  printedNotes.clear();
+}
+
 /** The time between two progress lines of a long command whose stderr is not a terminal, in ms. */
 const PIPED_PROGRESS_MS = 10_000;
 
