@@ -43,6 +43,12 @@ describe.skipIf(!hasGo)('the watchdog', () => {
     expect(code).toBe(1);
   });
 
+  test.each(['test', 'grade'])('%s rejects an invalid limit before it starts', async (command) => {
+    const env = { FAULTLAB_HANG_MS: 'soon' };
+    const err = expect.stringMatching(/^faultlab: FAULTLAB_HANG_MS: expected an integer/);
+    expect(await run([command, processTests], { cwd, env })).toEqual({ code: 64, out: '', err });
+  });
+
   test('names a server that floods its output', async () => {
     const { code, out } = await run(['test', processTests, '--run', 'TestFlood'], { cwd });
     expect(out).toMatch(/s2 printed more than 1 GB\n +at raft1\/raft\.go:\d+ \(Raft\.Ask\)/);

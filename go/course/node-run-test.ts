@@ -21,8 +21,11 @@ export const DEFAULT_TIMEOUT_MS = 150_000;
 /** The limit for the CPU time of a run, in ms, as library/runtime/work.go estimates it. */
 const MAX_WORK_MS = 90_000;
 
-/** Returns the CPU time that a goroutine may use without blocking, in ms. */
-const maxTurnMs = (): number => 2 * (limitsOfEnvironment().hangMs ?? HANG_MS);
+/**
+ * Returns the CPU time that a goroutine may use without blocking, in ms. It stays below the five
+ * minutes of real time after which the watchdog ends a run as inconclusive.
+ */
+const maxTurnMs = (): number => Math.min(200_000, 2 * (limitsOfEnvironment().hangMs ?? HANG_MS));
 
 /**
  * The mean virtual time of a goroutine switch, in ns. With `normal`, an RPC takes about as long as

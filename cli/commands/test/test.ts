@@ -25,6 +25,7 @@ import {
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print, printJson, ProgressLine } from '../../terminal/output.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { limitsOfEnvironment } from '../../../harness/workers/node-limits.ts';
 import { LastFailures } from '../../../grade/solution/last-failures.ts';
 import { NO_STORED_FAILURE } from '../../../grade/solution/stored-failures.ts';
 import { debugTest, type DebugOptions } from './debug.ts';
@@ -92,6 +93,8 @@ const MAX_LISTED_SEEDS = 10;
 export async function testCommand(path: string, options: TestOptions): Promise<number> {
   // Check this first, because `--bail FOLDER` takes the folder as its value.
   parseBail(options.bail);
+  // Reject an invalid limit before the build, which can take a minute.
+  limitsOfEnvironment();
   const timeoutMs = parseTimeout(options.timeout) ?? DEFAULT_TIMEOUT_MS;
   const { tests, stress: isStress, race: isRaced, vet: isVetted } = options;
   const invocation = { path, tests, timeoutMs, isStress, isRaced, isVetted, log: options.log };
