@@ -1,25 +1,20 @@
 import { z } from 'zod';
-import type {
-  FaultBudget,
-  Invariant,
-  Problem,
-  Random,
-  ShownState,
-  StateChange,
-  Subject,
-} from '../../sim/index.ts';
+import type { Invariant, Problem, Random, ShownState, StateChange } from '../../sim/index.ts';
 import type { Check, Probe } from '../judge/check.ts';
 import type { AutoFaults } from './auto-faults.ts';
-import type { HandoutRule } from './handout-rule.ts';
 import { recordOrigin } from './origin.ts';
 import { type ParamsSchema, withDefaults } from './params.ts';
-import type { ClientPlan, Decisions, JsonObject, Plan } from './plan.ts';
+import type { ClientPlan, Decisions } from './plan.ts';
+import type {
+  CheckFields,
+  CourseFields,
+  FaultLimitFields,
+  GradingFields,
+  PlanFields,
+} from './scenario-fields.ts';
 import type { RunState, Tester } from './tester.ts';
-import type { CrashLimits } from './assumptions.ts';
 import type { Verdict } from '../judge/verdict.ts';
-import type { CheckTitles } from '../judge/check-titles.ts';
 import { rejectMisspelled } from './misspelled.ts';
-import type { CheckClasses } from '../judge/check-class.ts';
 
 /** The replaceable components of an implementation, by the names that a user's file exports. */
 export type Layers = object;
@@ -53,109 +48,19 @@ export interface ClusterInvariant<C = unknown> extends Omit<Invariant, 'check'> 
  * A named test: a cluster, a workload, faults, checks, probes and the expected verdict. `C` is the
  * type that `setup` returns, usually the cluster. The other callbacks receive that value.
  */
-export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
+export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown>
+  extends CourseFields, GradingFields, CheckFields<C>, FaultLimitFields<P>, PlanFields {
   /** Unique name, such as `kv/chaos`. */
   readonly name: string;
-  /** The number of the course lab. Unset if the scenario belongs to no lab. */
-  readonly lab?: number | undefined;
-  /** Name of the official test that this scenario implements. */
-  readonly test?: string | undefined;
-  /** True if the scenario injects many kinds of random faults, so that its seeds differ widely. */
-  readonly isChaos?: boolean | undefined;
+  /** One line that says what the scenario tests. */
   readonly description: string;
+  /** The schema of the settings that `--set` changes. */
   readonly params: ParamsSchema;
   /**
    * The reference implementation of every replaceable component, by name. A user's file may replace
    * some of them.
    */
   readonly layers: L;
-  /** If set, `--impl` is rejected for this scenario, and this string gives the reason. */
-  readonly onlyOurs?: string | undefined;
-  /** The exports that a user's implementation must provide together. Default: any subset. */
-  readonly contract?: ScenarioContract | undefined;
-  /** False if `grade` leaves out this scenario of a system. Default: true. */
-  readonly isGraded?: boolean | undefined;
-  /**
-   * True for a system's scenario without faults. A solution that fails it with every seed earns no
-   * points for the system. Default in `defineSystem`: true for the scenario `PREFIX/quiet`.
-   */
-  readonly isBaseline?: boolean | undefined;
-  /** True if `grade` spends most of the scenario's runs on a search for faults. Default: false. */
-  readonly isSearched?: boolean | undefined;
-  /** Multiplies the number of seeds that `grade` runs of this scenario of a system. Default: 1. */
-  readonly seedFactor?: number | undefined;
-  /** The part of a system's lab that `grade` scores this scenario in. Default: the main part. */
-  readonly part?: string | undefined;
-  /** Virtual time after which the run fails for not finishing, in ms; see {@link timeLimit}. */
-  readonly maxSimMs: number;
-  /**
-   * True for a single measurement, such as a figure or a memory test. A sweep then runs only one
-   * seed. Its run has no trace, which would distort a measurement of memory, and cannot be shrunk.
-   */
-  readonly once?: boolean | undefined;
-  readonly expect: Verdict;
-  /** Checks of the history that clients record with `t.record`, such as `linearizable(model)`. */
-  readonly checks: readonly Check<C>[];
-  /**
-   * Titles that reports print instead of the checks' stored names, keyed by check name. Default:
-   * the pack's titles.
-   */
-  readonly checkTitles?: CheckTitles | undefined;
-  /** Situations that nodes report with `env.probe`. A sweep that misses one is `vacuous`. */
-  readonly probes: readonly Probe<C>[];
-  /**
-   * Names of the checks that are stricter than the course's own test. The parameter `rules=course`
-   * turns them off. Default: none.
-   */
-  readonly stricter?: readonly string[] | undefined;
-  /**
-   * Names of the checks that stop a run at a broken rule, before that has done any harm. They are
-   * off in a run with a known bug, which exists to show the harm. Default: none.
-   */
-  readonly observers?: readonly string[] | undefined;
-  /** The checks that are commitments or advice, by name. Default: every check is a promise. */
-  readonly checkClasses?: CheckClasses | undefined;
-  /**
-   * True if the scenario and its checks are part of Faultlab. An error in them then makes the run
-   * `unknown`, with exit code 70. {@link defineScenario} clears it, because a user may add checks.
-   */
-  readonly isBuiltIn?: boolean | undefined;
-  /** Returns the rule of a handout that a failed check cites. Default: no check cites a rule. */
-  ruleOf?(check: string, subject?: Subject): HandoutRule | undefined;
-  /**
-   * For each activity counter, the minimum that a typical run must reach, as in `{ lost: 10 }`. A
-   * sweep of 20 or more seeds with the default settings is `vacuous` if clearly fewer than a third
-   * of its runs reach it, because too little happened for a pass to mean anything.
-   */
-  readonly atLeast?: Readonly<Record<string, number>> | undefined;
-  /**
-   * Properties of the state that nodes publish with `env.show`. They are checked whenever that
-   * state changes.
-   */
-  readonly invariants?: readonly ClusterInvariant<C>[] | undefined;
-  /** Roles that a fault can target with `{select: name}`. Resolved when the fault starts. */
-  readonly selectors?: Readonly<Record<string, Selector<C>>> | undefined;
-  /**
-   * Returns the faults that the system can tolerate and still finish, or undefined for no limit. A
-   * plan that exceeds this budget is rejected.
-   */
-  budget?(params: P): FaultBudget | undefined;
-  /** Limits the faults that the search of `testProperty` and `--faults auto` adds. */
-  readonly autoFaults?: AutoFaults | undefined;
-  /**
-   * Names of the integer parameters that set the number of nodes. Shrinking tries smaller values.
-   */
-  readonly sizes?: readonly string[] | undefined;
-  /**
-   * Changes of parameters that remove background activity, such as `{ pumpMs: 0 }`. Shrinking keeps
-   * those with which the same failure takes fewer events. Correct code must pass with each of them.
-   */
-  readonly lighterParams?: readonly JsonObject[] | undefined;
-  /**
-   * Values for parameters that a stored plan lacks because they were added later. If the default of
-   * a new parameter changes the run, give the value here with which those plans keep their verdict.
-   */
-  readonly formerDefaults?: JsonObject | undefined;
   /**
    * Draws the profiles, faults and clients of a plan.
    * @param turn 0 for seed 1, 1 for seed 2, and so on. `cases[turn % cases.length]` gives every
@@ -169,28 +74,29 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown> {
   setup(t: Tester<P, L>): C;
   /** Drives the test. The run ends when this returns. Default: wait for all clients. */
   run(t: Tester<P, L>, cluster: C): Promise<void>;
-  /** The names of the checks that depend on events that the code under test reports. */
-  readonly eventChecks?: readonly string[] | undefined;
-  /** The names of the checks on the protocol's main idea; see {@link Hint.isEssential}. */
-  readonly essentialChecks?: readonly string[] | undefined;
-  /** Returns the assumptions of the protocol that a plan's faults break. Default: none. */
-  brokenAssumptions?(plan: Plan): readonly { readonly id: string; readonly message: string }[];
-  /** Returns the crashes that the protocol is not designed to survive. Default: none. */
-  crashLimits?(params: P): CrashLimits;
-  /** Describes the checks that could not be applied to the finished run. Default: none. */
-  unchecked?(cluster: C): readonly string[];
-}
-
-/** The functions that a user's implementation of a system must export together. */
-export interface ScenarioContract {
-  readonly exports: readonly string[];
+  /** Checks of the history that clients record with `t.record`, such as `linearizable(model)`. */
+  readonly checks: readonly Check<C>[];
   /**
-   * True if the scenario runs a variant of the protocol by replacing one of `exports` itself. Such
-   * a scenario cannot run a user's implementation.
+   * Properties of the state that nodes publish with `env.show`. They are checked whenever that
+   * state changes.
    */
-  readonly isVariant: boolean;
-  /** Those of `exports` that a solution has only if it implements the scenario's part. */
-  readonly optional?: readonly string[] | undefined;
+  readonly invariants?: readonly ClusterInvariant<C>[] | undefined;
+  /** Situations that nodes report with `env.probe`. A sweep that misses one is `vacuous`. */
+  readonly probes: readonly Probe<C>[];
+  /**
+   * For each activity counter, the minimum that a typical run must reach, as in `{ lost: 10 }`. A
+   * sweep of 20 or more seeds with the default settings is `vacuous` if clearly fewer than a third
+   * of its runs reach it, because too little happened for a pass to mean anything.
+   */
+  readonly atLeast?: Readonly<Record<string, number>> | undefined;
+  /** Limits the faults that the search of `testProperty` and `--faults auto` adds. */
+  readonly autoFaults?: AutoFaults | undefined;
+  /** Roles that a fault can target with `{select: name}`. Resolved when the fault starts. */
+  readonly selectors?: Readonly<Record<string, Selector<C>>> | undefined;
+  /** Virtual time after which the run fails for not finishing, in ms. Default: 600,000. */
+  readonly maxSimMs: number;
+  /** The verdict with which every run must end. Default: `pass`. */
+  readonly expect: Verdict;
 }
 
 /**
