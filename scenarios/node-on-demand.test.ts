@@ -19,7 +19,7 @@ test("an error in any scenario of the catalogue counts as Faultlab's own", () =>
 });
 
 test('a name that does not identify its pack is searched for in all packs', async () => {
-  const names = ['TestNoSuch', 'kv/no-such', 'no-such/chaos', './my-scenario.ts'];
+  const names = ['TestNoSuch', 'kv/no-such', 'no-such/chaos'];
   for (const scenario of names) {
     expect((await catalogueFor({ scenario, overrides: {} })).packs).toBe(packs);
   }

@@ -1,5 +1,7 @@
 import { bugsOf, type Pack } from '../harness/define/pack.ts';
+import { isPath, type PacksOfFile } from '../harness/user-code/node-load-target.ts';
 import type { CatalogueFor } from '../harness/workers/node-worker.ts';
+import { courseLayers } from './lab-components.ts';
 import { loaders, userModules } from './node-user-modules.ts';
 
 /** Maps the prefix of a scenario name to the folder of its lab. */
@@ -56,6 +58,11 @@ async function packsFor(scenario: string, hasImpl: boolean): Promise<readonly Pa
   return own !== undefined || isOfficial ? labPacks : undefined;
 }
 
+const packsOfFile: PacksOfFile = async ({ layers }, { faultlabImports = [] }) => {
+  if (faultlabImports.includes('packs')) return (await import('./catalogue.ts')).packs;
+  return courseLayers.some((layer) => layer in layers) ? (await import('./labs.ts')).labPacks : [];
+};
+
 /**
  * Loads only the packs that a run needs, if possible, because loading all packs takes longer than a
  * small run.
@@ -63,10 +70,13 @@ async function packsFor(scenario: string, hasImpl: boolean): Promise<readonly Pa
 export const catalogueFor: CatalogueFor = async (spec) => {
   if (spec === undefined) return { packs: [], userModules, loaders };
   const { scenario, impl, bug, packs: userPacks } = spec;
-  const isBuiltIn = userPacks === undefined;
-  const packs = isBuiltIn ? await packsFor(scenario, impl !== undefined) : undefined;
+  const isNamed = typeof scenario === 'string' && !isPath(scenario);
+  // The names in a user's pack must differ from those in every built-in pack.
+  if (userPacks !== undefined) return await import('./node-catalogue.ts');
+  if (!isNamed && typeof bug !== 'string') return { packs: [], userModules, loaders, packsOfFile };
+  const packs = isNamed ? await packsFor(scenario, impl !== undefined) : undefined;
   const hasBug =
-    bug === undefined ||
+    typeof bug !== 'string' ||
     packs?.flatMap(bugsOf).some(({ id, edit }) => id === bug.toUpperCase() && edit === undefined);
   return packs !== undefined && hasBug === true
     ? { packs, userModules, loaders }

@@ -1,37 +1,19 @@
-import { createGoLoader } from '../go/wasm/node-loader.ts';
-import type { WatchInvariants } from '../go/wasm/raft-fields/invariant-watch.ts';
+import { isGoCode } from '../go/wasm/node-loader.ts';
 import type { CodeLoader, UserModules } from '../harness/user-code/node-user-code.ts';
-import { Watch } from './lab3-raft/invariants/watch.ts';
-import { problemOf } from '../harness/run/check-condition.ts';
-import { Voters } from './lab3-raft/scripted/voters.ts';
 import { systemNames } from './node-system-names.ts';
-import { checkClasses } from './check-classes.ts';
 
-/** Creates the checker of Raft's invariants for solutions in Go. */
-export const watchRaft: WatchInvariants = (t, ids) => {
-  // These runs have no scenario, which would set advice aside.
-  const expect: typeof t.expect = (check, holds, problem) => {
-    if (checkClasses[check] !== 'advice') t.expect(check, holds, problem);
-    else if (!holds) t.advise?.(check, () => problemOf(check, problem));
-  };
-  const watch = new Watch({ ...t, expect }, ids);
-  const voters = new Voters(() => t.world.now());
-  return {
-    get checksLog() {
-      return watch.checksLog;
-    },
-    began: (id, view) => watch.began(id, view),
-    onMessage(id, message) {
-      watch.onMessage(id, message);
-      voters.onMessage(id, message);
-      // A goroutine may have decided on one election just before the vote reset the timer.
-      if (voters.hasRecurred()) voters.check({ expectWithin: expect });
-    },
-  };
+const goLoader: CodeLoader = {
+  takes: isGoCode,
+  async load(path, wanted, log) {
+    // Imported on demand, because most runs have no Go code and the import is slow.
+    const { loadGo } = await import('../go/wasm/node-load.ts');
+    const { watchRaft } = await import('./lab3-raft/node-go-watch.ts');
+    return await loadGo(path, watchRaft, wanted, log);
+  },
 };
 
 /** Loaders for implementations that are written in other languages. */
-export const loaders: readonly CodeLoader[] = [createGoLoader(watchRaft)];
+export const loaders: readonly CodeLoader[] = [goLoader];
 
 /** Resolves `faultlab/*` imports in user code to the copy of Faultlab that is running. */
 export const userModules: UserModules = {
@@ -44,7 +26,9 @@ export const userModules: UserModules = {
   'faultlab/nodejs': () => import('../nodejs/index.ts'),
   'faultlab/systems': () => import('../systems/index.ts'),
   ...Object.fromEntries(systemNames().map(contractModule)),
-  'faultlab/scenarios': () => import('./index.ts'),
+  // The export `packs` loads every system, so code that does not mention it gets the rest only.
+  'faultlab/scenarios': (code) =>
+    /\bpacks\b/.test(code) ? import('./index.ts') : import('./api.ts'),
   faultlab: () => import('../harness/core.ts'),
 };
 

@@ -6,7 +6,7 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import { builtins } from '../harness/user-code/builtins.ts';
 import { scenarioOf } from '../harness/user-code/exported-scenario.ts';
 import { loadUserFolder } from '../harness/user-code/node-user-folder.ts';
-import { isPath, loadTarget, type LoadSpec } from '../harness/user-code/node-load-target.ts';
+import { loadTarget, type LoadSpec } from '../harness/user-code/node-load-target.ts';
 import { loadUserCode, type UserCode } from '../harness/user-code/node-user-code.ts';
 import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import { callerFile } from '../nodejs/runtime/call-sites.ts';
@@ -119,14 +119,10 @@ export function specOf(
 export async function loadCode(
   spec: LoadSpec,
 ): Promise<{ scenario: Scenario; implementation: Implementation | undefined }> {
-  // Importing all systems takes a second, so that is done only to look up a name.
-  const hasName = [spec.scenario, spec.bug].some(
-    (name) => typeof name === 'string' && !isPath(name),
-  );
-  const { packs } = hasName ? await import('../scenarios/catalogue.ts') : { packs: [] };
-  const { userModules, loaders } = await import('../scenarios/node-user-modules.ts');
+  const { catalogueFor } = await import('../scenarios/node-on-demand.ts');
+  const { packs, userModules, loaders = [], packsOfFile } = await catalogueFor(spec);
   builtins().retake();
-  const loaded = await loadTarget(new Registry(packs), spec, userModules, loaders);
+  const loaded = await loadTarget(new Registry(packs), spec, userModules, loaders, packsOfFile);
   const { scenario, implementation, underTest, code, remarks } = loaded;
   for (const remark of remarks) warnOnce(remark);
   if (scenario !== spec.scenario)

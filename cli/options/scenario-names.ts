@@ -1,4 +1,3 @@
-import { packs } from '../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 
 /** Returns true if the name matches a pattern in which `*` stands for any characters. */
@@ -8,13 +7,16 @@ export function matchesPattern(name: string, pattern: string): boolean {
 }
 
 /**
- * Expands a pattern such as `raft/*` to scenario names. Returns a word without `*` unchanged.
- * @throws UsageError if the pattern matches no scenario
+ * Expands patterns such as `raft/*` to scenario names. Returns a word without `*` unchanged.
+ * @throws UsageError if a pattern matches no scenario
  */
-export function scenariosLike(word: string): string[] {
-  if (!word.includes('*')) return [word];
+export async function scenariosLike(words: readonly string[]): Promise<readonly string[]> {
+  if (!words.some((word) => word.includes('*'))) return words;
+  const { packs } = await import('../../scenarios/loaded-packs.ts');
   const names = packs.flatMap((pack) => pack.scenarios.map(({ name }) => name));
-  const found = names.filter((name) => matchesPattern(name, word));
-  if (found.length > 0) return found;
-  throw new UsageError(`no scenario matches "${word}". Run "faultlab list" to see the names.`);
+  return words.flatMap((word) => {
+    const found = word.includes('*') ? names.filter((name) => matchesPattern(name, word)) : [word];
+    if (found.length > 0) return found;
+    throw new UsageError(`no scenario matches "${word}". Run "faultlab list" to see the names.`);
+  });
 }

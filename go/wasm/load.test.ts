@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { watchRaft } from '../../scenarios/node-user-modules.ts';
+import { watchRaft } from '../../scenarios/lab3-raft/node-go-watch.ts';
 import { fixedLeader, hasGo } from '../testing/node-solutions.ts';
 import { loadGo } from './node-load.ts';
 

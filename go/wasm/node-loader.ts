@@ -1,7 +1,5 @@
 import { UsageError } from '../../harness/judge/usage-error.ts';
 import { existsSync } from 'node:fs';
-import type { CodeLoader } from '../../harness/user-code/node-user-code.ts';
-import type { WatchInvariants } from './raft-fields/invariant-watch.ts';
 import { declaredSolution } from '../../harness/user-code/node-project.ts';
 import { filesBelow, isFolder, isSourceFile } from '../../harness/user-code/node-source-folder.ts';
 
@@ -15,19 +13,6 @@ export function isGoCode(path: string): boolean {
     hasScripts ||= isSourceFile(file);
   }
   return !hasScripts;
-}
-
-/**
- * Creates the loader for solutions written in Go.
- * @param watch Raft's invariants, which validate the fields that are inferred for a solution
- */
-export function createGoLoader(watch: WatchInvariants): CodeLoader {
-  return {
-    takes: isGoCode,
-    // Imported on demand, because most runs have no Go code and the import is slow.
-    load: async (path, wanted, log) =>
-      await (await import('./node-load.ts')).loadGo(path, watch, wanted, log),
-  };
 }
 
 /**

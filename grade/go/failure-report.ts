@@ -23,7 +23,7 @@ import {
 import { adviceLines } from '../../report/text/run.ts';
 import { describeThrown } from '../../sim/index.ts';
 import { diagnoseRaftStall } from '../../scenarios/lab3-raft/diagnosis/stall.ts';
-import { watchRaft } from '../../scenarios/node-user-modules.ts';
+import { watchRaft } from '../../scenarios/lab3-raft/node-go-watch.ts';
 import { isUsage } from '../../harness/judge/usage-error.ts';
 import { explainedLines, plainLines } from '../../report/text/node-explained-failure.ts';
 import { DETAIL_WIDTH, wrapDetail, wrapStack } from './detail-lines.ts';

@@ -18,13 +18,12 @@ import { writeExport } from '../../report/store/node-export-file.ts';
 import { trySaving } from '../../report/store/node-file-errors.ts';
 import { prepareFolder, writeTrace } from '../../report/store/node-output-folder.ts';
 import { Trace } from '../../sim/index.ts';
-import { packs } from '../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 
 /** A saved run of one of the course's tests, in the form of a run of the simulator. */
 export interface SavedTestRun {
   readonly report: JobReport;
-  readonly views: readonly View[];
+  loadViews(): Promise<readonly View[]>;
   readonly remarks: readonly string[];
 }
 
@@ -188,7 +187,8 @@ export function savedTestRun(folder: string, options: object): SavedTestRun | un
   };
   return {
     report,
-    views: viewsOf(saved.folder).map((view) => withFittingLabels(view, trace)),
+    loadViews: async () =>
+      (await viewsOf(saved.folder)).map((view) => withFittingLabels(view, trace)),
     remarks: saved.remarks,
   };
 }
@@ -232,9 +232,9 @@ function focusOf(folder: string): JobReport['focus'] {
 }
 
 /** Returns Raft's views. Its cluster diagram shows only one group, and no clients. */
-function viewsOf(folder: string): readonly View[] {
+async function viewsOf(folder: string): Promise<readonly View[]> {
   if (folder.startsWith('kvsrv')) return [];
-  const { views = [] } = packs.find(({ lab }) => lab === 3)!;
+  const { views = [] } = (await import('../../scenarios/lab3-raft/pack.ts')).lab3;
   return folder.startsWith('raft') ? views : views.filter(({ kind }) => kind !== 'cluster');
 }
 

@@ -5,7 +5,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { parseParams } from '../define/params.ts';
 import type { Registry } from '../define/registry.ts';
-import { loadTarget } from '../user-code/node-load-target.ts';
+import { loadTarget, type PacksOfFile } from '../user-code/node-load-target.ts';
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
 import type { TargetSpec } from './job.ts';
 import { nodeHost } from './node-host.ts';
@@ -25,8 +25,9 @@ export class Target extends ScenarioTarget {
     spec: TargetSpec,
     modules: UserModules,
     loaders: readonly CodeLoader[] = [],
+    packsOfFile?: PacksOfFile,
   ): Promise<Target> {
-    const loaded = await loadTarget(ours, spec, modules, loaders);
+    const loaded = await loadTarget(ours, spec, modules, loaders, packsOfFile);
     const { scenario } = loaded;
     const { needs } = loaded.underTest ?? {};
     const { params = {} } = spec.overrides;

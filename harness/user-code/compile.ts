@@ -7,8 +7,11 @@ import { NODE_DEFINES } from '../../nodejs/load/global-names.ts';
 import { faultlabImportsIn } from './faultlab-imports.ts';
 import { UserCodeError } from './user-code-error.ts';
 
-/** The `faultlab/*` modules that user code may import. Each is loaded on first use. */
-export type UserModules = Readonly<Record<string, () => Promise<unknown>>>;
+/**
+ * The `faultlab/*` modules that user code may import. Each is loaded on first use, and may leave
+ * out exports that the importing bundle `code` does not mention.
+ */
+export type UserModules = Readonly<Record<string, (code: string) => Promise<unknown>>>;
 
 /** A user's file with all of its imports, ready to be evaluated. */
 export interface CompiledCode {
@@ -123,7 +126,7 @@ export async function compileBundle(
   isOwnFile?: (path: string) => boolean,
 ): Promise<CompiledCode> {
   const { code, map, notes } = bundle;
-  const provided = await importAll(bundle.imported, name, modules);
+  const provided = await importAll(bundle, name, modules);
   const hash = shortHash(code);
   const filename = `bundle-${hash}.js`;
   const body = bundleBody(bundle, runnerFor(bundle, filename), (toFunction) =>
@@ -171,7 +174,7 @@ function withoutAdvice(message: Message): Message {
 }
 
 export async function importAll(
-  imported: Iterable<string>,
+  { imported, code }: Pick<Bundle, 'imported' | 'code'>,
   name: string,
   modules: UserModules,
 ): Promise<ReadonlyMap<string, unknown>> {
@@ -183,7 +186,7 @@ export async function importAll(
         `cannot load ${name}: ${unknownModule(module, Object.keys(modules))}`,
       );
     }
-    provided.set(module, await load());
+    provided.set(module, await load(code));
   }
   return provided;
 }

@@ -101,7 +101,7 @@ async function compileForNode(
   const compiled = new CompiledBundle(bundleFile(file, { source }));
   const { code, map, notes, external } = compiled.bundle;
   const imported = external.filter((module) => OWN_MODULE.test(module));
-  const provided = await importAll(imported, name, modules);
+  const provided = await importAll({ imported, code }, name, modules);
   return {
     code,
     map,

@@ -29,10 +29,14 @@ export interface LoadSpec extends Pick<
   readonly bug?: string | KnownBug | undefined;
 }
 
+/** Loads the built-in packs on which the scenario of a user's file builds. */
+export type PacksOfFile = (scenario: Scenario, file: UserCode) => Promise<readonly Pack[]>;
+
 /**
  * Loads the packs, the scenario and the code under test, and checks that they fit together.
  * @param modules the `faultlab/*` modules that user code may import
  * @param loaders loaders for code in other languages
+ * @param packsOfFile adds to `builtIn`, if that leaves out packs
  * @throws UnknownNameError, UserCodeError
  */
 export async function loadTarget(
@@ -40,17 +44,18 @@ export async function loadTarget(
   spec: LoadSpec,
   modules: UserModules,
   loaders: readonly CodeLoader[],
+  packsOfFile?: PacksOfFile,
 ): Promise<LoadedTarget> {
   const { scenario: wanted, scenarioName, impl, isStrict } = spec;
   const packs: UserPack[] = [];
   for (const name of new Set(spec.packs)) packs.push(await loadUserPack(name, modules));
-  const registry =
-    packs.length === 0
-      ? builtIn
-      : new Registry([...builtIn.packs, ...packs.map(({ pack }) => pack)]);
   const isFile = typeof wanted === 'string' && isPath(wanted);
   const file = isFile ? await loadUserCode(wanted, modules, undefined, isStrict) : undefined;
   const named = file === undefined ? wanted : scenarioOf(file, scenarioName);
+  const added = packs.map(({ pack }) => pack);
+  if (file && packsOfFile && typeof named !== 'string')
+    added.push(...(await packsOfFile(named, file)));
+  const registry = added.length === 0 ? builtIn : new Registry([...builtIn.packs, ...added]);
   const scenario = typeof named === 'string' ? registry.scenario(named) : named;
   const bug = typeof spec.bug === 'string' ? registry.bug(spec.bug) : spec.bug;
   const layers = wantedLayers(registry, scenario, spec.reference);

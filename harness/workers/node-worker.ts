@@ -8,6 +8,7 @@ import { Registry } from '../define/registry.ts';
 import { limitGarbage, Target } from '../run/node-target.ts';
 import { propertyValue } from '../introspection.ts';
 import { inspectCode } from '../user-code/node-inspect.ts';
+import type { LoadSpec, PacksOfFile } from '../user-code/node-load-target.ts';
 import type { Answer, Order, ErrorDetails, Envelope, InputsNotice } from './node-protocol.ts';
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
@@ -28,13 +29,14 @@ export interface Catalogue {
   readonly userModules: UserModules;
   /** Loaders for code under test in other languages. */
   readonly loaders?: readonly CodeLoader[];
+  readonly packsOfFile?: PacksOfFile;
 }
 
 /**
  * Loads the packs that can be run, and the modules that user code may import.
  * @param spec the function may load only the packs that this target needs, and none without it
  */
-export type CatalogueFor = (spec?: TargetSpec) => Promise<Catalogue>;
+export type CatalogueFor = (spec?: TargetSpec | LoadSpec) => Promise<Catalogue>;
 
 /** The exports of the module at {@link WorkerData.catalogue}. */
 export interface CatalogueModule {
@@ -85,9 +87,9 @@ async function handleRequest(order: Order): Promise<Answer> {
   try {
     if (order.kind === 'open') {
       const { catalogueFor } = (await import(catalogue)) as CatalogueModule;
-      const { packs, userModules, loaders } = await catalogueFor(order.spec);
+      const { packs, userModules, loaders, packsOfFile } = await catalogueFor(order.spec);
       watchdog.loading();
-      target = await Target.open(registryOf(packs), order.spec, userModules, loaders);
+      target = await Target.open(registryOf(packs), order.spec, userModules, loaders, packsOfFile);
       return { kind: 'opened', info: target.info };
     }
     if (order.kind === 'inspect') {

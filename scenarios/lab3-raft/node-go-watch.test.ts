@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { watchRaft } from './node-user-modules.ts';
+import { watchRaft } from './node-go-watch.ts';
 
 /** Lets s0 grant a vote and then ask for votes itself, and returns the advice that it gets. */
 function adviceAfter(pauseMs: number, terms: readonly number[] = [1, 3]): unknown[] {

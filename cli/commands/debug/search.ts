@@ -30,8 +30,8 @@ export const GO_ADVICE = 'For Go, use "faultlab test --debug".';
 /** Loads a run's scenario and code on this thread, where a debugger sees them. */
 export async function openTarget({ scenario, choices }: Subject): Promise<Target> {
   const spec = targetSpec(scenario, choices);
-  const { packs, userModules, loaders } = await catalogueFor(spec);
-  return await Target.open(new Registry(packs), spec, userModules, loaders);
+  const { packs, userModules, loaders, packsOfFile } = await catalogueFor(spec);
+  return await Target.open(new Registry(packs), spec, userModules, loaders, packsOfFile);
 }
 
 /**

@@ -46,7 +46,7 @@ export async function matrixCommand(
   const most = atMost('--most', options.most, MAX_SEEDS_PER_RANGE);
   const ranges = atMost('--ranges', options.ranges, MAX_RANGES);
   const passes = atMost('--passes', options.passes, MAX_RANGES);
-  const scenarios = options.scenario?.flatMap(scenariosLike);
+  const scenarios = options.scenario && (await scenariosLike(options.scenario));
   const wanted = ids.length === 0 && lab === undefined ? userBugIds() : ids;
   const chosen = {
     ids: wanted,

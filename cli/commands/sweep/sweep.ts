@@ -4,7 +4,6 @@ import { counted } from '../../../report/text/run.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
-import { packs } from '../../../scenarios/loaded-packs.ts';
 import { inspectCode, Runs } from '../../runs.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
 import { parseBail, parseDuration, seedRange, type SeedOptions } from '../../options/seeds.ts';
@@ -62,7 +61,7 @@ async function sweepScenarios(
   interrupted: AbortSignal,
 ): Promise<number> {
   // Remove duplicates, because a second sweep of a scenario would overwrite the first.
-  const named = [...new Set(words.flatMap(scenariosLike))];
+  const named = [...new Set(await scenariosLike(words))];
   const newJob = jobOf(options);
   const scenarios = await skipIncompatible(named, words, options.impl, interrupted);
   await validateScenarios(scenarios, options, newJob(), interrupted);
@@ -100,6 +99,7 @@ async function skipIncompatible(
   interrupted: AbortSignal,
 ): Promise<readonly string[]> {
   if (impl === undefined || scenarios.every((name) => words.includes(name))) return scenarios;
+  const { packs } = await import('../../../scenarios/loaded-packs.ts');
   const wanted = new Set(scenarios.flatMap((name) => scenarioLayers(packs, name)));
   const { exported } = await inspectCode(impl, interrupted, [...wanted]);
   const skipped = packs

@@ -15,7 +15,7 @@ import { RunTracer } from '../../../go/course/trace/node-trace-run.ts';
 import { describeWrongStep, mostSerious } from '../../../go/course/trace/wrong-step.ts';
 import { ExitCode } from '../../../harness/judge/exit-code.ts';
 import { clean, visible } from '../../../report/text/fold.ts';
-import { watchRaft } from '../../../scenarios/node-user-modules.ts';
+import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { parseDuration } from '../../options/seeds.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
 import { print } from '../../terminal/output.ts';

@@ -65,7 +65,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     prepareExport(out);
     const report =
       options.source === false ? { ...test.report, recording: undefined } : test.report;
-    return await showPage(pageOf(report, test.remarks, test.views), () => out, options);
+    return await showPage(pageOf(report, test.remarks, await test.loadViews()), () => out, options);
   }
   const { scenario, choices, isOtherCode, job, file, recorded } = subject(what, options);
   if (options.out !== undefined) prepareOut(options.out, file);

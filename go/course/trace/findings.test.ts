@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { NO_RECORDING } from '../../../harness/record/recording.ts';
-import { watchRaft } from '../../../scenarios/node-user-modules.ts';
+import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { NO_CODE } from '../../record/code-tables.ts';
 import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 import type { ClerkCall } from './clerk-calls.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { watchRaft } from '../../../scenarios/node-user-modules.ts';
+import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { NO_CODE } from '../../record/code-tables.ts';
 import { parseTestOutput } from '../test-output.ts';
 import { convertTrace } from './convert-trace.ts';

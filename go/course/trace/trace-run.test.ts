@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { watchRaft } from '../../../scenarios/node-user-modules.ts';
+import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { findModule } from '../../build/node-module.ts';
 import { edited, hasGo, tracedModule } from '../../testing/node-solutions.ts';
 import { readTestSuite } from '../node-test-suite.ts';
