@@ -145,7 +145,9 @@ function hostGlobal(name: string): unknown {
 
 for (const name of LANGUAGE_BUILTINS) watchShared(name, Reflect.get(globalThis, name), 0);
 for (const [name, value] of Object.entries(simulated)) {
-  watchShared(name, value, name === 'Intl' ? 1 : 0);
+  // `Intl` is a namespace, so the classes inside it are watched too.
+  const depth = name === 'Intl' ? 1 : 0;
+  watchShared(name, value, depth);
 }
 /** The shared objects that have no global name, but that code can reach through a value. */
 const UNNAMED = {

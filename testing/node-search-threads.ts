@@ -123,6 +123,8 @@ class SharedParts {
         workerData: this.helperData(digest, port2),
         transferList: [port2],
         execArgv: [],
+        // By default a thread reserves so much address space that it may exceed `ulimit -v`.
+        resourceLimits: { codeRangeSizeMb: 64 },
       });
       worker.on('error', ({ message }: Error) =>
         warnOnce(`${this.search.scenario.name}: the search lost one of its threads: ${message}`),

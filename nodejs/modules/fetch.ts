@@ -7,9 +7,10 @@ import { rejectUse } from '../runtime/unsupported.ts';
 import { random } from './crypto.ts';
 import { createAgent, request as startRequest } from './http.ts';
 import { zlib } from './zlib.ts';
+import { fetchClasses } from './fetch-classes.ts';
 
 // Reading these globals makes Node.js load its HTTP client, which must not happen during a run.
-const { Request, Response, Headers, FormData } = globalThis;
+const { Request, Response, Headers, FormData } = fetchClasses;
 
 /** The defaults of Node's `fetch`. */
 const DEFAULT_HEADERS = {

@@ -1,6 +1,7 @@
 /** Makes the boundaries of forms in `Request` and `Response` deterministic. */
 import { fnv1a } from '../../sim/index.ts';
 import { perProcess } from '../runtime/current.ts';
+import { fetchClasses } from './fetch-classes.ts';
 
 const forms = perProcess(({ name }) => ({ process: fnv1a(name), count: 0 }));
 
@@ -43,10 +44,10 @@ function withArguments(host: unknown, convert: (args: unknown[]) => unknown[]): 
 }
 
 export const bodyClasses: Readonly<Record<string, Class>> = {
-  Response: withArguments(Response, (args) =>
+  Response: withArguments(fetchClasses.Response, (args) =>
     args[0] instanceof FormData ? [encodeForm(args[0]), args[1]] : args,
   ),
-  Request: withArguments(Request, (args) => {
+  Request: withArguments(fetchClasses.Request, (args) => {
     const init = args[1] as RequestInit | undefined;
     if (!(init?.body instanceof FormData)) return args;
     return [args[0], { ...init, body: encodeForm(init.body) }];
