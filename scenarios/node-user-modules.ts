@@ -1,5 +1,6 @@
 import { isGoCode } from '../go/wasm/node-loader.ts';
 import type { CodeLoader, UserModules } from '../harness/user-code/node-user-code.ts';
+import { vitestForBundle } from '../harness/user-code/node-vitest-module.ts';
 import { systemNames } from './node-system-names.ts';
 
 const goLoader: CodeLoader = {
@@ -27,9 +28,10 @@ export const userModules: UserModules = {
   'faultlab/systems': () => import('../systems/index.ts'),
   ...Object.fromEntries(systemNames().map(contractModule)),
   // The export `packs` loads every system, so code that does not mention it gets the rest only.
-  'faultlab/scenarios': (code) =>
+  'faultlab/scenarios': ({ code }) =>
     /\bpacks\b/.test(code) ? import('./index.ts') : import('./api.ts'),
   faultlab: () => import('../harness/core.ts'),
+  vitest: ({ folder }) => vitestForBundle(folder),
 };
 
 function contractModule(system: string): [string, () => Promise<unknown>] {

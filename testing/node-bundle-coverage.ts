@@ -63,11 +63,13 @@ export function rangesOf(code: string, map: string, all: readonly SourceCounts[]
     const opening = /(?<=[^\w$)\]])(async )?[([].*$/.exec(before);
     return offset - (opening?.[0].length ?? 0);
   });
-  return mappings.map(({ line, column }, i) => ({
-    startOffset: starts[i]!,
-    endOffset: starts[i + 1] ?? code.length,
-    count: all.reduce((sum, counts) => sum + countAt(counts.get(line), column), 0),
-  }));
+  return mappings
+    .map(({ line, column }, i) => ({
+      startOffset: starts[i]!,
+      endOffset: starts[i + 1] ?? code.length,
+      count: all.reduce((sum, counts) => sum + countAt(counts.get(line), column), 0),
+    }))
+    .filter((range) => sizeOf(range) > 0);
 }
 
 /** Returns the count of the last known column up to `column`, or else of the line's first. */

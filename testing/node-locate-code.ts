@@ -1,22 +1,17 @@
 /** Finds the files from which the command line can load a test's scenario and code. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { Session } from 'node:inspector';
-import { fileURLToPath } from 'node:url';
-import { originOf } from '../harness/define/origin.ts';
+import { resolve } from 'node:path';
 import type { Plan, PlanCode } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { fromHere } from '../harness/regression/node-code-paths.ts';
 import { isTestFile } from '../harness/regression/node-moved-scenario.ts';
-import { isInBundle } from '../harness/user-code/user-code.ts';
-import { bundlesOf, loadCode, loadedFileOf, specOf } from './node-loader.ts';
+import { loadCode, loadedFileOf, specOf } from './node-loader.ts';
+import { framesOf, isOwn, pathOf } from './node-origin.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
-
-/** The folders of Faultlab's own scenarios and of the functions that define scenarios. */
-const OWN = ['harness', 'scenarios', 'systems'].map((folder) =>
-  fileURLToPath(new URL(`../${folder}/`, import.meta.url)),
-);
+import { vitestWorker } from './node-vitest.ts';
 
 const known = new WeakMap<Scenario, { parts: object[]; code: PlanCode | undefined }>();
 
@@ -61,7 +56,7 @@ async function search(
 }
 
 /** Returns the places that may define a scenario. An empty place means that it is built in. */
-export function placesOf(scenario: Scenario): PlanCode[] {
+function placesOf(scenario: Scenario): PlanCode[] {
   const loaded = loadedFileOf(scenario);
   if (loaded !== undefined) return [{ scenarioFile: fromHere(loaded.name) }];
   const files = framesOf(scenario);
@@ -73,24 +68,6 @@ export function placesOf(scenario: Scenario): PlanCode[] {
     .flatMap((file) => [{ scenarioFile: file }, { packs: [file] }]);
 }
 
-/** Returns the user's files that were on the stack when a scenario was defined, innermost first. */
-export function originFilesOf(scenario: Scenario): string[] {
-  if (scenario.isBuiltIn === true || scenario.lab !== undefined) return [];
-  const [bundle] = bundlesOf(scenario);
-  const frames = originOf(scenario).split('\n').filter(isInBundle);
-  const files = bundle
-    ? frames.flatMap(
-        (frame) => /(?:\(|at )([^()]*):\d+:\d+/.exec(bundle.mapStack(frame))?.[1] ?? [],
-      )
-    : framesOf(scenario);
-  return files.filter((file) => !isOwn(file) && !/[/\\]node_modules[/\\]/.test(file));
-}
-
-function framesOf(scenario: Scenario): string[] {
-  const frames = originOf(scenario).matchAll(/(?:\(|at (?:async )?)((?:file:|\/|\w:).*?):\d+:\d+/g);
-  return Array.from(frames, ([, at = '']) => pathOf(at));
-}
-
 async function reproduces(plan: Plan, { result }: Run, options: CodeUnderTest): Promise<boolean> {
   try {
     const { scenario, implementation } = await loadCode(specOf(plan.scenario, plan.code!));
@@ -98,22 +75,22 @@ async function reproduces(plan: Plan, { result }: Run, options: CodeUnderTest): 
     if (isAbandoned(result)) return true;
     const code = partsOf(options).length > 0 ? options : { implementation };
     const again = await runInTest(scenario, plan, { ...code, repeat: false });
-    return again.result.digest === result.digest;
+    return again.result.digest === result.digest && again.result.verdict === result.verdict;
   } catch {
     // The file does not export the scenario, or the command cannot bundle it.
     return false;
   }
 }
 
-const pathOf = (at: string): string => (at.startsWith('file:') ? fileURLToPath(at) : at);
-const isOwn = (file: string): boolean => OWN.some((folder) => file.startsWith(folder));
-
-/** Returns false for files that must not be evaluated again, such as the test itself. */
+/**
+ * Returns false for the files that run the test, which must not be evaluated again. Any other file
+ * that defines a test fails to load.
+ */
 function isLoadable(file: string | undefined): file is string {
-  if (file === undefined || !existsSync(file) || isTestFile(file)) return false;
-  if (file === process.argv[1] || /node_modules[/\\]@?vite/.test(file)) return false;
-  if (statSync(file).isDirectory()) return true;
-  return !/['"](vitest|node:test|faultlab\/testing)['"]/.test(readFileSync(file, 'utf8'));
+  if (file === undefined || !existsSync(file) || /node_modules[/\\]@?vite/.test(file)) return false;
+  return ![process.argv[1], vitestWorker()?.filepath].some(
+    (own) => own && resolve(own) === resolve(file),
+  );
 }
 
 /** The URLs of the scripts that the inspector has listed so far, by their IDs. */

@@ -237,7 +237,7 @@ async function describe(
   if (!run.isKnownToCommand) {
     lines.push(
       '   For an excerpt and a command, export the scenario and the code from files that',
-      '   contain no tests.',
+      '   define no tests. The command does not apply the mocks or the settings of a test.',
     );
   }
   const { verdict, signature } = result;

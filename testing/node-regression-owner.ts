@@ -5,7 +5,7 @@ import type { Regression } from '../harness/files/regression-file.ts';
 import { fromHere, movedScenarioFile, savedPath } from '../harness/regression/node-code-paths.ts';
 import { definesScenario } from '../harness/regression/node-moved-scenario.ts';
 import { loadCode, loadedFileOf, specOf } from './node-loader.ts';
-import { originFilesOf } from './node-locate-code.ts';
+import { originFilesOf } from './node-origin.ts';
 import { warnOnce } from './node-warning.ts';
 
 type Saved = Pick<Regression, 'plan' | 'test'>;

@@ -16,6 +16,7 @@ import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import { assertionOf, comparisonText } from './node-assertion.ts';
 import { withinLimits } from './node-hang.ts';
 import { bundlesOf, loadedFileOf } from './node-loader.ts';
+import { mayAssert } from './node-origin.ts';
 import { isAbandoned, runRepeatably } from './node-repeat.ts';
 import { printNow, Stopped, type InCall } from './node-test-runner.ts';
 import { warnOnce } from './node-warning.ts';
@@ -75,6 +76,7 @@ export async function runInTest(
           },
           autoFaults: typeof code.autoFaults === 'object' ? code.autoFaults : undefined,
           implementation,
+          mayAssert: mayAssert(scenario) || bundles.some((one) => one.mayAssert),
           readInput,
           heapBytes: isObservable && trace === undefined ? () => collectedHeapBytes() : undefined,
           ...(!isRepetition && { trace, recordCalls }),

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import { describeThrown } from '../sim/index.ts';
+import { adaptAssertions, runningVitest } from '../harness/user-code/node-vitest-module.ts';
 import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import { reportingFiles } from './node-vitest-files.ts';
 import { callingTask, isConcurrent, timeLeftMs, type VitestTask } from './node-vitest.ts';
@@ -115,6 +116,8 @@ export async function awaitedInTest<Options extends { signal?: AbortSignal | und
   work: (options: Options & { readonly call: TestCall }) => Promise<T>,
 ): Promise<T> {
   reportSandbox();
+  const vitest = runningVitest();
+  if (vitest !== undefined) adaptAssertions(vitest);
   const task = callingTask();
   const call = new TestCall(task, options.signal);
   const outcome = reportingFiles(work({ ...options, call }));

@@ -4,6 +4,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { realTimeMs } from '../harness/workers/node-thread-time.ts';
+import { runningVitest } from '../harness/user-code/node-vitest-module.ts';
 
 /** The parts of a test, suite or file that are used here. */
 export interface VitestTask {
@@ -36,7 +37,10 @@ export interface VitestWorker {
   /** The running test file. */
   readonly filepath?: string;
   readonly config: {
+    readonly root: string;
+    readonly pool: string;
     readonly watch: boolean;
+    readonly experimental?: { readonly viteModuleRunner?: boolean };
     readonly coverage?: { readonly enabled: boolean; readonly provider: string };
   };
   readonly environment: { readonly name: string; readonly viteEnvironment?: string };
@@ -51,6 +55,14 @@ export interface VitestWorker {
 /** Returns undefined if the test runner is not Vitest. */
 export function vitestWorker(): VitestWorker | undefined {
   return Reflect.get(globalThis, '__vitest_worker__') as VitestWorker | undefined;
+}
+
+/** Returns the modules that the running test file has mocked, as paths or built-in names. */
+export function mockedModules(): string[] {
+  const mocker = Reflect.get(globalThis, '__vitest_mocker__') as
+    | { getMockerRegistry?(): { readonly registryById?: ReadonlyMap<string, unknown> } }
+    | undefined;
+  return [...(mocker?.getMockerRegistry?.().registryById?.keys() ?? [])];
 }
 
 /**
@@ -89,10 +101,8 @@ interface VitestRunner {
 
 /** Observes the start of each attempt of a test. A hook would apply to only one test file. */
 function followAttempts(): void {
-  const vitest = Reflect.get(globalThis, '__vitest_index__') as
-    | { readonly TestRunner?: { readonly prototype: VitestRunner } }
-    | undefined;
-  const runner = vitest?.TestRunner?.prototype;
+  const runner = (runningVitest() as { TestRunner?: { prototype: VitestRunner } } | undefined)
+    ?.TestRunner?.prototype;
   const original = runner?.onBeforeTryTask;
   if (runner === undefined || original === undefined) return;
   runner.onBeforeTryTask = function (test, ...rest) {

@@ -226,7 +226,10 @@ export interface Platform extends Pick<RunOptions, 'host' | 'heapBytes' | 'readI
 }
 
 /** The scenario and code to run, and the callbacks that monitor the run. */
-export interface JobRun extends Pick<RunOptions, 'isStrict' | 'hasBudget' | 'monitor' | 'judging'> {
+export interface JobRun extends Pick<
+  RunOptions,
+  'isStrict' | 'hasBudget' | 'monitor' | 'judging' | 'mayAssert'
+> {
   readonly scenario: Scenario;
   readonly implementation: Implementation;
   /** Receives the steps of instrumented code, and must be told which event is running. */

@@ -1,6 +1,7 @@
 /** Records what a run exercised, so that a pass can say what it did not test. */
 import type { Layers, Scenario } from '../define/scenario.ts';
 import type { RunResult } from '../judge/result.ts';
+import { libraryAssertions } from './library-assertions.ts';
 
 const NO_OPERATION =
   'no operation ran. Check that the scenario draws its clients, adds them with t.addClient ' +
@@ -27,6 +28,7 @@ export class PassEvidence {
   isHealedAtStart = false;
   /** The fields that the scenario looked up, but that no node passed to `env.show`. */
   unpublishedFields: readonly string[] = [];
+  private readonly earlierAssertions = libraryAssertions.count;
   private readonly usedLayers = new Set<string>();
   /** The layers that the code under test replaces. Undefined until the scenario asks for layers. */
   private replaced: readonly string[] | undefined = undefined;
@@ -100,7 +102,8 @@ export class PassEvidence {
   }
 
   private unusedChecks({ invariants = [], checks, once = false }: Scenario): string[] {
-    if (invariants.length + checks.length === 0 && !this.hasAsserted && !once) {
+    const hasAsserted = this.hasAsserted || libraryAssertions.count > this.earlierAssertions;
+    if (invariants.length + checks.length === 0 && !hasAsserted && !once) {
       return ['anything but errors and hangs, because no t.expect, check or invariant ran'];
     }
     return invariants

@@ -38,9 +38,12 @@ import { storedCheckName } from '../judge/stored-check-names.ts';
 import { isIdle } from './idle-run.ts';
 import { ScenarioWorld, type Injected } from './scenario-world.ts';
 import { runToLimit } from './time-limit.ts';
+import { rejectRunnerError } from './library-assertions.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions {
+  /** True if the code imports assertions that Faultlab cannot count, such as `node:assert`. */
+  readonly mayAssert?: boolean | undefined;
   readonly host: Host & Partial<Pick<HostPorts, 'retainedBytes'>>;
   /** The code under test. Default: the reference implementation. */
   readonly implementation?: Implementation | undefined;
@@ -164,6 +167,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   if (options.metrics !== undefined) measureOperations(options.metrics, history.lines, hit);
   options.judging?.();
   const found = verdictOf(scenario, tester);
+  if (found?.verdict === 'crash' && scenario.isBuiltIn !== true) rejectRunnerError(found.thrown);
   const finding = found && (await explainStuckMutexes(found, scenario, tester, options));
   const started = asStarted(plan, tester.world.faultsStarted);
   const result = resultOf(
@@ -223,8 +227,9 @@ function withGaps(
   result: RunResult,
   scenario: Scenario,
   tester: ScenarioTester,
-  { implementation = ours }: RunOptions,
+  { implementation = ours, mayAssert = false }: RunOptions,
 ): RunResult {
+  tester.evidence.hasAsserted ||= mayAssert;
   const code = implementation === ours ? undefined : implementation.name;
   const { vacuity, unchecked } = tester.evidence.gaps(scenario, code, isIdle(scenario, tester));
   // The reference implementation exposes all events and state that the checks need.

@@ -8,10 +8,12 @@ import { faultlabImportsIn } from './faultlab-imports.ts';
 import { UserCodeError } from './user-code-error.ts';
 
 /**
- * The `faultlab/*` modules that user code may import. Each is loaded on first use, and may leave
- * out exports that the importing bundle `code` does not mention.
+ * The modules that user code imports from the host instead of bundling them. Each is loaded on
+ * first use, and may leave out exports that the importing bundle does not mention.
  */
-export type UserModules = Readonly<Record<string, (code: string) => Promise<unknown>>>;
+export type UserModules = Readonly<Record<string, (importer: Importer) => Promise<unknown>>>;
+
+type Importer = Pick<Bundle, 'code' | 'folder'>;
 
 /** A user's file with all of its imports, ready to be evaluated. */
 export interface CompiledCode {
@@ -44,7 +46,8 @@ const MAX_ERRORS = 10;
 /** Identifies the error for an import of one of Node's modules. */
 export const NODE_IMPORT = 'node-import';
 
-export const OWN_MODULE: RegExp = /^faultlab(\/|$)/;
+/** Matches the imports that {@link UserModules} provides. */
+export const HOST_MODULE: RegExp = /^(faultlab(\/|$)|vitest$)/;
 
 /**
  * Returns esbuild's options for code that uses only `env`, without the entry and the plugins.
@@ -86,7 +89,7 @@ export function resolution(
   return {
     name: 'faultlab',
     setup({ onResolve }) {
-      onResolve({ filter: OWN_MODULE }, ({ path }) =>
+      onResolve({ filter: HOST_MODULE }, ({ path }) =>
         modules.includes(path)
           ? { path, external: true }
           : { errors: [{ text: unknownModule(path, modules) }] },
@@ -108,7 +111,7 @@ export function bundleOf({ outputFiles, metafile }: BuildResult<Options>, folder
   const hasScripts = Object.values(metafile.inputs).some(({ format }) => format === 'cjs');
   const code = (hasScripts ? '' : '"use strict";') + textOf('.js').replace(/^#!/, '//');
   const own = Object.values(metafile.outputs).flatMap((output) => output.imports);
-  const imported = [...new Set(own.map(({ path }) => path))].filter((p) => OWN_MODULE.test(p));
+  const imported = [...new Set(own.map(({ path }) => path))].filter((p) => HOST_MODULE.test(p));
   return { code, map: textOf('.map'), folder, notes: [], imported };
 }
 
@@ -174,7 +177,7 @@ function withoutAdvice(message: Message): Message {
 }
 
 export async function importAll(
-  { imported, code }: Pick<Bundle, 'imported' | 'code'>,
+  { imported, code, folder }: Importer & Pick<Bundle, 'imported'>,
   name: string,
   modules: UserModules,
 ): Promise<ReadonlyMap<string, unknown>> {
@@ -186,7 +189,7 @@ export async function importAll(
         `cannot load ${name}: ${unknownModule(module, Object.keys(modules))}`,
       );
     }
-    provided.set(module, await load(code));
+    provided.set(module, await load({ code, folder }));
   }
   return provided;
 }

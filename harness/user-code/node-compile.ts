@@ -21,7 +21,7 @@ import {
   importAll,
   loadError,
   NODE_IMPORT,
-  OWN_MODULE,
+  HOST_MODULE,
   resolution,
   type Bundle,
   type CompiledCode,
@@ -100,8 +100,8 @@ async function compileForNode(
   const { bundleFile } = await import('../../nodejs/load/bundle.ts');
   const compiled = new CompiledBundle(bundleFile(file, { source }));
   const { code, map, notes, external } = compiled.bundle;
-  const imported = external.filter((module) => OWN_MODULE.test(module));
-  const provided = await importAll({ imported, code }, name, modules);
+  const imported = external.filter((module) => HOST_MODULE.test(module));
+  const provided = await importAll({ imported, code, folder: dirname(file) }, name, modules);
   return {
     code,
     map,

@@ -167,7 +167,7 @@ describe('the identity of user code', () => {
 test('importing faultlab resolves to the running copy', async () => {
   const code = await load('c.ts', `export { makeKvServer } from 'faultlab/kvsrv';`);
 
-  const ours = await userModules['faultlab/kvsrv']!('');
+  const ours = await userModules['faultlab/kvsrv']!({ code: '', folder: '' });
 
   expect(ours).toMatchObject(code.evaluate());
   expect(code.evaluate()['makeKvServer']).toBeInstanceOf(Function);

@@ -140,6 +140,7 @@ export function bundleFile(
     external: [
       '*.node',
       'faultlab',
+      'vitest',
       ...ADDON_LOADERS,
       ...builtinModules.filter((name) => name.includes('/')),
     ],

@@ -55,8 +55,12 @@ function filesOfError({ text, location }: Message): string[] {
   if (exporter !== undefined) return [location.file, exporter];
   const [, missing] = /^Could not resolve "(\..*)"$/.exec(text) ?? [];
   if (missing === undefined) return [location.file];
-  const path = join(dirname(location.file), missing);
-  return [location.file, path.replace(/js$/, 'ts'), ...ENDINGS.map((ending) => path + ending)];
+  return [location.file, ...importCandidates(join(dirname(location.file), missing))];
+}
+
+/** Returns the files that an import of this path may refer to. */
+export function importCandidates(path: string): string[] {
+  return [path.replace(/js$/, 'ts'), ...ENDINGS.map((ending) => path + ending)];
 }
 
 function ancestors(folder: string): string[] {

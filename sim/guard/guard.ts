@@ -168,6 +168,11 @@ export class Guard {
   }
 }
 
+/** Returns true if the caller is simulated code, or a scenario's plan or check. */
+export function isGuarded(): boolean {
+  return entered.length > 0;
+}
+
 /** Restores the host's globals after a run that was interrupted and will never end. */
 export function leaveAllGuards(): void {
   for (const guard of [...entered].reverse()) guard.leave();

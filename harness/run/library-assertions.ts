@@ -1,0 +1,29 @@
+/** Accounts for the assertions that a scenario makes with a library instead of `t.expect`. */
+import { describeThrown, isA } from '../../sim/index.ts';
+import { UserCodeError } from '../user-code/user-code-error.ts';
+
+/** A counter that grows whenever a run in this thread makes one of Vitest's assertions. */
+export const libraryAssertions: { count: number } = { count: 0 };
+
+/** Matches an import of assertions that cannot be counted, in a source file or a bundle. */
+export const UNCOUNTED_ASSERTIONS: RegExp =
+  /(?:from |require\()['"](?:(?:node:)?assert|chai|expect)['"/]|node_modules\/(?:chai|expect)\//;
+
+/** Ends a run without a verdict, because it uses a feature of a test runner that cannot work. */
+export class RunnerFeatureError extends UserCodeError {}
+
+/** The errors that code gets if it relies on a test runner's setup, and the advice for each. */
+const MISSING_SETUP: readonly (readonly [RegExp, string])[] = [
+  [/^(expect|vi) is not defined/, 'import it from "vitest"'],
+  [/^Invalid Chai property: \w+/, 'if that is your own matcher, import its file in the scenario'],
+  [/^'\w+' cannot be used without test context/, 'compare with toEqual instead'],
+];
+
+/** @throws UserCodeError if an error that has ended a run says nothing about the code under test */
+export function rejectRunnerError(thrown: unknown): void {
+  if (isA(thrown, RunnerFeatureError)) throw thrown;
+  for (const [pattern, advice] of MISSING_SETUP) {
+    const [problem] = pattern.exec(describeThrown(thrown).message) ?? [];
+    if (problem !== undefined) throw new UserCodeError(`${problem}; ${advice}`, { cause: thrown });
+  }
+}

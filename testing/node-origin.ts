@@ -1,0 +1,65 @@
+/** Finds the files in which a test's scenario was defined. */
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { originOf } from '../harness/define/origin.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
+import { UNCOUNTED_ASSERTIONS } from '../harness/run/library-assertions.ts';
+import { isInBundle } from '../harness/user-code/user-code.ts';
+import { importCandidates } from '../nodejs/load/inputs.ts';
+import { bundlesOf } from './node-loader.ts';
+
+/** The folders of Faultlab's own scenarios and of the functions that define scenarios. */
+const OWN = ['harness', 'scenarios', 'systems'].map((folder) =>
+  fileURLToPath(new URL(`../${folder}/`, import.meta.url)),
+);
+
+export const pathOf = (at: string): string => (at.startsWith('file:') ? fileURLToPath(at) : at);
+export const isOwn = (file: string): boolean => OWN.some((folder) => file.startsWith(folder));
+
+/** Returns the user's files that were on the stack when a scenario was defined, innermost first. */
+export function originFilesOf(scenario: Scenario): string[] {
+  if (scenario.isBuiltIn === true || scenario.lab !== undefined) return [];
+  const [bundle] = bundlesOf(scenario);
+  const frames = originOf(scenario).split('\n').filter(isInBundle);
+  const files = bundle
+    ? frames.flatMap(
+        (frame) => /(?:\(|at )([^()]*):\d+:\d+/.exec(bundle.mapStack(frame))?.[1] ?? [],
+      )
+    : framesOf(scenario);
+  return files.filter((file) => !isOwn(file) && !/[/\\]node_modules[/\\]/.test(file));
+}
+
+/** Like {@link originFilesOf}, but with Faultlab's files, and only for an imported scenario. */
+export function framesOf(scenario: Scenario): string[] {
+  const frames = originOf(scenario).matchAll(/(?:\(|at (?:async )?)((?:file:|\/|\w:).*?):\d+:\d+/g);
+  return Array.from(frames, ([, at = '']) => pathOf(at));
+}
+
+const importsAssertions = new WeakMap<Scenario, boolean>();
+
+/** Returns true if a scenario's files, or their helpers, import assertions that are not counted. */
+export function mayAssert(scenario: Scenario): boolean {
+  if (!importsAssertions.has(scenario))
+    importsAssertions.set(scenario, reachesAssertions(new Set(originFilesOf(scenario))));
+  return importsAssertions.get(scenario)!;
+}
+
+function reachesAssertions(files: Set<string>): boolean {
+  for (const file of files) {
+    const text = textOf(file);
+    if (UNCOUNTED_ASSERTIONS.test(text)) return true;
+    for (const [, path = ''] of text.matchAll(/(?:from |require\()['"](\.[^'"]*)/g))
+      for (const candidate of importCandidates(join(dirname(file), path))) files.add(candidate);
+  }
+  return false;
+}
+
+function textOf(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    // Most candidates for an import do not exist.
+    return '';
+  }
+}
