@@ -7,7 +7,8 @@ import { Registry } from '../harness/define/registry.ts';
 import { defineScenario, type Scenario } from '../harness/define/scenario.ts';
 import { packageFile } from '../harness/files/node-package-file.ts';
 import { parseRegression } from '../harness/files/regression-file.ts';
-import { failsLikeSaved, searchNearby } from '../harness/search/nearby-plans.ts';
+import { compareWithSaved } from '../harness/regression/saved-failure.ts';
+import { searchNearby } from '../harness/search/nearby-plans.ts';
 import { packs } from '../scenarios/catalogue.ts';
 import { testProperty } from '../testing/node-property.ts';
 import { runInTest } from '../testing/node-run-plan.ts';
@@ -114,7 +115,7 @@ async function regressionTable(): Promise<Table> {
     const scenario = perturbed(registry.scenario(plan.scenario));
     const code = { implementation: withBug(bug), repeat: false };
     const { result, limits } = await runInTest(scenario, plan, code);
-    if (failsLikeSaved(expected, result)) {
+    if (compareWithSaved(expected, result) !== 'different') {
       kept++;
       continue;
     }

@@ -8,8 +8,8 @@ import { Registry } from '../harness/define/registry.ts';
 import { Workers } from '../harness/workers/node-workers.ts';
 import type { Job, JobReport } from '../harness/run/job.ts';
 import type { PlanSize } from '../harness/shrink/plan-size.ts';
-import { shrinkPlan, type Shrunk } from '../harness/shrink/shrink-plan.ts';
-import type { RunPlan } from '../harness/shrink/trials.ts';
+import type { Shrunk } from '../harness/shrink/shrink-plan.ts';
+import { shrinkRun } from '../harness/shrink/shrink-run.ts';
 import { median } from './measure.ts';
 import type { Table } from './table.ts';
 
@@ -28,20 +28,14 @@ async function shrinkFailures(bug: string, scenario: string, wanted: number): Pr
     catalogue: new URL('../scenarios/node-on-demand.js', import.meta.url),
     signal: new AbortController().signal,
   });
-  const { sizes, lighterParams } = await workers.open({ scenario, bug, overrides: {} });
-  const report = async (job: Job): Promise<JobReport> => (await workers.run(job))!;
-  const run: RunPlan = async (plan, how) => {
-    const { result, fates } = await report({ from: { plan }, isTraced: false, ...how });
-    return { ...result, fates };
-  };
+  const info = await workers.open({ scenario, bug, overrides: {} });
+  const run = async (job: Job): Promise<JobReport> => (await workers.run(job))!;
   const samples: Sample[] = [];
   for (let seed = 1; seed <= MAX_SEEDS && samples.length < wanted; seed++) {
-    const { plan, result } = await report({ from: { seed: String(seed) }, isTraced: false });
-    const { signature, ...failed } = result;
-    if (signature === undefined || plan === undefined) continue;
+    const { plan, ...report } = await run({ from: { seed: String(seed) }, isTraced: false });
+    if (report.result.signature === undefined || plan === undefined) continue;
     const startedAt = performance.now();
-    const failure = { plan, failed: { ...failed, signature }, run, sizes, lighterParams };
-    const shrunk = await shrinkPlan(failure);
+    const shrunk = await shrinkRun({ info, run }, { ...report, plan }, {});
     samples.push({ shrunk, wallMs: performance.now() - startedAt });
   }
   await workers.close();

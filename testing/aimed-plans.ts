@@ -53,7 +53,7 @@ export async function aimedPlans(
       const base = random.pick(learned);
       const kinds = drawKinds(base, random);
       const aimed = isAsExpected(base.run.result) ? withAimedFault(base, kinds, random) : undefined;
-      return simplifying((aimed ?? base).plan, {});
+      return simplifying(scenario, (aimed ?? base).plan, {});
     }),
   );
 }

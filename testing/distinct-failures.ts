@@ -1,23 +1,23 @@
 import { ours } from '../harness/define/implementation.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { aimedEntries, Tolerance } from '../harness/define/tolerance.ts';
+import { brokenPremises } from '../harness/define/premises.ts';
+import { failureKey } from '../harness/judge/failure-key.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { shrinkPlan, type ShrinkProgress } from '../harness/shrink/shrink-plan.ts';
-import { failureKey, trialRunOf, type RunPlan } from '../harness/shrink/trials.ts';
+import { mayMissWorkload } from '../harness/shrink/fairness.ts';
+import { trialRunOf, type RunPlan } from '../harness/shrink/trial-run.ts';
 import { storedCheckName } from '../harness/judge/stored-check-names.ts';
 import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import { visible } from '../report/text/fold.ts';
 import { counted } from '../report/text/run.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { printNow, type InCall } from './node-test-runner.ts';
-import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
 
 /** The maximum number of failures that are shrunk and reported. */
 const MAX_FAILURES = 5;
-
-/** One bug can fail a check with many different messages, so only this many are reported. */
-const MAX_PER_CHECK = 2;
 
 /** The number of events that shrinking may simulate for one failure. */
 const SHRINK_EVENTS = 10_000_000;
@@ -63,11 +63,11 @@ export class DistinctFailures {
   private add(run: Run): void {
     const { result } = run;
     this.hasAbandonedRun ||= isAbandoned(result);
-    const before = this.runs.get(failureKey(result));
-    const alike = [...this.runs.values()].filter((other) => other.result.check === result.check);
-    const hasRoom = this.runs.size < MAX_FAILURES && alike.length < MAX_PER_CHECK;
-    const isWanted = before === undefined ? hasRoom : isSimpler(run, before);
-    if (isWanted) this.runs.set(failureKey(result), run);
+    // One bug can fail a check in several ways, so only one of them is reported.
+    const key = failureKey({ ...result, failureKind: undefined });
+    const before = this.runs.get(key);
+    const isWanted = before === undefined ? this.runs.size < MAX_FAILURES : isSimpler(run, before);
+    if (isWanted) this.runs.set(key, run);
   }
 
   /** Returns the shrunk failures, including any others that shrinking has met. */
@@ -88,41 +88,21 @@ export class DistinctFailures {
     const isEndless = check === storedCheckName('the run finishes');
     const tried = isEndless ? withShorterLimit(scenario, failed) : scenario;
     let eventsLeft = isEndless ? ENDLESS_SHRINK_EVENTS : SHRINK_EVENTS;
-    const run: RunPlan = async (candidate, how) => {
-      const trial = await runInTest(tried, candidate, code, how);
+    const run: RunPlan = async (candidate, { isReference = false, ...how }) => {
+      const chosen = isReference ? { ...code, implementation: ours } : code;
+      const trial = await runInTest(tried, candidate, chosen, how);
       eventsLeft -= trial.result.events;
-      // Removing clients or operations often starves a scenario, which is not a bug of the code.
-      // A smaller plan may also reword the failure that is being shrunk.
-      const { class: kind, check: failedCheck } = trial.result;
-      const isOther = kind !== 'liveness' && (failedCheck !== check || kind === undefined);
-      // A scenario may rely on its own faults, so only a run with all of them can add a failure.
-      const isWhole = tried === scenario && candidate.skipped === undefined;
-      const isNew = !isAsExpected(trial.result) && isOther && isWhole;
-      // While shrinking names the messages that a fault has hit, a plan can exceed `maxFaults`.
-      if (isNew && (!trial.limits || new Tolerance(trial.limits, plan).allows(candidate)))
-        this.add(trial);
-      return trialRunOf(trial);
-    };
-    const runReference: RunPlan = async (candidate, how) => {
-      const trial = await runInTest(tried, candidate, { ...code, implementation: ours }, how);
-      eventsLeft -= trial.result.events;
+      if (!isReference && tried === scenario && isFairFailure(trial, failed)) this.add(trial);
       return trialRunOf(trial);
     };
     const { sizes = [], lighterParams } = scenario;
-    const failure = {
-      ...{ plan, failed: { ...trialRunOf(failed), signature }, run, sizes, lighterParams },
-      runReference: partsOf(code).length > 0 ? runReference : undefined,
-    };
+    const failure = { plan, failed: trialRunOf(failed), run, sizes, lighterParams };
     const isStopped = (): boolean => this.mustEnd() || eventsLeft < result.events;
-    const shrunk = await shrinkPlan(failure, {
-      isStopped,
-      isRegression: true,
-      seen: this.progress(),
-    });
+    const shrunk = await shrinkPlan(failure, { isStopped, seen: this.progress() });
     this.isCutShort ||= !shrunk.isMinimal && eventsLeft < result.events;
     const smallest = shrunk.runs === 1 ? failed : await runInTest(scenario, shrunk.plan, code);
     // The plan may pass with the full time limit, or if the code has state outside the simulation.
-    return isAsExpected(smallest.result) ? failed : smallest;
+    return failureKey(smallest.result) === failureKey(result) ? smallest : failed;
   }
 
   private mustEnd(): boolean {
@@ -138,6 +118,18 @@ export class DistinctFailures {
       this.print(`is shrinking: ${left} are left after ${counted(runs, 'run')}`);
     };
   }
+}
+
+/** Returns true if a trial of the shrinker has failed in a way that correct code would not. */
+function isFairFailure(trial: Run, original: Run): boolean {
+  const { plan, result, limits } = trial;
+  // A trial that the shrinker has cut short ends with a liveness failure.
+  if (isAsExpected(result) || result.class === 'liveness' || plan.skipped !== undefined)
+    return false;
+  if (brokenPremises(plan, original.plan, original.limits?.premises).length > 0) return false;
+  if (mayMissWorkload(plan, original.plan, trialRunOf(trial))) return false;
+  // While shrinking names the messages that a fault has hit, a plan can exceed `maxFaults`.
+  return limits === undefined || new Tolerance(limits, original.plan).allows(plan);
 }
 
 /** Prefers the run with fewer added faults, because shrinking cannot remove all that shift time. */

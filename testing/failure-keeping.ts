@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import type { Plan } from '../harness/define/plan.ts';
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
-import { failureKey } from '../harness/shrink/trials.ts';
+import { failureKey } from '../harness/judge/failure-key.ts';
 import { toShrinks, type Shrinks } from './fast-check-versions.ts';
 
 /** The failures of one generated plan and of the plans that it shrinks to. */

@@ -6,7 +6,7 @@ import { replayLine } from '../report/repro.ts';
 import { failureFoot, failureHead, runLine, sweepBlock } from '../report/text/run.ts';
 import type { SweepSummary } from '../harness/sweep/summary.ts';
 import type { Run } from '../harness/run/run-plan.ts';
-import { failureKey } from '../harness/shrink/trials.ts';
+import { failureKey } from '../harness/judge/failure-key.ts';
 import { familyOf } from './failure-keeping.ts';
 import { explanationOfFile } from './node-explanation.ts';
 import { keepPlan } from './node-kept-plan.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { FileError } from '../harness/files/file-error.ts';
 import { readText } from '../harness/files/node-read-text.ts';
 import { parsePlanOrRegression } from '../harness/files/regression-file.ts';
-import { failureKey } from '../harness/shrink/trials.ts';
+import { failureKey } from '../harness/judge/failure-key.ts';
 import type { Plan } from '../harness/define/plan.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { pointTo, prepareFolder, runFolder } from '../report/store/node-output-folder.ts';

@@ -8,11 +8,12 @@ import { readText } from '../harness/files/node-read-text.ts';
 import { parsePlanOrRegression, type TestSettings } from '../harness/files/regression-file.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import { checkFixed } from '../harness/regression/check-fixed.ts';
+import { misfitTexts } from '../harness/regression/misfits.ts';
 import { codeOfPlan, movedScenarioFile, savedPath } from '../harness/regression/node-code-paths.ts';
 import { conflictingSetting, isRuledOut } from '../harness/regression/ownership.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { userFile } from '../harness/user-code/node-user-code.ts';
-import { isRefusal } from '../harness/shrink/trials.ts';
+import { isRefusal } from '../harness/shrink/trial-run.ts';
 import { callerFile } from '../nodejs/runtime/call-sites.ts';
 import { quoted } from '../report/shell-word.ts';
 import { regressionFiles, updateRegression } from '../report/store/node-regression-file.ts';
@@ -177,17 +178,21 @@ async function replay(
     ? { ...options, code: options.code ?? (given === undefined ? named : undefined) }
     : { ...options, implementation, code: named };
   const run = await runUnchecked(scenario, plan, code);
+  const runOther = (other: Plan): Promise<Run> => runInTest(scenario, other, code);
+  const misfits = await misfitTexts(run, runOther);
   if (!isAsExpected(run.result)) {
     const advice = 'If the protocol need not tolerate its faults, delete the file.';
-    return { failure: `The regression ${file} fails. ${advice}\n${failureText(run)}`, run };
+    const notes = misfits.map((text) => `Note that ${text}.\n`).join('');
+    return { failure: `The regression ${file} fails. ${advice}\n${notes}${failureText(run)}`, run };
   }
+  for (const text of misfits) warnOnce(`${file}: ${text}`);
   const { tried, failure } = await checkFixed({
     file,
     passed: run,
     plan,
     expected,
     count: options.nearby,
-    run: (nearby) => runInTest(scenario, nearby, code),
+    run: runOther,
   });
   if (failure === undefined) {
     const { vacuity, unchecked = [] } = run.result;

@@ -52,7 +52,9 @@ export interface CodeUnderTest {
 export async function runInTest(
   scenario: Scenario,
   plan: Plan,
-  code: CodeUnderTest & InCall & { readonly autoFaults?: AutoFaults | boolean | undefined },
+  code: CodeUnderTest &
+    InCall &
+    Pick<PlanOverrides, 'faults'> & { readonly autoFaults?: AutoFaults | boolean | undefined },
   { trace, recordCalls, ...how }: Partial<RunOptions> = {},
 ): Promise<Run> {
   const { call } = code;
@@ -75,6 +77,7 @@ export async function runInTest(
             how.attach?.(world);
           },
           autoFaults: typeof code.autoFaults === 'object' ? code.autoFaults : undefined,
+          fixedFaults: code.faults,
           implementation,
           mayAssert: mayAssert(scenario) || bundles.some((one) => one.mayAssert),
           readInput,

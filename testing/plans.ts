@@ -3,6 +3,8 @@ import { profileByName, type FaultAction, type Ties } from '../sim/index.ts';
 import type { ClientPlan, JsonObject, Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
+import { isPremise } from '../harness/define/premises.ts';
+import { plannedPremises } from '../harness/run/planned-premises.ts';
 import { drawn } from './drawn.ts';
 import { keepingFailure } from './failure-keeping.ts';
 import { thinned } from './thinned.ts';
@@ -39,17 +41,25 @@ export function plans(scenario: Scenario, options: PlansOptions = {}): fc.Arbitr
     fc
       .tuple(number, options.params ?? fc.constant({}))
       .chain(([n, params]) =>
-        simplifying(makePlan(scenario, `generated-${n}`, { params }), options),
+        simplifying(scenario, makePlan(scenario, `generated-${n}`, { params }), options),
       ),
   );
 }
 
 /** Generates `plan` with the parts that `options` replaces, and shrinks it to simpler plans. */
-export function simplifying(plan: Plan, options: PlansOptions): fc.Arbitrary<Plan> {
+export function simplifying(
+  scenario: Scenario,
+  plan: Plan,
+  options: PlansOptions,
+): fc.Arbitrary<Plan> {
   const { steady } = profileByName(plan.profile);
+  const premises = plannedPremises(scenario, plan);
+  const optional = plan.faults.filter((fault) => !isPremise(fault, premises));
+  const withPremises = (some: Plan['faults']): Plan['faults'] =>
+    plan.faults.filter((fault) => some.includes(fault) || !optional.includes(fault));
   return fc
     .record({
-      faults: options.faults ?? thinned(plan.faults),
+      faults: options.faults ?? thinned(optional).map(withPremises),
       clients: options.clients ?? fc.tuple(...plan.clients.map(fewerIntents)),
       ties: options.ties ?? drawn<Ties>(plan.ties, 'fifo'),
       profile: options.profile ?? drawn(plan.profile, steady),

@@ -170,6 +170,7 @@ describe('testProperty', () => {
       node: 'server',
       atMs: 300,
       untilMs: 700,
+      isOptional: true,
     }));
     const text = await messageOf(testProperty(stuck, { ...quickly, runs: 1, faults }));
 

@@ -11,12 +11,10 @@ export async function shrinkRuns(
   failed: JobReport & { readonly plan: Plan },
   maxRuns: number,
   interrupted: AbortSignal,
-  isRegression: boolean = false,
 ): Promise<Shrunk> {
   const status = new ProgressLine();
   const shrunk = await shrinkRun(runs, failed, {
     maxRuns,
-    isRegression,
     isStopped: () => interrupted.aborted,
     seen: ({ runs: done, size }) => {
       status.show(`${runs.info.name}  run ${done} of ${maxRuns}: ${sizeText(size)}`);

@@ -28,6 +28,7 @@ import {
   type Effect,
 } from './combined-faults.ts';
 import type { Plan } from './plan.ts';
+import type { Premises } from './premises.ts';
 import { AIMED, searchedProfiles, settingsFor } from './searched-faults.ts';
 
 export { AIMED };
@@ -40,6 +41,8 @@ export interface FaultLimits {
   readonly crashes?: CrashLimits | undefined;
   /** The sets of nodes that the scenario itself kept down at one time, before it healed. */
   readonly ownCrashes?: readonly (readonly string[])[] | undefined;
+  /** The faults that a derived plan must keep. Default: none. */
+  readonly premises?: Premises | undefined;
 }
 
 type Disturbances = Pick<Plan, 'faults' | 'overrides' | 'isDiskSearched'>;

@@ -28,7 +28,12 @@ const messages = {
   types: z.array(z.string().min(1)).optional(),
 };
 
-const base = { id: z.string().min(1), atMs: ms, untilMs: ms.optional() };
+const base = {
+  id: z.string().min(1),
+  atMs: ms,
+  untilMs: ms.optional(),
+  isOptional: z.boolean().optional(),
+};
 
 /** The fields that are specific to each kind of fault. */
 const fields = {

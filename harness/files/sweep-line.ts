@@ -52,6 +52,7 @@ const otherFields = z.object({
     })
     .optional(),
   signature: z.string().optional(),
+  failureKind: z.string().optional(),
   reason: z.string().optional(),
   event: z.number().optional(),
   place: z

@@ -4,8 +4,7 @@ import { shortenMiddle } from '../shorten.ts';
 import type { Subject } from '../../sim/index.ts';
 import type { HandoutRule } from '../define/handout-rule.ts';
 import type { Latencies } from '../define/latency.ts';
-import { signatureOf, type Place, type StoryLine } from './verdict.ts';
-import type { Verdict, ViolationClass } from './verdict.ts';
+import type { Place, StoryLine, Verdict, ViolationClass } from './verdict.ts';
 import type { IgnoredAdvice } from './check-class.ts';
 
 /**
@@ -34,6 +33,8 @@ export interface RunResult {
   /** The rule of a lab's handout that the failed check enforces, if there is exactly one. */
   readonly rule?: HandoutRule | undefined;
   readonly signature?: string | undefined;
+  /** The way in which the check has failed, if the check distinguishes several. */
+  readonly failureKind?: string | undefined;
   readonly reason?: string | undefined;
   /** The data that the failure is about, if the check has named it. */
   readonly subject?: Subject | undefined;
@@ -104,18 +105,6 @@ export interface RunResult {
 /** Returns true if the run's verdict is the one that its scenario expects. */
 export function isAsExpected(result: RunResult): boolean {
   return result.verdict === result.expected;
-}
-
-/**
- * Returns true if a result has the same failure as a stored one. It also accepts a signature built
- * from the message, which is what was stored before a check reported a `kind`.
- */
-export function isSameFailure(
-  stored: Pick<RunResult, 'verdict' | 'signature'>,
-  { verdict, signature, check = '', reason = '' }: RunResult,
-): boolean {
-  const byMessage = signatureOf({ check, message: reason });
-  return stored.verdict === verdict && [signature, byMessage].includes(stored.signature);
 }
 
 /** Returns a string of the fields that must be identical every time a plan is run. */

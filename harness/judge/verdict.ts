@@ -44,7 +44,7 @@ export interface Finding {
    * level that still holds.
    */
   readonly note?: string | undefined;
-  /** Distinguishes failures of the same check in {@link signatureOf}. Default: the message. */
+  /** Distinguishes the ways in which one check can fail. Default: they are all one failure. */
   readonly kind?: string | undefined;
   /** The data that the failure is about. */
   readonly subject?: Subject | undefined;
@@ -74,13 +74,18 @@ export interface StoryLine {
 }
 
 /**
- * Returns a signature that is equal for failures of the same kind. It consists of the check and the
- * finding's kind or message, without the node names, numbers and quoted values that vary by seed.
+ * Returns the string under which files store a failure: its check, and its kind or else its
+ * message. Faultlab compares two runs with `failureKey` instead.
  */
 export function signatureOf(finding: Pick<Finding, 'check' | 'message' | 'kind'>): string {
-  const message = (finding.kind ?? finding.message)
+  return `${storedCheckName(finding.check)}: ${withoutValues(finding.kind ?? finding.message)}`;
+}
+
+/** Masks the node names, numbers and quoted values in a string, which vary by seed. */
+export function withoutValues(text: string): string {
+  const masked = text
     .replace(/"[^"]*"/g, '"…"')
     .replace(/\b[a-z]+\d+(#\d+)?\b/g, '…')
     .replace(/\d+(\.\d+)?/g, '#');
-  return `${storedCheckName(finding.check)}: ${shortenMiddle(message)}`;
+  return shortenMiddle(masked);
 }

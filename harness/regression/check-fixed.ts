@@ -2,7 +2,8 @@ import type { Plan } from '../define/plan.ts';
 import { FileError } from '../files/file-error.ts';
 import type { ExpectedFailure } from '../files/regression-file.ts';
 import type { JobReport } from '../run/job.ts';
-import { failsLikeSaved, searchNearby, type NearbySearch } from '../search/nearby-plans.ts';
+import { searchNearby, type NearbySearch } from '../search/nearby-plans.ts';
+import { compareWithSaved } from './saved-failure.ts';
 
 type Outcome = Pick<JobReport, 'result' | 'limits' | 'nodeIds'>;
 
@@ -39,9 +40,10 @@ export async function checkFixed<R extends Outcome>({
   if (expected === undefined || result.verdict !== 'pass') return { tried: 0 };
   const { tried, found } = await searchNearby({ ...search, expected, limits });
   if (found === undefined) return { tried };
-  const summary = failsLikeSaved(expected, found.result)
-    ? 'the bug is not fixed: a variation of its plan fails'
-    : 'a variation of its plan fails in another way';
+  const summary =
+    compareWithSaved(expected, found.result) !== 'different'
+      ? 'the bug is not fixed: a variation of its plan fails'
+      : 'a variation of its plan fails in another way';
   return { tried, failure: { run: found, summary } };
 }
 

@@ -68,8 +68,6 @@ export interface TargetInfo {
   readonly lighterParams?: Scenario['lighterParams'];
   /** The layers for which the code under test was loaded. */
   readonly layers?: readonly string[];
-  /** True if the code under test takes the place of a reference implementation. */
-  readonly hasReference?: boolean;
   /** Hash of all user code in the target. Undefined if there is none. */
   readonly codeHash?: string | undefined;
   /** The Go toolchain version and environment variables. Set only for code in Go. */
@@ -168,6 +166,7 @@ export interface JobReport {
   readonly plan: Plan | undefined;
   readonly result: RunResult;
   readonly unmatchedOverrides: number;
+  readonly unmatchedSkips?: Run['unmatchedSkips'];
   /** IDs of the faults that had no effect. */
   readonly idleFaults: readonly string[];
   readonly prolongedFaults?: Run['prolongedFaults'];
@@ -268,6 +267,7 @@ export async function runJob(
     plan: run.plan,
     result: { ...run.result, wallMs: Math.round(clockMs() - startedAt) },
     unmatchedOverrides,
+    unmatchedSkips: run.unmatchedSkips,
     idleFaults,
     prolongedFaults: run.prolongedFaults,
     nodeIds: run.nodeIds,

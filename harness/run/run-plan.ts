@@ -16,20 +16,22 @@ import {
 import { releaseRun } from '../../nodejs/running-node.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
 import type { CheckedHistory, Probe } from '../judge/check.ts';
-import type { AutoFaults, PlannedNode } from '../define/auto-faults.ts';
+import type { PlannedNode } from '../define/auto-faults.ts';
 import type { HistoryLine } from '../define/history.ts';
-import { ours, type Implementation } from '../define/implementation.ts';
+import { ours } from '../define/implementation.ts';
 import { latencyOf } from '../define/latency.ts';
 import { parseParams } from '../define/params.ts';
 import { endRun } from '../define/per-run.ts';
 import type { Plan } from '../define/plan.ts';
+import { isPremise } from '../define/premises.ts';
 import { ANSWERED_LATE, type RunResult } from '../judge/result.ts';
 import type { Span } from '../define/span.ts';
 import type { Scenario, Selector } from '../define/scenario.ts';
 import type { FaultLimits } from '../define/tolerance.ts';
 import type { Revealed } from '../define/view.ts';
-import { signatureOf, type Finding } from '../judge/verdict.ts';
+import { signatureOf, withoutValues, type Finding } from '../judge/verdict.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
+import { faultLimitsOf, type LimitOptions } from './fault-limits.ts';
 import { withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
@@ -41,12 +43,10 @@ import { runToLimit } from './time-limit.ts';
 import { rejectRunnerError } from './library-assertions.ts';
 
 /** Options of {@link runPlan}. */
-export interface RunOptions {
+export interface RunOptions extends LimitOptions {
   /** True if the code imports assertions that Faultlab cannot count, such as `node:assert`. */
   readonly mayAssert?: boolean | undefined;
   readonly host: Host & Partial<Pick<HostPorts, 'retainedBytes'>>;
-  /** The code under test. Default: the reference implementation. */
-  readonly implementation?: Implementation | undefined;
   readonly trace?: TraceSink | undefined;
   /** Collects the run's metrics, including operation latencies. Default: none are collected. */
   readonly metrics?: RunMetrics | undefined;
@@ -57,8 +57,6 @@ export interface RunOptions {
   readonly readInput?: ReadInput | undefined;
   /** Enables the extra checks of {@link WorldOptions.isStrict}. */
   readonly isStrict?: boolean | undefined;
-  /** Whether to reject a plan that exceeds the scenario's fault budget. Default: true. */
-  readonly hasBudget?: boolean | undefined;
   /** Whether to record the delay or loss of every message, as shrinking needs. Default: false. */
   readonly recordFates?: boolean | undefined;
   /** Whether to record the {@link Picture} for the viewer. Default: false. */
@@ -82,8 +80,6 @@ export interface RunOptions {
    * called again if the run has to be repeated, and must then act in the same way.
    */
   readonly attach?: ((world: World) => void) | undefined;
-  /** Settings that replace those of the scenario's `autoFaults` in {@link Run.limits}. */
-  readonly autoFaults?: AutoFaults | undefined;
   /** Called when the simulation has ended and the checks start. */
   readonly judging?: (() => void) | undefined;
 }
@@ -109,6 +105,8 @@ export interface Run {
    * sent.
    */
   readonly unmatchedOverrides: number;
+  /** The names in {@link Plan.skipped} that the run has not reached. */
+  readonly unmatchedSkips?: readonly string[] | undefined;
   /** IDs of the faults that never started or had no effect. */
   readonly idleFaults: readonly string[];
   /** The subset of `idleFaults` that did start, but matched no node or reached no crash point. */
@@ -169,7 +167,8 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   const found = verdictOf(scenario, tester);
   if (found?.verdict === 'crash' && scenario.isBuiltIn !== true) rejectRunnerError(found.thrown);
   const finding = found && (await explainStuckMutexes(found, scenario, tester, options));
-  const started = asStarted(plan, tester.world.faultsStarted);
+  const limits = faultLimitsOf(scenario, tester, options);
+  const started = asStarted(plan, tester.world.faultsStarted, limits);
   const result = resultOf(
     scenario,
     tester,
@@ -181,6 +180,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     ...(finding?.verdict === 'crash' && { thrown: finding.thrown }),
     history: tester.history.lines,
     unmatchedOverrides: tester.world.network.overrides.unmatched,
+    unmatchedSkips: [...world.unmatchedSkips],
     idleFaults: tester.world.idleFaults,
     unmatchedTargets: tester.world.unmatchedTargets,
     prolongedFaults: tester.world.prolongedFaults,
@@ -190,13 +190,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     spans: tester.timeline(),
     picture: options.isPictured === true ? pictureOf(scenario, tester) : undefined,
     nodes: tester.plannedNodes,
-    limits: {
-      autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
-      nodes: tester.plannedNodes,
-      budget,
-      crashes: scenario.crashLimits?.(params),
-      ownCrashes: tester.faults.ownCrashes,
-    },
+    limits,
     nodeIds: world.nodeIds(),
     healedMs: world.healedMs,
     isIdle: isIdle(scenario, tester),
@@ -242,9 +236,15 @@ function withGaps(
   };
 }
 
-/** Returns the plan with each fault's selector replaced by the nodes that it actually targeted. */
-function asStarted(plan: Plan, started: readonly FaultAction[]): Plan {
-  const byId = new Map(started.map((action) => [action.id, action]));
+/**
+ * Returns the plan with each fault's selector replaced by the nodes that it actually targeted. In a
+ * search, a premise keeps its selector, because the runs that are derived from it pick other nodes.
+ */
+function asStarted(plan: Plan, started: readonly FaultAction[], { premises }: FaultLimits): Plan {
+  const resolved = started.filter(
+    (one) => plan.strategy === undefined || !isPremise(one, premises),
+  );
+  const byId = new Map(resolved.map((action) => [action.id, action]));
   return { ...plan, faults: plan.faults.map((action) => byId.get(action.id) ?? action) };
 }
 
@@ -418,6 +418,7 @@ function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult>
     checkTitle: titleOfCheck(finding.check, scenario.checkTitles),
     ...(rule !== undefined && { rule }),
     signature: signatureOf(finding),
+    ...(finding.kind !== undefined && { failureKind: withoutValues(finding.kind) }),
     reason: finding.message,
     event: finding.event,
     ...(finding.place !== undefined && { place: finding.place }),

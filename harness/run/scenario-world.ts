@@ -2,7 +2,13 @@
  * Tracks what a scenario injects while it runs. A plan does not list those faults and steps, so
  * shrinking removes them by adding their names to {@link Plan.skipped}.
  */
-import { World, type FaultAction, type FaultNow, type WorldOptions } from '../../sim/index.ts';
+import {
+  isDrawn,
+  World,
+  type FaultAction,
+  type FaultNow,
+  type WorldOptions,
+} from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { AIMED } from '../define/tolerance.ts';
 
@@ -16,6 +22,10 @@ export interface Injected {
 
 /** A world that leaves out the injections that its plan skips, and lists the others. */
 export class ScenarioWorld extends World {
+  /** The IDs of the faults that the script has not marked as optional, including skipped ones. */
+  readonly fixedFaults: Set<string> = new Set();
+  /** The names in {@link Plan.skipped} that the script has not reached. */
+  readonly unmatchedSkips: Set<string>;
   private readonly skipped: ReadonlySet<string>;
   private readonly faultIds = new Set<string>();
   private readonly steps = new Set<string>();
@@ -23,20 +33,23 @@ export class ScenarioWorld extends World {
   constructor(plan: Plan, options: Omit<WorldOptions, 'plan'>) {
     super(plan.seed, { ...options, plan });
     this.skipped = new Set(plan.skipped);
+    this.unmatchedSkips = new Set(plan.skipped);
   }
 
   override begin(fault: FaultNow): void {
-    if (!this.skipsFault(fault.id)) super.begin(fault);
+    if (!this.skipsFault(fault.id, fault.isOptional)) super.begin(fault);
   }
 
   override inject(actions: readonly FaultAction[]): void {
-    super.inject(actions.filter(({ id }) => !this.skipsFault(id)));
+    super.inject(actions.filter((one) => !this.skipsFault(one.id, one.isOptional ?? isDrawn(one))));
   }
 
   /** Returns true if the plan leaves out a fault. A search adds its own faults to the plan. */
-  skipsFault(id: string): boolean {
+  skipsFault(id: string, isOptional: boolean = false): boolean {
     // The world itself rejects a fault whose ID is not a string.
-    return typeof id === 'string' && !id.startsWith(AIMED) && this.skips(id, this.faultIds);
+    if (typeof id !== 'string' || id.startsWith(AIMED)) return false;
+    if (!isOptional) this.fixedFaults.add(id);
+    return this.skips(id, this.faultIds);
   }
 
   skipsStep(name: string): boolean {
@@ -48,6 +61,7 @@ export class ScenarioWorld extends World {
   }
 
   private skips(name: string, kept: Set<string>): boolean {
+    this.unmatchedSkips.delete(name);
     if (this.skipped.has(name)) return true;
     kept.add(name);
     return false;

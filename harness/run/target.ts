@@ -88,7 +88,6 @@ export class ScenarioTarget {
     const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
     const identity = {
       codeHash,
-      hasReference: implementation !== ours,
       layers: loaded.layers,
       lighterParams: scenario.lighterParams,
       ...(runtime && { runtime }),

@@ -5,7 +5,8 @@ import type { Check } from '../judge/check.ts';
 import { eventLimit, ours } from '../define/implementation.ts';
 import { finishAfterHealing, phaseFields } from '../define/phases.ts';
 import { defineScenario, type Scenario, type ScenarioDefinition } from '../define/scenario.ts';
-import { isSameFailure, type RunResult } from '../judge/result.ts';
+import type { RunResult } from '../judge/result.ts';
+import { compareWithSaved } from '../regression/saved-failure.ts';
 import { exitCodeOf } from '../judge/exit-code.ts';
 import { summarise } from '../sweep/tally.ts';
 import { makePlan } from './make-plan.ts';
@@ -276,11 +277,14 @@ describe('assertions of a scenario', () => {
 
     expect(result).toMatchObject({ reason: problem.message, signature: 'votes: votes lost' });
     const { verdict } = result;
-    const isSame = (signature: string): boolean => isSameFailure({ verdict, signature }, result);
+    const isSame = (signature: string): boolean =>
+      compareWithSaved({ verdict, signature }, result) === 'same failure';
     expect(isSame('votes: votes lost')).toBe(true);
     expect(isSame('votes: votes of … and … are lost')).toBe(true);
     expect(isSame('votes: others')).toBe(false);
-    expect(isSameFailure({ verdict: 'crash', signature: 'votes: votes lost' }, result)).toBe(false);
+    expect(compareWithSaved({ verdict: 'crash', signature: 'votes: votes lost' }, result)).toBe(
+      'different',
+    );
   });
 
   test('count even if the node catches the exception', async () => {

@@ -4,11 +4,13 @@
  */
 import { profiles, Streams, type FaultAction, type Random } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
+import { isPremise, type PlanEntry } from '../define/premises.ts';
 import { AIMED, Tolerance, type FaultLimits } from '../define/tolerance.ts';
 import type { ExpectedFailure } from '../files/regression-file.ts';
-import { isAsExpected, isSameFailure, type RunResult } from '../judge/result.ts';
+import { isAsExpected, type RunResult } from '../judge/result.ts';
+import { compareWithSaved } from '../regression/saved-failure.ts';
 import { wholeUs } from '../shrink/numbers.ts';
-import { isRefusal } from '../shrink/trials.ts';
+import { isRefusal } from '../shrink/trial-run.ts';
 
 /** The default number of nearby plans. */
 export const NEARBY_PLANS = 200;
@@ -29,13 +31,6 @@ export interface NearbySearch<R> {
   readonly limits: FaultLimits | undefined;
   /** Runs a plan. Resolves with undefined if interrupted. */
   run(plan: Plan): Promise<R | undefined>;
-}
-
-/** Returns true if the check that failed in a regression has failed again. */
-export function failsLikeSaved(expected: ExpectedFailure, result: RunResult): boolean {
-  const isSameCheck =
-    expected.verdict === result.verdict && expected.signature.startsWith(`${result.check}: `);
-  return isSameCheck || isSameFailure(expected, result);
 }
 
 /**
@@ -61,7 +56,7 @@ export async function searchNearby<R extends { readonly result: RunResult }>({
       if (found === undefined) break;
       tried++;
       eventsLeft -= found.result.events;
-      if (failsLikeSaved(expected, found.result)) return { tried, found };
+      if (compareWithSaved(expected, found.result) !== 'different') return { tried, found };
       if (!isAsExpected(found.result)) other ??= found;
       // Each hang takes seconds.
       if (found.result.check === 'hang') break;
@@ -79,16 +74,22 @@ function nearbyPlan(plan: Plan, index: number, tolerance: Tolerance): Plan {
   const random = new Streams(plan.streamSeed).stream(`nearby/${index}`);
   const reseeded = { ...plan, streamSeed: `nearby-${index}` };
   if (index % 4 === 1) return reseeded;
-  if (index % 4 === 3 && plan.flushOnHeal === true && plan.overrides.some((one) => one.untilHeal))
-    return widened(reseeded, maxMs, random);
+  const isFixed = (entry: PlanEntry): boolean => isPremise(entry, tolerance.limits.premises);
+  const named = plan.overrides.filter((one) => one.untilHeal === true && !isFixed(one));
+  if (index % 4 === 3 && plan.flushOnHeal === true && named.length > 0)
+    return widened(reseeded, named, maxMs, random);
   // The first profile that a steady one stands in for is the one that only adds jitter.
   const jittery = [...profiles.values()].find(({ steady }) => steady === plan.profile);
   const hasJitter = random.chance(1, 3) && jittery !== undefined && tolerance.allowsJitter(jittery);
   return {
     ...reseeded,
     profile: hasJitter ? jittery.name : plan.profile,
-    faults: plan.faults.map((fault) => nearbyFault(fault, maxMs, random)),
-    overrides: plan.overrides.map((one) => ({ ...one, n: nudged(one.n, 0, 2, random) })),
+    faults: plan.faults.map((fault) =>
+      isFixed(fault) ? fault : nearbyFault(fault, maxMs, random),
+    ),
+    overrides: plan.overrides.map((one) =>
+      isFixed(one) ? one : { ...one, n: nudged(one.n, 0, 2, random) },
+    ),
   };
 }
 
@@ -96,8 +97,7 @@ function nearbyPlan(plan: Plan, index: number, tolerance: Tolerance): Plan {
  * Replaces each message that shrinking has named with a fault on a share of the messages of its
  * type and link. The fault still applies if the code now sends more or fewer messages before it.
  */
-function widened(plan: Plan, maxMs: number, random: Random): Plan {
-  const named = plan.overrides.filter(({ untilHeal }) => untilHeal === true);
+function widened(plan: Plan, named: Plan['overrides'], maxMs: number, random: Random): Plan {
   const faults = named.map(({ link, type, fate }, i): FaultAction => {
     const [from, to] = link.split('>');
     const times = { atMs: 0, untilMs: Math.min(maxMs, WIDENED_MS) };
@@ -114,7 +114,7 @@ function widened(plan: Plan, maxMs: number, random: Random): Plan {
     const ms = Math.min(maxMs, Math.ceil(fate.delayUs / 1000));
     return { ...some, kind: 'delay', extraMs: [ms, Math.min(maxMs, 2 * ms)] };
   });
-  const overrides = plan.overrides.filter(({ untilHeal }) => untilHeal !== true);
+  const overrides = plan.overrides.filter((one) => !named.includes(one));
   return { ...plan, faults: [...plan.faults, ...faults], overrides };
 }
 

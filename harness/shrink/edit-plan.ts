@@ -24,6 +24,11 @@ export function withOverride(plan: Plan, i: number, change: Partial<MessageOverr
   return { ...plan, overrides: plan.overrides.with(i, override) };
 }
 
+/** Returns a plan that also leaves out the script's faults or steps with these names. */
+export function skipping(plan: Plan, names: readonly string[] = []): Plan {
+  return names.length === 0 ? plan : { ...plan, skipped: [...(plan.skipped ?? []), ...names] };
+}
+
 /**
  * The time that a removed operation is assumed to have taken, in ms. It is one round trip on a
  * network without jitter or loss.

@@ -36,7 +36,7 @@ function store(layers: typeof LAYERS): Scenario {
       for (let key = 0; key < 10; key++) {
         if (t.skips(`write ${key}`)) continue;
         await t.call('s', 'put', key);
-        t.heal(t.inject({ kind: 'pause', node: 's' }));
+        t.heal(t.inject({ kind: 'pause', node: 's', isOptional: true }));
         t.world.inject([
           { id: `slow ${key}`, kind: 'disk-slow', node: 's', extraMs: [1, 1], atMs: t.now() },
         ]);
@@ -57,10 +57,8 @@ async function shrunk(
   return (await shrink(scenario, makePlan(scenario, '1'), options))!;
 }
 
-test.each([
-  ['with', store(LAYERS), losesKey7],
-  ['without', store({ ...LAYERS, isSaved: (key) => key !== 7 }), undefined],
-])('%s a reference, the faults and steps of a script are removed', async (_, scenario, code) => {
+test('with a reference, the faults and steps of a script are removed', async () => {
+  const [scenario, code] = [store(LAYERS), losesKey7];
   const { plan, before, after, signature } = await shrunk(scenario, code);
   const saved = parsePlan(JSON.stringify(plan), 'plan.json');
   const again = await runPlan(scenario, saved, { host: nodeHost(), implementation: code });
@@ -71,14 +69,11 @@ test.each([
   expect(again.result.signature).toBe(signature);
 });
 
-test('without a reference, a regression keeps the faults, and a report warns', async () => {
+test('without a reference, only the optional faults and steps of a script are removed', async () => {
   const scenario = store({ ...LAYERS, isSaved: (key) => key !== 7 });
-  const kept = await shrunk(scenario, undefined, { isRegression: true });
-  const checked = await shrunk(store(LAYERS), losesKey7, { isRegression: true });
+  const again = await runPlan(scenario, (await shrunk(scenario)).plan, { host: nodeHost() });
 
-  expect([kept.after.scriptedFaults, checked.after.scriptedFaults]).toEqual([3, 1]);
-  expect([kept.mayBeUnfair, checked.mayBeUnfair]).toEqual([undefined, undefined]);
-  expect((await shrunk(scenario)).mayBeUnfair).toBe(true);
+  expect(again.injected).toEqual({ faults: ['slow 7', 'scripted crash 1'], steps: ['write 7'] });
 });
 
 /** Asserts the effect of its own partition, so that correct code fails without that fault. */

@@ -5,7 +5,14 @@ import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { shrink } from './shrink.ts';
 
-const CRASH: FaultAction = { id: 'c', kind: 'crash', node: 's', atMs: 9000, untilMs: 9010 };
+const CRASH: FaultAction = {
+  id: 'c',
+  kind: 'crash',
+  node: 's',
+  atMs: 9000,
+  untilMs: 9010,
+  isOptional: true,
+};
 
 const scenario = defineScenario({
   name: 'ticks',

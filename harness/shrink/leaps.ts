@@ -7,6 +7,7 @@
 import { Streams, type Random } from '../../sim/index.ts';
 import type { JsonObject, Plan } from '../define/plan.ts';
 import { hasAimedFaults } from '../define/tolerance.ts';
+import { skipping } from './edit-plan.ts';
 import type { Pass } from './passes.ts';
 import { withoutInterval } from './retime.ts';
 
@@ -33,12 +34,12 @@ export function leaps(lighterParams: readonly JsonObject[]): Pass {
     for (let n = 1; trials.budgetLeft > RESERVE && !trials.hasGivenUp; n++) {
       const { events, simMs = 0, injected } = trials.runOf(shortest);
       if (events <= SHORT_EVENTS || n > MAX_LEAPS) break;
-      const candidate: Plan = {
+      const smaller: Plan = {
         ...smallerPlan(shortest, simMs, random),
         params: Object.assign({}, shortest.params, ...someOf(lighterParams, random)) as JsonObject,
         streamSeed: `${plan.seed}/leap-${n}`,
-        ...skipping(shortest, someOf(injected?.steps ?? [], random)),
       };
+      const candidate = skipping(smaller, someOf(injected?.steps ?? [], random));
       const maxEvents = Math.min(TRIAL_EVENTS_MAX, Math.floor(SHARE * events));
       if (await trials.failsWithin(candidate, maxEvents)) shortest = candidate;
     }
@@ -65,10 +66,6 @@ function smallerPlan(plan: Plan, failedMs: number, random: Random): Plan {
   const dropped = new Set(someOf(plan.clients.slice(1), random, 4));
   const clients = plan.clients.filter((client) => !dropped.has(client));
   return withoutInterval({ ...plan, faults: moved, clients }, START_MS, START_MS + cutMs);
-}
-
-function skipping({ skipped = [] }: Plan, steps: readonly string[]): Pick<Plan, 'skipped'> {
-  return steps.length === 0 ? {} : { skipped: [...skipped, ...steps] };
 }
 
 /** Returns each item with a chance of one in `oneIn`. */

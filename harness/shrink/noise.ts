@@ -1,6 +1,7 @@
 import { profileByName, type FaultAction, type MessageOverride } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { AIMED, hasAimedFaults } from '../define/tolerance.ts';
+import { withoutOptionalFaults } from './fairness.ts';
 import { minimise } from './minimise.ts';
 import type { Pass } from './passes.ts';
 import type { Trials } from './trials.ts';
@@ -83,11 +84,10 @@ async function withoutStreams(plan: Plan, trials: Trials): Promise<Plan> {
 }
 
 /**
- * Tries to remove all faults and all network randomness at once. The plan still fails if the
+ * Tries to remove the optional faults and the network's randomness. The plan still fails if the
  * failure is a race between clients. This pass runs first, while the plan still has many clients.
  */
-export const onlyClients: Pass = async (plan, { fails }) => {
-  const { steady } = profileByName(plan.profile);
-  const calm: Plan = { ...plan, profile: steady, faults: [], overrides: [] };
-  return (await fails(calm)) ? calm : plan;
+export const onlyClients: Pass = async (plan, trials) => {
+  const calm = withoutOptionalFaults(plan, trials.runOf(plan));
+  return (await trials.fails(calm)) ? calm : plan;
 };

@@ -1,6 +1,6 @@
 import type { JsonObject, Plan } from '../define/plan.ts';
 import type { Injected } from '../run/scenario-world.ts';
-import { intentPlaces, withOnlyIntents } from './edit-plan.ts';
+import { intentPlaces, skipping, withOnlyIntents } from './edit-plan.ts';
 import { minimise } from './minimise.ts';
 import type { Trials } from './trials.ts';
 
@@ -18,18 +18,27 @@ export function fewerInjections(kind: keyof Injected): Pass {
     const names = trials.runOf(plan).injected?.[kind] ?? [];
     const keeping = (some: readonly string[]): Plan => {
       const kept = new Set(some);
-      const more = names.filter((name) => !kept.has(name));
-      return more.length === 0 ? plan : { ...plan, skipped: [...(plan.skipped ?? []), ...more] };
+      return skipping(
+        plan,
+        names.filter((name) => !kept.has(name)),
+      );
     };
     if (names.length === 0) return plan;
-    // A script may assert the effect of its own fault, such as that an isolated node rejects
-    // writes. Correct code fails that check without the fault, which only a reference can show.
-    const isUnchecked = kind === 'faults' && !(await trials.hasReference());
-    if (isUnchecked && (trials.isRegression || (await trials.fails(keeping([]))))) return plan;
     const fails = (some: readonly string[]): Promise<boolean> => trials.fails(keeping(some));
     return keeping(await minimise(names, fails, () => trials.hasGivenUp));
   };
 }
+
+/** Removes the names of skipped steps that the run no longer reaches. */
+export const reachedSkips: Pass = async (plan, trials) => {
+  const { skipped = [], ...whole } = plan;
+  const { unmatchedSkips = [] } = trials.runOf(plan);
+  const reached = skipping(
+    whole,
+    skipped.filter((name) => !unmatchedSkips.includes(name)),
+  );
+  return unmatchedSkips.length > 0 && (await trials.fails(reached)) ? reached : plan;
+};
 
 export const fewerOverrides: Pass = async (plan, { fails }) => ({
   ...plan,

@@ -4,7 +4,7 @@ import { PlanError, type FaultAction, type MessageOverride } from '../../sim/ind
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import { VERSION } from '../define/version.ts';
 import { shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
-import type { RunPlan, TrialRun } from './trials.ts';
+import type { RunPlan, TrialRun } from './trial-run.ts';
 
 /** A fake failure that depends only on the plan, so that no simulation is needed. */
 type Cause = (plan: Plan) => string | undefined;
@@ -15,7 +15,13 @@ const runBy =
     log.push(JSON.stringify({ plan, how }));
     const signature = cause(plan);
     const verdict = signature === undefined ? 'pass' : 'violation';
-    return { signature, verdict, events: 1, fates: how.recordFates === true ? FATES : [] };
+    return {
+      signature,
+      failureKind: signature,
+      verdict,
+      events: 1,
+      fates: how.recordFates === true ? FATES : [],
+    };
   };
 
 /** The delay or loss of each of the 60 messages in a fake failing run. */
@@ -320,7 +326,7 @@ describe('a failure that depends on the size of the plan', () => {
     return { ...anyPlan!, faults: [], clients: [{ id: 'c0', settings: {}, intents }] };
   };
 
-  test('shrinks although its signature lists a value per operation', async () => {
+  test('shrinks although its kind lists a value per operation', async () => {
     const cause: Cause = (plan) => {
       const values = intentsOf(plan).map(() => '#');
       return values.length < 2 ? undefined : `it read ${values.join(', ')} in {${values.join()}}`;

@@ -15,6 +15,7 @@ import {
   fewerOverrides,
   plainDisk,
   plainTies,
+  reachedSkips,
   type Pass,
 } from './passes.ts';
 import {
@@ -29,7 +30,8 @@ import { planSize, type PlanSize } from './plan-size.ts';
 import { retimed } from './retime.ts';
 import { fewerTargets } from './targets.ts';
 import { thinOut } from './thin-out.ts';
-import { Trials, type RunPlan, type TrialRun } from './trials.ts';
+import type { RunPlan, TrialRun } from './trial-run.ts';
+import { Trials } from './trials.ts';
 
 /** Default of {@link ShrinkLimits.maxRuns}. */
 export const MAX_RUNS = 1000;
@@ -46,10 +48,7 @@ export interface ShrinkLimits {
    * Default: no limit.
    */
   readonly eventBudget?: number | undefined;
-  /**
-   * True if the result becomes a test that correct code must pass. The faults of the scenario's
-   * script then stay, unless a reference implementation passes without them. Default: false.
-   */
+  /** @deprecated Has no effect, because every shrunk plan keeps the scenario's premises. */
   readonly isRegression?: boolean | undefined;
   /** Called before each run. Return true to stop with the smallest plan so far. */
   readonly isStopped?: (() => boolean) | undefined;
@@ -76,7 +75,7 @@ export interface Shrunk {
   readonly runs: number;
   /** True if no shrinking step can make the plan smaller. False if shrinking stopped early. */
   readonly isMinimal: boolean;
-  /** Set if faults of the script were removed, and no reference implementation could check that. */
+  /** @deprecated Is never set, because every shrunk plan keeps the scenario's premises. */
   readonly mayBeUnfair?: true;
 }
 
@@ -84,12 +83,8 @@ export interface Shrunk {
 export interface Failure {
   readonly plan: Plan;
   /** The plan's failure. The run that produced it counts towards `maxRuns`. */
-  readonly failed: Pick<TrialRun, 'verdict' | 'events' | 'simMs' | 'injected'> & {
-    readonly signature: string;
-  };
+  readonly failed: TrialRun;
   readonly run: RunPlan;
-  /** Runs a plan on the reference implementation, which a smaller plan must pass. Default: none. */
-  readonly runReference?: RunPlan | undefined;
   /** Names of the parameters that set the number of nodes. */
   readonly sizes: readonly string[];
   /** Changes of parameters that may save events. Default: none. */
@@ -102,25 +97,22 @@ export interface Failure {
  * the plan never change.
  */
 export async function shrinkPlan(
-  { plan, failed, run, runReference, sizes, lighterParams = [] }: Failure,
+  { plan, failed, run, sizes, lighterParams = [] }: Failure,
   limits: ShrinkLimits = {},
 ): Promise<Shrunk> {
   const { maxRuns = MAX_RUNS, isStopped = () => false, seen = () => {} } = limits;
-  const { signature, verdict, events } = failed;
+  const { verdict, events } = failed;
   const before = planSize(plan, failed);
   let size = before;
   const trials = new Trials({
     run,
-    runReference,
     original: plan,
     originalRun: failed,
-    wanted: { signature, verdict },
     // Removing a search's losses and crashes lets the nodes do more, so those runs may grow.
     maxEvents: aimedEntries(plan).length > 0 ? 4 * events : events,
     // Reserve two runs: the original failure and the final confirmation.
     maxRuns: maxRuns - 2,
     eventBudget: limits.eventBudget,
-    isRegression: limits.isRegression,
     isStopped,
     seen: (candidate, found, runs) => {
       if (found !== undefined) size = planSize(candidate, found);
@@ -140,16 +132,14 @@ export async function shrinkPlan(
   smallest = await repeat(smallest, trials, passes);
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
   const last = trials.runOf(smallest);
-  const lacksFaults = failed.injected?.faults.some((name) => smallest.skipped?.includes(name));
   return {
     plan: smallest,
     verdict,
-    signature: last.signature,
+    signature: last.signature!,
     before,
     after: planSize(smallest, last),
     runs: trials.runs + 1,
     isMinimal: !trials.hasGivenUp,
-    ...(lacksFaults === true && !(await trials.hasReference()) && { mayBeUnfair: true }),
   };
 }
 
@@ -162,6 +152,7 @@ function fewerThings(sizes: readonly string[]): readonly Pass[] {
     // Steps come first, because the IDs of a script's faults depend on the steps that it has taken.
     fewerInjections('steps'),
     fewerInjections('faults'),
+    reachedSkips,
     fewerTargets,
     openCrashPoints,
     fewerClients,

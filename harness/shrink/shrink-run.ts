@@ -3,14 +3,8 @@ import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Repeatable } from '../record/record-run.ts';
 import type { Job, JobReport, TargetInfo } from '../run/job.ts';
-import {
-  MIN_TRIALS,
-  shrinkPlan,
-  type Failure,
-  type ShrinkLimits,
-  type Shrunk,
-} from './shrink-plan.ts';
-import { trialRunOf, type RunPlan } from './trials.ts';
+import { MIN_TRIALS, shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
+import { trialRunOf, type RunPlan } from './trial-run.ts';
 
 /** A scenario and its code, in which a failed run can be repeated. */
 export interface Runs {
@@ -34,23 +28,13 @@ export async function shrinkRun(
   report: JobReport & { readonly plan: Plan },
   limits: ShrinkLimits,
 ): Promise<Shrunk> {
-  const { sizes, lighterParams, hasReference } = runs.info;
-  const runOn =
-    (isReference: boolean): RunPlan =>
-    async (plan, how) => {
-      // Without a trace, this discards what the code prints.
-      const job = { from: { plan }, isTraced: false, tracesConsole: true, isReference };
-      const trial = await runs.run({ ...job, ...how });
-      return trial && trialRunOf(trial);
-    };
-  const failure: Failure = {
-    plan: report.plan,
-    failed: { ...trialRunOf(report), signature: report.result.signature! },
-    run: runOn(false),
-    runReference: hasReference === true ? runOn(true) : undefined,
-    sizes,
-    lighterParams,
+  const { sizes, lighterParams } = runs.info;
+  const run: RunPlan = async (plan, how) => {
+    // Without a trace, this discards what the code prints.
+    const trial = await runs.run({ from: { plan }, isTraced: false, tracesConsole: true, ...how });
+    return trial && trialRunOf(trial);
   };
+  const failure = { plan: report.plan, failed: trialRunOf(report), run, sizes, lighterParams };
   return await shrinkPlan(failure, limits);
 }
 

@@ -26,7 +26,16 @@ const pings = defineScenario({
   plan: (stream, { servers }) => ({
     profile: 'lab-unreliable',
     ties: 'random',
-    faults: [{ id: 'late', kind: 'delay', atMs: 900, between: ['c1', 's0'], extraMs: [1, 2] }],
+    faults: [
+      {
+        id: 'late',
+        kind: 'delay',
+        atMs: 900,
+        between: ['c1', 's0'],
+        extraMs: [1, 2],
+        isOptional: true,
+      },
+    ],
     clients: ['c0', 'c1', 'c2'].map((id) => ({
       id,
       settings: {},
@@ -115,7 +124,18 @@ const coins = defineScenario({
   description: 'no coin gets lost',
   plan: () => ({
     profile: 'lab-steady',
-    faults: [{ id: 'x', kind: 'crash-point', atMs: 0, node: 's', life: 1, call: 29, downMs: 1 }],
+    faults: [
+      {
+        id: 'x',
+        kind: 'crash-point',
+        atMs: 0,
+        node: 's',
+        life: 1,
+        call: 29,
+        downMs: 1,
+        isOptional: true,
+      },
+    ],
     clients: [{ id: 'c', settings: {}, intents: moves }],
   }),
   setup(t) {

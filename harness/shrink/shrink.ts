@@ -3,7 +3,7 @@ import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { runPlan, type RunOptions } from '../run/run-plan.ts';
 import { shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
-import { trialRunOf, type RunPlan, type TrialRun } from './trials.ts';
+import { trialRunOf, type RunPlan, type TrialRun } from './trial-run.ts';
 
 /** Options of {@link shrink}: how to run plans, and when to stop. */
 export interface ShrinkOptions
@@ -20,15 +20,12 @@ export async function shrink(
   plan: Plan,
   options: ShrinkOptions,
 ): Promise<Shrunk | undefined> {
-  const runOn =
-    (implementation: RunOptions['implementation']) =>
-    async (candidate: Plan, how: Parameters<RunPlan>[1]): Promise<TrialRun> =>
-      trialRunOf(await runPlan(scenario, candidate, { ...options, implementation, ...how }));
-  const run = runOn(options.implementation);
-  const { signature, ...failed } = await run(plan, {});
-  if (signature === undefined) return undefined;
+  const run = async (candidate: Plan, how: Parameters<RunPlan>[1]): Promise<TrialRun> => {
+    const implementation = how.isReference === true ? ours : options.implementation;
+    return trialRunOf(await runPlan(scenario, candidate, { ...options, implementation, ...how }));
+  };
+  const failed = await run(plan, {});
+  if (failed.signature === undefined) return undefined;
   const { sizes = [], lighterParams } = scenario;
-  const runReference = (options.implementation ?? ours) === ours ? undefined : runOn(ours);
-  const failure = { plan, failed: { ...failed, signature }, run, runReference };
-  return await shrinkPlan({ ...failure, sizes, lighterParams }, options);
+  return await shrinkPlan({ plan, failed, run, sizes, lighterParams }, options);
 }

@@ -1,68 +1,15 @@
 import type { MessageOverride } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
-import { Tolerance, type FaultLimits } from '../define/tolerance.ts';
-import type { Verdict } from '../judge/verdict.ts';
-import type { Injected } from '../run/scenario-world.ts';
-import type { JobReport } from '../run/job.ts';
-import type { RunOptions } from '../run/run-plan.ts';
-
-/** The part of a run's result that shrinking needs. */
-export interface TrialRun {
-  /** The signature of the run's failure. Undefined if the run passed. */
-  readonly signature?: string | undefined;
-  readonly verdict: Verdict;
-  readonly events: number;
-  /** The virtual time at which the run ended, in ms. Default: unknown. */
-  readonly simMs?: number | undefined;
-  /**
-   * Overrides that reproduce the delay, loss or duplication of every message in the run. Empty
-   * unless `recordFates` was set.
-   */
-  readonly fates: readonly MessageOverride[];
-  /** The faults that the protocol tolerates. Default: all. */
-  readonly limits?: FaultLimits | undefined;
-  /** The faults and steps that the scenario has injected while it ran. Default: none. */
-  readonly injected?: Injected | undefined;
-}
-
-/** Returns the part of a finished run that shrinking needs. */
-export function trialRunOf({
-  result,
-  fates,
-  limits,
-  injected,
-}: Pick<JobReport, 'result' | 'fates' | 'limits' | 'injected'>): TrialRun {
-  return { ...result, fates, limits, injected };
-}
-
-/**
- * Runs a plan. Resolves with undefined if interrupted, and rejects with an error named PlanError or
- * ParamsError if the plan is invalid.
- */
-export type RunPlan = (
-  plan: Plan,
-  how: Pick<RunOptions, 'recordFates' | 'stopsAt' | 'maxEvents' | 'maxMs'>,
-) => Promise<TrialRun | undefined>;
-
-/**
- * Errors that mean that a plan is invalid. A scenario that rejects a plan with `t.refuse` throws a
- * UserCodeError. They are matched by name, because they may cross threads.
- */
-const REFUSALS: ReadonlySet<string> = new Set(['PlanError', 'ParamsError', 'UserCodeError']);
-
-/** Returns true if an error means that a plan is invalid. */
-export function isRefusal(error: unknown): boolean {
-  return error instanceof Error && REFUSALS.has(error.name);
-}
+import { Tolerance } from '../define/tolerance.ts';
+import { failureKey } from '../judge/failure-key.ts';
+import { Fairness } from './fairness.ts';
+import { isRefusal, RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
 
 /** Options of {@link Trials}: the failure to reproduce, and how to run plans. */
 export interface TrialOptions {
   readonly run: RunPlan;
-  /** Runs a plan on the reference implementation. Undefined if there is none. */
-  readonly runReference?: RunPlan | undefined;
   readonly original: Plan;
-  readonly originalRun: Reproduction;
-  readonly wanted: { readonly signature: string; readonly verdict: Verdict };
+  readonly originalRun: TrialRun;
   /**
    * A candidate plan with more events is rejected, even if it fails. The exception is a plan that
    * shows that the failure needs no fault at all.
@@ -72,48 +19,15 @@ export interface TrialOptions {
   readonly maxRuns: number;
   /** The number of events that all runs together may cost. Default: no limit. */
   readonly eventBudget?: number | undefined;
-  readonly isRegression?: boolean | undefined;
   /** Called before each run. Return true to stop. */
   readonly isStopped: () => boolean;
   /** Called after each run. `found` is undefined if the plan did not reproduce the failure. */
-  readonly seen: (plan: Plan, found: Reproduction | undefined, runs: number) => void;
+  readonly seen: (plan: Plan, found: TrialRun | undefined, runs: number) => void;
 }
-
-/** Starting a run costs about as much time as this many events. */
-const RUN_COST = 150;
 
 /** With a budget, a trial ends at this multiple of the events or time of the shortest failure. */
 const TRIAL_SLACK = 1.25;
 const SLACK_MS = 500;
-
-/** The reference may need this many times the events of the code under test for the same steps. */
-const REFERENCE_SLACK = 4;
-
-/**
- * Removes the parts of a signature that depend on the size of the plan: the contents of a printed
- * state, the length of a list, and the sign of a number. Otherwise a failure that prints five keys
- * could never shrink to one that prints two.
- */
-function outlineOf(signature: string): string {
-  return signature
-    .replace(/\{(?:[^{}]|\{[^{}]*\})*\}/g, '{}')
-    .replaceAll('-#', '#')
-    .replace(/([#…]|"…")(, \1)+/g, '$1')
-    .replace(/([#…][./:#…-]+)(, ?\1)+/g, '$1');
-}
-
-/** Returns a string that is equal for failures that shrinking treats as the same. */
-export function failureKey({
-  verdict,
-  signature = '',
-}: Omit<TrialRun, 'events' | 'fates'>): string {
-  return `${verdict} ${outlineOf(signature)}`;
-}
-
-/** The run of a plan that reproduces the failure. */
-export interface Reproduction extends Pick<TrialRun, 'events' | 'simMs' | 'injected'> {
-  readonly signature: string;
-}
 
 /**
  * Tests whether candidate plans reproduce a failure. No plan is run twice. Once the runs or
@@ -131,24 +45,24 @@ export class Trials {
    * The result of each plan tried so far, keyed by the plan's JSON. The value is undefined if the
    * plan did not reproduce the failure.
    */
-  private readonly known = new Map<string, Reproduction | undefined>();
+  private readonly known = new Map<string, TrialRun | undefined>();
   private maxEvents: number;
   /** The run with the fewest events that has reproduced the failure. */
   private shortest: Pick<TrialRun, 'events' | 'simMs'>;
   private eventsLeft: number;
-  /** Whether the reference passes, by the JSON of what the plan skips. */
-  private readonly fairSkips = new Map<string, boolean>();
-  private referencePassesOriginal: boolean | undefined;
+  private readonly fairness: Fairness;
   /** False once a plan without any fault has reproduced the failure. */
   private needsFaults = true;
-  /** Known after the first trial, which has no faults and is therefore always tolerated. */
-  private tolerance: Tolerance | undefined;
+  private readonly tolerance: Tolerance | undefined;
 
   constructor(options: TrialOptions) {
     this.maxEvents = options.maxEvents;
     this.eventsLeft = options.eventBudget ?? Infinity;
     this.shortest = options.originalRun;
     this.options = options;
+    const { original, originalRun } = options;
+    this.tolerance = originalRun.limits && new Tolerance(originalRun.limits, original);
+    this.fairness = new Fairness(original, originalRun, this.run, this.eventsLeft / 10);
   }
 
   /** Returns true if the plan is tolerated, and fails in the same way as the original. */
@@ -169,7 +83,7 @@ export class Trials {
     if (this.hasGivenUp) return false;
     const text = JSON.stringify(plan);
     if (!this.known.has(text)) {
-      if (!this.mayRun()) return false;
+      if (!(await this.fairness.mayTry(plan)) || !this.mayRun()) return false;
       const found = await this.reproduce(plan, maxEvents);
       this.known.set(text, found);
       this.options.seen(plan, found, this.runs);
@@ -178,27 +92,13 @@ export class Trials {
   }
 
   /** Returns the run of a plan that is known to fail. */
-  runOf(plan: Plan): Reproduction {
+  runOf(plan: Plan): TrialRun {
     return this.known.get(JSON.stringify(plan)) ?? this.options.originalRun;
   }
 
   /** The share of the budget of events that has not been spent. It is 0 if there is no budget. */
   get budgetLeft(): number {
     return this.options.eventBudget === undefined ? 0 : this.eventsLeft / this.options.eventBudget;
-  }
-
-  /** True if the result becomes a test that correct code must pass. */
-  get isRegression(): boolean {
-    return this.options.isRegression === true;
-  }
-
-  /** Returns true if there is a reference implementation, and it passes the original plan. */
-  async hasReference(): Promise<boolean> {
-    const { original, maxEvents, eventBudget = Infinity } = this.options;
-    const limit = Math.min(REFERENCE_SLACK * (maxEvents + RUN_COST), eventBudget / 10);
-    this.referencePassesOriginal ??=
-      this.options.runReference !== undefined && (await this.referencePasses(original, limit));
-    return this.referencePassesOriginal;
   }
 
   /** Returns true if the protocol has to survive the plan. */
@@ -209,7 +109,7 @@ export class Trials {
   /** Returns the fate of every message in a plan's run, or undefined if no runs are left. */
   async fatesOf(plan: Plan): Promise<readonly MessageOverride[] | undefined> {
     if (!this.mayRun()) return undefined;
-    const fates = (await this.charged(this.options.run(plan, { recordFates: true })))?.fates;
+    const fates = (await this.run(plan, { recordFates: true }))?.fates;
     this.tolerance?.allowFates(plan, fates ?? []);
     return fates;
   }
@@ -242,33 +142,25 @@ export class Trials {
     return false;
   }
 
-  private async reproduce(plan: Plan, limit: number = Infinity): Promise<Reproduction | undefined> {
-    const { run, wanted, original } = this.options;
+  private async reproduce(plan: Plan, limit: number = Infinity): Promise<TrialRun | undefined> {
+    const { originalRun } = this.options;
     // Faults and latency can shorten a run that fails anyway, by slowing a node that polls.
     const mayGrow = this.needsFaults && plan.faults.length + plan.overrides.length === 0;
     const maxEvents = Math.min(limit, this.eventLimit(mayGrow));
     const maxMs = this.timeLimitMs();
-    const stopsAt = this.endsEarly ? wanted.signature : undefined;
-    try {
-      const found = await this.charged(run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs }));
-      this.tolerance ??= found?.limits && new Tolerance(found.limits, original);
-      if (found?.signature === undefined || found.verdict !== wanted.verdict) return undefined;
-      const { signature, events, simMs, injected } = found;
-      if (simMs !== undefined && simMs >= maxMs) return undefined;
-      if (outlineOf(signature) !== outlineOf(wanted.signature) || events > maxEvents)
-        return undefined;
-      if (!(await this.isFair(plan, events))) return undefined;
-      if (mayGrow) {
-        this.needsFaults = false;
-        this.maxEvents = Math.max(this.maxEvents, events);
-      }
-      if (events <= this.shortest.events) this.shortest = { events, simMs };
-      return { signature, events, simMs, injected };
-    } catch (error) {
-      // An invalid plan does not reproduce the failure.
-      if (isRefusal(error)) return undefined;
-      throw error;
+    const stopsAt = this.endsEarly ? originalRun.signature : undefined;
+    const found = await this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs });
+    if (found === undefined || failureKey(found) !== failureKey(originalRun)) return undefined;
+    const { events, simMs = 0 } = found;
+    if (events > maxEvents || simMs >= maxMs) return undefined;
+    if (!(await this.fairness.accepts(plan, found))) return undefined;
+    if (!this.endsEarly && !(await this.fairness.confirms(plan))) return undefined;
+    if (mayGrow) {
+      this.needsFaults = false;
+      this.maxEvents = Math.max(this.maxEvents, events);
     }
+    if (events <= this.shortest.events) this.shortest = found;
+    return found;
   }
 
   /** Returns the number of events beyond which a trial is of no use, and is therefore ended. */
@@ -284,37 +176,15 @@ export class Trials {
     return isLimited ? Math.ceil(TRIAL_SLACK * simMs) + SLACK_MS : Infinity;
   }
 
-  /**
-   * Returns false if the reference fails a plan too. A plan's own faults stay within what the
-   * protocol tolerates, so until the confirmation only the skipped injections need this test.
-   */
-  private async isFair(plan: Plan, events: number): Promise<boolean> {
-    if (this.options.runReference === undefined) return true;
-    if (!this.endsEarly) return (await this.referencePasses(plan)) || !(await this.hasReference());
-    if (plan.skipped === undefined || !(await this.hasReference())) return true;
-    const key = JSON.stringify(plan.skipped);
-    if (!this.fairSkips.has(key))
-      this.fairSkips.set(
-        key,
-        await this.referencePasses(plan, REFERENCE_SLACK * (events + RUN_COST)),
-      );
-    return this.fairSkips.get(key)!;
-  }
-
-  /** @param maxEvents a run that has not failed within this many events counts as a pass */
-  private async referencePasses(plan: Plan, maxEvents: number = Infinity): Promise<boolean> {
+  /** Runs a plan and charges the budget for it. Resolves with undefined if the plan is invalid. */
+  private readonly run: RunPlan = async (plan, how) => {
     try {
-      const found = await this.charged(this.options.runReference!(plan, { maxEvents }));
-      return found !== undefined && (found.verdict === 'pass' || found.events >= maxEvents);
+      const found = await this.options.run(plan, how);
+      this.eventsLeft -= RUN_COST + (found?.events ?? 0);
+      return found;
     } catch (error) {
-      if (isRefusal(error)) return false;
+      if (isRefusal(error)) return undefined;
       throw error;
     }
-  }
-
-  private async charged(run: ReturnType<RunPlan>): ReturnType<RunPlan> {
-    const found = await run;
-    this.eventsLeft -= RUN_COST + (found?.events ?? 0);
-    return found;
-  }
+  };
 }

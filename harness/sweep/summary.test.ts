@@ -144,14 +144,14 @@ describe('the summary of a sweep', () => {
     expect(summarise('adhoc', [], [], false)).toMatchObject({ verdict: 'vacuous', exitCode: 2 });
   });
 
-  test('failures of one signature are one group, shown by its smallest run', () => {
+  test('failures of one check are one group, shown by its smallest run', () => {
     const results = [
       failure('a', 50, '1'),
       failure('b', 10, '2'),
       resultOf({ seed: '3' }),
       failure('a', 30, '4'),
       failure('c', 5, '5'),
-    ];
+    ].map((result) => ({ ...result, check: result.signature }));
     const { groups, failures, verdict, exitCode } = summarise('adhoc', results, [], false);
 
     expect(

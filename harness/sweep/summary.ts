@@ -7,7 +7,7 @@ import { ExitCode, worstExitCode } from '../judge/exit-code.ts';
 import type { SweepHeader } from '../files/sweep-file.ts';
 import type { Distribution } from './distribution.ts';
 
-/** The failures of a sweep that share a signature. */
+/** The runs of a sweep that fail in the same way. The signature is that of the shortest. */
 export interface FailureGroup {
   readonly signature: string;
   readonly count: number;

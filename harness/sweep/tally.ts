@@ -1,4 +1,5 @@
 import { Digest } from '../../sim/index.ts';
+import { failureKey } from '../judge/failure-key.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import type { Latencies, Latency } from '../define/latency.ts';
 import { addExtents } from '../define/search-extent.ts';
@@ -164,10 +165,11 @@ export class SweepTally {
     this.failures++;
     // A pass counts as a violation if the scenario expected a failure.
     this.verdicts.add(failure.verdict === 'pass' ? 'violation' : failure.verdict);
-    const signature = failure.signature ?? failure.verdict;
-    const { count = 0, smallest = failure } = this.groups.get(signature) ?? {};
+    const key = failureKey(failure);
+    const { count = 0, smallest = failure } = this.groups.get(key) ?? {};
     const least = failure.events < smallest.events ? failure : smallest;
-    this.groups.set(signature, { signature, count: count + 1, smallest: least });
+    const signature = least.signature ?? least.verdict;
+    this.groups.set(key, { signature, count: count + 1, smallest: least });
   }
 
   private addActivity({ operations, messages, events, activity }: RunResult): void {

@@ -101,7 +101,8 @@ async function deliver(
   clock: Pick<Env, 'sleep'>,
 ): Promise<void> {
   for (const item of items) {
-    while ((await send(item)) !== item && weakness !== 'never retries') await clock.sleep(RETRY_MS);
+    if (weakness === 'never retries') await send(item);
+    else while ((await send(item)) !== item) await clock.sleep(RETRY_MS);
   }
 }
 

@@ -12,7 +12,7 @@ import { explanationLines } from './explanation.ts';
 import { failureTimelineLines } from './failure-timeline.ts';
 import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.ts';
 import { hasTimeline, outcomeText, replayAllCommand, type OutcomeOptions } from './outcome.ts';
-import { MAY_BE_UNFAIR, smallerRunText } from './smaller-run.ts';
+import { smallerRunText } from './smaller-run.ts';
 import { failureFoot, failureHead, wrap } from './run.ts';
 import type { TracedFailure } from '../../explain/timeline/timeline.ts';
 import { Trace } from '../../sim/index.ts';
@@ -133,7 +133,6 @@ function timelineLines(
   const file = folder === undefined ? undefined : smaller.file;
   const intro = [
     ...wrap(smallerRunText(report.result, original.result), '   ', width),
-    ...(smaller.shrunk.mayBeUnfair ? wrap(MAY_BE_UNFAIR, '   ', width) : []),
     ...(file === undefined ? [] : [pc.dim(`   To open it: npx faultlab view ${quoted(file)}`)]),
   ];
   const timeline = failureTimelineLines(report, width, {

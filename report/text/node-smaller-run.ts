@@ -1,5 +1,5 @@
 /** Shrinks a failed run for its report, and saves the smaller plan. */
-import { isSameFailure } from '../../harness/judge/result.ts';
+import { failureKey } from '../../harness/judge/failure-key.ts';
 import type { Repeatable } from '../../harness/record/record-run.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
 import type { ShrinkProgress, Shrunk } from '../../harness/shrink/shrink-plan.ts';
@@ -45,7 +45,8 @@ export async function smallerRun(
   const job: Job = { from: { plan: shrunk.plan }, isTraced: true, tracesConsole: true };
   const report = (await runs.run(job)) ?? (await runAfterInterrupt?.(job));
   // Code that depends on earlier runs may now fail in another way. Its original run still stands.
-  if (report?.plan === undefined || !isSameFailure(shrunk, report.result)) return undefined;
+  if (report?.plan === undefined || failureKey(report.result) !== failureKey(run.result))
+    return undefined;
   const file = folder === undefined ? undefined : writeShrunkPlan(folder, report.plan);
   return { shrunk, report, file };
 }

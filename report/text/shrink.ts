@@ -11,6 +11,7 @@ import { alignColumns } from './table.ts';
 
 /** Maximum number of lines about clients. The plan file has the rest. */
 const MAX_CLIENT_LINES = 20;
+const MAX_SKIPPED_LINES = 6;
 
 const ROWS: readonly (readonly [noun: string, count: keyof PlanSize])[] = [
   ['fault', 'faults'],
@@ -74,10 +75,14 @@ export function planLines(plan: Plan, prolonged: Run['prolongedFaults'] = []): s
   });
   const clients = plan.clients.flatMap(clientLines);
   const hidden = clients.splice(MAX_CLIENT_LINES).length;
+  const skipped = [...(plan.skipped ?? [])];
+  const { length: unlisted } = skipped.splice(MAX_SKIPPED_LINES);
+  if (unlisted > 0) skipped.push(`and ${unlisted} more in plan.json`);
   return [
     `  network profile: ${plan.profile}`,
     ...section('Remaining faults:', faults),
     ...section('Remaining message faults:', plan.overrides.map(overrideLine)),
+    ...section('Skipped steps:', skipped),
     ...section('Remaining operations:', clients),
     ...(hidden > 0 ? [`  and ${hidden} more in plan.json`] : []),
   ];

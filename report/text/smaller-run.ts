@@ -1,10 +1,6 @@
 /** Says how the run that a report explains differs from the one that has failed. */
 import type { RunResult } from '../../harness/judge/result.ts';
 
-export const MAY_BE_UNFAIR: string =
-  "It leaves out faults of the scenario's script. If the check relies on one of them, correct " +
-  'code may fail this run too.';
-
 /**
  * Returns the sentences that introduce a shrunk run.
  * @param result the result of the shrunk run

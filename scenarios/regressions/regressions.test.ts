@@ -1,7 +1,7 @@
 import type { JobReport } from '../../harness/run/job.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isSameFailure, type RunResult } from '../../harness/judge/result.ts';
+import { compareWithSaved } from '../../harness/regression/saved-failure.ts';
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import { parseRegression } from '../../harness/files/regression-file.ts';
@@ -30,7 +30,7 @@ describe('the stored regressions', () => {
     const { plan, expected } = regression;
     const { result, unmatchedOverrides } = await run(plan, plan.code?.specimen);
 
-    expect(result).toSatisfy((found: RunResult) => isSameFailure(expected, found));
+    expect(compareWithSaved(expected, result)).toBe('same failure');
     // Without a subject, the timeline cannot prefer the data that the headline names.
     if (result.verdict === 'violation') expect(result.subject).toBeDefined();
     if (result.class === 'safety') expect(result.subject).not.toHaveProperty('running');

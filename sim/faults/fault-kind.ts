@@ -17,6 +17,11 @@ export interface FaultBase {
   readonly atMs: number;
   /** End time, in ms of virtual time. If absent, the fault lasts until the world is healed. */
   readonly untilMs?: number | undefined;
+  /**
+   * True if correct code passes without this fault, so that Faultlab may remove or move it although
+   * the scenario always has it. Default: false.
+   */
+  readonly isOptional?: boolean | undefined;
 }
 
 /** The interface through which a fault acts on the simulation. */

@@ -1,9 +1,9 @@
 import { formatUs } from './time.ts';
 
 /**
- * Describes a violation in one sentence that includes the relevant values. Failures are grouped by
- * `kind` if it is given, and otherwise by the message with names and numbers removed. Saved
- * regressions contain the `kind`, so it must never change, whereas `message` can be reworded.
+ * Describes a violation in one sentence that includes the relevant values. The violations of one
+ * check are the same failure, unless their `kind` differs. Saved regressions contain the `kind`, so
+ * it must never change, whereas `message` can be reworded.
  */
 export type Problem =
   | string

@@ -2,7 +2,10 @@ import { basename } from 'node:path';
 import pc from 'picocolors';
 import type { TraceLevel } from '../../../sim/index.ts';
 import type { ExpectedFailure } from '../../../harness/files/regression-file.ts';
-import { isAsExpected, isSameFailure, type RunResult } from '../../../harness/judge/result.ts';
+import { isAsExpected, type RunResult } from '../../../harness/judge/result.ts';
+import type { Plan } from '../../../harness/define/plan.ts';
+import { misfitTexts } from '../../../harness/regression/misfits.ts';
+import { compareWithSaved } from '../../../harness/regression/saved-failure.ts';
 import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
 import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
@@ -68,6 +71,11 @@ async function runOnce(
     // a randomly generated fault to have no effect.
     const isWritten = file !== undefined || ![undefined, 'auto'].includes(options.faults);
     const remarks = isWritten ? unmatchedTexts(report) : [];
+    if (file !== undefined) {
+      const rerun = (plan: Plan): ReturnType<Runs['run']> =>
+        runs.run({ from: { plan }, isTraced: false, tracesConsole: true });
+      remarks.push(...(await misfitTexts(report, rerun)));
+    }
     const { tried = 0, exitCode } =
       expected !== undefined && result.verdict === 'pass'
         ? await reportNearby(runs, { file: file!, expected, report }, options)
@@ -97,13 +105,12 @@ async function runOnce(
 
 /** Says whether a regression still fails in the way that was saved. */
 function comparison(stored: ExpectedFailure, result: RunResult): string {
-  if (isSameFailure(stored, result))
+  const match = compareWithSaved(stored, result);
+  if (match === 'same failure')
     return '   This is the same failure as when the regression was saved.';
   if (result.verdict === 'pass') return '   The saved failure no longer occurs.';
   const { verdict, signature } = stored;
-  // The failure may be the same even if its signature differs, because another version of Faultlab
-  // may have worded it differently.
-  if (verdict === result.verdict && signature.startsWith(`${result.check}: `)) {
+  if (match === 'same check') {
     return `   The same check fails as when the regression was saved (signature: ${signature}).`;
   }
   return pc.yellow(`   The saved failure no longer occurs (${verdict}, signature: ${signature}).`);

@@ -1,12 +1,11 @@
 import { join } from 'node:path';
 import pc from 'picocolors';
 import type { Plan } from '../../../harness/define/plan.ts';
-import { isSameFailure, type RunResult } from '../../../harness/judge/result.ts';
+import { failureKey } from '../../../harness/judge/failure-key.ts';
+import type { RunResult } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
 import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
-import { textWidth } from '../../../report/text/node-width.ts';
-import { counted, runLine, wrap } from '../../../report/text/run.ts';
-import { MAY_BE_UNFAIR } from '../../../report/text/smaller-run.ts';
+import { counted, runLine } from '../../../report/text/run.ts';
 import { shrunkBlock } from '../../../report/text/shrink.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { MAX_RUNS, type Shrunk } from '../../../harness/shrink/shrink-plan.ts';
@@ -51,18 +50,13 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     // Warn before the long wait if the result cannot be saved.
     trySaving(target, () => prepareFolder(target));
     const saved = options.save === undefined ? undefined : regressionName(options.save, plan);
-    const shrunk = await shrinkRuns(
-      runs,
-      { ...first, plan },
-      maxRuns,
-      interrupted,
-      saved !== undefined,
-    );
+    const shrunk = await shrinkRuns(runs, { ...first, plan }, maxRuns, interrupted);
     // A fresh worker shows whether the failure depends on earlier runs.
     const from = { plan: shrunk.plan, file: join(target, 'plan.json') };
     const report = await Runs.runOnce(found.scenario, found.choices, { from, isTraced: true });
     const folder = writeRun(target, report);
-    if (!isSameFailure(shrunk, report.result)) return printNondeterminism(shrunk, report.result);
+    if (failureKey(report.result) !== failureKey(first.result))
+      return printNondeterminism(shrunk, report.result);
     if (saved !== undefined) saveRegression(saved, report);
     const end = { folder, saved, maxRuns, isInterrupted: interrupted.aborted };
     printShrunk(shrunk, report, end, options);
@@ -147,7 +141,6 @@ function printShrunk(shrunk: Shrunk, report: JobReport, end: End, { json }: Shri
     return;
   }
   print(shrunkBlock(shrunk, maxRuns, report.prolongedFaults));
-  if (shrunk.mayBeUnfair) for (const line of wrap(MAY_BE_UNFAIR, '  ', textWidth())) print(line);
   if (isInterrupted) print(pc.yellow('  Interrupted. This is the smallest plan so far.'));
   else if (!isMinimal) {
     print(

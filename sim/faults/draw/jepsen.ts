@@ -1,5 +1,6 @@
 import type { Random } from '../../random/random.ts';
 import type { FaultAction } from '../kinds.ts';
+import { markDrawn } from './drawn.ts';
 import { bridge, halves, isolate, majoritiesRing, type Groups, type Window } from './patterns.ts';
 
 type Nemesis = (random: Random, nodes: readonly string[]) => DistributiveOmit<FaultAction>;
@@ -62,5 +63,5 @@ export function drawJepsen(
     actions.push({ ...body, ...times });
     atMs = endMs + random.between(200, 2000);
   }
-  return actions;
+  return markDrawn(actions);
 }

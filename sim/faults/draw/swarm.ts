@@ -1,6 +1,7 @@
 import type { Random } from '../../random/random.ts';
 import { withinBudget, type FaultBudget } from '../budget.ts';
 import type { FaultAction } from '../kinds.ts';
+import { markDrawn } from './drawn.ts';
 import { drawAimed, type AimedFaults } from './aimed.ts';
 import type { Window } from './patterns.ts';
 import { drawRecipe, type Cast, type RecipeName } from './recipes.ts';
@@ -46,7 +47,7 @@ export function drawSwarm(stream: (name: string) => Random, options: SwarmOption
   });
   const allNodes = [...servers, ...clients];
   actions.push(...aimed.flatMap((faults) => drawAimed(stream, faults, allNodes, options)));
-  return budget === undefined ? actions : withinBudget(actions, budget);
+  return markDrawn(budget === undefined ? actions : withinBudget(actions, budget));
 }
 
 function drawKinds(random: Random, kinds: Kinds, always: readonly RecipeName[]): Kinds {

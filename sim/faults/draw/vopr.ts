@@ -1,6 +1,7 @@
 import { exponential } from '../../random/bits.ts';
 import type { Random } from '../../random/random.ts';
 import type { FaultAction } from '../kinds.ts';
+import { markDrawn } from './drawn.ts';
 import { halves, isolate, type Groups, type Window } from './patterns.ts';
 
 /** Length of a VOPR tick, in ms. The VOPR decides on each tick whether a fault starts or ends. */
@@ -22,13 +23,13 @@ export function drawVopr(
 ): FaultAction[] {
   const named = (what: string, actions: readonly Body[]): FaultAction[] =>
     actions.map((action, i) => ({ ...action, id: `${id}.${what}${i}` }) as FaultAction);
-  return [
+  return markDrawn([
     ...named('capacity', [{ ...whole(window), kind: 'capacity', messages: random.between(2, 20) }]),
     ...named('partition', partitions(random, nodes, window)),
     ...named('clog', clogs(random, nodes, window)),
     ...named('crash', crashes(random, nodes, window)),
     ...named('disk', damages ? damagedDisk(random, nodes, window) : []),
-  ];
+  ]);
 }
 
 type Body = Omit<FaultAction, 'id'> & Readonly<Record<string, unknown>>;

@@ -1,0 +1,53 @@
+/** Collects everything that limits the faults of the plans that are derived from a run. */
+import type { AutoFaults } from '../define/auto-faults.ts';
+import { ours, type Implementation } from '../define/implementation.ts';
+import type { Plan } from '../define/plan.ts';
+import type { Premises } from '../define/premises.ts';
+import type { Scenario } from '../define/scenario.ts';
+import type { FaultLimits } from '../define/tolerance.ts';
+import { plannedPremises } from './planned-premises.ts';
+import type { ScenarioTester } from './scenario-tester.ts';
+
+/** The options of a run that affect its limits. */
+export interface LimitOptions {
+  /** The code under test. Default: the reference implementation. */
+  readonly implementation?: Implementation | undefined;
+  /** Whether to reject a plan that exceeds the scenario's fault budget. Default: true. */
+  readonly hasBudget?: boolean | undefined;
+  /** Settings that replace those of the scenario's `autoFaults`. */
+  readonly autoFaults?: AutoFaults | undefined;
+  /** The faults that a test gives every plan in place of the scenario's own. They are premises. */
+  readonly fixedFaults?: Plan['faults'] | undefined;
+}
+
+/** Returns the limits of a finished run, in whichever fields its scenario has stated them. */
+export function faultLimitsOf(
+  scenario: Scenario,
+  tester: ScenarioTester,
+  options: LimitOptions,
+): FaultLimits {
+  const { params } = tester.plan;
+  return {
+    autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
+    nodes: tester.plannedNodes,
+    budget: options.hasBudget === false ? undefined : scenario.budget?.(params),
+    crashes: scenario.crashLimits?.(params),
+    ownCrashes: tester.faults.ownCrashes,
+    premises: premisesOf(scenario, tester, options),
+  };
+}
+
+function premisesOf(
+  scenario: Scenario,
+  { plan, world }: ScenarioTester,
+  { implementation = ours, fixedFaults }: LimitOptions,
+): Premises {
+  const { names, missing } = plannedPremises(scenario, plan, fixedFaults);
+  const skipped = new Set(plan.skipped);
+  const scripted = [...world.fixedFaults];
+  return {
+    names: [...names, ...scripted.filter((id) => !skipped.has(id))],
+    missing: [...missing, ...scripted.filter((id) => skipped.has(id))],
+    hasReference: implementation !== ours,
+  };
+}
