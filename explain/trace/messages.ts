@@ -42,10 +42,16 @@ export class Messages {
     return this.index.get(messageOf(record))?.sent;
   }
 
-  /** Returns the record of a message's loss, or otherwise the record of its last delivery. */
+  /** Returns the record of a message's first delivery, or otherwise the record of its loss. */
   end(record: TraceRecord): TraceRecord | undefined {
     const ends = this.index.get(messageOf(record))?.ends ?? [];
-    return (ends.findLast(({ isLost }) => isLost) ?? ends.at(-1))?.record;
+    return (ends.find(({ isLost }) => !isLost) ?? ends.at(-1))?.record;
+  }
+
+  /** Returns true for an arrival, unless the network has held or dropped the message at it. */
+  isDelivered(record: TraceRecord): boolean {
+    if (!isArrival(record)) return false;
+    return this.index.get(messageOf(record))?.ends.some((end) => end.record === record) ?? true;
   }
 
   /** Describes anything unusual about an arriving message, such as `after 812 ms, was held`. */
@@ -76,21 +82,7 @@ export function messageOf({ from, to, label, n }: TraceRecord): string | undefin
 /** The suffix of the message type of a reply. */
 export const REPLY = '.reply';
 
-/** Maximum number of causes to follow from a reply back to its request. */
-const MAX_STEPS = 64;
-
-/** Finds the arrival of the request that a reply belongs to, by following the reply's causes. */
-export function requestOf(reply: TraceRecord, trace: Trace): TraceRecord | undefined {
-  if (!reply.label.endsWith(REPLY)) return undefined;
-  const method = reply.label.slice(0, -REPLY.length);
-  let { cause } = reply;
-  for (let step = 0; step < MAX_STEPS && cause > 0; step++) {
-    const [event] = trace.of(cause);
-    if (event === undefined) return undefined;
-    const isRequest = event.kind === 'message' && event.label === method;
-    if (isRequest && event.from === reply.to && event.to === reply.from) return event;
-    if (event.cause === cause) return undefined;
-    cause = event.cause;
-  }
-  return undefined;
+/** Returns the arrival of the request to which the `send` of a reply belongs. */
+export function requestOf({ replyTo }: TraceRecord, trace: Trace): TraceRecord | undefined {
+  return replyTo === undefined ? undefined : trace.of(replyTo)[0];
 }

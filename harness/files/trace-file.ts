@@ -41,6 +41,7 @@ const record = z.strictObject({
   from: z.string().optional(),
   to: z.string().optional(),
   n: count.optional(),
+  replyTo: count.optional(),
   payload: z.unknown().optional(),
   text: z.string().optional(),
 });

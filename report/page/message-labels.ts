@@ -6,7 +6,7 @@ import type {
   Sent,
   View,
 } from '../../harness/define/view.ts';
-import { REPLY, requestOf } from '../../explain/trace/messages.ts';
+import { requestOf } from '../../explain/trace/messages.ts';
 import { Shown } from '../trace/shown.ts';
 
 /** The labels of a run's messages, by the index of each message's `send` record. */
@@ -30,8 +30,6 @@ export function labelMessages(
   if (words.size === 0) return { labels, remarks: [] };
   const trace = Trace.from(columns);
   const shown = new Shown(revealed, views);
-  /** The latest request for each link and message type. */
-  const lastRequests = new Map<string, unknown>();
   for (let i = 0; i < trace.length;) {
     const event = columns.numbers.event[i]!;
     const records = trace.of(event);
@@ -39,14 +37,9 @@ export function labelMessages(
     for (const record of records) {
       const place = i++;
       const { from = '', to = '', label } = record;
-      if (record.kind === 'message')
-        lastRequests.set(`${from} ${to} ${label}${REPLY}`, record.payload);
       const labelOf = record.kind === 'send' ? words.get(record.label) : undefined;
       if (labelOf === undefined || !isReadable(record.payload)) continue;
-      // Find the request that this reply answers. A reply that was sent in a batch cannot be traced
-      // back to its request, so use the latest request of that type on the link instead.
-      const request =
-        requestOf(record, trace)?.payload ?? lastRequests.get(`${to} ${from} ${label}`);
+      const request = requestOf(record, trace)?.payload;
       const result = tryLabel(labelOf, record.payload, {
         from,
         to,

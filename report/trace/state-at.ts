@@ -1,6 +1,6 @@
 import type { Trace, TraceRecord } from '../../sim/index.ts';
 import { byName } from '../../harness/lists.ts';
-import { REPLY, requestOf } from '../../explain/trace/messages.ts';
+import { messageOf, REPLY, requestOf } from '../../explain/trace/messages.ts';
 import { NodeStatuses, type NodeStatus } from './statuses.ts';
 
 /** The state of a node at one time, reconstructed from a trace. */
@@ -136,8 +136,9 @@ function answered(state: NodeState, answer: TraceRecord, trace: Trace): void {
   const { from, label } = answer;
   if (from === undefined || !label.endsWith(REPLY)) return;
   const method = label.slice(0, -REPLY.length);
-  const n = requestOf(answer, trace)?.n;
-  // If the reply's causes do not lead to its request, assume the oldest matching one.
+  const sent = trace.of(answer.cause).find((one) => messageOf(one) === messageOf(answer));
+  const n = sent && requestOf(sent, trace)?.n;
+  // A reply that was held has another cause than its send, so assume the oldest matching request.
   const at = state.calls.findIndex((call) => call.to === from && isCall(call, method, n ?? call.n));
   if (at >= 0) state.calls.splice(at, 1);
 }

@@ -152,6 +152,8 @@ export interface EventDetail {
   readonly to?: string;
   /** Sequence number of the message among those of its type on its link, starting at 0. */
   readonly n?: number;
+  /** See {@link TraceRecord.replyTo}. */
+  readonly replyTo?: number | undefined;
   readonly payload?: unknown;
   readonly text?: string;
 }

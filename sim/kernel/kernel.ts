@@ -343,8 +343,8 @@ export class Kernel {
   ): void {
     this.digest.mix(Math.imul(name.labelHash, 0x9e3779b1) ^ hash);
     if (this.trace === undefined) return;
-    const { from, to, n, payload, text } = more ?? NO_DETAIL;
-    this.tell({ kind, node, incarnation, label: name.label, from, to, n, payload, text });
+    const { from, to, n, replyTo, payload, text } = more ?? NO_DETAIL;
+    this.tell({ kind, node, incarnation, label: name.label, from, to, n, replyTo, payload, text });
   }
 
   /** True if trace records are being collected. */
@@ -356,7 +356,7 @@ export class Kernel {
   tell(record: Omit<TraceRecord, 'event' | 'cause' | 'timeUs'>): void {
     if (this.trace === undefined) return;
     const { event, now } = this;
-    const { kind, node, incarnation, label, from, to, n, payload, text } = record;
+    const { kind, node, incarnation, label, from, to, n, replyTo, payload, text } = record;
     // List every field so that all records share one object shape. A spread would be much slower.
     this.trace.record({
       event,
@@ -369,6 +369,7 @@ export class Kernel {
       from,
       to,
       n,
+      replyTo,
       payload,
       text,
     });

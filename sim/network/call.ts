@@ -75,6 +75,8 @@ export class Request extends Flight {
   /** The incarnation that receives the request. Set on arrival, together with `handler`. */
   server: Incarnation | undefined = undefined;
   handler: CallHandler | undefined = undefined;
+  /** The number of the event in which this copy of the request arrived. */
+  arrival = 0;
   private readonly landing: Landing;
 
   constructor(call: Call, payload: Payload, fate: Fate, landing: Landing) {

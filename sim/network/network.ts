@@ -192,7 +192,7 @@ export class Network {
     const packed = weighted(pack(payload), sizeOf('send', bytes));
     this.count(lane, packed.bytes);
     const n = lane.n++;
-    const fate = this.decideFate(link, lane, n, packed, 'request', from);
+    const fate = this.decideFate(link, lane, n, packed, undefined, from);
     if (fate.isLost || link.isCut(type)) return this.lose(link, lane, n);
     this.post(new Message(link, lane, n, packed, fate, this.land), fate, from, payload);
   }
@@ -207,6 +207,7 @@ export class Network {
    * Decides whether a message is delayed, lost or duplicated, and records that it was sent. The
    * outcome is first drawn from the network profile, and faults and plan overrides may then change
    * it. The returned object is only valid until the next message.
+   * @param replyTo the event in which a reply's request arrived, or undefined for other messages
    * @param sender the incarnation whose network card sends the message, or undefined if no process
    * does
    */
@@ -215,15 +216,16 @@ export class Network {
     lane: Lane,
     n: number,
     payload: Payload,
-    way: 'request' | 'reply',
+    replyTo: number | undefined,
     sender: Incarnation | undefined,
   ): Fate {
     const { label, fateSource } = lane;
     const { profile, kernel, fate } = this;
+    const isReply = replyTo !== undefined;
     resetFate(fate);
     fateSource.next();
-    if (way === 'request') fateSource.request(profile, fate);
-    else fateSource.reply(profile, fate);
+    if (isReply) fateSource.reply(profile, fate);
+    else fateSource.request(profile, fate);
     if (profile.regionUs !== undefined) fate.delayUs += this.betweenRegions(link, profile.regionUs);
     const { delayUs: drawnUs, isLost: wasLost, copies } = fate;
     link.shape(fate, lane, payload.bytes);
@@ -231,11 +233,11 @@ export class Network {
     fate.departure = sender?.hardware === undefined ? undefined : depart(sender, link, payload);
     const override = lane.overrides?.get(n);
     if (override !== undefined) this.applyOverride(override);
-    else if (this.interceptor !== undefined && !fate.isLost) this.intercept(link, lane, n, way);
+    else if (this.interceptor !== undefined && !fate.isLost) this.intercept(link, lane, n, isReply);
     const { from } = link;
     const hash = payload.hash ^ link.hash ^ n;
     // This runs for every message, so only allocate the details when tracing.
-    const detail = kernel.trace === undefined ? undefined : this.detailOf(link, n, payload);
+    const detail = kernel.trace && this.detailOf(link, n, payload, replyTo);
     kernel.note('send', from, undefined, label, hash, detail);
     kernel.meter?.weighed(payload.bytes);
     if (this.taps.length > 0) this.tellTaps(link, lane, payload);
@@ -278,9 +280,8 @@ export class Network {
     this.lose(link, lane, n);
   }
 
-  private intercept({ name, from, to }: Link, { type }: Lane, n: number, way: string): void {
+  private intercept({ name, from, to }: Link, { type }: Lane, n: number, isReply: boolean): void {
     const { fate } = this;
-    const isReply = way === 'reply';
     const forced = this.interceptor!({
       link: name,
       from,
@@ -304,9 +305,9 @@ export class Network {
     this.forcedUntilUs = Math.max(this.forcedUntilUs, this.kernel.now + this.fate.delayUs);
   }
 
-  private detailOf({ from, to }: Link, n: number, payload: Payload): EventDetail {
+  private detailOf({ from, to }: Link, n: number, payload: Payload, replyTo?: number): EventDetail {
     const isWanted = this.kernel.trace?.ignoresContent !== true;
-    return { from, to, n, payload: isWanted ? recorded(payload) : undefined };
+    return { from, to, n, replyTo, payload: isWanted ? recorded(payload) : undefined };
   }
 
   private tellTaps({ from, to }: Link, { type }: Lane, payload: Payload): void {

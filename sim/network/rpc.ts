@@ -25,10 +25,10 @@ export class Rpc implements Landing {
   private readonly network: Network;
   /** Calls whose handler has not replied yet. */
   private readonly serving: Call[] = [];
-  /** The call whose handler is running in the current event. */
-  private handled: Call | undefined;
-  /** Calls that were passed on to another node and still await a reply, by token number. */
-  private readonly passedOn = new Map<number, Call>();
+  /** The request whose handler is running in the current event. */
+  private handled: Request | undefined;
+  /** Requests that were passed on to another node and still await a reply, by token number. */
+  private readonly passedOn = new Map<number, Request>();
   private tokens = 0;
   /** The send time of each call in µs. Only recorded while metrics are on. */
   private readonly sentUs = new WeakMap<Call, number>();
@@ -76,7 +76,7 @@ export class Rpc implements Landing {
     const call = new Call(caller, method, link, lane, lane.n++, network.endpointOf(link)?.up);
     if (kernel.meter !== undefined) this.sentUs.set(call, kernel.now);
     call.resolve = resolve;
-    const fate = network.decideFate(link, lane, call.n, packed, 'request', caller);
+    const fate = network.decideFate(link, lane, call.n, packed, undefined, caller);
     if (timeoutUs !== undefined) {
       const at = kernel.stepNow + caller.clock.rate().toTrueUs(timeoutUs);
       const usual = options?.timeoutMs === undefined ? this.expireDefault : this.expireOwn;
@@ -97,13 +97,14 @@ export class Rpc implements Landing {
 
   /** Delegates the reply to the request that `server` is handling. Implements `Env.passOn`. */
   passOn(server: Incarnation): ReplyToken {
-    const call = this.handled;
-    if (call === undefined) {
+    const request = this.handled;
+    if (request === undefined) {
       throw new Error('passOn: no request is being handled, or it was passed on already');
     }
     this.handled = undefined;
+    const { call } = request;
     call.token = this.tokens++;
-    this.passedOn.set(call.token, call);
+    this.passedOn.set(call.token, request);
     // On a labrpc network, the call must still fail if the server that passed it on crashes, so
     // keep the call in the list of calls being served.
     this.startServing(call, server);
@@ -112,10 +113,10 @@ export class Rpc implements Landing {
 
   /** Replies to a request that was passed on. Does nothing if the caller already has a reply. */
   answer(server: Incarnation, { request }: ReplyToken, answer: unknown): void {
-    const call = this.passedOn.get(request);
-    if (call !== undefined) {
-      this.stopServing(call);
-      this.send(call, server, answer, this.wayBack(call, server.id));
+    const passed = this.passedOn.get(request);
+    if (passed !== undefined) {
+      this.stopServing(passed.call);
+      this.send(passed, server, answer, this.wayBack(passed.call, server.id));
     } else if (!(request < this.tokens)) {
       throw withKind(
         new Error('answer: the first argument must be a token that passOn() returned'),
@@ -163,6 +164,7 @@ export class Rpc implements Landing {
     // served now, so that such a crash fails the call.
     const isBusy = server.readyAt > network.kernel.now || server.hasTurnQueued;
     if (isBusy) this.startServing(call, server);
+    request.arrival = network.kernel.event;
     request.server = server;
     request.handler = handler;
     network.kernel.enter(server, lane.label, this.handle, request);
@@ -246,7 +248,7 @@ export class Rpc implements Landing {
     // Not called as a method, so that the handler does not see the request as `this`.
     const handler = request.handler as CallHandler;
     try {
-      this.handled = call;
+      this.handled = request;
       const reply = handler(payload.value as never, call.link.from);
       const isPassedOn = this.handled === undefined;
       this.handled = undefined;
@@ -257,15 +259,15 @@ export class Rpc implements Landing {
       }
       if (reply instanceof LaterReply) {
         this.startServing(call, server);
-        return reply.whenAnswered((value) => this.answered(call, server, value));
+        return reply.whenAnswered((value) => this.answered(request, server, value));
       }
       if (!isPromise(reply)) {
         if (call.server !== undefined) this.stopServing(call);
-        return this.reply(call, server, reply);
+        return this.reply(request, server, reply);
       }
       this.startServing(call, server);
       reply.then(
-        (value) => this.served(call, server, value),
+        (value) => this.served(request, server, value),
         (error: unknown) => server.kernel.thrown(server, error),
       );
     } catch (error) {
@@ -278,12 +280,13 @@ export class Rpc implements Landing {
   };
 
   /** Sends the reply that a handler gave through a `LaterReply`. */
-  private answered(call: Call, server: Incarnation, value: unknown): void {
+  private answered(request: Request, server: Incarnation, value: unknown): void {
+    const { call } = request;
     // The server is dead, so `enter` throws the crash signal.
     if (!server.alive) return void server.enter('reply');
     this.stopServing(call);
     try {
-      this.reply(call, server, value);
+      this.reply(request, server, value);
     } catch (error) {
       // If the server crashed just before replying, the call must fail.
       if (!server.alive && !call.isAnswered) this.startServing(call, server);
@@ -292,11 +295,12 @@ export class Rpc implements Landing {
   }
 
   /** Sends the reply of an asynchronous handler. Must not throw, because nothing would catch it. */
-  private served(call: Call, server: Incarnation, value: unknown): void {
+  private served(request: Request, server: Incarnation, value: unknown): void {
+    const { call } = request;
     if (!server.alive) return;
     this.stopServing(call);
     try {
-      this.reply(call, server, value);
+      this.reply(request, server, value);
     } catch (error) {
       // Either the reply cannot be serialised, or a crash point fired here.
       if (!server.alive && !call.isAnswered) this.startServing(call, server);
@@ -311,18 +315,19 @@ export class Rpc implements Landing {
     this.requestLost(call);
   }
 
-  private reply(call: Call, server: Incarnation, answer: unknown): void {
+  private reply(request: Request, server: Incarnation, answer: unknown): void {
+    const { call } = request;
     if (answer === UNKNOWN) {
       call.isAnswered = true;
       return this.unhandled(call);
     }
     const point = server.enter('reply');
-    this.send(call, server, answer, (call.lane.wayBack ??= this.wayBack(call, call.link.to)));
+    this.send(request, server, answer, (call.lane.wayBack ??= this.wayBack(call, call.link.to)));
     server.exit(point);
   }
 
   private send(
-    call: Call,
+    { call, arrival }: Request,
     server: Incarnation,
     answer: unknown,
     { there, link: back, lane }: WayBack,
@@ -332,7 +337,7 @@ export class Rpc implements Landing {
     const value = network.content(server, back.to, lane.type, isBulk ? answer.reply : answer);
     const payload = weighted(pack(value), isBulk ? answer.bytes : 0);
     const n = lane.n++;
-    const fate = network.decideFate(back, lane, n, payload, 'reply', server);
+    const fate = network.decideFate(back, lane, n, payload, arrival, server);
     // On a labrpc network, a reply is blocked if the request's link (caller to server) is cut. On a
     // datagram network, it is blocked if the link from the server to the caller is cut.
     const isCut = this.isLabrpc ? there.isCut(call.method) : back.isCut(lane.type);
@@ -360,7 +365,7 @@ export class Rpc implements Landing {
     const lane = network.lane(back, `${call.method}.refused`);
     const n = lane.n++;
     const nothing = pack(undefined);
-    const fate = network.decideFate(back, lane, n, nothing, 'reply', undefined);
+    const fate = network.decideFate(back, lane, n, nothing, network.kernel.event, undefined);
     if (fate.isLost || back.isCut(lane.type)) return network.lose(back, lane, n);
     network.post(new Refusal(call, back, lane, n, nothing, fate, this), fate);
   }

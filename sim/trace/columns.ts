@@ -17,6 +17,7 @@ export interface NumberColumns {
   readonly from: Uint32Array;
   readonly to: Uint32Array;
   readonly n: Int32Array;
+  readonly replyTo: Int32Array;
   readonly text: Uint32Array;
   /** One-based index into {@link TraceColumns.payloads}, or 0 if the record has no payload. */
   readonly payload: Uint32Array;
@@ -43,6 +44,7 @@ export function numberColumns(capacity: number): NumberColumns {
     from: new Uint32Array(capacity),
     to: new Uint32Array(capacity),
     n: new Int32Array(capacity),
+    replyTo: new Int32Array(capacity),
     text: new Uint32Array(capacity),
     payload: new Uint32Array(capacity),
   };

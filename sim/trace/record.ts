@@ -43,6 +43,8 @@ export interface TraceRecord {
    * the size of the file afterwards.
    */
   readonly n?: number | undefined;
+  /** For the `send` of a reply, the number of the event in which its request arrived. */
+  readonly replyTo?: number | undefined;
   readonly payload?: unknown;
   /** A log line, the description of a fault, or the short text that was written to a disk. */
   readonly text?: string | undefined;

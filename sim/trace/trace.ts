@@ -68,6 +68,7 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
     columns.from[i] = strings.idOf(record.from);
     columns.to[i] = strings.idOf(record.to);
     columns.n[i] = record.n ?? ABSENT;
+    columns.replyTo[i] = record.replyTo ?? ABSENT;
     columns.text[i] = strings.idOf(record.text);
     columns.payload[i] = record.payload === undefined ? 0 : this.payloads.push(record.payload);
   }
@@ -90,7 +91,7 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
     if (!(i >= 0 && i < this.count))
       throw new RangeError(`trace index ${i} is out of range; the trace has ${this.count} records`);
     const { columns, strings } = this;
-    const { incarnation, n } = columns;
+    const { incarnation, n, replyTo } = columns;
     return {
       event: columns.event[i] as number,
       cause: columns.cause[i] as number,
@@ -102,6 +103,7 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
       from: strings.at(columns.from[i] as number),
       to: strings.at(columns.to[i] as number),
       n: n[i] === ABSENT ? undefined : n[i],
+      replyTo: replyTo[i] === ABSENT ? undefined : replyTo[i],
       payload: this.payloads[(columns.payload[i] as number) - 1],
       text: strings.at(columns.text[i] as number),
     };

@@ -134,7 +134,7 @@ export class RpcConverter {
     rpc.reply = withPaperNames(`${rpc.method}.reply`, value);
     rpc.repliedNs = ns;
     rpc.handlerEvent = builder.event;
-    builder.note({ kind: 'send', ...replyOf(rpc) });
+    builder.note({ kind: 'send', ...replyOf(rpc), replyTo: rpc.arrivalEvent });
     if (rpc.isAnswered === false)
       builder.note({ kind: 'lost', ...replyOf(rpc), payload: undefined });
   }
