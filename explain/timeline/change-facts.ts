@@ -7,7 +7,7 @@ import { isEqual, pathText } from './differences.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, type Fact, type Past } from './fact.ts';
 import { placeOf } from './known-state.ts';
-import { isForKey, mentionsInChange } from './mentions.ts';
+import { isForKey, isNamedField, mentionsInChange } from './mentions.ts';
 import { lastTimeText } from './repeats.ts';
 
 /** A change that another node has made within this many changes is shown on the same line. */
@@ -34,6 +34,7 @@ interface ChangeLine {
   readonly cause: string;
   readonly isAboutSubject: boolean;
   readonly isCited: boolean;
+  readonly laterEvents: number[];
   lastUs: number;
   /** The number of consecutive changes of each node. */
   steps: number;
@@ -59,7 +60,7 @@ export function changeFacts(
     if (parts.length === 0) continue;
     const trigger = label === 'revert' ? undefined : exchanges.causeOf(event);
     const line: ChangeLine = {
-      ...{ record, nodes: [node], parts, trigger, lastUs: timeUs, steps: 1 },
+      ...{ record, nodes: [node], parts, trigger, lastUs: timeUs, steps: 1, laterEvents: [] },
       cause: label === 'revert' ? 'crash' : exchanges.causeText(trigger, 0),
       isAboutSubject:
         parts.some((part) => weightOf(past, node, part) > 0) ||
@@ -104,6 +105,7 @@ function joinsTwin(line: ChangeLine, recent: readonly ChangeLine[]): boolean {
   const latest = recent.findLast((one) => one.nodes.some((id) => nodes.includes(id)));
   if (twin === undefined || latest !== twin) return false;
   twin.nodes.push(node);
+  twin.laterEvents.push(line.record.event);
   twin.lastUs = line.lastUs;
   return true;
 }
@@ -115,40 +117,53 @@ function joinsBurst(line: ChangeLine, last: ChangeLine | undefined): boolean {
   const parts = line.lastUs - last.record.timeUs < BURST_US && advanced(last.parts, line.parts);
   if (!parts) return false;
   last.parts = parts;
+  last.laterEvents.push(line.record.event);
   last.steps++;
   return true;
 }
 
 /** Returns how much of the subject a part mentions. */
 function weightOf(past: Past, node: string, part: Part): number {
-  const isField = part.path.some((step) => past.subject.fields.includes(String(step)));
-  return mentionsInChange(past.dataFor([node]), part).length + Number(isField);
+  return (
+    mentionsInChange(past.dataFor([node]), part).length +
+    Number(isNamedField(past.subject.fields, part.path))
+  );
+}
+
+function isSetback({ old, value }: Part): boolean {
+  const isLower = typeof old === 'number' && typeof value === 'number' && value < old;
+  return isLower || value === undefined || value === DELETED;
 }
 
 function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: ChangeLine): Fact {
-  const { record, nodes, parts, trigger, steps, isAboutSubject, isCited } = line;
+  const { record, nodes, parts, trigger, steps, isAboutSubject, isCited, laterEvents } = line;
   const { event, timeUs } = record;
   const weights = new Map(parts.map((part) => [part, weightOf(past, nodes[0]!, part)]));
   // Published state comes before a disk's content, and the parts about the subject come first.
   const ordered = parts.toSorted(
     (a, b) =>
       Number(a.isOnDisk) - Number(b.isOnDisk) ||
-      Number(isWholeList(a)) - Number(isWholeList(b)) ||
-      weights.get(b)! - weights.get(a)!,
+      weights.get(b)! - weights.get(a)! ||
+      Number(isWholeList(a)) - Number(isWholeList(b)),
   );
   const own = ordered.filter((part) => weights.get(part)! > 0);
   // A new file also has fields that only describe its format.
   const replaced = ordered.filter(({ old }) => old !== undefined);
   const main = [own, replaced, ordered].find(({ length }) => length > 0)!;
   const published = parts.filter(({ isOnDisk }) => !isOnDisk).length;
-  const always = Math.min(PUBLISHED_MAX, published + Number(own.some(({ isOnDisk }) => isOnDisk)));
+  const saved = Math.min(own.filter(({ isOnDisk }) => isOnDisk).length, PLACES_MAX);
+  const always = saved > 0 ? published + saved : Math.min(PUBLISHED_MAX, published);
   const remarks = [steps > 1 ? `in ${steps} steps` : '', lastTimeText(timeUs, line.lastUs)];
   // The changes that share a line may result from messages with different content.
   const isSingle = trigger !== undefined && nodes.length === 1 && steps === 1;
   const describe = (part: Part, room: number): string =>
     partText(past, changes, record, part, room);
   return {
-    ...{ type: 'change', record, event, timeUs, nodes, isAboutSubject, isCited },
+    ...{ type: 'change', record, event, timeUs, nodes, isAboutSubject, isCited, laterEvents },
+    mentions: new Set(parts.flatMap((part) => mentionsInChange(past.dataFor(nodes), part))).size,
+    changesCheckedField: parts.some(({ path }) => isNamedField(past.subject.fields, path)),
+    values: ordered.slice(0, PUBLISHED_MAX).flatMap(({ path, value }) => [pathText(path), value]),
+    isSetback: parts.some(isSetback),
     isAboutOtherKey: parts.every((part) => mentionsInChange(past.otherKeys, part).length > 0),
     places: main.slice(0, PLACES_MAX).map(({ path }) => placeOf(path)),
     text: (room) => partsText(ordered, always, room, describe),

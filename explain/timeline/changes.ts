@@ -1,5 +1,6 @@
 /** Follows the state that nodes publish and save, and finds what each event changes in it. */
 import { isNodeStart } from '../code/run-index.ts';
+import { CHECKED_FIELDS } from '../../harness/define/view.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import type { Past } from './fact.ts';
 import { wipedBy } from './faults.ts';
@@ -89,7 +90,10 @@ export class Changes {
     const isInitial = event !== undefined && isNodeStart(event) && (event.incarnation ?? 1) === 1;
     for (const [name, value] of Object.entries(record.payload ?? {})) {
       if (this.past.isHidden(name)) continue;
-      if (!isInitial) this.add(record, differences(state.fields.get(name), value, [name]), false);
+      // A check may read a field for the first time long after the field got its value.
+      const isFirstRead = record.label === CHECKED_FIELDS && !state.fields.has(name);
+      if (!isInitial && !isFirstRead)
+        this.add(record, differences(state.fields.get(name), value, [name]), false);
       state.fields.set(name, value);
       state.current.add(name);
     }

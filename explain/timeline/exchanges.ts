@@ -4,6 +4,7 @@ import type { TraceRecord } from '../../sim/index.ts';
 import { messageName } from '../trace/event-words.ts';
 import { httpOf } from '../trace/http-text.ts';
 import { isArrival, Messages, REPLY } from '../trace/messages.ts';
+import { isSegment, tcpMessages, type TcpMessage } from '../trace/tcp-messages.ts';
 import type { Past } from './fact.ts';
 import { decoded } from '../../harness/decoded.ts';
 
@@ -13,8 +14,8 @@ const CAUSES_MAX = 64;
 /** A timer counts as the cause of an event if it has run for this long, in µs. */
 const TIMER_MIN_US = 5000;
 
-/** A longer TCP segment without an HTTP head is a part of a message, and is not quoted. */
-const SEGMENT_MAX = 80;
+/** Longer TCP data is quoted only if it is JSON. */
+const DATA_MAX = 80;
 
 /** A message that is not a reply, and what became of it. */
 export interface Exchange {
@@ -22,6 +23,12 @@ export interface Exchange {
   readonly request: TraceRecord;
   /** The record of its send, or `request` if the trace lacks that. */
   readonly sent: TraceRecord;
+  /** The name under which the request is shown. */
+  readonly name: string;
+  /** The arguments of an RPC, the body of an HTTP message, or the data written to a socket. */
+  readonly content: unknown;
+  /** True if some TCP segments of the message have not arrived. */
+  readonly isPartial: boolean;
   /** The record of the reply's send. */
   reply?: TraceRecord;
   /** True if the request was dropped because its receiver has no handler for it. */
@@ -34,51 +41,40 @@ export class Exchanges {
   private readonly messages: Messages;
   /** The exchanges by the record of their request's arrival, and of their reply's send. */
   private readonly byRecord = new Map<TraceRecord | undefined, Exchange>();
-  /** For each type of reply that occurs, the links on which one matches no known request. */
-  private readonly strayReplies = new Map<string, Set<string>>();
+  /** The types of request of which at least one has a reply. */
+  private readonly answeredTypes = new Set<string>();
 
   constructor(past: Past) {
     this.past = past;
     this.messages = new Messages(past.records);
-    const unanswered = new Map<string, Set<Exchange>>();
-    const heads = new Map<string, Exchange>();
+    const segments = tcpMessages(past.records, (one) => this.messages.isDelivered(one));
     for (const [i, record] of past.records.entries()) {
-      const { kind, from, to, label, event } = record;
+      const { kind, label, replyTo = -1 } = record;
       if (past.isHidden(label)) continue;
-      const isRequest = kind === 'message' && isArrival(record);
-      const { socket } = (record.payload ?? {}) as { socket?: unknown };
-      const stream = `${from} ${to} ${String(socket)}`;
-      // A segment without a name of its own continues the last HTTP message of its connection.
-      if (isRequest && label === 'tcp' && heads.has(stream)) {
-        this.byRecord.set(record, heads.get(stream)!);
-        continue;
-      }
-      if (isRequest || (kind === 'lost' && !label.endsWith(REPLY))) {
-        // A message to a node that is down has an event, in which it is lost.
-        if (!isRequest && this.all.at(-1)?.request.event === event && this.isSame(record))
-          this.all.pop();
+      if (label.endsWith(REPLY)) this.addReply(record, past.events.get(replyTo));
+      else if (kind === 'lost' || (kind === 'message' && this.messages.isDelivered(record))) {
         const sent = this.messages.sending(record) ?? record;
-        const isUnhandled = !isRequest && past.records[i - 1]?.kind === 'unknown';
-        this.all.push({ request: record, sent, isUnhandled });
+        const whole = segments.get(sent);
+        // A TCP message has arrived with the last of its segments. Other segments have no data.
+        if (isSegment(sent) && (kind === 'lost' ? !whole : whole?.arrival !== record)) continue;
+        const isUnhandled = kind === 'lost' && past.records[i - 1]?.kind === 'unknown';
+        const message = messageOf(kind === 'lost' ? sent : record, whole);
+        this.all.push({ request: record, sent: whole?.sent ?? sent, isUnhandled, ...message });
+        this.byRecord.set(record, this.all.at(-1)!);
       }
-      if (isRequest) {
-        const [exchange, key] = [this.all.at(-1)!, `${from} ${to} ${label}${REPLY}`];
-        this.byRecord.set(record, exchange);
-        if (socket !== undefined && label !== 'tcp') heads.set(stream, exchange);
-        unanswered.set(key, (unanswered.get(key) ?? new Set()).add(exchange));
-      }
-      const open = kind === 'send' ? unanswered.get(`${to} ${from} ${label}`) : undefined;
-      if (open === undefined) continue;
-      // A replicated service replies after other events, so the causes may not lead to the request.
-      const causes = this.causesOf(event).flatMap((one) => this.byRecord.get(one) ?? []);
-      const exchange = open.size === 1 ? [...open][0] : causes.find((one) => open.has(one));
-      const stray = this.strayReplies.get(label) ?? new Set();
-      this.strayReplies.set(label, exchange === undefined ? stray.add(`${to} ${from}`) : stray);
-      if (exchange === undefined) continue;
-      exchange.reply = record;
-      this.byRecord.set(record, exchange);
-      open.delete(exchange);
     }
+    for (const [segment, { arrival }] of segments) {
+      const exchange = this.byRecord.get(arrival);
+      if (exchange !== undefined) this.byRecord.set(segment, exchange);
+    }
+  }
+
+  private addReply(reply: TraceRecord, request: TraceRecord | undefined): void {
+    const exchange = this.byRecord.get(request);
+    if (exchange === undefined) return;
+    exchange.reply ??= reply;
+    this.byRecord.set(reply, exchange);
+    this.answeredTypes.add(exchange.request.label);
   }
 
   /** Returns the exchange whose request or reply arrives in a record. */
@@ -93,10 +89,8 @@ export class Exchanges {
   }
 
   /** Returns true if no reply was sent to a request, although others of its type get one. */
-  isUnanswered({ request: { from, to, label }, reply }: Exchange): boolean {
-    return (
-      reply === undefined && this.strayReplies.get(label + REPLY)?.has(`${from} ${to}`) === false
-    );
+  isUnanswered({ request, reply }: Exchange): boolean {
+    return reply === undefined && this.answeredTypes.has(request.label);
   }
 
   /** Returns what is unusual about the arrival of a reply, such as `after 812 ms`, or `''`. */
@@ -121,7 +115,7 @@ export class Exchanges {
       return isNodeStart(one) || (one.kind !== 'wake' && one.kind !== 'start');
     });
     if (cause === undefined || this.past.isHidden(cause.label)) return undefined;
-    return cause.kind === 'message' ? (this.of(cause)?.request ?? cause) : cause;
+    return cause;
   }
 
   /** Describes a result of {@link causeOf}. A message's content is included if there is room. */
@@ -135,10 +129,10 @@ export class Exchanges {
     const isReply = cause.label.endsWith(REPLY);
     const exchange = isReply ? undefined : this.of(cause);
     const isLost = exchange !== undefined && this.isReplyLost(exchange);
-    const name = isReply ? 'reply' : nameOf(cause);
+    const name = isReply ? 'reply' : (exchange?.name ?? messageName(cause.label));
     const end = `from ${cause.from}${this.remarksOn(cause, isLost ? ['reply lost'] : [])}`;
     const left = room - `${name}  ${end}`.length;
-    const content = contentOf(cause) ?? '';
+    const content = (isReply ? cause.payload : exchange?.content) ?? '';
     const text = content === '' || left <= 0 ? '' : this.past.quote(content, left);
     const quoted = text === content && text !== '' ? JSON.stringify(text) : text;
     return quoted === '' || quoted === '{…}' || quoted.length > left
@@ -152,11 +146,6 @@ export class Exchanges {
     return remarks.length === 0 ? '' : ` (${remarks.join(', ')})`;
   }
 
-  private isSame({ from, to, label, n }: TraceRecord): boolean {
-    const { request } = this.all.at(-1)!;
-    return request.from === from && request.to === to && request.label === label && request.n === n;
-  }
-
   /** Returns an event and the events that caused it, latest first. */
   private causesOf(event: number): TraceRecord[] {
     const causes: TraceRecord[] = [];
@@ -168,20 +157,19 @@ export class Exchanges {
   }
 }
 
-/** Returns the arguments of a request, the body of an HTTP message, or the data of a segment. */
-export function contentOf(record: TraceRecord): unknown {
-  const payload = (wrappedCall(record) ?? { args: record.payload }).args;
-  const { socket, data = '' } = (payload ?? {}) as { socket?: unknown; data?: unknown };
-  if (socket === undefined) return payload;
-  if (typeof data !== 'string') return data;
-  const text = httpOf(payload)?.body ?? (data.length > SEGMENT_MAX ? '' : data);
-  const content = decoded(text.trim());
-  return typeof content === 'string' && content.length > SEGMENT_MAX ? '' : content;
-}
-
-/** Returns the name under which a request is shown. */
-export function nameOf(record: TraceRecord): string {
-  return wrappedCall(record)?.method ?? messageName(record.label);
+/** @param whole the message to which the record belongs, if that is a TCP segment */
+function messageOf(
+  record: TraceRecord,
+  whole: TcpMessage | undefined,
+): Pick<Exchange, 'name' | 'content' | 'isPartial'> {
+  const name = messageName((whole?.sent ?? record).label);
+  if (whole === undefined) {
+    const { method, args } = wrappedCall(record) ?? { method: name, args: record.payload };
+    return { name: method, content: args, isPartial: false };
+  }
+  const data = decoded((httpOf(whole)?.body ?? whole.data).trim());
+  const content = typeof data === 'string' && data.length > DATA_MAX ? '' : data;
+  return { name, content, isPartial: whole.missing.size > 0 };
 }
 
 /** Returns the call in a request that only carries a method and its arguments, as in net/rpc. */

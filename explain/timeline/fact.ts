@@ -3,21 +3,33 @@ import type { SubjectParts } from '../../harness/judge/subject.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 
 export interface Fact {
-  readonly type: 'fault' | 'operation' | 'change' | 'request' | 'output';
+  readonly type: 'fault' | 'operation' | 'change' | 'request' | 'output' | 'call' | 'failure';
   readonly event: number;
   readonly timeUs: number;
   /** Orders the facts of one event. An operation has none, and comes last. */
   readonly record?: TraceRecord;
+  /** The events of the further steps that share the fact's line. Default: none. */
+  readonly laterEvents?: readonly number[];
   /** The nodes to which the fact happened. Empty for a fault. */
   readonly nodes: string[];
   /** The node that has sent a request. */
   readonly sender?: string | undefined;
+  /** The name of a request. */
+  readonly name?: string;
+  /** The values that the text shows. Undefined if the fact is never part of a loop. */
+  readonly values?: readonly unknown[];
   /** The time at which the reply that a request's text shows was sent, in µs. */
   readonly repliedUs?: number | undefined;
   /** The fields, lists and files that a change has touched, or only those that have the subject. */
   readonly places?: readonly string[];
   /** True if the fact contains data of the failure's subject, or is part of a failing operation. */
   readonly isAboutSubject?: boolean;
+  /** How many values of the subject the fact contains. */
+  readonly mentions?: number;
+  /** True for a change of a field that the subject names. */
+  readonly changesCheckedField?: boolean;
+  /** True for a change that lowers a number or removes a value. */
+  readonly isSetback?: boolean;
   /** True if the subject is a key, and the fact contains another one. */
   readonly isAboutOtherKey?: boolean;
   /** True if the failed check has named the fact itself, or has failed in it. */
@@ -32,6 +44,19 @@ export interface Fact {
   text(room: number): string;
   /** Describes what led to the fact in about `room` characters, or as briefly as possible. */
   cause?(room: number): string;
+}
+
+/** Consecutive facts that a timeline leaves out. */
+export interface Gap {
+  readonly facts: readonly Fact[];
+  /** True if they repeat the lines above them with other numbers. Default: false. */
+  readonly isLoop?: boolean;
+}
+
+export type Row = Fact | Gap;
+
+export function isFact(row: Row): row is Fact {
+  return 'type' in row;
 }
 
 /** Says which later facts can be counted on the line of a fact. */
@@ -60,8 +85,8 @@ export interface Past {
    * indexes and terms, so a number counts only on the nodes that the subject names.
    */
   dataFor(nodes: readonly (string | undefined)[]): SubjectParts['data'];
-  /** Returns true if a value in a fact of these nodes contains data of the subject. */
-  readonly mentions: (value: unknown, nodes: readonly (string | undefined)[]) => boolean;
+  /** Counts the values of the subject that a value in a fact of these nodes contains. */
+  readonly mentions: (value: unknown, nodes: readonly (string | undefined)[]) => number;
   /** The keys of the run that the failure is not about. Empty unless it is about a key. */
   readonly otherKeys: SubjectParts['data'];
   /** See {@link Pack.operationNames}. */
@@ -82,7 +107,8 @@ export function timeText(us: number): string {
 /** Returns the first of a few ever shorter descriptions that fits, or else the shortest. */
 export function fitting(room: number, describe: (valueRoom: number) => string): string {
   let valueRoom = room;
-  while (valueRoom > VALUE_ROOM_MIN && describe(valueRoom).length > room) valueRoom -= 2;
+  while (valueRoom > VALUE_ROOM_MIN && describe(valueRoom).length > room)
+    valueRoom = valueRoom > 100 ? valueRoom >> 1 : valueRoom - (valueRoom > 40 ? 4 : 2);
   return describe(valueRoom);
 }
 

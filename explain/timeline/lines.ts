@@ -1,10 +1,13 @@
 /** Words the facts and gaps of a timeline, so that each fits into a line or two. */
-import { timeText, type Fact } from './fact.ts';
-import type { Gap } from './gaps.ts';
+import { isFact, timeText, type Fact, type Gap, type Row } from './fact.ts';
 
 export interface TimelineLine {
   /** The number of the event in the trace, or 0 if it is unknown. */
   readonly event: number;
+  /** The events of the further steps that share the line. Default: none. */
+  readonly laterEvents?: readonly number[] | undefined;
+  /** Undefined for a gap. */
+  readonly type?: Fact['type'];
   readonly timeUs: number;
   /** Empty for a fault and for a gap. */
   readonly nodes: readonly string[];
@@ -30,25 +33,39 @@ const MARKED_MAX = 0.8;
 const WRAP_LOSS = 14;
 
 /** @param room the number of characters for the nodes, the text and the cause of a line */
-export function linesOf(rows: readonly (Fact | Gap)[], room: number): TimelineLine[] {
-  const facts = rows.filter((row): row is Fact => !Array.isArray(row));
-  const left = room - Math.max(5, ...facts.map(({ nodes }) => nodesText(nodes).length));
+export function linesOf(rows: readonly Row[], room: number): TimelineLine[] {
+  const facts = rows.filter(isFact);
+  const left = textRoom(facts, room);
   // A mark on nearly every line would say nothing, as in a run that has only one key.
   const steps = facts.filter(({ type }) => type !== 'fault');
   const isMarkUseful = steps.filter((one) => one.isAboutSubject).length < MARKED_MAX * steps.length;
   return rows.map((row, i) => {
-    if (Array.isArray(row)) return gapLine(row);
-    const [above, next] = [rows[i - 1], [rows[i + 1] ?? []].flat()[0]];
+    if (!isFact(row)) return gapLine(row);
+    const [above, below] = [rows[i - 1], rows[i + 1]];
+    const next = below === undefined || isFact(below) ? below : below.facts[0];
     const isCauseAbove =
       row.type === 'change' &&
-      !Array.isArray(above) &&
-      above?.type === 'request' &&
+      above !== undefined &&
+      isFact(above) &&
+      above.type === 'request' &&
       above.event === row.event &&
       above.nodes[0] === row.nodes[0];
     const fact = isCauseAbove ? { ...row, cause: () => '' } : withReplyTime(row, next);
     const isMarked = row.isCited === true || (isMarkUseful && row.isAboutSubject === true);
     return { ...lineOf(fact, left), isMarked };
   });
+}
+
+/** Returns the number of lines that the rows take on a screen, where a long one wraps. */
+export function heightOf(rows: readonly Row[], room: number): number {
+  const left = textRoom(rows.filter(isFact), room);
+  const isLong = ({ text, cause }: TimelineLine): boolean =>
+    (cause === '' ? text : text + ARROW + cause).length > left;
+  return rows.length + linesOf(rows, room).filter(isLong).length;
+}
+
+function textRoom(facts: readonly Fact[], room: number): number {
+  return room - facts.reduce((max, { nodes }) => Math.max(max, nodesText(nodes).length), 5);
 }
 
 /** Names the nodes of a line, or only the first if they are many. */
@@ -59,16 +76,19 @@ export function nodesText(nodes: readonly string[]): string {
 
 /** The text gets its room first. A cited fact gets a second row if that shows it whole. */
 function lineOf(fact: Fact, room: number): TimelineLine {
-  const { event, timeUs, nodes, isCited = false } = fact;
+  const { type, event, laterEvents, timeUs, nodes, isCited = false } = fact;
   const brief = fact.cause?.(0) ?? '';
   const causeLength = brief === '' ? 0 : (ARROW + brief).length;
   const twoRows = 2 * room - WRAP_LOSS;
-  const whole = isCited || fact.type === 'output' ? fact.text(twoRows - causeLength) : undefined;
+  const whole =
+    isCited || fact.changesCheckedField === true || fact.type === 'output'
+      ? fact.text(twoRows - causeLength)
+      : undefined;
   const isWhole = whole !== undefined && (!whole.includes('…') || fact.type === 'output');
   const text = isWhole ? whole : fact.text(Math.max(TEXT_MIN, room - causeLength));
   const lineRoom = text.length + causeLength > room ? twoRows : room;
   const cause = fact.cause?.(lineRoom - text.length - ARROW.length) ?? '';
-  return { event, timeUs, nodes, text, cause };
+  return { type, event, laterEvents, timeUs, nodes, text, cause };
 }
 
 /** Adds the time of a request's reply to its cause, if the next line precedes that reply. */
@@ -78,10 +98,11 @@ function withReplyTime(fact: Fact, next: Fact | undefined): Fact {
   return { ...fact, cause: (room) => `${fact.cause?.(room)}, replied at ${timeText(repliedUs)}` };
 }
 
-function gapLine(gap: Gap): TimelineLine {
-  const { event, timeUs } = gap[0]!;
-  const faults = gap.filter(({ type }) => type === 'fault').length;
+function gapLine({ facts, isLoop = false }: Gap): TimelineLine {
+  const { event, timeUs } = facts[0]!;
+  const faults = facts.filter(({ type }) => type === 'fault').length;
   const among = faults === 0 ? '' : `, with ${faults} ${faults === 1 ? 'fault' : 'faults'}`;
-  const text = `${gap.length} lines are left out${among}`;
+  const what = isLoop ? 'like those above, with other numbers' : `are left out${among}`;
+  const text = `${facts.length} lines ${what}`;
   return { event, timeUs, nodes: [], text, cause: '', isGap: true };
 }

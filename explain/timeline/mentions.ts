@@ -57,6 +57,30 @@ export function mentionsInChange(
   });
 }
 
+/** An abbreviated value gets up to this many characters, to show the subject's data in it. */
+const MENTION_ROOM = 80;
+
+/** Quotes a value in `room` characters, or in more if that would hide what the subject names. */
+export function quoteWithMentions(
+  data: readonly SubjectEntry[],
+  value: unknown,
+  room: number,
+  quote: (room: number) => string,
+): string {
+  const wanted = room < MENTION_ROOM ? mentionsIn(data, value) : [];
+  for (let own = room; own < MENTION_ROOM; own += 8) {
+    const text = quote(own);
+    const isShown = ([, one]: SubjectEntry): boolean => countMentions(text, String(one)) > 0;
+    if (text !== '{…}' && wanted.every(isShown)) return text;
+  }
+  return quote(room);
+}
+
+/** Returns true if a path leads to or into one of the fields that a subject names. */
+export function isNamedField(fields: readonly string[], path: Difference['path']): boolean {
+  return path.some((step) => fields.includes(String(step)));
+}
+
 /** Matches a word that looks like the name of an item, such as `p1`, `order-14` or `58.w0.1`. */
 const ITEM_NAME = /(?<![\w.-])(?=[\w.-]*[a-z])(?=[\w.-]*\d)\w[\w.-]*\w/gi;
 

@@ -35,11 +35,11 @@ export function operationsOf(
   const bySender = groupBy(exchanges.all, ({ sent }) => sent.from);
   const hasSeveralServers = new Set(exchanges.all.map(({ sent }) => sent.to)).size > 1;
   const failingNode = past.events.get(lastEvent)?.node;
+  const hasCitedResult = history.some(({ event = -1 }) => subject.events.includes(event));
   const unmatched = new Set(story);
   const attempts = new Map<Exchange, number>();
   const covered = new Set<Exchange>();
-  const contents = new Map<Fact, unknown>();
-  const facts = history.flatMap((line): Fact[] => {
+  const facts = history.flatMap((line): Fact | [] => {
     const { client, input, output, invokedUs, completedUs } = line;
     const told = story.find(
       (one) =>
@@ -57,6 +57,7 @@ export function operationsOf(
       told?.isCulprit === true ||
       subject.events.includes(line.event ?? -1) ||
       (!hasReturned &&
+        !hasCitedResult &&
         (nextCall === Infinity || (mentions.length > 0 && mentions[0]![0] !== 'key')) &&
         client === failingNode &&
         subject.nodes.includes(client));
@@ -70,23 +71,21 @@ export function operationsOf(
       else if (isPlain || isEcho(one)) covered.add(one);
     }
     const repliers = own.filter((one) => hasSeveralServers && exchanges.isAnsweredBy(one, end));
-    const fact: Fact = {
+    const values = [line.label, input, hasReturned && line.status, hasReturned && output];
+    return {
       ...{ type: 'operation', nodes: [client], event: hasReturned ? line.event! : called, isCited },
       timeUs: hasReturned ? completedUs! : invokedUs,
+      values,
+      mentions: mentions.length,
       isAboutSubject: mentions.length > 0,
       isAboutOtherKey: mentionsIn(past.otherKeys, input).length > 0,
-      repeats: {
-        series: `operation ${client}`,
-        isRepeatedBy: (next) => isEqual(contents.get(next), contents.get(fact)),
-      },
+      repeats: { series: `operation ${client}`, isRepeatedBy: (to) => isEqual(to.values, values) },
       // Only a model can describe an operation that has no label and no name.
       text: (room) =>
         ((line.label ?? operationName(input)) === undefined ? told?.text : undefined) ??
         fitting(room, (left) => operationText(past, line, hasReturned, left)),
       cause: (room) => (hasReturned ? timingText(line, repliers, room) : ''),
     };
-    contents.set(fact, [input, hasReturned && [line.status, output]]);
-    return [fact];
   });
   const others = [...unmatched].map((told) => storyFact(past, told));
   return { facts: [...facts, ...others], attempts, covered };

@@ -1,14 +1,20 @@
-/** Describes the lines that the nodes have printed or logged. */
+/** Describes what the nodes have printed or logged, and the calls between their layers. */
+import { isComposite } from '../../harness/decoded.ts';
+import { layerCallOf, layerCallText } from '../../harness/record/layer-call.ts';
 import type { TraceRecord } from '../../sim/index.ts';
-import type { Fact, Past } from './fact.ts';
+import { isEqual } from './differences.ts';
+import { fitting, type Fact, type Past } from './fact.ts';
 import { isFaultedCall } from './faults.ts';
+import { mentionsIn } from './mentions.ts';
 
 /** Matches the indented details of an error, and lines without words. */
 const NOISE = /^stderr: (\s|\W*$)|^\W*$/;
 
 /** Returns true for a printed or logged line, but not for a note that a tracer has added. */
 export function isOwnLine(record: TraceRecord): boolean {
-  return record.kind === 'log' && record.label !== 'note' && !isFaultedCall(record);
+  const isAdded =
+    record.label === 'note' || isFaultedCall(record) || layerCallOf(record) !== undefined;
+  return record.kind === 'log' && !isAdded;
 }
 
 /** Matches a terminal's code for a color, which follows an escape character. */
@@ -34,8 +40,16 @@ export function outputFacts({ records, mentions }: Past): Fact[] {
     };
     return [
       {
-        ...{ type: 'output', record, event, timeUs, nodes: [node], text: shortened },
-        isAboutSubject: mentions(text, [node]),
+        ...{
+          type: 'output',
+          record,
+          event,
+          timeUs,
+          nodes: [node],
+          text: shortened,
+          values: [text],
+        },
+        isAboutSubject: mentions(text, [node]) > 0,
         repeats: {
           series: `output ${node} ${lastSteps.get(node)}`,
           isRepeatedBy: (next) => next.record!.text === record.text,
@@ -43,4 +57,33 @@ export function outputFacts({ records, mentions }: Past): Fact[] {
       },
     ];
   });
+}
+
+/** Describes the calls between layers, except those that only pass on a reply that has a line. */
+export function layerCallFacts(past: Past): Fact[] {
+  return past.records.flatMap((record): Fact[] => {
+    const { event, timeUs, node = '' } = record;
+    const call = layerCallOf(record);
+    if (call === undefined || isReply(call.result, past.events.get(event))) return [];
+    const mentions = past.mentions([call.args, call.result], [node]);
+    return [
+      {
+        ...{ type: 'call', record, event, timeUs, nodes: [node], mentions, values: [call] },
+        isAboutSubject: mentions > 0,
+        isAboutOtherKey: mentions === 0 && mentionsIn(past.otherKeys, call.args).length > 0,
+        repeats: {
+          series: `call ${node}`,
+          isRepeatedBy: (next) => isEqual(next.record!.payload, call),
+        },
+        text: (room) =>
+          fitting(room, (left) => layerCallText(call, (value) => past.quote(value, left))),
+      },
+    ];
+  });
+}
+
+/** Returns true if a result is the reply that arrives in an event, or that reply's only field. */
+function isReply(result: unknown, event: TraceRecord | undefined): boolean {
+  const reply = event?.kind === 'answer' ? event.payload : undefined;
+  return isComposite(reply) && (isEqual(result, reply) || isEqual([result], Object.values(reply)));
 }

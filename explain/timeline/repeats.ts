@@ -1,5 +1,6 @@
 /** Folds the steps that repeat an earlier one into its line. */
 import { groupBy } from '../../harness/group-by.ts';
+import { isEqual } from './differences.ts';
 import { byTime, timeText, type Fact } from './fact.ts';
 
 /** A line about the subject is folded only from this many steps, because two may be the failure. */
@@ -71,10 +72,15 @@ function foldedFact(group: readonly Fact[]): Fact {
   const isOncePerNode = group.length === nodes.length;
   const until = timeText(lastUs);
   const count = first.repeats!.countText?.(group.length) ?? `${group.length} times`;
-  const end = isOncePerNode ? lastTimeText(first.timeUs, lastUs) : `${count} until ${until}`;
+  const isAsFirst = ({ values }: Fact): boolean => isEqual(values, first.values);
+  const end =
+    isOncePerNode && group.every(isAsFirst)
+      ? lastTimeText(first.timeUs, lastUs)
+      : `${count} until ${until}`;
   return {
     ...first,
     nodes,
+    laterEvents: group.slice(1).map(({ event }) => event),
     repliedUs: undefined,
     cause: (room) => [first.cause?.(room), end].filter(Boolean).join(', '),
   };

@@ -1,7 +1,8 @@
 /** Describes requests together with their replies. */
 import type { TraceRecord } from '../../sim/index.ts';
+import { isSegment } from '../trace/tcp-messages.ts';
 import { isEqual } from './differences.ts';
-import { contentOf, nameOf, type Exchange, type Exchanges } from './exchanges.ts';
+import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
 import type { Operations } from './operations.ts';
@@ -57,14 +58,15 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     const isCounted = !isOfClient && (request.kind === 'lost' || remarks !== '');
     const fact: Fact = {
       ...{ type: 'request', record: request, event, timeUs, nodes: [to], sender: from },
+      ...{ name: own.name, mentions: own.mentions, values: [own.content, reply?.payload, fate] },
       ...{ isAboutSubject, isCited: cited.has(exchange), repliedUs: reply?.timeUs },
-      isAboutOtherKey: mentionsIn(past.otherKeys, sent.payload).length > 0,
+      isAboutOtherKey: mentionsIn(past.otherKeys, own.content).length > 0,
       isQuiet: isRoutine && stateful.has(to),
       repeats: {
-        series: `${link} ${shownAt.get(link)}`,
+        series: `${link} ${shownAt.get(link)} ${isAboutSubject}`,
         isRepeatedBy(next) {
           const other = requestOfFact.get(next)!;
-          if (other.request.label !== request.label || other.fate !== fate) return false;
+          if (other.name !== own.name || other.fate !== fate) return false;
           if (isCounted) return (other.remarks === '') === (remarks === '');
           return other.remarks === remarks && isRepetition(exchange, other);
         },
@@ -87,6 +89,7 @@ interface Request extends Exchange {
   readonly isOfClient: boolean;
   /** True if the subject names the request's type. */
   readonly isNamed: boolean;
+  readonly mentions: number;
   readonly isAboutSubject: boolean;
 }
 
@@ -94,23 +97,29 @@ function requestOf(
   past: Past,
   exchanges: Exchanges,
   exchange: Exchange,
-  { attempts, clients }: RequestRoles,
+  { attempts, clients, cited }: RequestRoles,
 ): Request {
-  const { request, sent, reply } = exchange;
-  const { from, to, label } = request;
+  const { request, sent, content, reply } = exchange;
+  const { from, to, label } = sent;
   const isNamed = past.subject.data.some(([name, type]) => name === 'request' && type === label);
-  const mentions = past.mentions([sent.payload, reply?.payload], [from, to]);
+  const mentions = past.mentions(
+    [isSegment(sent) && sent.payload, content, reply?.payload],
+    [from, to],
+  );
+  const fate = fateOf(exchanges, exchange, attempts.get(exchange) ?? Infinity);
   return {
     ...exchange,
-    fate: fateOf(exchanges, exchange, attempts.get(exchange) ?? Infinity),
+    // The failure has ended the run before the reply could be sent.
+    fate: fate === NO_REPLY && cited.has(exchange) ? '' : fate,
     remarks: exchanges.remarksOn(request),
     isOfClient: clients.has(from) || clients.has(to),
     isNamed,
-    isAboutSubject: isNamed || mentions || attempts.has(exchange),
+    mentions,
+    isAboutSubject: isNamed || mentions > 0 || attempts.has(exchange),
   };
 }
 
-function linkOf({ request: { from, to, label } }: Exchange): string {
+function linkOf({ sent: { from, to, label } }: Exchange): string {
   return `${from} ${to} ${label}`;
 }
 
@@ -122,9 +131,9 @@ function fateOf(exchanges: Exchanges, exchange: Exchange, end: number): string {
   if (exchange.request.kind === 'lost') {
     if (exchange.isUnhandled) return ' (no handler)';
     // A TCP segment may carry a reply, and its data may still arrive in a later segment.
-    const { socket } = (exchange.sent.payload ?? {}) as { socket?: unknown };
-    return socket === undefined ? ' (message lost)' : ' (packet lost)';
+    return isSegment(exchange.sent) ? ' (packet lost)' : ' (message lost)';
   }
+  if (exchange.isPartial) return ' (only a part arrived)';
   if (exchanges.isReplyLost(exchange)) return ' (reply lost)';
   if (exchanges.isUnanswered(exchange)) return NO_REPLY;
   if (exchange.reply !== undefined && end < Infinity && !exchanges.isAnsweredBy(exchange, end))
@@ -134,26 +143,20 @@ function fateOf(exchanges: Exchanges, exchange: Exchange, end: number): string {
 }
 
 /** Describes a request with its reply, given the room for each value. */
-function exchangeText(past: Past, { request, sent, reply }: Exchange, room: number): string {
-  const content = contentOf(request.kind === 'lost' ? sent : request) ?? '';
-  const args = content === '' ? '' : ` ${past.quote(content, room)}`;
+function exchangeText(past: Past, { name, content, reply }: Exchange, room: number): string {
+  const args = (content ?? '') === '' ? '' : ` ${past.quote(content, room)}`;
   const result =
     reply?.payload === undefined
       ? ''
       : ` returns ${past.quote(reply.payload, Math.max(room, REPLY_ROOM))}`;
-  return nameOf(sent) + args + result;
+  return name + args + result;
 }
 
 function isRepetition(one: Exchange, next: Exchange): boolean {
-  return (
-    isEqual(one.sent.payload, next.sent.payload) && isEqual(one.reply?.payload, next.reply?.payload)
-  );
+  return isEqual(one.content, next.content) && isEqual(one.reply?.payload, next.reply?.payload);
 }
 
-/** Returns false for a binary payload, and for a TCP segment that only opens or closes a socket. */
+/** Returns false for a binary payload. */
 function isReadable({ payload }: TraceRecord): boolean {
-  const { socket, data = '' } = (payload ?? {}) as { socket?: unknown; data?: unknown };
-  return socket === undefined
-    ? typeof payload !== 'string' || !payload.includes('\0')
-    : data !== '';
+  return typeof payload !== 'string' || !payload.includes('\0');
 }

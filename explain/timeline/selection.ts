@@ -1,54 +1,95 @@
 /**
- * Shortens the timeline of a run that is too long to show whole. The facts that the check cites,
- * and the first one about its subject, always stay. The remaining lines go in turn to the latest
- * fact about the subject, the latest fault, the latest fact of a node that the check names, and the
- * latest fact of any node, but not to facts about other keys. The other facts become gaps.
+ * Selects the lines of a run that is too long to show whole: the facts that the check cites, the
+ * changes of the checked fields, the last steps of the failing node, the latest facts about the
+ * subject, and the last faults with the facts next to them. Room that is left stays empty.
  */
-import type { Fact } from './fact.ts';
+import { isFact, type Fact, type Past, type Row } from './fact.ts';
 
-/** Consecutive facts that a timeline leaves out. */
-export type Gap = Fact[];
+/** A gap takes a line itself, so it stands for at least this many. */
+const GAP_MIN = 3;
+
+/** The maximum number of facts that are selected for each reason. */
+const CITED_MAX = 6;
+const CHECKED_MAX = 4;
+const LAST_STEPS_MAX = 6;
+const LAST_FAULTS_MAX = 2;
+
+/** A run with at most this many faults, such as a shrunk one, shows each with its neighbours. */
+const FEW_FAULTS = 6;
+
+/** The number of facts on each side of the last fault, and of an earlier one. */
+const NEIGHBOURS = { last: 6, earlier: 1 };
+
+/** The usual number of rows, and the number if only the faults say where to look. */
+const ROWS = { usual: 20, aroundFaults: 32 };
 
 /**
- * Returns the facts and gaps of a timeline with at most `maxLines` lines, unless the facts that
- * always stay need more.
- * @param facts in the order of time
- * @param named the nodes that the check names
- * @param showsAllFaults if true, the faults always stay too
+ * @param rows all rows in the order of time, with loops folded
+ * @param limit the number of rows that the screen has room for
  */
-export function withGaps(
-  facts: readonly Fact[],
-  maxLines: number,
-  named: readonly string[],
-  showsAllFaults: boolean,
-): (Fact | Gap)[] {
-  const faults = facts.filter(({ type }) => type === 'fault');
-  const marked = facts.filter(({ isAboutSubject }) => isAboutSubject);
-  const cited = facts.filter(({ isCited }) => isCited).slice(-Math.ceil(maxLines / 3));
-  const kept = new Set([...cited, ...marked.slice(0, 1), ...(showsAllFaults ? faults : [])]);
-  const related = facts.filter(({ isAboutOtherKey }) => isAboutOtherKey !== true);
-  const ofNamed = related.filter(({ nodes }) => nodes.some((node) => named.includes(node)));
-  const queues = [marked, faults, ofNamed, related];
-  let lines = linesOf(facts, kept);
-  for (let turn = 0; queues.some(({ length }) => length > 0); turn++) {
-    const queue = queues[turn % queues.length]!;
-    while (kept.has(queue.at(-1)!)) queue.pop();
-    if (queue.length === 0) continue;
-    const longer = linesOf(facts, kept.add(queue.pop()!));
-    if (longer.length > Math.max(maxLines, lines.length)) break;
-    lines = longer;
+export function selectRows(rows: readonly Row[], past: Past, limit: number): Row[] {
+  const latest = rows.filter(isFact).toReversed();
+  const faults = latest.filter(({ type }) => type === 'fault');
+  const fewFaults = faults.length <= Math.min(FEW_FAULTS, limit / 4) ? faults : [];
+  // The changes of a checked field show where the run went wrong, so the faults need not.
+  const leads = latest.some((fact) => fact.changesCheckedField) ? [] : fewFaults;
+  const maxRows = Math.min(limit, leads.length > 0 ? ROWS.aroundFaults : ROWS.usual);
+  const cited = latest.filter(({ isCited }) => isCited).slice(0, Math.min(CITED_MAX, maxRows / 3));
+  const named = new Set([...past.subject.nodes, ...cited.flatMap(({ nodes }) => nodes)]);
+  const isOfNamed = ({ nodes, sender }: Fact): boolean =>
+    named.has(sender!) || nodes.some((node) => named.has(node));
+  const steps = latest.filter(({ type, isAboutOtherKey }) => type !== 'fault' && !isAboutOtherKey);
+  // A checked field may change in every step of every node, so its changes have their own limit.
+  const marked = steps.filter((fact) =>
+    fact.changesCheckedField ? fact.mentions! > 0 : fact.isAboutSubject,
+  );
+  const own = steps.filter(isOfNamed);
+  const ownSteps = own.filter(({ type }) => type !== 'request');
+  const queues = [
+    own.filter(({ changesCheckedField }) => changesCheckedField).slice(0, CHECKED_MAX),
+    (ownSteps.length > 1 ? ownSteps : own).slice(0, LAST_STEPS_MAX),
+    // The first mention of the subject says where its data came from.
+    [...marked.slice(0, 2), ...marked.slice(-1), ...marked.filter(isOfNamed)],
+    marked.toSorted((a, b) => (b.mentions ?? 0) - (a.mentions ?? 0)),
+    faults.slice(0, LAST_FAULTS_MAX),
+    neighboursOf(leads, latest).filter(({ isAboutOtherKey }) => !isAboutOtherKey),
+    // A check that names nothing has failed on the outcome of the last steps.
+    own.length > 0
+      ? []
+      : steps.slice(0, marked.length > 0 ? LAST_STEPS_MAX / 2 : 2 * LAST_STEPS_MAX),
+  ].map((queue) => queue.slice(0, maxRows));
+  const shown = new Set<Row>([...cited, ...fewFaults]);
+  // The reasons take turns, so that each gets its most recent facts.
+  for (let turn = 0; turn < maxRows; turn++) {
+    for (const fact of queues.flatMap((queue) => queue[turn] ?? [])) {
+      if (!shown.has(fact) && withGaps(rows, shown.add(fact)).length > maxRows) shown.delete(fact);
+    }
   }
-  return lines;
+  return withGaps(rows, shown);
 }
 
-function linesOf(facts: readonly Fact[], kept: ReadonlySet<Fact>): (Fact | Gap)[] {
-  const lines: (Fact | Gap)[] = [];
-  for (const fact of facts) {
-    const last = lines.at(-1);
-    if (kept.has(fact)) lines.push(fact);
-    else if (Array.isArray(last)) last.push(fact);
-    else lines.push([fact]);
+/** Returns the facts next to some faults, the nearest first. Both lists start with the latest. */
+function neighboursOf(faults: readonly Fact[], facts: readonly Fact[]): Fact[] {
+  const near = faults.flatMap((fault, i) => {
+    const at = facts.indexOf(fault);
+    return Array.from({ length: NEIGHBOURS[i === 0 ? 'last' : 'earlier'] }, (_, distance) => ({
+      distance,
+      pair: [facts[at - distance - 1] ?? [], facts[at + distance + 1] ?? []].flat(),
+    }));
+  });
+  return near.toSorted((a, b) => a.distance - b.distance).flatMap(({ pair }) => pair);
+}
+
+/** Replaces the rows that are not shown with gaps, unless they are too few for a gap. */
+function withGaps(rows: readonly Row[], shown: ReadonlySet<Row>): Row[] {
+  const result: Row[] = [];
+  let from = 0;
+  for (let i = 0; i <= rows.length; i++) {
+    if (i < rows.length && !shown.has(rows[i]!)) continue;
+    const hidden = rows.slice(from, i);
+    if (hidden.length < GAP_MIN && hidden.every(isFact)) result.push(...hidden);
+    else result.push({ facts: hidden.flatMap((row) => (isFact(row) ? row : row.facts)) });
+    result.push(...rows.slice(i, (from = i + 1)));
   }
-  // A gap of one fact would save nothing.
-  return lines.map((line) => (Array.isArray(line) && line.length === 1 ? line[0]! : line));
+  return result;
 }

@@ -2,7 +2,8 @@
 import { groupBy } from '../../harness/group-by.ts';
 import { byName } from '../../harness/lists.ts';
 import type { Fact, Past } from './fact.ts';
-import { mentionsInChange } from './mentions.ts';
+import { nodesText } from './lines.ts';
+import { isNamedField, mentionsInChange } from './mentions.ts';
 import { placeOf, type NodeState, type StateEntry } from './known-state.ts';
 
 /** The state of the nodes that have the same one. */
@@ -13,6 +14,9 @@ export interface TimelineState {
 
 /** A state with this many entries is listed whole. With a subject, the limit is a third. */
 const ENTRIES_MAX = 12;
+
+/** The names of the nodes take this many characters more than the margin of the timeline. */
+const NAMES_ROOM = 4;
 
 /**
  * Lists the published fields, and the saved ones that the subject or the timeline mentions. The
@@ -27,10 +31,13 @@ export function statesOf(
 ): TimelineState[] {
   const { nodes: first, data, fields } = past.subject;
   const places = new Set(facts.flatMap((fact) => fact.places ?? []));
+  // A file may have the subject's number by chance.
+  const hasOnlyNumbers = data.every(([, value]) => typeof value === 'number');
   const tierOf = ({ path, value, isOnDisk }: StateEntry, count: number): number => {
+    if (isNamedField(fields, path)) return -2;
+    if (mentionsInChange(data, { path, old: undefined, value }).length > 0)
+      return isOnDisk && hasOnlyNumbers ? 1 : -1;
     if (!isOnDisk) return 0;
-    if (fields.includes(String(path.at(-1)))) return 0.5;
-    if (mentionsInChange(data, { path, old: undefined, value }).length > 0) return 1;
     const place = placeOf(path);
     const isShown = [...places].some((one) => one === place || one.startsWith(`${place}.`));
     if (isShown && count <= ENTRIES_MAX) return 2;
@@ -38,12 +45,21 @@ export function statesOf(
   };
   const described = [...states]
     .toSorted(([a], [b]) => Number(first.includes(b)) - Number(first.includes(a)) || byName(a, b))
-    .map(([node, state]) => ({ node, text: stateText(past, state, tierOf, room) }))
+    .map(([node, state]) => ({ node, text: stateText(past, state, tierOf, room - NAMES_ROOM) }))
     .filter(({ text }) => text !== '');
-  return [...groupBy(described, ({ text }) => text)].map(([text, same]) => ({
-    nodes: same.map(({ node }) => node),
-    text,
-  }));
+  // A long list of nodes is abbreviated, which must not hide one that the subject names.
+  const lines = [...groupBy(described, ({ text }) => text).values()].flatMap((same) => {
+    const ids = same.map(({ node }) => node);
+    const isCut = nodesText(ids) !== ids.join(' ');
+    return [...groupBy(same, ({ node }) => isCut && first.includes(node) && node).values()];
+  });
+  const isNamed = (same: typeof described): number => Number(first.includes(same[0]!.node));
+  return lines
+    .toSorted((a, b) => isNamed(b) - isNamed(a))
+    .map((same) => ({
+      nodes: same.map(({ node }) => node),
+      text: same[0]!.text,
+    }));
 }
 
 /** The longest values are abbreviated first, and then the fields of the last tiers are counted. */
@@ -62,15 +78,19 @@ function stateText(
   const describe = (shown: readonly StateEntry[], valueRoom: number): string =>
     [
       ...(state.isDown ? ['(down)'] : []),
-      ...shown.map(({ name, value, isOnDisk }, i) => {
-        const place = isOnDisk && shown[i - 1]?.isOnDisk !== true ? 'disk: ' : '';
-        return `${place}${name}=${past.quote(value, valueRoom)}`;
-      }),
+      ...all
+        .filter((entry) => shown.includes(entry))
+        .map(({ name, value, isOnDisk }, i, listed) => {
+          const place = isOnDisk && listed[i - 1]?.isOnDisk !== true ? 'disk: ' : '';
+          return `${place}${name}=${past.quote(value, valueRoom)}`;
+        }),
       ...(shown.length > 0 && shown.length < all.length ? [`(+${all.length - shown.length})`] : []),
     ].join(' ');
+  // What the subject names may take a second row.
+  const roomFor = (entry: StateEntry): number => (tiers.get(entry)! < 0 ? 2 * room : room);
   const shown: StateEntry[] = [];
   for (const entry of entries)
-    if (shown.length === 0 || describe([...shown, entry], room / 3).length <= room)
+    if (shown.length === 0 || describe([...shown, entry], room / 3).length <= roomFor(entry))
       shown.push(entry);
   let valueRoom = room;
   while (valueRoom > room / 3 && describe(shown, valueRoom).length > room) valueRoom -= 2;

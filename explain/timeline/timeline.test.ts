@@ -5,6 +5,7 @@ import { nodeHost } from '../../harness/run/node-host.ts';
 import { Trace, World, type Env, type FaultAction, type Subject } from '../../sim/index.ts';
 import { sum } from '../../harness/sum.ts';
 import { failureTimelineLines, type TimelineOptions } from '../../report/text/failure-timeline.ts';
+import { falseLines } from '../testing/false-lines.ts';
 import { failureTimeline, type TracedFailure } from './timeline.ts';
 
 interface Setting extends Pick<TracedFailure, 'focus'>, TimelineOptions {
@@ -41,7 +42,9 @@ async function timelineOf(
   }
   await world.run({ untilMs: 10_000 });
   const result = { verdict: 'violation', ...failure } as RunResult;
-  const lines = failureTimelineLines({ result, focus, trace: trace.toColumns() }, 100, setting);
+  const run = { result, focus, trace: trace.toColumns() };
+  expect(falseLines(run)).toEqual([]);
+  const lines = failureTimelineLines(run, 100, setting);
   return lines.map((line) =>
     stripVTControlCharacters(line)
       .replace(/^ +(\d\.\d{3} +)?/, '')
@@ -74,8 +77,14 @@ test('shows what was written, what a crash lost, and the final state', async () 
 const keyed = (count: number): { key: string }[] =>
   Array.from({ length: count }, (_, i) => ({ key: `k${i}` }));
 
+/** Returns a different word without digits for each number, so that no lines form a loop. */
+const word = (n: number): string => `${n}`.replaceAll(/\d/g, (digit) => 'abcdefghij'[+digit]!);
+
+const worded = (count: number): { key: string }[] =>
+  Array.from({ length: count }, (_, i) => ({ key: i === 1 || i === 50 ? `k${i}` : word(i) }));
+
 test('a small run is shown whole, and the lines about the subject are marked', async () => {
-  const requests = [{ key: 'k1', isRefused: true }, ...keyed(60)];
+  const requests = [{ key: 'k1', isRefused: true }, ...worded(60)];
   const put = (env: Env, args: { isRefused?: true }): unknown =>
     args.isRefused ? 'no' : append(env, args);
   const lines = await timelineOf(put, requests, { subject: { key: 'k1' } });
@@ -95,41 +104,84 @@ test('a check without a subject marks the items that its message names', async (
   ]);
 });
 
-test('a long run has its gaps in their places, and they account for every line', async () => {
+test('a long run shows its subject and the lines next to a fault, and no filler', async () => {
   const setting = { subject: { key: 'k50' }, crashMs: 1000 };
-  const lines = await timelineOf(append, keyed(200), setting);
-  const whole = await timelineOf(append, keyed(200), { ...setting, maxLines: Infinity });
+  const steps = (await timelineOf(append, worded(200), setting)).slice(1, -2);
+  const whole = await timelineOf(append, worded(200), { ...setting, maxLines: Infinity });
 
-  const steps = lines.slice(1, -2);
   const gaps = steps.flatMap((line) => /^\.\.\. (\d+) lines are left out$/.exec(line)?.[1] ?? []);
-  expect(steps).toHaveLength(40);
-  expect(steps.slice(0, 4)).toEqual([
-    '... 50 lines are left out',
-    '* s disk log[50] = {key:k50} <- put {key:k50} from c',
-    expect.stringMatching(/^\.\.\. \d+ lines/),
-    expect.stringMatching(/^fault crash s/),
-  ]);
+  const around = (lines: string[]): string[] =>
+    lines.slice(lines.findIndex((line) => line.startsWith('fault')) - 6).slice(0, 13);
+  expect(steps[1]).toBe('* s disk log[50] = {key:k50} <- put {key:k50} from c');
+  expect(around(steps)).toEqual(around(whole));
+  expect(steps.length).toBeLessThanOrEqual(24);
   expect(steps.length - gaps.length + sum(gaps, Number)).toBe(whole.length - 3);
-  expect(whole.join()).not.toContain('left out');
 });
 
-test('a shrunk run that is just too long to show whole loses only a few lines', async () => {
-  const lines = await timelineOf(append, keyed(105), { isShrunk: true });
+test('no gap hides only two lines', async () => {
+  const requests = worded(200).map(({ key }, i) => ({ key, value: i % 3 === 0 ? 'wanted' : '' }));
+  const lines = await timelineOf(append, requests, { subject: { value: 'wanted' } });
 
-  expect(lines.filter((line) => line.includes('disk log['))).toHaveLength(99);
+  expect(lines.filter((line) => line.startsWith('...'))).toHaveLength(1);
 });
 
-test.each([true, false])('only a shrunk run shows all faults (shrunk: %s)', async (isShrunk) => {
-  const faults = Array.from({ length: 60 }, (_, i): FaultAction => {
+test.each([
+  [6, 6],
+  [60, 2],
+])('a long run with %i faults shows %i', async (length, shown) => {
+  const faults = Array.from({ length }, (_, i): FaultAction => {
     const times = { atMs: 20 * i + 1, untilMs: 20 * i + 2 };
     return { id: `f${i}`, kind: 'disk-slow', node: 's', extraMs: [1, 1], ...times };
   });
-  const lines = await timelineOf(append, keyed(200), { faults, isShrunk });
+  const lines = await timelineOf(append, worded(200), { faults });
 
-  const shown = lines.filter((line) => line.startsWith('fault')).length;
   const inGaps = lines.flatMap((line) => /with (\d+) faults?$/.exec(line)?.[1] ?? []);
-  expect(shown === 60).toBe(isShrunk);
-  expect(shown + sum(inGaps, Number)).toBe(60);
+  expect(lines.filter((line) => line.startsWith('fault'))).toHaveLength(shown);
+  expect(sum(inGaps, Number)).toBe(length - shown);
+});
+
+test('a loop is folded although its numbers rise, but a number that falls is shown', async () => {
+  const counts = Array.from({ length: 100 }, (_, i) => (i === 60 ? 7 : i));
+  const lines = await timelineOf((env, count) => env.show({ count }), counts);
+
+  expect(lines.slice(1, -2).map((line) => line.split(' <- ')[0])).toEqual([
+    's count = 0',
+    '... 58 lines like those above, with other numbers',
+    's count: 58 -> 59',
+    's count: 59 -> 7',
+    's count: 7 -> 61',
+    '... 37 lines like those above, with other numbers',
+    's count: 98 -> 99',
+  ]);
+});
+
+test('a field that the check names is shown, however many others there are', async () => {
+  const put = (env: Env, n: number): void =>
+    env.show({ ...Object.fromEntries(keyed(30).map(({ key }) => [key, n])), vote: n });
+  const lines = await timelineOf(put, [1, 2], { subject: { node: 's', field: 'vote' } });
+
+  expect(lines.join()).toContain('vote: 1 -> 2');
+  expect(lines.at(-1)).toContain('vote=2');
+});
+
+test('each of several concurrent requests is shown with its own reply', async () => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan' } });
+  const waiting: (() => void)[] = [];
+  const echo = (n: number): Promise<number> =>
+    new Promise((resolve) => {
+      if (waiting.push(() => resolve(n)) === 3) for (const i of [1, 0, 2]) waiting[i]!();
+    });
+  world.addNode('s', (env) => env.serve({ echo }));
+  world.addNode('c', (env) => [1, 2, 3].forEach((n) => void env.call('s', 'echo', n)));
+  await world.run();
+  const result = { verdict: 'violation' } as RunResult;
+
+  const { lines } = failureTimeline({ result, trace: trace.toColumns() });
+
+  expect(lines.map(({ text }) => text).toSorted()).toEqual(
+    [1, 2, 3].map((n) => `echo ${n} returns ${n}`),
+  );
 });
 
 test('repeated requests are counted, and one that differs keeps its line', async () => {
@@ -262,7 +314,7 @@ test('a long timeline gives its room to the key of the failure', async () => {
       const name = n < 60 ? 'a' : 'b';
       const payload = { op: 'acquire', name };
       trace.record({ ...trace.at(trace.length - 1), kind: 'invocation', payload });
-      env.show({ [name]: `round ${n}` });
+      env.show({ [name]: word(n) });
     }
   });
   await world.run();
@@ -270,7 +322,7 @@ test('a long timeline gives its room to the key of the failure', async () => {
 
   const { lines } = failureTimeline({ result, focus: undefined, trace: trace.toColumns() });
 
-  expect(lines.filter(({ text }) => text.startsWith('a:')).length).toBeGreaterThan(30);
+  expect(lines.filter(({ text }) => text.startsWith('a:')).length).toBeGreaterThan(15);
   expect(lines.filter(({ text }) => text.startsWith('b:'))).toEqual([]);
 });
 

@@ -4,21 +4,30 @@
  * that mention the check's subject. It needs only the trace, and knows no protocol.
  */
 import type { HistoryLine } from '../../harness/define/history.ts';
+import { CHECKED_FIELDS } from '../../harness/define/view.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../sim/index.ts';
 import { changeFacts } from './change-facts.ts';
 import { Changes } from './changes.ts';
 import { Exchanges } from './exchanges.ts';
-import { byTime, type Fact, type Past } from './fact.ts';
+import { byTime, isFact, type Fact, type Past, type Row } from './fact.ts';
 import { faultFacts } from './faults.ts';
-import { withGaps } from './gaps.ts';
-import { linesOf, type TimelineLine } from './lines.ts';
-import { distinctiveData, itemsIn, mentionsIn, otherKeysIn, relatedData } from './mentions.ts';
+import { heightOf, linesOf, type TimelineLine } from './lines.ts';
+import { foldLoops } from './loops.ts';
+import {
+  distinctiveData,
+  itemsIn,
+  mentionsIn,
+  otherKeysIn,
+  quoteWithMentions,
+  relatedData,
+} from './mentions.ts';
 import { operationsOf } from './operations.ts';
-import { outputFacts } from './output.ts';
+import { layerCallFacts, outputFacts } from './output.ts';
 import { foldRepeats } from './repeats.ts';
 import { requestFacts } from './requests.ts';
+import { selectRows } from './selection.ts';
 import { statesOf, type TimelineState } from './states.ts';
 import { valueText } from '../../harness/value-text.ts';
 
@@ -39,7 +48,7 @@ export interface FailureTimeline {
 
 /** A failed run with its trace. */
 export type TracedFailure = Pick<JobReport, 'result' | 'trace' | 'focus'> &
-  Partial<Pick<JobReport, 'history' | 'limits'>> & {
+  Partial<Pick<JobReport, 'history' | 'limits' | 'checkedFields'>> & {
     /** True if the report shows the printed lines elsewhere. Default: false. */
     readonly omitsOutput?: boolean;
   };
@@ -52,22 +61,19 @@ export interface TimelineSize {
   readonly lines?: number | undefined;
   /** The number of characters for the nodes, the text and the cause of a line. Default: 86. */
   readonly room?: number | undefined;
-  /** True for a shrunk run, which gets more lines and has no fault in a gap. Default: false. */
-  readonly showsAllFaults?: boolean | undefined;
 }
 
 /** To limit memory, messages and timers are read only from this many records before the failure. */
 const RECENT_RECORDS = 200_000;
 const TRANSIENT: ReadonlySet<Topic> = new Set(['network', 'timer']);
 
-/** A run with at most this many lines is small, and is shown whole. */
-const WHOLE_LINES = 100;
+/** A run that takes at most this many lines on a screen, after folding, is shown whole. */
+const WHOLE_LINES = 80;
 
-/**
- * The number of lines to which a long run is cut. A shorter timeline has its quiet messages too.
- */
-const SCREEN_LINES = 40;
+/** A timeline of at most this many lines also has its quiet messages, and its loops in full. */
+const PLAIN_LINES = 30;
 
+const ROOM = 86;
 const STATE_LINES = 5;
 const OUTPUT_LINES = 20;
 
@@ -75,26 +81,22 @@ const OUTPUT_LINES = 20;
 const HANDLING_US = 50_000;
 
 export function failureTimeline(failure: TracedFailure, size: TimelineSize = {}): FailureTimeline {
-  const { room = 86, showsAllFaults = false } = size;
+  const { room = ROOM } = size;
   const past = pastOf(failure);
   const changes = new Changes(past);
   const all = factsOf(failure, past, changes);
   // A service without clients has no facts of its own, so those of the layer below are shown.
-  if (all.every(({ type }) => type === 'fault') && failure.focus !== undefined)
+  if (
+    all.every(({ type }) => type === 'fault' || type === 'failure') &&
+    failure.focus !== undefined
+  )
     return failureTimeline({ ...failure, focus: undefined }, size);
-  const maxStates = size.lines === undefined ? STATE_LINES : Math.floor(size.lines / 4);
-  const stateLines = Math.min(changes.states.size, maxStates);
-  const maxLines =
-    size.lines === undefined || size.lines === Infinity ? size.lines : size.lines - stateLines;
-  const { facts, omissions } = withoutRoutine(all, maxLines);
-  // Few lines of a shrunk run are irrelevant, so it keeps as many as a small run may have.
-  const cutLines = showsAllFaults ? WHOLE_LINES : SCREEN_LINES;
-  const rows =
-    facts.length <= (maxLines ?? WHOLE_LINES)
-      ? facts
-      : withGaps(facts, maxLines ?? cutLines, past.subject.nodes, showsAllFaults);
-  const shown = rows.filter((row): row is Fact => !Array.isArray(row));
-  const states = statesOf(past, changes.states, shown, room);
+  const maxStates =
+    size.lines === undefined
+      ? Math.max(STATE_LINES, past.subject.nodes.length)
+      : Math.floor(size.lines / 4);
+  const { rows, omissions } = rowsOf(all, past, size, Math.min(changes.states.size, maxStates));
+  const states = statesOf(past, changes.states, rows.filter(isFact), room);
   return {
     lines: linesOf(rows, room),
     omissions,
@@ -105,25 +107,32 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
 }
 
 /**
- * Folds the facts. If they are still many, leaves out the messages that had no visible effect, and
- * then the earlier output of a program that prints much.
+ * Folds the facts. While they are too many, leaves out the messages that had no visible effect, the
+ * middle of each loop, the earlier output of a program that prints much, and at last all but a few.
  */
-function withoutRoutine(
+function rowsOf(
   all: readonly Fact[],
-  maxLines: number | undefined,
-): { facts: Fact[]; omissions: string[] } {
+  past: Past,
+  { lines, room = ROOM }: TimelineSize,
+  stateLines: number,
+): { rows: readonly Row[]; omissions: string[] } {
+  const wholeLines = (lines ?? WHOLE_LINES) - stateLines;
+  const plainLines = lines === undefined ? PLAIN_LINES : wholeLines;
   const omissions: string[] = [];
   let facts = foldRepeats(all);
-  if (facts.length > (maxLines ?? SCREEN_LINES) && all.some(({ isQuiet }) => isQuiet)) {
+  if (facts.length > plainLines && all.some(({ isQuiet }) => isQuiet)) {
     facts = foldRepeats(all.filter(({ isQuiet }) => isQuiet !== true));
     omissions.push('without messages that changed no shown state');
   }
+  if (facts.length <= plainLines) return { rows: facts, omissions };
   const early = new Set(facts.filter(({ type }) => type === 'output').slice(0, -OUTPUT_LINES));
-  if (facts.length > (maxLines ?? WHOLE_LINES) && early.size > 0) {
+  if (facts.length > wholeLines && early.size > 0) {
     facts = facts.filter((fact) => !early.has(fact));
     omissions.push(`only the last ${OUTPUT_LINES} printed lines`);
   }
-  return { facts, omissions };
+  const rows = foldLoops(facts);
+  if (rows.length <= wholeLines && heightOf(rows, room) <= wholeLines) return { rows, omissions };
+  return { rows: selectRows(rows, past, wholeLines), omissions };
 }
 
 /** Returns the facts up to the failure, in the order of time. */
@@ -140,6 +149,7 @@ function factsOf(failure: TracedFailure, past: Past, changes: Changes): Fact[] {
     ...faultFacts(past),
     ...changed,
     ...operations.facts,
+    ...layerCallFacts(past),
     ...(failure.omitsOutput === true ? [] : outputFacts(past)),
     ...requestFacts(past, exchanges, {
       ...operations,
@@ -152,9 +162,26 @@ function factsOf(failure: TracedFailure, past: Past, changes: Changes): Fact[] {
   // A client's operation has no record, and returns before the client calls the next one.
   const positions = new Map(past.records.map((record, i) => [record, i]));
   const positionOf = ({ record }: Fact): number => positions.get(record!) ?? positions.size;
-  return facts
+  return [...facts, ...failureFacts(result, past, exchanges, facts)]
     .filter(({ event, isCited }) => event <= past.lastEvent || isCited === true)
     .toSorted((a, b) => byTime(a, b) || positionOf(a) - positionOf(b));
+}
+
+/** Describes the event in which a node has failed, unless that has a line already. */
+function failureFacts(
+  { event = -1, verdict, place }: TracedFailure['result'],
+  past: Past,
+  exchanges: Exchanges,
+  facts: readonly Fact[],
+): Fact[] {
+  const { node = 'tester', timeUs = 0 } = place ?? {};
+  const isCited = past.subject.events.includes(event) && !past.isStall;
+  const isShown = (fact: Fact): boolean =>
+    fact.isCited === true && fact.timeUs === timeUs && fact.nodes.includes(node);
+  if (!isCited || node === 'tester' || facts.some(isShown)) return [];
+  const text = (): string => (verdict === 'crash' ? 'the error occurs' : 'the check fails');
+  const cause = (room: number): string => exchanges.causeText(exchanges.causeOf(event), room);
+  return [{ type: 'failure', event, timeUs, nodes: [node], isCited, text, cause }];
 }
 
 /**
@@ -175,7 +202,8 @@ function clientsOf(
   ]);
 }
 
-function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Past {
+/** Returns the records up to the failure, with the fields that its check has read. */
+function recordsOf({ result, trace, checkedFields = [] }: TracedFailure): TraceRecord[] {
   const all = Trace.from(trace);
   const records: TraceRecord[] = [];
   let end = all.length;
@@ -185,13 +213,27 @@ function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Pas
   while (end > 0 && numbers[end - 1]! > (result.event ?? Infinity) && times[end - 1]! > toldUs)
     end--;
   // A check may fail long after the event that it is about.
-  const citedEvent = Math.max(...[result.subject?.['event'] ?? []].flat().map(Number));
+  const { events, fields } = partsOfSubject(result.subject, new Set());
+  const citedEvent = Math.max(...events);
   const citedEnd = numbers.findLastIndex((event) => event <= citedEvent) + 1;
   for (let i = 0; i < end; i++) {
     const record = all.at(i);
     const isRecent = i >= (i < citedEnd ? citedEnd : end) - RECENT_RECORDS;
     if (isRecent || !TRANSIENT.has(topicOf(record.kind))) records.push(record);
   }
+  const checked = checkedFields.flatMap(({ event, timeUs, node, change }): TraceRecord[] => {
+    const named = Object.entries(change as object).filter(([name]) => fields.includes(name));
+    if (named.length === 0 || event > numbers[end - 1]!) return [];
+    const payload = Object.fromEntries(named);
+    return [{ kind: 'state', label: CHECKED_FIELDS, event, cause: event, timeUs, node, payload }];
+  });
+  return [...records, ...checked].toSorted((a, b) => a.event - b.event);
+}
+
+function pastOf(failure: TracedFailure): Past {
+  const { result, history = [], focus = {} } = failure;
+  const records = recordsOf(failure);
+  const citedEvent = Math.max(...partsOfSubject(result.subject, new Set()).events);
   const named = { event: result.event ?? [], ...result.subject };
   const nodes = new Set(records.map(({ node }) => node));
   const subject = partsOfSubject(named, nodes);
@@ -208,7 +250,10 @@ function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Pas
   const isAboutLower = [...Object.keys(named), ...subject.fields].some(isLower);
   const isHidden = (name: string): boolean => !isAboutLower && isLower(name);
   const weigh = (name: string, part: unknown): number =>
-    isHidden(name) ? -1 : mentionsIn(data, part, name).length + Number(name === 'key');
+    isHidden(name)
+      ? -1
+      : mentionsIn(data, part, name).length +
+        Number(name === 'key' || subject.fields.includes(name));
   const shared = data.filter(
     ([name, value]) => typeof value === 'string' || relatedFields.includes(name),
   );
@@ -220,14 +265,15 @@ function pastOf({ result, trace, history = [], focus = {} }: TracedFailure): Pas
     subject: { ...subject, data },
     isStall,
     dataFor,
-    mentions: (value, some) => mentionsIn(dataFor(some), value).length > 0,
+    mentions: (value, some) => mentionsIn(dataFor(some), value).length,
     otherKeys: otherKeysIn(records, own),
     operationNames: focus.operationNames ?? {},
     lastEvent:
-      isStall || toldUs >= 0 || subject.events.length === 0
+      isStall || (result.story ?? []).length > 0 || subject.events.length === 0
         ? Infinity
         : Math.max(...subject.events),
     isHidden,
-    quote: (value, room) => valueText(value, room, weigh),
+    quote: (value, room) =>
+      quoteWithMentions(data, value, room, (own) => valueText(value, own, weigh)),
   };
 }

@@ -21,7 +21,9 @@ export function httpOf(payload: unknown): HttpText | undefined {
     const colon = line.indexOf(':');
     return [line.slice(0, colon), line.slice(colon + 1).trim()] as const;
   });
-  const body = data.slice(end + 4);
+  // Another message may follow in the same segment.
+  const [, length = Infinity] = headers.find(([name]) => /^content-length$/i.test(name)) ?? [];
+  const body = data.slice(end + 4, end + 4 + Number(length));
   const isChunked = lines.some((line) => /^transfer-encoding: *chunked/i.test(line));
   // Each chunk starts with a line that holds its size.
   return { start, headers, body: isChunked ? body.replaceAll(/(^|\r\n)[\da-f]+\r\n/gi, '') : body };

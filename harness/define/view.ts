@@ -177,6 +177,12 @@ export interface Revealed {
 }
 
 /**
+ * The name under which a scenario reveals fields that its checks read, but that the node does not
+ * publish. The timeline of a failure shows those that the failure's subject names.
+ */
+export const CHECKED_FIELDS = 'checked fields';
+
+/**
  * The name under which a test reveals what it does next, such as `disconnect s3`. The viewer lists
  * these strings in its Test tab.
  */

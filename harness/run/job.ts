@@ -179,6 +179,7 @@ export interface JobReport {
   /** Name of the model that the history was checked against, if any. */
   readonly model?: string | undefined;
   readonly trace: TraceColumns;
+  readonly checkedFields?: Run['checkedFields'];
   /** The pack's choice of what the timeline of a failure shows. */
   readonly focus?: Pick<Pack, 'lowerLayerNames' | 'relatedFields' | 'operationNames'> | undefined;
   /** The steps of the user's code. Set only if the job set `isRecorded`. */
@@ -276,6 +277,7 @@ export async function runJob(
     history: isTraced ? run.history : [],
     model: scenario.checks.find(({ model }) => model !== undefined)?.model,
     trace: trace.toColumns(),
+    checkedFields: run.checkedFields,
     metrics: metrics?.toData(),
     fates,
     calls,

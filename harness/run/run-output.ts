@@ -1,6 +1,6 @@
 import { hashString, type World } from '../../sim/index.ts';
 import type { Span } from '../define/span.ts';
-import type { Revealed } from '../define/view.ts';
+import { CHECKED_FIELDS, type Revealed } from '../define/view.ts';
 import type { TableRow } from '../judge/result.ts';
 import { PassEvidence } from './pass-evidence.ts';
 
@@ -22,6 +22,8 @@ export class RunOutput {
   private readonly spans: (Omit<Span, 'toMs'> & { toMs: number | undefined })[] = [];
   /** The node state that the scenario revealed. Empty unless the run is recorded for the viewer. */
   readonly revealed: Revealed[] = [];
+  /** What the scenario revealed as {@link CHECKED_FIELDS}. Empty unless the run is traced. */
+  readonly checkedFields: Revealed[] = [];
   private readonly isPictured: boolean;
   /** The content of each output file, by name. */
   readonly outputs: Map<string, string> = new Map();
@@ -86,9 +88,11 @@ export class RunOutput {
   }
 
   reveal(view: string, node: string, change: () => unknown): void {
-    if (!this.isPictured) return;
-    const { event, now: timeUs } = this.world.kernel;
-    this.revealed.push({ event, timeUs, view, node, change: change() });
+    const { event, now: timeUs, isTraced } = this.world.kernel;
+    const isChecked = view === CHECKED_FIELDS;
+    if (!(isChecked ? isTraced : this.isPictured)) return;
+    const changes = isChecked ? this.checkedFields : this.revealed;
+    changes.push({ event, timeUs, view, node, change: change() });
   }
 
   output(file: string, content: string): void {

@@ -124,6 +124,8 @@ export interface Run {
   readonly outputs: readonly (readonly [string, string])[];
   /** The timeline of the run. */
   readonly spans: readonly Span[];
+  /** The fields that the checks have read. Empty unless the run is traced. */
+  readonly checkedFields?: readonly Revealed[] | undefined;
   /** The extra data that the viewer needs. Set only if `isPictured` was set. */
   readonly picture: Picture | undefined;
   /** The nodes that the plan's faults can name. */
@@ -188,6 +190,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     injected: world.injected,
     outputs: [...tester.outputs],
     spans: tester.timeline(),
+    checkedFields: tester.checkedFields,
     picture: options.isPictured === true ? pictureOf(scenario, tester) : undefined,
     nodes: tester.plannedNodes,
     limits,

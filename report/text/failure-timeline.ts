@@ -25,8 +25,6 @@ const ROWS_MAX = 3;
 export interface TimelineOptions {
   /** The number of lines, which may be `Infinity`. Default: a small run is shown whole. */
   readonly maxLines?: number | undefined;
-  /** True if the run has been shrunk, so that each of its faults matters. Default: false. */
-  readonly isShrunk?: boolean | undefined;
   /** The command that prints the whole timeline. It is shown if something is left out. */
   readonly wholeCommand?: string | undefined;
 }
@@ -40,14 +38,13 @@ export function failureTimelineLines(
   width: number,
   options: TimelineOptions = {},
 ): string[] {
-  const { maxLines, isShrunk, wholeCommand } = options;
+  const { maxLines, wholeCommand } = options;
   if (maxLines !== undefined && maxLines <= HEADINGS) return [];
   try {
     const seconds = timeText(failure.trace.numbers.timeUs.at(-1) ?? 0);
     const timeline = failureTimeline(failure, {
       lines: maxLines === undefined ? undefined : maxLines - HEADINGS,
       room: width - MARGIN - seconds.length,
-      showsAllFaults: isShrunk,
     });
     const isPart = timeline.omissions.length > 0 || timeline.lines.some(({ isGap }) => isGap);
     const more = isPart && wholeCommand !== undefined;
@@ -100,8 +97,8 @@ function stateLines({ states, endUs, omittedNodes }: FailureTimeline, width: num
   const unlisted = omittedNodes > 0 ? ` (${counted(omittedNodes, 'more node')} not shown)` : '';
   return [
     pc.dim(`${INDENT}State at ${timeText(endUs)} s${unlisted}:`),
-    ...states.map(({ text }, i) =>
-      ellipsized(`${INDENT}${padded(names[i]!, nameWidth)}  ${clean(text)}`, width),
+    ...states.flatMap(({ text }, i) =>
+      rowsOf(`${INDENT}${padded(names[i]!, nameWidth)}  `, clean(text), width),
     ),
   ];
 }

@@ -137,7 +137,6 @@ function timelineLines(
   ];
   const timeline = failureTimelineLines(report, width, {
     maxLines: maxLines === undefined ? undefined : maxLines - intro.length,
-    isShrunk: true,
     wholeCommand: replayAllCommand(file),
   });
   return [...intro, ...timeline];

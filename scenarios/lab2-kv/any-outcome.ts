@@ -36,7 +36,7 @@ function uncertainClerk(t: Run, env: Env): KvClerk {
     async put(...put): Promise<PutOutcome> {
       const [key, value, version] = put;
       const log = (fate: string): void =>
-        env.log(() => `put ${valueText({ key, value, version })} is ${fate}, and returns ErrMaybe`);
+        env.log(() => `put ${valueText({ key, value, version })} is ${fate}`);
       if (t.now() >= outageEndMs + 4 * OUTAGE_MS && outages.chance(1, 8))
         outageEndMs = t.now() + OUTAGE_MS;
       if (t.now() < outageEndMs) {

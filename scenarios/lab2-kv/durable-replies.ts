@@ -1,5 +1,6 @@
 import type { GetArgs, GetReply, PutArgs, PutReply } from '../../kvsrv/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
+import { traceLayerCall } from '../../harness/record/layer-call.ts';
 
 /**
  * Checks that a server reveals a write only once it is durable. The format of the server's files is
@@ -23,16 +24,18 @@ export class DurableReplies {
   }
 
   putReplied({ key, version }: PutArgs, reply: PutReply): void {
-    if (reply?.err === 'OK') this.expectDurable('acknowledged', key, version + 1);
+    if (reply?.err === 'OK') this.expectDurable('acknowledged', key, version + 1, reply);
   }
 
   getReplied({ key }: GetArgs, reply: GetReply): void {
-    if (reply?.err === 'OK') this.expectDurable('returned', key, reply.version);
+    if (reply?.err === 'OK') this.expectDurable('returned', key, reply.version, reply);
   }
 
-  private expectDurable(verb: string, key: string, version: number): void {
+  private expectDurable(verb: string, key: string, version: number, reply: object): void {
     const { t, id } = this;
     const holds = this.arrivals.get(`${version} ${key}`) !== t.world.disk(id).flushes;
+    // The failure keeps the reply from being sent, so the trace would lack it.
+    if (!holds) traceLayerCall(t.world, id, () => ({ name: 'the handler', result: reply }));
     t.expect('a write is durable before the server reveals it', holds, () => ({
       kind: `a write is ${verb} before it is durable`,
       subject: { node: id, key },

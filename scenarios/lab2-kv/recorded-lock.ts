@@ -1,7 +1,8 @@
 import type { KvClerk, KvLayers, Lock } from '../../kvsrv/index.ts';
-import type { Env } from '../../sim/index.ts';
+import type { Env, World } from '../../sim/index.ts';
 import type { Selector } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
+import { traceLayerCall } from '../../harness/record/layer-call.ts';
 
 /**
  * Creates a lock of the implementation under test, and records its use for the mutual exclusion
@@ -13,7 +14,7 @@ export function addLock<P>(
   clerk: KvClerk,
   name: string,
 ): Lock {
-  const lock = t.layers(env).makeLock(env, clerk, name);
+  const lock = t.layers(env).makeLock(env, tracedClerk(t.world, env.id, clerk), name);
   const record = (op: string, work: () => Promise<void>): Promise<void> =>
     t.record(env, { op, name, owner: env.id }, work, () => ({}));
   return {
@@ -27,6 +28,22 @@ export function addLock<P>(
       env.show({ [name]: 'free' });
       await record('release', () => lock.release());
     },
+  };
+}
+
+/** Wraps a clerk, so that a trace has the results that it returns to the lock. */
+function tracedClerk(world: World, node: string, clerk: KvClerk): KvClerk {
+  if (!world.kernel.isTraced) return clerk;
+  // The lock gets the clerk's own promise, so that it resumes exactly as it does without a trace.
+  const traced = <T>(name: string, args: object, call: Promise<T>): Promise<T> => {
+    const trace = (result: T): void => traceLayerCall(world, node, () => ({ name, args, result }));
+    void call.then(trace, () => {});
+    return call;
+  };
+  return {
+    get: (key) => traced('clerk.get', { key }, clerk.get(key)),
+    put: (key, value, version) =>
+      traced('clerk.put', { key, value, version }, clerk.put(key, value, version)),
   };
 }
 

@@ -3,8 +3,9 @@ import type { Tester } from '../../harness/define/tester.ts';
 import type { MakeRaft, RsmHost, StateMachine } from '../../raft/index.ts';
 import { pack } from '../../sim/index.ts';
 import { excerptsAtDifference } from './quotes.ts';
+import { traceLayerCall } from '../../harness/record/layer-call.ts';
 
-type Judge = Pick<Tester<unknown, unknown>, 'expect'>;
+type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'world'>;
 
 /** The number of earlier results that are compared with their hashes after each request. */
 const WATCHED_RESULTS = 2;
@@ -105,6 +106,10 @@ export class RestoreObserver {
 
   /** Restores the machine, and checks that its state is then that of the snapshot. */
   restore(machine: StateMachine, snapshot: string, wasTaken: boolean): void {
+    traceLayerCall(this.t.world, this.node, () => ({
+      name: 'restores the snapshot',
+      args: snapshot,
+    }));
     const { node } = this;
     machine.restore(snapshot);
     this.missing = undefined;

@@ -40,7 +40,7 @@ export class Acknowledged {
       const isKept = isStored(key, version, holders);
       this.t.expect('acknowledged writes are not lost', isKept, () => ({
         kind: `${what()}: version ${version} of ${key} was acknowledged, and no group has it`,
-        subject: { node, key, shard },
+        subject: { node, key, shard, field: `shard${shard}` },
         message:
           `${lack} version ${version} of ${key}, although that put was acknowledged ` +
           `(${what()})`,

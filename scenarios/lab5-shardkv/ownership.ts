@@ -2,9 +2,10 @@ import type { Version } from '../../kvsrv/index.ts';
 import type { MakeRsm, StateMachine } from '../../raft/index.ts';
 import type { Gid, GroupView, ShardView } from '../../shardkv/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
+import { CHECKED_FIELDS } from '../../harness/define/view.ts';
 import { type Acknowledged, isStored } from './acknowledged-puts.ts';
 
-type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'checking' | 'skipCheck'>;
+type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'checking' | 'skipCheck' | 'reveal'>;
 
 const CHECKS = 'the invariants on the ownership of shards';
 
@@ -115,6 +116,7 @@ export class Ownership {
         const answer = machine.doOp(request, index);
         const now = this.read(view);
         if (index === undefined || now === undefined) return answer;
+        this.t.reveal(CHECKED_FIELDS, node, () => shardFields(now));
         [last, count] = [index, index === last ? count + 1 : 1];
         wasFirst = index === group.lastIndex ? count > group.count : index > group.lastIndex;
         if (!wasFirst) return answer;
@@ -183,7 +185,7 @@ export class Ownership {
         num >= (before?.num ?? 0),
         () => ({
           kind: `${at} is ${status} at configuration ${num}, after ${before?.num}`,
-          subject: { node, shard },
+          subject: { node, shard, field: `shard${shard}` },
           message:
             `the configuration number of shard ${shard} on ${node} decreased from ` +
             `${before?.num} to ${num}; the shard is now ${status}`,
@@ -253,7 +255,7 @@ export class Ownership {
     owners.set(name, gid);
     t.expect('each shard has one owner per configuration', owner === gid, () => ({
       kind: `${at} is served by group ${gid} at configuration ${num}, and by group ${owner}`,
-      subject: { shard, num },
+      subject: { shard, num, field: `shard${shard}` },
       message:
         `groups ${owner} and ${gid} both served shard ${shard} in configuration ${num} (seen ` +
         `at ${node})`,
@@ -262,7 +264,7 @@ export class Ownership {
       const isServing = other !== gid && shards[shard]?.status === 'serving';
       t.expect('at most one group serves a shard at a time', !isServing, () => ({
         kind: `${at} is served by group ${gid} at configuration ${num}, while ${other} serves it`,
-        subject: { shard },
+        subject: { shard, field: `shard${shard}` },
         message:
           `group ${gid} started to serve shard ${shard} in configuration ${num} while group ` +
           `${other} was still serving it (seen at ${node})`,
@@ -282,11 +284,18 @@ export class Ownership {
       isElsewhere,
       () => ({
         kind: `${at} is deleted at configuration ${num}, and no other group has it`,
-        subject: { node, shard },
+        subject: { node, shard, field: `shard${shard}` },
         message:
           `${node} deleted shard ${shard} in configuration ${num} before any other group had ` +
           'installed it',
       }),
     );
   }
+}
+
+/** Returns the status and configuration number of each shard, as fields such as `shard6`. */
+function shardFields({ shards }: GroupView): object {
+  return Object.fromEntries(
+    shards.map((own, i) => [`shard${i}`, { status: own?.status, num: own?.num }]),
+  );
 }

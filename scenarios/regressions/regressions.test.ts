@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compareWithSaved } from '../../harness/regression/saved-failure.ts';
 import { describe, expect, test } from 'vitest';
+import { falseLines } from '../../explain/testing/false-lines.ts';
 import { packs } from '../catalogue.ts';
 import { parseRegression } from '../../harness/files/regression-file.ts';
 import { Registry } from '../../harness/define/registry.ts';
@@ -11,6 +12,9 @@ import { Target } from '../../harness/run/node-target.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 
 const registry = new Registry(packs);
+
+/** The timeline of a longer run takes seconds, so only the deep tests check it. */
+const ORACLE_EVENTS = process.env['FAULTLAB_DEEP'] === undefined ? 2500 : Infinity;
 
 const stored = readdirSync(import.meta.dirname)
   .filter((name) => name.endsWith('.json'))
@@ -22,13 +26,14 @@ const stored = readdirSync(import.meta.dirname)
 async function run(plan: Plan, bug?: string): Promise<JobReport> {
   const spec = { scenario: plan.scenario, bug, overrides: {} };
   const target = await Target.open(registry, spec, userModules);
-  return await target.run({ from: { plan }, isTraced: false });
+  return await target.run({ from: { plan }, isTraced: bug !== undefined });
 }
 
 describe('the stored regressions', () => {
   test.each(stored)('$name still fails in the same way with its bug', async (regression) => {
     const { plan, expected } = regression;
-    const { result, unmatchedOverrides } = await run(plan, plan.code?.specimen);
+    const report = await run(plan, plan.code?.specimen);
+    const { result, unmatchedOverrides } = report;
 
     expect(compareWithSaved(expected, result)).toBe('same failure');
     // Without a subject, the timeline cannot prefer the data that the headline names.
@@ -36,6 +41,7 @@ describe('the stored regressions', () => {
     if (result.class === 'safety') expect(result.subject).not.toHaveProperty('running');
     // A headline has the notation of its timeline.
     if (result.verdict === 'violation') expect(result.reason).not.toMatch(/\{"\w+":/);
+    if (result.events <= ORACLE_EVENTS) expect(falseLines(report)).toEqual([]);
     // A saved plan can override what happens to individual messages. If an override matches no
     // message, the plan no longer reproduces the original run.
     expect(unmatchedOverrides).toBe(0);

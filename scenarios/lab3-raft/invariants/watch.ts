@@ -1,7 +1,7 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { RaftView, ServerState } from '../../../raft/index.ts';
 import type { WatchInvariants } from '../../../go/wasm/raft-fields/invariant-watch.ts';
-import type { LogChange } from '../../../harness/define/view.ts';
+import { CHECKED_FIELDS, type LogChange } from '../../../harness/define/view.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { fieldsText } from '../../../harness/value-text.ts';
 import { commitRule } from './commit-rule.ts';
@@ -219,6 +219,7 @@ export class Watch {
       this.t.count('Raft groups whose logs could not be checked to the end');
     }
     const look = server.look(this.committed);
+    this.t.reveal(CHECKED_FIELDS, server.id, () => this.checkedFields(view));
     const { spoken } = server;
     for (const message of spoken) {
       for (const invariant of this.ofMessages) {
@@ -306,6 +307,14 @@ export class Watch {
     if (typeof problem === 'string' || !('harmless' in problem))
       this.t.expect(name, false, () => problem);
     else this.t.advise?.(name, () => problem.harmless);
+  }
+
+  private checkedFields({ votedFor, matchIndex = [] }: RaftView): object {
+    const matched = this.ids.map((id, i) => [id, matchIndex[i] ?? 0] as const);
+    return {
+      votedFor: this.ids[votedFor ?? -1] ?? votedFor ?? null,
+      matchIndex: Object.fromEntries(matched),
+    };
   }
 
   private showFields(id: string, view: RaftView): void {

@@ -1,4 +1,5 @@
 import type { Tester } from '../../../harness/define/tester.ts';
+import { traceLayerCall } from '../../../harness/record/layer-call.ts';
 import type { Apply, MakeRaft, Persister } from '../../../raft/index.ts';
 import type { Env } from '../../../sim/index.ts';
 
@@ -55,9 +56,11 @@ export class ScriptedRaft {
         log.push({ term, command: JSON.stringify(command), event: this.t.world.events });
         save(server);
         this.t.world.show(server.id, { lastIndex: log.length });
+        this.trace(server, 'raft.start', command, { index: log.length, term });
         return { index: log.length, term, isLeader };
       },
-      snapshot(index, text) {
+      snapshot: (index, text) => {
+        this.trace(server, 'raft.snapshot', { index, snapshot: text });
         if (index <= (server.snapshot?.index ?? 0)) return;
         server.snapshot = { index, text };
         save(server);
@@ -73,7 +76,10 @@ export class ScriptedRaft {
   /** Makes an electable server the leader of a new term. The old leader does not learn of it. */
   elect(server: Server): Promise<void> {
     this.leader = server;
-    return this.enter(server, () => Object.assign(server, { term: ++this.term, isLeader: true }));
+    return this.enter(server, () => {
+      this.term++;
+      this.setState(server, true);
+    });
   }
 
   /** Lets a server learn of a later term. If it was the leader, that term has no leader yet. */
@@ -82,7 +88,7 @@ export class ScriptedRaft {
       this.leader = undefined;
       this.term++;
     }
-    return this.enter(server, () => Object.assign(server, { term: this.term, isLeader: false }));
+    return this.enter(server, () => this.setState(server, false));
   }
 
   /** Commits the leader's log up to `index`, if that entry is from its own term (§5.4.2). */
@@ -107,18 +113,31 @@ export class ScriptedRaft {
       const needsSnapshot = snapshot !== undefined && snapshot.index > server.delivered;
       const end = Math.max(Math.min(index, leader.log.length), snapshot?.index ?? 0);
       if (!has(end)) server.log = leader.log.slice(0, end);
-      Object.assign(server, { term: this.term, isLeader: server === leader });
+      this.setState(server, server === leader);
       if (needsSnapshot) server.snapshot = snapshot;
       save(server);
       if (needsSnapshot) {
         const { term } = committed[(server.delivered = snapshot.index) - 1]!;
+        this.trace(server, 'Raft delivers', { index: snapshot.index, snapshot: snapshot.text });
         void apply({ kind: 'snapshot', index: snapshot.index, term, snapshot: snapshot.text });
       }
       while (server.delivered < Math.min(end, committed.length)) {
         const command: unknown = JSON.parse(committed[server.delivered]!.command);
+        this.trace(server, 'Raft delivers', { index: server.delivered + 1, command });
         void apply({ kind: 'command', index: ++server.delivered, command });
       }
     });
+  }
+
+  private trace({ id }: Server, name: string, args: unknown, result?: unknown): void {
+    traceLayerCall(this.t.world, id, () => ({ name, args, result }));
+  }
+
+  private setState(server: Server, isLeader: boolean): void {
+    const state = { term: this.term, isLeader };
+    if (server.term !== state.term || server.isLeader !== isLeader)
+      this.trace(server, "Raft's state becomes", state);
+    Object.assign(server, state);
   }
 
   /** Runs a step as an event of the server, and publishes the server's state for reports. */
