@@ -52,6 +52,8 @@ export interface ShrinkLimits {
   readonly isRegression?: boolean | undefined;
   /** Called before each run. Return true to stop with the smallest plan so far. */
   readonly isStopped?: (() => boolean) | undefined;
+  /** Like `isStopped`, but the smallest plan is still confirmed in a complete run. */
+  readonly isExhausted?: (() => boolean) | undefined;
   /** Called after each run. */
   readonly seen?: ((progress: ShrinkProgress) => void) | undefined;
 }
@@ -114,6 +116,7 @@ export async function shrinkPlan(
     maxRuns: maxRuns - 2,
     eventBudget: limits.eventBudget,
     isStopped,
+    isExhausted: limits.isExhausted,
     seen: (candidate, found, runs) => {
       if (found !== undefined) size = planSize(candidate, found);
       seen({ runs: runs + 1, maxRuns, size });

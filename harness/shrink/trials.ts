@@ -21,6 +21,7 @@ export interface TrialOptions {
   readonly eventBudget?: number | undefined;
   /** Called before each run. Return true to stop. */
   readonly isStopped: () => boolean;
+  readonly isExhausted?: (() => boolean) | undefined;
   /** Called after each run. `found` is undefined if the plan did not reproduce the failure. */
   readonly seen: (plan: Plan, found: TrialRun | undefined, runs: number) => void;
 }
@@ -133,8 +134,8 @@ export class Trials {
   }
 
   private mayRun(): boolean {
-    const { maxRuns, isStopped } = this.options;
-    if (this.runs < maxRuns && this.eventsLeft > 0 && !isStopped()) {
+    const { maxRuns, isStopped, isExhausted } = this.options;
+    if (this.runs < maxRuns && this.eventsLeft > 0 && !isStopped() && isExhausted?.() !== true) {
       this.runs++;
       return true;
     }
