@@ -88,7 +88,7 @@ describe('a history that starts from a non-empty state', () => {
   });
 });
 
-test('an effect of an operation recorded as failed is named, with its line', async () => {
+test('an operation recorded as failed is named as one possible cause, with its line', async () => {
   const history = jsonl(
     done(1, { op: 'write', value: 637 }, {}),
     done(2, { op: 'write', value: 638 }, {}, 'failed'),
@@ -96,7 +96,8 @@ test('an effect of an operation recorded as failed is named, with its line', asy
   );
   const { code, out } = await check('aborted.jsonl', history, ' --model register');
   expect(out.replace(/\s+/g, ' ')).toContain(
-    'shows the effect of an operation that is recorded as failed: client c2: write(638) (line 2)',
+    'One possible cause is that an operation took effect although it is recorded as failed: ' +
+      'client c2: write(638) (line 2)',
   );
   expect(code).toBe(1);
 });

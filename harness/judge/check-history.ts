@@ -11,7 +11,6 @@ import {
   type ConsistencyLevel,
   consistencyLevels,
   describeCall,
-  describeOperation,
   effectOfFailed,
   hasConsistencyLevels,
   type HistoryLineMetadata,
@@ -107,7 +106,7 @@ export function checkHistory(request: HistoryRequest): HistoryOutcome {
   const minimal =
     violation && !isTransactional(model) ? minimise(model, history, violation) : undefined;
   const { operations, partitions } = whole ?? result;
-  const explained = minimal === undefined ? result : blameFailedOperation(request, result, minimal);
+  const explained = minimal === undefined ? result : withPossibleCause(request, result, minimal);
   // A history in which no operation returned proves nothing, so it is not a pass.
   const isAllPending =
     decided === 'ok' && history.length === operations && history.every(isPending);
@@ -175,10 +174,10 @@ function checkIsolation(request: HistoryRequest, level: AnyIsolationLevel): Resu
 }
 
 /**
- * If the violation is caused by an operation that was recorded as failed but took effect, returns
- * the result with a reason that names that operation. Otherwise returns the result unchanged.
+ * Adds to the reason for a violation that an operation that is recorded as failed would explain it,
+ * if there is exactly one. The history cannot show whether that is the real cause.
  */
-function blameFailedOperation(
+function withPossibleCause(
   { model, failed }: HistoryRequest,
   result: CheckResult<unknown, unknown>,
   minimal: MinimalHistory<unknown, unknown>,
@@ -187,7 +186,7 @@ function blameFailedOperation(
   const culprit = effectOfFailed(model, minimal, failed);
   if (violation === undefined || culprit === undefined) return result;
   const reason =
-    `${describeOperation(model, violation.operation)} shows the effect of an operation that is ` +
+    `${violation.reason}. One possible cause is that an operation took effect although it is ` +
     `recorded as failed: client ${String(culprit.clientId)}: ${describeCall(model, culprit)} ` +
     `(line ${lineOf(culprit)})`;
   return { ...result, violation: { ...violation, kind: 'effect of a failed operation', reason } };
