@@ -50,6 +50,7 @@ const scaled = [
   'bench/explain/harmless.e2e.test.ts',
   'cli/e2e/demo.e2e.test.ts',
   'go/{record/library,wasm/observers}.test.ts',
+  'harness/search/twins.test.ts',
   '{sim,porcupine-ts/online}/memory.test.ts',
 ];
 /** Builds dist/ before the first test, and removes the copies of Go modules after the last. */

@@ -6,7 +6,7 @@ import { failureKey } from '../harness/judge/failure-key.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { shrinkPlan, type ShrinkProgress } from '../harness/shrink/shrink-plan.ts';
-import { mayMissWorkload } from '../harness/shrink/fairness.ts';
+import { hasSameWorkload, isSelfEvident } from '../harness/shrink/fairness.ts';
 import { trialRunOf, type RunPlan } from '../harness/shrink/trial-run.ts';
 import { storedCheckName } from '../harness/judge/stored-check-names.ts';
 import { realTimeMs } from '../harness/workers/node-thread-time.ts';
@@ -127,7 +127,7 @@ function isFairFailure(trial: Run, original: Run): boolean {
   if (isAsExpected(result) || result.class === 'liveness' || plan.skipped !== undefined)
     return false;
   if (brokenPremises(plan, original.plan, original.limits?.premises).length > 0) return false;
-  if (mayMissWorkload(plan, original.plan, trialRunOf(trial))) return false;
+  if (!hasSameWorkload(plan, original.plan) && !isSelfEvident(result)) return false;
   // While shrinking names the messages that a fault has hit, a plan can exceed `maxFaults`.
   return limits === undefined || new Tolerance(limits, original.plan).allows(plan);
 }

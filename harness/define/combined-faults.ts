@@ -52,7 +52,10 @@ export function combinedEffects(
 
 /** Returns the longest delay that a fault or override gives a message when it is sent, in ms. */
 export function delayMs(one: FaultAction | MessageOverride): number {
-  if ('link' in one) return typeof one.fate === 'string' ? 0 : one.fate.delayUs / 1000;
+  if ('link' in one)
+    return typeof one.fate === 'string'
+      ? 0
+      : (one.fate.delayUs + (one.fate.copyLaterUs ?? 0)) / 1000;
   if (one.kind === 'delay') return one.extraMs[1];
   if (one.kind === 'duplicate') return one.laterMs?.[1] ?? 0;
   return one.kind === 'priorities' ? one.windowMs : 0;

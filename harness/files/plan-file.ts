@@ -25,6 +25,7 @@ export const messageOverride: z.ZodType<MessageOverride> = z.strictObject({
       // A delay cannot exceed 1e15 µs, which is the upper limit of virtual time.
       delayUs: z.int().min(1).max(1e15),
       and: z.enum(['drop', 'duplicate']).optional(),
+      copyLaterUs: z.int().min(0).max(1e15).optional(),
     }),
   ]),
   untilHeal: z.boolean().optional(),

@@ -3,8 +3,10 @@
  * or message in the code can make it pass although the bug is still there.
  */
 import { profiles, Streams, type FaultAction, type Random } from '../../sim/index.ts';
+import { delayMs } from '../define/combined-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import { isPremise, type PlanEntry } from '../define/premises.ts';
+import { settingsFor } from '../define/searched-faults.ts';
 import { AIMED, Tolerance, type FaultLimits } from '../define/tolerance.ts';
 import type { ExpectedFailure } from '../files/regression-file.ts';
 import { isAsExpected, type RunResult } from '../judge/result.ts';
@@ -98,7 +100,8 @@ function nearbyPlan(plan: Plan, index: number, tolerance: Tolerance): Plan {
  * type and link. The fault still applies if the code now sends more or fewer messages before it.
  */
 function widened(plan: Plan, named: Plan['overrides'], maxMs: number, random: Random): Plan {
-  const faults = named.map(({ link, type, fate }, i): FaultAction => {
+  const faults = named.map((one, i): FaultAction => {
+    const { link, type } = one;
     const [from, to] = link.split('>');
     const times = { atMs: 0, untilMs: Math.min(maxMs, WIDENED_MS) };
     const ppm = random.pick([250_000, 500_000]);
@@ -110,8 +113,10 @@ function widened(plan: Plan, named: Plan['overrides'], maxMs: number, random: Ra
       ppm,
       ...times,
     };
-    if (typeof fate === 'string' || fate.and === 'drop') return { ...some, kind: 'loss' };
-    const ms = Math.min(maxMs, Math.ceil(fate.delayUs / 1000));
+    const [kind] = settingsFor(one);
+    if (kind === 'loss') return { ...some, kind };
+    const ms = Math.min(maxMs, Math.ceil(delayMs(one)));
+    if (kind === 'duplicate') return { ...some, kind, laterMs: [0, ms] };
     return { ...some, kind: 'delay', extraMs: [ms, Math.min(maxMs, 2 * ms)] };
   });
   const overrides = plan.overrides.filter((one) => !named.includes(one));

@@ -8,7 +8,8 @@ import {
   type TraceSink,
   type World,
 } from '../../sim/index.ts';
-import { Sites } from './sites.ts';
+import { CheckTime } from './check-time.ts';
+import { Sites, type Site } from './sites.ts';
 
 /** A message that was sent in a run. */
 interface SentMessage extends Pick<InterceptedMessage, 'from' | 'to' | 'type'> {
@@ -54,6 +55,9 @@ export class Observer implements TraceSink {
   readonly ignoresContent = true;
   readonly messages: SentMessage[] = [];
   readonly sites: Sites = new Sites();
+  readonly checkTime: CheckTime = new CheckTime();
+  /** The immune nodes that have sent or received a message before the world healed. */
+  readonly immunePeers: Set<string> = new Set();
   readonly stepKinds: Set<string> = new Set();
   /** The nodes that have written to their disks. */
   readonly diskUsers: Set<string> = new Set();
@@ -75,12 +79,18 @@ export class Observer implements TraceSink {
   endUs = 0;
   /** True if some event has written to the disk more than once. */
   hasLaterWrites = false;
+  /** True if nodes that are not immune have exchanged messages after the world healed. */
+  hasMessagesAfterHeal = false;
   /** True if some node has called `env.buggify`. */
   hasBuggifyPoints = false;
   private world!: World;
   private listener: Listener | undefined;
   private eventLabel = '';
   private sender: string | undefined;
+  /** The node of the current event. */
+  private eventNode = '';
+  /** The site of the current event, until that sends or writes. */
+  private silence: Site | undefined;
   private writesInEvent = 0;
   /** The name of the latest env call that used a disk in this event. */
   private diskCall = '';
@@ -100,6 +110,7 @@ export class Observer implements TraceSink {
 
   record(record: TraceRecord): void {
     const { kind, node, label, payload } = record;
+    this.checkTime.record(record);
     if (kind === 'state' && this.isOpen(node!)) {
       const [field] = Object.keys(payload as object);
       this.onStep({ kind: `${this.eventLabel}:${field}`, node: node!, peer: this.sender });
@@ -108,10 +119,20 @@ export class Observer implements TraceSink {
       this.sender = record.from;
       this.writesInEvent = 0;
       this.diskCall = '';
+      if (this.silence !== undefined) this.sites.add(this.silence);
+      this.silence = undefined;
+      this.eventNode = node ?? '';
+      if (record.incarnation !== undefined) this.entered();
     }
   }
 
-  entered(): void {}
+  entered(): void {
+    const { eventNode: node, eventLabel: type } = this;
+    if (this.listener !== undefined || !this.isOpen(node)) return;
+    const place = { node, type, atUs: this.world.kernel.now };
+    if (this.countNow(`step ${node}`) === 1) this.sites.add({ kind: 'step', ...place });
+    this.silence = { kind: 'silence', ...place };
+  }
 
   timerSet(node: string, delayUs: number): void {
     if (this.listener !== undefined || delayUs < 1000 || !this.isOpen(node)) return;
@@ -120,7 +141,12 @@ export class Observer implements TraceSink {
 
   private onMessage(message: InterceptedMessage): OverrideFate | undefined {
     const { from, to, type } = message;
-    if (!this.isOpen(from) || !this.isOpen(to)) return undefined;
+    if (!this.isOpen(from) || !this.isOpen(to)) {
+      const immune = [from, to].find((id) => this.world.isImmune(id));
+      if (immune === undefined) this.hasMessagesAfterHeal = true;
+      else if (this.world.healedMs === undefined) this.immunePeers.add(immune);
+      return undefined;
+    }
     const reaction =
       this.sender === undefined ? undefined : { handled: this.eventLabel, sent: type };
     this.onStep({ kind: `${this.eventLabel}>${type}`, node: from, peer: to, reaction });
@@ -129,9 +155,9 @@ export class Observer implements TraceSink {
       this.tcpPeers.set(from, (this.tcpPeers.get(from) ?? new Set<string>()).add(to));
     const atUs = this.endUs;
     if (this.messages.length < MAX_OBSERVED) this.messages.push({ from, to, type, atUs });
-    const { link, n } = message;
+    const { link, n, delayUs, isReply } = message;
     const place = { node: from, peer: to, type, atUs };
-    this.sites.add({ kind: 'message', ...place, link, n });
+    this.sites.add({ kind: 'message', ...place, link, n, delayUs, isReply });
     if (this.countNow(`burst ${link} ${type}`) === 1) this.sites.add({ kind: 'burst', ...place });
     if (type.startsWith('tcp.') && this.countNow(`connection ${link}`) === 1)
       this.sites.add({ kind: 'connection', ...place });
@@ -167,6 +193,7 @@ export class Observer implements TraceSink {
     }
     const kind = WRITES.has(name) ? 'write' : SENDS.has(name) ? 'send' : undefined;
     if (kind === undefined) return;
+    this.silence = undefined;
     const type = `${this.eventLabel}:${name}`;
     this.sites.add({ kind, node, type, atUs: this.world.kernel.now, life, call });
   }

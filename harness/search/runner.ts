@@ -1,4 +1,5 @@
 import type { Plan } from '../define/plan.ts';
+import type { SingleFaultCount } from '../define/search-extent.ts';
 import { Tolerance } from '../define/tolerance.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
 import type { ObservedPlan } from './add-faults.ts';
@@ -23,8 +24,8 @@ export interface SearchRun extends ObservedPlan {
   readonly run: Run;
   /** Set only for the first run of a round, if that has passed. */
   readonly kinds?: SearchedKinds | undefined;
-  /** The number of single faults in the whole search. Set only for the first run of a round. */
-  readonly singleFaults?: number | undefined;
+  /** The run's share of the single faults. The first run of a round has their total. */
+  readonly singleFaults?: SingleFaultCount | undefined;
 }
 
 /** Runs a plan, and records its messages and steps. */

@@ -12,13 +12,12 @@ import { exposedTargets, searchedKinds } from './exposure.ts';
 import { Injector, type Strategy } from './injector.ts';
 import { withConditions } from './lasting.ts';
 import { bareMajorities, scatteredBroadcasts } from './majorities.ts';
+import { movingCuts } from './moving-cuts.ts';
 import { Observer } from './observer.ts';
 import type { Origin } from './origin.ts';
 import { powerCuts } from './power-cuts.ts';
 import { interruptedRecoveries, interruptedTakeovers } from './recoveries.ts';
-import { heldClients, movingCuts } from './role-changes.ts';
 import { observe, withoutStallCheck, type Runner, type SearchRun } from './runner.ts';
-import { MAX_SINGLES_PER_ROUND } from './single-faults.ts';
 import { Triggers } from './triggers.ts';
 
 /** The position of a round in its search, which selects the single faults that the round tries. */
@@ -40,7 +39,6 @@ const LIVE_STRATEGIES = {
   'interrupted recoveries': interruptedRecoveries,
   'interrupted takeovers': interruptedTakeovers,
   'moving cuts': movingCuts,
-  'held clients': heldClients,
   'scattered broadcasts': scatteredBroadcasts,
   'power cuts': powerCuts,
 } satisfies Record<string, Strategy>;
@@ -58,8 +56,8 @@ export const strategyNames: readonly string[] = [
 type Mix = readonly (readonly [runs: number, ...strategies: MixedStrategy[]])[];
 
 /**
- * The number of runs in a round that use each combination of strategies. They follow the single
- * and aimed faults. `npm run bench -- gallery --without NAME` shows what a strategy contributes.
+ * The number of runs in a round that use each combination of strategies.
+ * `npm run bench -- gallery --without NAME` shows what a strategy contributes.
  */
 const MIX: Mix = [
   [8, 'triggers'],
@@ -72,8 +70,7 @@ const MIX: Mix = [
   [1, 'bare majorities', 'lasting conditions'],
   [1, 'interrupted recoveries', 'lasting conditions'],
   [2, 'interrupted takeovers', 'lasting conditions'],
-  [3, 'scattered broadcasts'],
-  [1, 'held clients'],
+  [4, 'scattered broadcasts'],
   [6, 'moving cuts'],
 ];
 
@@ -94,16 +91,17 @@ const ROUND = [...runsOf(MIX), ...runsOf(DISK_MIX)]
   .map((one, variant) => ({ ...one, variant }))
   .toSorted((a, b) => a.place - b.place);
 
-/** The part of a round that has the aimed faults. The plan itself and single faults precede it. */
-const AIMED_PART = 1 + MAX_SINGLES_PER_ROUND;
+/** The number of single faults in a round. The other strategies have about as many runs. */
+const SINGLES_PER_ROUND = 45;
 
-export const ROUND_PARTS: number = AIMED_PART + 1 + ROUND.length;
+/** After the plan itself, the odd parts are single faults and the even ones are variants. */
+export const ROUND_PARTS: number = 1 + 2 * (1 + ROUND.length);
 
 /** Runs one part of a round. The parts do not depend on each other, so threads can share them. */
 export type Round = (part: number) => Runs;
 
 /**
- * Runs a plan, the round's single faults, and then about 50 variants of the plan with added faults.
+ * Runs a plan, and then alternates between single faults and variants of the plan with many faults.
  * Ends after the first run that fails. The runs depend only on the arguments, the scenario's limits
  * and the code.
  * @param position if undefined, the round has no single faults
@@ -120,11 +118,14 @@ export async function* searchRuns(first: Plan, runner: Runner, position?: RoundP
 }
 
 /** Returns the extent of a search that consists of one run. */
-export function extentOf({ plan, run, singleFaults = 0 }: SearchRun): SearchExtent {
-  const isSingle = plan.strategy === ('single faults' satisfies StrategyName);
+export function extentOf({
+  plan,
+  run,
+  singleFaults = { tried: 0, total: 0 },
+}: SearchRun): SearchExtent {
   return {
     runs: 1,
-    singleFaults: { tried: Number(isSingle), total: singleFaults },
+    singleFaults,
     combinations: Number(aimedEntries(plan).length > 1),
     ...(!isAsExpected(run.result) && { failedRun: 1 }),
   };
@@ -153,18 +154,15 @@ export async function startRound(
   const hasSingles = position !== undefined && runner.without !== 'single faults';
   const origin = hasSingles ? await position.origin.run(runner, observed) : undefined;
   async function* runsOfPart(part: number): Runs {
-    if (part >= AIMED_PART) return yield* variantsOf(base, part - AIMED_PART, runner);
     if (part === 0) {
-      yield { ...observed, kinds, singleFaults: origin?.singles?.total };
-      // The first round reports a failed run without faults itself.
-      const isReported = position?.number === 1 && origin?.hasFailed === true;
-      if (origin?.warning !== undefined && !isReported) runner.warn?.(origin.warning);
+      yield { ...observed, kinds, singleFaults: origin?.singles?.count };
       return yield* position?.number === 1 ? (origin?.runs ?? []) : [];
     }
-    const single = origin?.singles?.planOf(position!.number, part - 1);
-    if (single === undefined) return;
-    const plan = { ...single, seed: first.seed, strategy: 'single faults' satisfies StrategyName };
-    yield { ...observed, plan, run: await runner.run(plan, {}), seen: new Observer() };
+    const turn = (part - 1) >> 1;
+    if (part % 2 === 0) return yield* variantsOf(base, turn, runner);
+    if (origin?.singles === undefined || turn >= SINGLES_PER_ROUND) return;
+    const labels = { seed: first.seed, strategy: 'single faults' satisfies StrategyName };
+    yield* origin.singles.runs((position!.number - 1) * SINGLES_PER_ROUND + turn, labels, runner);
   }
   return async function* (part) {
     for await (const one of runsOfPart(part)) {

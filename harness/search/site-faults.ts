@@ -48,10 +48,24 @@ function crashPoint(kind: 'send' | 'write', when: 'before' | 'after', isLong = f
 }
 
 function clockJump(sign: 1 | -1): SiteFault {
-  return at('instant', 'clock', ({ node }, { tolerance, ms, after }) => {
+  return at('step', 'clock', ({ node }, { tolerance, ms, after }) => {
     const { maxClockMs = ms } = tolerance.limits.autoFaults;
     const offsetMs = sign * Math.min(maxClockMs, MAX_CLOCK_MS);
     return after({ kind: 'clock', node, offsetMs });
+  });
+}
+
+function duplicate(isLate: boolean): SiteFault {
+  return at('message', 'duplicate', ({ link, type, n, delayUs, isReply }, { ms }) => {
+    const late = {
+      delayUs,
+      and: 'duplicate',
+      copyLaterUs: Math.max(0, 1000 * ms - delayUs),
+    } as const;
+    // A caller never sees the second copy of a reply.
+    return isReply
+      ? undefined
+      : { link, type, n, fate: isLate ? late : 'duplicate', untilHeal: true };
   });
 }
 
@@ -70,9 +84,8 @@ export const siteFaults: readonly SiteFault[] = [
   at('message', 'delay', ({ link, type, n }, { ms }) => {
     return { link, type, n, fate: { delayUs: 1000 * ms }, untilHeal: true };
   }),
-  at('burst', 'duplicate', ({ node: from, peer: to, type }, { during, ms }) =>
-    during({ kind: 'duplicate', from, to, types: [type], ppm: ALWAYS, laterMs: [ms, ms] }),
-  ),
+  duplicate(false),
+  duplicate(true),
   at('burst', 'damage', ({ node: from, peer: to, type }, { during, seen }) =>
     seen.takersOfDamage.has(to!)
       ? during({ kind: 'corrupt', from, to, types: [type], ppm: ALWAYS })
@@ -91,7 +104,8 @@ export const siteFaults: readonly SiteFault[] = [
     const all = exposedTargets(aim, 'crash');
     return all.includes(node) ? aim.after({ kind: 'crash', node: all }, RESTART_MS) : undefined;
   }),
-  at('instant', 'pause', ({ node }, { after }) => after({ kind: 'pause', node })),
+  at('silence', 'crash', ({ node }, { after }) => after({ kind: 'crash', node }, RESTART_MS)),
+  at('step', 'pause', ({ node }, { after }) => after({ kind: 'pause', node })),
   at('instant', 'partition', ({ node }, { tolerance: { servers, clients }, after }) => {
     // A server that is cut off from the other servers does most harm if clients still reach it.
     const peers = servers.length > 1 && servers.includes(node) ? servers : [...servers, ...clients];

@@ -3,13 +3,17 @@ import type { DiskUse, InterceptedMessage } from '../../sim/index.ts';
 /** The fields of each kind of site. */
 interface SiteDetails {
   /** A message that the node sends. */
-  readonly message: Pick<InterceptedMessage, 'link' | 'n'>;
+  readonly message: Pick<InterceptedMessage, 'link' | 'n' | 'delayUs' | 'isReply'>;
   /** The messages of one type that the node sends to one peer in one microsecond. */
   readonly burst: object;
   /** A microsecond in which the node sends TCP segments to one peer. */
   readonly connection: object;
   /** A microsecond in which the node sends, writes or changes its shown state. */
   readonly instant: object;
+  /** A microsecond in which the node's code runs, if only to read a clock. */
+  readonly step: object;
+  /** An event in which the node neither sends nor writes, but may change its memory. */
+  readonly silence: object;
   /** An env call that sends a message. */
   readonly send: { readonly life: number; readonly call: number };
   /** An env call that changes or syncs the disk. */

@@ -6,7 +6,6 @@
 import { profileByName } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { brokenPremises, withOnlyPremises, type Premises } from '../define/premises.ts';
-import { failureKey } from '../judge/failure-key.ts';
 import { TESTER } from '../run/scenario-tester.ts';
 import { skipping } from './edit-plan.ts';
 import { RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
@@ -14,14 +13,16 @@ import { RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
 /** A run that passes may need this many times the events of the run that has failed. */
 const SLACK = 4;
 
+type Outcome = Pick<TrialRun, 'verdict' | 'events' | 'place'>;
+
 export class Fairness {
   private readonly original: Plan;
   private readonly failed: TrialRun;
   private readonly run: RunPlan;
   private readonly maxEvents: number;
   private premises: Premises | undefined;
-  /** Whether each run has passed, by a key that stands for its plan. */
-  private readonly outcomes = new Map<string, boolean>();
+  /** The runs so far, by a key that stands for their plan. */
+  private readonly outcomes = new Map<string, Outcome>();
 
   /**
    * @param failed the run of the original plan
@@ -51,7 +52,7 @@ export class Fairness {
     // Other changes rarely fail the reference, so they are left to the confirmation.
     if (this.premises.hasReference && changes.length === 0) return true;
     if (!(await this.hasReference())) return await this.passesControl(plan, found);
-    return await this.passes(plan, found, true, JSON.stringify(changes));
+    return await this.referencePasses(plan, found, JSON.stringify(changes));
   }
 
   /** Returns false if the reference implementation passes the original plan, but not this one. */
@@ -68,7 +69,11 @@ export class Fairness {
   /** Returns true if there is a reference implementation, and it passes the original plan. */
   private async hasReference(): Promise<boolean> {
     if (this.premises?.hasReference !== true) return false;
-    return await this.passes(this.original, this.failed, true, 'reference');
+    return await this.referencePasses(this.original, this.failed, 'original');
+  }
+
+  private async referencePasses(plan: Plan, similar: Outcome, key: string): Promise<boolean> {
+    return (await this.outcomeOf(plan, similar, key, true)).verdict === 'pass';
   }
 
   /**
@@ -78,49 +83,55 @@ export class Fairness {
    */
   private async passesControl(plan: Plan, found: TrialRun): Promise<boolean> {
     const { original, failed } = this;
-    if (!mayMissWorkload(plan, original, found)) return true;
+    if (hasSameWorkload(plan, original)) return true;
+    const isSound = ({ verdict, place }: Outcome): boolean =>
+      verdict === 'pass' || (isSelfEvident(failed) && place?.node !== TESTER);
     for (const control of [withoutOptionalFaults, withoutAnyFaults]) {
-      if (await this.passes(control(original, failed), failed))
-        return await this.passes(control(plan, found), found);
+      const whole = await this.outcomeOf(control(original, failed));
+      if (whole.verdict === 'pass')
+        return isSound(await this.outcomeOf(control(plan, found), whole));
     }
-    // The bug needs no fault, but an assertion that fails with no workload at all still needs one.
-    if (failed.place?.node !== TESTER) return true;
+    // The bug needs no fault. A script that fails without any workload relies on its workload.
     const clients = original.clients.map((client) => ({ ...client, intents: [] }));
-    return await this.passes({ ...skipping(original, failed.injected?.steps), clients }, failed);
+    const idle = { ...skipping(original, failed.injected?.steps), clients };
+    return isSelfEvident(failed) || (await this.outcomeOf(idle, failed)).place?.node !== TESTER;
   }
 
-  /**
-   * Returns true if the reference passes a plan, or if the code does not have the original failure.
-   * A run that goes on for much longer than `similar` counts as a pass.
-   */
-  private async passes(
+  /** Runs a plan once. A run that continues for much longer than `similar` counts as a pass. */
+  private async outcomeOf(
     plan: Plan,
-    similar: TrialRun,
-    isReference: boolean = false,
+    similar?: Outcome,
     key: string = JSON.stringify(plan),
-  ): Promise<boolean> {
+    isReference: boolean = false,
+  ): Promise<Outcome> {
     if (!this.outcomes.has(key)) {
-      const maxEvents = Math.min(this.maxEvents, SLACK * (similar.events + RUN_COST));
-      const found = await this.run(plan, { isReference, maxEvents });
-      const hasFailed = (run: TrialRun): boolean =>
-        isReference ? run.verdict !== 'pass' : failureKey(run) === failureKey(this.failed);
-      this.outcomes.set(
-        key,
-        found !== undefined && (found.events >= maxEvents || !hasFailed(found)),
+      const maxEvents = Math.min(
+        this.maxEvents,
+        SLACK * ((similar?.events ?? Infinity) + RUN_COST),
       );
+      const found = await this.run(plan, { isReference, maxEvents });
+      const { verdict = 'unknown', events = 0, place } = found ?? {};
+      this.outcomes.set(key, { verdict: events >= maxEvents ? 'pass' : verdict, events, place });
     }
     return this.outcomes.get(key)!;
   }
 }
 
-/**
- * Returns true if a plan's failure may be due to the operations or steps that it has lost. That is
- * not so if the check has named conflicting operations, or if a node has thrown an error.
- */
-export function mayMissWorkload(plan: Plan, original: Plan, found: TrialRun): boolean {
-  const isNodeError = found.verdict === 'crash' && found.place?.node !== TESTER;
+export function hasSameWorkload(plan: Plan, other: Plan): boolean {
   const workloadOf = ({ clients, skipped }: Plan): string => JSON.stringify([clients, skipped]);
-  return found.story === undefined && !isNodeError && workloadOf(plan) !== workloadOf(original);
+  return workloadOf(plan) === workloadOf(other);
+}
+
+/**
+ * Returns true if a failure is a bug under any workload, because the check has named conflicting
+ * operations, or because a node has thrown an error.
+ */
+export function isSelfEvident({
+  story,
+  verdict,
+  place,
+}: Pick<TrialRun, 'story' | 'verdict' | 'place'>): boolean {
+  return story !== undefined || (verdict === 'crash' && place?.node !== TESTER);
 }
 
 /** Returns a plan with only the premises of its run, on a network without randomness. */

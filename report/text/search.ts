@@ -15,12 +15,28 @@ function many(count: number, noun?: string): string {
 export function extentText({ runs, singleFaults, combinations, failedRun }: SearchExtent): string {
   if (failedRun !== undefined)
     return `first failure found at run ${many(failedRun)} of ${many(runs)}`;
-  const { tried, total } = singleFaults;
+  const { tried, total, ineffective = 0, excluded = [] } = singleFaults;
   const share = tried === total ? 'all' : `${many(tried)} of`;
   const singles =
     total === 0 ? 'no single faults' : `${share} ${many(total, 'single fault')} of one schedule`;
   const others = `${many(combinations, 'combination')} of faults`;
-  return `${many(runs, 'run')} tried ${singles}, and ${others}`;
+  const uncounted = [...excluded];
+  if (ineffective > 0) uncounted.push(`${many(ineffective, 'fault')} without effect`);
+  return [
+    `${many(runs, 'run')} tried ${singles}, and ${others}`,
+    tried > 0 &&
+      tried < total &&
+      `About ${many(roundedUp((runs * total) / tried))} runs would try every single fault`,
+    uncounted.length > 0 && `The single faults leave out ${uncounted.join(', ')}`,
+  ]
+    .filter((sentence) => sentence !== false)
+    .join('. ');
+}
+
+/** Rounds an estimate up to two significant digits. */
+function roundedUp(estimate: number): number {
+  const unit = 10 ** Math.max(0, String(Math.ceil(estimate)).length - 2);
+  return unit * Math.ceil(estimate / unit);
 }
 
 /**

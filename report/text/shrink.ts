@@ -105,9 +105,11 @@ function clientLines({ id, settings, intents }: Plan['clients'][number]): string
 /** Formats a message override, for example `put #3 from c0 to server is dropped`. */
 export function overrideLine({ link, type, n, fate }: MessageOverride): string {
   const { delayUs, and } = typeof fate === 'string' ? { delayUs: undefined, and: fate } : fate;
+  const laterUs = typeof fate === 'object' && and === 'duplicate' ? fate.copyLaterUs : undefined;
   const outcome = and === 'drop' ? 'is dropped' : and === 'duplicate' ? 'arrives twice' : 'arrives';
   const delay = delayUs === undefined ? '' : ` after ${delayUs / 1000} ms`;
-  return `${type} #${n} from ${link.replace('>', ' to ')} ${outcome}${delay}`;
+  const timing = laterUs === undefined ? delay : `, ${laterUs / 1000} ms apart`;
+  return `${type} #${n} from ${link.replace('>', ' to ')} ${outcome}${timing}`;
 }
 
 function section(title: string, lines: readonly string[]): string[] {

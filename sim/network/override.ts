@@ -38,7 +38,12 @@ export interface InterceptedMessage extends Pick<MessageOverride, 'link' | 'type
 export type OverrideFate =
   | 'drop'
   | 'duplicate'
-  | { readonly delayUs: number; readonly and?: 'drop' | 'duplicate' | undefined };
+  | {
+      readonly delayUs: number;
+      readonly and?: 'drop' | 'duplicate' | undefined;
+      /** The time between the two copies of a duplicated message, in µs. Default: 0. */
+      readonly copyLaterUs?: number | undefined;
+    };
 
 /** The overrides of a plan, indexed by link, message type and sequence number. */
 export class Overrides {
@@ -90,6 +95,7 @@ export function forceFate(override: OverrideFate, fate: Fate): void {
   if (typeof override !== 'string') {
     fate.delayUs = Math.max(1, override.delayUs);
     fate.copies = 1;
+    fate.copyLaterUs = override.copyLaterUs ?? fate.copyLaterUs;
   }
   if (word === 'duplicate') fate.copies = 2;
 }

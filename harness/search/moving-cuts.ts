@@ -10,38 +10,6 @@ import { usualTypes } from './recoveries.ts';
 const MAX_CUTS = 8;
 
 /**
- * Pauses the clients until the middle of a change. Their next requests then meet servers that
- * disagree on who is in charge. The servers also have equal data when the change starts, so any of
- * them can take over.
- */
-export const heldClients: Strategy = (injector) => {
-  const { random, world, servers, clients } = injector;
-  const usual = usualTypes(injector);
-  let pauses: FaultAction[] = [];
-  let nextMs = injector.drawStartMs();
-  let left = servers.length > 1 ? MAX_CUTS : 0;
-  const provoke = (node: string): void => {
-    const ms = injector.drawMs(2, 6);
-    const others = random.shuffle(servers.filter((id) => id !== node));
-    const peers = others.slice(0, random.between(1, others.length));
-    injector.add({ kind: 'partition', groups: [[node], peers] }, ms);
-    pauses = clients.flatMap((id) => injector.add({ kind: 'pause', node: id }, ms) ?? []);
-    nextMs = world.now() + ms;
-    left--;
-  };
-  return {
-    onStep({ node, peer, reaction }) {
-      if (!servers.includes(node) || reaction === undefined) return;
-      if (clients.includes(peer!)) {
-        if (left > 0 && world.now() >= nextMs) provoke(node);
-      } else if (!usual.has(reaction.handled) && random.chance(1, 2)) {
-        for (const pause of pauses.splice(0)) injector.end(pause);
-      }
-    },
-  };
-};
-
-/**
  * Cuts off each server that starts a change from all servers but the one that it has asked. The two
  * can then complete a change of which the others know nothing. Each cut ends the previous one.
  */
