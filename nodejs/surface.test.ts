@@ -96,3 +96,9 @@ test.each(builtinModules.filter((name) => /^(node:|repl$|domain$|wasi$|_http_c)/
     expect(start).toThrow('which Faultlab does not simulate');
   },
 );
+
+test('the refusal of SQLite names a package that works', () => {
+  const sqlite = inSomeProcess(() => builtinModule('node:sqlite')) as { DatabaseSync: () => void };
+
+  expect(sqlite.DatabaseSync).toThrow('node-sqlite3-wasm');
+});

@@ -3,8 +3,13 @@ import { relative } from 'node:path';
 import { runningNode } from '../running-node.ts';
 import { bundledCallers, packageOf } from './call-sites.ts';
 
-/** The advice for each kind of feature. The first pattern that matches applies. */
+/** The advice for each feature, followed by the packages that use it. The first match applies. */
 const REMEDIES: readonly (readonly [RegExp, string])[] = [
+  [
+    /^sqlite\.|native add-on.*(sqlite|libsql)/,
+    'The package node-sqlite3-wasm runs SQLite on the simulated disk.',
+  ],
+  [/^child_process\..*redis/, 'The package js-redis-server runs a Redis server as a node.'],
   [
     /^(TLS|tls\.|https\.)/,
     'Use an http: URL, or turn TLS off in the options of the client or server.',
@@ -18,7 +23,7 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
     'Generate the key beforehand, and pass it with the option "files" of nodeProgram.',
   ],
   [/random signature/, 'Sign with an RSA (PKCS #1 v1.5), Ed25519 or HMAC key.'],
-  [/^fs\..*watch/, 'Turn watching off, or poll with fs.stat.'],
+  [/^fs\.\S*watch/, 'Turn watching off, or poll with fs.stat.'],
   [
     /^/,
     'Turn that feature off, or use the option "replace" of nodeProgram to load another package ' +
@@ -32,9 +37,10 @@ export class NotSimulatedError extends Error {
 
   /** @param feature the function or the add-on, such as `child_process.spawn` */
   constructor(feature: string) {
+    const use = [feature, ...bundledCallers().map(({ file }) => packageOf(file))].join(' ');
     super(
       `${describeCaller()} uses ${feature}, which Faultlab does not simulate. ` +
-        `${REMEDIES.find(([pattern]) => pattern.test(feature))![1]} See docs/node.md.`,
+        `${REMEDIES.find(([pattern]) => pattern.test(use))![1]} See docs/node.md.`,
     );
     this.name = 'NotSimulatedError';
   }
