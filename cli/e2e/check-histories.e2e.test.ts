@@ -79,6 +79,20 @@ describe('a history that starts from a non-empty state', () => {
     expect((await check('h.jsonl', history, `${model} --initial 4`)).code).toBe(1);
   });
 
+  test('gets the advice to use --initial, unless the store was seen to be empty', async () => {
+    const late = jsonl(
+      done(1, { op: 'read' }, { value: null }),
+      done(2, { op: 'read' }, { value: 3 }),
+    );
+    const model = ' --model cas-register';
+
+    expect((await check('h.jsonl', history, model)).out).toMatch(/line 1: no earlier[^]*--initial/);
+    expect(await check('h.jsonl', late, model)).toMatchObject({
+      code: 1,
+      out: expect.not.stringContaining('--initial'),
+    });
+  });
+
   test('is rejected if that state is invalid for the model', async () => {
     const { code, err } = await check('h.jsonl', history, ' --model cas-register --initial [[1]]');
     expect(err).toMatch(

@@ -26,6 +26,7 @@ import { outcomeJson, outcomeText } from './outcome.ts';
 import { SearchLimits } from './search-limits.ts';
 import { EVENTUAL_WORKLOADS, workloadNotes } from './workload-notes.ts';
 import { clockNotes } from './clock-notes.ts';
+import { initialNotes } from './initial-notes.ts';
 
 type History = readonly Operation<unknown, unknown>[];
 
@@ -98,9 +99,12 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const operations = size?.operations ?? read.history.length;
   const outcome = { ...checked, result: { ...checked.result, operations } };
   const isJepsenViolation = format === 'jepsen' && outcome.verdict === 'violation';
+  const mayLackInitial =
+    outcome.verdict === 'violation' && options.initial === undefined && format !== 'textbook';
   const notes = [
     ...(read.warnings ?? []),
     ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
+    ...(mayLackInitial ? initialNotes(outcome) : []),
     ...(isJepsenViolation ? workloadNotes(file, asked) : []),
   ];
   const warnings = [...notes, ...duplicateWarnings(outcome)];
