@@ -9,7 +9,7 @@ import { folders } from './cli/folders.mjs';
 const root = import.meta.dirname;
 /** Returns test patterns for the project's folders only, since a user may add other folders. */
 const named = (ending: string): string[] => [
-  `*${ending}`,
+  `test-support/*${ending}`,
   `{${folders().join(',')}}/**/*${ending}`,
 ];
 const special = ['prop', 'e2e', 'deep', 'browser'].map((kind) => `**/*.${kind}.test.ts`);
@@ -71,7 +71,7 @@ const isolate = false;
 const common = { testTimeout, maxWorkers: 0 };
 
 /**
- * The files that Node loads without Vite (see vitest.native.mjs). Examples need Vite's alias, and a
+ * The files that Node loads without Vite (see `hooks`). Examples need Vite's alias, and a
  * global setup runs in the main thread, which cannot load TypeScript by itself.
  */
 const native = new RegExp(
@@ -79,7 +79,7 @@ const native = new RegExp(
     '(?!viewer/|examples/|go/testing/node-temporary)' +
     String.raw`(${folders().join('|')})/.*(?<!\.test)\.ts$`,
 );
-const hooks = pathToFileURL(`${root}/vitest.native.mjs`).href;
+const hooks = pathToFileURL(`${root}/test-support/native-loader.mjs`).href;
 const register = `import { register } from 'node:module'; register('${hooks}');`;
 
 // Simulations create many short-lived objects, so a larger young generation (in MB) saves GC time.
@@ -97,12 +97,16 @@ export default defineConfig({
   },
   test: {
     pool: 'threads',
-    reporters: ['default', './vitest.reporter.ts', ...(isGitHub ? ['github-actions'] : [])],
+    reporters: [
+      'default',
+      './test-support/cost-reporter.ts',
+      ...(isGitHub ? ['github-actions'] : []),
+    ],
     // By default vitest leaves one core idle, which is half of a small machine.
     maxWorkers: '100%',
     // Hooks start processes and run simulations too, so the default of 10 s is too short.
     hookTimeout: testTimeout,
-    setupFiles: ['./vitest.setup.ts', './vitest.costs.ts'],
+    setupFiles: ['./test-support/setup.ts', './test-support/costs.ts'],
     server: { deps: { external: [native] } },
     execArgv: [`--import=data:text/javascript,${encodeURIComponent(register)}`],
     // Vite does not track natively loaded files, so rerun all watched tests if a source changes.

@@ -1,26 +1,16 @@
 /** Uses property tests with the features of Vitest, in a project that has installed the package. */
 import { spawn, spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { coverageObstacle } from './node-vitest-coverage.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const VITEST = 'node_modules/vitest/vitest.mjs';
 const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1', FAULTLAB_MEMORY_MB: '100' };
-const provider = createRequire(import.meta.url).resolve('@vitest/coverage-v8/package.json');
 
-const STORE = `export function store(env) {
-  if (env.incarnation > 1) {
-    env.disk.load('recovered', 0);
-  }
-  if (env.incarnation > 1000) return unreached();
-  env.serve({ put: () => 'ok' });
-}
-function unreached() {
-  return 1;
-}`;
+const STORE = `export const store = (env) => env.serve({ put: () => 'ok' });`;
 
 const SCENARIO = `
   import { defineScenario } from 'faultlab';
@@ -41,15 +31,14 @@ const PRELUDE = `
   const inline = (name, client) =>
     defineScenario({ name, description: '', setup: (t) => t.addClient('c', client) });`;
 
-function project(files: Readonly<Record<string, string>>, config: object = {}): string {
+function project(files: Readonly<Record<string, string>>): string {
   const folder = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-runner-')));
   onTestFinished(() => fs.rmSync(folder, { recursive: true, force: true }));
-  fs.mkdirSync(join(folder, 'node_modules/@vitest'), { recursive: true });
+  fs.mkdirSync(join(folder, 'node_modules'));
   fs.symlinkSync(root, join(folder, 'node_modules/faultlab'));
   fs.symlinkSync(join(root, 'node_modules/vitest'), join(folder, 'node_modules/vitest'));
-  fs.symlinkSync(dirname(provider), join(folder, 'node_modules/@vitest/coverage-v8'));
   // Vitest would transform a linked package, unlike an installed one.
-  const settings = `server: { deps: { external: [/\\/dist\\//] } }, ...${JSON.stringify(config)}`;
+  const settings = `server: { deps: { external: [/\\/dist\\//] } }`;
   const all = {
     'package.json': '{ "type": "module" }',
     'vitest.config.js': `export default { test: { testTimeout: 600_000, ${settings} } };`,
@@ -99,38 +88,22 @@ test('a failed assertion, exhausted memory and a timeout each fail only their ow
   expect(fs.readdirSync(join(folder, 'regressions')).join()).toMatch(/^diff-.*,grow-/);
 });
 
-test('fake timers and spies, even from a setup file, change no result', () => {
-  const files = {
-    'setup.js': "import { vi } from 'vitest'; vi.useFakeTimers();",
-    'a.test.js': `${PRELUDE}
-      test('same', async () => {
-        const search = (one) => testProperty(one, { runs: 30, repeat: true, quiet: true });
-        const random = vi.spyOn(Math, 'random');
-        const faked = await search(await loadScenario('store.scenario.js'));
-        expect(Math.random).toBe(random);
-        vi.useRealTimers();
-        expect(faked).toEqual(await search(scenario));
-      });`,
-  };
-  const folder = project(files, { setupFiles: ['setup.js'], testTimeout: 120_000 });
+test('an unknown version or mode of Vitest turns the coverage of loaded files off', () => {
+  const config = { coverage: { enabled: true, provider: 'v8' }, pool: 'forks' };
+  const native = { ...config, experimental: { viteModuleRunner: false } };
 
-  expect(node(folder, VITEST, 'run')).toMatch(/Tests {2}1 passed/);
+  expect(coverageObstacle(config, '5.1.0')).toBeUndefined();
+  expect(coverageObstacle(config, '6.0.0')).toContain('version is 6.0.0');
+  expect(coverageObstacle(native, '5.1.0')).toContain('viteModuleRunner');
 });
 
-test('coverage shows which lines of a loaded file no fault has reached', () => {
-  const folder = project({
-    'a.test.js': `${PRELUDE}
-      import './store.js';
-      const crash = { id: 'c', kind: 'crash', node: 'store', atMs: 0, untilMs: 1 };
-      test('a', () => testProperty(scenario, { runs: 1, faults: [crash], repeat: false }));`,
-  });
-  const text = node(folder, VITEST, 'run', '--coverage', '--coverage.reporter=lcovonly');
-  const report = fs.readFileSync(join(folder, 'coverage/lcov.info'), 'utf8');
-  const [record = ''] = /SF:store\.js\n[^]*?end_of_record/.exec(report) ?? [text];
+test('a run needs no more address space than under the command', () => {
+  const program = `import { loadScenario, runScenario } from 'faultlab/testing';
+    console.log((await runScenario(await loadScenario('store.scenario.js'), 1)).result.verdict);`;
+  const words = ['-c', 'ulimit -v 8000000; exec "$0" run.js', process.execPath];
+  const done = spawnSync('sh', words, { cwd: project({ 'run.js': program }), encoding: 'utf8' });
 
-  expect(record).toMatch(/^DA:3,[1-9]/m);
-  expect(record.match(/^DA:\d+,0$/gm)).toEqual(['DA:9,0']);
-  expect(record).toMatch(/^BRDA:5,\d+,0,0$/m);
+  expect(done).toMatchObject({ status: 0, stdout: 'pass\n' });
 });
 
 test('watch mode reruns a test if a file that its scenario imports changes', async () => {

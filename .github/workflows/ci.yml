@@ -73,7 +73,8 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci --no-audit --no-fund
-      - run: .ci/peers npm fast-check@5 vitest@5
+      - run: .ci/peers npm 4
+      - run: .ci/peers npm 5
 
   install:
     name: installation with npm 11 and 12

@@ -49,7 +49,7 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - if: matrix.manager == 'pnpm'
         run: npm install --global pnpm
-      - run: .ci/peers ${{ matrix.manager }} fast-check@latest vitest@latest
+      - run: .ci/peers ${{ matrix.manager }} latest
 
   # The example has dependencies of its own, so the test suites cannot run it.
   bank:
@@ -67,6 +67,7 @@ jobs:
       - working-directory: examples/bank
         run: |
           npm install --no-audit --no-fund
+          node ../../cli/faultlab.js run check-database.scenario.ts
           sweep='node ../../cli/faultlab.js sweep bank.scenario.ts --count 10'
           $sweep --set api=api-fixed.js
           $sweep | grep 'deposits succeeded, but the balance is'

@@ -8,7 +8,9 @@ import { threadId } from 'node:worker_threads';
 import { transform, version } from 'esbuild';
 
 /** The cache of transformed sources. Each thread loads hundreds of files, which rarely change. */
-const folder = fileURLToPath(new URL(`node_modules/.cache/sources-${version}/`, import.meta.url));
+const folder = fileURLToPath(
+  new URL(`../node_modules/.cache/sources-${version}/`, import.meta.url),
+);
 await mkdir(folder, { recursive: true });
 
 /** The load hook for `register` from node:module. */

@@ -3,11 +3,11 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import picomatch from 'picomatch';
 import { describe, expect, test } from 'vitest';
-import { folders } from './cli/folders.mjs';
-import { Registry } from './harness/define/registry.ts';
-import { packs } from './scenarios/catalogue.ts';
+import { folders } from '../cli/folders.mjs';
+import { Registry } from '../harness/define/registry.ts';
+import { packs } from '../scenarios/catalogue.ts';
 
-const root = import.meta.dirname;
+const root = path.dirname(import.meta.dirname);
 
 function filesOf(folder: string, recursive: boolean): string[] {
   return readdirSync(path.join(root, folder), { recursive, encoding: 'utf8' })

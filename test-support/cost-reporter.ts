@@ -1,10 +1,10 @@
-/** A reporter that saves the costs that vitest.costs.ts measures, one line of JSON per test. */
+/** A reporter that saves the costs that costs.ts measures, one line of JSON per test. */
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
-import type { Cost } from './vitest.costs.ts';
+import type { Cost } from './costs.ts';
 
-const FILE = path.join(import.meta.dirname, '.faultlab', 'test-costs.jsonl');
+const FILE = path.join(import.meta.dirname, '..', '.faultlab', 'test-costs.jsonl');
 
 interface Row extends Cost {
   readonly file: string;

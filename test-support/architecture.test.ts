@@ -7,7 +7,7 @@ import * as fs from 'node:fs';
 import path from 'node:path';
 import { type Node, parseSync, visitorKeys } from 'oxc-parser';
 import { describe, expect, test } from 'vitest';
-import { folders as projectFolders } from './cli/folders.mjs';
+import { folders as projectFolders } from '../cli/folders.mjs';
 
 interface Folder {
   /** The other project folders that this folder may import. */
@@ -451,7 +451,7 @@ describe('the project', () => {
 });
 
 function rooted(file: string): string {
-  return path.join(import.meta.dirname, file);
+  return path.join(import.meta.dirname, '..', file);
 }
 
 /** Returns the source files at the root and in the project's folders, with `/` as the separator. */
@@ -462,5 +462,9 @@ function sourceFiles(): string[] {
       .map((name) => path.join(folder, name).replaceAll('\\', '/'))
       .filter((name) => /\.(tsx?|mjs)$/.test(name) && !/(^|\/)(node_modules|dist)\//.test(name));
   const present = projectFolders().filter((folder) => fs.existsSync(rooted(folder)));
-  return [...list('', false), ...present.flatMap((folder) => list(folder, true))];
+  return [
+    ...list('', false),
+    ...list('test-support', true),
+    ...present.flatMap((folder) => list(folder, true)),
+  ];
 }

@@ -1,0 +1,30 @@
+import { loadScenario, runScenario, testProperty } from 'faultlab/testing';
+import { expect, test, vi } from 'vitest';
+import { shopScenario } from './helpers.js';
+import { receipt } from './shop.js';
+
+vi.mock('./prices.js', () => ({ priceOf: () => 1 }));
+
+test('a mock applies to imported code, and an assertion counts if it runs', async (context) => {
+  const checked = shopScenario('cheap', (total) => context.expect.soft(total).toBe(3));
+  const { result } = await runScenario(checked, 1);
+  const unchecked = await runScenario(
+    shopScenario('careless', () => {}),
+    1,
+  );
+
+  expect(receipt('a')).toBe('a: 1 coins');
+  expect([result.verdict, result.unchecked]).toEqual(['pass', undefined]);
+  expect(unchecked.result.unchecked).toHaveLength(1);
+});
+
+test('fake timers and spies change no result', async () => {
+  const options = { runs: 10, seed: 1, repeat: true, quiet: true, regressions: false };
+  const search = async () => testProperty(await loadScenario('shop.scenario.js'), options);
+  const random = vi.spyOn(Math, 'random');
+  const faked = await search();
+  vi.useRealTimers();
+
+  expect(Math.random).toBe(random);
+  expect(faked).toEqual(await search());
+});

@@ -1,0 +1,1 @@
+export const priceOf = (id) => 5 * id.length;
