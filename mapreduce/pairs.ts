@@ -1,4 +1,4 @@
-import { withKind, fnv1a } from '../sim/index.ts';
+import { fnv1a } from '../sim/index.ts';
 import type { Application, KeyValue } from './contract.ts';
 import { invalidResultError } from './user-code.ts';
 
@@ -32,12 +32,9 @@ export function bucketsOf(pairs: Iterable<KeyValue>, app: Application, reduces: 
   for (const [key, values] of groups) {
     const reduce = app.partition?.(key, reduces) ?? partitionOf(key, reduces);
     if (!Number.isInteger(reduce) || reduce < 0 || reduce >= reduces) {
-      throw withKind(
-        invalidResultError(
-          `partition("${key}", ${reduces}) returned ${reduce}; expected an integer from 0 ` +
-            `to ${reduces - 1}`,
-        ),
-        `partition("${key}", ${reduces}) gave ${reduce}, which is no reduce task`,
+      throw invalidResultError(
+        `partition("${key}", ${reduces}) returned ${reduce}; expected an integer from 0 ` +
+          `to ${reduces - 1}`,
       );
     }
     let bucket = buckets.get(reduce);
@@ -49,9 +46,8 @@ export function bucketsOf(pairs: Iterable<KeyValue>, app: Application, reduces: 
 
 function combined(found: unknown): string {
   if (typeof found === 'string') return found;
-  throw withKind(
-    invalidResultError(`combine must return a string, but it returned ${JSON.stringify(found)}`),
-    `combine must give a text, not ${JSON.stringify(found)}`,
+  throw invalidResultError(
+    `combine must return a string, but it returned ${JSON.stringify(found)}`,
   );
 }
 
@@ -77,10 +73,7 @@ export function encode(groups: Iterable<readonly [string, readonly string[]]>): 
 export function decodeInto(groups: Groups, content: string): void {
   const lines = content.split('\n');
   if (lines.pop() !== '' || lines.pop() !== END) {
-    throw withKind(
-      new SyntaxError('an intermediate file is truncated: its end marker is missing'),
-      'a file of intermediate pairs is not whole',
-    );
+    throw new SyntaxError('an intermediate file is truncated: its end marker is missing');
   }
   for (const line of lines) {
     const [key, ...values] = JSON.parse(line) as [string, ...string[]];

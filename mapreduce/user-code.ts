@@ -1,11 +1,4 @@
-import {
-  CrashSignal,
-  describeThrown,
-  InvariantViolation,
-  kindOfError,
-  LeakError,
-  withKind,
-} from '../sim/index.ts';
+import { CrashSignal, describeThrown, InvariantViolation, LeakError } from '../sim/index.ts';
 import type { Application, KeyValue, Split } from './contract.ts';
 
 /** Wraps an error thrown by the application, adding the split, line or key that caused it. */
@@ -24,8 +17,6 @@ export class RecordError extends Error {
     const where = line === undefined ? what : `${what}, line ${line + 1} of the split`;
     const { message, stack } = describeThrown(cause);
     super(`${where}: ${message}`, { cause });
-    const whereKind = line === undefined ? what : `${what}, line ${line + 1} of it`;
-    withKind(this, `${whereKind}: ${kindOfError(cause) ?? message}`);
     this.split = split;
     this.line = line;
     this.reason = message;
@@ -97,22 +88,16 @@ export async function pairsOf(
 ): Promise<readonly KeyValue[]> {
   const found: unknown = await app.map(file, content);
   if (typeof (found as Partial<Iterable<KeyValue>> | undefined)?.[Symbol.iterator] !== 'function') {
-    throw withKind(
-      invalidResultError(
-        `map must return a list of {key, value} objects, but it returned ${String(found)}`,
-      ),
-      `map must give a list of {key, value}, not ${String(found)}`,
+    throw invalidResultError(
+      `map must return a list of {key, value} objects, but it returned ${String(found)}`,
     );
   }
   const pairs = Array.isArray(found) ? (found as KeyValue[]) : [...(found as Iterable<KeyValue>)];
   for (const pair of pairs as readonly (Partial<KeyValue> | undefined)[]) {
     if (typeof pair?.key !== 'string' || typeof pair.value !== 'string') {
-      throw withKind(
-        invalidResultError(
-          'the key and value of a pair must be strings, but map ' +
-            `returned ${JSON.stringify(pair)}`,
-        ),
-        `map must give {key, value} of two texts, not ${JSON.stringify(pair)}`,
+      throw invalidResultError(
+        'the key and value of a pair must be strings, but map ' +
+          `returned ${JSON.stringify(pair)}`,
       );
     }
   }
@@ -122,18 +107,14 @@ export async function pairsOf(
 /** Validates a reduce result. A newline is not allowed, because output has one line per key. */
 function asLine(key: string, found: unknown): string {
   if (typeof found !== 'string') {
-    throw withKind(
-      invalidResultError(`reduce must return a string, but it returned ${JSON.stringify(found)}`),
-      `reduce must give a text, not ${JSON.stringify(found)}`,
+    throw invalidResultError(
+      `reduce must return a string, but it returned ${JSON.stringify(found)}`,
     );
   }
   if (key.includes('\n') || found.includes('\n')) {
-    throw withKind(
-      invalidResultError(
-        `output keys and values must not contain line breaks, but key ${JSON.stringify(key)} ` +
-          `was reduced to ${JSON.stringify(found)}`,
-      ),
-      'neither a key nor what reduce gives may have a line end',
+    throw invalidResultError(
+      `output keys and values must not contain line breaks, but key ${JSON.stringify(key)} ` +
+        `was reduced to ${JSON.stringify(found)}`,
     );
   }
   return found;

@@ -1,6 +1,6 @@
 /** Shard configurations, which say which group serves each shard. Plain data and pure functions. */
 
-import { fnv1a, withKind } from '../sim/index.ts';
+import { fnv1a } from '../sim/index.ts';
 
 /** The id of a replica group, starting at 1. */
 export type Gid = number;
@@ -50,20 +50,16 @@ export function gidsOf({ groups }: Pick<ShardConfig, 'groups'>): Gid[] {
  */
 export function checkConfig(config: ShardConfig): void {
   const { num, shards, groups } = config;
-  const reject = (reason: string, kind: string = reason): never => {
-    const prefix = `configuration ${String(num)}: `;
-    throw withKind(new InvalidConfig(prefix + reason), prefix + kind);
+  const reject = (reason: string): never => {
+    throw new InvalidConfig(`configuration ${String(num)}: ${reason}`);
   };
   if (!Number.isSafeInteger(num) || num < FIRST_NUM) {
-    reject(
-      `the number must be an integer of at least ${FIRST_NUM}`,
-      `its number must be a whole one, ${FIRST_NUM} or more`,
-    );
+    reject(`the number must be an integer of at least ${FIRST_NUM}`);
   }
   if (shards.length === 0) reject('it has no shards');
   for (const gid of gidsOf(config)) {
     if (!Number.isSafeInteger(gid) || gid < 1) {
-      reject(`group id ${gid} is not a positive integer`, `${gid} is no number of a group`);
+      reject(`group id ${gid} is not a positive integer`);
     }
     if (groups[gid]!.length === 0) reject(`group ${gid} has no servers`);
   }

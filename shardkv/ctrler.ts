@@ -1,5 +1,5 @@
 import type { KvClerk } from '../kvsrv/index.ts';
-import { type Env, withKind } from '../sim/index.ts';
+import type { Env } from '../sim/index.ts';
 import { checkConfig, configText, FIRST_NUM, InvalidConfig, type ShardConfig } from './config.ts';
 import type {
   ChangeResult,
@@ -105,12 +105,9 @@ class Controller implements ShardCtrler {
   async initConfig(config: ShardConfig): Promise<void> {
     checkConfig(config);
     if (config.num !== FIRST_NUM) {
-      throw withKind(
-        new InvalidConfig(
-          `the first configuration must have number ${FIRST_NUM}, but this one ` +
-            `has ${config.num}`,
-        ),
-        `the first configuration has number ${FIRST_NUM}, not ${config.num}`,
+      throw new InvalidConfig(
+        `the first configuration must have number ${FIRST_NUM}, but this one ` +
+          `has ${config.num}`,
       );
     }
     await this.store.put(NEXT, configText(config), 0);
@@ -191,15 +188,9 @@ class Controller implements ShardCtrler {
     const source = ({ from }: Move) => this.groups(from, before.groups[from]!);
     const destination = ({ to }: Move) => this.groups(to, config.groups[to]!);
     const moveError = ({ shard, from, to }: Move, step: 'freezeShard' | 'deleteShard'): Error =>
-      withKind(
-        new Error(
-          `cannot move shard ${shard} from group ${from} to group ${to} for configuration ` +
-            `${num}: group ${from} replied ErrWrongGroup to ${step}`,
-        ),
-        // Saved failures are matched by this text, so it must not change.
-        `configuration ${num}: the source has ` +
-          `${step === 'freezeShard' ? 'never had' : 'not frozen'} shard ${shard}, ` +
-          `which is to go from ${from} to ${to}`,
+      new Error(
+        `cannot move shard ${shard} from group ${from} to group ${to} for configuration ` +
+          `${num}: group ${from} replied ErrWrongGroup to ${step}`,
       );
     return {
       freeze: async (move) => {
@@ -262,14 +253,10 @@ class Controller implements ShardCtrler {
     if (current?.shards.length === shards.length) return;
     const prefix = `configuration ${num}: `;
     if (current === undefined) {
-      const error = new InvalidConfig(`${prefix}no configuration exists yet; call initConfig`);
-      throw withKind(error, `${prefix}there is no first one`);
+      throw new InvalidConfig(`${prefix}no configuration exists yet; call initConfig`);
     }
     const [given, expected] = [shards.length, current.shards.length];
-    throw withKind(
-      new InvalidConfig(`${prefix}it has ${given} shards, but the current one has ${expected}`),
-      `${prefix}it has ${given} shards, and there are ${expected}`,
-    );
+    throw new InvalidConfig(`${prefix}it has ${given} shards, but the current one has ${expected}`);
   }
 
   /**

@@ -1,4 +1,3 @@
-import { withKind } from '../sim/index.ts';
 import type { GetArgs, PutArgs } from '../kvsrv/index.ts';
 import type { StateMachine } from '../raft/index.ts';
 import { shardOf } from './config.ts';
@@ -57,12 +56,9 @@ export class GroupMachine implements StateMachine, GroupView {
       case 'deleteShard':
         return this.delete(args);
       default:
-        throw withKind(
-          new Error(
-            `unknown operation ${JSON.stringify((args as { op?: unknown }).op)}; expected get, ` +
-              'put, freezeShard, installShard or deleteShard',
-          ),
-          'expected get, put, freezeShard, installShard or deleteShard',
+        throw new Error(
+          `unknown operation ${JSON.stringify((args as { op?: unknown }).op)}; expected get, ` +
+            'put, freezeShard, installShard or deleteShard',
         );
     }
   }
@@ -143,9 +139,8 @@ function piecesWith({ arriving }: Shard, { state, num, part }: InstallArgs): rea
   const before = arriving?.num === num ? arriving.pieces : [];
   const { index } = part ?? { index: 0 };
   if (index > before.length) {
-    throw withKind(
-      new Error(`piece ${index} of a shard arrived out of order; expected piece ${before.length}`),
-      `expected piece ${before.length} of a shard, got ${index}`,
+    throw new Error(
+      `piece ${index} of a shard arrived out of order; expected piece ${before.length}`,
     );
   }
   // Ignore a piece that has already arrived, for example from another controller. Both copies are

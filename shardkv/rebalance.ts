@@ -1,4 +1,3 @@
-import { withKind } from '../sim/index.ts';
 import { type Gid, gidsOf, type ShardConfig } from './config.ts';
 
 /**
@@ -13,10 +12,7 @@ export function rebalance(shards: readonly Gid[], gids: readonly Gid[]): Gid[] {
   const owned = new Map<Gid, number[]>();
   for (const gid of gids.toSorted((a, b) => a - b)) owned.set(gid, []);
   if (owned.size === 0)
-    throw withKind(
-      new RangeError('cannot assign shards because the list of groups is empty'),
-      'expected at least one group',
-    );
+    throw new RangeError('cannot assign shards because the list of groups is empty');
   const orphans: number[] = [];
   for (const [shard, gid] of shards.entries()) (owned.get(gid) ?? orphans).push(shard);
   for (const shard of orphans) leastLoaded(owned).push(shard);

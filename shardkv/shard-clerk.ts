@@ -1,5 +1,5 @@
 import { clerkRules, type ClerkRules, type GetReply, type PutReply } from '../kvsrv/index.ts';
-import { type Env, withKind } from '../sim/index.ts';
+import type { Env } from '../sim/index.ts';
 import { type Gid, ownerOf, type ShardConfig } from './config.ts';
 import type { GivesUp, GroupClerk, MakeShardClerk, Tried, WrongGroup } from './contract.ts';
 import { knownGroups } from './known-groups.ts';
@@ -144,8 +144,5 @@ function isWrongGroup(reply: object): reply is WrongGroup {
 
 function checkLength(what: string, text: string, most: number): void {
   if (text.length <= most) return;
-  throw withKind(
-    new RangeError(`the ${what} has ${text.length} characters, but the limit is ${most}`),
-    `a ${what} of ${text.length} characters; at most ${most} are taken`,
-  );
+  throw new RangeError(`the ${what} has ${text.length} characters, but the limit is ${most}`);
 }

@@ -1,4 +1,3 @@
-import { withKind } from '../../sim/index.ts';
 import type { StateMachine } from '../../raft/index.ts';
 import type { GetArgs, PutArgs } from '../contract.ts';
 import { serverRules, type Entry, type ServerRules } from '../server-rules.ts';
@@ -36,12 +35,9 @@ export function kvMachine(rules: KvMachineRules): StateMachine {
       const args = request as KvRequest;
       if (args.op === 'get') return rules.answerGet(entries.get(args.key));
       if (args.op !== 'put')
-        throw withKind(
-          new Error(
-            `unknown operation ${JSON.stringify((request as { op?: unknown }).op)}; expected get ` +
-              'or put',
-          ),
-          'expected a get or a put',
+        throw new Error(
+          `unknown operation ${JSON.stringify((request as { op?: unknown }).op)}; expected get ` +
+            'or put',
         );
       const entry = entries.get(args.key);
       const err = rules.judgePut(entry, args);

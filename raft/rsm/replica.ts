@@ -1,4 +1,4 @@
-import { CrashSignal, kindOfError, withKind } from '../../sim/index.ts';
+import { CrashSignal } from '../../sim/index.ts';
 import type { StateMachine } from './contract.ts';
 
 /**
@@ -13,7 +13,6 @@ export class StateMachineError extends Error {
     const command = formatRequest(request).slice(0, 200);
     const prefix = `the state machine of ${node} fails at index ${index} on ${command}: `;
     super(prefix + reason, { cause });
-    withKind(this, prefix + (kindOfError(cause) ?? reason));
   }
 }
 
@@ -32,8 +31,7 @@ export function carryOut(
     // Reject an async `doOp`. Its changes would take effect later, at a different point in the
     // sequence of requests on each replica.
     if (isPromise(result)) {
-      const error = new TypeError('doOp returned a promise, but it must be synchronous');
-      throw withKind(error, 'it answers with a promise');
+      throw new TypeError('doOp returned a promise, but it must be synchronous');
     }
     return result;
   } catch (error) {

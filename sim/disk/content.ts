@@ -1,4 +1,3 @@
-import { withKind } from '../kernel/failure.ts';
 import { hashString } from '../kernel/digest.ts';
 
 /** The content of a file: either a string or bytes. Only {@link withBytesAt} mutates it. */
@@ -8,10 +7,7 @@ export type Content = string | Uint8Array;
 export function copyOf(content: Content): Content {
   if (typeof content === 'string') return content;
   if (!(content instanceof Uint8Array)) {
-    throw withKind(
-      new TypeError(`file content must be a string or a Uint8Array, got ${typeof content}`),
-      'a file holds a string or a Uint8Array, and nothing else',
-    );
+    throw new TypeError(`file content must be a string or a Uint8Array, got ${typeof content}`);
   }
   // Do not use slice(), because Buffer.slice() shares memory with the original.
   return new Uint8Array(content);

@@ -1,4 +1,3 @@
-import { withKind } from '../kernel/failure.ts';
 import { hashString } from '../kernel/digest.ts';
 import { eventLabel, type EventLabel } from '../kernel/event.ts';
 import { sizeOf } from '../hardware/size.ts';
@@ -59,10 +58,7 @@ export class Disk {
   fence(epoch: number): void {
     const call = this.owner.enter('disk.fence');
     if (!Number.isSafeInteger(epoch) || epoch < 1) {
-      throw withKind(
-        new RangeError(`disk.fence: the epoch must be a positive integer, got ${epoch}`),
-        `disk.fence: expected a whole number from 1, got ${epoch}`,
-      );
+      throw new RangeError(`disk.fence: the epoch must be a positive integer, got ${epoch}`);
     }
     if (epoch < this.store.fencedBelow) throw this.failure('EFENCED', 'fence', this.store.name);
     this.epoch = epoch;
@@ -205,11 +201,7 @@ export class Disk {
     const call = this.owner.enter('disk.rename');
     this.admit('write', 'rename', from);
     const moved = this.store.files.get(from);
-    if (moved === undefined)
-      throw withKind(
-        new Error(`disk.rename: the file "${from}" does not exist`),
-        `disk.rename: no file "${from}"`,
-      );
+    if (moved === undefined) throw new Error(`disk.rename: the file "${from}" does not exist`);
     if (from !== to) this.change('rename', 'rename', from, emptied(moved.content), to);
     this.owner.exit(call);
   }

@@ -1,5 +1,3 @@
-import { withKind } from '../kernel/failure.ts';
-
 /** One petabyte. Sums of sizes up to this limit stay exact. */
 const MAX_BYTES = 1e15;
 
@@ -11,10 +9,7 @@ const MAX_BYTES = 1e15;
 export function sizeOf(what: string, bytes: number | undefined): number {
   if (bytes === undefined) return 0;
   if (Number.isInteger(bytes) && bytes >= 0 && bytes <= MAX_BYTES) return bytes;
-  throw withKind(
-    new RangeError(
-      `${what}: the size must be an integer from 0 to ${MAX_BYTES} bytes, got ${bytes}`,
-    ),
-    `${what}: expected bytes, a whole number up to ${MAX_BYTES}, got ${bytes}`,
+  throw new RangeError(
+    `${what}: the size must be an integer from 0 to ${MAX_BYTES} bytes, got ${bytes}`,
   );
 }

@@ -279,3 +279,28 @@ describe('a run that is stopped and resumed', () => {
     expect(world.events).toBe(10);
   });
 });
+
+test("a change of a node's clock moves its timers, but not the replies on their way to it", () => {
+  const [kernel, node] = [new Kernel(), owner('n')];
+  const times: string[] = [];
+  for (const kind of ['timer', 'answer'] as const)
+    kernel.schedule(kind, node, 100, () => void times.push(`${kind} ${kernel.now}`));
+  kernel.retime(node, (leftUs) => 2 * leftUs);
+  drainKernel(kernel);
+
+  expect(times).toEqual(['answer 100', 'timer 200']);
+});
+
+test('a message that arrives as a pause ends does not overtake the waiting ones', async () => {
+  const faults = [{ id: 'p', kind: 'pause', node: 'b', atMs: 1, untilMs: 10 } as const];
+  const overrides = [5000, 10_000].map((delayUs, n) => {
+    return { link: 'a>b', type: 'note', n, fate: { delayUs } };
+  });
+  const world = new World(1, { host: nodeHost(), plan: { faults, overrides } });
+  const order: number[] = [];
+  world.addNode('b', (env) => env.receive({ note: (n: number) => void order.push(n) }));
+  world.addNode('a', (env) => [0, 1].forEach((n) => env.send('b', 'note', n)));
+  await world.run();
+
+  expect(order).toEqual([0, 1]);
+});

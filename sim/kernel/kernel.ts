@@ -10,7 +10,7 @@ import {
   type Owner,
   type Work,
 } from './event.ts';
-import { InvariantViolation, kindOfError, LeakError, type Failure, withKind } from './failure.ts';
+import { InvariantViolation, kindOfError, LeakError, type Failure } from './failure.ts';
 import { describeThrown, isA } from './thrown.ts';
 import { NotImplemented } from './not-implemented.ts';
 
@@ -115,12 +115,9 @@ export class Kernel {
     subject?: S,
   ): SimEvent {
     if (!(at >= this.now && at < Infinity)) {
-      throw withKind(
-        new RangeError(
-          `cannot schedule an event at ${at} µs; the time must be finite and at least ` +
-            `${this.now} µs`,
-        ),
-        `schedule: expected a time from ${this.now} µs, got ${at}`,
+      throw new RangeError(
+        `cannot schedule an event at ${at} µs; the time must be finite and at least ` +
+          `${this.now} µs`,
       );
     }
     const work = run as Work<unknown>;

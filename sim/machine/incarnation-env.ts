@@ -1,4 +1,3 @@
-import { withKind } from '../kernel/failure.ts';
 import { Disk } from '../disk/disk.ts';
 import type { DiskStore } from '../disk/disk-store.ts';
 import { eventLabel } from '../kernel/event.ts';
@@ -231,9 +230,8 @@ export class NodeEnv implements Env {
   count(name: string, by: number = 1): void {
     this.self.check('count');
     if (!Number.isSafeInteger(by) || by < 0) {
-      throw withKind(
-        new RangeError(`count "${name}": the increment must be a non-negative integer, got ${by}`),
-        `count "${name}": expected a whole number from 0, got ${by}`,
+      throw new RangeError(
+        `count "${name}": the increment must be a non-negative integer, got ${by}`,
       );
     }
     this.self.kernel.meter?.count('program', name, this.id, '', by);
@@ -243,9 +241,8 @@ export class NodeEnv implements Env {
     this.self.check('measure');
     const rounded = Math.round(value);
     if (!Number.isSafeInteger(rounded) || value < 0) {
-      throw withKind(
-        new RangeError(`measure "${name}": the value must be a non-negative number, got ${value}`),
-        `measure "${name}": expected a number from 0, got ${value}`,
+      throw new RangeError(
+        `measure "${name}": the value must be a non-negative number, got ${value}`,
       );
     }
     this.self.kernel.meter?.measure('program', name, this.id, '', rounded);

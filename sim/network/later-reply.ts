@@ -1,5 +1,3 @@
-import { withKind } from '../kernel/failure.ts';
-
 /**
  * Returned by an RPC handler that will reply in a later event. Synchronous nodes use it where an
  * `async` handler would return a promise.
@@ -13,11 +11,7 @@ export class LaterReply<Reply = unknown> {
    * @throws Error if the request was already answered
    */
   answer(reply: Reply): void {
-    if (this.given !== undefined)
-      throw withKind(
-        new Error('cannot reply to a request twice'),
-        'this request was answered before',
-      );
+    if (this.given !== undefined) throw new Error('cannot reply to a request twice');
     this.given = { reply };
     for (const listener of this.listeners) listener(reply);
   }

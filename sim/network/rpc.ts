@@ -1,4 +1,3 @@
-import { withKind } from '../kernel/failure.ts';
 import { sizeOf } from '../hardware/size.ts';
 import { eventLabel } from '../kernel/event.ts';
 import { msToUs } from '../kernel/time.ts';
@@ -118,10 +117,7 @@ export class Rpc implements Landing {
       this.stopServing(passed.call);
       this.send(passed, server, answer, this.wayBack(passed.call, server.id));
     } else if (!(request < this.tokens)) {
-      throw withKind(
-        new Error('answer: the first argument must be a token that passOn() returned'),
-        'answer: expected a token of passOn()',
-      );
+      throw new Error('answer: the first argument must be a token that passOn() returned');
     }
   }
 

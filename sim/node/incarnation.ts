@@ -4,7 +4,7 @@ import { Departure } from '../hardware/departure.ts';
 import { CpuWork, type NodeHardware } from '../hardware/cpu-and-nic.ts';
 import { eventLabel, SimEvent, type EventLabel, type Owner } from '../kernel/event.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { LeakError, withKind } from '../kernel/failure.ts';
+import { LeakError } from '../kernel/failure.ts';
 import { formatUs, msToUs } from '../kernel/time.ts';
 import type { BlockedMutex } from './blocked-mutex.ts';
 import type { CallRecorder, Reached, Trap } from './code-point.ts';
@@ -276,9 +276,7 @@ export class Incarnation implements Owner {
     const { kernel } = this;
     if (!this.alive) {
       if (kernel.event !== this.diedIn) {
-        this.leak(call, 'after its crash: do not keep using the env of a crashed node', {
-          oldWording: 'after its crash: a dead node was entered',
-        });
+        this.leak(call, 'after its crash: do not keep using the env of a crashed node');
       }
       throw CrashSignal.instance;
     }
@@ -293,15 +291,11 @@ export class Incarnation implements Owner {
     throw this.leak(call, `in an event of ${other}: nodes must share nothing but messages`);
   }
 
-  /**
-   * Fails the run because of an illegal env call. If the explanation was reworded, `oldWording`
-   * keeps the failure signature that saved regressions contain.
-   */
-  private leak(call: string, explanation: string, options?: { oldWording: string }): LeakError {
+  /** Fails the run because of an illegal env call. */
+  private leak(call: string, explanation: string): LeakError {
     const { kernel } = this;
     const prefix = `${this.id}#${this.incarnation} called env.${call} at ${formatUs(kernel.now)}`;
     const error = new LeakError(`${prefix} ${explanation}`);
-    if (options !== undefined) withKind(error, `${prefix} ${options.oldWording}`);
     kernel.fail('crash', 'leak', error, this);
     return error;
   }

@@ -1,8 +1,5 @@
-import { withKind } from '../kernel/failure.ts';
 import type { BlockedMutex, LockCall } from './blocked-mutex.ts';
 import type { Incarnation } from './incarnation.ts';
-
-const NOT_LOCKED = 'unlock of an unlocked mutex';
 
 /** A lock for the tasks of one node. It is not re-entrant, and waiters are served in FIFO order. */
 export class Mutex {
@@ -36,7 +33,7 @@ export class Mutex {
   /** Releases the lock to the longest-waiting task, if any. Throws if the mutex is not locked. */
   unlock(): void {
     const call = this.owner.enter('mutex.unlock');
-    if (this.holder === undefined) throw new Error(NOT_LOCKED);
+    if (this.holder === undefined) throw new Error('unlock of an unlocked mutex');
     const next = this.waiting.shift();
     this.holder = next && { sinceUs: this.owner.kernel.now, stack: next.stack };
     if (this.waiting.length === 0) this.owner.contendedMutexes?.delete(this);
@@ -81,8 +78,7 @@ export class Condition {
   async wait(): Promise<void> {
     const call = this.owner.enter('condition.wait');
     if (!this.mutex.isLocked) {
-      const text = 'wait() was called without the lock. Call await mutex.lock() first';
-      throw withKind(new Error(text), NOT_LOCKED);
+      throw new Error('wait() was called without the lock. Call await mutex.lock() first');
     }
     this.mutex.unlock();
     const signalled = new Promise<void>((resume) => this.waiting.push(resume));

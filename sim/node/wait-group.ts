@@ -1,4 +1,3 @@
-import { withKind } from '../kernel/failure.ts';
 import type { Incarnation } from './incarnation.ts';
 
 /** Waits for a number of tasks on one node to finish, like Go's sync.WaitGroup. */
@@ -15,10 +14,7 @@ export class WaitGroup {
   add(count: number): void {
     const call = this.owner.enter('waitGroup.add');
     if (this.pending + count < 0)
-      throw withKind(
-        new Error('wait group: done() was called more often than add() allows'),
-        'wait group: done more often than added',
-      );
+      throw new Error('wait group: done() was called more often than add() allows');
     this.pending += count;
     if (this.pending === 0) {
       for (const resume of this.waiting.splice(0)) this.owner.wake(resume);
