@@ -59,8 +59,8 @@ export interface PropertyOptions
   /**
    * Limits the faults that are aimed at the runs. Each key that you set replaces the same key of
    * the scenario's `autoFaults`, whose other keys still apply. False turns aimed faults off. By
-   * default they are on if the scenario sets `autoFaults`, or if it is not built in and has no
-   * faults of its own.
+   * default they are on if the scenario sets `autoFaults`, or if it is not built in and its plans
+   * have no faults.
    */
   readonly autoFaults?: AutoFaults | boolean | undefined;
   /** Generates the plans to start from, such as `plans(...)`. Default: the scenario draws them. */

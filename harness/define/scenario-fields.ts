@@ -88,7 +88,10 @@ export interface CheckFields<C> {
   unchecked?(cluster: C): readonly string[];
 }
 
-/** The faults that a lab or system tolerates. Other scenarios set `autoFaults` instead. */
+/**
+ * The faults that a lab or system tolerates. Other scenarios set `autoFaults` instead. A run merges
+ * all of these into one `FaultLimits`.
+ */
 export interface FaultLimitFields<P> {
   /**
    * Returns the faults that the system can tolerate and still finish, or undefined for no limit. A

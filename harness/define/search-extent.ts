@@ -4,7 +4,7 @@ export interface SingleFaultCount {
   readonly tried: number;
   /** The number of listed faults, without those in `ineffective`. */
   readonly total: number;
-  /** The number of listed faults that turned out to have no effect before the checks. Default: 0. */
+  /** The number of listed faults that have had no effect before the checks. Default: 0. */
   readonly ineffective?: number | undefined;
   /** Describes the faults that could matter to the run, but that are not listed. Default: none. */
   readonly excluded?: readonly string[] | undefined;

@@ -101,8 +101,8 @@ export interface Tester<P, L> {
   /**
    * Returns true if shrinking has removed the step with this name. Ask before each operation or
    * round that the scenario makes up while it runs, so that a failure can be shown without it.
-   * Faults need no such call. Draw a step's random values even if it is skipped, so that the later
-   * steps stay the same.
+   * Correct code must pass without the step. Draw a step's random values even if it is skipped, so
+   * that the later steps stay the same. To let a fault be removed, give it `isOptional: true`.
    * @example
    * for (let n = 0; n < 20; n++) {
    *   const key = env.random.pick(keys);

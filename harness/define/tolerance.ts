@@ -11,7 +11,12 @@ import {
   type NetworkProfile,
   type NodeTarget,
 } from '../../sim/index.ts';
-import { assumptionsBrokenBy, isCrash, type CrashLimits } from './assumptions.ts';
+import {
+  assumptionsBrokenBy,
+  isCrash,
+  type BrokenAssumption,
+  type CrashLimits,
+} from './assumptions.ts';
 import {
   mayAffect,
   settingOf,
@@ -33,7 +38,7 @@ import { AIMED, searchedProfiles, settingsFor } from './searched-faults.ts';
 
 export { AIMED };
 
-/** A scenario's limits on faults, as plain data that can cross threads. */
+/** All of a scenario's limits on faults, as plain data that can cross threads. */
 export interface FaultLimits {
   readonly autoFaults: AutoFaults;
   readonly nodes: readonly PlannedNode[];
@@ -41,6 +46,8 @@ export interface FaultLimits {
   readonly crashes?: CrashLimits | undefined;
   /** The sets of nodes that the scenario itself kept down at one time, before it healed. */
   readonly ownCrashes?: readonly (readonly string[])[] | undefined;
+  /** The assumptions of the protocol that this run has broken. Default: none. */
+  readonly broken?: readonly BrokenAssumption[] | undefined;
   /** The faults that a derived plan must keep. Default: none. */
   readonly premises?: Premises | undefined;
 }
@@ -111,6 +118,15 @@ export class Tolerance {
     return this.excesses(plan, added).every(
       ([limit, amount]) => amount <= (this.excused.get(limit) ?? 0),
     );
+  }
+
+  /**
+   * Returns false if a derived run has broken an assumption that the original keeps. A scenario can
+   * state its assumptions as a function, so only the run's own thread can find that out.
+   */
+  allowsRun({ limits }: { readonly limits?: FaultLimits | undefined }): boolean {
+    const excused = new Set(this.limits.broken?.map(({ id }) => id));
+    return limits?.broken?.every(({ id }) => excused.has(id)) ?? true;
   }
 
   /** Returns true if a steady network may be replaced by one with a profile's jitter and loss. */

@@ -1,4 +1,4 @@
-/** Identifies a failure by its structure, because one bug has many messages, and two may share one. */
+/** Identifies a failure by its structure. One bug has many messages, and two may share one. */
 import type { RunResult } from './result.ts';
 
 /** The fields of a result that identify its failure. */

@@ -1,4 +1,5 @@
 /** Collects everything that limits the faults of the plans that are derived from a run. */
+import { assumptionsBrokenBy, type BrokenAssumption } from '../define/assumptions.ts';
 import type { AutoFaults } from '../define/auto-faults.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
@@ -26,15 +27,37 @@ export function faultLimitsOf(
   tester: ScenarioTester,
   options: LimitOptions,
 ): FaultLimits {
-  const { params } = tester.plan;
+  const { plan, world } = tester;
+  const { params } = plan;
   return {
     autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
     nodes: tester.plannedNodes,
     budget: options.hasBudget === false ? undefined : scenario.budget?.(params),
     crashes: scenario.crashLimits?.(params),
     ownCrashes: tester.faults.ownCrashes,
+    broken: brokenAssumptions(scenario, withTargets(plan, world.faultsStarted), tester),
     premises: premisesOf(scenario, tester, options),
   };
+}
+
+/** Returns the plan with each fault's selector replaced by the nodes that it actually targeted. */
+export function withTargets(plan: Plan, started: Plan['faults']): Plan {
+  const byId = new Map(started.map((action) => [action.id, action]));
+  return { ...plan, faults: plan.faults.map((action) => byId.get(action.id) ?? action) };
+}
+
+/** Returns the assumptions of a scenario's protocol that a plan breaks. */
+export function brokenAssumptions(
+  scenario: Scenario,
+  plan: Plan,
+  { plannedNodes }: ScenarioTester,
+): BrokenAssumption[] {
+  const crashes = scenario.crashLimits?.(plan.params);
+  const clients = plannedNodes.filter(({ isClient }) => isClient).map(({ id }) => id);
+  return [
+    ...(crashes === undefined ? [] : assumptionsBrokenBy(plan.faults, crashes, clients)),
+    ...(scenario.brokenAssumptions?.(plan) ?? []),
+  ];
 }
 
 function premisesOf(

@@ -3,6 +3,7 @@ import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { aimedEntries } from '../define/tolerance.ts';
 import type { Finding } from '../judge/verdict.ts';
+import { brokenAssumptions } from './fault-limits.ts';
 import { makePlan } from './make-plan.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 
@@ -13,7 +14,7 @@ export function withFaultNotes(
   plan: Plan,
   tester: ScenarioTester,
 ): Finding {
-  const added = [assumptionsNote(scenario, plan), confinementNote(tester), diskNote(plan)];
+  const added = [assumptionsNote(scenario, plan, tester), confinementNote(tester), diskNote(plan)];
   const notes = [finding.note, ...added].filter((note) => note !== undefined);
   const { strategy } = plan;
   return {
@@ -43,10 +44,14 @@ function confinementNote({ faults: { confinement }, world }: ScenarioTester): st
  * may then fail too. An assumption does not count if the plan that the scenario itself draws for
  * the seed breaks it, since the scenario then demands that the code survives it.
  */
-function assumptionsNote(scenario: Scenario, plan: Plan): string | undefined {
-  const broken = scenario.brokenAssumptions?.(plan) ?? [];
+function assumptionsNote(
+  scenario: Scenario,
+  plan: Plan,
+  tester: ScenarioTester,
+): string | undefined {
+  const broken = brokenAssumptions(scenario, plan, tester);
   if (broken.length === 0) return undefined;
-  const own = brokenByScenario(scenario, plan);
+  const own = brokenByScenario(scenario, tester);
   const added = broken.filter(({ id }) => !own.includes(id));
   if (added.length === 0) return undefined;
   const assumptions = added.map(({ message }) => message).join(', and that ');
@@ -57,7 +62,8 @@ function assumptionsNote(scenario: Scenario, plan: Plan): string | undefined {
 }
 
 /** Returns the ids of the assumptions that the scenario's own plan for this seed breaks. */
-function brokenByScenario(scenario: Scenario, { seed, params }: Plan): string[] {
+function brokenByScenario(scenario: Scenario, tester: ScenarioTester): string[] {
+  const { seed, params } = tester.plan;
   let own: Plan;
   try {
     own = makePlan(scenario, seed, { params });
@@ -65,5 +71,5 @@ function brokenByScenario(scenario: Scenario, { seed, params }: Plan): string[] 
     // A stored plan is complete, so it keeps its verdict even if the generator no longer works.
     return [];
   }
-  return scenario.brokenAssumptions!(own).map(({ id }) => id);
+  return brokenAssumptions(scenario, own, tester).map(({ id }) => id);
 }

@@ -31,7 +31,7 @@ import type { FaultLimits } from '../define/tolerance.ts';
 import type { Revealed } from '../define/view.ts';
 import { signatureOf, withoutValues, type Finding } from '../judge/verdict.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
-import { faultLimitsOf, type LimitOptions } from './fault-limits.ts';
+import { faultLimitsOf, withTargets, type LimitOptions } from './fault-limits.ts';
 import { withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
@@ -247,8 +247,7 @@ function asStarted(plan: Plan, started: readonly FaultAction[], { premises }: Fa
   const resolved = started.filter(
     (one) => plan.strategy === undefined || !isPremise(one, premises),
   );
-  const byId = new Map(resolved.map((action) => [action.id, action]));
-  return { ...plan, faults: plan.faults.map((action) => byId.get(action.id) ?? action) };
+  return withTargets(plan, resolved);
 }
 
 async function execute(

@@ -9,8 +9,9 @@ import { isPremise, type PlanEntry } from '../define/premises.ts';
 import { settingsFor } from '../define/searched-faults.ts';
 import { AIMED, Tolerance, type FaultLimits } from '../define/tolerance.ts';
 import type { ExpectedFailure } from '../files/regression-file.ts';
-import { isAsExpected, type RunResult } from '../judge/result.ts';
+import { isAsExpected } from '../judge/result.ts';
 import { compareWithSaved } from '../regression/saved-failure.ts';
+import type { JobReport } from '../run/job.ts';
 import { wholeUs } from '../shrink/numbers.ts';
 import { isRefusal } from '../shrink/trial-run.ts';
 
@@ -39,7 +40,7 @@ export interface NearbySearch<R> {
  * Returns the number of plans that ran, and the first run that failed like the regression. If there
  * is none, returns the first run that failed in another way.
  */
-export async function searchNearby<R extends { readonly result: RunResult }>({
+export async function searchNearby<R extends Pick<JobReport, 'result' | 'limits'>>({
   plan,
   expected,
   count,
@@ -56,6 +57,7 @@ export async function searchNearby<R extends { readonly result: RunResult }>({
     try {
       const found = await run(nearby);
       if (found === undefined) break;
+      if (!tolerance.allowsRun(found)) continue;
       tried++;
       eventsLeft -= found.result.events;
       if (compareWithSaved(expected, found.result) !== 'different') return { tried, found };

@@ -173,6 +173,12 @@ export async function startRound(
         runner.warn?.(`a run of the search was left out, because ${why}`);
         continue;
       }
+      if (!isAsExpected(one.run.result) && !one.tolerance.allowsRun(one.run)) {
+        runner.warn?.(
+          "a run of the search was left out, because it breaks the scenario's assumptions",
+        );
+        continue;
+      }
       yield one;
       if (!isAsExpected(one.run.result)) return;
     }

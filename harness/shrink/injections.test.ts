@@ -69,7 +69,7 @@ test('with a reference, the faults and steps of a script are removed', async () 
   expect(again.result.signature).toBe(signature);
 });
 
-test('without a reference, only the optional faults and steps of a script are removed', async () => {
+test("without a reference, only a script's optional faults and steps are removed", async () => {
   const scenario = store({ ...LAYERS, isSaved: (key) => key !== 7 });
   const again = await runPlan(scenario, (await shrunk(scenario)).plan, { host: nodeHost() });
 

@@ -154,6 +154,7 @@ export class Trials {
     if (found === undefined || failureKey(found) !== failureKey(originalRun)) return undefined;
     const { events, simMs = 0 } = found;
     if (events > maxEvents || simMs >= maxMs) return undefined;
+    if (this.tolerance?.allowsRun(found) === false) return undefined;
     if (!(await this.fairness.accepts(plan, found))) return undefined;
     if (!this.endsEarly && !(await this.fairness.confirms(plan))) return undefined;
     if (mayGrow) {

@@ -4,10 +4,9 @@ import { appliesTo, type Hint, type Pack } from '../define/pack.ts';
 import { PackError } from '../define/check-packs.ts';
 import { type ParamsSchema, withDefaults } from '../define/params.ts';
 import { phaseFields, type Phases } from '../define/phases.ts';
-import type { Decisions, Plan } from '../define/plan.ts';
+import type { Decisions } from '../define/plan.ts';
 import { defineScenario, type DrawStream, type Layers, type Scenario } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
-import { assumptionsBrokenBy, type BrokenAssumption } from '../define/assumptions.ts';
 import { PLANS_PER_ADVERSE_PLAN, withAdverseLoad } from './adverse-load.ts';
 import { definitionProblem, packFieldsOf, timeoutsProblem } from './check-definition.ts';
 import { type ResolvedSystem, SystemCluster } from './cluster.ts';
@@ -232,7 +231,6 @@ function buildScenario(
     // The events that only advice needs are optional, so leaving them out costs no points.
     eventChecks: eventChecksOf(system, checks).filter((name) => !isAdvice(name)),
     essentialChecks: essentialChecksOf(shared, spec.name),
-    brokenAssumptions: (drawn) => assumptionsOf(system, drawn),
     crashLimits: (values) => crashLimitsOf(system, values as unknown as Phases),
     selectors: system.selectors,
     sizes: shared.sizes,
@@ -303,13 +301,6 @@ function essentialChecksOf({ hints = [] }: AnyDefinition, scenario: string): str
   return hints
     .filter((hint) => hint.isEssential && appliesTo(hint, { scenario, activity: {} }))
     .flatMap((hint) => hint.checks);
-}
-
-function assumptionsOf(system: ResolvedSystem, { faults, params, seed }: Plan): BrokenAssumption[] {
-  const streams = new Streams(seed);
-  const phases = params as unknown as Phases;
-  const { clients } = targetsOf(system, (name) => streams.stream(name), phases);
-  return assumptionsBrokenBy(faults, crashLimitsOf(system, phases), clients);
 }
 
 /** Returns the exports that a scenario's part adds to the contract. */

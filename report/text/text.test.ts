@@ -166,6 +166,14 @@ describe('the printed result of a run', () => {
     expect(text).toMatch(/1 seed; took [^]*median of one run per seed: [^]*start at seed 1/);
   });
 
+  test('an unfinished search says how many runs it needs, and what its count leaves out', () => {
+    const singleFaults = { tried: 700, total: 1000, ineffective: 2, excluded: ['torn writes'] };
+    const search = { runs: 1500, singleFaults, combinations: 100 };
+    const text = sweepBlock(summarise('kv/chaos', [{ ...RESULT, search }], [], false));
+
+    expect(text.replaceAll(/\s+/g, ' ')).toMatch(/About 2,200 runs .* torn writes, 2 faults with/);
+  });
+
   test('a sweep omits a rare counter whose median is 0', () => {
     const unknown = (count: number) => ({
       ...RESULT,

@@ -1,0 +1,162 @@
+import { expect, test } from 'vitest';
+import { drawJepsen, type FaultAction } from '../../sim/index.ts';
+import type { Plan } from '../define/plan.ts';
+import { defineScenario, type DrawStream, type Scenario } from '../define/scenario.ts';
+import { failureKey } from '../judge/failure-key.ts';
+import { misfitTexts } from '../regression/misfits.ts';
+import { compareWithSaved } from '../regression/saved-failure.ts';
+import { makePlan } from '../run/make-plan.ts';
+import { nodeHost } from '../run/node-host.ts';
+import { runPlan, type Run } from '../run/run-plan.ts';
+import { SeedSearch } from '../search/seed-search.ts';
+import { shrink } from './shrink.ts';
+
+const host = nodeHost();
+const PAUSE: FaultAction = { id: 'p', kind: 'pause', node: 's', atMs: 1, untilMs: 500 };
+const base = {
+  name: 'fair',
+  description: 'has one idle server',
+  setup: (t) => t.addNode('s', () => {}),
+} satisfies Partial<Scenario>;
+
+const clientWith = (...ops: string[]): Plan['clients'] => [
+  { id: 'c', settings: {}, intents: ops.map((op) => ({ op })) },
+];
+
+const run = (scenario: Scenario, change: Partial<Plan> = {}): Promise<Run> =>
+  runPlan(scenario, { ...makePlan(scenario, '1'), ...change }, { host });
+
+test.for<[string, number, (stream: DrawStream, turn: number) => FaultAction[]]>([
+  ['is fixed', 1, () => [PAUSE]],
+  ['has a drawn time', 1, (_, turn) => [{ ...PAUSE, atMs: turn }]],
+  ['has a drawn name', 1, (_, turn) => [{ ...PAUSE, id: `p${turn}` }]],
+  ['is optional', 0, () => [{ ...PAUSE, isOptional: true }]],
+  ['only some seeds have', 0, (_, turn) => (turn % 2 === 0 ? [PAUSE] : [])],
+  [
+    'a generator draws',
+    0,
+    (stream) => drawJepsen(stream('j'), 'j', ['s', 't', 'u'], { fromMs: 1, untilMs: 9 }, false),
+  ],
+])('of a needless fault that %s, shrinking keeps %i', async ([, count, faultsOf]) => {
+  const scenario = defineScenario({
+    ...base,
+    setup: (t) => t.addNodes(['s', 't', 'u'], () => {}),
+    plan: (stream, _, turn) => ({ faults: faultsOf(stream, turn!) }),
+    run: async (t) => t.expect('never holds', false),
+  });
+  const plan = makePlan(scenario, '3');
+
+  expect((await shrink(scenario, plan, { host }))!.plan.faults).toEqual(
+    plan.faults.slice(0, count),
+  );
+});
+
+test.for([true, false])('a sum keeps all its operations (reference: %s)', async (hasReference) => {
+  const wrong = { amount: 2 };
+  const scenario = defineScenario({
+    ...base,
+    layers: hasReference ? { amount: 1 } : wrong,
+    clients: () => clientWith('add', 'add', 'add'),
+    async run(t) {
+      const { length } = t.clients.flatMap(({ intents }) => intents);
+      t.expect('the sum is 3', length * t.declaredLayers().amount === 3);
+    },
+  });
+  const implementation = hasReference ? { name: 'wrong', evaluate: () => wrong } : undefined;
+  const shrunk = await shrink(scenario, makePlan(scenario, '1'), { host, implementation });
+
+  expect(shrunk!.after.intents).toBe(3);
+});
+
+/** Checks that a box exists after a restart, although the step that creates it is optional. */
+function boxes(isDurable: boolean): Scenario {
+  return defineScenario({
+    ...base,
+    world: { faults: [PAUSE] },
+    async run(t) {
+      const isCreated = !t.skips('create');
+      if (!t.skips('wait')) await t.sleep(1);
+      t.restart('s');
+      t.expect('the box exists', isCreated && (isDurable || t.world.crashes === 0));
+    },
+  });
+}
+
+test('an optional step stays if the check fails without it even when nothing crashes', async () => {
+  const shrunk = await shrink(boxes(false), makePlan(boxes(false), '1'), { host });
+
+  expect(shrunk!.plan.skipped).toEqual(['wait']);
+});
+
+test.for<[Partial<Plan>, string]>([
+  [{ skipped: ['craete'] }, 'skips "craete", but the run reached no such step'],
+  [{ skipped: ['create'] }, 'passes if the plan does not skip "create"'],
+  [{ skipped: ['create'], faults: [] }, `lacks the scenario's own fault "p"`],
+  [{ skipped: ['create', 'scripted crash 1'] }, `own fault "scripted crash 1"`],
+])('a saved plan with %j gets a message', async ([change, text]) => {
+  const fixed = boxes(true);
+  const texts = await misfitTexts(await run(fixed, change), (plan) =>
+    runPlan(fixed, plan, { host }),
+  );
+
+  expect(texts[0]).toContain(text);
+});
+
+test('two errors with one message are two failures, and shrinking keeps its own', async () => {
+  const scenario = defineScenario({
+    ...base,
+    clients: () => clientWith('a', 'b', 'c'),
+    setup: (t) =>
+      t.addClient('c', () => {
+        if ((t.clients[0]?.intents.length ?? 0) >= 2) throw new Error('broken');
+        throw new Error('broken');
+      }),
+  });
+
+  expect((await shrink(scenario, makePlan(scenario, '1'), { host }))!.after.intents).toBe(2);
+});
+
+test('one check with two messages is one failure', async () => {
+  const scenario = defineScenario({
+    ...base,
+    run: async (t) => t.expect('holds', false, t.plan.seed),
+  });
+  const [one, other] = [
+    await run(scenario, { seed: 'lost' }),
+    await run(scenario, { seed: 'late' }),
+  ];
+
+  expect(failureKey(one.result)).toBe(failureKey(other.result));
+});
+
+test('a regression matches an error of the simulator that has been reworded', async () => {
+  const { result } = await run(
+    defineScenario({ ...base, setup: (t) => t.addClient('c', (env) => env.disk.rename('a', 'b')) }),
+  );
+  const compare = (message: string): string =>
+    compareWithSaved({ verdict: 'crash', signature: `uncaught error: ${message}` }, result);
+
+  expect(['disk.rename: no file "…"', 'other'].map(compare)).toEqual([
+    'same failure',
+    'same check',
+  ]);
+});
+
+test('the search reports no run that breaks an assumption of its scenario', async () => {
+  const scenario = defineScenario({
+    ...base,
+    brokenAssumptions: ({ faults }) => faults.map(({ kind }) => ({ id: kind, message: kind })),
+    async run(t) {
+      await t.sleep(10);
+      t.expect('nothing crashes', t.world.crashes === 0);
+    },
+  });
+  const warnings: string[] = [];
+  const { search } = await new SeedSearch((seed) => makePlan(scenario, seed)).run('1', {
+    run: (plan, how) => runPlan(scenario, plan, { ...how, host }),
+    warn: (text) => warnings.push(text),
+  });
+
+  expect(search.failedRun).toBeUndefined();
+  expect(warnings[0]).toContain("breaks the scenario's assumptions");
+});
