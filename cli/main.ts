@@ -20,18 +20,18 @@ import { drawRandomSeed } from './definitions/shared.ts';
 
 /** The commands, grouped as the help shows them. */
 const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
-  'Find and debug a failure:': [addRun, addSweep, addShrink, addView, addCheck, addReplay, addDiff],
+  'Find and debug a failure:': [addRun, addSweep, addReplay, addShrink, addView, addCheck, addDiff],
   'Do or teach the labs:': [addInit, addTest, addGrade, addPlay, addSuite],
   'Browse the systems:': [addList, addBugs, addFigure, addDemo],
   'More ways to test:': [addExplore, addVerify, addReport],
   'Setup:': [addDoctor, addCompletion],
 };
 
-const GETTING_STARTED = `
-To find and debug a bug:    faultlab sweep lock/chaos --bug LK1
-                            faultlab shrink .faultlab/latest
-                            faultlab view
-For options and examples:   faultlab help COMMAND`;
+const DESCRIPTION = `Test distributed systems in a deterministic simulator that injects faults.
+
+  Run seeded scenarios:    faultlab sweep lock/chaos --bug LK1
+  Write a property test:   testProperty(scenario), from faultlab/testing
+  Replay a failing seed:   faultlab replay .faultlab/latest`;
 
 /**
  * Builds the command-line parser. The files in `definitions/` declare only options and help. Each
@@ -39,13 +39,16 @@ For options and examples:   faultlab help COMMAND`;
  */
 function program(isHelpComplete: boolean): Command {
   const root = new Command('faultlab')
-    .description('Test distributed systems in a deterministic simulator that injects faults.')
+    .description(DESCRIPTION)
     .version(VERSION, '-V, --version', 'print the version number')
     .helpOption('-h, --help', 'show this help')
     .configureHelp(isHelpComplete ? {} : { formatHelp: formatShortHelp })
     .showSuggestionAfterError(true)
     .showHelpAfterError('(run "faultlab help" for all commands, or add --help to a command)')
-    .addHelpText('after', GETTING_STARTED);
+    .addHelpText(
+      'after',
+      '\nFor the options and examples of a command, run "faultlab help COMMAND".',
+    );
   for (const [heading, commands] of Object.entries(GROUPS)) {
     root.commandsGroup(heading);
     for (const addCommand of commands) addCommand(root);

@@ -4,7 +4,9 @@ import { Help, type Command, type Option } from 'commander';
 /** The flag that prints the complete help. */
 export const HELP_ALL = '--help-all';
 
-const COMMON_COMMANDS = new Set('run sweep shrink view check init test grade play'.split(' '));
+const COMMON_COMMANDS = new Set(
+  'run sweep replay shrink view check init test grade play'.split(' '),
+);
 
 /** The common options of each command that has too many to describe them all. */
 const COMMON_OPTIONS: Readonly<Record<string, string>> = {

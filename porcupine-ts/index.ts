@@ -1,9 +1,4 @@
-/**
- * A checker for linearizability, weaker consistency levels and transaction isolation, which can be
- * used on its own with any history.
- *
- * @module
- */
+/** The exports that the other folders use. public.ts presents them to users. */
 export type { Annotation } from './annotation.ts';
 export { checkOperations, checkOperationsAsync } from './check.ts';
 export { checkEvents, checkEventsAsync } from './check-events.ts';

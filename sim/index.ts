@@ -1,8 +1,4 @@
-/**
- * @module
- * The simulator: kernel, randomness, nodes, network, disks and faults. It is independent of any
- * protocol.
- */
+/** The exports that the other folders use. public.ts presents them to users. */
 export { World } from './world.ts';
 export type { RunLimits, Selectors, WorldOptions } from './world-options.ts';
 export { YIELD_EVERY, type Host, type PromiseCount } from './kernel/host.ts';

@@ -5,7 +5,8 @@ import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { defineScenario } from '../harness/index.ts';
 import { writeSources } from '../nodejs/testing/run-sources.ts';
 import type { Env, Program } from '../sim/index.ts';
-import { loadImplementation, loadScenario, nodeGlobals, overSeeds, runScenario } from './index.ts';
+import { loadImplementation, loadScenario, overSeeds, runScenario } from './index.ts';
+import { nodeGlobals } from '../nodejs/index.ts';
 
 const file = writeSources({
   'earlier.mjs': 'export class Vote {}',

@@ -29,6 +29,8 @@ export interface OverSeedsOptions extends Omit<RunScenarioOptions, 'trace'> {
  * Runs a scenario over many seeds as one test. It throws at the first seed that does not end as the
  * scenario expects. It also throws if the sweep is vacuous, because a probe was never reached or a
  * median is below its minimum.
+ *
+ * To add faults, shrink a failure and save it, use `testProperty` instead.
  * @returns the summary of the sweep, for further assertions
  * @throws SeedsFailed
  */

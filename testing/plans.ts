@@ -28,7 +28,7 @@ const STREAM_SEEDS: readonly string[] = Array.from({ length: 10 }, (_, i) => Str
 
 /**
  * Generates plans for a scenario. The scenario draws the parts that `options` does not generate,
- * from a generated seed.
+ * from a generated seed. `testProperty` needs this only if you want to choose the generators.
  *
  * Plans shrink to fewer faults, clients and operations, to FIFO event order and to a steady
  * network. Shrinking also tries other stream seeds. Removing an item changes the random fate of

@@ -36,13 +36,13 @@ const jsonLines = ({ out }: Outcome): Json[] =>
     .map((line) => JSON.parse(line) as Json);
 
 describe('help', () => {
-  test('describes nine commands, names the others, and exits with 0', async () => {
+  test('describes ten commands, names the others, and exits with 0', async () => {
     const { code, out } = await faultlab('--help');
 
     expect(code).toBe(0);
     const commands = [...out.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
-    expect(commands.join(' ')).toBe('run sweep shrink view check init test grade play');
-    expect(out).toMatch(/^More commands: replay, [^]* doctor, /m);
+    expect(commands.join(' ')).toBe('run sweep replay shrink view check init test grade play');
+    expect(out).toMatch(/^More commands: diff, [^]* doctor, /m);
     expect(out).not.toContain('specimen');
     for (const line of out.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
   });

@@ -7,7 +7,7 @@
  *     faultlab sweep bank.scenario.ts --count 10 --set api=api-fixed.js
  */
 import { nodeProgram } from 'faultlab/nodejs';
-import { defineScenario, z, type FaultAction } from 'faultlab/scenarios';
+import { defineScenario, z, type FaultAction } from 'faultlab';
 
 const INSTANCES = ['api1', 'api2'];
 

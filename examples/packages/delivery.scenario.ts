@@ -1,6 +1,6 @@
 /** Tests a package that promises to deliver each message once and in order. */
 import { nodeProgram } from 'faultlab/nodejs';
-import { defineScenario, z } from 'faultlab/scenarios';
+import { defineScenario, z } from 'faultlab';
 
 const PROGRAMS = {
   aedes: { server: './mqtt/broker.js', client: './mqtt/clients.js' },

@@ -1,6 +1,6 @@
 /** Tests a package that stores values in files. `--set store=NAME` selects a file in stores/. */
 import { nodeProgram } from 'faultlab/nodejs';
-import { defineScenario, z } from 'faultlab/scenarios';
+import { defineScenario, z } from 'faultlab';
 
 export default defineScenario({
   name: 'stores',

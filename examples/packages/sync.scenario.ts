@@ -1,6 +1,6 @@
 /** Tests a package that synchronizes a Yjs document. `--set engine=NAME` selects files in sync/. */
 import { nodeProgram } from 'faultlab/nodejs';
-import { defineScenario, z } from 'faultlab/scenarios';
+import { defineScenario, z } from 'faultlab';
 
 export default defineScenario({
   name: 'sync',

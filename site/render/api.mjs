@@ -101,13 +101,34 @@ app.converter.on(
   1000,
 );
 
-// List deprecated exports in their own group. TypeDoc does not mark those that are aliases.
-app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
-  if (!reflection.parent.kindOf(ReflectionKind.Module)) return;
-  const tags = context.getSymbolFromReflection(reflection)?.getJsDocTags() ?? [];
-  if (!tags.some(({ name }) => name === 'deprecated')) return;
+/** Lists a module's deprecated exports last. TypeDoc ignores the mark on a re-export. */
+function groupDeprecated(context, module) {
+  const symbols = exportedSymbols.get(module) ?? [];
+  for (const one of module.children ?? []) {
+    const tags = [
+      symbols.find(({ name }) => name === one.name),
+      context.getSymbolFromReflection(one),
+    ].flatMap((symbol) => symbol?.getJsDocTags() ?? []);
+    const mark = tags.find(({ name }) => name === 'deprecated');
+    if (mark === undefined) continue;
+    const text = (mark.text ?? []).map((part) => part.text).join('');
+    if (!one.isDeprecated()) addTag(one.signatures?.[0] ?? one, '@deprecated', text);
+    addTag(one, '@group', DEPRECATED);
+  }
+}
+
+function addTag(reflection, name, text) {
   reflection.comment ??= new Comment();
-  reflection.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: DEPRECATED }]));
+  reflection.comment.blockTags.push(new CommentTag(name, [{ kind: 'text', text }]));
+}
+
+const exportedSymbols = new Map();
+app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, module) => {
+  if (!module.kindOf(ReflectionKind.Module)) return;
+  exportedSymbols.set(
+    module,
+    context.checker.getExportsOfModule(context.getSymbolFromReflection(module)),
+  );
 });
 
 /** Moves the exports of a large module into one namespace per topic, each of which is a page. */
@@ -138,11 +159,18 @@ function splitByTopic(context, module) {
   }
 }
 app.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
-  for (const module of context.project.children) splitByTopic(context, module);
+  for (const module of context.project.children) {
+    groupDeprecated(context, module);
+    splitByTopic(context, module);
+  }
 });
 
 const project = await app.convert();
 if (project === undefined) process.exit(1);
+// An interface lists its own members first, such as the fields of `Scenario` that a user writes.
+const isInherited = (member) => Number(member.inheritedFrom !== undefined);
+for (const { groups = [] } of project.getReflectionsByKind(ReflectionKind.Interface))
+  for (const { children } of groups) children.sort((a, b) => isInherited(a) - isInherited(b));
 // The renderer discards its router when it has finished.
 let router;
 app.renderer.on('beginRender', () => (router = app.renderer.router));
