@@ -64,23 +64,10 @@ addBenchmark(
 )
   .option('--build <folder>', 'measure another built copy of Faultlab, such as an earlier release')
   .option('--only <text>', 'use only the bugs whose group or name contains this text');
-addBenchmark('chaos', "time the labs' chaos scenarios", () => import('./chaos.ts')).argument(
+addBenchmark('start', 'time the start of a run or a test', () => import('./start.ts')).argument(
   '<folder>',
   'a built checkout of the version to compare with',
 );
-addBenchmark(
-  'load',
-  'compare steady load with load that follows the faults',
-  () => import('./load.ts'),
-)
-  .argument('<scenarios...>', 'chaos scenarios with the parameter load')
-  .option('--count <n>', 'the number of seeds', parsePositiveInteger, 12)
-  .option('--impl <path>', 'run this solution instead of the known bugs');
-addBenchmark(
-  'first-failures',
-  'time the search for the known bugs of labs 3 to 5',
-  () => import('./first-failures.ts'),
-).argument('<folder>', 'a built checkout of the version to compare with');
 addBenchmark(
   'course',
   'time `grade --watch` from a save to the explained failure',
