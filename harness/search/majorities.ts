@@ -1,6 +1,6 @@
 import type { InterceptedMessage } from '../../sim/index.ts';
 import { groupBy } from '../group-by.ts';
-import type { Injector, Strategy } from './injector.ts';
+import type { Strategy } from './injector.ts';
 
 /** The number of rounds after which the network works normally again. */
 const MAX_ROUNDS = 60;
@@ -20,7 +20,6 @@ interface Round {
  */
 export const bareMajorities: Strategy = (injector) => {
   const { random, world, servers } = injector;
-  const receivers = receiversByType(injector);
   const lateEighths = random.pick([0, 3, 5, 8]);
   const singleEighths = random.pick([0, 0, 1, 4]);
   const maxLateTimeouts = random.pick([1, 2, 4]);
@@ -30,13 +29,12 @@ export const bareMajorities: Strategy = (injector) => {
   const drawRound = ({ from, type }: InterceptedMessage): Round => {
     const isRough = roughTypes.get(type) ?? random.chance(2, 3);
     roughTypes.set(type, isRough);
-    const group = receivers.get(type) ?? servers;
-    const others = random.shuffle(group.filter((id) => id !== from));
+    const others = random.shuffle(servers.filter((id) => id !== from));
     const isSingle = isRough && random.chance(singleEighths, 8);
     const isLate = isRough && random.chance(lateEighths, 8);
     return {
       event: world.events,
-      missed: others.slice(0, isSingle ? group.length - 1 : (group.length - 1) >> 1),
+      missed: others.slice(0, isSingle ? servers.length - 1 : (servers.length - 1) >> 1),
       lateMs: isLate ? injector.drawMs(0, maxLateTimeouts) : 0,
     };
   };
@@ -61,8 +59,12 @@ export const bareMajorities: Strategy = (injector) => {
  * for some and lost for a minority, so that other requests can overtake a quorum as it forms.
  */
 export const scatteredBroadcasts: Strategy = (injector) => {
-  const { random, world, servers } = injector;
-  const receivers = receiversByType(injector);
+  const { random, world, servers, survey } = injector;
+  const toServers = survey.messages.filter(({ to }) => servers.includes(to));
+  /** The servers that receive each type of message. */
+  const receivers = new Map<string, string[]>();
+  for (const [type, messages] of groupBy(toServers, (one) => one.type))
+    receivers.set(type, [...new Set(messages.map(({ to }) => to))]);
   const maxLateTimeouts = random.pick([0.5, 1, 1, 3]);
   /** For each type of message, true if it is late in this run. */
   const lateTypes = new Map<string, boolean>();
@@ -87,12 +89,3 @@ export const scatteredBroadcasts: Strategy = (injector) => {
     },
   };
 };
-
-/** Returns the servers that receive each type of message, among which a quorum is formed. */
-function receiversByType({ servers, survey }: Injector): Map<string, string[]> {
-  const toServers = survey.messages.filter(({ to }) => servers.includes(to));
-  const receivers = new Map<string, string[]>();
-  for (const [type, messages] of groupBy(toServers, (one) => one.type))
-    receivers.set(type, [...new Set(messages.map(({ to }) => to))]);
-  return receivers;
-}

@@ -82,8 +82,7 @@ export const nodeFaults: Readonly<Record<NodeFault, Start>> = {
   terminate,
   pause: (stage, { node }, ms) => stage.add({ kind: 'pause', node }, ms),
   repeat(stage, { node }, ms) {
-    // Copies that are equally late repeat an exchange in its original order.
-    const copies = { between: [node], ppm: 1_000_000, laterMs: [ms, ms] } as const;
+    const copies = { between: [node], ppm: 1_000_000, laterMs: [0, ms] } as const;
     return stage.add({ kind: 'duplicate', ...copies }, Math.ceil(ms / 8));
   },
   skew(stage, { node }, ms) {

@@ -29,7 +29,10 @@ export interface RoundPosition {
 
 type Runs = AsyncGenerator<SearchRun, void, void>;
 
-/** The number of faults that are aimed one after the other. */
+/**
+ * The number of faults that are aimed one after the other. No other strategy combines a crash in
+ * the middle of a broadcast, or a restart of all servers, with further faults.
+ */
 const AIMED_FAULTS = 4;
 
 /** The strategies that add faults while a run is in progress. */
@@ -63,8 +66,8 @@ const MIX: Mix = [
   [8, 'triggers'],
   [4, 'lasting conditions'],
   [5, 'bare majorities'],
-  [6, 'interrupted recoveries'],
-  [3, 'interrupted takeovers'],
+  [7, 'interrupted recoveries'],
+  [5, 'interrupted takeovers'],
   [4, 'triggers', 'lasting conditions'],
   [2, 'triggers', 'bare majorities'],
   [1, 'bare majorities', 'lasting conditions'],
