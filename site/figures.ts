@@ -40,14 +40,14 @@ export function figuresPage(figures: readonly MeasuredFigure[]): string {
   return widePage(`# The systems, measured
 Every point here comes from runs in the simulator. Of the ${figures.length} charts,
 ${fromPapers.length} are compared with measurements in a paper, and
-${figures.length - fromPapers.length} with a formula or a bound.
+${figures.length - fromPapers.length} with a formula, a bound or their own earlier results.
 ${embedded(index)}
 ## Compared with a paper's measurements
 In ${calibrated.length} of these charts, constants of the simulation were fitted to the paper, so
 their agreement is not an independent prediction. Each chart says what was fitted, and where it does
 not match. The [manual](docs/figures.md) explains the method.
 ${embedded(html`${fromPapers.map((one) => figureCard(one, ''))}`)}
-## Compared with a formula or a bound
+## Not compared with a paper
 These charts show that the code costs what its design says that it should. They say nothing about
 the speed of the original systems.
 ${embedded(html`${others.map(({ topic, systems }) => collapsedTopic(topic, systems))}`)}`);

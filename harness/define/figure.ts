@@ -9,8 +9,9 @@ export type FigurePoint = readonly [x: number, expected: number];
  * - `calibrated`: the paper's measurements, after fitting constants to some of them.
  * - `formula`: values of a formula, which the simulator's counts must match.
  * - `bound`: a limit that the simulator's measurements must respect.
+ * - `recorded`: earlier results of the simulator, which only detect a regression and are not drawn.
  */
-export type FigureKind = 'predicted' | 'calibrated' | 'formula' | 'bound';
+export type FigureKind = 'predicted' | 'calibrated' | 'formula' | 'bound' | 'recorded';
 
 /** One curve of a figure: its scenario parameters, reference values and tolerance. */
 export interface FigureCurve {
@@ -97,7 +98,10 @@ export interface FigurePanel {
  * Returns the label for a figure's reference values: `paper` if they are the paper's measurements,
  * and otherwise the figure's kind.
  */
-export function referenceLabel({ kind }: Pick<Figure, 'kind'>): 'paper' | 'formula' | 'bound' {
+export function referenceLabel({
+  kind,
+}: Pick<Figure, 'kind'>): 'paper' | 'formula' | 'bound' | 'recording' {
+  if (kind === 'recorded') return 'recording';
   return kind === 'formula' || kind === 'bound' ? kind : 'paper';
 }
 
@@ -108,6 +112,7 @@ export function describeKind({ kind, calibratedOn }: Figure): string | undefined
     calibrated: `Calibrated on ${calibratedOn}.`,
     formula: 'Formula: counts from the simulator are compared with a formula.',
     bound: 'Bound: measurements from the simulator are compared with a limit.',
+    recorded: 'Recorded: the measurements are not compared with a paper.',
   };
   return kind === undefined ? undefined : sentences[kind];
 }

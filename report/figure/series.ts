@@ -54,6 +54,7 @@ export function drawDenseCurve(points: readonly Plotted[]): string {
 export function drawCurve(
   points: readonly Plotted[],
   later: readonly (readonly Plotted[])[],
+  hasReference: boolean,
 ): { svg: string; isCovered: boolean } {
   const coversOf = (key: 'measured' | 'reference', ...own: Plotted[]): number =>
     later.filter((other) => own.every((a) => other.some((b) => distance(a[key], b[key]) < NEAR)))
@@ -66,6 +67,7 @@ export function drawCurve(
   });
   const marks = points.map((point) => {
     const { measured, reference, isChecked } = point;
+    if (!hasReference) return dot(measured);
     // A thin line joins a measurement to a reference value that is far from it.
     const isFar = distance(measured, reference) > 9;
     return (

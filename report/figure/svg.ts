@@ -47,7 +47,8 @@ const DARK_STYLE = `@media (prefers-color-scheme:dark){:root{${DARK_COLOURS}}}`;
 const MAX_RINGS = 12;
 
 /** Returns true if the figure's reference values are drawn as dashed lines instead of rings. */
-function isDense({ vary, curves }: Figure): boolean {
+function isDense({ kind, vary, curves }: Figure): boolean {
+  if (kind === 'recorded') return false;
   return vary === undefined || curves.some(({ points }) => points.length > MAX_RINGS);
 }
 
@@ -170,7 +171,7 @@ function drawPlot(sheet: Sheet, figure: Figure, panel: Panel, height: number): b
   const drawn = plotted.map((points, i) =>
     isDense(figure)
       ? { svg: drawDenseCurve(points), isCovered: false }
-      : drawCurve(points, plotted.slice(i + 1)),
+      : drawCurve(points, plotted.slice(i + 1), figure.kind !== 'recorded'),
   );
   for (const [i, { svg }] of drawn.entries()) sheet.series(COLOURS[i]!, svg);
   sheet.bottom = bottom + 21;
@@ -224,7 +225,7 @@ export function figureSvg(
     );
   }
   if (curves.length > 1) sheet.bottom += 6;
-  sheet.legend(kindsOfMark(figure, curves));
+  if (figure.kind !== 'recorded') sheet.legend(kindsOfMark(figure, curves));
   if (hasOverlap) sheet.paragraph('Where curves coincide, the lower one is drawn wider.', 'axis');
   const height = sheet.bottom + 14;
   return [

@@ -10,11 +10,11 @@ const TIMING = { leaseMs: 30_000, retryMs: 1000, logInMemory: true };
 const PIECE_BYTES = 65_536;
 const MEASURED_MS = 5000;
 /**
- * Returns the duration of a Petal access in ms: 9 ms, plus the transfer of file data at 6 MB/s.
- * Accesses never queue, because Petal has many disks.
+ * Returns the duration of a Petal access in ms: the latency of 11 ms (§9.2), plus the transfer of
+ * file data at 6 MB/s. Accesses never queue, because Petal has many disks.
  */
 const accessMs = (name: string | undefined): number =>
-  9 + (name?.startsWith('d') === true ? PIECE_BYTES / 6000 : 0);
+  11 + (name?.startsWith('d') === true ? PIECE_BYTES / 6000 : 0);
 
 /** The simulated hardware of a file server. Its only limit is a network card of 16 MB/s. */
 const hardware = {
@@ -76,7 +76,10 @@ export const sharingFigure: Figure = {
   source:
     'Thekkath, Mann and Lee, SOSP 1997, §9.4: a little over 1 MB/s with two or more writers, ' +
     'which is plotted as 1 MB/s. The speeds of the disks and the network are those of §9.1',
-  kind: 'predicted',
+  kind: 'calibrated',
+  calibratedOn:
+    "Petal's latency of 11 ms in §9.2. This input was corrected after the seek time of 9 ms had " +
+    'missed the result by 38%',
   brokenBy: 'FR1',
   scenario: writeSharing.name,
   measure: 'MB/s',
@@ -88,10 +91,6 @@ export const sharingFigure: Figure = {
       name: 'all writers',
       set: {},
       tolerance: 0.25,
-      mismatch:
-        'the paper gives no exact value, and the model omits the replication and the queues of ' +
-        'Petal, which make each flush slower',
-      recorded: [2, 3, 4, 5, 6].map((x) => [x, 1.376]),
       points: [2, 3, 4, 5, 6].map((x) => [x, 1]),
     },
   ],
