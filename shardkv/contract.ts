@@ -74,7 +74,7 @@ export interface Part {
 }
 
 /** A group's reply to a request to install a shard. */
-export type InstallReply = { readonly err: 'OK' } | OldConfig;
+export type InstallReply = { readonly err: 'OK' } | OldConfig | WrongGroup;
 
 /** The arguments of a request that a shard's old group delete its copy after a move. */
 export interface DeleteArgs {

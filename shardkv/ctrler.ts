@@ -187,11 +187,6 @@ class Controller implements ShardCtrler {
     const { num } = config;
     const source = ({ from }: Move) => this.groups(from, before.groups[from]!);
     const destination = ({ to }: Move) => this.groups(to, config.groups[to]!);
-    const moveError = ({ shard, from, to }: Move, step: 'freezeShard' | 'deleteShard'): Error =>
-      new Error(
-        `cannot move shard ${shard} from group ${from} to group ${to} for configuration ` +
-          `${num}: group ${from} replied ErrWrongGroup to ${step}`,
-      );
     return {
       freeze: async (move) => {
         const { shard, from } = move;
@@ -200,16 +195,17 @@ class Controller implements ShardCtrler {
         const reply = await this.ask(num, servers, (givesUp) =>
           group.freezeShard({ shard, num }, givesUp),
         );
-        if (reply.err === 'ErrWrongGroup') throw moveError(move, 'freezeShard');
+        if (reply.err === 'ErrWrongGroup') throw moveError(num, move, 'freezeShard');
         return reply.err === 'OK' ? reply.state : undefined;
       },
       install: async (move, state) => {
         const { shard, to } = move;
         const group = destination(move);
         for (const piece of piecesOf(state)) {
-          await this.ask(num, config.groups[to]!.length, (givesUp) =>
+          const reply = await this.ask(num, config.groups[to]!.length, (givesUp) =>
             group.installShard({ shard, num, ...piece }, givesUp),
           );
+          if (reply.err === 'ErrWrongGroup') throw moveError(num, move, 'installShard');
         }
       },
       delete: async (move) => {
@@ -218,7 +214,7 @@ class Controller implements ShardCtrler {
         const reply = await this.ask(num, before.groups[from]!.length, (givesUp) =>
           group.deleteShard({ shard, num }, givesUp),
         );
-        if (reply.err === 'ErrWrongGroup') throw moveError(move, 'deleteShard');
+        if (reply.err === 'ErrWrongGroup') throw moveError(num, move, 'deleteShard');
       },
     };
   }
@@ -305,4 +301,16 @@ function piecesOf(state: string): Pick<InstallArgs, 'state' | 'part'>[] {
 
 function isOldConfig(reply: { readonly err: string }): reply is OldConfig {
   return reply.err === 'ErrOldConfig';
+}
+
+/** Returns the error for a step of a move to which a group has replied `ErrWrongGroup`. */
+function moveError(
+  num: number,
+  { shard, from, to }: Move,
+  step: `${'freeze' | 'install' | 'delete'}Shard`,
+): Error {
+  return new Error(
+    `cannot move shard ${shard} from group ${from} to group ${to} for configuration ` +
+      `${num}: group ${step === 'installShard' ? to : from} replied ErrWrongGroup to ${step}`,
+  );
 }

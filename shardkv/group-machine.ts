@@ -100,6 +100,7 @@ export class GroupMachine implements StateMachine, GroupView {
     const shard = this.at(i);
     const err = rules.judgeInstall(shard, num, shards);
     if (err === 'ErrOldConfig') return { err, num: shard.num };
+    if (err === 'ErrWrongGroup') return { err };
     if (err === 'OK') {
       const pieces = piecesWith(shard, args);
       const isWhole = pieces.length === (args.part?.of ?? 1);

@@ -124,7 +124,7 @@ export const lab4: Pack = definePack({
   beyond: [
     { scenario: 'kvraft/each-rpc', part: '4B', weight: 0.2 },
     { scenario: 'kvraft/old-leader', part: '4B' },
-    { scenario: 'kvraft/deposed-put', part: '4B' },
+    { scenario: 'kvraft/deposed-put', part: '4B', weight: 0.8 },
     { scenario: 'kvraft/leader-changes', part: '4B' },
     { scenario: 'rsm/any-raft', part: '4A' },
     { scenario: 'rsm/any-snapshot', part: '4C' },

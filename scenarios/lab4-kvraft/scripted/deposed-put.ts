@@ -7,6 +7,7 @@ import type { Scenario } from '../../../harness/define/scenario.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
 import { scriptedScenario, type ScriptRun } from '../kv-scripted.ts';
+import { askStaleLeaders, expectServed, finishAtOldLeader } from './stale-leader.ts';
 
 /**
  * The ways in which the leader is deposed. With `timeout`, its followers elect a successor, which
@@ -21,9 +22,6 @@ const HEARTBEAT_MS = 250;
 /** How long all messages to the leader are dropped while its own messages still arrive, in ms. */
 const DEAF_MS = 20;
 const POLL_MS = 10;
-/** How long the put may stay pending before another client adds an entry to the log, in ms. */
-const QUIET_MS = 300;
-const LIMIT_MS = 30_000;
 
 /** The operations of the script, which labs 4 and 5 issue through different clients. */
 interface Operations<Read> {
@@ -67,23 +65,18 @@ export async function deposeDuringPuts<Read>(
       await t.sleep(HEARTBEAT_MS);
     }
     faults.liftAll();
-    // The old leader may notice that it was deposed only when it applies an entry of the new
-    // term. So while the put is pending, let another client add such entries.
-    while (!(await t.inTime(QUIET_MS, put))) await operations.putOther(value);
+    await finishAtOldLeader(t, put, () => operations.putOther(value));
     // The linearizability check compares this get with the result of the put.
     await operations.get();
   };
   for (const [i, way] of ROUNDS.entries()) {
-    await t.expectDone('a majority serves requests', LIMIT_MS, round(`value ${i}`, way), () => ({
-      kind: 'no reply from a connected majority',
-      message: `a request to a connected majority got no reply within ${LIMIT_MS / 1000} s`,
-    }));
+    await expectServed(t, round(`value ${i}`, way));
   }
 }
 
 export const kvDeposedPut: Scenario = scriptedScenario({
   name: 'kvraft/deposed-put',
-  description: "a deposed leader rejects a put that its successor applies before the clerk's retry",
+  description: 'leaders are deposed during a put, and get requests before they have caught up',
   servers: 3,
   maxRaftState: -1,
   atLeast: { leaders: 2 },
@@ -94,5 +87,6 @@ export const kvDeposedPut: Scenario = scriptedScenario({
       put: (value) => client.put('x', value),
       putOther: (value) => other.put('y', value),
     });
+    await askStaleLeaders(t, replicas, client, other);
   },
 });

@@ -9,6 +9,7 @@ import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
 import type { Random } from '../../../sim/index.ts';
 import { scriptedScenario, type ScriptRun } from '../kv-scripted.ts';
 import type { ScriptedClient } from '../scripted-client.ts';
+import { expectServed } from './stale-leader.ts';
 
 const KEY = 'x';
 const ALL_PPM = 1_000_000;
@@ -25,8 +26,6 @@ const CAMPAIGN_MS = 1500;
 const SEND_MS = 120;
 /** Time allowed for the old leader to reply to a read at the end of a round, in ms. */
 const REPLY_MS = 150;
-/** The time limit for an operation whose client can reach a majority of the servers, in ms. */
-const LIMIT_MS = 30_000;
 
 /**
  * The ways in which the scenario replaces the leader. Each exposes a different unsafe way to serve
@@ -172,11 +171,7 @@ class LeaderChanger {
   }
 
   private finish(operations: readonly Promise<unknown>[]): Promise<void> {
-    const all = Promise.all(operations);
-    return this.run.t.expectDone('a majority serves requests', LIMIT_MS, all, () => ({
-      kind: 'no reply from a connected majority',
-      message: `a request to a connected majority got no reply within ${LIMIT_MS / 1000} s`,
-    }));
+    return expectServed(this.run.t, Promise.all(operations));
   }
 }
 

@@ -3,6 +3,11 @@ import { randomText } from '../../../harness/workload/growth.ts';
 import { ScriptedNode } from '../../../harness/workload/scripted-node.ts';
 import { FIRST_NUM, shardOf, type Gid, type GroupClerk } from '../../../shardkv/index.ts';
 import type { Random } from '../../../sim/index.ts';
+import {
+  replaceLeader,
+  type Succession,
+  SUCCESSIONS,
+} from '../../lab4-kvraft/scripted/stale-leader.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { keys, type ScriptedTest, type ScriptRun } from '../scripted.ts';
 import { checkedResult } from '../../../harness/judge/checked-result.ts';
@@ -20,6 +25,15 @@ interface Request {
   readonly gid: Gid;
   readonly name: string;
   send(group: GroupClerk, givesUp?: () => boolean): Promise<{ readonly reply: Reply }>;
+}
+
+/** The requests that move the shard once. */
+interface MoveRequests {
+  readonly from: Gid;
+  readonly to: Gid;
+  readonly freeze: Request;
+  readonly installOf: (state?: string) => Request;
+  readonly remove: Request;
 }
 
 /** Names a method of a group clerk in the error for a malformed result. */
@@ -76,6 +90,7 @@ class Mover {
   private owner: Gid | undefined = FIRST_GID;
   private value = '';
   private version = 0;
+  private moves = 0;
 
   constructor(run: ScriptRun) {
     this.run = run;
@@ -88,20 +103,52 @@ class Mover {
 
   async moveBackAndForth(): Promise<void> {
     await this.put(FIRST_GID);
-    for (let move = 0; move < MOVES; move++) {
-      // Other shards move too, so the numbers that one shard sees have gaps.
-      await this.move(GIDS[move % 2]!, GIDS[1 - (move % 2)]!, FIRST_NUM + 1 + 2 * move);
+    for (let move = 0; move < MOVES; move++) await this.move(this.nextMove());
+    for (const way of SUCCESSIONS) {
+      if (!this.run.t.skips(`stale leaders by ${way}`)) await this.moveUnderNewLeaders(way);
     }
   }
 
-  private async move(from: Gid, to: Gid, num: number): Promise<void> {
-    const { shard, run } = this;
+  private nextMove(): MoveRequests {
+    const { shard } = this;
+    const move = this.moves++;
+    // Other shards move too, so the numbers that one shard sees have gaps.
+    const [from, to, num] = [GIDS[move % 2]!, GIDS[1 - (move % 2)]!, FIRST_NUM + 1 + 2 * move];
     const request = (gid: Gid, method: string, send: Request['send']): Request => {
       return { gid, send, name: `${method} of shard ${shard} with number ${num}` };
     };
-    const freeze = request(from, 'freezeShard', (group, givesUp) =>
-      group.freezeShard({ shard, num }, givesUp),
-    );
+    return {
+      from,
+      to,
+      freeze: request(from, 'freezeShard', (group, givesUp) =>
+        group.freezeShard({ shard, num }, givesUp),
+      ),
+      installOf: (state = '') =>
+        request(to, 'installShard', (group, givesUp) =>
+          group.installShard({ shard, num, state }, givesUp),
+        ),
+      remove: request(from, 'deleteShard', (group, givesUp) =>
+        group.deleteShard({ shard, num }, givesUp),
+      ),
+    };
+  }
+
+  /** Moves the shard there and back. Each step reaches a leader that lacks the previous one. */
+  private async moveUnderNewLeaders(way: Succession): Promise<void> {
+    const { t, cluster } = this.run;
+    const replace = (gid: Gid): Promise<void> => replaceLeader(t, cluster.group(gid), way);
+    for (const { from, to, freeze, installOf, remove } of [this.nextMove(), this.nextMove()]) {
+      const { state } = await this.step(freeze);
+      await Promise.all([replace(from), this.step(installOf(state)).then(() => replace(to))]);
+      await this.step(remove);
+      await this.expectGone(from, this.value);
+      await replace(from);
+    }
+    await this.compare('a group serves exactly the shards that it has', 'after changes of leader');
+  }
+
+  private async move({ from, to, freeze, installOf, remove }: MoveRequests): Promise<void> {
+    const { run } = this;
     await this.tryWithoutMajority(freeze);
     // This put reaches the leader while the freeze is in its log, but has not been applied yet.
     const racingPut = run.t.sleep(this.random.between(0, 10) / 10).then(() => this.put(from));
@@ -109,18 +156,12 @@ class Mover {
     this.owner = undefined;
     await this.disturb(freeze);
     // A controller that takes over repeats the freeze, and installs the state that it gets.
-    const { state = '' } = await this.step(freeze);
-    const install = request(to, 'installShard', (group, givesUp) =>
-      group.installShard({ shard, num, state }, givesUp),
-    );
+    const install = installOf((await this.step(freeze)).state);
     await this.tryWithoutMajority(install);
     await this.step(install);
     this.owner = to;
     const moved = this.value;
     await this.disturb(install);
-    const remove = request(from, 'deleteShard', (group, givesUp) =>
-      group.deleteShard({ shard, num }, givesUp),
-    );
     await this.tryWithoutMajority(remove);
     await this.step(remove);
     await this.expectGone(from, moved);

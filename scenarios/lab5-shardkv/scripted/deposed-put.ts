@@ -1,3 +1,4 @@
+import { askStaleLeaders } from '../../lab4-kvraft/scripted/stale-leader.ts';
 import { deposeDuringPuts } from '../../lab4-kvraft/scripted/deposed-put.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { keys, ScriptedClient, ScriptedCtrler, type ScriptedTest } from '../scripted.ts';
@@ -5,7 +6,7 @@ import { keys, ScriptedClient, ScriptedCtrler, type ScriptedTest } from '../scri
 /** The script of `kvraft/deposed-put`, for a shard group and its clerks. */
 export const deposedPut: ScriptedTest = {
   name: 'shardkv/deposed-put',
-  description: "a deposed leader rejects a put that its successor applies before the clerk's retry",
+  description: 'leaders are deposed during a put, and get requests before they have caught up',
   atLeast: { leaders: 2 },
   async script(run) {
     const { t, cluster } = run;
@@ -17,5 +18,6 @@ export const deposedPut: ScriptedTest = {
       put: (value, { version }) => client.put(key, value, version),
       putOther: (value) => other.put(keys[1]!, value, 0),
     });
+    await askStaleLeaders(t, group, client, other);
   },
 };

@@ -246,5 +246,22 @@ if (n === 100) return { value: '', version: 0, err: 'ErrNoKey' };
       check: 'all replicas compute the same result for each request',
       says: /__proto__/,
     },
+    {
+      bug: 'a leader rejects the version of a put without the log',
+      changes: [
+        ['constructor(rsm: Rsm) {', 'constructor(table: Table, rsm: Rsm) {'],
+        [
+          'new AsyncKvServer(make(env, host, new Table()))',
+          '((table) => new AsyncKvServer(table, make(env, host, table)))(new Table())',
+        ],
+        [
+          "this.answer(['put',",
+          `rsm.getState().isLeader && ![0, version].includes(table.read(key).version)
+  ? { err: 'ErrVersion' } : this.answer(['put',`,
+        ],
+      ],
+      shows: ['kvraft/deposed-put', 1],
+      check: 'the history is linearizable',
+    },
   ],
 };

@@ -1,5 +1,12 @@
 import type { WrongEdits } from './wrong-solution.ts';
 
+/** Returns an edit with which a leader replies `err` on its own if its shard has this status. */
+function localReply(op: string, status: string, err: string): [string, string] {
+  const submit = `this.submit({ op: '${op}', ...args })`;
+  const hasStatus = `this.machine.shards[args.shard].status === '${status}'`;
+  return [submit, `this.getState().isLeader && ${hasStatus} ? { err: '${err}' } : ${submit}`];
+}
+
 export const lab5Edits: WrongEdits = {
   file: 'examples/shardkv-async.ts',
   edits: [
@@ -459,6 +466,24 @@ let tries = 0;`,
       changes: [['num < config.num && current.config.num + 1 <', 'num + 1 <']],
       shows: ['shardkv/any-stall', 1],
       check: 'the group that owns a shard serves it',
+    },
+    {
+      bug: 'a leader rejects a freeze without the log',
+      changes: [localReply('freezeShard', 'absent', 'ErrWrongGroup')],
+      shows: ['shardkv/any-move-request', 1],
+      check: 'a group accepts the next step of a move',
+    },
+    {
+      bug: 'a leader rejects an install without the log',
+      changes: [localReply('installShard', 'frozen', 'ErrWrongGroup')],
+      shows: ['shardkv/any-move-request', 1],
+      check: 'a group accepts the next step of a move',
+    },
+    {
+      bug: 'a leader rejects a delete without the log',
+      changes: [localReply('deleteShard', 'serving', 'ErrWrongGroup')],
+      shows: ['shardkv/any-move-request', 1],
+      check: 'a group accepts the next step of a move',
     },
   ],
 };
