@@ -146,7 +146,7 @@ async function printFailure(runs: Runs, { plan, changed, ways, json }: Failure):
   if (json) printJson({ ...report.result, ways, folder });
   else {
     print(failureBlock(report.result, folder, textWidth()));
-    const faults = changed.faults.slice(plan.faults.length).map(faultLine);
+    const faults = changed.faults.slice(plan.faults.length).map((fault) => faultLine(fault, plan));
     const messages = changed.overrides.slice(plan.overrides.length).map(overrideLine);
     const changes = [...faults, ...messages].map((line) => `     ${line}`);
     if (changes.length === 0) print('   The run fails without any change.');

@@ -1,3 +1,4 @@
+import { isCutMove } from '../../harness/live/moves.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import type { StartedAction } from './started-action.ts';
 import { nodesOf } from '../../sim/faults/target.ts';
@@ -12,7 +13,8 @@ export interface Cut {
 /** Returns the partitions and cut links among a run's faults. */
 export function cutsOf(faults: readonly FaultSpan[]): Cut[] {
   return faults.flatMap((fault) => {
-    const blocks = blocksOf(fault.action);
+    const { action, id } = fault;
+    const blocks = blocksOf(isCutMove(action.kind, id) ? { ...action, kind: 'cut' } : action);
     return blocks === undefined ? [] : [{ fault, blocks }];
   });
 }

@@ -131,3 +131,16 @@ test('a forced timeout warns only if the node sends no request', async () => {
   const { remarks } = await run('raft/quiet', { do: 'pause', node: 's1', atMs: 900 }, timeout);
   expect(remarks).toEqual([expect.stringContaining('s1 sent no request')]);
 });
+
+test('a one-way cut drops requests and replies in its direction, until it is healed', async () => {
+  const cut = { do: 'cut', from: ['s1', 's2'], to: ['s0'], atMs: 1000 } as const;
+  const { report } = await run('raft/quiet', cut, { do: 'heal', atMs: 3000 });
+  const arrivals = Trace.from(report.trace).records.filter(
+    ({ kind, from = '' }) => (kind === 'message' || kind === 'answer') && /^s[012]$/.test(from),
+  );
+  const during = arrivals.filter(({ timeUs }) => timeUs > 1_010_000 && timeUs < 3_000_000);
+
+  expect(during.filter(({ node }) => node === 's0')).toEqual([]);
+  expect(during.some(({ from }) => from === 's0')).toBe(true);
+  expect(arrivals.some(({ node, timeUs }) => node === 's0' && timeUs > 3_000_000)).toBe(true);
+});

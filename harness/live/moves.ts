@@ -12,6 +12,7 @@ export type Move =
   | NodeMove
   | TimeoutMove
   | PartitionMove
+  | CutMove
   | HealMove
   | MessageMove
   | RequestMove
@@ -44,6 +45,14 @@ export interface TimeoutMove {
 export interface PartitionMove {
   readonly do: 'partition';
   readonly sides: readonly [readonly string[], readonly string[]];
+  readonly atMs: number;
+}
+
+/** Drops all messages in one direction, including replies. */
+interface CutMove {
+  readonly do: 'cut';
+  readonly from: readonly string[];
+  readonly to: readonly string[];
   readonly atMs: number;
 }
 
@@ -101,6 +110,13 @@ export function moveId(index: number): string {
   return `${MOVE_ID}${index + 1}`;
 }
 
+const ALL_PPM = 1_000_000;
+
+/** Returns true for the kind and the ID of a fault that a one-way cut has added. */
+export function isCutMove(kind: string, id: string): boolean {
+  return kind === 'loss' && id.startsWith(MOVE_ID);
+}
+
 /** A plan with moves applied. */
 export interface MovedPlan {
   readonly plan: Plan;
@@ -132,7 +148,9 @@ function inOrder(moves: readonly Move[]): { move: Exclude<Move, MessageMove>; i:
   const timed = moves.flatMap((move, i) => {
     if (moves.slice(Math.max(0, i - 1), i + 1).some(isFaultMove)) stage++;
     const isIndependent =
-      move.do === 'partition' ? !changesPartition : ['request', 'crash', 'pause'].includes(move.do);
+      move.do === 'partition'
+        ? !changesPartition
+        : ['request', 'crash', 'pause', 'cut'].includes(move.do);
     return isMessageMove(move) ? [] : [{ move, i, stage: isIndependent ? 0 : stage }];
   });
   return timed.toSorted((a, b) => a.stage - b.stage || a.move.atMs - b.move.atMs);
@@ -226,8 +244,14 @@ function faultsAfter(
       const split = { id, groups: move.sides, atMs, allowsLateNodes: true };
       return [...(earlier ?? faults), { ...split, kind: 'partition' }];
     }
+    case 'cut':
+      // On the labs' networks, a fault of the kind `cut` would let replies through.
+      return [...faults, { id, kind: 'loss', from: move.from, to: move.to, ppm: ALL_PPM, atMs }];
     case 'heal':
-      return end(({ kind }) => kind === 'partition' || kind === 'cut');
+      return end(
+        (fault) =>
+          fault.kind === 'partition' || fault.kind === 'cut' || isCutMove(fault.kind, fault.id),
+      );
     case 'remove':
     case 'reschedule': {
       const at = faults.findIndex((fault) => fault.id === move.fault);
@@ -290,6 +314,8 @@ export function describeMove(move: Move): string {
   switch (move.do) {
     case 'partition':
       return `Partition ${move.sides.map((side) => side.join(' ')).join(' | ')}`;
+    case 'cut':
+      return `Cut ${move.from.join(' ')} → ${move.to.join(' ')}`;
     case 'timeout':
       return `Make ${move.node} time out`;
     case 'heal':

@@ -26,6 +26,7 @@ const move = z.discriminatedUnion('do', [
     untilSend: z.boolean().optional(),
   }),
   z.strictObject({ do: z.literal('partition'), sides: z.tuple([nodes, nodes]), atMs }),
+  z.strictObject({ do: z.literal('cut'), from: nodes, to: nodes, atMs }),
   z.strictObject({ do: z.literal('heal'), atMs }),
   z.strictObject({
     do: z.enum(['remove', 'reschedule']),

@@ -1,5 +1,10 @@
 import pc from 'picocolors';
-import { describeFault, type FaultAction, type MessageOverride } from '../../sim/index.ts';
+import {
+  describeFault,
+  type FaultAction,
+  type MessageOverride,
+  profileByName,
+} from '../../sim/index.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import type { Run } from '../../harness/run/run-plan.ts';
@@ -69,9 +74,9 @@ export function shrunkBlock(
 export function planLines(plan: Plan, prolonged: Run['prolongedFaults'] = []): string[] {
   const faults = plan.faults.map((action) => {
     const real = prolonged.find(({ id }) => id === action.id);
-    if (real === undefined) return faultLine(action);
+    if (real === undefined) return faultLine(action, plan);
     const end = real.untilMs === undefined ? 'until the failure' : 'until then';
-    return `${faultLine({ ...action, untilMs: real.untilMs })}, kept ${end} by keepHealthy`;
+    return `${faultLine({ ...action, untilMs: real.untilMs }, plan)}, kept ${end} by keepHealthy`;
   });
   const clients = plan.clients.flatMap(clientLines);
   const hidden = clients.splice(MAX_CLIENT_LINES).length;
@@ -89,11 +94,12 @@ export function planLines(plan: Plan, prolonged: Run['prolongedFaults'] = []): s
 }
 
 /** Formats a fault, for example `crash1  405-509 ms  crash server`. */
-export function faultLine(action: FaultAction): string {
+export function faultLine(action: FaultAction, { profile }: Plan): string {
   const { id, atMs, untilMs } = action;
   const time = untilMs === undefined ? `from ${atMs}` : `${atMs}-${untilMs}`;
   const down = action.kind === 'crash-point' ? `, for ${action.downMs} ms` : '';
-  return `${id.padEnd(12)}  ${time} ms  ${describeFault(action)}${down}`;
+  const { style } = profileByName(profile);
+  return `${id.padEnd(12)}  ${time} ms  ${describeFault(action, style)}${down}`;
 }
 
 function clientLines({ id, settings, intents }: Plan['clients'][number]): string[] {

@@ -1,6 +1,6 @@
 import type { FaultBase, FaultKind } from './fault-kind.ts';
 import { flapping, flapProblem, type FlapMs } from './flapping.ts';
-import { describeShare, onMessages } from './message-rule.ts';
+import { describeEnds, describeShare, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
 /** Drops messages in one direction or both, optionally only those of certain types. */
@@ -13,7 +13,12 @@ export interface Cut extends FaultBase, Messages {
 export const cut: FaultKind<Cut> = {
   isAwaited: () => true,
   problem: ({ flapMs }) => flapProblem(flapMs),
-  describe: (action) => `cut ${describeShare(action)}`,
+  describe(action, style) {
+    // In labrpc, a reply travels on the connection of its request, whatever its own direction.
+    const isOneWay = (action.from ?? action.to) !== undefined && action.types === undefined;
+    if (style !== 'labrpc' || !isOneWay) return `cut ${describeShare(action)}`;
+    return `cut all requests${describeEnds(action)}, and the replies to them`;
+  },
   start: (site, action) =>
     flapping(site, action.id, action.flapMs, () =>
       onMessages(site, action, () => ({ isCut: true })),

@@ -66,7 +66,7 @@ export interface FaultKind<A extends FaultBase> {
   /** Validates the kind-specific fields. Targets and times are validated elsewhere. */
   problem?(action: A): Problem | undefined;
   /** Returns a short description for traces and tables, such as `crash s0`. */
-  describe(action: A): string;
+  describe(action: A, style?: Network['profile']['style']): string;
   /**
    * Starts the fault, and returns a function that ends it. The action's targets are already
    * resolved to node names, which `nodesOf` returns.

@@ -284,4 +284,9 @@ describe('the trace', () => {
     ]);
     expect(describeFault(faults[0]!)).toBe('partition a b | c');
   });
+
+  test('a one-way cut on a labrpc network is described by its requests', () => {
+    const text = describeFault({ id: 'f', kind: 'cut', to: 'a', atMs: 0 }, 'labrpc');
+    expect(text).toBe('cut all requests to a, and the replies to them');
+  });
 });

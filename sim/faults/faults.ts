@@ -255,7 +255,7 @@ export class Faults {
     this.kernel.tell({
       kind: 'fault',
       label: action.id,
-      text: describeFault(action),
+      text: describeFault(action, this.world.network.profile.style),
       payload: action,
     });
     this.started.push(action);

@@ -1,3 +1,4 @@
+import type { NetworkProfile } from '../network/profile.ts';
 import { bandwidth, type Bandwidth } from './bandwidth.ts';
 import { bitRot, type BitRot } from './bit-rot.ts';
 import { buggify, type BuggifyFault } from './buggify.ts';
@@ -101,6 +102,6 @@ export function kindOf(action: FaultAction): FaultKind<FaultAction> {
 }
 
 /** Describes an action for a trace, for example `crash s0` or `partition c0 | s0 c1`. */
-export function describeFault(action: FaultAction): string {
-  return kindOf(action).describe(action);
+export function describeFault(action: FaultAction, style?: NetworkProfile['style']): string {
+  return kindOf(action).describe(action, style);
 }

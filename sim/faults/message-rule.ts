@@ -110,7 +110,7 @@ export function describeShare(action: Messages, ppm: number = 1_000_000): string
 }
 
 /** Returns a suffix such as ` from c0 to s0`. It is empty if a fault covers all links. */
-function describeEnds({ from, to, between }: Messages): string {
+export function describeEnds({ from, to, between }: Messages): string {
   if (between !== undefined) {
     const [one, other] = between.map(describeTarget);
     return other === undefined ? ` to or from ${one}` : ` between ${one} and ${other}`;

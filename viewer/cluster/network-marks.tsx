@@ -44,8 +44,12 @@ export function NetworkMarks(props: NetworkProps): VNode {
   const { arrangement, sides, clients, cuts, isRegions } = props;
   const { places, boxes, chain } = arrangement;
   const place = (id: string): Place => places.get(id)!;
-  const isCut = (a: string, b: string): boolean =>
-    cuts.some((cut) => cut.blocks(a, b) || cut.blocks(b, a));
+  const blocks = (a: string, b: string): boolean => cuts.some((cut) => cut.blocks(a, b));
+  const isCut = (a: string, b: string): boolean => blocks(a, b) || blocks(b, a);
+  const labelOf = (a: string, b: string): string => {
+    if (!blocks(a, b)) return labelOf(b, a);
+    return blocks(b, a) ? 'cut' : props.named(`${a} → ${b}`);
+  };
   const isSplit = sides.length > 1;
   const links = sides.flatMap((side) => [
     ...pairsOf(side),
@@ -82,7 +86,7 @@ export function NetworkMarks(props: NetworkProps): VNode {
               x={0.56 * place(a).x + 0.44 * place(b).x}
               y={0.56 * place(a).y + 0.44 * place(b).y + 4}
             >
-              ✕ cut
+              ✕ {labelOf(a, b)}
             </text>
           </g>
         ))}

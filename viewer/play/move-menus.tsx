@@ -205,6 +205,14 @@ export function PartitionMenu({ player, apply }: MenuProps): VNode {
         >
           Split
         </button>
+        <button
+          type="button"
+          title="Drops the messages from side A to side B, but not those in the other direction."
+          disabled={a.length === 0 || b.length === 0}
+          onClick={() => apply({ do: 'cut', from: a, to: b, atMs })}
+        >
+          Cut only A → B
+        </button>
       </p>
     </>
   );
