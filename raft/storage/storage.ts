@@ -19,6 +19,16 @@ export interface Storage {
   persist(changes: Changes, whole: () => Durable, done: () => void): void;
 }
 
+/** Throws if a message can carry a command, but the JSON of the stored log would change it. */
+export function checkStorable(value: unknown): void {
+  const isBytes = value instanceof Uint8Array;
+  if (isBytes || typeof value === 'bigint' || (typeof value === 'number' && !isFinite(value))) {
+    const found = isBytes ? 'a Uint8Array' : `the ${typeof value} ${value}`;
+    throw new TypeError(`a command must be JSON, but contains ${found}; encode it as a string`);
+  }
+  if (typeof value === 'object' && value !== null) Object.values(value).forEach(checkStorable);
+}
+
 /** Converts a step's changes to a record. */
 export function recordOf({ vote, log }: Changes): StateRecord {
   // JSON.stringify omits the fields that are undefined.
