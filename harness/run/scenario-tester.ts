@@ -329,7 +329,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   }
 
   private placeOf(client: ClientPlan): string {
-    return `clients[${this.clients.indexOf(client)}]`;
+    return `clients[${this.clients.findIndex(({ id }) => id === client.id)}]`;
   }
 
   private evaluate(): Layers {

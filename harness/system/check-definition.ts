@@ -39,6 +39,7 @@ const OPTIONAL: Needed = {
   unrecoverable: 'function',
   count: 'function',
   scenarios: 'object',
+  variants: 'object',
   without: 'object',
   measurements: 'object',
 };

@@ -5,6 +5,11 @@ import { DEPOSITIONS } from '../define/plan.ts';
 import type { Layers } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
 import { TESTER } from '../run/scenario-tester.ts';
+import {
+  activateReplacements,
+  AWKWARD_INPUTS,
+  withReplacements,
+} from '../workload/awkward-inputs.ts';
 import { ADVERSARY, startLying } from './adversary.ts';
 import { expectServed, toleratedLoss } from './outages.ts';
 import { enforceRestrictions } from './restrictions.ts';
@@ -20,6 +25,7 @@ export interface ResolvedSystem
   extends
     SystemModel<Phases, Layers, unknown, SystemEvent>,
     ClientSide<Phases, Layers, unknown, SystemEvent, unknown, unknown> {
+  readonly isBuiltIn?: boolean | undefined;
   readonly layers: Layers;
   readonly contract: Readonly<Record<string, readonly string[]>>;
   observer?(t: Tester<Phases, Layers>): unknown;
@@ -48,12 +54,13 @@ export class SystemCluster implements Cluster {
     this.events = new EventDispatcher(t, this.observer, invariants ?? [], isReference);
     if (system.adversary !== undefined) startLying(t, system.adversary, this.observer);
     enforceRestrictions(t, system.roles);
+    activateReplacements(t, isReference);
     const servers = this.addServers(isReference);
-    const otherEntries = new Set([...servers, ADVERSARY, DEPOSITIONS]);
+    const otherEntries = new Set([...servers, ADVERSARY, DEPOSITIONS, AWKWARD_INPUTS]);
     const clients = t.clients.filter(({ id }) => !otherEntries.has(id));
     this.clients = clients.map(({ id }) => id);
     for (const [index, client] of clients.entries()) {
-      system.workload.addClient(t, client, (env) => this.connect(env, index));
+      system.workload.addClient(t, withReplacements(t, client), (env) => this.connect(env, index));
     }
   }
 

@@ -7,6 +7,7 @@ import { phaseFields, type Phases } from '../define/phases.ts';
 import type { Decisions } from '../define/plan.ts';
 import { defineScenario, type DrawStream, type Layers, type Scenario } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
+import { awkwardFields, drawReplacements } from '../workload/awkward-inputs.ts';
 import { PLANS_PER_ADVERSE_PLAN, withAdverseLoad } from './adverse-load.ts';
 import { definitionProblem, packFieldsOf, timeoutsProblem } from './check-definition.ts';
 import { type ResolvedSystem, SystemCluster } from './cluster.ts';
@@ -76,7 +77,7 @@ export function defineSystem<
 >(definition: SystemDefinition<Own, W, C, L, O, E>): Pack {
   const system = definition as unknown as AnyDefinition;
   rejectIf(system, definitionProblem(system, PACK_FIELDS));
-  const shared = { ...system.workload.params, ...phaseFields, ...checkFields };
+  const shared = { ...system.workload.params, ...phaseFields, ...checkFields, ...awkwardFields };
   const clash = Object.keys(system.params ?? {}).find((name) => name in shared);
   rejectIf(
     system,
@@ -177,7 +178,26 @@ function scenarioSpecsOf(system: AnyDefinition, defaults: Phases): ScenarioSpec[
     if (['run', 'plan', 'planFor', 'checks', 'invariants'].some((key) => key in own)) continue;
     specs.set(spec.name, { isGraded: false, ...spec });
   }
-  return [...specs.values()];
+  const kinds = (Object.keys(standardScenarios) as StandardScenarioName[]).filter(has);
+  return [...specs.values(), ...variantSpecsOf(system, kinds, specs)];
+}
+
+/** Returns the standard scenarios of a system's variants, except those that it defines itself. */
+function variantSpecsOf(
+  system: AnyDefinition,
+  kinds: readonly StandardScenarioName[],
+  specs: ReadonlyMap<string, ScenarioSpec>,
+): ScenarioSpec[] {
+  const { prefix = system.name, variants = {} } = system;
+  return Object.entries(variants).flatMap(([start, variant]) =>
+    kinds.flatMap((kind) => {
+      const [name, base] = [`${start}${kind}`, specs.get(`${prefix}/${kind}`)!];
+      if (specs.has(name)) return [];
+      const defaults = { ...base.defaults, ...variant.defaults };
+      const ungraded = { isGraded: false, isSearched: false };
+      return { ...base, ...variant, ...ungraded, name, defaults } as ScenarioSpec;
+    }),
+  );
 }
 
 function buildScenario(
@@ -254,7 +274,7 @@ function drawPlan(
   system: ResolvedSystem,
   spec: ScenarioSpec,
   stream: DrawStream,
-  params: Phases & LoadParams,
+  params: Phases & LoadParams & { readonly awkwardInputs?: boolean },
   turn: number,
 ): Partial<Decisions> {
   const { plan, planFor, widensWindows = false } = spec;
@@ -263,9 +283,14 @@ function drawPlan(
   const isWidened = widensWindows === 'always' || (widensWindows && turn % 3 !== 0);
   if (isWidened) drawn = widenPlan(system, stream, params, drawn);
   if (followsFaults(system, spec)) drawn = withLoad(stream, params, turn, drawn);
-  if (!isAdverse(system, spec, turn)) return drawn;
+  const { awkwardInputs } = params;
+  const isDue = system.hasAdverseLoad === true && (turn + 1) % PLANS_PER_ADVERSE_PLAN === 0;
+  if (!(isDue || awkwardInputs === true) || !canBeAdverse(spec)) return drawn;
   const own: DrawStream = (name) => stream(`adverse/${name}`);
-  return withAdverseLoad(own, system.workload, targetsOf(system, own, params), drawn);
+  drawn = withAdverseLoad(own, system.workload, targetsOf(system, own, params), drawn);
+  if ((awkwardInputs ?? system.isBuiltIn) !== true || drawn.clients === undefined) return drawn;
+  const inputs = system.workload.inputs?.(params) ?? { names: [] };
+  return { ...drawn, clients: [...drawn.clients, drawReplacements(own('inputs'), inputs)] };
 }
 
 function followsFaults(
@@ -275,13 +300,10 @@ function followsFaults(
   return loadFollowsFaults === true && name.endsWith('/chaos') && plan === undefined;
 }
 
-/** Returns true for every fifth plan of `chaos`, and of passing scenarios with standard faults. */
-function isAdverse({ hasAdverseLoad }: ResolvedSystem, spec: ScenarioSpec, turn: number): boolean {
-  const { name, plan, planFor, expect = 'pass' } = spec;
-  if (hasAdverseLoad !== true || planFor === undefined || expect !== 'pass') return false;
-  return (
-    (plan === undefined || name.endsWith('/chaos')) && (turn + 1) % PLANS_PER_ADVERSE_PLAN === 0
-  );
+/** Returns true for `chaos`, and for passing scenarios with standard faults. */
+function canBeAdverse({ name, plan, planFor, expect = 'pass' }: ScenarioSpec): boolean {
+  if (planFor === undefined || expect !== 'pass') return false;
+  return plan === undefined || name.endsWith('/chaos');
 }
 
 function paramsOf(system: AnyDefinition, common: ParamsSchema, spec: ScenarioSpec): ParamsSchema {

@@ -290,6 +290,19 @@ export interface SystemDefinition<Own, W, C, L extends Layers, O, E extends Syst
   observer?(t: Tester<NoInfer<SystemParams<Own, W>>, NoInfer<L>>): O;
   /** Scenarios in addition to the standard ones. Default: none. */
   readonly scenarios?: readonly SystemScenario<NoInfer<SystemParams<Own, W>>, NoInfer<L>, O, E>[];
+  /**
+   * Variants of the protocol or its clients, which get all standard scenarios too. Each key is the
+   * start of their names, such as `craq/`. `grade` skips these scenarios. Default: none.
+   */
+  readonly variants?: Readonly<
+    Record<
+      string,
+      Pick<
+        SystemScenario<NoInfer<SystemParams<Own, W>>, NoInfer<L>, O, E>,
+        'layers' | 'clientSide' | 'checks' | 'defaults' | 'part'
+      >
+    >
+  >;
   /** Standard scenarios that the protocol cannot pass, each with the reason. Default: none. */
   readonly without?: Readonly<Partial<Record<StandardScenarioName, string>>>;
   /**

@@ -49,6 +49,7 @@ export function bankWorkload(): Workload<ClientLoad, Transact> {
     checks: [transactionsAreSerializable],
     hints: [serializabilityHint],
     drawClients: drawBankClients,
+    inputs: ({ keys }) => ({ names: accounts(keys), legal: /./s }),
     repeat: withSameAmounts,
     addClient: addTransactionClient,
     audit: (t, connect) => auditAtEnd(t, t.params.keys, connect),

@@ -124,6 +124,7 @@ export function causalWorkload<P>(options: CausalOptions<P>): Workload<ClientLoa
         const isReader = i === 0 && needs.hasReader === true;
         return drawSession(random, loadOfClient(params, i, needs), settingsOf(params), i, isReader);
       }),
+    inputs: ({ keys }) => ({ names: fleet('k', keys) }),
     repeat: withValueOfOtherKeys,
     addClient: (t, client, connect) => addSession(t, client, connect, settingsOf(t.params)),
     audit: (t, connect) => auditSites(t, connect, options.sites(t.params as P)),

@@ -1,10 +1,12 @@
 import { z } from 'zod';
 import type { Env, Random } from '../../sim/index.ts';
+import { fleet } from '../define/fleet.ts';
 import { NO_ANSWER, NO_EFFECT } from '../define/history.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 import type { FinishedRun } from '../judge/check.ts';
 import { linearizable } from '../judge/linearizable.ts';
+import { withReplacements } from './awkward-inputs.ts';
 import { drawClients, remainingIntents } from './clients.ts';
 import { sleepUntil, startField } from './follow-faults.ts';
 import { type DirectoryCall, directoryModel, type DirectoryResult } from './directory-model.ts';
@@ -77,16 +79,14 @@ export function directoryWorkload(
           drawIntent(random, n === 0 && i === 1 ? 'mkdir' : random.pick(ops), load),
         );
       }),
+    inputs: ({ keys }) => ({ names: ['d', ...fleet('f', keys)], legal: /^[^/]+$/ }),
     repeat: withSameValue('write'),
     addClient: addDirectoryClient,
     async audit(t, connect) {
       const lists = DIRECTORIES.map((path) => ({ op: 'list', path, thinkMs: 0 }));
       const reads = filesOf(t.params).map((path) => ({ op: 'read', path, thinkMs: 0 }));
-      addDirectoryClient(
-        t,
-        { id: 'auditor', settings: {}, intents: [...lists, ...reads] },
-        connect,
-      );
+      const intents = withReplacements(t, [...lists, ...reads]);
+      addDirectoryClient(t, { id: 'auditor', settings: {}, intents }, connect);
       await t.clientsDone();
     },
     // An operation whose server crashes stays pending, so not all operations complete.

@@ -4,6 +4,7 @@ import { NO_ANSWER } from '../define/history.ts';
 import type { Hint } from '../define/pack.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
+import { withReplacements } from './awkward-inputs.ts';
 import { drawClients, remainingIntents } from './clients.ts';
 import { sleepUntil, startField } from './follow-faults.ts';
 import {
@@ -112,6 +113,10 @@ export function fileWorkload(
           drawIntent(random, isReader ? 'read' : random.pick(ops), load, recordBlocks),
         );
       }),
+    inputs: () => ({
+      names: ['log0', 'data0', ...NAMES.map((path) => path.slice(1))],
+      legal: /^[^/]+$/,
+    }),
     repeat: withSameBlocksOrName,
     addClient: addFileClient,
     async audit(t, connect) {
@@ -119,7 +124,7 @@ export function fileWorkload(
       const written = new Set(
         inputs.filter(({ blocks }) => blocks !== undefined).map(({ path }) => path),
       );
-      const stats = NAMES.map((path) => ({ op: 'stat', path, thinkMs: 0 }));
+      const stats = withReplacements(t, NAMES).map((path) => ({ op: 'stat', path, thinkMs: 0 }));
       const reads = [...written].flatMap((path) =>
         Array.from({ length: AUDITED_REPLICAS }, (_, replica) => ({
           op: 'read',

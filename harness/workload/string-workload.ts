@@ -1,5 +1,6 @@
 import { fleet } from '../define/fleet.ts';
 import type { Hint } from '../define/pack.ts';
+import { withReplacements } from './awkward-inputs.ts';
 import { drawClients } from './clients.ts';
 import { workFields } from './keyed.ts';
 import {
@@ -47,10 +48,12 @@ export function stringWorkload(
         if (isReader) return drawTexts(random, ['get'], loadOfReader(params, needs));
         return drawTexts(random, ops, loadOfClient(params, i, needs));
       }),
+    inputs: ({ keys }) => ({ names: fleet('k', keys) }),
     repeat: withSameValue('put', 'append'),
     addClient: addTextClient,
     async audit(t, connect) {
-      const intents = fleet('k', t.params.keys).map((key) => ({ op: 'get', key, thinkMs: 0 }));
+      const keys = withReplacements(t, fleet('k', t.params.keys));
+      const intents = keys.map((key) => ({ op: 'get', key, thinkMs: 0 }));
       addTextClient(t, { id: 'auditor', settings: {}, intents }, connect);
       await t.clientsDone();
     },

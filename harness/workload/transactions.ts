@@ -9,6 +9,7 @@ import type { Check } from '../judge/check.ts';
 import { linearizable } from '../judge/linearizable.ts';
 import { namingAnomalies } from '../judge/name-anomaly.ts';
 import { judgedOn } from '../judge/part-of-history.ts';
+import { withReplacements } from './awkward-inputs.ts';
 import { bankSteps } from './bank-registers.ts';
 import { remainingIntents } from './clients.ts';
 import { sleepUntil, startField } from './follow-faults.ts';
@@ -48,7 +49,7 @@ export const bankModel: Model<Bank, Transaction, TransactionAnswer> = {
   step(bank, { steps }, answer) {
     let after = bank;
     for (const [i, { key, add, set }] of steps.entries()) {
-      const value = after[key] ?? FIRST_BALANCE;
+      const value = Object.hasOwn(after, key) ? after[key]! : FIRST_BALANCE;
       const told = answer === undefined ? null : answer.values[i];
       if (told !== null && told !== value) return ILLEGAL;
       if (add !== undefined) after = { ...after, [key]: value + add };
@@ -247,7 +248,7 @@ export async function auditAtEnd(
   connect: (env: Env) => Transact,
 ): Promise<void> {
   await t.clientsDone();
-  const steps = accounts(keys).map((key) => ({ key }));
+  const steps = withReplacements(t, accounts(keys)).map((key) => ({ key }));
   t.addClient('auditor', async (env) => {
     await recordedTransact(t, env, connect(env))({ op: 'audit', steps });
   });

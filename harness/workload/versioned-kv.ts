@@ -3,6 +3,7 @@ import type { VersionedGetOutput, VersionedPutOutput } from '../../porcupine-ts/
 import type { Env, Random } from '../../sim/index.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
+import { AWKWARD_KEYS, AWKWARD_VALUES } from './awkward-inputs.ts';
 import { patienceSettings } from './clients.ts';
 import {
   drawKeyed,
@@ -105,9 +106,6 @@ export function recordedClerk(
   });
 }
 
-/** Unusual keys, including names that every JavaScript object inherits. */
-const KEYS = ['k0', '', 'a b', '__proto__', 'constructor'];
-
 /**
  * Sends puts with unusual keys and with current, past and future versions. An ordinary client never
  * sends a future version.
@@ -119,15 +117,12 @@ export async function putAtAnyVersion(
   puts: number,
 ): Promise<void> {
   for (let i = 0; i < puts; i++) {
-    const [key, offset] = [random.pick(KEYS), random.between(-2, 2)];
+    const [key, offset] = [random.pick(AWKWARD_KEYS), random.between(-2, 2)];
     if (t.skips(`${id} put ${i + 1}`)) continue;
     const { version } = await clerk.get(key);
     await clerk.put(key, i % 3 === 0 ? '' : `${i}`, Math.max(0, version + offset));
   }
 }
-
-/** Values that break a careless encoding on a disk or in a snapshot. */
-const VALUES = ['', ' ', 'a b', 'a\nb', '"', '\\', 'a,b:c=d|e', 'é✓', '__proto__', '0', 'null'];
 
 /**
  * Sends every kind of request that the lab's table of results has: gets and puts of unusual keys
@@ -141,9 +136,9 @@ export async function sendAnyRequests(
 ): Promise<void> {
   for (let i = 0; i < puts; i++) {
     const isNew = random.chance(1, 3);
-    const key = isNew ? `new/${random.below(puts)}` : random.pick([...KEYS, 'a\nb']);
+    const key = isNew ? `new/${random.below(puts)}` : random.pick([...AWKWARD_KEYS, 'a\nb']);
     const offset = random.pick(isNew ? [0, 1, 1, 1] : [-1, 0, 0, 1]);
-    const value = random.pick(VALUES);
+    const value = random.pick(AWKWARD_VALUES);
     if (t.skips(`${id} put ${i + 1}`)) continue;
     const { version } = await clerk.get(key);
     await clerk.put(key, value, Math.max(0, version + offset));

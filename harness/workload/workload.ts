@@ -5,6 +5,7 @@ import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { DrawStream } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
 import type { Check } from '../judge/check.ts';
+import { type ReplaceableInputs, SAME_VALUE } from './awkward-inputs.ts';
 
 /** One schema per parameter. Each schema has a default and a description. */
 export type ParamFields<P> = { readonly [Name in keyof P]: z.ZodType<P[Name]> };
@@ -45,6 +46,8 @@ export interface Workload<P, Client> {
    * Only a system with `hasAdverseLoad` calls this. Default: operations stay as they were drawn.
    */
   readonly repeat?: ((intent: Intent, client: ClientPlan, index: number) => Intent) | undefined;
+  /** Returns the names that a run with awkward inputs may replace. Default: none. */
+  inputs?(params: P): ReplaceableInputs;
   /** Adds a node that performs one client's planned operations and records them. */
   addClient(t: Tester<P, unknown>, client: ClientPlan, connect: (env: Env) => Client): void;
   /**
@@ -58,7 +61,7 @@ export interface Workload<P, Client> {
 
 /** Returns a {@link Workload.repeat} that gives all operations of these kinds the same `value`. */
 export function withSameValue(...ops: readonly string[]): (intent: Intent) => Intent {
-  return (intent) => (ops.includes(intent.op) ? { ...intent, value: 'same' } : intent);
+  return (intent) => (ops.includes(intent.op) ? { ...intent, value: SAME_VALUE } : intent);
 }
 
 /** The parameters of a workload in which each client performs a fixed number of operations. */

@@ -1,3 +1,4 @@
+import { AWKWARD_KEYS, AWKWARD_VALUES } from '../../harness/workload/awkward-inputs.ts';
 import {
   wordCount,
   type Application,
@@ -127,11 +128,10 @@ export function crashing(die: (worker: string) => void): MakeApplication {
   };
 }
 
-/**
- * Unusual keys that a solution must handle, because any string is a valid key. The last two are
- * names of properties that every JavaScript object has.
- */
-const KEYS = ['', ' ', 'a b', '"', 'é', '7', '__proto__', 'constructor'];
+/** Any string is a valid key, except one with a line break. */
+const KEYS = [...new Set([...AWKWARD_KEYS, ...AWKWARD_VALUES])].filter(
+  (key) => !key.includes('\n'),
+);
 
 /** An application whose keys and values contain unusual characters. */
 export const anyPairs: Application = {

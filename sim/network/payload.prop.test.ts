@@ -16,11 +16,10 @@ const anyMessage: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
       fc.uint8Array({ maxLength: 8 }),
     ),
     fc.array(tie('message'), { maxLength: 4 }),
-    fc.dictionary(
-      fc.string({ maxLength: 3 }).filter((key) => key !== '__proto__'),
-      tie('message'),
-      { maxKeys: 4, noNullPrototype: true },
-    ),
+    fc.dictionary(fc.string({ maxLength: 3 }), tie('message'), {
+      maxKeys: 4,
+      noNullPrototype: true,
+    }),
   ),
 })).message;
 
@@ -161,14 +160,19 @@ describe('packing', () => {
     ['a map', new Map(), 'cannot carry a Map'],
     ['a date', new Date(0), 'cannot carry a Date'],
     ['an error', new TypeError('x'), 'cannot carry a TypeError'],
-    ['a promise', Promise.resolve(), 'cannot carry a Promise'],
+    ['a promise', Promise.resolve(), 'cannot carry a Promise; await it'],
     ['other typed arrays', new Float64Array(1), 'cannot carry a Float64Array'],
     ['a cycle', cycle, 'nested deeper than 64'],
-    ['a key that would set the prototype', JSON.parse('{"__proto__":1}'), 'named __proto__'],
   ])('rejects %s', (_, value, message) => {
     expect(() => pack(value)).toThrow(TypeError);
     expect(() => pack(value)).toThrow(message);
     // A rejected message must not affect the next one.
     expect(pack('abc')).toEqual({ value: 'abc', bytes: 5, hash: pack('abc').hash });
   });
+});
+
+test('a message can carry a key named __proto__', () => {
+  const json = '{"__proto__":{"a":1},"b":2}';
+
+  expect(JSON.stringify(pack(JSON.parse(json)).value)).toBe(json);
 });

@@ -1,4 +1,5 @@
 import { FNV_PRIME, FNV_START, hashAscii } from '../kernel/digest.ts';
+import { withKind } from '../kernel/failure.ts';
 import { RecordShapes } from './record-shape.ts';
 
 /** The content of a message in transit: a private copy of the value, with its size and hash. */
@@ -195,7 +196,12 @@ function copyObject(value: object, depth: number): unknown {
   // Accept plain objects from another realm, whose prototype has no prototype itself.
   if (prototype !== null && Object.getPrototypeOf(prototype) !== null) {
     const name = (value as { constructor?: { name?: string } }).constructor?.name ?? 'object';
-    throw new TypeError(`a message cannot carry a ${name}; send a plain object instead`);
+    const advice =
+      name === 'Promise' ? 'await it, and send its result' : 'send a plain object instead';
+    throw withKind(
+      new TypeError(`a message cannot carry a ${name}; ${advice}`),
+      `a message cannot carry a ${name}; send a plain object instead`,
+    );
   }
   return copyRecord(value, depth);
 }

@@ -38,7 +38,7 @@ export class RecordShapes {
     this.bytesOf = bytesOf;
   }
 
-  /** Returns the shape of an object. Throws a TypeError if it has a key named `__proto__`. */
+  /** Returns the shape of an object. */
   of(record: object): RecordShape {
     const keys = Object.keys(record);
     const { last } = this;
@@ -60,23 +60,19 @@ export class RecordShapes {
   }
 
   private make(keys: readonly string[]): RecordShape {
-    if (keys.includes('__proto__')) {
-      throw new TypeError('a message cannot carry a key named __proto__');
-    }
     let hash = keys.length;
     for (const key of keys) hash = Math.imul(hash ^ hashString(key), 0x9e3779b1) ^ (hash >>> 15);
     const bytes = keys.reduce((sum, key) => sum + this.bytesOf(key), 0);
     const isKept = keys.length <= MAX_KEYS && this.known < MAX_SHAPES;
-    const copier = (isKept ? compiled(keys, this.copy) : undefined) ?? this.oneByOne(keys);
+    // In an object literal, the key `__proto__` would set the prototype.
+    const canCompile = isKept && !keys.includes('__proto__');
+    const copier = (canCompile ? compiled(keys, this.copy) : undefined) ?? this.oneByOne(keys);
     return { keys, hash, bytes, copy: copier };
   }
 
   private oneByOne(keys: readonly string[]): RecordShape['copy'] {
-    return (record, depth) => {
-      const result: Record<string, unknown> = {};
-      for (const key of keys) result[key] = this.copy(record[key], depth);
-      return result;
-    };
+    return (record, depth) =>
+      Object.fromEntries(keys.map((key) => [key, this.copy(record[key], depth)]));
   }
 }
 

@@ -126,9 +126,10 @@ export class Node implements BitcoinNode {
   protected onBlock(block: Block, from: string): void {
     const id = this.config.idOfBlock(block);
     if (this.tree.links.has(id) || this.invalid.has(id)) return;
-    // Check the proof of work first, so that a peer cannot fill the memory with free orphans.
+    // Check the proof of work first, so that a peer cannot fill the memory with free orphans. Do
+    // not remember the ID as invalid, because the same block may arrive again with its proof.
     if (!this.config.hasProofOfWork(block))
-      return this.reject(id, block, 'the block has no proof of work');
+      return this.logRejection(id, block, 'the block has no proof of work');
     if (this.invalid.has(block.parent)) return this.rejectChild(id, block);
     if (!this.tree.links.has(block.parent)) return this.onOrphan(id, block, from);
     this.orphans.delete(id);
@@ -166,10 +167,14 @@ export class Node implements BitcoinNode {
   private reject(id: string, block: Block, problem: string): void {
     this.invalid.add(id);
     this.orphans.delete(id);
-    this.env.log(`rejected block ${id} of ${block.miner}: ${problem}`);
-    this.env.show({ rejected: `block ${id}: ${problem}` });
+    this.logRejection(id, block, problem);
     for (const [childId, child] of this.orphans)
       if (child.parent === id) this.rejectChild(childId, child);
+  }
+
+  private logRejection(id: string, block: Block, problem: string): void {
+    this.env.log(`rejected block ${id} of ${block.miner}: ${problem}`);
+    this.env.show({ rejected: `block ${id}: ${problem}` });
   }
 
   private rejectChild(id: string, block: Block): void {

@@ -65,7 +65,10 @@ export const PREORDER_BLOCKS = 144;
 
 /** The RPC with which a name node reads the blockchain from a Bitcoin miner. */
 export interface Miner {
-  /** Returns the blocks of the best chain from height `from` on. The first block has height 1. */
+  /**
+   * Returns the blocks of the best chain from height `from` on. The first block has height 1.
+   * Transactions without a well-formed operation are left out.
+   */
   chain(request: { readonly from: number }): readonly {
     readonly id: string;
     readonly operations: readonly Operation[];

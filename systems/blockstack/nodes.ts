@@ -3,7 +3,8 @@ import { type Env, LaterReply } from '../../sim/index.ts';
 import type { Block, Transaction } from '../bitcoin/contract.ts';
 import { bitcoinRules } from '../bitcoin/ledger.ts';
 import { Node } from '../bitcoin/node.ts';
-import type { Miner, NameNode, Operation } from './contract.ts';
+import { isOperation } from './operation-shape.ts';
+import type { Miner, NameNode } from './contract.ts';
 import type { BlockstackObserver } from './observer.ts';
 
 export const MINERS: readonly string[] = ['m0', 'm1', 'm2'];
@@ -29,7 +30,7 @@ export function serveMiner(
     observer.sawChain(blocks.map(network.idOfBlock));
     return blocks.slice(from - 1).map((block) => ({
       id: network.idOfBlock(block),
-      operations: block.transactions.map(({ data }) => data as Operation),
+      operations: block.transactions.map(({ data }) => data).filter(isOperation),
     }));
   };
   env.serve({

@@ -69,11 +69,16 @@ export class BlockstackObserver {
     consensus: string,
     by: string = user,
   ): Transaction & { readonly data: Operation } {
-    const coin = this.spent.get(user) ?? 0;
-    this.spent.set(user, coin + 1);
     const sign = this.network.signatures.signer(user);
     const data = { ...sign('operation', { ...action, consensus }), by };
-    return { ...this.network.pay(user, `${user}:${coin}`, user, data), data };
+    return { ...this.paymentOf(user, data), data };
+  }
+
+  /** Returns a transaction in which `user` spends its next coin, with any data attached. */
+  paymentOf(user: string, data: unknown): Transaction {
+    const coin = this.spent.get(user) ?? 0;
+    this.spent.set(user, coin + 1);
+    return this.network.pay(user, `${user}:${coin}`, user, data);
   }
 
   /**

@@ -1,6 +1,7 @@
 /** The dishonest relay, which stands between users and the miners and name nodes. */
 import type { Env } from '../../sim/index.ts';
 import type { Block, Transaction } from '../bitcoin/contract.ts';
+import { isOperation } from './operation-shape.ts';
 import { nextLevel } from './chain-generator.ts';
 import {
   type Action,
@@ -84,7 +85,8 @@ export function serveRelay(env: Env, observer: BlockstackObserver): void {
       return true;
     },
     async submit(transaction: Transaction) {
-      const { consensus, ...action } = (transaction.data as Operation).content;
+      if (!isOperation(transaction.data)) return await submit(transaction);
+      const { consensus, ...action } = transaction.data.content;
       if (isOutrunning && action.op === 'register') {
         isOutrunning = false;
         env.spawn('outrun', () => outrun(transaction, action, consensus));
@@ -147,4 +149,13 @@ function serveReads(env: Env, observer: BlockstackObserver): void {
       return { ...level, operations, operationsHash, consensus };
     },
   });
+}
+
+/** Sends valid Bitcoin transactions that carry no name operation, as other users of a chain do. */
+export function sendForeignTransactions(env: Env, observer: BlockstackObserver): void {
+  const sign = observer.network.signatures.signer(env.id);
+  const { consensus } = FIRST_LEVEL;
+  const contents = [null, { op: 'constructor', consensus }, { op: 'register', consensus }];
+  const foreign = [undefined, null, 'memo', {}, ...contents.map((one) => sign('operation', one))];
+  for (const data of foreign) env.send('m0', 'transaction', observer.paymentOf(env.id, data));
 }

@@ -1,5 +1,6 @@
 import { defineSystem, fleet, notFrom, type Pack, settableMs } from '../../harness/index.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
+import { hasAwkwardInputs } from '../../harness/workload/awkward-inputs.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints, type Resolver } from './contract.ts';
 import { jumps, longWalk, skipList } from './figure.ts';
@@ -8,7 +9,7 @@ import { namesOnAChain } from './lesson.ts';
 import { MINERS, NAME_NODES, serveMiner, serveNames } from './nodes.ts';
 import { BlockstackObserver } from './observer.ts';
 import { blockstackLayers } from './reference.ts';
-import { serveRelay } from './relay.ts';
+import { sendForeignTransactions, serveRelay } from './relay.ts';
 import { scenarios } from './scenarios.ts';
 import { LOOKUP_CHECK, User } from './user.ts';
 import { views } from './view.ts';
@@ -73,7 +74,10 @@ export const blockstack: Pack = defineSystem({
     },
     relay: {
       nodes: () => ['x0'],
-      start: (env, { observer }) => serveRelay(env, observer),
+      start(env, { observer, t }) {
+        serveRelay(env, observer);
+        if (hasAwkwardInputs(t) && env.incarnation === 1) sendForeignTransactions(env, observer);
+      },
       restricts: notFrom(['nameNode'], ['submit', 'copy', 'outrun']),
     },
   },

@@ -7,7 +7,8 @@ import {
 } from '../../harness/index.ts';
 import { GENESIS, type Transaction } from '../bitcoin/contract.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
-import type { NameRecord, Operation } from './contract.ts';
+import { isOperation } from './operation-shape.ts';
+import type { NameRecord } from './contract.ts';
 
 interface ShownNode {
   readonly head: string;
@@ -20,7 +21,8 @@ interface ShownNode {
 }
 
 function describeOperation({ data }: Transaction): string {
-  const { by, content } = data as Operation;
+  if (!isOperation(data)) return 'payment';
+  const { by, content } = data;
   return `${by} ${content.op}s`;
 }
 

@@ -103,6 +103,7 @@ export const nameWorkload: Workload<ClientLoad, User> = {
         ...route,
       }));
     }),
+  inputs: () => ({ names: ['same.id', 'same zone'] }),
   // Users compete for one name, and its owner publishes the same zone file again.
   repeat: (intent) => ({ ...intent, name: 'same.id', zone: 'same zone' }),
   addClient(t, client, connect) {

@@ -16,7 +16,7 @@ import type { FaultAction } from '../../sim/index.ts';
 import { chainRules } from './chain.ts';
 import type { ChainEvent } from './contract.ts';
 import type { ChainObserver } from './invariants.ts';
-import { type ChainLayers, craqLayers, weakLayers } from './reference.ts';
+import { type ChainLayers, weakLayers } from './reference.ts';
 
 export type ChainParams = SystemParams<
   { readonly servers: number; readonly masters: number; readonly leaseMs: number },
@@ -32,13 +32,6 @@ export const scenarios: readonly ChainScenario[] = [
       ...chaosProbes,
       { name: 'a crash point was reached', within: oneRunIn(8), seen: seen.crashPoint },
     ],
-  },
-  {
-    name: 'craq/chaos',
-    basedOn: 'chain/chaos',
-    description:
-      'injects random faults into CRAQ, the variant in which every server replies to queries',
-    layers: craqLayers,
   },
   {
     name: 'chain/quiet',

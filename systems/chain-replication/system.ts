@@ -18,7 +18,7 @@ import { crashPoints } from './contract.ts';
 import { figure4, throughput } from './figure.ts';
 import { ChainObserver, invariants } from './invariants.ts';
 import { cutOffTail } from './lesson.ts';
-import { chainLayers } from './reference.ts';
+import { chainLayers, craqLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { failureDuringJoin, route, routeHint } from './route.ts';
@@ -75,6 +75,7 @@ export const chainReplication: Pack = defineSystem({
   },
   client: (env, { observer, layers }) =>
     new GroupClient(env, observer.group).texts(layers.queried, 'query', 'update'),
+  variants: { 'craq/': { layers: craqLayers } },
   clientsRestart: true,
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRANSMIT_MS }),
   selectors: {

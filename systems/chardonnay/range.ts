@@ -23,7 +23,7 @@ interface RangeState {
   /** The most recently granted leader lease. Its `until` is the last epoch that it covers. */
   readonly lease: LoggedLease;
   /** The versions of each key, in the order in which their transactions held the lock. */
-  readonly versions: Readonly<Record<string, readonly Version[]>>;
+  readonly versions: Map<string, readonly Version[]>;
   readonly prepared: readonly PreparedTransaction[];
 }
 
@@ -35,7 +35,7 @@ export class Range extends JsonMachine<RangeState> {
   private readonly rules: ChardonnayRules;
 
   constructor(config: RangeServerConfig, rules: ChardonnayRules) {
-    super({ lease: { holder: '', until: 0 }, versions: {}, prepared: [] });
+    super({ lease: { holder: '', until: 0 }, versions: new Map(), prepared: [] });
     this.config = config;
     this.rules = rules;
   }
@@ -71,7 +71,7 @@ export class Range extends JsonMachine<RangeState> {
   /** Returns the version with the highest ID among those of `epoch` and earlier epochs. */
   private newest(key: string, epoch: number): Version | undefined {
     let newest: Version | undefined;
-    for (const version of this.state.versions[key] ?? []) {
+    for (const version of this.state.versions.get(key) ?? []) {
       const order = newest && (version.epoch - newest.epoch || version.counter - newest.counter);
       if (version.epoch <= epoch && (order ?? 1) > 0) newest = version;
     }
@@ -83,13 +83,12 @@ export class Range extends JsonMachine<RangeState> {
   }
 
   private write({ tx, epoch, writes }: PreparedTransaction): void {
-    const versions = { ...this.state.versions };
+    const { versions } = this.state;
     for (const [key, value] of writes) {
       const previous = this.newest(key, epoch);
       const counter = previous?.epoch === epoch ? this.rules.nextCounter(previous.counter) : 0;
-      versions[key] = [...(versions[key] ?? []), { epoch, counter, value }];
+      versions.set(key, [...(versions.get(key) ?? []), { epoch, counter, value }]);
       this.config.report({ type: 'written', tx, key, epoch, value });
     }
-    this.state = { ...this.state, versions };
   }
 }

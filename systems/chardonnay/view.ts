@@ -97,7 +97,7 @@ function readLocks(state: ClusterState<Shown>): TimeIntervals {
 
 const cluster: ClusterView = clusterView<Shown>({
   layout: 'groups',
-  groupOf: (id) => (isReplica(id) ? `Range ${id.split('-')[0]}` : undefined),
+  groupOf: (id) => (isReplica(id) ? `Range ${id.slice(1).split('-')[0]}` : undefined),
   isHidden: (id) => id === 'auditor',
   background: ['AppendEntries', 'epoch?'],
   node({ id, isClient, fields: { epoch = 1, role } }) {

@@ -97,6 +97,7 @@ export const cops: Pack = defineSystem({
   world: { profile: 'wan' },
   chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'] }),
   scenarios: [...scenarios, ...families],
+  variants: { 'cops/plain-': { defaults: { transactions: false } } },
   measurements: [dependencies],
   bugs,
   hints: [

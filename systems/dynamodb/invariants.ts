@@ -7,6 +7,7 @@ import {
   witnessed,
 } from '../../harness/index.ts';
 import type { Problem } from '../../sim/index.ts';
+import { ownValue } from '../parts/json-machine.ts';
 import { TOKEN_BATCH } from './admission.ts';
 import type { TableEvent, TableObserver } from './cluster.ts';
 import type { PartitionSummary } from './contract.ts';
@@ -73,7 +74,7 @@ function regression(
     ...Object.entries(before.items),
     [undefined, before.deleted] as const,
   ]) {
-    const now = (key === undefined ? undefined : after.items[key]) ?? after.deleted;
+    const now = (key === undefined ? undefined : ownValue(after.items, key)) ?? after.deleted;
     if (now.ts >= old.ts && now.lsn >= old.lsn) continue;
     const [oldStamp, newStamp] = [old, now].map(({ ts, lsn }) => `${ts} (${lsn})`);
     return {

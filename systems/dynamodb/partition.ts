@@ -3,7 +3,7 @@
  * DynamoDB*, USENIX ATC 2023, §3.3. No request ever waits. A partition rejects a transaction that
  * arrives out of timestamp order, or that needs an item of another prepared transaction.
  */
-import { JsonMachine } from '../parts/json-machine.ts';
+import { JsonMachine, ownValue } from '../parts/json-machine.ts';
 import type { DynamoPartition, PartitionConfig, PartitionSummary } from './contract.ts';
 import type {
   Found,
@@ -68,12 +68,12 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
 
   private read(key: string): Found {
     const { value, lsn } = this.item(key);
-    return { key, value, lsn, isPending: this.state.pending[key] !== undefined };
+    return { key, value, lsn, isPending: ownValue(this.state.pending, key) !== undefined };
   }
 
   private item(key: string): PartitionState['items'][string] {
     const { items, deleted } = this.state;
-    return items[key] ?? { value: this.firstValue, ...deleted };
+    return ownValue(items, key) ?? { value: this.firstValue, ...deleted };
   }
 
   /** Votes on a transaction. A yes reserves its items until a commit or cancel arrives. */
@@ -81,7 +81,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
     const { id, ts, operations } = request;
     // Skip the items that this transaction has already reserved, so that a duplicate prepare gets a
     // yes again instead of a conflict.
-    const unmarked = operations.filter(({ key }) => this.state.pending[key]?.id !== id);
+    const unmarked = operations.filter(({ key }) => ownValue(this.state.pending, key)?.id !== id);
     for (const operation of unmarked) {
       const refusal = this.validate(operation, ts);
       if (refusal !== undefined) return refusal;
@@ -102,8 +102,8 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
   /** Returns the reason to reject an operation, or undefined if there is none. */
   private validate({ key, expected }: Operation, ts: number): Refusal | undefined {
     const { items, pending, deleted } = this.state;
-    if (pending[key] !== undefined) return 'conflict';
-    const last = items[key]?.ts ?? this.rules.writtenWhileMissing(deleted.ts);
+    if (ownValue(pending, key) !== undefined) return 'conflict';
+    const last = ownValue(items, key)?.ts ?? this.rules.writtenWhileMissing(deleted.ts);
     if (!this.rules.isInOrder(ts, last)) return 'too late';
     const isAsExpected = expected === undefined || expected === this.item(key).value;
     return isAsExpected ? undefined : 'condition failed';
@@ -140,7 +140,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
    */
   protected raiseTimestamp(key: string, ts: number): void {
     const { items, deleted } = this.state;
-    const item = items[key];
+    const item = ownValue(items, key);
     if (item === undefined) this.update({ deleted: { ...deleted, ts: Math.max(ts, deleted.ts) } });
     else this.update({ items: { ...items, [key]: { ...item, ts } } });
   }

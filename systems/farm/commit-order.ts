@@ -5,6 +5,7 @@
  */
 import { accounts, type Tester, Traffic, type Transaction, isRead } from '../../harness/index.ts';
 import type { SentMessage } from '../../sim/index.ts';
+import { withReplacements } from '../../harness/workload/awkward-inputs.ts';
 import type { LockReply, WriteRecord } from './contract.ts';
 import type { Entry } from './logs.ts';
 import { initialReplicasOf, type Layout } from './manager.ts';
@@ -93,7 +94,7 @@ export function recordCommits(t: Run): Traffic {
 export function expectStored(t: Run, observer: FarmObserver): void {
   const audit = t.history.lines.at(-1)!.output as { readonly values: number[] } | undefined;
   if (audit === undefined) return;
-  for (const [i, key] of accounts(t.params.keys).entries()) {
+  for (const [i, key] of withReplacements(t, accounts(t.params.keys)).entries()) {
     const stored = observer.storedValueOf(key);
     t.expect(STORED_CHECK, stored === audit.values[i], () => ({
       message: `the final audit read ${key} = ${audit.values[i]}, but its primary stores ${stored}`,

@@ -18,10 +18,9 @@ import {
 const INODES_PER_LEASE = 1_000_000;
 /**
  * Matches a valid absolute path. Each name has up to 255 characters without spaces, and is neither
- * `.` nor `..`. `__proto__` is excluded too, because names become the keys of a plain JavaScript
- * object when a directory is sent in a message.
+ * `.` nor `..`.
  */
-const PATH = /^(\/(?!(\.\.?|__proto__)(\/|$))[^/\s]{1,255})+$/;
+const PATH = /^(\/(?!\.\.?(\/|$))[^/\s]{1,255})+$/;
 
 /** The result of looking up a name in a directory. */
 export interface Lookup {

@@ -7,7 +7,7 @@ import { ATTEMPTS, FAILED, type Rpc, rpcOf } from './rpc.ts';
 /** The result of a call. A call that returns an error has changed nothing. */
 export interface GfsResult {
   readonly error?: 'invalid-path' | 'invalid-range' | 'not-found' | 'exists' | undefined;
-  /** True if an HDFS append lost its lease after only a part of the record was stored. */
+  /** True if an HDFS append failed, and may have stored all, some or none of its record. */
   readonly isIncomplete?: boolean | undefined;
   readonly offset?: number | undefined;
   readonly blocks?: readonly string[] | undefined;
@@ -15,18 +15,27 @@ export interface GfsResult {
 
 const MAX_CHUNKS = 4096;
 
+/**
+ * The lifetime of a cached primary, in leases. Until then, a path can lead to a file that another
+ * client has renamed (§2.4).
+ */
+const CACHED_LEASES = 4;
+
 /** The client library (§2.4). It retries until a call succeeds. Use it for one call at a time. */
 export class GfsClient {
   protected readonly env: Env;
   protected readonly settings: GfsSettings;
   protected readonly rpc: Rpc;
-  private readonly name: string;
+  /** Identifies this incarnation of the client. */
+  protected readonly name: string;
   private requests = 0;
   /**
    * The chunk location that the last successful mutation used. Later mutations of that chunk reuse
-   * it instead of asking the master, until one of them fails.
+   * it instead of asking the master, until one of them fails or the entry expires.
    */
-  private cached: { readonly path: string; readonly location: Location } | undefined;
+  private cached:
+    | { readonly path: string; readonly location: Location; readonly expiresAt: number }
+    | undefined;
   /** The locations that reads have used, by path and chunk index, and when each was requested. */
   private readonly readLocations = new Map<string, { location: Location; askedAt: number }>();
 
@@ -138,8 +147,11 @@ export class GfsClient {
   ): Promise<{ location: Location; reply: GfsReply }> {
     for (;;) {
       const { cached, name: client } = this;
+      const now = this.env.monotonic();
       const isCached =
-        cached?.path === path && (index ?? cached.location.index) === cached.location.index;
+        cached?.path === path &&
+        now < cached.expiresAt &&
+        (index ?? cached.location.index) === cached.location.index;
       const location = isCached
         ? cached.location
         : await this.locate({ path, index, isMutation: true });
@@ -151,7 +163,8 @@ export class GfsClient {
       const reply = pushed.every(({ ok }) => ok)
         ? await this.rpc(replicas[0]!, 'mutate', request)
         : FAILED;
-      this.cached = reply.ok ? { path, location } : undefined;
+      const expiresAt = isCached ? cached.expiresAt : now + CACHED_LEASES * this.settings.leaseMs;
+      this.cached = reply.ok ? { path, location, expiresAt } : undefined;
       if (reply.ok) return { location, reply };
       if (!isCached) await this.env.sleep(this.settings.retryMs / 2);
     }

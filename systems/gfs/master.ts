@@ -36,6 +36,8 @@ export interface LocateRequest {
   readonly path: string;
   readonly index?: number | undefined;
   readonly isMutation?: boolean | undefined;
+  /** In HDFS, the incarnation of the client that asks for the file's lease. */
+  readonly writer?: string | undefined;
 }
 
 /** The replicas of a chunk, with the primary first. Version 0 means that the chunk has no data. */
@@ -45,8 +47,6 @@ export interface Location extends ChunkVersion {
   readonly chunks: number;
   readonly replicas: readonly string[];
   readonly error?: 'not-found' | undefined;
-  /** In HDFS, no other client has been allowed to write to the chunk from this version on. */
-  readonly ownSince?: number | undefined;
 }
 
 /**
@@ -163,7 +163,7 @@ export class Master {
     const chunk = this.chunkOf(`${file}.${index}`);
     const replicas =
       request.isMutation === true
-        ? await this.replicasToMutate(chunk, from)
+        ? await this.replicasToMutate(chunk, request.writer ?? from)
         : this.currentReplicas(chunk);
     return replicas && { chunk: chunk.handle, version: chunk.version, index, chunks, replicas };
   }

@@ -16,7 +16,7 @@ import { crashPoints } from './contract.ts';
 import { families, REQUESTS_CHECK, rivalWrites } from './families.ts';
 import { figure3, measurements } from './figure.ts';
 import { oneWriter } from './hdfs/lesson.ts';
-import { hdfsHint, hdfsScenarios } from './hdfs/scenarios.ts';
+import { hdfsHint, hdfsScenarios, hdfsVariant } from './hdfs/scenarios.ts';
 import { GfsObserver, mutationsAreOrdered } from './invariants.ts';
 import { tableOne } from './lesson.ts';
 import { mapReduceOnGfs } from './mapreduce.ts';
@@ -73,6 +73,7 @@ export const gfs: Pack = defineSystem({
     },
   },
   client: (env, { layers, params }) => layers.makeGfsClient(env, settingsOf(params)),
+  variants: { 'hdfs/': hdfsVariant },
   clientsRestart: true,
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, unreachable: 360 }),
   // A chunk that was created before all chunkservers had started needs time to get its replicas.

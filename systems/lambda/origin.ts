@@ -16,7 +16,7 @@ export interface Root {
   status: 'active' | 'retired' | 'expired';
   /** True if the root was read after it had expired. Such a root is never deleted automatically. */
   hasAlarm: boolean;
-  readonly manifests: Record<string, Manifest>;
+  manifests: Record<string, Manifest>;
 }
 
 /** The events that the origin reports to the invariants. */
@@ -119,7 +119,7 @@ export class Origin {
 
   protected saveManifest({ root, image, manifest }: Request<'saveManifest'>): boolean {
     if (root !== this.active.id) return false;
-    this.active.manifests[image] = manifest;
+    this.active.manifests = { ...this.active.manifests, [image]: manifest };
     this.save();
     const missing = this.missingIn(root, manifest.names).length;
     this.config.report({ type: 'published', root, image, manifest, missing });
@@ -215,7 +215,7 @@ export class Origin {
     const missing = this.missingIn(active.id, manifest.names);
     const name = missing.find((one) => env.disk.exists(`${retired.id}/${one}`));
     if (name === undefined) {
-      active.manifests[image] = manifest;
+      active.manifests = { ...active.manifests, [image]: manifest };
       this.save();
       this.config.report({ type: 'copied', root: active.id });
     } else {

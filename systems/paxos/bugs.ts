@@ -9,7 +9,10 @@ class LocalReadStore extends Store {
   override ask(command: Command): LaterReply<Reply> {
     if (command.text !== undefined) return super.ask(command);
     const reply = new LaterReply<Reply>();
-    reply.answer({ number: command.number, value: this.machine.state.values[command.key] ?? '' });
+    reply.answer({
+      number: command.number,
+      value: this.machine.state.values.get(command.key) ?? '',
+    });
     return reply;
   }
 }

@@ -51,7 +51,7 @@ const STATE_FILE = 'state';
 interface State {
   /** The first instance whose command has not been executed. */
   next: number;
-  readonly values: Record<string, string>;
+  readonly values: Map<string, string>;
   /**
    * The last reply to each client. A retried command can be chosen in two instances, and this table
    * ensures that it is executed only once.
@@ -65,8 +65,8 @@ class KeyValueMachine extends JsonMachine<State> {
     this.state.next++;
     const last = replies[client];
     if (last !== undefined && number <= last.number) return last;
-    const value = values[key] ?? '';
-    if (text !== undefined) values[key] = value + text;
+    const value = values.get(key) ?? '';
+    if (text !== undefined) values.set(key, value + text);
     return (replies[client] = { number, value });
   }
 }
@@ -83,8 +83,9 @@ export class Store implements StoreService {
   constructor(env: Env, config: StoreConfig) {
     this.env = env;
     this.config = config;
-    const saved = env.disk.load<State>(STATE_FILE, { next: 0, values: {}, replies: {} });
-    this.machine = new KeyValueMachine(saved);
+    this.machine = new KeyValueMachine({ next: 0, values: new Map(), replies: {} });
+    const saved = env.disk.read(STATE_FILE);
+    if (saved !== undefined) this.machine.restore(String(saved));
     this.peer = config.createPeer(() => {
       // This callback can run before `createPeer` has returned. Skip it in that case, because no
       // client can be waiting yet.

@@ -18,6 +18,7 @@ import {
 } from '../../harness/index.ts';
 import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
 import type { Env } from '../../sim/index.ts';
+import { withReplacements } from '../../harness/workload/awkward-inputs.ts';
 import { connectToStore, proposeValue } from './clients.ts';
 import type { PaxosLayers } from './reference.ts';
 
@@ -97,7 +98,7 @@ export async function readAtEveryServer(
   prefix: string = 'reader',
 ): Promise<void> {
   const { servers, keys, operations, waitMs } = t.params;
-  const gets = fleet('k', keys).map((key) => ({ op: 'get', key, thinkMs: 0 }));
+  const gets = withReplacements(t, fleet('k', keys)).map((key) => ({ op: 'get', key, thinkMs: 0 }));
   const proposals = Array.from({ length: operations }, (_, seq) => propose(seq));
   for (const server of fleet('s', servers)) {
     const reader = { id: `${prefix} of ${server}`, settings: {} };

@@ -1,9 +1,9 @@
-import { JsonMachine } from '../parts/json-machine.ts';
+import { JsonMachine, ownValue } from '../parts/json-machine.ts';
 import type { Signed } from '../parts/signatures.ts';
 import type { Reply, Request } from './messages.ts';
 
 interface State {
-  readonly texts: Record<string, string>;
+  texts: Record<string, string>;
   /**
    * The last reply to each client. It is part of the replicated state, because all replicas must
    * give the same reply to a repeated request.
@@ -31,8 +31,8 @@ export class Service extends JsonMachine<State> {
   doOp({ by: client, content: { t, key, text } }: Signed<Request>): boolean {
     if (this.hasExecuted(client, t)) return false;
     const { texts, replies } = this.state;
-    const result = texts[key] ?? '';
-    if (text !== undefined) texts[key] = result + text;
+    const result = ownValue(texts, key) ?? '';
+    if (text !== undefined) this.state.texts = { ...texts, [key]: result + text };
     replies[client] = { t, result };
     return true;
   }

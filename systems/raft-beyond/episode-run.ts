@@ -65,14 +65,23 @@ export class EpisodeRun {
     this.before = { ...leader, voters: [...leader.voters], learners: [...leader.learners] };
     this.request = requestOf(episode, leader.id, leader.voters, this.servers);
     this.newVoters = votersAfter(this.request, leader.voters);
-    const { hearing, prefer } = episode;
-    const voters = hearing === 'short-of-old' ? leader.voters : this.newVoters;
-    const near = new Set([leader.id, ...(typeof hearing === 'string' ? this.servers : hearing)]);
-    for (const id of typeof hearing === 'string' ? prefer : []) {
-      const isOtherVoter = id !== leader.id && voters.includes(id);
+    this.near = this.chooseNear(leader.voters);
+  }
+
+  /**
+   * Returns the leader and the servers that still receive its messages. Unless the episode lists
+   * them, voters are removed from all servers until the old or the new majority is just missed.
+   */
+  private chooseNear(oldVoters: readonly string[]): string[] {
+    const { hearing, prefer } = this.episode;
+    if (typeof hearing !== 'string') return [...new Set([this.leader, ...hearing])];
+    const voters = hearing === 'short-of-old' ? oldVoters : this.newVoters;
+    const near = new Set([this.leader, ...this.servers]);
+    for (const id of prefer) {
+      const isOtherVoter = id !== this.leader && voters.includes(id);
       if (isOtherVoter && isMajority(voters, (voter) => near.has(voter))) near.delete(id);
     }
-    this.near = [...near];
+    return [...near];
   }
 
   async run(): Promise<void> {

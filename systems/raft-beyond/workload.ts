@@ -14,6 +14,7 @@ import {
   type Workload,
 } from '../../harness/index.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
+import { partOf } from '../parts/transaction.ts';
 import type { AdminRequest, Outcome, ReadMode, ReconfigureRequest } from './contract.ts';
 
 /** The parameters that describe the cluster. */
@@ -88,7 +89,7 @@ class Router {
 /** Creates a client. The key `kN` belongs to group N modulo the number of groups. */
 export function makeClient(env: Env, settings: RaftSettings, pinnedNode?: PinnedNode): TextClerk {
   const router = new Router(env, settings, pinnedNode);
-  const groupOf = (key: string): number => (Number(key.slice(1)) || 0) % settings.groups;
+  const groupOf = (key: string): number => partOf(key, settings.groups);
   const valueOf = (outcome: Outcome): string => {
     if (outcome.status === 'ok') return outcome.value;
     throw new Error(`a read or an append was rejected: ${JSON.stringify(outcome)}`);

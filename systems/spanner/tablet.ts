@@ -10,7 +10,7 @@ interface TabletState {
   /** The highest timestamp in the log (`t_safe^Paxos` in §4.1.3). */
   readonly last: number;
   /** The versions of each key, oldest first. */
-  readonly versions: Readonly<Record<string, readonly Version[]>>;
+  readonly versions: Map<string, readonly Version[]>;
   readonly prepared: readonly PreparedTransaction[];
   /** The outcomes that this group has decided as a coordinator, by transaction ID. */
   readonly outcomes: Readonly<Record<string, Outcome>>;
@@ -25,7 +25,7 @@ export class Tablet extends JsonMachine<TabletState> {
 
   constructor(config: SpannerReplicaConfig, rules: SpannerRules) {
     const lease = { holder: '', from: 0, until: -1 };
-    super({ lease, last: 0, versions: {}, prepared: [], outcomes: {} });
+    super({ lease, last: 0, versions: new Map(), prepared: [], outcomes: {} });
     this.config = config;
     this.rules = rules;
   }
@@ -59,7 +59,7 @@ export class Tablet extends JsonMachine<TabletState> {
 
   /** Returns the newest version of a key whose timestamp is at most `ts`. */
   read(key: string, ts: number = Infinity): Version {
-    const version = this.state.versions[key]?.findLast(([written]) => written <= ts);
+    const version = this.state.versions.get(key)?.findLast(([written]) => written <= ts);
     return version ?? [0, this.config.initialValue];
   }
 
@@ -84,9 +84,9 @@ export class Tablet extends JsonMachine<TabletState> {
   }
 
   private write(ts: number, writes: Writes): void {
-    const versions = { ...this.state.versions };
-    for (const [key, value] of writes) versions[key] = [...(versions[key] ?? []), [ts, value]];
-    this.update({ versions });
+    const { versions } = this.state;
+    for (const [key, value] of writes)
+      versions.set(key, [...(versions.get(key) ?? []), [ts, value]]);
     this.config.report({ type: 'written', ts });
   }
 

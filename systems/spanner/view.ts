@@ -86,7 +86,7 @@ function readTrueTime(state: ClusterState<Shown>): TimeIntervals {
 
 const cluster: ClusterView = clusterView<Shown>({
   layout: 'groups',
-  groupOf: (id) => `Group ${groupOfReplica(id)}`,
+  groupOf: (id) => `Group ${groupOfReplica(id).slice(1)}`,
   isHidden: (id) => id === 'auditor',
   background: ['AppendEntries', 'tick'],
   node: ({ isClient, fields: { role = 'replica' } }) =>

@@ -193,13 +193,15 @@ export class Driver implements SparkDriver {
   }
 
   private schedule(): void {
-    const ready: ReadyTask[] = [];
+    // Concurrent actions can need the same stage, whose tasks must be launched only once.
+    const readyByStage = new Map<Stage, ReadyTask[]>();
     for (const [last, done] of [...this.actions]) {
-      const error = this.findReadyTasks(last, ready);
+      const error = this.findReadyTasks(last, readyByStage);
       if (error === undefined && last.missing.size > 0) continue;
       this.actions.delete(last);
       done(error === undefined ? { value: last.results.flat() } : { error });
     }
+    const ready = [...readyByStage.values()].flat();
     const hasFreeCore = ({ attempts }: LiveWorker): boolean => attempts.size < this.config.cores;
     // First launch the tasks whose input is in some worker's memory. Otherwise a task that could
     // run anywhere might take that worker's last free core.
@@ -224,14 +226,16 @@ export class Driver implements SparkDriver {
   }
 
   /**
-   * Walks the lineage back from an action's stage through all stages with missing results, and adds
-   * the tasks that can run now to `ready`. Returns the error of a failed stage, if there is one.
+   * Walks the lineage back from an action's stage through all stages with missing results, and
+   * stores the tasks that can run now. Returns the error of a failed stage, if there is one.
    */
-  private findReadyTasks(last: Stage, ready: ReadyTask[]): string | undefined {
+  private findReadyTasks(last: Stage, readyByStage: Map<Stage, ReadyTask[]>): string | undefined {
     const stragglerStartMs = this.env.monotonic() - this.config.stragglerMs;
     const needed = new Set([last]);
     for (const stage of needed) {
       if (stage.error !== undefined) return stage.error;
+      const ready: ReadyTask[] = [];
+      readyByStage.set(stage, ready);
       for (const partition of stage.missing) {
         const [first, second] = stage.attempts.get(partition) ?? [];
         if (second !== undefined || (first !== undefined && first.startMs > stragglerStartMs)) {

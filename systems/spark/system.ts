@@ -12,6 +12,7 @@ import {
   type Tester,
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
+import { hasAwkwardInputs } from '../../harness/workload/awkward-inputs.ts';
 import { bugs } from './bugs.ts';
 import {
   crashPoints,
@@ -137,7 +138,11 @@ export const spark: Pack = defineSystem({
       start(env, { layers, params, t }) {
         const driver = layers.makeSparkDriver(env, configOf(params));
         const plan = checkedPlanner(t, layers.planTransformation);
-        serveJobs(env, (job, done) => runProgram(programOf(job, plan), driver, done));
+        serveJobs(env, (job, done) => {
+          // A second copy of the program makes concurrent calls of `collect` on the same RDDs.
+          if (hasAwkwardInputs(t)) runProgram(programOf(job, plan), driver, () => {});
+          runProgram(programOf(job, plan), driver, done);
+        });
       },
       crashes: 'never',
       isSynchronous: true,

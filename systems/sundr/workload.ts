@@ -14,6 +14,7 @@ import {
   withSameValue,
 } from '../../harness/index.ts';
 import { type Env, firstRequestNumber, type Random } from '../../sim/index.ts';
+import { withReplacements } from '../../harness/workload/awkward-inputs.ts';
 import { ALL_LIES, type Lie } from './lying-server.ts';
 import type { FileRequest, FileResult } from './user-machine.ts';
 import { sleepUntil, startField } from '../../harness/workload/follow-faults.ts';
@@ -100,6 +101,7 @@ export const fileWorkload: Workload<ClientLoad, Application> = {
       const { operations, thinkMs } = loadOfClient(params, i, needs);
       return Array.from({ length: operations }, () => drawFileOperation(random, params, thinkMs));
     }),
+  inputs: ({ keys }) => ({ names: fileNames(keys) }),
   repeat: withSameValue('modify'),
   addClient(t, client, connect) {
     const intents = t.intentsOf(client, intentSchema);
@@ -127,7 +129,12 @@ export const fileWorkload: Workload<ClientLoad, Application> = {
   async audit(t, connect) {
     const { users, keys } = t.params as SundrParams;
     const intents = fleet('u', users).flatMap((owner) =>
-      fileNames(keys).map((file) => ({ op: 'fetch', user: 'u0', owner, file })),
+      withReplacements(t, fileNames(keys)).map((file) => ({
+        op: 'fetch',
+        user: 'u0',
+        owner,
+        file,
+      })),
     );
     this.addClient(t, { id: 'auditor', settings: {}, intents }, connect);
     await t.clientsDone();

@@ -4,7 +4,6 @@ import { bugsOf } from '../../harness/define/pack.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import type { Figure, FigureCurve, Pack, Scenario } from '../../harness/index.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
-import { PLANS_PER_ADVERSE_PLAN } from '../../harness/system/adverse-load.ts';
 import { overSeeds, runScenario } from '../../testing/index.ts';
 import { catchBug } from '../../testing/prove-bug.ts';
 import { measureFigure } from './measure-figure.ts';
@@ -39,7 +38,7 @@ export const MAX_BUG_SEEDS = 60;
 /**
  * Defines four kinds of tests for a system:
  * - Each scenario ends with its expected verdict, and performs the operations of its plans.
- * - The first seed of `chaos` with adverse clients passes.
+ * - Each variant's `chaos` passes with adverse clients and awkward inputs.
  * - Each known bug fails a run that the correct implementation passes. A safety violation has a
  *   subject, which its timeline follows.
  * - Each figure deviates from the paper when the bug in its `brokenBy` field is injected.
@@ -60,13 +59,17 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
     },
   );
 
-  test('chaos passes with repeated values, and with requests right after a restart', async () => {
-    const chaos = pack.scenarios.find(({ name }) => name.endsWith('/chaos'))!;
-    const options = { params: params[chaos.name] ?? {}, repeat: false };
-    const { result } = await runScenario(chaos, PLANS_PER_ADVERSE_PLAN, options);
+  const chaos = pack.scenarios.filter(({ name }) => /[/-]chaos$/.test(name));
+  test.each(chaos.map((scenario) => [scenario.name, scenario] as const))(
+    '%s passes with adverse clients and awkward inputs',
+    async (name, scenario) => {
+      const options = { params: { ...params[name], awkwardInputs: true }, repeat: false };
+      // This seed draws the names "k-1" and "__proto__", and then one that extends the second.
+      const { result } = await runScenario(scenario, 1, options);
 
-    expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
-  });
+      expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
+    },
+  );
 
   test.each(bugsOf(pack).map((bug) => [bug.id, bug.title, bug] as const))(
     '%s is caught: %s',

@@ -2,7 +2,7 @@
 import { Stream } from '../parts/stream.ts';
 import type { Devices, Interrupt, Packet } from './guest.ts';
 import { type Entry, type EntryKind, RETRY_MS, type RoleContext } from './log.ts';
-import { tryDisk } from './shared-disk.ts';
+import { fileOfBlock, tryDisk } from './shared-disk.ts';
 
 /** A guest output that is held until the backup acknowledges its log entry. */
 interface HeldOutput {
@@ -122,7 +122,7 @@ export class Primary implements Devices {
   }
 
   read(block: string): string | undefined {
-    const content = tryDisk(() => String(this.context.env.disk.read(block) ?? ''));
+    const content = tryDisk(() => String(this.context.env.disk.read(fileOfBlock(block)) ?? ''));
     return this.log('read', content);
   }
 
@@ -169,7 +169,7 @@ export class Primary implements Devices {
     if (this.isHalted) return;
     const { env } = this.context;
     const isWritten = tryDisk(() => {
-      env.disk.save(block, content);
+      env.disk.save(fileOfBlock(block), content);
       return true;
     });
     if (isWritten) this.interrupts.push({ kind: 'written' });

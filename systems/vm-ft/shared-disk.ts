@@ -38,3 +38,8 @@ export function fence({ disk }: Env, generation: number): boolean {
   });
   return isFenced === true;
 }
+
+/** Returns the file of a guest's block. The prefix keeps it apart from the test-and-set's files. */
+export function fileOfBlock(block: string): string {
+  return `block-${block}`;
+}

@@ -16,12 +16,19 @@ import type { Write } from './tree.ts';
 
 /** The result of a request. After `connection lost`, a write may or may not have taken effect. */
 export type Result = Omit<Reply, 'error'> & {
-  readonly error?: Reply['error'] | 'connection lost';
+  readonly error?: Reply['error'] | 'connection lost' | 'bad path';
 };
 
 /** Returns true if a request failed because its connection or its session has ended. */
 export function isInterrupted({ error }: Result): boolean {
   return error === 'connection lost' || error === 'session expired';
+}
+
+/** Returns false if a request has a relative path, or one with an empty component. */
+function hasValidPath(request: Read | Write): boolean {
+  if (!('path' in request)) return true;
+  const suffix = request.op === 'create' && request.isSequential === true ? '0' : '';
+  return /^(\/|(\/[^/]+)+)$/.test(request.path + suffix);
 }
 
 interface Call {
@@ -78,7 +85,8 @@ export class ZooKeeper {
    */
   request(request: Read | Write, onChange?: () => void): Promise<Result> {
     return new Promise((done) => {
-      const call = { request: { ...request, id: ++this.lastId }, done };
+      const call = { request: { ...request, id: this.nextId() }, done };
+      if (!hasValidPath(request)) return this.fail(call, 'bad path');
       if (this.isExpired) return this.fail(call, 'session expired');
       if (onChange !== undefined && 'watch' in request) {
         const event = watchedBy(request);
@@ -98,6 +106,11 @@ export class ZooKeeper {
     this.isExpired = false;
     this.session = 0;
     this.connectSoon();
+  }
+
+  /** Returns a number that this client has not used before. */
+  nextId(): number {
+    return ++this.lastId;
   }
 
   private fail({ request, done }: Call, error: Result['error']): void {

@@ -52,14 +52,13 @@ export const expiryRun: Partial<RunSpec> = {
   ],
 };
 
-/** A lock's znode is named after its client and the client's incarnation, as in `c0.1`. */
+/** A lock's znode is named after its client and has the IDs of the session and the call. */
 export const lockNames: Readonly<Record<string, string>> = {
   loser: 'Bob',
   'loser-0': 'Bob-0',
-  'loser-0000000000': 'Bob-0000000000',
-  'c0.1-1': 'Ann-1',
-  'c0.1-0000000001': 'Ann-0000000001',
-  'c0.1': 'Ann',
+  'loser@2.2-0000000000': 'Bob-0000000000',
+  'c0-1': 'Ann-1',
+  'c0@8.2-0000000001': 'Ann-0000000001',
 };
 
 /** The client's first operations that append. The others are reads. */

@@ -28,6 +28,7 @@ export const neverBack: Lesson = {
           text: 'A client. She is connected to s1, and adds web2 to the znode /hosts.',
         },
       ],
+      panels: ['Positions in the log', 'Znodes'],
       windowMs: [1038.8, 1125],
       say:
         's1 forwards the write to the leader, which gives it the next number in the log, its ' +
@@ -51,6 +52,7 @@ export const neverBack: Lesson = {
         'A majority':
           'Only writes need a majority. A read that asked one would be as expensive as a write.',
       }),
+      panels: ['Positions in the log', 'Znodes'],
       windowMs: [1537, 1540],
       say:
         's1 replies from its own copy, so every added server adds capacity for reads. The price ' +
@@ -66,6 +68,7 @@ export const neverBack: Lesson = {
       act: 'Cut one server off',
       setup: 's0 can no longer reach the other two servers, and Ann keeps adding hosts.',
       change: { moves: [cutOffS0] },
+      panels: ['Positions in the log', 'Copies'],
       windowMs: [990, 1990],
       say:
         's1 and s2 are a majority, so the writes succeed, while the copy on s0 falls behind. ' +
@@ -83,6 +86,7 @@ export const neverBack: Lesson = {
         's1 crashes, so Ann connects to another server, and happens to pick s0. Try the obvious ' +
         'design, in which a server accepts every client.',
       change: { moves: [cutOffS0, crashS1], bug: 'ZK1' },
+      panels: ['Positions in the log', 'Copies'],
       ask: multipleChoice('Which list of hosts would Ann now read?', {
         'One without her latest additions': CORRECT,
         'The one that she last read':
@@ -155,7 +159,7 @@ export const neverBack: Lesson = {
       highlight: [
         { node: 'loser', note: 'holds the lock' },
         { message: 'segment', from: 'c0', note: "watch Bob's znode" },
-        { panel: 'Znodes', ids: ['/lock/loser-0000000000'] },
+        { panel: 'Znodes', ids: ['/lock/loser@2.2-0000000000'] },
       ],
     },
     {
@@ -184,7 +188,11 @@ export const neverBack: Lesson = {
         'servers know nothing about locks: clients build them from znodes, sessions and watches.',
       highlight: [
         { message: 'segment', to: 'c0', note: "Bob's znode is gone" },
-        { panel: 'Znodes', ids: ['/lock/c0.1-0000000001'], note: 'Ann now has the lowest number' },
+        {
+          panel: 'Znodes',
+          ids: ['/lock/c0@8.2-0000000001'],
+          note: 'Ann now has the lowest number',
+        },
       ],
     },
     {

@@ -1,8 +1,10 @@
 /** Clients that update an external store under a ZooKeeper lock (§2.4). */
 import type { TextClerk } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
+import { MarkedAppend, withoutMarks } from './marked-text.ts';
 import type { ZooKeeper } from './client.ts';
 import { ensureNode, leaderOf, type Lock, lock, unlock } from './recipes.ts';
+import type { ZooKeeperLayers } from './reference.ts';
 import { type ClientContext, connect } from './session-checker.ts';
 
 /**
@@ -46,9 +48,14 @@ function serveStore(env: Env, isFenced: boolean): void {
 }
 
 /** Adds the external store, and a node that holds the lock until its session expires. */
-export function addLockNodes(context: ClientContext, isFenced: boolean): void {
+export function addLockNodes(
+  context: ClientContext,
+  { lockedStore, hasLostHolder }: ZooKeeperLayers,
+): void {
+  if (lockedStore === 'none') return;
   const { t, observer } = context;
-  t.addNode('store', (env) => serveStore(env, isFenced));
+  t.addNode('store', (env) => serveStore(env, lockedStore === 'fenced'));
+  if (!hasLostHolder) return;
   t.addNode(LOSER, async (env) => {
     if (env.incarnation > 1) return;
     await env.sleep(1400);
@@ -76,27 +83,30 @@ export class LockingClient implements TextClerk {
   private readonly env: Env;
   private readonly context: ClientContext;
   private readonly zk: ZooKeeper;
-  private readonly name: string;
   private readonly lockCreated: Promise<void>;
+  private appends = 0;
 
   constructor(env: Env, context: ClientContext) {
     this.env = env;
     this.context = context;
     this.zk = connect(env, context);
-    this.name = `${env.id}.${env.incarnation}`;
     this.lockCreated = ensureNode(this.zk, LOCK);
   }
 
   get(key: string): Promise<string> {
-    return this.append(key, '');
+    return this.withLock(key);
   }
 
-  async append(key: string, text: string): Promise<string> {
+  append(key: string, text: string): Promise<string> {
+    return this.withLock(key, new MarkedAppend(this.env, this.appends++, text));
+  }
+
+  private async withLock(key: string, append?: MarkedAppend): Promise<string> {
     await this.lockCreated;
     for (;;) {
-      const held = await lock(this.zk, LOCK, this.name);
+      const held = await lock(this.zk, LOCK, this.env.id);
       this.checkQueue(held);
-      const before = await this.appendUnderLock(held.token, key, text);
+      const before = await this.appendUnderLock(held.token, key, append);
       await unlock(this.zk, held);
       if (before !== false) return before;
     }
@@ -105,9 +115,9 @@ export class LockingClient implements TextClerk {
   private checkQueue(held: Lock): void {
     const { t, observer } = this.context;
     const queue = observer.newestChildren(LOCK);
-    const own = queue.filter((path) => path.startsWith(`${LOCK}/${this.name}-`));
+    const own = queue.filter((path) => path.slice(0, -10) === held.path.slice(0, -10));
     t.expect("a client has at most one znode in a lock's queue", own.length <= 1, () => ({
-      message: `${this.name} has several znodes in the lock's queue: ${own.join(', ')}`,
+      message: `${this.env.id} has several znodes in the lock's queue: ${own.join(', ')}`,
       kind: own.join(' and '),
     }));
     // Check that no client with a lower sequence number is still in the lock's queue. Do not check
@@ -121,20 +131,26 @@ export class LockingClient implements TextClerk {
   }
 
   /**
-   * Appends `text` to a key in the external store, and returns the previous value. Returns false if
+   * Reads or appends to a key in the store, and returns the previous value. Returns false if
    * the store rejects `token` because another client has acquired the lock since.
    */
-  private async appendUnderLock(token: number, key: string, text: string): Promise<string | false> {
+  private async appendUnderLock(
+    token: number,
+    key: string,
+    append?: MarkedAppend,
+  ): Promise<string | false> {
     const { observer } = this.context;
-    const before = await this.access({ token, key });
-    if (before === false || text === '') return before;
+    const stored = await this.access({ token, key });
+    if (stored === false) return false;
+    if (append === undefined) return withoutMarks(stored);
     // An earlier attempt may have succeeded although its reply was lost.
-    const position = before.indexOf(text);
-    if (position >= 0) return before.slice(0, position);
+    const before = append.valueBefore(stored);
+    if (before !== undefined) return before;
     observer.holder = this.env.id;
     await this.env.sleep(WORK_MS);
     observer.holder = undefined;
-    return (await this.access({ token, key, text: before + text })) === false ? false : before;
+    const reply = await this.access({ token, key, text: stored + append.suffix });
+    return reply === false ? false : withoutMarks(stored);
   }
 
   private async access(request: Access): Promise<string | false> {

@@ -25,17 +25,20 @@ const numberOf = (path: string): number => Number(path.slice(-10));
  * Acquires a lock, in order of arrival. Each client watches only its predecessor, so a release
  * wakes one client and avoids the herd effect.
  * @param root the znode whose children hold the lock or wait for it
- * @param name a name that no other client uses
+ * @param name the name that {@link leaderOf} returns. It need not be unique
  */
 export async function lock(zk: ZooKeeper, root: string, name: string): Promise<Lock> {
+  const call = zk.nextId();
   for (;;) {
     const children = await list(zk, root);
-    // Look for this client's own znode first. A `create` whose connection was lost may have
+    // The session and the call identify the znode. A name alone would also match the znode of an
+    // earlier incarnation, which disappears when its session expires.
+    const path = `${root === '/' ? '' : root}/${encodeURIComponent(name)}@${zk.session}.${call}-`;
+    // Look for this call's own znode first. A `create` whose connection was lost may have
     // succeeded, and must not be repeated in that case.
-    const position = children.findIndex((child) => child.startsWith(`${root}/${name}-`));
+    const position = children.findIndex((child) => child.slice(0, -10) === path);
     const mine = children[position];
     if (mine === undefined) {
-      const path = `${root}/${name}-`;
       await zk.request({ op: 'create', path, data: name, isEphemeral: true, isSequential: true });
     } else if (position === 0) {
       return { path: mine, token: numberOf(mine) };
@@ -72,7 +75,7 @@ async function list(zk: ZooKeeper, root: string): Promise<readonly string[]> {
     void zk.request({ op: 'sync' });
     const { children, error } = await zk.request({ op: 'getChildren', path: root });
     if (children !== undefined) return children.toSorted((a, b) => numberOf(a) - numberOf(b));
-    if (error === 'no node')
+    if (error === 'no node' || error === 'bad path')
       throw new Error(`the lock's znode ${root} does not exist; create it first`);
   }
 }

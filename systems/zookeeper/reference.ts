@@ -22,10 +22,13 @@ export interface ZooKeeperLayers {
    * rejects requests from former lock holders, and an `unfenced` one accepts them.
    */
   readonly lockedStore: 'none' | 'fenced' | 'unfenced';
+  /** True if a run with that store has a client that never releases the lock. */
+  readonly hasLostHolder: boolean;
 }
 
 export const zooKeeperLayers: ZooKeeperLayers = {
   makeZooKeeperServer: (env, config, rules) => new Server(env, config, rules),
   rules: { ...treeRules, ...serverRules },
   lockedStore: 'none',
+  hasLostHolder: true,
 };

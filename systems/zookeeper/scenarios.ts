@@ -317,3 +317,17 @@ export const scenarios: readonly ZooKeeperScenario[] = [
   plainReads,
   pausedHolder,
 ];
+
+/** The recipes of §2.3 and §2.4, by the start of their standard scenarios' names. */
+export const variants: Readonly<Record<string, Omit<ZooKeeperScenario, 'name'>>> = {
+  'zookeeper/locks-': {
+    layers: { lockedStore: 'fenced', hasLostHolder: false },
+    clientSide: lockingClients,
+    defaults: { operations: 6 },
+  },
+  'zookeeper/configuration-': {
+    clientSide: { workload: configurationWorkload, client: connect },
+    // The writer also pauses within its operations, so its pauses alone can outlast the faults.
+    defaults: { operations: 6, convergeMs: 120_000 },
+  },
+};

@@ -17,7 +17,7 @@ import { neverBack } from './lesson.ts';
 import { addLockNodes } from './lock-workload.ts';
 import { zooKeeperLayers } from './reference.ts';
 import { Replica } from './replica.ts';
-import { chaosSettings, scenarios } from './scenarios.ts';
+import { chaosSettings, scenarios, variants } from './scenarios.ts';
 import { connect } from './session-checker.ts';
 import { Tree } from './tree.ts';
 import { views } from './view.ts';
@@ -55,8 +55,7 @@ export const zookeeper: Pack = defineSystem({
   workload: stringWorkload(),
   observer(t) {
     const observer = new ZooKeeperObserver(t);
-    const { lockedStore } = t.declaredLayers();
-    if (lockedStore !== 'none') addLockNodes({ t, observer }, lockedStore === 'fenced');
+    addLockNodes({ t, observer }, t.declaredLayers());
     return observer;
   },
   invariants,
@@ -95,6 +94,7 @@ export const zookeeper: Pack = defineSystem({
   chaos: () => chaosSettings,
   tolerates: ({ servers }) => anyMinority(fleet('s', servers)),
   scenarios: [...scenarios, absentServer],
+  variants,
   measurements: [throughput, failures],
   bugs,
   hints: [...hints, absentServerHint],

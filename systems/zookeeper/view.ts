@@ -8,6 +8,7 @@ import {
   type MessageLabel,
   type Sent,
 } from '../../harness/index.ts';
+import { withoutMarks } from './marked-text.ts';
 import type { Reply, Request, WatchEvent } from './messages.ts';
 import type { ToLeader } from './replica.ts';
 import { type Nodes, parentOf } from './tree.ts';
@@ -66,6 +67,20 @@ const ensemble: ClusterView = clusterView<ShownServer>({
       },
     },
     {
+      kind: 'table',
+      title: 'Copies',
+      caption: 'A read returns the data in the copy of the server that gets it.',
+      read(state) {
+        // One tree is revealed per zxid, starting at 1.
+        const trees = state.node('').revealed<Nodes>('tree');
+        const rows = state.servers.map(({ id, fields: { zxid = 0 } }) => {
+          const texts = Object.values(trees[zxid - 1] ?? {}).map(({ data }) => withoutMarks(data));
+          return { id, cells: [texts.filter(Boolean).join('| ').trim()] };
+        });
+        return { columns: ['server', 'data'], rows };
+      },
+    },
+    {
       kind: 'tree',
       title: 'Znodes',
       caption: 'This is the newest tree that any server has.',
@@ -75,9 +90,9 @@ const ensemble: ClusterView = clusterView<ShownServer>({
         const items = Object.entries(nodes).map(([path, { data, owner }]) => ({
           id: path,
           parent: path === '/' ? undefined : parentOf(path),
-          // Shorten the ten-digit suffix of a sequential znode.
-          label: path.replace(/-0+(?=\d+$)/, '-'),
-          detail: owner === 0 ? data.trim() : 'ephemeral',
+          // Shorten the ID and the ten-digit suffix of a lock's znode.
+          label: path.replace(/(@[\d.]+)?-0+(?=\d+$)/, '-'),
+          detail: owner === 0 ? withoutMarks(data).trim() : 'ephemeral',
         }));
         return { items };
       },

@@ -5,6 +5,7 @@ import {
   drawClients,
   drawKeyed,
   keyedIntent,
+  loadOfClient,
   type Tester,
   type TextClerk,
   workFields,
@@ -12,6 +13,7 @@ import {
   remainingIntents,
 } from '../../harness/index.ts';
 import type { Env, Random } from '../../sim/index.ts';
+import { MarkedAppend, withoutMarks } from './marked-text.ts';
 import { isInterrupted, type Result, type ZooKeeper } from './client.ts';
 import type { Read } from './messages.ts';
 import { ensureNode } from './recipes.ts';
@@ -30,10 +32,7 @@ const withoutHistoryChecks: Omit<Workload<ClientLoad, ZooKeeper>, 'drawClients' 
 
 // --- strings in znodes --------------------------------------------------------------------------
 
-/** Returns the data of a znode without the marks that {@link textClient} has added. */
-function withoutMarks(data: string): string {
-  return data.replaceAll(/\[[^\]]*#\d+\.\d+\]/g, '');
-}
+const pathOf = (key: string): string => `/${encodeURIComponent(key)}`;
 
 /**
  * Returns a client that stores each key in a znode, and appends with a conditional write.
@@ -51,28 +50,30 @@ export function textClient(env: Env, zk: ZooKeeper, syncs: boolean): TextClerk {
     }
   };
   const append = async (path: string, text: string): Promise<string> => {
-    // An append must recognize its own text. The workload's texts that start with the client's ID
-    // are unique. Any other text is stored behind a mark, because another append may repeat it.
-    const isUnique = text.startsWith(`${env.id}.`);
-    const stored = isUnique ? text : `[${env.id}#${env.incarnation}.${appends++}]${text}`;
+    const marked = new MarkedAppend(env, appends++, text);
     for (;;) {
       const { data = '', version, error } = await read(path);
       // An earlier attempt may have succeeded although its connection was lost.
-      const position = data.indexOf(stored);
-      if (position >= 0) return data.slice(0, position);
+      const before = marked.valueBefore(data);
+      if (before !== undefined) return before;
       if (error === 'no node') {
         await zk.request({ op: 'create', path, data: '' });
         continue;
       }
-      const written = zk.request({ op: 'setData', path, data: data + stored, version: version! });
+      const written = zk.request({
+        op: 'setData',
+        path,
+        data: data + marked.suffix,
+        version: version!,
+      });
       // Pipeline a read, to test that the server does not execute it before the write.
       void zk.request({ op: 'getData', path });
-      if ((await written).error === undefined) return data;
+      if ((await written).error === undefined) return withoutMarks(data);
     }
   };
   return {
-    get: async (key) => withoutMarks((await read(`/${key}`)).data ?? ''),
-    append: async (key, text) => withoutMarks(await append(`/${key}`, text)),
+    get: async (key) => withoutMarks((await read(pathOf(key))).data ?? ''),
+    append: (key, text) => append(pathOf(key), text),
   };
 }
 
@@ -93,13 +94,14 @@ const configurationIntent = z.strictObject({
  */
 export const configurationWorkload: Workload<ClientLoad, ZooKeeper> = {
   ...withoutHistoryChecks,
-  drawClients: (stream, { clients, operations, thinkMs }) =>
-    drawClients(stream, clients, (random, client) =>
-      Array.from({ length: 2 * operations }, () => ({
+  drawClients: (stream, params, needs) =>
+    drawClients(stream, params.clients, (random, client) => {
+      const load = loadOfClient({ ...params, operations: 2 * params.operations }, client, needs);
+      return Array.from({ length: load.operations }, () => ({
         op: client === 0 ? 'write' : 'read',
-        thinkMs: random.between(0, thinkMs),
-      })),
-    ),
+        thinkMs: random.between(0, load.thinkMs),
+      }));
+    }),
   addClient(t, client, connect) {
     const intents = t.intentsOf(client, configurationIntent);
     t.addClient(client.id, async (env) => {
@@ -182,6 +184,7 @@ const TREE_OPERATION_NAMES: readonly string[] = [...Object.keys(TREE_OPERATIONS)
 /** Clients create, watch and delete random znodes. Many of their requests return errors. */
 export const treeWorkload: Workload<ClientLoad, ZooKeeper> = {
   ...withoutHistoryChecks,
+  inputs: () => ({ names: ['a', 'b', 'c', 'd', 'e'], legal: /^[^/]+$/ }),
   drawClients(stream, params) {
     const work = { ...params, keys: (random: Random) => random.pick(TREE_PATHS) };
     return drawClients(stream, params.clients, (random) =>
@@ -192,7 +195,7 @@ export const treeWorkload: Workload<ClientLoad, ZooKeeper> = {
     const intents = t.intentsOf(client, keyedIntent(TREE_OPERATION_NAMES));
     t.addClient(client.id, async (env) => {
       const zk = connect(env);
-      for (const { op, key, thinkMs } of intents) {
+      for (const [, { op, key, thinkMs }] of remainingIntents(intents)) {
         await t.record(env, { op, key }, async () =>
           op === NEW_SESSION ? zk.replaceExpiredSession() : zk.request(TREE_OPERATIONS[op]!(key)),
         );

@@ -26,7 +26,7 @@ async function appendAt(times: readonly number[], faults: readonly FaultAction[]
         t.addClient(`c${i}`, async (env) => {
           const client = new HdfsClient(env, settings);
           await client.create('/log');
-          await env.sleep(atMs - t.now());
+          await env.sleep(Math.max(0, atMs - t.now()));
           results[i] = await client.append('/log', ['ok']);
         });
       }
@@ -65,4 +65,17 @@ test('a restarted NameNode waits for all replicas, so that one disk can be lost'
   );
 
   expect(stored).toEqual(['ok', 'ok']);
+});
+
+test('a restarted writer does not share a pipeline with its earlier packets', async () => {
+  const { results, stored } = await appendAt(
+    [200],
+    [
+      { id: 'slow', kind: 'delay', from: 'c0', types: ['packet'], extraMs: [30, 30], atMs: 100 },
+      { id: 'restart', kind: 'crash', node: 'c0', atMs: 215, untilMs: 220 },
+    ],
+  );
+
+  expect(stored).toEqual(['ok', 'ok']);
+  expect(results).toEqual([{ offset: 1 }]);
 });

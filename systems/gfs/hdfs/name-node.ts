@@ -5,7 +5,7 @@
 import type { Env } from '../../../sim/index.ts';
 import { isOver } from '../../parts/lease.ts';
 import type { ChunkVersion, GfsSettings } from '../contract.ts';
-import { type Chunk, type LocateRequest, type Location, Master } from '../master.ts';
+import { type Chunk, Master } from '../master.ts';
 
 /**
  * The hard limit of a lease, as a multiple of the soft limit `leaseMs`. After the soft limit
@@ -21,29 +21,22 @@ export class NameNode extends Master {
   private readonly used = new Map<string, number>();
   /** Maps each chunk lease to the only client that may write through that lease's pipeline. */
   private readonly owners = new WeakMap<object, string>();
-  /** For each chunk, its latest writer, and the generation stamp with which that writer began. */
-  private readonly tenures = new Map<string, { client: string; since: number }>();
 
   constructor(env: Env, settings: GfsSettings) {
     super(env, settings);
     env.serve({
-      close: ({ chunk, version, isDone }: ChunkVersion & { isDone: boolean }, from) => {
+      close: ({
+        chunk,
+        version,
+        writer,
+        isDone,
+      }: ChunkVersion & { writer: string; isDone: boolean }) => {
         this.used.set(chunk, Math.max(version, this.used.get(chunk) ?? 0));
-        if (isDone && this.writers.get(fileOf(chunk))?.client === from)
+        if (isDone && this.writers.get(fileOf(chunk))?.client === writer)
           this.writers.delete(fileOf(chunk));
         return { ok: true };
       },
     });
-  }
-
-  protected override async onLocate(
-    request: LocateRequest,
-    from: string,
-  ): Promise<Partial<Location> | undefined> {
-    const location = await super.onLocate(request, from);
-    const tenure = this.tenures.get(location?.chunk ?? '');
-    if (request.isMutation !== true || tenure?.client !== from) return location;
-    return { ...location, ownSince: tenure.since };
   }
 
   /**
@@ -79,8 +72,6 @@ export class NameNode extends Master {
     if (chunk.lease === undefined || (this.owners.get(chunk.lease) ?? client) !== client)
       return undefined;
     this.owners.set(chunk.lease, client);
-    if (this.tenures.get(chunk.handle)?.client !== client)
-      this.tenures.set(chunk.handle, { client, since: chunk.version });
     return chunk.lease.replicas;
   }
 

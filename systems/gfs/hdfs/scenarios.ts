@@ -57,6 +57,12 @@ const hdfs = {
   checks: [...fileWorkload().checks, recordsAreUnique, filesOnlyGrow],
 };
 
+/** The settings of HDFS in the standard scenarios. */
+export const hdfsVariant: Omit<GfsScenario, 'name'> = {
+  ...hdfs,
+  defaults: { clients: 5, operations: 4, convergeMs: 120_000 },
+};
+
 const append = (size: number, thinkMs: number) => ({ op: 'append', path: '/log0', size, thinkMs });
 const wait = (thinkMs: number) => ({ op: 'stat', path: '/log0', thinkMs });
 const readEach = [0, 1, 2].map((replica) => ({ op: 'read', path: '/log0', replica, thinkMs: 0 }));
@@ -69,12 +75,7 @@ export const hdfsScenarios: readonly GfsScenario[] = [
     defaults: { clients: 5, operations: 4, leaseMs: 1500, convergeMs: 120_000 },
     ...hdfs,
   },
-  {
-    name: 'hdfs/late-duplicates',
-    basedOn: 'gfs/late-duplicates',
-    defaults: { clients: 5, operations: 4, convergeMs: 120_000 },
-    ...hdfs,
-  },
+  { name: 'hdfs/late-duplicates', basedOn: 'gfs/late-duplicates', ...hdfsVariant },
   {
     name: 'hdfs/lost-rack',
     description: 'a whole rack is lost after the clients have written, and all data must survive',
