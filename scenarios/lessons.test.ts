@@ -8,7 +8,13 @@ import { describe, expect, test } from 'vitest';
 import { Registry } from '../harness/define/registry.ts';
 import { attemptSpec, gradeAttempt, type Challenge } from '../harness/live/challenge.ts';
 import { executeSpec, type SpecOutcome } from '../harness/live/execute-spec.ts';
-import { stepSpec, type Highlight, type LessonStep, type Shown } from '../harness/live/lesson.ts';
+import {
+  stepSpec,
+  type Highlight,
+  type Lesson,
+  type LessonStep,
+  type Shown,
+} from '../harness/live/lesson.ts';
 import type { Move } from '../harness/live/moves.ts';
 import { parseRunSpec } from '../harness/live/parse-run-spec.ts';
 import { isPlayable, playgroundSpec } from '../harness/live/playground-spec.ts';
@@ -19,6 +25,7 @@ import { clusterData, finalState, type ClusterData } from '../report/cluster/clu
 import { sliderBar } from '../report/cluster/slider-bar.ts';
 import { Trace } from '../sim/index.ts';
 import { packs } from './catalogue.ts';
+import { lessonFacts } from './testing/lesson-facts.ts';
 
 const registry = new Registry(packs);
 const platform = { host: nodeHost(), clockMs: () => 0 };
@@ -98,6 +105,49 @@ function exists(highlight: Highlight, { report, cluster }: ViewedRun, step: Less
   );
 }
 
+/** Returns the strings and numbers in a value, without those that only select a style. */
+function wordsOf(value: unknown): string[] {
+  if (typeof value === 'string') return [value];
+  if (typeof value === 'number') return [String(Math.round(10 * value) / 10)];
+  return Object.entries(value ?? {}).flatMap(([key, field]) =>
+    /^(tone|timer|colou?r.*|hue)$/.test(key) ? [] : wordsOf(field),
+  );
+}
+
+/** Returns the nodes and panels at the end of a step, and its finished operations, as words. */
+function stateText({ report, cluster }: ViewedRun, lesson: Lesson, step: LessonStep): string {
+  const [fromUs, untilUs] = (step.windowMs ?? [0, Infinity]).map((ms) => 1000 * ms);
+  const last = Trace.from(report.trace).records.findLast(({ timeUs }) => timeUs <= untilUs!)!;
+  const current = ({ values, events }: ClusterData['nodes'][number]['looks']): unknown =>
+    JSON.parse(values.findLast((_, i) => events[i]! <= last.event) ?? 'null');
+  const finished = report.history.filter(
+    ({ completedUs = -1 }) => fromUs! <= completedUs && completedUs <= untilUs!,
+  );
+  const words = wordsOf([
+    cluster.nodes.map(({ id, looks }) => [id, current(looks)]),
+    cluster.panels.map(({ contents }) => current(contents)),
+    finished.map(({ client, input, output }) => [client, input, '→', output]),
+    finished.map((line) => `took ${Math.round((line.completedUs! - line.invokedUs) / 1000)} ms`),
+  ]);
+  const names = new Map(Object.entries({ ...lesson.names, ...step.names }));
+  return words
+    .join(' ')
+    .replaceAll(/\w+([.:-]\w+)*/g, (word) => names.get(word) ?? word)
+    .replaceAll(/[\s,]+/g, ' ');
+}
+
+test('every fact quotes the text of a step', () => {
+  const lessons = packs.flatMap((pack) => pack.lessons ?? []);
+  for (const [lesson, facts] of Object.entries(lessonFacts)) {
+    for (const [name, [claim]] of Object.entries(facts)) {
+      const step = lessons
+        .find((one) => one.name === lesson)!
+        .steps.find((one) => one.name === name)!;
+      expect(wordsOf({ ...step, ask: step.ask?.answer }).join(' ')).toContain(claim);
+    }
+  }
+});
+
 async function attempt(challenge: Challenge, moves: readonly Move[]): Promise<string> {
   const { report } = await view(attemptSpec(challenge, moves));
   return await gradeAttempt(challenge, moves, report.result, async (spec) => {
@@ -125,9 +175,11 @@ describe.each(packs.filter(isPlayable).map((pack) => [pack.name, pack] as const)
     });
 
     const steps = lessons.flatMap((lesson) =>
-      lesson.steps.map((step, i) => [lesson.name, step.act, stepSpec(lesson, i), step] as const),
+      lesson.steps.map(
+        (step, i) => [lesson.name, step.act, stepSpec(lesson, i), step, lesson] as const,
+      ),
     );
-    test.each(steps)('lesson %s: %s', async (_lesson, _act, spec, step) => {
+    test.each(steps)('lesson %s: %s', async (_lesson, _act, spec, step, lesson) => {
       const { reason, shows = [], highlight = [], windowMs = [0], ask } = step;
       // The playground loads one pack at a time.
       expect(pack.scenarios.map(({ name }) => name)).toContain(spec.scenario);
@@ -139,6 +191,8 @@ describe.each(packs.filter(isPlayable).map((pack) => [pack.name, pack] as const)
       expect(result.verdict).toBe(reason === undefined ? 'pass' : 'violation');
       expect(shows.filter((shown) => !hasShown(run, shown))).toEqual([]);
       expect(highlight.filter((one) => !exists(one, run, step))).toEqual([]);
+      const fact = lessonFacts[lesson.name]?.[step.name!];
+      if (fact !== undefined) expect(stateText(run, lesson, step)).toContain(fact[1]);
       expect(windowMs[0]).toBeLessThan(result.simMs);
       if (ask !== undefined) expect(ask.options).toContain(ask.answer);
       const times = [windowMs[0], step.askAtMs ?? windowMs[0], windowMs[1] ?? Infinity];

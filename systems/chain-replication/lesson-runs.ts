@@ -21,3 +21,10 @@ export const slowLink: readonly Move[] = [
 ];
 
 export const cutOffS2: Move = { do: 'partition', sides: [['s2'], ['m0', 's0', 's1']], atMs: 200 };
+
+/** Bob's update gets no further than s1, which then crashes. */
+export const crashedMiddle: readonly Move[] = [
+  append(100),
+  { do: 'drop', from: 's1', to: 's2', type: 'forward', n: 0 },
+  { do: 'crash', node: 's1', atMs: 103 },
+];

@@ -1,6 +1,6 @@
 import { CORRECT, type Lesson, longestWaitMs, multipleChoice } from '../../harness/index.ts';
 import { challenge } from './challenge.ts';
-import { append, cutOffS2, run, slowLink } from './lesson-runs.ts';
+import { append, crashedMiddle, cutOffS2, run, slowLink } from './lesson-runs.ts';
 
 export const cutOffTail: Lesson = {
   name: 'cut-off-tail',
@@ -116,6 +116,28 @@ export const cutOffTail: Lesson = {
         { node: 'c1', note: 'still waiting' },
         { message: 'reply', from: 's2', to: 'c2', note: 'empty' },
         { panel: 'Requests', ids: ['c1', 'c2'] },
+      ],
+    },
+    {
+      name: 'middle',
+      act: 'Crash the middle server',
+      setup:
+        's1 gets the milk from the head, but crashes before the tail has it. The master then ' +
+        'links s0 to s2.',
+      change: { moves: crashedMiddle },
+      ask: multipleChoice('How does the milk reach the tail?', {
+        'The master sends it': 'The master knows the order of the servers, but none of their data.',
+        'It is lost': 'The head has applied it, so the copies would differ forever.',
+        's0 sends it again': CORRECT,
+      }),
+      windowMs: [99, 560],
+      askAtMs: 104,
+      say:
+        'A server keeps each update that it has passed on until the tail has acknowledged it. s0 ' +
+        'sends those updates to its new successor, so the chain has no gap.',
+      highlight: [
+        { message: 'forward', from: 's0', to: 's2' },
+        { panel: 'Histories', ids: ['s0', 's2'], indexes: [1] },
       ],
     },
     {

@@ -162,11 +162,17 @@ export const tableOne: Lesson = {
       name: 'overlap',
       formerNumber: 3,
       act: 'Write to overlapping offsets at once',
-      change: { moves: [write(5, 5, 100), write(6, 2, 101)] },
-      names: { ...spell('c1', 'HELLO'), ...spell('c2', 'ok') },
+      change: {
+        moves: [
+          write(5, 5, 100),
+          write(5, 5, 101),
+          { do: 'delay', from: 'c1', to: 'master', type: 'locate', n: 1, delayMs: 15 },
+        ],
+      },
+      names: { ...spell('c1', 'HELLO'), ...spell('c2', 'world') },
       setup:
         'A client can also choose the offset itself. In another file, Bob writes HELLO at offset ' +
-        '5 while Cleo writes "ok" at offset 6. A new chunk starts at offset 8.',
+        '5 while Cleo writes "world" there. A new chunk starts at offset 8.',
       ask: multipleChoice('Both writes succeed. What does GFS promise about the replicas?', {
         'Each holds one of the two words intact':
           'GFS orders the changes within each chunk, but not whole writes.',
@@ -174,14 +180,14 @@ export const tableOne: Lesson = {
         'Nothing: they may differ':
           "Every replica applies successful writes in the primary's order.",
       }),
-      windowMs: [99, 135],
+      windowMs: [99, 145],
       say:
-        "Bob's write is split at the chunk boundary, and Cleo's lands between its two parts. The " +
-        "replicas agree, but Bob's word is damaged: the paper calls this consistent but " +
-        'undefined. Programs that share a file therefore append.',
+        'Both writes are split at the chunk boundary. Cleo is last in one chunk, and Bob in the ' +
+        'other. All replicas hold "worLO", which no order of whole writes gives: the paper calls ' +
+        'this consistent but undefined. Programs that share a file therefore append.',
       highlight: [
         { node: 'c1', note: 'wrote HELLO' },
-        { node: 'c2', note: 'wrote ok' },
+        { node: 'c2', note: 'wrote world' },
         {
           panel: PANEL,
           indexes: [5, 6, 7, 8, 9],

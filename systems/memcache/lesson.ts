@@ -137,8 +137,8 @@ export const staleForever: Lesson = {
       windowMs: [295, 360],
       say:
         'If the interval is longer than a database read, one reader fills the cache for all. If ' +
-        'it is shorter, each token is replaced before it is used, and every reader goes to the ' +
-        'database: a thundering herd.',
+        'it is shorter, tokens are replaced before they are used. At 10 ms, all six readers go ' +
+        'to the database: a thundering herd.',
       highlight: [{ message: 'select' }],
     },
     {

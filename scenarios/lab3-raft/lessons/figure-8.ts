@@ -210,7 +210,7 @@ export const figure8: Lesson = {
       act: '(d) Crash S1, restart S5, and time it out twice',
       change: d,
       setup:
-        'The network heals. The first timeout of S5 fails, because the others have voted in ' +
+        'The network heals. The first timeout of S5 fails, because S2 and S3 have voted in ' +
         'term 4. The second takes it to term 5. Meanwhile, S1 comes back.',
       ask: {
         question: 'Which entry ends up at index 2?',
