@@ -18,9 +18,10 @@ interface RequestEvent extends Event {
 const PREFIX = `faultlab-course ${new URL('.', location.href).pathname} `;
 
 addEventListener('install', (event) => {
-  // The browser's own cache may hold the page of the previous build, whose scripts are gone.
+  // The browser's own cache may hold the page of the previous build, whose scripts are gone. Other
+  // files have a hash in their names, so any cached copy is right, even without cache headers.
   const requests = FILES.map(
-    (file) => new Request(file, { cache: file === 'index.html' ? 'reload' : 'default' }),
+    (file) => new Request(file, { cache: file === 'index.html' ? 'reload' : 'force-cache' }),
   );
   (event as LifeEvent).waitUntil(
     caches.open(PREFIX + BUILD).then((cache) => cache.addAll(requests)),

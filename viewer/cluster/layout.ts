@@ -141,7 +141,9 @@ function arrangeServers(
   const cells = grid(groups.length, columns, rest, isFlat ? 200 : layout === 'regions' ? 600 : 400);
   const places = groups.flatMap(([, members], i) => {
     const cell = cells[i]!;
-    if (isRow) return row(idsOf(members), cell, MAX_RADIUS, 230);
+    // In a low box, smaller nodes leave room for its title above them, and their captions below.
+    const rowRadius = Math.min(MAX_RADIUS, cell.height / 2 - TITLE - 8);
+    if (isRow) return row(idsOf(members), cell, rowRadius, 230);
     const isPair = members.length === 2 && groups.length > 1 && cell.height > 200;
     if (isPair || (members.length > 1 && cell.width < cell.height / 2))
       return column(idsOf(members), cell);

@@ -13,8 +13,7 @@ export function rewindNotice(lesson: Lesson, step: number): string | undefined {
   if (step === 0) return undefined;
   const [fromMs] = windowMsOf(lesson.steps[step]!);
   if (fromMs >= windowMsOf(lesson.steps[step - 1]!)[1]) return undefined;
-  const time = `${Math.round(fromMs)} ms`;
   return isSameSpec(stepSpec(lesson, step), stepSpec(lesson, step - 1))
-    ? `Rewound to ${time}`
-    : `A new run, from ${time}`;
+    ? `Rewound to ${Math.round(fromMs)} ms`
+    : 'Starting over with a different run';
 }
