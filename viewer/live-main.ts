@@ -4,15 +4,15 @@
 import { CONFIG_ID, type PlaygroundConfig } from '../report/page/playground-config.ts';
 import { start, takeElementText } from './app/start.tsx';
 import { postToParent } from './live/channels.ts';
-import { DATA_ID, readData } from './load/read-data.ts';
+import { DATA_ID, readData, wantsOriginal } from './load/read-data.ts';
 import { showPlayground } from './play/show-playground.tsx';
 
 start(async (root) => {
   const data = takeElementText(DATA_ID);
   const json = takeElementText(CONFIG_ID);
-  // The simulator's configuration is missing, so the HTML file was probably truncated. The recorded
-  // run comes earlier in the file and can still be shown.
-  if (json === undefined) {
+  // A truncated file lacks the simulator's configuration, but its recorded run can still be shown.
+  // The configuration of a shrunk run does not fit the original run.
+  if (json === undefined || wantsOriginal()) {
     const { showRun } = await import('./play/timeline-view.tsx');
     return showRun(root, await readData(data));
   }

@@ -45,6 +45,12 @@ describePages('the timeline', (pages) => {
         .filter(Boolean);
       expect(numbers).toEqual(numbers.map((_, i) => i + 1));
       expect(numbers.length).toBeGreaterThan(1);
+      expect(numbers.length).toBeLessThanOrEqual(10);
+      const current = (await card
+        .locator('.is-current, .from-end li:last-child')
+        .first()
+        .boundingBox())!;
+      expect(current.y + current.height).toBeLessThan(page.viewportSize()!.height);
       await card.getByRole('button', { name: 'The operation' }).click();
       const details = page.locator('.details-card');
       expect(await details.innerText()).toContain('cannot be linearized');

@@ -42,7 +42,7 @@ export async function servePage(
     if (!isOwnHost || (endpoint !== undefined && headers.origin !== `http://${headers.host}`))
       response.writeHead(403).end(`Open this page at localhost or ${LOOPBACK}.\n`);
     else if (endpoint !== undefined) void callEndpoint(endpoint, request, response);
-    else if (method === 'GET' && url === root) send(response, 'text/html', page());
+    else if (method === 'GET' && url.split('?')[0] === root) send(response, 'text/html', page());
     else response.writeHead(404).end();
   });
   await new Promise<void>((resolve, reject) => {

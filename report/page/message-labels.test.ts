@@ -25,7 +25,7 @@ function asked(question: unknown, answer: unknown): Trace {
   note({ event: 1, node: 'a', ...request });
   note({ event: 2, cause: 1, kind: 'message', node: 'b', ...request });
   note({ event: 3, cause: 2, kind: 'timer', node: 'b' });
-  note({ event: 3, from: 'b', to: 'a', label: 'ask.reply', n: 0, payload: answer });
+  note({ event: 3, from: 'b', to: 'a', label: 'ask.reply', n: 0, replyTo: 2, payload: answer });
   note({ event: 3, kind: 'state', node: 'b', payload: { role: 'leader' } });
   return trace;
 }

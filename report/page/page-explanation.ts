@@ -51,9 +51,10 @@ export function pageExplanation(report: JobReport): PageExplanation {
       trace: Trace.from(trace),
       recording,
     });
-    const moments = [...lines, ...excerpts.map(excerptMoment)].toSorted(
-      (a, b) => a.timeUs - b.timeUs || a.event - b.event,
-    );
+    const moments = [
+      ...lines.map((line) => ({ ...line, laterEvents: undefined })),
+      ...excerpts.map(excerptMoment),
+    ].toSorted((a, b) => a.timeUs - b.timeUs || a.event - b.event);
     return { findings, stacks, moments, states, trail: trail.map(excerptMoment) };
   } catch (error) {
     const finding = `No explanation: internal error: ${describeThrown(error).message}.`;

@@ -10,7 +10,7 @@ import { packNumbers, packTexts } from './packed.ts';
 import { pageExplanation } from './page-explanation.ts';
 import { pageRecording } from './page-recording.ts';
 import { writePage } from './page-file.ts';
-import type { RunAbout, RunParts } from './run-parts.ts';
+import { ORIGINAL, type RunAbout, type RunParts } from './run-parts.ts';
 import { labelMessages } from './message-labels.ts';
 
 /** The trace columns that are stored as separate sections. */
@@ -38,12 +38,17 @@ const MAX_PAYLOAD_LENGTH = 16_384;
 /** Maximum length of a message label in a page, in characters. */
 const MAX_LABEL_LENGTH = 300;
 
+export interface RunPageOptions extends Pick<RunAbout, 'whyReadOnly' | 'version'> {
+  /** For a shrunk run, the data of the original run's page. */
+  readonly original?: Uint8Array | undefined;
+}
+
 /** Encodes the data of the page that shows a run. */
 export function runPage(
   report: JobReport,
   views: readonly View[],
   remarks: readonly string[] = [],
-  whyReadOnly?: string,
+  { whyReadOnly, version, original }: RunPageOptions = {},
 ): Uint8Array {
   const { plan, result, history, trace, spans, picture } = report;
   const { profile = '', disk = '', clocks = '', hardware = '', ties = '' } = plan ?? {};
@@ -67,6 +72,7 @@ export function runPage(
     remarks: [...remarks, ...misfits, ...cluster.problems],
     whyReadOnly,
     explanation,
+    version,
   };
   const shown = new Set(views.map((view) => ('name' in view ? view.name : view.kind)));
   const revealed = told.filter(({ view }) => shown.has(view) || view === TEST_STEPS);
@@ -76,7 +82,12 @@ export function runPage(
   );
   return writePage(
     { kind: 'run', faultlab: VERSION, about: JSON.parse(toJson(about)) },
-    { ...traceSections(trace), ...labelSections(labels, about.records), ...json },
+    {
+      ...traceSections(trace),
+      ...labelSections(labels, about.records),
+      ...json,
+      ...(original && { [ORIGINAL]: original }),
+    },
   );
 }
 

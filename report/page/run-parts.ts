@@ -27,7 +27,12 @@ export interface RunAbout {
   /** Notes for the reader of the page, one sentence each. */
   readonly remarks: readonly string[];
   readonly explanation: PageExplanation;
+  /** Set if the page contains both a shrunk run and its original. */
+  readonly version?: 'shrunk' | 'original' | undefined;
 }
+
+/** The section of a shrunk run's page with the original's data, and the query that shows it. */
+export const ORIGINAL = 'original';
 
 /** The JSON sections of a run's page. Large ones are parsed only when they are displayed. */
 export interface RunParts {

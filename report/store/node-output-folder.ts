@@ -29,7 +29,8 @@ export const OUTPUT = '.faultlab';
 
 const TRACE = 'trace.ndjson';
 const METRICS = 'metrics.json';
-const SHRUNK = 'shrunk.json';
+/** The plan of the smaller run that a report has shown, in the folder of the original run. */
+export const SHRUNK = 'shrunk.json';
 
 /** A larger trace is not saved with its run, because a stuck run can produce gigabytes. */
 const MAX_TRACE_MB = 256;

@@ -1,4 +1,5 @@
 import { PageError, PageFile } from '../../report/page/page-file.ts';
+import { ORIGINAL, type RunAbout } from '../../report/page/run-parts.ts';
 import { fromBase64, gunzipped } from './gzip.ts';
 
 /** The ID of the element that holds the page's data. */
@@ -12,7 +13,15 @@ export async function readData(base64: string | undefined): Promise<PageFile> {
   if (base64 === undefined || base64.trim() === '') {
     throw new PageError('This page contains no data. It is a template, or was truncated.');
   }
-  return new PageFile(await unzipped(bytesOf(base64)));
+  const file = new PageFile(await unzipped(bytesOf(base64)));
+  // The file may have been replaced with the page of another run since the link was followed.
+  const isShrunk = (file.about as Partial<RunAbout> | undefined)?.version === 'shrunk';
+  return isShrunk && wantsOriginal() ? new PageFile(file.section(ORIGINAL)) : file;
+}
+
+/** Returns true if the URL asks for the original of the page's shrunk run. */
+export function wantsOriginal(): boolean {
+  return location.search === `?${ORIGINAL}`;
 }
 
 function bytesOf(base64: string): Uint8Array<ArrayBuffer> {

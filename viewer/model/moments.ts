@@ -5,7 +5,7 @@ import type { RunData } from './run-data.ts';
 
 /** A line of the failure's timeline, or a statement of its explanation. */
 export interface PlacedMoment extends PageMoment {
-  /** The number that marks the line in the list and in the diagram. A fault has none. */
+  /** The number that marks the line in the list and in the diagram. Most lines have none. */
   readonly number: number | undefined;
   /** The index of the event's first trace record. */
   readonly record: number;
@@ -18,13 +18,24 @@ export interface Spotlight {
   readonly flights: ReadonlySet<number>;
 }
 
-/** Numbers moments from 1, in the order of their list. */
+/** More numbers would crowd the diagram. */
+const NUMBERS_MAX = 10;
+
+/** If fewer lines are marked, this many of the last ones get a number too. */
+const LAST_LINES = 3;
+
+/** Numbers the statements and the latest marked lines from 1, in the order of the list. */
 export function placedMoments(data: RunData, moments: readonly PageMoment[]): PlacedMoment[] {
+  const latest = moments.filter(({ nodes }) => nodes.length > 0).toReversed();
+  const marked = latest.filter(({ isMarked }) => isMarked);
+  const statements = latest.filter(({ code }) => code !== undefined);
+  const last = marked.length < LAST_LINES ? latest.slice(0, LAST_LINES) : [];
+  const numbered = new Set([...statements, ...marked, ...last].slice(0, NUMBERS_MAX));
   let number = 0;
   return moments.map((moment): PlacedMoment => {
     const record = moment.event > 0 ? data.firstOf(moment.event) : data.firstAt(moment.timeUs);
     const event = data.event[record] ?? moment.event;
-    return { ...moment, event, record, number: moment.nodes.length > 0 ? ++number : undefined };
+    return { ...moment, event, record, number: numbered.has(moment) ? ++number : undefined };
   });
 }
 

@@ -21,15 +21,17 @@ export interface MomentMark {
 export function placeMoments(diagram: DiagramFrame): MomentMark[] {
   const { model, laneY, width } = diagram;
   const marks: MomentMark[] = [];
-  for (const [node, own] of groupBy(model.moments, ({ nodes }) => nodes[0])) {
+  const numbered = model.moments.filter(({ number }) => number !== undefined);
+  for (const [node, own] of groupBy(numbered, ({ nodes }) => nodes[0])) {
     const lineY = laneY[model.lanes.findIndex(({ id }) => id === node)] ?? NaN;
     if (Number.isNaN(lineY)) continue;
-    let free = -Infinity;
+    let free = RADIUS_PX;
     for (const [i, { number, timeUs }] of own.toSorted((a, b) => a.record - b.record).entries()) {
       const eventX = xOf(diagram, timeUs);
       // Events that are close in time would cover each other, so later ones move to the right.
       // At the right edge, the numbers of visible events leave room for those that follow.
       const limit = eventX > width ? Infinity : width - (own.length - i) * (2 * RADIUS_PX + 1);
+      if (eventX < 0) continue;
       const [x, y] = [Math.max(Math.min(eventX - LEFT_PX, limit), free), lineY + BELOW_PX];
       free = x + 2 * RADIUS_PX + 1;
       marks.push({ number, x, y, eventX });

@@ -77,7 +77,7 @@ function aroundViolation(model: RunModel, violation: number, bounds: TimeWindow)
   const fromUs = Math.min(
     near,
     ...causes.filter((us) => us >= farthest),
-    ...moments.map(({ timeUs }) => timeUs),
+    ...moments.filter(({ number }) => number !== undefined).map(({ timeUs }) => timeUs),
   );
   const led = { ...bounds, fromUs, untilUs: Math.max(atUs, fromUs + SHORTEST_US) };
   const untilUs = Math.min(toUs(1.2, led, 1), toUs(1.04, { ...led, untilUs: data.endUs }, 1));

@@ -207,8 +207,9 @@ function laneRows(model: RunModel, { hiddenNodes, expanded, pinned }: RowChoices
     const isIdle = !isInStory && (part === 'tester' || marks[lane]!.length === 0);
     return !hiddenNodes.has(id) && !(isIdle && hiddenNodes.has('idle'));
   });
+  const numbered = new Set(model.moments.map(({ number, nodes }) => number && nodes[0]));
   const rankOf = ([, { id }]: (typeof shown)[number]): number =>
-    Number(model.failure?.nodes.has(id) !== true);
+    Number(model.failure?.nodes.has(id) !== true) + (numbered.has(id) ? 0 : 2);
   if (shown.length > VISIBLE_LANES) shown.sort((a, b) => rankOf(a) - rankOf(b));
   return [
     section('nodes', 'Nodes', String(shown.length)),

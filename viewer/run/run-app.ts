@@ -70,17 +70,19 @@ export class RunApp extends App<Row> {
   constructor(model: RunModel) {
     super();
     this.summary = summarizeRun(model);
+    // A failure opens with only the rows and controls that explain it.
+    const isFailure = model.moments.length > 0;
     this.store = new Store<RunState>({
       ...FIRST_STATE,
       ...initialView(model, this.summary),
-      isCalm: model.moments.length > 0,
+      isCalm: isFailure,
       hasCone: false,
       hasGraphs: false,
       // A failure without an excerpt opens the source pane only when an event is chosen.
       // The page of the labs, which embeds this one, already shows the code in its editor.
       hasSource:
         globalThis.parent === globalThis.self &&
-        (model.moments.length === 0 || model.moments.some(({ step }) => step !== undefined)),
+        (!isFailure || model.moments.some(({ step }) => step !== undefined)),
       isDimmed: true,
       inspected: 'why',
       tab: 'Story',
@@ -90,11 +92,11 @@ export class RunApp extends App<Row> {
       unfolded: new Set(),
       hiddenNodes: new Set(['idle']),
       hasTimers: true,
-      expanded: initiallyExpanded(model),
+      expanded: isFailure ? new Set() : initiallyExpanded(model),
       pinned: initialPins(model),
       isByOwner: false,
       // The source pane takes the room of the faults, whose effects are still shown on the lanes.
-      folded: new Set(model.code.isEmpty ? [] : ['faults']),
+      folded: new Set([...(model.code.isEmpty ? [] : ['faults']), ...(isFailure ? ['spans'] : [])]),
     });
   }
 

@@ -1,4 +1,6 @@
 import type { VNode } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import { ORIGINAL, type RunAbout } from '../../report/page/run-parts.ts';
 import { failureTitle } from '../../report/failed-check.ts';
 import type { PageMoment } from '../../report/page/page-explanation.ts';
 import { timeText } from '../../explain/timeline/fact.ts';
@@ -8,8 +10,7 @@ import type { RunApp } from './run-app.ts';
 
 /** The violation, its timeline and its excerpt, as the terminal shows them. */
 export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
-  useStore(app.store, 'selected', 'place');
-  const { data, operations, moments } = app.model;
+  const { data, operations } = app.model;
   const { result, explanation } = data.about;
   const { reason, verdict } = result;
   if (reason === undefined) return null;
@@ -20,6 +21,7 @@ export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
       <p>
         {app.named(reason)} <span class="dim">({failureTitle(result)})</span>
       </p>
+      <OtherVersion about={data.about} />
       {explanation.findings.map((finding) => (
         <p key={finding} class="finding">
           {app.named(finding)}
@@ -31,20 +33,16 @@ export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
           <code>{frames.map(({ path, line }) => `${path}:${line}`).join(', called from ')}</code>
         </p>
       ))}
-      <ol class="moments" aria-label="Timeline of the failure">
-        {moments.map((moment, i) => (
-          <Moment key={i} app={app} moment={moment} isCurrent={moment === app.currentMoment} />
-        ))}
-      </ol>
+      <Moments app={app} />
       {explanation.states.length > 0 && (
-        <section>
-          <h3>State at the failure</h3>
+        <details>
+          <summary>State at the failure</summary>
           {explanation.states.map(({ nodes, text }) => (
             <p key={text} class="final-state">
               <b>{app.named(nodes.join(' '))}</b> {app.named(text)}
             </p>
           ))}
-        </section>
+        </details>
       )}
       {explanation.trail.length > 0 && (
         <details>
@@ -72,6 +70,40 @@ export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
   );
 }
 
+/** Links a shrunk run to its original, and back. */
+function OtherVersion({ about: { version, result } }: { readonly about: RunAbout }): VNode | null {
+  if (version === undefined) return null;
+  const isShrunk = version === 'shrunk';
+  return (
+    <p class="dim">
+      This is the {version} run, with {result.events} events.{' '}
+      <a href={isShrunk ? `?${ORIGINAL}` : '?'}>Show the {isShrunk ? 'original' : 'shrunk'} run</a>
+    </p>
+  );
+}
+
+/** The timeline, which opens at its end and keeps the selected line in view. */
+function Moments({ app }: { readonly app: RunApp }): VNode {
+  useStore(app.store, 'selected', 'place');
+  const { currentMoment, model } = app;
+  const box = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const outer = box.current!.getBoundingClientRect();
+    const { top, bottom } =
+      box.current!.querySelector('.is-current')?.getBoundingClientRect() ?? outer;
+    box.current!.scrollTop += Math.min(top - outer.top, Math.max(0, bottom - outer.bottom));
+  }, [currentMoment]);
+  return (
+    <div class="from-end" ref={box}>
+      <ol class="moments" aria-label="Timeline of the failure">
+        {model.moments.map((moment, i) => (
+          <Moment key={i} app={app} moment={moment} isCurrent={moment === currentMoment} />
+        ))}
+      </ol>
+    </div>
+  );
+}
+
 interface MomentProps {
   readonly app: RunApp;
   readonly moment: PageMoment & Partial<PlacedMoment>;
@@ -79,15 +111,16 @@ interface MomentProps {
 }
 
 function Moment({ app, moment, isCurrent }: MomentProps): VNode {
-  const { number, nodes, text, cause, timeUs, code, isGap } = moment;
+  const { number, nodes, text, cause, timeUs, code, isGap, isMarked } = moment;
+  const sign = nodes.length > 0 ? isMarked && '*' : isGap ? '…' : '⚡';
   return (
     <li class={isCurrent ? 'is-current' : ''}>
       <button type="button" class="moment" onClick={() => app.showCode(moment)}>
         <span class={number === undefined ? 'moment-number is-plain' : 'moment-number'}>
-          {number ?? (nodes.length === 0 && <span aria-hidden="true">{isGap ? '…' : '⚡'}</span>)}
+          {number ?? <span aria-hidden="true">{sign}</span>}
         </span>
         <span>
-          <span class="moment-words">
+          <span class={isGap ? 'dim' : 'moment-words'}>
             <b>{app.named(nodes.join(' '))}</b> {app.named(text)}
           </span>
           {code !== undefined && (
@@ -95,7 +128,7 @@ function Moment({ app, moment, isCurrent }: MomentProps): VNode {
               <code>{code.text}</code> <span class="code-values">{code.values}</span>
             </span>
           )}
-          <span class="dim">
+          <span class="dim" hidden={isGap}>
             {timeText(timeUs)} s{cause !== '' && ` ← ${app.named(cause)}`}
           </span>
         </span>

@@ -6,9 +6,10 @@ import { Registry } from '../../../harness/define/registry.ts';
 import { spelled } from '../../../report/text/run.ts';
 import { ExitCode } from '../../../harness/judge/exit-code.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
-import { prepareFolder, runFolder } from '../../../report/store/node-output-folder.ts';
+import { prepareFolder, runFolder, SHRUNK } from '../../../report/store/node-output-folder.ts';
 import { specOfPlan } from '../../../harness/live/spec-of-plan.ts';
 import { htmlPage } from '../../../report/page/node-html-page.ts';
+import { failureKey } from '../../../harness/judge/failure-key.ts';
 import { MAX_RECORDS, runPage } from '../../../report/page/run-page.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
@@ -53,6 +54,8 @@ const NEEDS_SERVER =
 const COURSE_TEST =
   "The course's tests do not use the simulated network. To inject faults into your code, use " +
   '"faultlab play --impl FOLDER".';
+const ONLY_SHRUNK =
+  'To inject faults into the original run, open its plan.json with "faultlab view".';
 
 const SERVE_NOTE = 'To inject faults into this run, or to repeat it after each edit, add --serve.';
 const SOURCE_NOTE = 'The page contains your source code. To share it without, use --no-source.';
@@ -65,7 +68,8 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     prepareExport(out);
     const report =
       options.source === false ? { ...test.report, recording: undefined } : test.report;
-    return await showPage(pageOf(report, test.remarks, await test.loadViews()), () => out, options);
+    const ownViews = await test.loadViews();
+    return await showPage(pageOf(report, test.remarks, { ownViews }), () => out, options);
   }
   const { scenario, choices, isOtherCode, job, file, recorded } = subject(what, options);
   if (options.out !== undefined) prepareOut(options.out, file);
@@ -81,12 +85,34 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
     const shown = options.source === false ? report : await withRecording(runs, report);
     if (shown === undefined) return ExitCode.interrupted;
-    page = drift === undefined ? pageOf(shown) : driftedPage(shown, file, drift.text);
+    const isAsSaved = drift === undefined && !isOtherCode && file !== undefined;
+    const shrunk = isAsSaved ? await shrunkRunIn(what, runs, report, options) : undefined;
+    if (interrupted.aborted) return ExitCode.interrupted;
+    if (shrunk !== undefined) page = pageOf(shrunk, [], { original: shown });
+    else page = drift === undefined ? pageOf(shown) : driftedPage(shown, file, drift.text);
   } finally {
     await runs.close();
   }
   const outOf = (): string => options.out ?? defaultOut(page.report, file);
   return await showPage(page, outOf, options, interrupted);
+}
+
+/** Repeats the shrunk run that a saved run's report has shown. Undefined if there is none. */
+async function shrunkRunIn(
+  folder: string,
+  runs: Runs,
+  original: JobReport,
+  options: ViewCommandOptions,
+): Promise<JobReport | undefined> {
+  const file = join(folder, SHRUNK);
+  if (!existsSync(file)) return undefined;
+  const job = { ...subject(file, options).job, isPictured: true };
+  const report = await runs.run(job).catch(blaming(file));
+  if (report === undefined) return undefined;
+  if (failureKey(report.result) === failureKey(original.result))
+    return options.source === false ? report : await withRecording(runs, report);
+  process.stderr.write(`${file} no longer fails in the same way. Showing the original run.\n`);
+  return undefined;
 }
 
 /**
@@ -154,7 +180,7 @@ function writePage({ html, report }: ViewedRun, out: string, options: ViewComman
 function pageOf(
   report: JobReport,
   remarks: readonly string[] = [],
-  ownViews?: readonly View[],
+  { ownViews, original }: { ownViews?: readonly View[]; original?: JobReport } = {},
 ): ViewedRun {
   const { scenario, seed, verdict } = report.result;
   const { length } = report.trace.numbers.event;
@@ -168,7 +194,12 @@ function pageOf(
   const obstacle = ownViews === undefined ? obstacleToChanges(report, remarks) : COURSE_TEST;
   const again = obstacle === undefined ? specOfPlan(registry, report.plan!) : undefined;
   const isLocal = obstacle === undefined && hasUserCode(report.plan!);
-  const data = runPage(report, views, remarks, isLocal ? NEEDS_SERVER : obstacle);
+  const data = runPage(report, views, remarks, {
+    whyReadOnly: isLocal ? NEEDS_SERVER : obstacle,
+    version: original && 'shrunk',
+    original:
+      original && runPage(original, views, [], { version: 'original', whyReadOnly: ONLY_SHRUNK }),
+  });
   return {
     html: htmlPage(title, data, { again }),
     report,
