@@ -12,8 +12,8 @@ export class Sized {
   }
 }
 
-/** Matches the checksums with which a record on a disk may start. */
-const CHECKSUM = /^([\da-f]{8} )+(?=[[{]|$)/;
+/** Matches the checksums that may start a record on a disk, after a -1 for "no attachment". */
+const CHECKSUM = /^(-1 )?([\da-f]{8} )+(?=[[{]|$)/;
 
 /** Matches binary data, also if its bytes have been moved to the range from U+0100 for the disk. */
 const BINARY = /\0|[\u0100-\u01ff]{8}/;

@@ -303,12 +303,15 @@ describePages('the page of the labs', (pages) => {
     await page.getByRole('link', { name: /^3A, / }).click();
     await button('raft.ts').waitFor();
     await replaceCode(example('raft').replace(/const isFree = .*/, 'const isFree = true;'));
-    await expectResult('Its message is: ');
-    const [, shrunk] = /Its message is: (.*)/.exec(await page.locator('.report').innerText())!;
+    await expectResult('This is a shrunk run');
+    const shrunk = await page.locator('.report .reason').innerText();
     await button('Watch this run').click();
     await page.locator('iframe').waitFor();
     expect(await page.locator('.broken-note').innerText()).toBe(shrunk);
     await button('Report').click();
+    await button('Show the original run').click();
+    await expectResult('What happened');
+    expect(await page.locator('.report').innerText()).not.toContain('shrunk');
   });
 
   test('a phone opens the handout of a part, and links a skeleton to it', async () => {

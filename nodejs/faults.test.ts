@@ -1,6 +1,7 @@
 /** Tests what programs observe under faults, which real Node.js on loopback cannot show. */
 import { existsSync } from 'node:fs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { falseLines } from '../explain/testing/false-lines.ts';
 import { failureTimeline } from '../explain/timeline/timeline.ts';
 import type { FaultAction } from '../sim/index.ts';
 import { simulatorOf, writeSources } from './testing/run-sources.ts';
@@ -30,6 +31,11 @@ const parts = {
   },
   web: () => http.createServer((_, response) => response.writeHead(201).end()).listen(80),
   order: () => setTimeout(() => fetch('http://server/orders/17?a=b', { method: 'POST' }), 1),
+  list: () => http.createServer((_, response) => response.end('[1,2]')).listen(80),
+  async poll() {
+    await new Promise((resolve) => setTimeout(resolve, 1));
+    for (let i = 0; i < 15; i++) await (await fetch('http://server/items')).text();
+  },
   async disk() {
     const names = ['unsynced', 'synced', 'later', 'patched', 'renamed', 'seeded'];
     if (fs.existsSync('synced')) {
@@ -171,6 +177,18 @@ describe('TCP', () => {
     ['ENOTFOUND', ['echo', 'wait other'], []],
   ])('connect fails with %s for %j', async (code, parts, faults) => {
     expect((await simulate(parts, { faults })).lines).toEqual([expect.stringContaining(code)]);
+  });
+
+  test('a timeline quotes whole HTTP messages, although TCP splits them', async () => {
+    const { result, trace, labels } = await simulate(['list', 'poll']);
+    const run = { result, trace: trace.toColumns() };
+
+    expect([...labels]).toContain('tcp');
+    expect(failureTimeline(run).lines.map(({ text }) => text)).toEqual([
+      'GET /items',
+      'HTTP 200 [1 2]',
+    ]);
+    expect(falseLines(run)).toEqual([]);
   });
 
   test('HTTP messages are named in the trace', async () => {

@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
+import type { RunResult } from '../../harness/judge/result.ts';
 import { EXAMPLES, run, SHRINKING, start } from '../testing/built-command.ts';
 
 const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab explain-')));
@@ -48,6 +49,13 @@ export default defineScenario({ name: 'sum', description: 'three requests', setu
   return name;
 }
 
+/** Returns the decompressed data of a page. */
+function dataOf(file: string): string {
+  const html = readFileSync(path.join(cwd, file), 'utf8');
+  const [, base64 = ''] = /<script id="faultlab-data"[^>]*>([^<]*)/.exec(html) ?? [];
+  return gunzipSync(Buffer.from(base64, 'base64')).toString();
+}
+
 /** Returns the whole trail of a scenario's first seed. */
 async function trailOf(file: string): Promise<string> {
   return (await run(['replay', file, '--seed', '1', '--more'], { cwd })).out;
@@ -68,16 +76,20 @@ test('the report of a long run has gaps, and leads from a stale leader to its vo
 test('run explains a shrunk run and saves its plan, unless --no-shrink is given', async () => {
   const command = 'run raft/chaos-5 --bug R2 --seed 2';
   const { out } = await run(command, { cwd, env: SHRINKING });
-  const [, file] = /To open it: npx faultlab view (.+)/.exec(out)!;
-  const [, events] = /after (\d+) events instead of/.exec(out)!;
-  const shrunk = await run(['run', file!, '--json'], { cwd });
+  const [, events] = /shrunk run, with (\d+) events/.exec(out)!;
+  const file = '.faultlab/latest/shrunk.json';
+  await run('view --out shrunk.html', { cwd });
+  const shrunk = JSON.parse((await run(['run', file, '--json'], { cwd })).out) as RunResult;
   const original = await run(`${command} --no-shrink`, { cwd, env: SHRINKING });
 
   expect(out).toMatch(/rerun .*--seed 2[^]*This is a shrunk run[^]*Timeline/);
-  expect(out.split('the original run.')[1]).toContain(/digest \w+/.exec(original.out)![0]);
+  const digest = /digest (\w+)/.exec(original.out)![1]!;
+  expect(out).toContain(`the original run has digest ${digest}`);
+  expect(out.match(/s\d restarted without.*/g)).toEqual([shrunk.reason]);
+  expect(dataOf('shrunk.html').match(/(?<="digest":")\w+/g)).toEqual([shrunk.digest, digest]);
   expect(original.out).not.toContain('shrunk');
-  expect(existsSync(path.join(cwd, file!))).toBe(false);
-  expect(JSON.parse(shrunk.out)).toMatchObject({ verdict: 'violation', event: Number(events) });
+  expect(existsSync(path.join(cwd, file))).toBe(false);
+  expect(shrunk).toMatchObject({ verdict: 'violation', events: Number(events) });
 });
 
 test.each(['sweep raft/chaos-5 --bug R5 --count 1', 'grade stays.ts --lab 3A --count 1 --bail'])(
@@ -351,11 +363,6 @@ test("replay shows an event's code, and console.log with its node and time", asy
 
 test('view says that its page has source code, and can leave it out', async () => {
   const view = ['view', scenarioWith('secret.ts', 'state.sum = n; // A secret.'), '--seed', '1'];
-  const dataOf = (file: string): string => {
-    const html = readFileSync(path.join(cwd, file), 'utf8');
-    const [, base64 = ''] = /<script id="faultlab-data"[^>]*>([^<]*)/.exec(html) ?? [];
-    return gunzipSync(Buffer.from(base64, 'base64')).toString();
-  };
   const full = await run([...view, '--out', 'full.html'], { cwd });
   const bare = await run([...view, '--out', 'bare.html', '--no-source'], { cwd });
 
@@ -389,7 +396,7 @@ test('a run that changes under recording keeps its verdict, and says so', async 
 
   expect(code).toBe(1);
   expect(out).toContain('wrong sum');
-  expect(out).toMatch(/Timeline[^]*The code is not shown, because Faultlab's recorder failed/);
+  expect(out).toMatch(/The code is not shown, because Faultlab's recorder failed[^]*Timeline/);
   expect(out).not.toContain('reads-itself.ts:6');
 });
 
@@ -414,7 +421,7 @@ test("a clerk's wrong result is shown at its return statement", async () => {
     'return err;',
   );
 
-  expect(out).toMatch(/from c0 \(reply lost\)[^]*> +\d+ \| +return err;/);
+  expect(out).toMatch(/> +\d+ \| +return err;[^]*from c0 \(reply lost\)/);
 });
 
 test('a put that was applied but rejected leads to the clerk', async () => {

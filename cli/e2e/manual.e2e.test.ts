@@ -83,8 +83,7 @@ function applyDiff(diff: string): void {
 function abridged(command: string, out: string): string {
   const GAP = '   ...\n';
   if (command.startsWith('shrink')) return out;
-  if (!command.startsWith('replay'))
-    return out.replace(/^\n {3}This is a shrunk run[^]*\n\n/m, GAP);
+  if (!command.startsWith('replay')) return out.replace(/^ {3}This is a shrunk run[^]*\n\n/m, GAP);
   // The auditor has the first column, and its reads end the run.
   return out.replace(/^ +\d+ +[\d.]+ {2}\| \S[^]*?\n(?=\n)/m, GAP).replace(/\nVIOLATION[^]*/, '');
 }

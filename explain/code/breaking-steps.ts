@@ -6,6 +6,7 @@ import { placeOf } from './code-lines.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { fieldOf, isChange, type Write } from '../../harness/record/recording.ts';
+import { resultBefore } from './judged-result.ts';
 import { isNodeStart } from './run-index.ts';
 
 /** The remark for a change that may only reveal an earlier bug. */
@@ -47,11 +48,14 @@ function fieldChange(
 ): CitedStep | undefined {
   const steps = graph.stepsOf(graph.index.at(number));
   const step = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
-  if (step === undefined || !isNodeStart(step.event.record))
+  const event = graph.index.at(number);
+  if (event === undefined || fields.length === 0 || !isNodeStart(event.record))
     return step && { step, remark: DETECTED };
-  // A statement that restores a saved value only reveals what was saved.
-  const isConstant = step.reads.every(({ from }) => from === undefined);
-  return isConstant ? { step, remark: 'the value at the restart' } : undefined;
+  const restoring = step && { step, remark: 'the value at the restart' };
+  if (step?.reads.every(({ from }) => from === undefined) === true) return restoring;
+  // A statement that restores a value only reveals what was saved, unless a lower layer saved it.
+  const save = graph.recording.hasLowerLayer === true ? undefined : graph.lastSave(event);
+  return save === undefined ? restoring : { step: save, remark: 'the last save before the crash' };
 }
 
 /**
@@ -181,37 +185,6 @@ function isHandler(graph: DependencyGraph, step: GraphStep): boolean {
   const entry = graph.siblingsOf(graph.callersOf(step).at(-1) ?? step)[0]!;
   const { kind, label } = entry.event.record;
   return kind === 'message' && entry.site.within.toLowerCase().endsWith(label.toLowerCase());
-}
-
-/** Returns the statement that produced the last result which the user's code gave the harness. */
-function resultBefore(graph: DependencyGraph, last: GraphStep): GraphStep | undefined {
-  const isOutermost = ({ parent, event }: GraphStep): boolean => {
-    const entry = graph.step(parent);
-    if (entry === undefined) return false;
-    const caller = graph.step(entry.parent);
-    if (caller !== undefined) {
-      // A caller that has returned the call's promise does not run again.
-      const end = graph.siblingsOf(caller).at(-1)!;
-      const isTailCall = end.site.kind === 'return' && end.site.line === caller.site.line;
-      return isTailCall && end.event !== event && isOutermost(end);
-    }
-    if (entry.parent !== undefined) return false;
-    if (entry.event !== event) return true;
-    // The harness also inspects nodes, with calls that neither wait nor receive a request.
-    if (isNodeStart(event.record)) return false;
-    const isFirst = graph.stepsOf(event)[0] === entry;
-    return entry.writes.some(({ kind }) => isFirst || kind !== undefined);
-  };
-  let step = graph
-    .stepsOf(last.event)
-    .findLast((one) => one.order <= last.order && one.site.kind === 'return' && isOutermost(one));
-  // A wrapper, such as one that holds a lock, only passes the result on.
-  for (let at = step; at?.site.kind === 'return' || at?.site.kind === 'resume';) {
-    if (at.site.kind === 'return') step = at;
-    const source = graph.step(at.reads.find(({ value }) => value === step!.raw[1])?.from);
-    at = source?.event === last.event ? source : undefined;
-  }
-  return step;
 }
 
 /**

@@ -5,6 +5,7 @@ import type { Excerpt, ExcerptLine, StackFrame } from '../../harness/record/expl
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { LineValues } from './line-values.ts';
 import { isChange } from '../../harness/record/recording.ts';
+import { timeOf } from './run-index.ts';
 import { followTrail, type Lead } from './trail.ts';
 
 /** A step that a report shows, with a fact about it for the heading. */
@@ -17,9 +18,9 @@ export interface CitedStep {
 
 const TRAIL_EXCERPTS_MAX = 12;
 
-/** An excerpt has at most this many lines above and below its statement, within the function. */
-const LINES_ABOVE = 6;
-const LINES_BELOW = 3;
+/** An excerpt also has this many lines above and below its statement, within the function. */
+const LINES_ABOVE = 3;
+const LINES_BELOW = 2;
 
 /** The lines on which a statement depends are shown up to this distance; see {@link Lead}. */
 const DISTANCE_MAX = 4.5;
@@ -27,6 +28,12 @@ const DISTANCE_MAX = 4.5;
 /** The distances added to a line in a helper, and to a mere copy in another function. */
 const CALLEE_COST = 1.5;
 const COPY_COST = 4;
+
+/** The distance of a line that is only next to the statement. */
+const CONTEXT_COST = 2.5;
+
+/** Matches a line that only copies a value into a field of a literal. */
+const LITERAL_FIELD = /^\s*(\w+:\s*)?[\w.]+,\s*$/;
 
 /** Returns true for a step that decides and computes nothing, such as a copy of a value. */
 function isPassingOn({ site, reads, raw }: GraphStep): boolean {
@@ -82,11 +89,17 @@ export class Excerpts {
     const { event, site } = step;
     const source = sourceLines(graph.recording.files[site.file]!);
     const call = graph.siblingsOf(step);
-    const ran = new Map<number, GraphStep>();
-    // Going back ends where a loop has repeated, so that all values belong to one iteration.
-    for (const one of call.slice(0, call.indexOf(step) + 1).toReversed()) {
-      if (one.site.kind === 'function' || ran.get(one.site.line)?.site === one.site) break;
-      if (one.site.line <= site.line && !ran.has(one.site.line)) ran.set(one.site.line, one);
+    const ran = this.linesBefore(step);
+    const path = new Set(
+      [...ran.keys()].filter((line) => !LITERAL_FIELD.test(source[line - 1] ?? '')),
+    );
+    // A helper or a repeated call says little without the conditions under which it was called.
+    const [caller] = graph.callersOf(step);
+    for (const [line, one] of caller?.site.file === site.file ? this.linesBefore(caller) : []) {
+      const isGuard = one.site.kind === 'condition' && one.event === event;
+      if (!isGuard || ran.has(line) || leads.every((lead) => lead.step !== one)) continue;
+      ran.set(line, one);
+      path.add(line);
     }
     const start = call[0]!.site.kind === 'function' ? call[0]!.site.line : 1;
     const from = Math.min(site.line, Math.max(start, site.line - LINES_ABOVE));
@@ -98,9 +111,9 @@ export class Excerpts {
     for (const one of next) if (!ran.has(one.site.line)) ran.set(one.site.line, one);
     const last = Math.max(site.line + 1, ...next.map((one) => one.site.line));
     const to = Math.max(site.line, Math.min(source.length, last));
-    const distances = new Map<number, number>();
+    const distances = new Map([...path].map((line) => [line, DISTANCE_MAX]));
     for (let line = from; line <= to; line++)
-      distances.set(line, line === site.line ? 0 : 1 + Math.abs(line - site.line) / 2);
+      distances.set(line, line === site.line ? 0 : CONTEXT_COST + Math.abs(line - site.line) / 2);
     for (const { step: one, distance } of leads) {
       const { line } = one.site;
       if (distance > DISTANCE_MAX && !distances.has(line)) continue;
@@ -114,11 +127,32 @@ export class Excerpts {
         const text = source[line - 1] || (one?.site.text ?? '');
         if (one === undefined) return { line, text, values: [], distance };
         const { timeUs } = one.event.record;
-        return { line, text, values: this.values.of(one), timeUs, distance };
+        return {
+          line,
+          text,
+          values: this.values.of(one),
+          timeUs,
+          distance,
+          isOnPath: path.has(line),
+        };
       });
     const [frame, ...callers] = this.framesOf([step, ...graph.callersOf(step)]);
     const record = { ...event.record, node: event.node };
     return { ...frame!, event: record, step: step.id, remark, breaksRule, lines, callers };
+  }
+
+  /** Returns the last step of each line that a call has run up to one of its steps. */
+  private linesBefore(step: GraphStep): Map<number, GraphStep> {
+    const call = this.graph.siblingsOf(step);
+    const ran = new Map<number, GraphStep>();
+    // Going back ends where a loop has repeated, so that each line has its latest values.
+    for (const one of call.slice(0, call.indexOf(step) + 1).toReversed()) {
+      if (one.site.kind === 'function' || ran.get(one.site.line)?.site === one.site) break;
+      // A line below the statement has run in the previous iteration, which only its time reveals.
+      const isClear = one.site.line <= step.site.line || timeOf(one.event) !== timeOf(step.event);
+      if (isClear && !ran.has(one.site.line)) ran.set(one.site.line, one);
+    }
+    return ran;
   }
 
   /** Returns one excerpt for each function on a trail, the nearest first. */

@@ -10,6 +10,7 @@ import { breakingSteps, failingSteps } from './breaking-steps.ts';
 import { Excerpts } from './excerpts.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
 import { DependencyGraph } from './graph.ts';
+import { judgedResult } from './judged-result.ts';
 import { lostValue } from './lost-value.ts';
 import { pendingCalls } from './pending-calls.ts';
 import { NO_RECORDING, type Recording } from '../../harness/record/recording.ts';
@@ -60,9 +61,11 @@ export function explain({ result, trace, recording = NO_RECORDING }: ExplainedRu
       ? lostValue(graph, trail, result)
       : undefined;
   const cited = given.length > 0 ? given.slice(0, 2) : breaking;
-  const main = damage?.finding !== undefined || cited.length === 0 ? (damage?.steps ?? []) : cited;
+  const found = damage?.finding !== undefined || cited.length === 0 ? (damage?.steps ?? []) : cited;
+  const judged = isStall || found.length > 0 ? undefined : judgedResult(graph, result, subject);
+  const main = judged === undefined ? found : [judged];
   const excerpts = new Excerpts(graph);
-  const missing = main.length > 0 ? [] : missingSources(graph, trail);
+  const missing = found.length > 0 ? [] : missingSources(graph, trail);
   return {
     findings: [...(recording.findings ?? []), ...[damage?.finding ?? []].flat()],
     stacks: pending.map(({ title, steps }) => ({ title, frames: excerpts.framesOf(steps) })),

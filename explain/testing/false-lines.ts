@@ -19,7 +19,8 @@ const messageKey = ({ from, to, label, n }: TraceRecord): string => `${from} ${t
 /** Returns the lines of a whole timeline that the trace does not support, with the reasons. */
 export function falseLines(run: TracedFailure): string[] {
   const { lines, endUs } = failureTimeline(run, { lines: Infinity, room: ROOM });
-  const evidence = new Evidence(run, endUs);
+  const listedUs = (run.result.story ?? []).map(({ timeUs }) => timeUs);
+  const evidence = new Evidence(run, Math.max(endUs, ...listedUs));
   return lines.flatMap((line) => {
     const problem = evidence.problemOf(line);
     const { event, nodes, text, cause } = line;

@@ -124,10 +124,13 @@ function joinsBurst(line: ChangeLine, last: ChangeLine | undefined): boolean {
 
 /** Returns how much of the subject a part mentions. */
 function weightOf(past: Past, node: string, part: Part): number {
-  return (
-    mentionsInChange(past.dataFor([node]), part).length +
-    Number(isNamedField(past.subject.fields, part.path))
-  );
+  return mentionsInChange(past.dataFor([node]), part).length + Number(isChecked(past, node, part));
+}
+
+/** A file of a node that the subject does not name may have a field of that name by chance. */
+function isChecked({ subject }: Past, node: string, { path, isOnDisk }: Part): boolean {
+  const isOwn = !isOnDisk || subject.nodes.length === 0 || subject.nodes.includes(node);
+  return isOwn && isNamedField(subject.fields, path);
 }
 
 function isSetback({ old, value }: Part): boolean {
@@ -161,7 +164,7 @@ function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: Change
   return {
     ...{ type: 'change', record, event, timeUs, nodes, isAboutSubject, isCited, laterEvents },
     mentions: new Set(parts.flatMap((part) => mentionsInChange(past.dataFor(nodes), part))).size,
-    changesCheckedField: parts.some(({ path }) => isNamedField(past.subject.fields, path)),
+    changesCheckedField: parts.some((part) => isChecked(past, nodes[0]!, part)),
     values: ordered.slice(0, PUBLISHED_MAX).flatMap(({ path, value }) => [pathText(path), value]),
     isSetback: parts.some(isSetback),
     isAboutOtherKey: parts.every((part) => mentionsInChange(past.otherKeys, part).length > 0),

@@ -43,6 +43,10 @@ export class Exchanges {
   private readonly byRecord = new Map<TraceRecord | undefined, Exchange>();
   /** The types of request of which at least one has a reply. */
   private readonly answeredTypes = new Set<string>();
+  /** For each server, the exchanges whose reply it sent while no other was due, in that order. */
+  private readonly lone = new Map<string | undefined, Exchange[]>();
+  /** The other exchanges with a reply. */
+  private readonly concurrent = new Set<Exchange | undefined>();
 
   constructor(past: Past) {
     this.past = past;
@@ -75,6 +79,10 @@ export class Exchanges {
     exchange.reply ??= reply;
     this.byRecord.set(reply, exchange);
     this.answeredTypes.add(exchange.request.label);
+    const lone = this.lone.get(reply.from) ?? [];
+    while ((lone.at(-1)?.reply!.event ?? -1) > request!.event) this.concurrent.add(lone.pop());
+    lone.push(exchange);
+    this.lone.set(reply.from, lone);
   }
 
   /** Returns the exchange whose request or reply arrives in a record. */
@@ -115,7 +123,9 @@ export class Exchanges {
       return isNodeStart(one) || (one.kind !== 'wake' && one.kind !== 'start');
     });
     if (cause === undefined || this.past.isHidden(cause.label)) return undefined;
-    return cause;
+    // A handler that has replied may only have released a lock, for which another one was waiting.
+    const handled = this.byRecord.get(cause);
+    return this.concurrent.has(handled) && handled!.reply!.event < event ? undefined : cause;
   }
 
   /** Describes a result of {@link causeOf}. A message's content is included if there is room. */

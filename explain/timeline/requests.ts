@@ -35,7 +35,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       .map(({ reply }) => exchanges.of(exchanges.causeOf(reply!.event))),
   );
   const requestOfFact = new Map<Fact, Request>();
-  /** For each link, the last event in which another line has shown one of its requests. */
+  /** For each link and pair of nodes, the last event in which another line shows a request. */
   const shownAt = new Map<string, number>();
   return exchanges.all.flatMap((exchange, i): Fact[] => {
     const own = requests[i]!;
@@ -48,7 +48,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       changing.has(exchange) && (!isOfClient || (reply?.payload === undefined && isUsual));
     const isShown = isChange || (isUsual && covered.has(exchange));
     if (!isReadable(sent) || (isShown && !isWanted)) {
-      shownAt.set(link, event);
+      shownAt.set(link, event).set(`${from} ${to}`, event);
       return [];
     }
     // A stall shows in what the nodes keep sending.
@@ -56,6 +56,8 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     const isRoutine = isUsual && !isWanted && !isOfClient && !goesOn && !releasing.has(exchange);
     // A server's lost and late messages that have changed nothing are counted, whatever they hold.
     const isCounted = !isOfClient && (request.kind === 'lost' || remarks !== '');
+    // Equal responses over TCP are no repetition if another line shows a request between them.
+    const askedAt = isSegment(sent) && shownAt.get(`${to} ${from}`);
     const fact: Fact = {
       ...{ type: 'request', record: request, event, timeUs, nodes: [to], sender: from },
       ...{ name: own.name, mentions: own.mentions, values: [own.content, reply?.payload, fate] },
@@ -63,7 +65,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       isAboutOtherKey: mentionsIn(past.otherKeys, own.content).length > 0,
       isQuiet: isRoutine && stateful.has(to),
       repeats: {
-        series: `${link} ${shownAt.get(link)} ${isAboutSubject}`,
+        series: `${link} ${shownAt.get(link)} ${askedAt} ${isAboutSubject}`,
         isRepeatedBy(next) {
           const other = requestOfFact.get(next)!;
           if (other.name !== own.name || other.fate !== fate) return false;

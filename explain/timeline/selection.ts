@@ -31,10 +31,13 @@ export function selectRows(rows: readonly Row[], past: Past, limit: number): Row
   const latest = rows.filter(isFact).toReversed();
   const faults = latest.filter(({ type }) => type === 'fault');
   const fewFaults = faults.length <= Math.min(FEW_FAULTS, limit / 4) ? faults : [];
-  // The changes of a checked field show where the run went wrong, so the faults need not.
-  const leads = latest.some((fact) => fact.changesCheckedField) ? [] : fewFaults;
-  const maxRows = Math.min(limit, leads.length > 0 ? ROWS.aroundFaults : ROWS.usual);
-  const cited = latest.filter(({ isCited }) => isCited).slice(0, Math.min(CITED_MAX, maxRows / 3));
+  const cited = latest.filter(({ isCited }) => isCited).slice(0, Math.min(CITED_MAX, limit / 3));
+  // A check of a server's step says where to look. A client's wrong result has an earlier cause.
+  const isLocated = cited.some(({ type }) => type === 'change' || type === 'failure');
+  const maxRows = Math.min(
+    limit,
+    isLocated || fewFaults.length === 0 ? ROWS.usual : ROWS.aroundFaults,
+  );
   const named = new Set([...past.subject.nodes, ...cited.flatMap(({ nodes }) => nodes)]);
   const isOfNamed = ({ nodes, sender }: Fact): boolean =>
     named.has(sender!) || nodes.some((node) => named.has(node));
@@ -47,12 +50,15 @@ export function selectRows(rows: readonly Row[], past: Past, limit: number): Row
   const ownSteps = own.filter(({ type }) => type !== 'request');
   const queues = [
     own.filter(({ changesCheckedField }) => changesCheckedField).slice(0, CHECKED_MAX),
+    marked.filter((fact) => fact.type === 'change' && !isOfNamed(fact)).slice(0, 2),
     (ownSteps.length > 1 ? ownSteps : own).slice(0, LAST_STEPS_MAX),
     // The first mention of the subject says where its data came from.
     [...marked.slice(0, 2), ...marked.slice(-1), ...marked.filter(isOfNamed)],
     marked.toSorted((a, b) => (b.mentions ?? 0) - (a.mentions ?? 0)),
     faults.slice(0, LAST_FAULTS_MAX),
-    neighboursOf(leads, latest).filter(({ isAboutOtherKey }) => !isAboutOtherKey),
+    neighboursOf(fewFaults, latest)
+      .filter((fact) => !fact.isAboutOtherKey && (!isLocated || isOfNamed(fact)))
+      .slice(0, isLocated ? 2 : undefined),
     // A check that names nothing has failed on the outcome of the last steps.
     own.length > 0
       ? []

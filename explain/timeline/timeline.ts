@@ -87,7 +87,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const all = factsOf(failure, past, changes);
   // A service without clients has no facts of its own, so those of the layer below are shown.
   if (
-    all.every(({ type }) => type === 'fault' || type === 'failure') &&
+    all.every(({ type }) => ['fault', 'failure', 'call'].includes(type)) &&
     failure.focus !== undefined
   )
     return failureTimeline({ ...failure, focus: undefined }, size);
@@ -96,11 +96,15 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
       ? Math.max(STATE_LINES, past.subject.nodes.length)
       : Math.floor(size.lines / 4);
   const { rows, omissions } = rowsOf(all, past, size, Math.min(changes.states.size, maxStates));
-  const states = statesOf(past, changes.states, rows.filter(isFact), room);
+  // The lines may continue with later operations that the check has listed, but the state does not.
+  const records = past.records.filter(({ event }) => event <= (failure.result.event ?? Infinity));
+  const atFailure =
+    records.length < past.records.length ? new Changes({ ...past, records }) : changes;
+  const states = statesOf(past, atFailure.states, rows.filter(isFact), room);
   return {
     lines: linesOf(rows, room),
     omissions,
-    endUs: past.records.at(-1)?.timeUs ?? 0,
+    endUs: records.at(-1)?.timeUs ?? 0,
     states: states.slice(0, maxStates),
     omittedNodes: states.slice(maxStates).flatMap(({ nodes }) => nodes).length,
   };

@@ -105,9 +105,7 @@ export class GoLanguage implements Language {
       ...callers,
       ...(hint === undefined ? [] : wrapDetail(`Expected: ${hint.guarantee} (${hint.source})`)),
     ];
-    const onTimeline = (lines: readonly string[]): void =>
-      this.listener.onFirstDetails?.([...head, ...plainLines(lines)]);
-    const story = plainLines(await explanationOf(runs, report, { ...size, onTimeline }));
+    const story = plainLines(await explanationOf(runs, report, size));
     const folder = writeRun(runFolder(runs.info.name, seed), report);
     return [
       ...head,

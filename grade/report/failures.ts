@@ -61,7 +61,7 @@ export function failureLines(
  */
 function kindLines(kind: FailureKind, number: number, hintedAt: number, width: number): string[] {
   const { count, tests, smallest, test, where, hint } = kind;
-  const reason = oneLine(smallest.reason ?? smallest.verdict);
+  const reason = oneLine(kind.shrunkReason ?? smallest.reason ?? smallest.verdict);
   const what = `${test.name}, seed ${smallest.seed}: ${reason}`;
   const [first = '', ...rest] = wrap(what, '    ', width);
   const lines = [
@@ -93,7 +93,7 @@ function kindLines(kind: FailureKind, number: number, hintedAt: number, width: n
   lines.push(`    rerun      ${smallest.repro}`);
   return [
     ...lines,
-    ...(kind.explanation ?? []).map((line) => ` ${line}`),
+    ...(kind.explanation ?? []).map((line) => ` ${line}`.trimEnd()),
     ...(kind.advice ?? []).flatMap((text) => wrap(text, '    ', width)).map(pc.yellow),
   ];
 }

@@ -168,12 +168,12 @@ export class GradeTable {
     return lines;
   }
 
-  /** Describes the first failure at once. Later ones with a signature follow the table. */
+  /** A failure with a signature is explained below the table. The first gets its command here. */
   private failureLinesOf(failure: GradeFailure): string[] {
     const { seed, signature, where, details = [], repro } = failure;
+    if (signature !== undefined) return this.failedRows.length === 1 ? [`   ${clean(repro)}`] : [];
     const place = where === undefined ? '' : ` (${where})`;
     const lines = wrap(`seed ${seed}: ${failureLine(failure)}${place}`, '   ', this.form.width);
-    if (signature !== undefined) return this.failedRows.length === 1 ? lines : [];
     const shown = this.failedRows.length <= this.form.maxExplained ? details : [];
     return [...lines, ...[...shown, `Repeat: ${repro}`].map((line) => `   ${clean(line)}`)];
   }

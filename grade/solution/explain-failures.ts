@@ -13,7 +13,6 @@ import { unlessClosed } from '../../harness/workers/node-workers.ts';
 import { explanationOf } from '../../report/text/node-explained-failure.ts';
 import { smallerRun, type Shrinking } from '../../report/text/node-smaller-run.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
-import { isShrunkForReport } from '../../harness/shrink/shrink-run.ts';
 import { keptFolder } from '../class/kept.ts';
 import { handoutFor } from './handout.ts';
 import { runOptionsOf, type GradeHost, type GradeJob, type GradeListener } from './job.ts';
@@ -71,15 +70,13 @@ export async function explainFailures(
       interrupted,
       async (runs) => {
         const saved = await saveFailure(runs, kind, job).catch(withError(kind));
-        const shrinks = job.shrinks === true && isShrunkForReport(runs.info, kind.smallest);
-        if (shrinks) listener.onShrink?.(kind);
         const runAfterInterrupt = (run: Job): Promise<JobReport | undefined> =>
           runUninterrupted(host, kind, job, run);
         return await explainFailure(
           runs,
           saved,
           job,
-          shrinks ? { interrupted, runAfterInterrupt } : undefined,
+          job.shrinks === true ? { interrupted, runAfterInterrupt } : undefined,
         );
       },
     );
@@ -99,7 +96,7 @@ async function explainFailure(
   const folder = isAdvised === true ? kind.folder : undefined;
   const lines = await explanationOf(runs, run, { smaller, folder });
   const explained = { ...kind, explanation: lines.map(stripVTControlCharacters) };
-  if (smaller === undefined) return explained;
+  if (typeof smaller !== 'object') return explained;
   const { before, after } = smaller.shrunk;
   const shrunkReason = smaller.report.result.reason;
   return { ...explained, shrunkReason, faults: [before.faults, after.faults] };

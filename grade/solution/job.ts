@@ -4,7 +4,7 @@ import type { GradedTest } from '../grading.ts';
 import type { TestSelection } from '../plan.ts';
 import type { TestRun } from '../run-graded.ts';
 import type { CodeInfo } from '../../harness/run/job.ts';
-import type { FailureKind, GradeRow } from '../grade-rows.ts';
+import type { GradeRow } from '../grade-rows.ts';
 import type { TestHost, TestOptions } from '../run-test.ts';
 import { isUsage } from '../../harness/judge/usage-error.ts';
 import type { StoredFailure } from './stored-failures.ts';
@@ -89,11 +89,7 @@ export interface GradeListener {
   onFailure?(test: GradedTest, seed: string, reason: string): void;
   /** Called with the row of a simulated test before its failures are explained. */
   onVerdict?(row: GradeRow): void;
-  /** Called with the first lines of that row's details, while the others are being computed. */
-  onFirstDetails?(lines: readonly string[]): void;
   onRow?(row: GradeRow): void;
-  /** Called before a failure is shrunk, which may take a few seconds. */
-  onShrink?(kind: FailureKind): void;
   /** Called with a description of each step that starts. */
   onStep?(step: string): void;
 }

@@ -36,6 +36,8 @@ export interface ExcerptLine {
   readonly timeUs?: number | undefined;
   /** How remote the line is from the statement. A short report leaves out the remotest lines. */
   readonly distance: number;
+  /** True if the line has run on the way to the statement. A short report keeps its text. */
+  readonly isOnPath?: boolean;
 }
 
 export interface StackFrame {

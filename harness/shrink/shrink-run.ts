@@ -3,6 +3,8 @@ import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Repeatable } from '../record/record-run.ts';
 import type { Job, JobReport, TargetInfo } from '../run/job.ts';
+import { planSize } from './plan-size.ts';
+import { isSmaller, REPORT_EVENTS, ReportBudget, type CpuLimit } from './report-budget.ts';
 import { MIN_TRIALS, shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
 import { trialRunOf, type RunPlan } from './trial-run.ts';
 
@@ -13,8 +15,8 @@ export interface Runs {
   run(job: Job): Promise<JobReport | undefined>;
 }
 
-/** The events that shrinking may spend for a report. They take a few seconds. */
-const REPORT_BUDGET = 100_000;
+/** The reason why a report shows the original run, although that is not small. */
+export type NotShrunk = 'go' | 'long' | 'limit' | 'minimal';
 
 /** A report does not try to shrink a longer run, because repeating it would take too long. */
 const LONG_EVENTS = 50_000;
@@ -38,28 +40,33 @@ export async function shrinkRun(
   return await shrinkPlan(failure, limits);
 }
 
-/** Returns true if a report shrinks a run. Runs of Go code take too long for that. */
-export function isShrunkForReport({ once, runtime }: TargetInfo, result: RunResult): boolean {
+/** Returns true if a run has failed, can be repeated, and is not small already. */
+export function needsShrinking({ once }: TargetInfo, result: RunResult): boolean {
   const isFailure = result.signature !== undefined && result.verdict !== 'unknown';
-  const isRepeatable = !once && result.digest !== '';
-  // No trial reaches a missed deadline early.
-  const maxEvents = result.class === 'liveness' ? REPORT_BUDGET / MIN_TRIALS : LONG_EVENTS;
-  const isQuick = runtime === undefined && result.events <= maxEvents;
-  return isFailure && isRepeatable && isQuick && result.events > SMALL_EVENTS;
+  return isFailure && !once && result.digest !== '' && result.events > SMALL_EVENTS;
 }
 
-/** Shrinks a failed run within {@link REPORT_BUDGET}. Returns undefined if none is smaller. */
+/**
+ * Shrinks a failed run within a {@link ReportBudget}. Returns the reason if that gives no much
+ * smaller run, or undefined if the run needs no shrinking or does not repeat.
+ */
 export async function shrinkForReport(
   runs: Runs,
   run: Repeatable | JobReport,
+  cpu: CpuLimit,
   progress: Pick<ShrinkLimits, 'isStopped' | 'seen'> = {},
-): Promise<Shrunk | undefined> {
+): Promise<Shrunk | NotShrunk | undefined> {
   const { result, plan } = run;
-  if (!isShrunkForReport(runs.info, result)) return undefined;
+  if (!needsShrinking(runs.info, result)) return undefined;
+  if (runs.info.runtime !== undefined) return 'go';
+  // No trial reaches a missed deadline early.
+  const maxEvents = result.class === 'liveness' ? REPORT_EVENTS / MIN_TRIALS : LONG_EVENTS;
+  if (result.events > maxEvents) return 'long';
   const from = plan === undefined ? { seed: result.seed } : { plan };
   const report =
     'fates' in run ? run : await runs.run({ from, isTraced: false, tracesConsole: true });
   if (report?.plan === undefined || report.result.signature !== result.signature) return undefined;
+  const budget = new ReportBudget(planSize(report.plan, result), cpu);
   // A trial that hangs or exhausts memory takes seconds but few events, so it ends the shrinking.
   let hasKilledRun = false;
   const watched: Runs = {
@@ -67,13 +74,20 @@ export async function shrinkForReport(
     async run(job) {
       const trial = await runs.run(job);
       hasKilledRun ||= trial?.result.digest === '';
+      budget.spend(trial?.result.events ?? 0);
       return trial;
     },
   };
-  const isStopped = (): boolean => hasKilledRun || progress.isStopped?.() === true;
-  const limits = { ...progress, isStopped, eventBudget: REPORT_BUDGET };
+  const limits: ShrinkLimits = {
+    eventBudget: REPORT_EVENTS,
+    isStopped: () => hasKilledRun || progress.isStopped?.() === true,
+    isExhausted: () => budget.isExhausted(),
+    seen(current) {
+      budget.observe(current.size);
+      progress.seen?.(current);
+    },
+  };
   const shrunk = await shrinkRun(watched, { ...report, plan: report.plan }, limits);
-  const { before, after } = shrunk;
-  const counts = Object.keys(before) as (keyof typeof before)[];
-  return counts.some((count) => (after[count] ?? 0) < before[count]!) ? shrunk : undefined;
+  if (isSmaller(shrunk.before, shrunk.after)) return shrunk;
+  return shrunk.isMinimal ? 'minimal' : 'limit';
 }

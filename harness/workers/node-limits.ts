@@ -70,7 +70,8 @@ export function limitsOfEnvironment(): Limits {
   };
 }
 
-function limitOf(name: string, unit: string, min: number, max: number): number | undefined {
+/** Reads an integer from an environment variable. Returns undefined if that is unset. */
+export function limitOf(name: string, unit: string, min: number, max: number): number | undefined {
   const text = process.env[name] ?? '';
   if (text === '') return undefined;
   const limit = Number(text);

@@ -107,6 +107,8 @@ export interface RunDetails {
   readonly plan: Plan;
   /** The shrunk run that the following fields describe. Unset if they describe the run itself. */
   readonly shrunk?: { readonly plan: Plan; readonly result: RunResult };
+  /** A sentence on how much smaller the shrunk run is, or on why there is none. */
+  readonly shrinking?: string | undefined;
   /** The last lines that the run printed, and their total number. Unset if it was not repeated. */
   readonly output?: { readonly lines: readonly OutputLine[]; readonly total: number };
   /** The last statement of a run that has reached a limit on its events. */

@@ -3,6 +3,7 @@ import pc from 'picocolors';
 import type {
   CodeLine,
   Excerpt,
+  ExcerptLine,
   Explanation,
   StackFrame,
 } from '../../harness/record/explanation.ts';
@@ -12,7 +13,10 @@ import { clean, ellipsized, splitLine } from './fold.ts';
 import { wrap } from './run.ts';
 
 /** The number of lines of an explanation whose caller sets no limit. */
-const EXPLANATION_LINES = 16;
+export const EXPLANATION_LINES = 20;
+
+/** The distance at which the text of a line on the path counts; see {@link ExcerptLine}. */
+const PATH_DISTANCE = 1.2;
 
 /** A stack has at most this many frames. */
 const FRAMES_MAX = 3;
@@ -63,19 +67,30 @@ function placeText({ path, line, within }: StackFrame): string {
   return clean(`${path}:${line}${within === '' ? '' : ` in ${within}`}`);
 }
 
-/** Leaves out the lines that are remotest from the statement, until the excerpt fits. */
+/** Leaves out the values and lines that are remotest from the statement, until the excerpt fits. */
 function fitted(excerpt: Excerpt, width: number, room: number): string[] {
   const isBlank = (text: string): boolean => /^\s*(\/[/*].*|\*.*|[})\];]*)$/.test(text);
-  const code = excerpt.lines
+  const parts = excerpt.lines
     .filter(({ line, text }) => line === excerpt.line || !isBlank(text))
+    .flatMap(({ line, distance, isOnPath = false }) => [
+      { line, distance, hasValues: true },
+      ...(isOnPath ? [{ line, distance: PATH_DISTANCE + distance / 100, hasValues: false }] : []),
+    ])
     .toSorted((a, b) => a.distance - b.distance || b.line - a.line);
-  for (let count = code.length; ; count--) {
-    const shown = new Set(code.slice(0, count).map(({ line }) => line));
+  for (let count = Math.min(parts.length, Math.ceil(2 * Math.max(1, room))); ; count--) {
+    const kept = parts.slice(0, count);
+    const shown = new Set(kept.map(({ line }) => line));
+    const withKeptValues = (one: ExcerptLine): ExcerptLine =>
+      kept.some(({ line, hasValues }) => hasValues && line === one.line)
+        ? one
+        : { ...one, values: [] };
     // A comment, a bracket or an empty line is shown only in place of a gap's mark.
-    const lines = excerpt.lines.filter(
-      ({ line, text }) =>
-        shown.has(line) || (isBlank(text) && shown.has(line - 1) && shown.has(line + 1)),
-    );
+    const lines = excerpt.lines
+      .filter(
+        ({ line, text }) =>
+          shown.has(line) || (isBlank(text) && shown.has(line - 1) && shown.has(line + 1)),
+      )
+      .map(withKeptValues);
     const callers = excerpt.callers
       .filter(({ path, line }) => path !== excerpt.path || !shown.has(line))
       .slice(0, room === Infinity ? undefined : 1);

@@ -1,4 +1,4 @@
-/** Builds the report of a failure: its timeline, and then what a replay with recorded code adds. */
+/** Reports a failure: what is wrong, which statement produced it, and what led there. */
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
 import { excerptWindow, mayHaveExcerpt, tryToExplain } from '../../explain/code/explain.ts';
@@ -6,20 +6,17 @@ import type { Explanation } from '../../harness/record/explanation.ts';
 import { recordRun, type Repeatable } from '../../harness/record/record-run.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { JobReport } from '../../harness/run/job.ts';
-import { isShrunkForReport, type Runs } from '../../harness/shrink/shrink-run.ts';
+import { needsShrinking, type NotShrunk, type Runs } from '../../harness/shrink/shrink-run.ts';
 import { quoted } from '../shell-word.ts';
-import { explanationLines } from './explanation.ts';
+import { EXPLANATION_LINES, explanationLines } from './explanation.ts';
 import { failureTimelineLines } from './failure-timeline.ts';
 import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.ts';
 import { hasTimeline, outcomeText, replayAllCommand, type OutcomeOptions } from './outcome.ts';
-import { smallerRunText } from './smaller-run.ts';
+import { shrinkingText } from './smaller-run.ts';
 import { failureFoot, failureHead, wrap } from './run.ts';
 import type { TracedFailure } from '../../explain/timeline/timeline.ts';
 import { Trace } from '../../sim/index.ts';
 import { textWidth } from './node-width.ts';
-
-/** The number of lines for the excerpt of the code. */
-const CODE_LINES = 16;
 
 /** If a report has a limit on its lines, the excerpt gets at most this share of them. */
 const CODE_SHARE = 0.4;
@@ -28,8 +25,8 @@ const CODE_SHARE = 0.4;
 const MAX_RECORDED_EVENTS = { typescript: 50_000, go: 20_000 };
 
 /**
- * Yields the report of a run's outcome in parts. The headline of a failure comes at once. The
- * timeline follows when the run has been shrunk, and the excerpt when its code has been recorded.
+ * Yields the report of a run's outcome in parts. The verdict and the command that repeats it come
+ * at once. The rest describes one run, which is the shrunk one if there is one.
  */
 export async function* explainedOutcome(
   runs: Runs,
@@ -39,26 +36,25 @@ export async function* explainedOutcome(
   const [{ result }, width] = [report, textWidth()];
   const { folder, notes = [], shrinking } = options;
   const shrinks =
-    shrinking !== undefined && !isAsExpected(result) && isShrunkForReport(runs.info, result);
-  if (!shrinks && !(isExplainable(runs, result) && hasTimeline(report)))
+    shrinking !== undefined && !isAsExpected(result) && needsShrinking(runs.info, result);
+  if (!shrinks && !(isExplainable(runs, result) && hasTimeline(report))) {
     yield outcomeText(report, { ...options, width });
-  else {
-    // The timeline has the operations that the check has listed.
-    const head = failureHead({ ...result, story: undefined }, width);
-    yield [...head, ...(shrinks ? [`   rerun    ${result.repro}`] : []), ''].join('\n');
-    const smaller = shrinks ? await smallerRun(runs, report, folder, shrinking) : undefined;
-    const timeline = timelineLines(report, smaller, { folder, width });
-    if (timeline.length > 0) yield [...timeline, ''].join('\n');
-    const code = await codeLinesOf(runs, smaller?.report ?? report, CODE_LINES, { width });
-    const original = smaller === undefined ? [] : ['The rest describes the original run.'];
-    const foot = failureFoot(shrinks ? { ...result, repro: '' } : result, folder, width, [
-      ...original,
-      ...notes,
-    ]);
-    if (runs.info.runtime !== undefined && folder !== undefined)
-      foot.push(`   your log npx faultlab replay ${quoted(folder)} --log`);
-    yield [...code, ...(code.length > 0 ? [''] : []), ...foot].join('\n');
+    return;
   }
+  if (shrinks) yield `${failureHead(result, width)[0]}\n   rerun    ${result.repro}\n`;
+  const smaller = shrinks ? await smallerRun(runs, report, folder, shrinking) : undefined;
+  const shown = typeof smaller === 'object' ? smaller.report.result : result;
+  // The timeline has the operations that the check has listed.
+  const head = failureHead({ ...shown, warnings: result.warnings, story: undefined }, width);
+  yield [...head.slice(Number(shrinks)), ...(smaller === undefined ? [''] : [])].join('\n');
+  const body = await explanationOf(runs, report, { smaller, folder, width });
+  const foot = failureFoot(shrinks ? { ...result, repro: '' } : result, folder, width, {
+    notes,
+    isShrunk: shown !== result,
+  });
+  if (runs.info.runtime !== undefined && folder !== undefined)
+    foot.push(`   your log npx faultlab replay ${quoted(folder)} --log`);
+  yield joined(body, foot).join('\n');
 }
 
 /** Repeats a failed run with a trace. Returns undefined if that does not work. */
@@ -82,32 +78,35 @@ interface ExplanationOptions {
   readonly recordsPackages?: readonly string[] | undefined;
   /** True if the user has asked for the code, so that even a long run is recorded. */
   readonly isRequested?: boolean;
-  /** Receives the timeline before the code is recorded. */
-  readonly onTimeline?: (lines: readonly string[]) => void;
-  /** The run to explain instead of the original. Default: none. */
-  readonly smaller?: SmallerRun | undefined;
+  /** The run to explain instead of the original, or why there is none. Default: neither. */
+  readonly smaller?: SmallerRun | NotShrunk | undefined;
   /** The folder of the saved run. Without it, the report names no commands. */
   readonly folder?: string | undefined;
   readonly width?: number;
 }
 
-/** Returns the timeline and the code of a failure, for a report that has its own headline. */
+/** Returns the code and the timeline of a failure, for a report that has its own headline. */
 export async function explanationOf(
   runs: Runs,
   run: Repeatable | JobReport,
   options: ExplanationOptions = {},
 ): Promise<string[]> {
-  const { maxLines, smaller } = options;
-  if (!isFailure(run.result)) return [];
-  const shown: Repeatable | JobReport = smaller?.report ?? run;
+  const { maxLines, smaller, folder, width = textWidth() } = options;
+  if (!isFailure(run.result) && smaller === undefined) return [];
+  const isShrunk = typeof smaller === 'object';
+  const shown = isShrunk ? smaller.report : run;
+  const note =
+    smaller === undefined
+      ? []
+      : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller), '   ', width);
   const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
-  const codeLines = codeLinesWithin(maxLines);
-  const reserved = maxLines !== Infinity && mayHaveExcerpt(run.result) ? codeLines + 1 : 0;
-  const own = { ...options, maxLines: maxLines === undefined ? undefined : maxLines - reserved };
-  const timeline =
-    traced === undefined ? [] : timelineLines({ ...traced, result: run.result }, smaller, own);
-  options.onTimeline?.(timeline);
-  return joined(timeline, await codeLinesOf(runs, shown, codeLines, options));
+  const code = await codeLinesOf(runs, shown, codeLinesWithin(maxLines), options);
+  const body = withTimeline(traced, code, {
+    width,
+    maxLines: maxLines && maxLines - 2 * note.length,
+    folder: isShrunk ? folder && smaller.file : folder,
+  });
+  return joined(note.map(pc.dim), body);
 }
 
 function isTraced(run: Repeatable | JobReport): run is JobReport {
@@ -115,35 +114,30 @@ function isTraced(run: Repeatable | JobReport): run is JobReport {
 }
 
 function codeLinesWithin(maxLines: number | undefined): number {
-  if (maxLines === undefined || maxLines === Infinity) return maxLines ?? CODE_LINES;
-  return Math.min(CODE_LINES, Math.floor(maxLines * CODE_SHARE));
+  if (maxLines === undefined || maxLines === Infinity) return maxLines ?? EXPLANATION_LINES;
+  return Math.min(EXPLANATION_LINES, Math.floor(maxLines * CODE_SHARE));
 }
 
-/** Returns the timeline of the smaller run with an introduction, or else that of the original. */
-function timelineLines(
-  original: TracedFailure,
-  smaller: SmallerRun | undefined,
+/**
+ * Adds a run's timeline below the lines about its code. It goes above them if they show where a
+ * stalled run waits, or include the whole trail.
+ */
+function withTimeline(
+  run: TracedFailure | undefined,
+  code: string[],
   { maxLines, folder, width = textWidth() }: ExplanationOptions,
 ): string[] {
-  if (smaller === undefined) {
-    const wholeCommand = replayAllCommand(folder);
-    return failureTimelineLines(original, width, { maxLines, wholeCommand });
-  }
-  const { report } = smaller;
-  const file = folder === undefined ? undefined : smaller.file;
-  const intro = [
-    ...wrap(smallerRunText(report.result, original.result), '   ', width),
-    ...(file === undefined ? [] : [pc.dim(`   To open it: npx faultlab view ${quoted(file)}`)]),
-  ];
-  const timeline = failureTimelineLines(report, width, {
-    maxLines: maxLines === undefined ? undefined : maxLines - intro.length,
-    wholeCommand: replayAllCommand(file),
+  if (run === undefined) return code;
+  const timeline = failureTimelineLines(run, width, {
+    maxLines: maxLines && maxLines - code.length - 1,
+    wholeCommand: replayAllCommand(folder),
   });
-  return [...intro, ...timeline];
+  const isCodeLast = run.result.class === 'liveness' || maxLines === Infinity;
+  return isCodeLast ? joined(timeline, code) : joined(code, timeline);
 }
 
-function joined(timeline: readonly string[], code: readonly string[]): string[] {
-  return [...timeline, ...(timeline.length > 0 && code.length > 0 ? [''] : []), ...code];
+function joined(first: readonly string[], second: readonly string[]): string[] {
+  return [...first, ...(first.length > 0 && second.length > 0 ? [''] : []), ...second];
 }
 
 /** Returns the lines about the user's code. They are empty if the failure has no such code. */
@@ -198,7 +192,7 @@ export function explainedLines(
     codeLinesWithin(options.maxLines),
     options.width ?? textWidth(),
   );
-  return joined(timelineLines(run, undefined, options), code);
+  return withTimeline(run, code, options);
 }
 
 function isFailure(result: RunResult): boolean {

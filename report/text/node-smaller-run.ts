@@ -3,7 +3,8 @@ import { failureKey } from '../../harness/judge/failure-key.ts';
 import type { Repeatable } from '../../harness/record/record-run.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
 import type { ShrinkProgress, Shrunk } from '../../harness/shrink/shrink-plan.ts';
-import { shrinkForReport, type Runs } from '../../harness/shrink/shrink-run.ts';
+import { shrinkForReport, type NotShrunk, type Runs } from '../../harness/shrink/shrink-run.ts';
+import { limitOf } from '../../harness/workers/node-limits.ts';
 import { describeThrown } from '../../sim/index.ts';
 import { writeShrunkPlan } from '../store/node-output-folder.ts';
 
@@ -27,7 +28,7 @@ export interface SmallerRun {
 }
 
 /**
- * Returns a smaller run that fails in the same way, or undefined if none was found.
+ * Returns a smaller run that fails in the same way, or else what {@link shrinkForReport} returns.
  * @param folder the folder of the original run, in which the smaller plan is saved
  */
 export async function smallerRun(
@@ -35,13 +36,16 @@ export async function smallerRun(
   run: Repeatable | JobReport,
   folder: string | undefined,
   { interrupted, runAfterInterrupt, seen }: Shrinking,
-): Promise<SmallerRun | undefined> {
+): Promise<SmallerRun | NotShrunk | undefined> {
   const isStopped = (): boolean => interrupted.aborted;
-  const shrunk = await shrinkForReport(runs, run, { isStopped, seen }).catch((error: unknown) => {
-    // The verdict and the original run stand, even if shrinking fails.
-    process.stderr.write(`The run was not shrunk: ${describeThrown(error).message}\n`);
-  });
-  if (shrunk === undefined) return undefined;
+  const cpu = { usedMs, maxMs: limitOf('FAULTLAB_SHRINK_MS', 'ms', 100, 3_600_000) };
+  const shrunk = await shrinkForReport(runs, run, cpu, { isStopped, seen }).catch(
+    (error: unknown) => {
+      // The verdict and the original run stand, even if shrinking fails.
+      process.stderr.write(`The run was not shrunk: ${describeThrown(error).message}\n`);
+    },
+  );
+  if (typeof shrunk !== 'object') return shrunk ?? undefined;
   const job: Job = { from: { plan: shrunk.plan }, isTraced: true, tracesConsole: true };
   const report = (await runs.run(job)) ?? (await runAfterInterrupt?.(job));
   // Code that depends on earlier runs may now fail in another way. Its original run still stands.
@@ -49,4 +53,10 @@ export async function smallerRun(
     return undefined;
   const file = folder === undefined ? undefined : writeShrunkPlan(folder, report.plan);
   return { shrunk, report, file };
+}
+
+/** Returns the CPU time of this process, which includes its workers. */
+function usedMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }

@@ -17,7 +17,7 @@ export interface OutcomeOptions {
 export function outcomeText(run: TracedFailure, { width, folder, notes }: OutcomeOptions): string {
   const { result } = run;
   if (isAsExpected(result)) return runLine(result, width);
-  const foot = failureFoot(result, folder, width, notes);
+  const foot = failureFoot(result, folder, width, { notes });
   const wholeCommand = replayAllCommand(folder);
   const timeline = hasTimeline(run) ? failureTimelineLines(run, width, { wholeCommand }) : [];
   if (timeline.length === 0) return [...failureHead(result, width), ...foot].join('\n');

@@ -161,7 +161,9 @@ export function failureBlock(
   width: number = WIDTH,
   notes: readonly string[] = [],
 ): string {
-  return [...failureHead(result, width), ...failureFoot(result, folder, width, notes)].join('\n');
+  return [...failureHead(result, width), ...failureFoot(result, folder, width, { notes })].join(
+    '\n',
+  );
 }
 
 /** Returns the first lines of a failure's report: the verdict, the reason and the failed check. */
@@ -176,29 +178,31 @@ export function failureHead(result: RunResult, width: number = WIDTH): string[] 
   return lines.filter((line) => line.trim() !== '');
 }
 
-/** Returns the last lines of a failure's report: what identifies the run, and the next command. */
+/**
+ * Returns the last lines of a failure's report: what identifies the run, and the next command.
+ * @param more.isShrunk true if the report has shown a shrunk run, which has other times and events
+ */
 export function failureFoot(
   result: RunResult,
   folder: string | undefined,
   width: number = WIDTH,
-  notes: readonly string[] = [],
+  more: { readonly notes?: readonly string[] | undefined; readonly isShrunk?: boolean } = {},
 ): string[] {
-  const { event, events, digest, repro, verdict, strategy, search } = result;
+  const { notes = [], isShrunk = false } = more;
+  const { event, events, digest, repro, strategy, search } = result;
   const facts = [
-    locationText(result),
-    event === undefined ? '' : `at event ${event} of ${events}`,
-    `digest ${digest || '-'}`,
+    isShrunk ? '' : locationText(result),
+    isShrunk || event === undefined ? '' : `at event ${event} of ${events}`,
+    `${isShrunk ? 'the original run has ' : ''}digest ${digest || '-'}`,
     strategy === undefined ? '' : `search strategy "${strategy}"`,
     search?.failedRun === undefined ? '' : `found at run ${search.failedRun} of this seed`,
   ];
-  const isShrinkable = verdict !== 'pass' && folder?.endsWith('-shrunk') === false;
   const view = `   view     npx faultlab view ${quoted(folder ?? '')}`;
-  const others = `  # or: ${isShrinkable ? 'shrink, ' : ''}replay --more`;
   const rerun = repro === '' ? [] : [`   rerun    ${repro}`];
   return [
     ...notes.flatMap((note) => wrap(note, '   ', width)),
     ...wrap(facts.filter(Boolean).join(', '), '   ', width, AFTER_COMMA).map(pc.dim),
-    ...(folder === undefined ? rerun : [widthOf(view + others) > width ? view : view + others]),
+    ...(folder === undefined ? rerun : [view]),
   ];
 }
 

@@ -1,14 +1,24 @@
-/** Says how the run that a report explains differs from the one that has failed. */
-import type { RunResult } from '../../harness/judge/result.ts';
+/** Says whether the run that a report explains is smaller than the one that has failed. */
+import { faultsOf } from '../../harness/shrink/report-budget.ts';
+import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
+import type { NotShrunk } from '../../harness/shrink/shrink-run.ts';
 
-/**
- * Returns the sentences that introduce a shrunk run.
- * @param result the result of the shrunk run
- */
-export function smallerRunText(result: RunResult, original: RunResult): string {
-  const [after, before] = [result, original].map(({ event, events }) => event ?? events);
-  const [message, earlier] = [result, original].map(({ reason = '' }) => reason.split('\n')[0]);
-  const size = after! < before! ? `, after ${after} events instead of ${before}` : '';
-  const own = message === earlier ? '' : ` Its message is: ${message}`;
-  return `This is a shrunk run, which fails the same check${size}.${own}`;
+const REASONS: Readonly<Record<NotShrunk, string>> = {
+  go: 'runs of Go code take too long',
+  long: 'it is too long for a quick attempt',
+  limit: 'a quick attempt gained little. `faultlab shrink` tries longer',
+  minimal: 'no much smaller plan was found that fails too',
+};
+
+export function shrinkingText(outcome: Shrunk | NotShrunk): string {
+  if (typeof outcome === 'string') return `This run is not shrunk, because ${REASONS[outcome]}.`;
+  const { before, after } = outcome;
+  const counts = [
+    ['event', after.events, before.events],
+    ['planned fault', faultsOf(after), faultsOf(before)],
+  ] as const;
+  const gains = counts
+    .filter(([, now, earlier]) => now < earlier)
+    .map(([noun, now, earlier]) => `${now} ${noun}${now === 1 ? '' : 's'} instead of ${earlier}`);
+  return `This is a shrunk run, with ${gains.join(', and ')}.`;
 }

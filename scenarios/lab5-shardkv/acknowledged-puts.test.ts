@@ -39,6 +39,7 @@ class GroupsFixture {
         const problem = why();
         this.said.push(typeof problem === 'string' ? problem : problem.message);
       },
+      world: { events: 0 } as never,
       reveal: (): void => {},
     };
     this.ownership = new Ownership(t, new Acknowledged(t, 1));

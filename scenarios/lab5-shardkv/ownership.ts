@@ -5,7 +5,10 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { CHECKED_FIELDS } from '../../harness/define/view.ts';
 import { type Acknowledged, isStored } from './acknowledged-puts.ts';
 
-type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'checking' | 'skipCheck' | 'reveal'>;
+type Judge = Pick<
+  Tester<unknown, unknown>,
+  'expect' | 'checking' | 'skipCheck' | 'reveal' | 'world'
+>;
 
 const CHECKS = 'the invariants on the ownership of shards';
 
@@ -107,6 +110,8 @@ export class Ownership {
     let [last, count] = [0, 0];
     // True if the group's state was taken from this server after its last request.
     let wasFirst = false;
+    // The event in which the server last restored a snapshot, until its shards are checked.
+    let restoredAt: number | undefined = undefined;
     const { read } = machine;
     return {
       doOp: (request, index) => {
@@ -122,16 +127,17 @@ export class Ownership {
         if (!wasFirst) return answer;
         Object.assign(group, { lastIndex: index, count, view: now });
         this.t.checking(() => {
-          if (now.changes === undefined || now.changes !== seen) this.look(gid, node, group, now);
+          if (now.changes === undefined || now.changes !== seen)
+            this.look(gid, node, group, now, restoredAt);
           if (seen === undefined) this.checkRestoredShards(node, now);
           this.checkShrunkShards(node, group, now);
         });
-        seen = now.changes ?? 0;
+        [seen, restoredAt] = [now.changes ?? 0, undefined];
         return answer;
       },
       snapshot: () => machine.snapshot(),
       restore: (snapshot) => {
-        [seen, wasFirst] = [undefined, false];
+        [seen, wasFirst, restoredAt] = [undefined, false, this.t.world.events];
         machine.restore(snapshot);
       },
       ...(read === undefined ? {} : { read: (question: unknown) => read.call(machine, question) }),
@@ -174,7 +180,13 @@ export class Ownership {
     return group;
   }
 
-  private look(gid: Gid, node: string, group: Group, view: GroupView): void {
+  private look(
+    gid: Gid,
+    node: string,
+    group: Group,
+    view: GroupView,
+    restoredAt: number | undefined,
+  ): void {
     for (const [shard, own] of view.shards.entries()) {
       const { status, num } = own;
       const before = group.shards[shard];
@@ -185,7 +197,12 @@ export class Ownership {
         num >= (before?.num ?? 0),
         () => ({
           kind: `${at} is ${status} at configuration ${num}, after ${before?.num}`,
-          subject: { node, shard, field: `shard${shard}` },
+          subject: {
+            node,
+            shard,
+            field: [`shard${shard}`, 'shards'],
+            event: [restoredAt ?? [], this.t.world.events].flat(),
+          },
           message:
             `the configuration number of shard ${shard} on ${node} decreased from ` +
             `${before?.num} to ${num}; the shard is now ${status}`,

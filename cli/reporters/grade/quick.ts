@@ -37,8 +37,6 @@ export class QuickReporter implements Reporter {
   private group: GradeRow[] = [];
   /** The first line of a failure whose details have not been printed yet. */
   private heading: string | undefined;
-  /** The row of that failure, and the number of its details that have been printed. */
-  private explained: { readonly row: GradeRow; printed?: number } | undefined;
   private groupSizes = new Map<string, number>();
   /** The parts of each lab that are graded. Empty unless `--lab` names a part. */
   private readonly parts = new Map<GradeRow['lab'], Set<string>>();
@@ -77,14 +75,6 @@ export class QuickReporter implements Reporter {
   onVerdict(row: GradeRow): void {
     this.status.clear();
     this.printVerdict(row);
-    this.explained = { row };
-  }
-
-  onFirstDetails(lines: readonly string[]): void {
-    if (this.explained === undefined) return;
-    this.status.clear();
-    this.printDetails(this.explained.row, lines);
-    this.explained.printed = lines.length;
   }
 
   onRow(row: GradeRow): void {
@@ -130,16 +120,14 @@ export class QuickReporter implements Reporter {
     this.printVerdict(row);
     this.printDetails(row, [...details, `Repeat: ${failure.repro}`]);
     this.heading = undefined;
-    this.explained = undefined;
   }
 
-  /** Prints the place of a row's failure and its details, except for those that came earlier. */
+  /** Prints the place of a row's failure and its details. */
   private printDetails({ failures, stricter }: GradeRow, details: readonly string[]): void {
     const where = (failures[0] ?? stricter?.failures[0])?.where;
     const hasPlace = where === undefined || details.some((line) => line.startsWith(`at ${where} `));
-    const printed = this.explained?.printed;
-    const place = hasPlace || printed !== undefined ? [] : [`at ${where}`];
-    for (const line of [...place, ...details.slice(printed)]) print(`      ${clean(line)}`);
+    const place = hasPlace ? [] : [`at ${where}`];
+    for (const line of [...place, ...details]) print(`      ${clean(line)}`);
   }
 
   private printVerdict(row: GradeRow): void {

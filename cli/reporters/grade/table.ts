@@ -38,11 +38,6 @@ export function terminalReporter(): Reporter {
   }, pageWidth());
   return together(gradeProgress(status), {
     ...table,
-    onShrink({ test, smallest }) {
-      status.clear();
-      print(`\n Shrinking the failure of ${test.name}. This command repeats it as it was found:`);
-      print(`   ${visible(smallest.repro)}`);
-    },
     onGradeEnd(grade) {
       if (grade.error === undefined) table.onGradeEnd?.(grade);
       else process.stderr.write(`faultlab: ${errorOf(grade)}\n`);

@@ -7,6 +7,7 @@ import { recordRun, type Repeatable } from '../../../harness/record/record-run.t
 import { isAsExpected } from '../../../harness/judge/result.ts';
 import type { Job, JobReport } from '../../../harness/run/job.ts';
 import { timeText } from '../../../explain/timeline/fact.ts';
+import { isOwnLine } from '../../../explain/timeline/output.ts';
 import { failureTimeline } from '../../../explain/timeline/timeline.ts';
 import { namedValuesText } from '../../../report/trace/code-words.ts';
 import { Trace } from '../../../sim/index.ts';
@@ -54,7 +55,7 @@ export class RecordedRun {
     return missing.length === 0 ? first : await attempt(missing);
   }
 
-  details(isShrunk: boolean = false): RunDetails {
+  details(): RunDetails {
     const { report, trace, explanation } = this;
     const always = { plan: report.plan!, output: outputOf(trace) };
     if (explanation === undefined) return { ...always, watchMs: 0 };
@@ -63,7 +64,7 @@ export class RecordedRun {
     const failure = {
       ...always,
       watchMs: failedUs === undefined ? simMs : failedUs / 1000,
-      timeline: failureTimeline(report, { room: 110, showsAllFaults: isShrunk }),
+      timeline: failureTimeline(report, { room: 110 }),
     };
     if (typeof explanation === 'string') return { ...failure, notes: [withoutCode(explanation)] };
     const { findings, stacks, excerpts, trail, limits } = explanation;
@@ -133,8 +134,9 @@ export class RecordedRun {
 export function outputOf(trace: Trace): NonNullable<RunDetails['output']> {
   const lines: OutputLine[] = [];
   let total = 0;
-  for (const { kind, event, timeUs, node = '', text = '' } of trace) {
-    if (kind !== 'log') continue;
+  for (const record of trace) {
+    if (!isOwnLine(record)) continue;
+    const { event, timeUs, node = '', text = '' } = record;
     const output = lines.at(-1)?.event === event ? lines.at(-1)!.output + 1 : 0;
     lines.push({ event, output, timeUs, node, text });
     // An endless loop can print millions of lines.

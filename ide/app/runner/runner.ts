@@ -9,7 +9,8 @@ import {
 import type { CodeInfo, Job, JobReport, TargetInfo } from '../../../harness/run/job.ts';
 import type { JobWatch } from '../../../harness/run/target.ts';
 import { consoleText } from '../../../harness/run/traced-console.ts';
-import { isShrunkForReport, shrinkForReport } from '../../../harness/shrink/shrink-run.ts';
+import { shrinkForReport } from '../../../harness/shrink/shrink-run.ts';
+import { shrinkingText } from '../../../report/text/smaller-run.ts';
 import type { Bundle } from '../../../harness/user-code/compile.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { describeCode } from '../../../harness/user-code/user-code.ts';
@@ -87,18 +88,27 @@ function hasReachedLimit({ verdict, check }: Repeatable['result']): boolean {
   return verdict === 'unknown' || check === 'time stands still';
 }
 
-async function explainShrunk(code: TargetCode, known: Repeatable): Promise<RunDetails | undefined> {
-  const { info } = await loadTarget(code);
-  if (!isShrunkForReport(info, known.result)) return undefined;
-  const from = known.plan === undefined ? { seed: known.result.seed } : { plan: known.plan };
-  const original = await run(code, { from, isTraced: false });
-  const runs = { info, run: (job: Job) => run(code, job) };
-  const { plan } = (await shrinkForReport(runs, original, { isStopped: () => isCancelled })) ?? {};
-  if (plan === undefined) return undefined;
+/** Explains a smaller run that fails in the same way, or else says why there is none. */
+async function explainShrunk(
+  code: TargetCode,
+  known: Repeatable,
+): Promise<RunDetails | string | undefined> {
+  const target = await loadTarget(code);
+  const runs = { info: target.info, run: (job: Job) => run(code, job) };
+  // A worker cannot read its CPU time, and a busy machine stretches the time that passes.
+  const cpu = { usedMs: () => performance.now(), maxMs: 30_000 };
+  const shrunk = await shrinkForReport(runs, known, cpu, { isStopped: () => isCancelled });
+  if (typeof shrunk !== 'object') return shrunk && shrinkingText(shrunk);
+  const { plan } = shrunk;
   const { result } = await run(code, { from: { plan }, isTraced: false });
   const again = await record(code, { plan, result });
   if (typeof again === 'string') return undefined;
-  return { ...again.details(true), plan: original.plan!, shrunk: { plan, result } };
+  return {
+    ...again.details(),
+    plan: known.plan ?? target.draw(known.result.seed),
+    shrunk: { plan, result },
+    shrinking: shrinkingText(shrunk),
+  };
 }
 
 /** The facts about the whole solution that free play needs. */
@@ -123,9 +133,9 @@ const calls = {
   async explain(code: TargetCode, known: Repeatable, shrinks: boolean): Promise<RunDetails> {
     const isEndless = hasNoEnd(known);
     const smaller = shrinks && !isEndless ? await explainShrunk(code, known) : undefined;
-    if (smaller !== undefined) return smaller;
+    if (typeof smaller === 'object') return smaller;
     const again = isEndless ? undefined : await record(code, known);
-    if (typeof again === 'object') return again.details();
+    if (typeof again === 'object') return { ...again.details(), shrinking: smaller };
     const plan = known.plan ?? (await loadTarget(code)).draw(known.result.seed);
     const notes = again === undefined ? [] : [withoutCode(again)];
     const isTraced = known.result.events <= MAX_TRACED_EVENTS;

@@ -39,7 +39,7 @@ export function Console({ ide }: { readonly ide: Ide }): VNode {
   const [run, wanted] = [shownRunOf(state), runForOutput(state)];
   const unfinished = run?.report.details?.output === undefined ? state.unfinished : undefined;
   const { details, result } = run?.report ?? {};
-  const which = details?.shrunk ? 'in the simpler run' : `with seed ${result?.seed}`;
+  const which = details?.shrunk ? 'in the shrunk run' : `with seed ${result?.seed}`;
   useEffect(() => void (wanted && ide.runs.runOne(wanted, false)), [wanted?.test, wanted?.seed]);
   return (
     <section class="console" aria-label="Console">

@@ -10,8 +10,8 @@ export function HandoutPane({ ide }: { readonly ide: Ide }): VNode {
   const state = useStore(ide.store, 'unit', 'handout', 'results', 'single', 'tab', 'cluster');
   const { unit, handout, cluster } = state;
   const article = useRef<HTMLElement>(null);
-  // The cluster view plays the shrunk run, whose message may name other nodes.
-  const failure = cluster?.run?.report.details?.shrunk?.result ?? shownRunOf(state)?.report.result;
+  const { report } = cluster?.run ?? shownRunOf(state) ?? {};
+  const failure = report?.details?.shrunk?.result ?? report?.result;
   useLayoutEffect(() => {
     const root = article.current!;
     const heading = elementWithId(root, handout.anchor);

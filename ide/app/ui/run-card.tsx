@@ -1,6 +1,5 @@
 /** Shows one run. For a failure, that is the broken rule, the code and the timeline. */
 import type { ComponentChildren, VNode } from 'preact';
-import { smallerRunText } from '../../../report/text/smaller-run.ts';
 import { timeText } from '../../../explain/timeline/fact.ts';
 import type { Files } from '../../page-data.ts';
 import type { CodeFrame, Moment, Place } from '../reports.ts';
@@ -41,7 +40,7 @@ export function QuotedPlace(props: Parameters<typeof PlaceLink>[0]): VNode {
 
 export function RunCard({ ide, run }: Props): VNode {
   const { test, result, hint, place, details } = run.report;
-  const { verdict, seed, reason = verdict, simMs, messages } = result;
+  const { verdict, seed, reason = verdict, simMs, messages } = details?.shrunk?.result ?? result;
   const words = { pass: ['good', 'passes'], unknown: ['odd', 'is inconclusive'] };
   const [tone, word] = words[verdict as keyof typeof words] ?? ['bad', 'fails'];
   return (
@@ -76,10 +75,9 @@ export function RunCard({ ide, run }: Props): VNode {
             <b>Must hold:</b> {hint.guarantee}
           </p>
         )}
+        {details?.shrinking && <p class="dim">{details.shrinking}</p>}
         <Actions ide={ide} run={run} />
       </div>
-      {details?.shrunk && <h3>A simpler run with the same failure</h3>}
-      {details?.shrunk && <p>{smallerRunText(details.shrunk.result, result)}</p>}
       {details && <Code ide={ide} run={run} />}
       {details && <Timeline ide={ide} run={run} />}
       {details?.trail !== undefined && details.trail.length > 0 && (
@@ -117,6 +115,11 @@ function Actions({ ide, run }: Props): VNode {
       {details?.watchMs !== undefined && (
         <button type="button" onClick={() => store.set({ cluster: { run } })}>
           Watch this run
+        </button>
+      )}
+      {details?.shrunk && (
+        <button type="button" onClick={() => void ide.runs.runOne(run.inputs)}>
+          Show the original run
         </button>
       )}
       {details && verdict !== 'pass' && (
@@ -221,34 +224,36 @@ function Timeline({ ide, run }: Props): VNode | null {
         </h3>
       )}
       {lines.length > 0 && <Notation ide={ide} run={run} />}
-      <ol class="timeline">
-        {lines.map(({ event, timeUs, nodes, text, cause, isMarked, isGap }, i) => (
-          <MomentRow
-            key={i}
-            ide={ide}
-            moment={nodes.length > 0 ? { event } : undefined}
-            timeUs={timeUs}
-          >
-            {isGap === true ? (
-              <i class="dim">… {text}</i>
-            ) : (
-              <>
-                <b>
-                  {isMarked === true && '* '}
-                  {nodes.join(' ') || 'fault'}
-                </b>{' '}
-                {withWholeArrows(text)}
-              </>
-            )}
-            {cause && (
-              <>
-                {' '}
-                <span class="dim cause">← {cause}</span>
-              </>
-            )}
-          </MomentRow>
-        ))}
-      </ol>
+      <div class="from-end">
+        <ol class="timeline">
+          {lines.map(({ event, timeUs, nodes, text, cause, isMarked, isGap }, i) => (
+            <MomentRow
+              key={i}
+              ide={ide}
+              moment={nodes.length > 0 ? { event } : undefined}
+              timeUs={timeUs}
+            >
+              {isGap === true ? (
+                <i class="dim">… {text}</i>
+              ) : (
+                <>
+                  <b>
+                    {isMarked === true && '* '}
+                    {nodes.join(' ') || 'fault'}
+                  </b>{' '}
+                  {withWholeArrows(text)}
+                </>
+              )}
+              {cause && (
+                <>
+                  {' '}
+                  <span class="dim cause">← {cause}</span>
+                </>
+              )}
+            </MomentRow>
+          ))}
+        </ol>
+      </div>
       {states.length > 0 && <h3>State at the failure</h3>}
       {states.map(({ nodes, text }) => (
         <p key={nodes.join()} class="state">

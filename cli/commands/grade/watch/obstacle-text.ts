@@ -8,6 +8,7 @@ import { toDoText } from '../../../../grade/report/to-do.ts';
 import { optionWords } from '../../../../report/repro.ts';
 import { quoted } from '../../../../report/shell-word.ts';
 import { clean, visible } from '../../../../report/text/fold.ts';
+import type { SmallerRun } from '../../../../report/text/node-smaller-run.ts';
 import { reasonLines, wrap } from '../../../../report/text/run.ts';
 import { packs } from '../../../../scenarios/loaded-packs.ts';
 import { handoutFor, labPart } from '../../../../grade/solution/handout.ts';
@@ -17,7 +18,13 @@ import type { ScreenContent } from './screen.ts';
 
 type Text = Pick<ScreenContent, 'body' | 'advice'>;
 
-export function obstacleText(job: GradeJob, step: BlockedStep, width: number): Text {
+/** @param smaller the run to describe instead of the one that has failed */
+export function obstacleText(
+  job: GradeJob,
+  step: BlockedStep,
+  width: number,
+  smaller?: SmallerRun,
+): Text {
   const { test, obstacle } = step;
   switch (obstacle.kind) {
     case 'error':
@@ -30,7 +37,13 @@ export function obstacleText(job: GradeJob, step: BlockedStep, width: number): T
     case 'unwritten':
       return unwrittenText(job, step, obstacle.part, obstacle.result);
     case 'failed':
-      return failureText(job, test, obstacle.result, width);
+      return failureText(
+        job,
+        test,
+        smaller?.report.result ?? obstacle.result,
+        width,
+        smaller?.file,
+      );
   }
 }
 
@@ -64,12 +77,19 @@ function unwrittenText(job: GradeJob, step: BlockedStep, part: string, result: R
   };
 }
 
-function failureText(job: GradeJob, test: GradedTest, result: RunResult, width: number): Text {
+function failureText(
+  job: GradeJob,
+  test: GradedTest,
+  result: RunResult,
+  width: number,
+  planFile: string | undefined,
+): Text {
   const { seed, verdict } = result;
   const word = verdict === 'unknown' ? pc.yellow('Inconclusive') : pc.red('FAIL');
   const hint = hintToShow(packs, result, test.part);
   const options = optionWords(runOptionsOf(job, job.file, test));
-  const words = [test.isOfficial ? test.name : test.scenario, '--seed', seed, ...options];
+  const name = test.isOfficial ? test.name : test.scenario;
+  const words = planFile === undefined ? [name, '--seed', seed, ...options] : [planFile];
   // A run that has hung has no trace to view.
   const command = result.digest === '' ? 'run' : 'view';
   // The timeline that follows has the operations of the story.

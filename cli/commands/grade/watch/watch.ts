@@ -128,8 +128,7 @@ class Round {
   private async explain(blocked: BlockedStep): Promise<void> {
     const { job, screen, runner } = this;
     const { test, obstacle } = blocked;
-    const { body, advice } = obstacleText(job, blocked, textWidth());
-    screen.show({ body, advice });
+    screen.show(obstacleText(job, blocked, textWidth()));
     if (obstacle.kind !== 'failed') return;
     screen.show({ status: 'Explaining the failure' });
     const runs = await runner.open(test.scenario, runOptionsOf(job, job.file, test));
@@ -137,13 +136,19 @@ class Round {
     const shrinking = { interrupted: this.outdated };
     const smaller =
       job.shrinks === true ? await smallerRun(runs, obstacle, folder, shrinking) : undefined;
+    const shrunk = typeof smaller === 'object' ? smaller : undefined;
+    const { body, advice } = obstacleText(job, blocked, textWidth(), shrunk);
     const explanation = await explanationOf(runs, obstacle, {
       maxLines: screen.bodyLines - body.length - 1,
       smaller,
       // Only the smaller plan is saved.
-      folder: smaller && folder,
+      folder: shrunk && folder,
     });
-    screen.show({ body: [...body, '', ...explanation], status: 'Checking the earlier labs' });
+    screen.show({
+      body: [...body, '', ...explanation],
+      advice,
+      status: 'Checking the earlier labs',
+    });
     const lower = await lowerLayerAdvice(runner, job, this.authorship, { test, ...obstacle });
     screen.show({ advice: [...lower.map(pc.yellow), ...advice] });
   }

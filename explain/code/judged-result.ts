@@ -1,0 +1,99 @@
+/** Finds the statement that produced the result or the reply that a check has judged. */
+import type { RunResult } from '../../harness/judge/result.ts';
+import { countMentions, type SubjectParts } from '../../harness/judge/subject.ts';
+import { captureValue, valueText } from '../../harness/value-text.ts';
+import type { CitedStep } from './excerpts.ts';
+import type { DependencyGraph, GraphStep } from './graph.ts';
+import { isNodeStart, type RunEvent } from './run-index.ts';
+
+/** A value is followed back through at most this many steps that only pass it on. */
+const COPIES_MAX = 20;
+
+/**
+ * Returns the origin of the result of the operation that a check has named, or of the reply that
+ * its message quotes. Returns undefined if the check is about neither.
+ */
+export function judgedResult(
+  graph: DependencyGraph,
+  { event: last = -1, reason = '', story = [], rule }: RunResult,
+  { events, nodes }: SubjectParts,
+): CitedStep | undefined {
+  const culprit = story.find(({ isCulprit }) => isCulprit);
+  const completion = graph.index.events
+    .flatMap(({ notes }) => notes.filter(({ kind }) => kind === 'completion'))
+    .findLast(({ event, node = '', timeUs }) =>
+      culprit === undefined
+        ? events.includes(event) || (event === last && nodes.includes(node))
+        : node === culprit.who && timeUs === culprit.timeUs,
+    );
+  if (completion !== undefined)
+    return originIn(graph, graph.index.at(completion.event), completion.payload, 'result');
+  const [answer, sender] = graph.index.causesOf(graph.index.at(last), 2);
+  const { kind, payload } = answer?.record ?? {};
+  if (kind !== 'answer' || payload === undefined) return undefined;
+  const isQuoted = [valueText(payload), JSON.stringify(payload)].some(
+    (text) => countMentions(reason, text) > 0,
+  );
+  // A lab's client that breaks a rule when it gets a reply has acted on that reply.
+  const isJudged = isQuoted || (rule !== undefined && nodes.includes(answer!.node!));
+  return isJudged && !graph.servers.has(answer!.node)
+    ? originIn(graph, sender, payload, 'reply')
+    : undefined;
+}
+
+/** Returns the statement that has made a value which the user's code gave up in an event. */
+function originIn(
+  graph: DependencyGraph,
+  event: RunEvent | undefined,
+  value: unknown,
+  noun: 'result' | 'reply',
+): CitedStep | undefined {
+  const steps = graph.stepsOf(event);
+  const { text } = captureValue(value);
+  let step =
+    steps.findLast((one) => isHandover(one) && one.raw[1] === text) ??
+    (steps.length === 0 ? undefined : resultBefore(graph, steps.at(-1)!));
+  // A client that only passes on a reply has not produced it.
+  for (let [at, count] = [step, 0]; at !== undefined && count < COPIES_MAX; count++) {
+    if (isHandover(at) && at.raw[1] === step!.raw[1]) step = at;
+    const copied = at.reads.find((one) => one.kind !== undefined && one.value === step!.raw[1]);
+    at = copied && graph.sourceOf(at, copied);
+  }
+  return step && { step, remark: `produces the ${noun}` };
+}
+
+/** Returns true for a step that can hand over a result, such as `return x` or `resolve(x)`. */
+function isHandover({ site }: GraphStep): boolean {
+  return site.kind === 'return' || (site.kind === 'call' && !/\blog\(/.test(site.text));
+}
+
+/** Returns the statement that produced the last result which the user's code gave the harness. */
+export function resultBefore(graph: DependencyGraph, last: GraphStep): GraphStep | undefined {
+  const isOutermost = ({ parent, event }: GraphStep): boolean => {
+    const entry = graph.step(parent);
+    if (entry === undefined) return false;
+    const caller = graph.step(entry.parent);
+    if (caller !== undefined) {
+      // A caller that has returned the call's promise does not run again.
+      const end = graph.siblingsOf(caller).at(-1)!;
+      const isTailCall = end.site.kind === 'return' && end.site.line === caller.site.line;
+      return isTailCall && end.event !== event && isOutermost(end);
+    }
+    if (entry.parent !== undefined) return false;
+    if (entry.event !== event) return true;
+    // The harness also inspects nodes, with calls that neither wait nor receive a request.
+    if (isNodeStart(event.record)) return false;
+    const isFirst = graph.stepsOf(event)[0] === entry;
+    return entry.writes.some(({ kind }) => isFirst || kind !== undefined);
+  };
+  let step = graph
+    .stepsOf(last.event)
+    .findLast((one) => one.order <= last.order && one.site.kind === 'return' && isOutermost(one));
+  // A wrapper, such as one that holds a lock, only passes the result on.
+  for (let at = step; at?.site.kind === 'return' || at?.site.kind === 'resume';) {
+    if (at.site.kind === 'return') step = at;
+    const source = graph.step(at.reads.find(({ value }) => value === step!.raw[1])?.from);
+    at = source?.event === last.event ? source : undefined;
+  }
+  return step;
+}
