@@ -12,6 +12,8 @@ export interface Premises {
   readonly names: readonly string[];
   /** The premises of the scenario that the plan lacks or skips. */
   readonly missing: readonly string[];
+  /** True if the scenario itself has chosen the plan's network profile. */
+  readonly hasOwnProfile: boolean;
   /** True if a reference implementation can show that a check does not rely on a premise. */
   readonly hasReference: boolean;
 }

@@ -131,7 +131,8 @@ export class Tolerance {
 
   /** Returns true if a steady network may be replaced by one with a profile's jitter and loss. */
   allowsJitter({ requestLossPpm, replyLossPpm }: NetworkProfile): boolean {
-    const { autoFaults } = this.limits;
+    const { autoFaults, premises } = this.limits;
+    if (premises?.hasOwnProfile === true) return false;
     const [delay, loss] = [settingOf(autoFaults, 'delay'), settingOf(autoFaults, 'loss')];
     const isLossless = requestLossPpm + replyLossPpm === 0;
     return delay === true && autoFaults.maxMs === undefined && (loss === true || isLossless);

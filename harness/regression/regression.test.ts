@@ -54,3 +54,26 @@ test('a regression that no test of its scenario allows is still replayed', () =>
   expect(isRuledOut(crashing, scenario, limits)).toBe(true);
   expect(isRuledOut(crashing, { ...scenario, autoFaults }, limits)).toBe(false);
 });
+
+test("variations keep the scenario's own faults and steady network", async () => {
+  const faults = [{ id: 'p', kind: 'pause', node: 'a', atMs: 50, untilMs: 90 } as const];
+  const world = { profile: 'steady', faults };
+  const fixed = defineScenario({ ...scenario, plan: () => world });
+  const plans: Plan[] = [];
+  const runFixed = (some: Plan): Promise<Run> => {
+    plans.push(some);
+    return runPlan(fixed, some, { host: nodeHost() });
+  };
+  const passed = await runFixed(makePlan(fixed, '1'));
+  const expected = { verdict: 'violation', signature: 'a: b' } as const;
+  await checkFixed({
+    file: 'a.json',
+    plan: passed.plan,
+    expected,
+    passed,
+    count: 29,
+    run: runFixed,
+  });
+
+  expect(plans).toMatchObject(Array.from({ length: 30 }, () => world));
+});

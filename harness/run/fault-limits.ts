@@ -65,12 +65,13 @@ function premisesOf(
   { plan, world }: ScenarioTester,
   { implementation = ours, fixedFaults }: LimitOptions,
 ): Premises {
-  const { names, missing } = plannedPremises(scenario, plan, fixedFaults);
+  const { names, missing, hasOwnProfile } = plannedPremises(scenario, plan, fixedFaults);
   const skipped = new Set(plan.skipped);
   const scripted = [...world.fixedFaults];
   return {
     names: [...names, ...scripted.filter((id) => !skipped.has(id))],
     missing: [...missing, ...scripted.filter((id) => skipped.has(id))],
+    hasOwnProfile,
     hasReference: implementation !== ours,
   };
 }

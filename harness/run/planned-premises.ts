@@ -9,8 +9,14 @@ import { makePlan, type PlanOverrides } from './make-plan.ts';
 /** A fault that this many seeds have is taken to be in the plan of every seed. */
 const SEEDS = 20;
 
-/** The fixed entries of each sampled plan, by the scenario's `plan` function and the overrides. */
-const knownSamples = new WeakMap<object, Map<string, PlanEntry[][]>>();
+/** The profile of one seed's plan, and the entries that its author may have fixed. */
+interface Sample {
+  readonly profile: string;
+  readonly entries: readonly PlanEntry[];
+}
+
+/** The samples, by the scenario's `plan` function and the overrides. */
+const knownSamples = new WeakMap<object, Map<string, Sample[]>>();
 
 /**
  * Returns the entries that every seed's plan has, even if their times or nodes vary. They are
@@ -23,7 +29,8 @@ export function plannedPremises(
   plan: Plan,
   faults?: Plan['faults'],
 ): Omit<Premises, 'hasReference'> {
-  const samples = samplesOf(scenario, { params: plan.params, faults });
+  const drawn = samplesOf(scenario, { params: plan.params, faults });
+  const samples = drawn.map(({ entries }) => entries);
   const isIn = (entries: readonly PlanEntry[], entry: PlanEntry): boolean =>
     entries.some((other) => entryName(other) === entryName(entry));
   const isInAll = (entry: PlanEntry): boolean => samples.every((sample) => isIn(sample, entry));
@@ -35,22 +42,27 @@ export function plannedPremises(
     if (countIn(premises) < Math.min(...samples.map(countIn))) premises.push(entry);
   }
   const missing = samples[0]?.filter((entry) => isInAll(entry) && !isIn(own, entry)) ?? [];
-  return { names: premises.map(entryName), missing: missing.map(entryName) };
+  return {
+    names: premises.map(entryName),
+    missing: missing.map(entryName),
+    hasOwnProfile: drawn.every(({ profile }) => profile === plan.profile),
+  };
 }
 
-function samplesOf(scenario: Scenario, overrides: PlanOverrides): PlanEntry[][] {
-  const known = knownSamples.get(scenario.plan) ?? new Map<string, PlanEntry[][]>();
+function samplesOf(scenario: Scenario, overrides: PlanOverrides): Sample[] {
+  const known = knownSamples.get(scenario.plan) ?? new Map<string, Sample[]>();
   knownSamples.set(scenario.plan, known);
   const key = JSON.stringify(overrides);
   if (!known.has(key)) known.set(key, drawSamples(scenario, overrides));
   return known.get(key)!;
 }
 
-function drawSamples(scenario: Scenario, overrides: PlanOverrides): PlanEntry[][] {
-  const samples: PlanEntry[][] = [];
-  for (let seed = 1; seed <= SEEDS && samples.at(-1)?.length !== 0; seed++) {
+function drawSamples(scenario: Scenario, overrides: PlanOverrides): Sample[] {
+  const samples: Sample[] = [];
+  for (let seed = 1; seed <= SEEDS && samples.at(-1)?.entries.length !== 0; seed++) {
     try {
-      samples.push(entriesOf(makePlan(scenario, String(seed), overrides)).filter(mayBeFixed));
+      const plan = makePlan(scenario, String(seed), overrides);
+      samples.push({ profile: plan.profile, entries: entriesOf(plan).filter(mayBeFixed) });
     } catch {
       // A stored plan is complete, so it must run even if the generator no longer works.
     }

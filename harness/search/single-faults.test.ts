@@ -100,6 +100,14 @@ test.for<[AutoFaults, number, number]>([
   });
 });
 
+test.for([{}, { maxMs: 500 }])('with %j, a delay makes no slow message faster', async (limit) => {
+  const faults = [{ id: 'slow', kind: 'delay', atMs: 0, extraMs: [2000, 2000] }];
+  const runs = await singlesOf(storeWith({ delay: true, ...limit }, 2, { world: { faults } }));
+
+  expect(runs.length).toBe('maxMs' in limit ? 0 : 6);
+  expect(runs.filter(({ run }) => run.result.simMs < 6 * 2000)).toEqual([]);
+});
+
 test('each type of message comes before the second message of any type', async () => {
   const first = await singlesOf(storeWith({ loss: true }, 300), 4);
 

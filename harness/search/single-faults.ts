@@ -59,12 +59,15 @@ export class SingleFaults {
   /** Returns the tolerated faults of a run, grouped by the fault and the step of the code. */
   private stepsOf(observed: SearchRun, faults: readonly SiteFault[]): Single[][] {
     const base = { ...observed, plan: withoutStallCheck(observed) };
+    // Only other faults and `maxMs` can rule out a fault at some of the sites of a group.
+    const areSitesAlike =
+      base.plan.faults.length === 0 && base.tolerance.limits.autoFaults.maxMs === undefined;
     return faults.flatMap((fault) => {
       const applies = (site: Site): boolean =>
         site.kind === fault.siteKind && withSiteFault(base, fault, site, this.ms) !== undefined;
       const singles = [...base.seen.sites.groups.values()]
         .flatMap(({ stored }) => {
-          if (base.plan.faults.length > 0) return stored.filter(applies);
+          if (!areSitesAlike) return stored.filter(applies);
           return applies(stored[0]!) ? stored : [];
         })
         .map((site) => ({ base, fault, site }));

@@ -81,8 +81,10 @@ function diskError({ node, use, nth }: Site<'disk'>, aim: Aim): FaultAction {
 
 export const siteFaults: readonly SiteFault[] = [
   at('message', 'loss', ({ link, type, n }) => ({ link, type, n, fate: 'drop', untilHeal: true })),
-  at('message', 'delay', ({ link, type, n }, { ms }) => {
-    return { link, type, n, fate: { delayUs: 1000 * ms }, untilHeal: true };
+  at('message', 'delay', ({ link, type, n, delayUs: ownUs }, { ms }) => {
+    // An override replaces the message's latency, which the scenario may have made long already.
+    const delayUs = 1000 * ms + (ownUs < 1000 * ms ? 0 : ownUs);
+    return { link, type, n, fate: { delayUs }, untilHeal: true };
   }),
   duplicate(false),
   duplicate(true),
@@ -130,8 +132,7 @@ export const siteFaults: readonly SiteFault[] = [
 
 /**
  * Returns the plan with a fault at a site. Returns undefined if the fault does not apply there, or
- * if the protocol does not tolerate it. For a plan without faults, that is the same for all sites
- * of a group.
+ * if the protocol does not tolerate it.
  * @param ms the duration of a fault that lasts
  */
 export function withSiteFault(
