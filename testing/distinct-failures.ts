@@ -97,9 +97,10 @@ export class DistinctFailures {
     };
     const { sizes = [], lighterParams } = scenario;
     const failure = { plan, failed: trialRunOf(failed), run, sizes, lighterParams };
-    const isStopped = (): boolean => this.mustEnd() || eventsLeft < result.events;
-    const shrunk = await shrinkPlan(failure, { isStopped, seen: this.progress() });
-    this.isCutShort ||= !shrunk.isMinimal && eventsLeft < result.events;
+    const isStopped = (): boolean => this.mustEnd();
+    const isExhausted = (): boolean => eventsLeft < result.events;
+    const shrunk = await shrinkPlan(failure, { isStopped, isExhausted, seen: this.progress() });
+    this.isCutShort ||= !shrunk.isMinimal && isExhausted();
     const smallest = shrunk.runs === 1 ? failed : await runInTest(scenario, shrunk.plan, code);
     // The plan may pass with the full time limit, or if the code has state outside the simulation.
     return failureKey(smallest.result) === failureKey(result) ? smallest : failed;
