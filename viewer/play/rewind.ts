@@ -15,5 +15,5 @@ export function rewindNotice(lesson: Lesson, step: number): string | undefined {
   if (fromMs >= windowMsOf(lesson.steps[step - 1]!)[1]) return undefined;
   return isSameSpec(stepSpec(lesson, step), stepSpec(lesson, step - 1))
     ? `Rewound to ${Math.round(fromMs)} ms`
-    : 'Starting over with a different run';
+    : 'Starting over';
 }
