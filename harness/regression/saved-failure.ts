@@ -32,6 +32,7 @@ const REWORDED_ERRORS: readonly (readonly [stored: string, current: string])[] =
   ['expected a number from', 'the value must be a non-negative'],
   ['this request was answered before', 'cannot reply to a request twice'],
   ['expected a token of passOn', 'a token that passOn'],
+  ['cannot carry a Promise', 'cannot carry a Promise'],
   ['a dead node was entered', 'the env of a crashed node'],
   ['unlock of an unlocked mutex', 'was called without the lock'],
   ['done more often than added', 'was called more often than'],

@@ -1,5 +1,4 @@
 import { FNV_PRIME, FNV_START, hashAscii } from '../kernel/digest.ts';
-import { withKind } from '../kernel/failure.ts';
 import { RecordShapes } from './record-shape.ts';
 
 /** The content of a message in transit: a private copy of the value, with its size and hash. */
@@ -198,10 +197,7 @@ function copyObject(value: object, depth: number): unknown {
     const name = (value as { constructor?: { name?: string } }).constructor?.name ?? 'object';
     const advice =
       name === 'Promise' ? 'await it, and send its result' : 'send a plain object instead';
-    throw withKind(
-      new TypeError(`a message cannot carry a ${name}; ${advice}`),
-      `a message cannot carry a ${name}; send a plain object instead`,
-    );
+    throw new TypeError(`a message cannot carry a ${name}; ${advice}`);
   }
   return copyRecord(value, depth);
 }
