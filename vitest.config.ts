@@ -49,6 +49,7 @@ const scaled = [
   ...named('.prop.test.ts'),
   'bench/explain/harmless.e2e.test.ts',
   'cli/e2e/demo.e2e.test.ts',
+  'scenarios/regressions/regressions.test.ts',
   'go/{record/library,wasm/observers}.test.ts',
   'harness/search/twins.test.ts',
   '{sim,porcupine-ts/online}/memory.test.ts',

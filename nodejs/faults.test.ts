@@ -187,6 +187,7 @@ describe('TCP', () => {
     expect(failureTimeline(run).lines.map(({ text }) => text)).toEqual([
       'GET /items',
       'HTTP 200 [1 2]',
+      'log: exited with code 0',
     ]);
     expect(falseLines(run)).toEqual([]);
   });

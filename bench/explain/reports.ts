@@ -53,8 +53,8 @@ export function placesIn(report: readonly string[]): string[] {
 }
 
 /**
- * Returns what a report says first about the cause: the sentence or the heading of the excerpt that
- * follows the timeline, without numbers that depend on timing. Returns `''` if there is none.
+ * Returns what a report says first about the cause: the sentence or the heading of the excerpt,
+ * without numbers that depend on timing. Returns `''` if there is none.
  */
 export function firstFinding(report: readonly string[]): string {
   const paragraphs = report.join('\n').split('\n\n');

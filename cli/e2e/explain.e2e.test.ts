@@ -238,13 +238,10 @@ test('a request that counts twice is shown with each change of the state', async
     '>= (state.last[client] ?? 0)',
   );
 
-  const deposit = String.raw`bank +deposit \{number:1 .* returns ok`;
-  const change = String.raw`\n.* bank +disk balance: \d+ -> \d+`;
-  expect(out).toMatch(
-    new RegExp(
-      String.raw`${deposit} \(reply lost\) +<- (c\d)${change}[^]*${deposit} +<- \1${change}`,
-    ),
-  );
+  const change = String.raw`\n.* bank +disk (state\.)?balance`;
+  const first = String.raw`(?<deposit>deposit \{number:\d).* <- (?<client>c\d).*${change}`;
+  expect(out).toMatch(new RegExp(String.raw`${first}[^]*\k<deposit>.* <- \k<client>.*${change}`));
+  expect(out).toMatch(/produces the reply\n +> +\d+ \| balance: [^]*Timeline/);
 });
 
 test('a wait for a lock is shown with the stack of its holder', async () => {
@@ -422,6 +419,17 @@ test("a clerk's wrong result is shown at its return statement", async () => {
   );
 
   expect(out).toMatch(/> +\d+ \| +return err;[^]*from c0 \(reply lost\)/);
+});
+
+test("a lock's report shows its return statement, and then its clerk's result", async () => {
+  const out = await reportWith(
+    'kv-async.ts',
+    'lock/any-outcome',
+    /(?<=this\.ticket, version\)\)) === 'OK'/,
+    " !== 'ErrVersion'",
+  );
+
+  expect(out).toMatch(/in acquire, .*produces the result[^]*clerk\.put .* returns ErrMaybe/);
 });
 
 test('a put that was applied but rejected leads to the clerk', async () => {

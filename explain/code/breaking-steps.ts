@@ -31,13 +31,25 @@ export function breakingSteps(
     return step === undefined ? [] : [{ step, remark: 'the last statement before the error' }];
   }
   const events = subject.events.length > 0 ? subject.events.slice(0, 2) : [result.event ?? -1];
-  return events.flatMap(
+  const cited = events.flatMap(
     (event) =>
       fieldChange(graph, subject, event) ??
       judgedCall(graph, result, subject, event) ??
       dataChange(graph, result, subject, event) ??
       [],
   );
+  return cited.length > 0 ? cited : lastFieldChange(graph, subject);
+}
+
+/** Returns the statement that has given the one checked field of a node its value, in any event. */
+function lastFieldChange(graph: DependencyGraph, { nodes, fields }: SubjectParts): CitedStep[] {
+  if (nodes.length !== 1 || fields.length !== 1) return [];
+  const isOfField = (write: Write): boolean =>
+    isChange(write) && fieldOf(write) === fields[0]!.toLowerCase();
+  const step = graph.steps.findLast(
+    ({ event, writes }) => event.node === nodes[0] && writes.some(isOfField),
+  );
+  return step === undefined ? [] : [{ step, remark: `the last change of ${fields[0]}` }];
 }
 
 /** Returns the step of an event that has changed a field of the subject. */

@@ -22,6 +22,9 @@ const BURST_US = 5000;
 /** A line has room for about this many parts of a change. */
 const PLACES_MAX = 2;
 
+/** The text of a part, such as `a = 1, `, has at least this many characters. */
+const PART_LENGTH_MIN = 7;
+
 /** A change, or several that share a line. */
 interface ChangeLine {
   /** The record of the first change. */
@@ -166,7 +169,7 @@ function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: Change
     mentions: new Set(parts.flatMap((part) => mentionsInChange(past.dataFor(nodes), part))).size,
     changesCheckedField: parts.some((part) => isChecked(past, nodes[0]!, part)),
     values: ordered.slice(0, PUBLISHED_MAX).flatMap(({ path, value }) => [pathText(path), value]),
-    isSetback: parts.some(isSetback),
+    isSetback: parts.some((part) => (published === 0 || !part.isOnDisk) && isSetback(part)),
     isAboutOtherKey: parts.every((part) => mentionsInChange(past.otherKeys, part).length > 0),
     places: main.slice(0, PLACES_MAX).map(({ path }) => placeOf(path)),
     text: (room) => partsText(ordered, always, room, describe),
@@ -246,7 +249,7 @@ function partsText(
     );
     return texts.join('; ') + (count < parts.length ? ` (+${parts.length - count})` : '');
   };
-  let count = parts.length;
+  let count = Math.min(parts.length, Math.max(min, Math.ceil(room / PART_LENGTH_MIN)));
   while (count > Math.max(1, min) && describe(count, room / 3).length > room) count--;
   return fitting(room, (valueRoom) => describe(count, valueRoom));
 }

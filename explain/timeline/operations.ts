@@ -68,7 +68,7 @@ export function operationsOf(
     const isPlain = own.length === 1 && own[0]!.reply !== undefined && hasReturned;
     for (const one of own) {
       if (isFailing && !isPlain) attempts.set(one, end);
-      else if (isPlain || isEcho(one)) covered.add(one);
+      else if (isPlain || (isEcho(one) && mentions.length === 0)) covered.add(one);
     }
     const repliers = own.filter((one) => hasSeveralServers && exchanges.isAnsweredBy(one, end));
     const values = [line.label, input, hasReturned && line.status, hasReturned && output];

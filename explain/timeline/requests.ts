@@ -109,10 +109,13 @@ function requestOf(
     [from, to],
   );
   const fate = fateOf(exchanges, exchange, attempts.get(exchange) ?? Infinity);
+  // The receiver's failure has ended the run before it could reply.
+  const { node, incarnation } = past.events.get(past.records.at(-1)!.event) ?? {};
+  const hasFailed = !past.isStall && node === to && incarnation === request.incarnation;
+  const isCutShort = hasFailed || cited.has(exchange);
   return {
     ...exchange,
-    // The failure has ended the run before the reply could be sent.
-    fate: fate === NO_REPLY && cited.has(exchange) ? '' : fate,
+    fate: fate === NO_REPLY && isCutShort ? '' : fate,
     remarks: exchanges.remarksOn(request),
     isOfClient: clients.has(from) || clients.has(to),
     isNamed,

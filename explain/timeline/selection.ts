@@ -51,7 +51,7 @@ export function selectRows(rows: readonly Row[], past: Past, limit: number): Row
   const queues = [
     own.filter(({ changesCheckedField }) => changesCheckedField).slice(0, CHECKED_MAX),
     marked.filter((fact) => fact.type === 'change' && !isOfNamed(fact)).slice(0, 2),
-    (ownSteps.length > 1 ? ownSteps : own).slice(0, LAST_STEPS_MAX),
+    (ownSteps.length > 1 || marked.length > 1 ? ownSteps : own).slice(0, LAST_STEPS_MAX),
     // The first mention of the subject says where its data came from.
     [...marked.slice(0, 2), ...marked.slice(-1), ...marked.filter(isOfNamed)],
     marked.toSorted((a, b) => (b.mentions ?? 0) - (a.mentions ?? 0)),
@@ -60,9 +60,7 @@ export function selectRows(rows: readonly Row[], past: Past, limit: number): Row
       .filter((fact) => !fact.isAboutOtherKey && (!isLocated || isOfNamed(fact)))
       .slice(0, isLocated ? 2 : undefined),
     // A check that names nothing has failed on the outcome of the last steps.
-    own.length > 0
-      ? []
-      : steps.slice(0, marked.length > 0 ? LAST_STEPS_MAX / 2 : 2 * LAST_STEPS_MAX),
+    own.length > 0 || marked.length > 1 ? [] : steps.slice(0, LAST_STEPS_MAX),
   ].map((queue) => queue.slice(0, maxRows));
   const shown = new Set<Row>([...cited, ...fewFaults]);
   // The reasons take turns, so that each gets its most recent facts.

@@ -14,7 +14,7 @@ function failedRow(...runs: [check: string, events: number][]): GradeRow {
       signature: check,
       reason: check,
       events,
-      repro: '',
+      repro: `run --seed ${seed}`,
     };
   });
   const failed = failures.map(({ seed }) => seed);
@@ -27,10 +27,10 @@ function linesOf(rows: readonly GradeRow[], maxExplained: number): string[] {
   return rows.flatMap((row) => table.add(row)).map(stripVTControlCharacters);
 }
 
-test('a row quotes the run that is explained: the shortest one of its first kind', () => {
+test('a row repeats the run that is explained: the shortest one of its first kind', () => {
   const row = failedRow(['stale read', 90], ['lost write', 5], ['stale read', 20]);
 
-  expect(linesOf([row], 1).at(-1)).toContain('seed 3: stale read');
+  expect(linesOf([row], 1).at(-1)).toBe('   run --seed 3');
 });
 
 test('a short report lists only a few tests that fail in the same way', () => {

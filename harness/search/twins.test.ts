@@ -1,6 +1,8 @@
 /** Tests the claims of the search, the shrinker and regressions on generated programs. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { falseLines } from '../../explain/testing/false-lines.ts';
+import { Trace } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { addExtents, type SearchExtent } from '../define/search-extent.ts';
@@ -65,6 +67,13 @@ async function checkRegression(spec: TwinSpec, failed: Run): Promise<void> {
   expect(failure?.run.plan, 'a variation that fails the correct twin').toBeUndefined();
 }
 
+async function checkTimeline(spec: TwinSpec, { plan }: Run): Promise<void> {
+  const trace = new Trace();
+  const traced = await run(twinOf(spec, 'weak'), plan, { trace });
+
+  expect(falseLines({ ...traced, trace: trace.toColumns() })).toEqual([]);
+}
+
 test.for(fc.sample(twinSpecs, { seed: 1, numRuns: PROGRAMS }).map((spec, i) => [i, spec] as const))(
   'program %i gets no false claim: %j',
   async ([seed, spec]) => {
@@ -74,6 +83,7 @@ test.for(fc.sample(twinSpecs, { seed: 1, numRuns: PROGRAMS }).map((spec, i) => [
 
     expect(correct.failed[0]?.plan, 'a plan that fails the correct twin').toBeUndefined();
     expect(weak.failed.some(isSingle) || isExcused, 'a single fault finds the bug').toBe(true);
+    for (const failed of weak.failed.slice(0, 4)) await checkTimeline(spec, failed);
     for (const failed of new Set([weak.failed[0], weak.failed.at(-1)]))
       if (failed !== undefined) await checkRegression(spec, failed);
   },

@@ -200,7 +200,7 @@ function isFailure(result: RunResult): boolean {
 }
 
 /** Returns true if the user's code has failed in a run that can be repeated. */
-export function isExplainable({ info }: Runs, result: RunResult): boolean {
+function isExplainable({ info }: Runs, result: RunResult): boolean {
   // A run without a digest has hung or killed its worker, and would do so again.
   const isRepeatable = !info.once && result.digest !== '';
   return isFailure(result) && isRepeatable && info.codeHash !== undefined;

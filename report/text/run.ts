@@ -397,7 +397,7 @@ export function wrap(
 export function stackLines(stack: string): string[] {
   const frames = stack.split('\n').filter((line) => /^\s+(at|in) /.test(line));
   const own = frames.filter(
-    (line) => !/node:internal|<faultlab>\/nodejs\/|\/(sim|scenarios)\//.test(line),
+    (line) => !/node:internal|(<faultlab>|faultlab\/dist)\/nodejs\/|\/(sim|scenarios)\//.test(line),
   );
   return (own.length > 0 ? own : frames).map((line) => pc.dim(`   ${line.trim()}`));
 }

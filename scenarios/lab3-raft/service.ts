@@ -107,7 +107,7 @@ export class Service {
       index === lastApplied + 1 || isAgain,
       () => ({
         kind: `${id} applies index ${index} after ${lastApplied}`,
-        subject: { node: id, index: [index, lastApplied] },
+        subject: { node: id, index: [index, lastApplied], field: 'lastApplied' },
         message:
           `${id} applied index ${index} right after index ${lastApplied}; expected ` +
           `index ${lastApplied + 1}`,
@@ -129,7 +129,7 @@ export class Service {
     // deliver the snapshot from which the service has already restored its state.
     t.expect('entries are applied in index order, without gaps', index >= lastApplied, () => ({
       kind: `${id} is taken back from index ${lastApplied} to a snapshot of ${index}`,
-      subject: { node: id, index: [index, lastApplied] },
+      subject: { node: id, index: [index, lastApplied], field: 'lastApplied' },
       message:
         `${id} delivered a snapshot that ends at index ${index}, although it had already ` +
         `applied index ${lastApplied}`,

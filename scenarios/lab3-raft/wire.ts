@@ -90,7 +90,7 @@ export class Wire {
     const holds = vote === candidate || this.leaders.get(term) === candidate;
     this.t.expect(SINGLE_VOTE, holds, () => ({
       kind: `${id} has voted for ${vote} in term ${term}, and now votes for ${candidate}`,
-      subject: { node: [id, vote, candidate], term },
+      subject: { node: [id, vote, candidate], term, field: 'votedFor' },
       message: `${id} voted for both ${vote} and ${candidate} in term ${term}`,
     }));
   }

@@ -14,7 +14,7 @@ import type { Plan } from '../../harness/define/plan.ts';
 const registry = new Registry(packs);
 
 /** The timeline of a longer run takes seconds, so only the deep tests check it. */
-const ORACLE_EVENTS = process.env['FAULTLAB_DEEP'] === undefined ? 2500 : Infinity;
+const ORACLE_EVENTS = process.env['FAULTLAB_DEEP'] === '1' ? Infinity : 2500;
 
 const stored = readdirSync(import.meta.dirname)
   .filter((name) => name.endsWith('.json'))

@@ -12,7 +12,6 @@ import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import { counted } from '../../../report/text/run.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
-import { isExplainable } from '../../../report/text/node-explained-failure.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { textWidth } from '../../../report/text/node-width.ts';
@@ -87,8 +86,8 @@ async function runOnce(
       await printExplainedOutcome(runs, report, { folder: isTraced ? folder : undefined });
       if (isAsExpected(result)) print(`  saved in ${folder}`);
     }
-    // The timeline would push an explanation off the screen.
-    if (options.json !== true && report.spans.length > 0 && !isExplainable(runs, result)) {
+    // The chart would push the report of a failure off the screen.
+    if (options.json !== true && report.spans.length > 0 && isAsExpected(result)) {
       print(`\n${timelineText(report.spans, textWidth())}`);
     }
     if (options.json !== true) {

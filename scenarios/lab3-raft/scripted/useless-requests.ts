@@ -1,3 +1,4 @@
+import { traceLayerCall } from '../../../harness/record/layer-call.ts';
 import type { ObservedMessage } from '../invariants/observed-message.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
@@ -41,7 +42,9 @@ export const uselessRequests: ScriptedTest = {
     while (!hasCampaigned() && t.now() < deadlineMs) {
       for (const { method, args } of requests) {
         await t.enter(id, () => {
-          if (!hasCampaigned()) cluster.server(follower)!.raft.handlers[method]!(args as never);
+          if (hasCampaigned()) return;
+          traceLayerCall(t.world, id, () => ({ name: `the test delivers ${method}`, args }));
+          cluster.server(follower)!.raft.handlers[method]!(args as never);
         });
         t.count('rejected requests');
       }
