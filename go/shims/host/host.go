@@ -6,7 +6,6 @@ package host
 import (
 	"reflect"
 	"strconv"
-	"strings"
 	"syscall/js"
 	"unsafe"
 )
@@ -50,14 +49,6 @@ func Numbers(numbers ...int) []byte {
 		b = strconv.AppendInt(b, int64(n), 10)
 	}
 	return b
-}
-
-// TwoNumbers parses the first two integers of a part. A missing one is 0.
-func TwoNumbers(text string) (int, int) {
-	parts := append(strings.Fields(text), "0", "0")
-	first, _ := strconv.Atoi(parts[0])
-	second, _ := strconv.Atoi(parts[1])
-	return first, second
 }
 
 // Text returns part i as a string, or "" if there is no such part.

@@ -11,7 +11,7 @@ import (
 
 func main() {
 	program.Layers["server"] = func(f host.Frame) {
-		_, tester.MaxRaftState = host.TwoNumbers(f.Text(program.Numbers))
+		tester.MaxRaftState = program.SettingsOf(f).MaxRaftState
 		program.Serve(program.Fill(kvraft.StartKVServer, f)...)
 	}
 	program.Layers["rsm"] = makeRsm

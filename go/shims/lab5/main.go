@@ -13,7 +13,7 @@ import (
 
 func main() {
 	program.Layers["group"] = func(f host.Frame) {
-		_, tester.MaxRaftState = host.TwoNumbers(f.Text(program.Numbers))
+		tester.MaxRaftState = program.SettingsOf(f).MaxRaftState
 		program.Serve(program.Fill(shardgrp.StartServerShardGrp, f)...)
 	}
 	program.Layers["ctrler"] = func(f host.Frame) {

@@ -2,6 +2,7 @@ package program
 
 import (
 	"reflect"
+	"strconv"
 	"strings"
 
 	"6.5840/faultlab/host"
@@ -12,9 +13,24 @@ const (
 	Servers = iota + 1 // names of the peers, separated by spaces
 	State              // the persisted Raft state
 	Snapshot
-	Numbers // the group id and maxraftstate
+	Numbers // the fields of Settings, separated by a space
 	Store   // names of the servers that store configurations
 )
+
+// Settings are the numbers with which the tester starts a server.
+type Settings struct {
+	GroupId int
+	// The size of Raft's state, in bytes, at which the server must take a snapshot, or -1.
+	MaxRaftState int
+}
+
+// SettingsOf parses the settings in a frame. A missing one is 0.
+func SettingsOf(f host.Frame) (settings Settings) {
+	fields := append(strings.Fields(f.Text(Numbers)), "0", "0")
+	settings.GroupId, _ = strconv.Atoi(fields[0])
+	settings.MaxRaftState, _ = strconv.Atoi(fields[1])
+	return settings
+}
 
 // Fill calls one of the solution's constructors, such as Make, and returns its results. Signatures
 // differ between editions, so each argument is chosen by the parameter's type: one of the given
@@ -22,8 +38,8 @@ const (
 func Fill(function interface{}, f host.Frame, given ...interface{}) []interface{} {
 	call := reflect.ValueOf(function)
 	t := call.Type()
-	gid, maxState := host.TwoNumbers(f.Text(Numbers))
-	numbers := []int{int(f.N), maxState, gid}
+	settings := SettingsOf(f)
+	numbers := []int{int(f.N), settings.MaxRaftState, settings.GroupId}
 	lists := []int{Servers, Store}
 	count := t.NumIn()
 	if t.IsVariadic() {
@@ -31,7 +47,7 @@ func Fill(function interface{}, f host.Frame, given ...interface{}) []interface{
 	}
 	params := make([]reflect.Value, count)
 	for i := range params {
-		params[i] = param(t.In(i), f, given, gid, &numbers, &lists)
+		params[i] = param(t.In(i), f, given, settings.GroupId, &numbers, &lists)
 	}
 	var results []interface{}
 	for _, result := range call.Call(params) {
