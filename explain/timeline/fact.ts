@@ -38,6 +38,8 @@ export interface Fact {
    * True for a message between servers that was on time, and changed no published or saved state.
    */
   readonly isQuiet?: boolean;
+  /** True if the fact stands for a step that a stalled run repeats until its end. */
+  readonly isInLoop?: boolean;
   /** Undefined if the fact is never folded. */
   readonly repeats?: Repeats;
   /** Returns the fact in about `room` characters. */
@@ -51,6 +53,8 @@ export interface Gap {
   readonly facts: readonly Fact[];
   /** True if they repeat the lines above them with other numbers. Default: false. */
   readonly isLoop?: boolean;
+  /** Replaces the count of the facts, in the row that introduces the loop of a stall. */
+  readonly text?: string;
 }
 
 export type Row = Fact | Gap;

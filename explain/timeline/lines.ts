@@ -45,6 +45,7 @@ export function linesOf(rows: readonly Row[], room: number): TimelineLine[] {
     const next = below === undefined || isFact(below) ? below : below.facts[0];
     const isCauseAbove =
       row.type === 'change' &&
+      row.isInLoop !== true &&
       above !== undefined &&
       isFact(above) &&
       above.type === 'request' &&
@@ -85,7 +86,9 @@ function lineOf(fact: Fact, room: number): TimelineLine {
       ? fact.text(twoRows - causeLength)
       : undefined;
   const isWhole = whole !== undefined && (!whole.includes('…') || fact.type === 'output');
-  const text = isWhole ? whole : fact.text(Math.max(TEXT_MIN, room - causeLength));
+  const text = isWhole
+    ? whole
+    : fact.text(Math.max(TEXT_MIN, (fact.isInLoop === true ? twoRows : room) - causeLength));
   const lineRoom = text.length + causeLength > room ? twoRows : room;
   const cause = fact.cause?.(lineRoom - text.length - ARROW.length) ?? '';
   return { type, event, laterEvents, timeUs, nodes, text, cause };
@@ -98,11 +101,11 @@ function withReplyTime(fact: Fact, next: Fact | undefined): Fact {
   return { ...fact, cause: (room) => `${fact.cause?.(room)}, replied at ${timeText(repliedUs)}` };
 }
 
-function gapLine({ facts, isLoop = false }: Gap): TimelineLine {
+function gapLine({ facts, isLoop = false, text: heading }: Gap): TimelineLine {
   const { event, timeUs } = facts[0]!;
   const faults = facts.filter(({ type }) => type === 'fault').length;
   const among = faults === 0 ? '' : `, with ${faults} ${faults === 1 ? 'fault' : 'faults'}`;
   const what = isLoop ? 'like those above, with other numbers' : `are left out${among}`;
   const text = `${facts.length} lines ${what}`;
-  return { event, timeUs, nodes: [], text, cause: '', isGap: true };
+  return { event, timeUs, nodes: [], text: heading ?? text, cause: '', isGap: true };
 }

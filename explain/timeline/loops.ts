@@ -46,11 +46,16 @@ function shapeOf(fact: Fact): string | undefined {
   if (values === undefined || isCited === true || isSetback === true) return undefined;
   const text = [nodes[0], ...values].map((value) => outlineOf(value, 0)).join(' ');
   // The name of an HTTP response has its status, which is not just another number.
-  return `${isAboutSubject} ${mentions} ${name} ${text.replaceAll(/\b\w*\d\w*/g, '#')}`;
+  return `${isAboutSubject} ${mentions} ${name} ${withoutNumbers(text)}`;
+}
+
+/** Masks the numbers in a text, and the names that contain one. */
+export function withoutNumbers(text: string): string {
+  return text.replaceAll(/\b\w*\d\w*/g, '#');
 }
 
 /** Lists the names and values in a value. A list is represented by its last element. */
-function outlineOf(value: unknown, depth: number): string {
+export function outlineOf(value: unknown, depth: number): string {
   if (!isComposite(value)) return String(value).slice(0, COMPARED.length);
   if (depth === COMPARED.depth) return '';
   const entries = Object.entries(Array.isArray(value) ? value.slice(-1) : value);

@@ -26,7 +26,6 @@ export interface RequestRoles extends Pick<Operations, 'attempts' | 'covered'> {
 /** Returns one fact for each request, unless the line of a change or an operation stands for it. */
 export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRoles): Fact[] {
   const { cited, attempts, covered, changing, stateful } = roles;
-  const lastOfLink = new Map(exchanges.all.map((one) => [linkOf(one), one]));
   const requests = exchanges.all.map((exchange) => requestOf(past, exchanges, exchange, roles));
   // A server may wait for a message that changes nothing, such as an acknowledgement, to reply.
   const releasing = new Set(
@@ -51,9 +50,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       shownAt.set(link, event).set(`${from} ${to}`, event);
       return [];
     }
-    // A stall shows in what the nodes keep sending.
-    const goesOn = past.isStall && isRepetition(exchange, lastOfLink.get(link)!);
-    const isRoutine = isUsual && !isWanted && !isOfClient && !goesOn && !releasing.has(exchange);
+    const isRoutine = isUsual && !isWanted && !isOfClient && !releasing.has(exchange);
     // A server's lost and late messages that have changed nothing are counted, whatever they hold.
     const isCounted = !isOfClient && (request.kind === 'lost' || remarks !== '');
     // Equal responses over TCP are no repetition if another line shows a request between them.

@@ -59,6 +59,8 @@ export function selectRows(rows: readonly Row[], past: Past, limit: number): Row
     neighboursOf(fewFaults, latest)
       .filter((fact) => !fact.isAboutOtherKey && (!isLocated || isOfNamed(fact)))
       .slice(0, isLocated ? 2 : undefined),
+    // A stall begins with the last changes, on whichever node.
+    past.isStall ? steps.filter(({ type }) => type === 'change').slice(0, LAST_STEPS_MAX) : [],
     // A check that names nothing has failed on the outcome of the last steps.
     own.length > 0 || marked.length > 1 ? [] : steps.slice(0, LAST_STEPS_MAX),
   ].map((queue) => queue.slice(0, maxRows));

@@ -8,6 +8,8 @@ import { CHECKED_FIELDS } from '../../harness/define/view.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../sim/index.ts';
+import { loopRows } from '../stall/loop-rows.ts';
+import { stallOf } from '../stall/repetitions.ts';
 import { changeFacts } from './change-facts.ts';
 import { Changes } from './changes.ts';
 import { Exchanges } from './exchanges.ts';
@@ -34,7 +36,7 @@ import { valueText } from '../../harness/value-text.ts';
 export type { TimelineLine, TimelineState };
 
 export interface FailureTimeline {
-  /** In the order of time. */
+  /** In the order of time. The loop of a stall comes last, with the times of its first round. */
   readonly lines: readonly TimelineLine[];
   /** Phrases for the heading, which say what kinds of line are left out without a gap. */
   readonly omissions: readonly string[];
@@ -73,6 +75,10 @@ const WHOLE_LINES = 80;
 /** A timeline of at most this many lines also has its quiet messages, and its loops in full. */
 const PLAIN_LINES = 30;
 
+/** The number of lines for a stall that has a loop, and the number of steps of that loop. */
+const STALL_LINES = 36;
+const LOOP_LINES = 6;
+
 const ROOM = 86;
 const STATE_LINES = 5;
 const OUTPUT_LINES = 20;
@@ -95,7 +101,8 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     size.lines === undefined
       ? Math.max(STATE_LINES, past.subject.nodes.length)
       : Math.floor(size.lines / 4);
-  const { rows, omissions } = rowsOf(all, past, size, Math.min(changes.states.size, maxStates));
+  const tell = past.isStall && size.lines !== Infinity ? stallRowsOf : rowsOf;
+  const { rows, omissions } = tell(all, past, size, Math.min(changes.states.size, maxStates));
   // The lines may continue with later operations that the check has listed, but the state does not.
   const records = past.records.filter(({ event }) => event <= (failure.result.event ?? Infinity));
   const atFailure =
@@ -108,6 +115,33 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     states: states.slice(0, maxStates),
     omittedNodes: states.slice(maxStates).flatMap(({ nodes }) => nodes).length,
   };
+}
+
+/** Returns the time from which a stalled run did almost nothing new. Undefined for other runs. */
+export function stallStartUs(failure: TracedFailure): number | undefined {
+  if (failure.result.class !== 'liveness') return undefined;
+  const past = pastOf(failure);
+  return stallOf(factsOf({ ...failure, omitsOutput: true }, past, new Changes(past)), past).startUs;
+}
+
+/** Tells a stall as the steps that have led into its loop, and then the loop once. */
+function stallRowsOf(
+  all: readonly Fact[],
+  past: Past,
+  size: TimelineSize,
+  stateLines: number,
+): ReturnType<typeof rowsOf> {
+  const { lines = STALL_LINES } = size;
+  const stall = stallOf(all, past);
+  if (stall.loop.length === 0) return rowsOf(all, past, size, stateLines);
+  const loop = loopRows(stall, past, Math.ceil(Math.min(LOOP_LINES, lines / 4)));
+  const { rows, omissions } = rowsOf(
+    stall.stem,
+    past,
+    { ...size, lines: lines - loop.length },
+    stateLines,
+  );
+  return { rows: [...rows, ...loop], omissions };
 }
 
 /**
@@ -220,10 +254,14 @@ function recordsOf({ result, trace, checkedFields = [] }: TracedFailure): TraceR
   const { events, fields } = partsOfSubject(result.subject, new Set());
   const citedEvent = Math.max(...events);
   const citedEnd = numbers.findLastIndex((event) => event <= citedEvent) + 1;
+  const stuck = result.class === 'liveness' ? [result.subject?.['client'] ?? []].flat() : [];
   for (let i = 0; i < end; i++) {
     const record = all.at(i);
     const isRecent = i >= (i < citedEnd ? citedEnd : end) - RECENT_RECORDS;
-    if (isRecent || !TRANSIENT.has(topicOf(record.kind))) records.push(record);
+    // The requests with which a stuck client has entered its loop may be much older.
+    const isOfStuck =
+      records.length < RECENT_RECORDS && stuck.some((id) => id === record.from || id === record.to);
+    if (isRecent || isOfStuck || !TRANSIENT.has(topicOf(record.kind))) records.push(record);
   }
   const checked = checkedFields.flatMap(({ event, timeUs, node, change }): TraceRecord[] => {
     const named = Object.entries(change as object).filter(([name]) => fields.includes(name));

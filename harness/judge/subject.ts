@@ -53,11 +53,7 @@ export function impliedSubject(
 ): Subject | undefined {
   if (kind === 'performance') return undefined;
   if (kind === 'liveness') {
-    // A client that has called again has given up on its earlier operations.
-    const latest = new Map(lines.map((line) => [line.client, line]));
-    const stuck = [...latest.values()]
-      .filter(({ status, invokedUs }) => status === 'pending' && nowUs - invokedUs >= STUCK_US)
-      .toSorted((a, b) => a.invoked - b.invoked);
+    const stuck = stuckOperations(lines, nowUs);
     return stuck[0] && { client: stuck.map(({ client }) => client), ...keyOf(stuck[0]) };
   }
   const returned = lines.findLast(
@@ -65,6 +61,15 @@ export function impliedSubject(
   );
   if (returned === undefined) return node === undefined ? undefined : { node };
   return { client: returned.client, event: returned.event!, ...keyOf(returned) };
+}
+
+/** Returns the operations for which their clients have long been waiting, the oldest first. */
+export function stuckOperations(lines: readonly HistoryLine[], nowUs: number): HistoryLine[] {
+  // A client that has called again has given up on its earlier operations.
+  const latest = new Map(lines.map((line) => [line.client, line]));
+  return [...latest.values()]
+    .filter(({ status, invokedUs }) => status === 'pending' && nowUs - invokedUs >= STUCK_US)
+    .toSorted((a, b) => a.invoked - b.invoked);
 }
 
 function keyOf({ input }: HistoryLine): Subject {

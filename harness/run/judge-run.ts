@@ -7,6 +7,7 @@ import { subjectOfMessage } from '../judge/subject-of-message.ts';
 import { signatureOf, verdicts, type Finding, type Verdict } from '../judge/verdict.ts';
 import { TESTER, type ScenarioTester } from './scenario-tester.ts';
 import type { Stall } from './stall-watch.ts';
+import { withStuckOperations } from './stuck-operations.ts';
 import { timeLimitMs } from './time-limit.ts';
 import { INTERNAL_ERROR } from '../judge/check-class.ts';
 
@@ -25,7 +26,10 @@ export function verdictOf(scenario: Scenario, tester: ScenarioTester): Finding |
   const finding = found && withConflict(withSubject(found, scenario, tester), scenario, tester);
   if (finding !== undefined && finding.class !== 'liveness') return finding;
   const judged = judge(scenario, tester);
-  if (finding !== undefined && judged?.class !== 'safety') return withOwnExit(finding, tester);
+  if (finding !== undefined && judged?.class !== 'safety') {
+    const { history, world } = tester;
+    return withStuckOperations(withOwnExit(finding, tester), history.lines, world.kernel.now);
+  }
   return judged && withSubject(judged, scenario, tester);
 }
 

@@ -62,6 +62,7 @@ test.each<[string, Options]>([
 
   expect(result).toMatchObject({ verdict: 'violation', class: 'liveness', simMs: 30_000 });
   expect(result.reason).toMatch(/^an operation of c0 has been pending for 30 s\. .* \d+ replies$/);
+  expect(result.note).toMatch(/^c0 has been waiting for .* since 0\.000 s\.$/);
 });
 
 test('the watch resumes when a deadline of the script is over', async () => {

@@ -64,7 +64,7 @@ function stepLines({ lines, omissions }: FailureTimeline, width: number): string
     isGap === true ? '...' : clean(nodesText(nodes)) || 'fault',
   );
   const nameWidth = names.reduce((max, name) => Math.max(max, widthOf(name)), 0);
-  const timeWidth = timeText(lines.at(-1)!.timeUs).length;
+  const timeWidth = lines.reduce((max, { timeUs }) => Math.max(max, timeText(timeUs).length), 0);
   const hasMarks = lines.some(({ isMarked }) => isMarked);
   const rows = lines.flatMap(({ timeUs, nodes, text, cause, isMarked, isGap }, i) => {
     const time = (isGap === true ? '' : timeText(timeUs)).padStart(timeWidth);

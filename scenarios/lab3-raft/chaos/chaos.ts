@@ -160,11 +160,17 @@ export async function throughChaos(
     const busyClients = busy.size === 0 ? '' : `; not finished: ${[...busy].join(', ')}`;
     return {
       kind: `${afterHealing} they have applied: ${appliedText(cluster)}${busyClients}`,
-      message:
-        `${afterHealing} the servers still disagree. They applied: ` +
-        `${appliedText(cluster)}${busyClients}`,
+      message: `${afterHealing} ${stallText(cluster)}${busyClients}`,
     };
   });
+}
+
+/** Says that a cluster has not applied a final command, and how far its servers have come. */
+export function stallText(cluster: Cluster): string {
+  const applied = new Set(cluster.ids.map((_, i) => cluster.server(i)?.service.lastApplied));
+  return applied.size === 1
+    ? `no server has applied an entry after index ${[...applied][0] ?? 0}`
+    : `the servers have applied up to different indexes: ${appliedText(cluster)}`;
 }
 
 /** Formats the last applied index of each server for failure messages. */

@@ -9,6 +9,16 @@ const SILENCE_US = 250_000;
 /** A candidate that has won should have sent its first heartbeat after this time. */
 const VICTORY_US = 100_000;
 
+/** Elections keep failing if there are this many. */
+const REPEATED_ELECTIONS = 4;
+
+/** A server whose timer is not reset starts an election within this time. */
+const PASSIVE_US = 2_000_000;
+
+const TIMER_ADVICE =
+  `only refused votes for over ${PASSIVE_US / 1e6} s, and started no election in that time. ` +
+  'By Figure 2, a rejected request does not reset the election timer.';
+
 /** Only this many of the last elections are examined. */
 const ELECTIONS_MAX = 20;
 
@@ -17,7 +27,7 @@ export function diagnoseElection(group: GroupHistory): Diagnosis {
   const { connected, recent, sinceUs, endUs } = group;
   const requests = recent.filter(({ method }) => method === 'RequestVote');
   const last = requests.at(-1);
-  const elections = [...groupBy(requests, ({ from, args }) => `${from} ${args.term}`).values()];
+  const elections = electionsOf(group);
   const won = elections
     .slice(-ELECTIONS_MAX)
     .map((own) => unusedVictory(group, own))
@@ -28,11 +38,47 @@ export function diagnoseElection(group: GroupHistory): Diagnosis {
     const finding = `None of ${connected.join(', ')} has asked another for a vote since ${since}.`;
     return { finding, pointers: last && [{ event: last.sent.event, role: 'wait' }] };
   }
-  const count = `${elections.length} ${elections.length === 1 ? 'election' : 'elections'}`;
-  const summary = `Since ${seconds(sinceUs)}, there were ${count} among ${connected.join(', ')}.`;
+  return summarizeElections(group, elections);
+}
+
+/** Describes a group that has a leader, but has spent most of its time on elections. */
+export function diagnoseLateLeader(
+  group: GroupHistory,
+  first: Exchange | undefined,
+): Diagnosis | undefined {
+  const elections = electionsOf(group);
+  const isLate = first !== undefined && 2 * first.sent.timeUs > group.sinceUs + group.endUs;
+  if (!isLate || elections.length < REPEATED_ELECTIONS) return undefined;
+  const { finding, pointers } = summarizeElections(group, elections);
+  const late = `The elections were slow, but not stuck: ${first.from} has led since ${seconds(first.sent.timeUs)}.`;
+  return { finding: `${late} ${finding}`, pointers };
+}
+
+/** Returns the recent requests for votes, with one list per candidate and term. */
+function electionsOf({ recent }: GroupHistory): Exchange[][] {
+  const requests = recent.filter(({ method }) => method === 'RequestVote');
+  return [...groupBy(requests, ({ from, args }) => `${from} ${args.term}`).values()];
+}
+
+/** Says how many elections there were, who stood, who refused, and who should have stood. */
+function summarizeElections(group: GroupHistory, elections: readonly Exchange[][]): Diagnosis {
+  const refusals = elections.flat().filter(({ isAccepted }) => isAccepted === false);
+  const terms = [...groupBy(elections, ([first]) => first!.args.term).values()];
+  const contested = terms.filter(({ length }) => length > 1).length;
+  const count = elections.length === 1 ? 'was 1 election' : `were ${elections.length} elections`;
+  const passive = group.connected.filter((node) => hasOnlyRefused(group, node));
+  const summary = [
+    `Since ${seconds(group.sinceUs)}, there ${count}.`,
+    `Candidates: ${tally(elections.map(([first]) => first!.from))}.`,
+    refusals.length > 0 ? `Refusals: ${tally(refusals.map(({ to }) => to))}.` : [],
+    contested > 0 ? `${contested} of ${terms.length} terms had several candidates.` : [],
+    passive.length > 0 ? `${passive.join(', ')} ${TIMER_ADVICE}` : [],
+  ]
+    .flat()
+    .join(' ');
   // The logs give no reason to refuse the candidate whose log is the most up-to-date.
-  const refused = requests
-    .filter(({ isAccepted }) => isAccepted === false)
+  const refused = refusals
+    .filter(({ to }) => passive.length === 0 || passive.includes(to))
     .toSorted(
       ({ args: a }, { args: b }) =>
         a.lastLogTerm! - b.lastLogTerm! || a.lastLogIndex! - b.lastLogIndex! || 0,
@@ -44,6 +90,32 @@ export function diagnoseElection(group: GroupHistory): Diagnosis {
     finding: `${summary} In term ${args.term}, ${to} refused to vote for ${from}.`,
     pointers: [{ event: replied!.event, role: 'decision', remark: 'refuses the vote' }],
   };
+}
+
+/** Counts names, as in `s0 (3), s2 (1)`. */
+function tally(names: readonly string[]): string {
+  return Array.from(
+    groupBy(names.toSorted(), String),
+    ([name, { length }]) => `${name} (${length})`,
+  ).join(', ');
+}
+
+/** Returns true if a server has long refused votes without standing, voting or having a leader. */
+function hasOnlyRefused({ exchanges, sinceUs }: GroupHistory, node: string): boolean {
+  const steps = exchanges
+    .flatMap(({ method, from, to, sent, arrived, isAccepted }) => {
+      const record = from === node ? sent : to === node ? arrived : undefined;
+      const isRefusal = from !== node && method === 'RequestVote' && isAccepted === false;
+      return record === undefined || record.timeUs < sinceUs
+        ? []
+        : { timeUs: record.timeUs, isRefusal };
+    })
+    .toSorted((a, b) => a.timeUs - b.timeUs);
+  let firstUs: number | undefined;
+  return steps.some(({ timeUs, isRefusal }) => {
+    firstUs = isRefusal ? (firstUs ?? timeUs) : undefined;
+    return timeUs - (firstUs ?? timeUs) > PASSIVE_US;
+  });
 }
 
 /** Describes an election whose candidate got a majority, and did not act as the leader. */

@@ -59,6 +59,9 @@ export interface GroupHistory {
 /** A condition must have lasted this long to count, so that a command in flight is not blamed. */
 export const STUCK_US = 1_000_000;
 
+/** This many RPCs count in a shorter time too, because a trace has only the end of a flood. */
+export const FLOOD_RPCS = 200;
+
 /** The end of a run is at most this long. */
 const RECENT_US = 10_000_000;
 
@@ -82,6 +85,7 @@ function isPreVote(args: Request): boolean {
 class HistoryReader {
   private endUs = 0;
   private lastFaultUs = 0;
+  private isUntraced = false;
   private readonly down = new Set<string>();
   private readonly paused = new Set<string>();
   /** The links, as `from to`, that have carried a request which is not in the paper. */
@@ -97,6 +101,10 @@ class HistoryReader {
     const { kind, node = '', label, payload, timeUs } = record;
     this.endUs = timeUs;
     if (['crash', 'restart', 'fault', 'heal'].includes(kind)) this.lastFaultUs = timeUs;
+    // After a gap in the trace, the absence of an RPC counts only from the next recorded one.
+    if (kind === 'action' && label === 'untraced')
+      [this.isUntraced, this.exchanges.length] = [true, 0];
+    if (this.isUntraced) [this.lastFaultUs, this.isUntraced] = [timeUs, kind !== 'send'];
     if (kind === 'pause') this.paused.add(node);
     if (kind === 'resume' || kind === 'crash') this.paused.delete(node);
     if (kind === 'crash') {

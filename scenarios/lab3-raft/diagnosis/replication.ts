@@ -1,6 +1,12 @@
 /** Says why a follower does not get the entries of a leader that it can reach. */
 import type { Diagnosis, Pointer } from '../../../harness/record/diagnosis.ts';
-import { seconds, STUCK_US, type Exchange, type GroupHistory } from './group-history.ts';
+import {
+  FLOOD_RPCS,
+  seconds,
+  STUCK_US,
+  type Exchange,
+  type GroupHistory,
+} from './group-history.ts';
 
 /** An outcome of an RPC repeats if it occurs this often. */
 const REPEATS_MIN = 3;
@@ -26,7 +32,7 @@ export function diagnoseReplication(group: GroupHistory, link: Link): Diagnosis 
 function persists({ endUs }: GroupHistory, rpcs: readonly Exchange[]): boolean {
   return (
     rpcs.length >= REPEATS_MIN &&
-    endUs - rpcs[0]!.sent.timeUs >= STUCK_US &&
+    (endUs - rpcs[0]!.sent.timeUs >= STUCK_US || rpcs.length >= FLOOD_RPCS) &&
     endUs - rpcs.at(-1)!.sent.timeUs < STUCK_US
   );
 }
@@ -75,10 +81,14 @@ function rejections(group: GroupHistory, link: Link): Diagnosis | undefined {
   const rejected = after(requests, isProgress).filter(({ isAccepted }) => isAccepted === false);
   if (!persists(group, rejected)) return undefined;
   const indexes = rejected.map(({ args }) => args.prevLogIndex).toSorted((a = 0, b = 0) => a - b);
+  const lowest = rejected.find(({ args }) => args.prevLogIndex === indexes[0])!;
+  const isMoving =
+    group.endUs - lowest.sent.timeUs < STUCK_US && 2 * rejected.indexOf(lowest) > rejected.length;
+  const pace = isMoving ? '. The leader is not stuck, but is still backing up' : '';
   const detail =
     new Set(indexes).size === 1
       ? `, all with prevLogIndex ${indexes[0]}`
-      : `, with prevLogIndex between ${indexes[0]} and ${indexes.at(-1)}`;
+      : `, with prevLogIndex between ${indexes[0]} and ${indexes.at(-1)}${pace}`;
   const pointers: Pointer[] = [
     {
       event: last.answered!.event,

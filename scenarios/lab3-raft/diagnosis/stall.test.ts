@@ -106,3 +106,26 @@ test('a stuck group is not blamed for a client whose requests are all lost', () 
   expect(findingFor('message')).toBeDefined();
   expect(findingFor('lost')).toBeUndefined();
 });
+
+test('summarizes failing elections, and names a server that only refuses', () => {
+  expect(
+    diagnose((n) => [
+      vote(`s${n % 2}`, 's2', n, false),
+      vote(`s${n % 2}`, `s${1 - (n % 2)}`, n, false),
+    ]),
+  ).toContain(
+    'there were 10 elections. Candidates: s0 (5), s1 (5). Refusals: s0 (5), s1 (5), s2 (10). ' +
+      's2 only refused votes',
+  );
+});
+
+test('tells a slow group from a stuck one', () => {
+  const backingUp = (index: (n: number) => number): string | undefined =>
+    diagnose((n) => [append('s1', true), append('s2', false, index(n))]);
+
+  expect(backingUp((n) => 50 - n)).toContain('not stuck');
+  expect(backingUp((n) => 50 - (n % 2))).not.toContain('not stuck');
+  expect(
+    diagnose((n) => [n < 8 ? vote('s0', 's1', n, n === 7) : append('s1', true, 4, 7)]),
+  ).toContain('slow, but not stuck: s0 has led since 2.400 s');
+});

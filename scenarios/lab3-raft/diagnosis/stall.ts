@@ -4,8 +4,9 @@
  */
 import type { Diagnosis } from '../../../harness/record/diagnosis.ts';
 import type { Subject, TraceRecord } from '../../../sim/index.ts';
-import { diagnoseElection, diagnoseLeaderChanges } from './election.ts';
+import { diagnoseElection, diagnoseLateLeader, diagnoseLeaderChanges } from './election.ts';
 import {
+  FLOOD_RPCS,
   groupHistories,
   seconds,
   STUCK_US,
@@ -55,7 +56,8 @@ function diagnoseApply({ states, endUs }: GroupHistory): Diagnosis | undefined {
 
 function diagnoseMajority(group: GroupHistory): Diagnosis | undefined {
   const { connected, recent, exchanges, sinceUs, endUs } = group;
-  if (connected.length === 0 || endUs - sinceUs < STUCK_US) return undefined;
+  const isBrief = endUs - sinceUs < STUCK_US && recent.length < FLOOD_RPCS;
+  if (connected.length === 0 || isBrief) return undefined;
   const changes = group.isComplete ? diagnoseLeaderChanges(group) : undefined;
   if (changes !== undefined) return changes;
   const { leader, term } = leaderOf(group) ?? {};
@@ -77,7 +79,11 @@ function diagnoseMajority(group: GroupHistory): Diagnosis | undefined {
     .map((follower) => ({ leader, follower, requests: own.filter(({ to }) => to === follower) }))
     .map((link) => diagnoseReplication(group, link))
     .find(Boolean);
-  return stuck ?? diagnoseCommit(group, leader);
+  return (
+    stuck ??
+    diagnoseCommit(group, leader) ??
+    (group.isComplete ? diagnoseLateLeader(group, own[0]) : undefined)
+  );
 }
 
 /** Returns the connected server that leads the latest term of the connected servers. */

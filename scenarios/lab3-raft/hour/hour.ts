@@ -3,7 +3,7 @@ import type { RaftLayers } from '../../../raft/index.ts';
 import { seen } from '../../../harness/judge/probes.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
-import { agreeOnAll, appliedText, logIsLinearizable } from '../chaos/chaos.ts';
+import { agreeOnAll, appliedText, stallText, logIsLinearizable } from '../chaos/chaos.ts';
 import { Waiter } from '../chaos/waiter.ts';
 import { Cluster, leader, raftLayers, serverIds } from '../cluster.ts';
 import { drawMildChaos } from './mild-chaos.ts';
@@ -80,9 +80,7 @@ export const hour: Scenario = defineScenario({
       agreed,
       () => ({
         kind: `${CONVERGE_MS} ms after healing they have applied: ${appliedText(cluster)}`,
-        message:
-          `the servers still disagree ${CONVERGE_MS} ms after all faults ended. They ` +
-          `applied: ${appliedText(cluster)}`,
+        message: `${CONVERGE_MS} ms after all faults ended, ${stallText(cluster)}`,
       }),
     );
     for (const [resource, amount] of Object.entries(most)) t.count(`most ${resource}`, amount);

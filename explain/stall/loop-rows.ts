@@ -1,0 +1,97 @@
+/** Words the loop of a stall: each repeated step once, with its count and its changing numbers. */
+import { groupBy } from '../../harness/group-by.ts';
+import { byName } from '../../harness/lists.ts';
+import { differences, isEqual, pathText } from '../timeline/differences.ts';
+import { byTime, timeText, type Fact, type Past, type Row } from '../timeline/fact.ts';
+import { nodesText } from '../timeline/lines.ts';
+import { contentOf, type Repetition, type Stall } from './repetitions.ts';
+
+/** A line names at most this many numbers that change. */
+const NUMBERS_MAX = 2;
+
+/** Returns the rows that follow the stem: a heading, and at most `maxSteps` repeated steps. */
+export function loopRows({ loop }: Stall, { subject }: Past, maxSteps: number): Row[] {
+  const ranked = loop.toSorted(
+    (a, b) =>
+      rankOf(a, subject.nodes) - rankOf(b, subject.nodes) || b.facts.length - a.facts.length,
+  );
+  // The kinds of step take turns, so that the variants of one request do not displace the others.
+  const kindOf = ({ facts: [first] }: Repetition): string =>
+    `${first!.name ?? first!.type} ${isLost(first!)}`;
+  const shown = [...groupBy(ranked, kindOf).values()]
+    .flatMap((same) => same.map((one, turn) => ({ one, turn })))
+    .filter(({ one, turn }) => turn === 0 || !isLost(one.facts[0]!))
+    .toSorted((a, b) => a.turn - b.turn)
+    .slice(0, maxSteps)
+    .map(({ one }) => one);
+  const lastUs = Math.max(...shown.map(({ facts }) => facts.at(-1)!.timeUs));
+  const more = loop.length === shown.length ? '' : `, and ${loop.length - shown.length} more,`;
+  const facts = shown.map(factOf).toSorted(byTime);
+  return [{ facts, text: `these steps${more} repeat until ${timeText(lastUs)}:` }, ...facts];
+}
+
+function isLost({ record }: Fact): boolean {
+  return record?.kind === 'lost';
+}
+
+/** The steps of the nodes that the check names come first, and routine messages last. */
+function rankOf({ facts: [first] }: Repetition, named: readonly string[]): number {
+  const { sender, nodes, isAboutSubject, isAboutOtherKey, isQuiet } = first!;
+  if (named.includes(sender ?? nodes[0]!) || isAboutSubject === true) return 0;
+  return isAboutOtherKey === true || isQuiet === true || isLost(first!) ? 2 : 1;
+}
+
+function factOf({ facts, unanswered }: Repetition): Fact {
+  const first = facts[0]!;
+  const isExact = facts.every((fact) => isEqual(contentOf(fact), contentOf(first)));
+  // The fate of one copy of a request does not describe the others.
+  const shown = (isExact && facts.find(({ values }) => values![2] === '')) || first;
+  const names = (all: readonly string[]): string[] => [...new Set(all)].toSorted(byName);
+  const nodes = names(facts.flatMap((fact) => fact.nodes));
+  const senders = names(facts.flatMap(({ sender }) => sender ?? []));
+  const isWider = !isExact && (nodes.length > first.nodes.length || senders.length > 1);
+  const others = ['on', 'to'][senders.length] ?? `from ${nodesText(senders)} to`;
+  const cause = [
+    isExact ? nodesText(senders) : first.type === 'change' ? first.cause?.(0) : first.sender,
+    isExact
+      ? `${facts.length} times`
+      : `the first of ${facts.length}${isWider ? ` ${others} ${nodesText(nodes)}` : ''}`,
+    unanswered.length > 0 ? `and ${unanswered.length} lost or unanswered` : '',
+    isExact ? '' : trendText(facts),
+  ];
+  return {
+    ...first,
+    nodes: isExact ? nodes : first.nodes,
+    laterEvents: facts.slice(1).map(({ event }) => event),
+    repliedUs: undefined,
+    isInLoop: true,
+    text: (room) => shown.text(room),
+    cause: () => cause.filter(Boolean).join(', '),
+  };
+}
+
+/** Names the numbers that keep rising or falling, as in `term 3 to 19`. */
+function trendText(facts: readonly Fact[]): string {
+  const middle = facts[facts.length >> 1]!;
+  const later = changedNumbers(middle, facts.at(-1)!);
+  const trends = [...changedNumbers(facts[0]!, middle)].flatMap(([name, [first, between]]) => {
+    const last = later.get(name)?.[1] ?? between;
+    return (between - first) * (last - between) > 0 ? `${name} ${first} to ${last}` : [];
+  });
+  return trends.slice(0, NUMBERS_MAX).join(', ');
+}
+
+function changedNumbers(earlier: Fact, later: Fact): Map<string, readonly [number, number]> {
+  const [before, after] = [contentOf(earlier), contentOf(later)];
+  const numbers = new Map<string, readonly [number, number]>();
+  for (const [i, content] of after.entries()) {
+    // A change lists each value after its name.
+    const start = later.type === 'change' && i % 2 === 1 ? [String(after[i - 1])] : [];
+    for (const { path, old, value } of differences(before[i], content, start)) {
+      const name = pathText(path);
+      if (typeof old === 'number' && typeof value === 'number' && name !== '' && !numbers.has(name))
+        numbers.set(name, [old, value]);
+    }
+  }
+  return numbers;
+}

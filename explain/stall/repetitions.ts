@@ -1,0 +1,168 @@
+/**
+ * Splits a run that has missed a deadline into a stem and a loop, as TLC shows a failure of
+ * liveness. The loop consists of the steps that were still being repeated at the end.
+ */
+import { groupBy } from '../../harness/group-by.ts';
+import { byTime, type Fact, type Past } from '../timeline/fact.ts';
+import { outlineOf, withoutNumbers } from '../timeline/loops.ts';
+
+/** One step of a loop. */
+export interface Repetition {
+  /** Every occurrence, in the order of time. */
+  readonly facts: readonly Fact[];
+  /** The copies of a request that were lost, or got no reply. */
+  readonly unanswered: Fact[];
+}
+
+export interface Stall {
+  readonly stem: readonly Fact[];
+  readonly loop: readonly Repetition[];
+  /** The time from which the run has done almost nothing new, in µs. */
+  readonly startUs: number;
+}
+
+/** The part of a run in which a loop is sought, in µs. */
+interface Period {
+  readonly fromUs: number;
+  readonly endUs: number;
+}
+
+/** A step is repeated if it occurs this often. */
+const ROUNDS_MIN = 3;
+
+/** A repetition has ended if it pauses for this many times as long as it used to. */
+const PAUSE_FACTOR = 2.5;
+
+/** A fault or a new step in this last share of a period has come too late to start the stall. */
+const LATE_SHARE = 0.1;
+
+const FAULT_KINDS: ReadonlySet<string> = new Set(['fault', 'heal', 'crash', 'restart']);
+
+/** @param facts in the order of time */
+export function stallOf(facts: readonly Fact[], { records }: Past): Stall {
+  const endUs = records.at(-1)?.timeUs ?? 0;
+  const faults = records.filter(({ kind }) => FAULT_KINDS.has(kind));
+  const calm = { fromUs: lastTimeOf(faults, { fromUs: 0, endUs }), endUs };
+  const steps = facts.filter(mayRepeat);
+  const answered = loopOf(
+    steps.filter((fact) => !isUnanswered(fact)),
+    calm,
+  );
+  const byLink = new Map(answered.flatMap((one) => one.facts.map((fact) => [linkOf(fact), one])));
+  const others: Fact[] = [];
+  for (const fact of steps.filter(isUnanswered)) {
+    const own = byLink.get(linkOf(fact));
+    const isCopy = own !== undefined && own.facts[0]!.timeUs <= fact.timeUs;
+    (isCopy ? own.unanswered : others).push(fact);
+  }
+  const loop = [...answered, ...loopOf(others, calm)];
+  const repeated = new Set(loop.flatMap((one) => [...one.facts, ...one.unanswered]));
+  const stem = facts.filter((fact) => !repeated.has(fact));
+  return {
+    stem,
+    loop,
+    startUs: lastTimeOf(
+      stem.filter(({ isQuiet }) => isQuiet !== true),
+      calm,
+    ),
+  };
+}
+
+/** Returns the values by which a fact is compared. The fate of a request is not among them. */
+export function contentOf({ type, values = [] }: Fact): readonly unknown[] {
+  return type === 'request' ? values.slice(0, 2) : values;
+}
+
+/** An operation without a result is what has stopped, so it stays in the stem. */
+function mayRepeat({ type, values, isCited }: Fact): boolean {
+  const isPending = type === 'operation' && values?.[2] === false;
+  return values !== undefined && isCited !== true && !isPending;
+}
+
+function isUnanswered({ type, repliedUs, values = [] }: Fact): boolean {
+  const [, , fate = ''] = values;
+  return type === 'request' && repliedUs === undefined && fate !== '';
+}
+
+function linkOf({ sender, nodes, name }: Fact): string {
+  return `${sender} ${nodes[0]} ${name}`;
+}
+
+/** Returns the time of the last step of a period that is not late, or else the period's start. */
+function lastTimeOf(
+  steps: readonly { readonly timeUs: number }[],
+  { fromUs, endUs }: Period,
+): number {
+  const lateUs = endUs - LATE_SHARE * (endUs - fromUs);
+  return steps.reduce(
+    (last, { timeUs }) => (timeUs <= lateUs ? Math.max(last, timeUs) : last),
+    fromUs,
+  );
+}
+
+/**
+ * Groups the steps that differ only in their numbers. If most of a recurring group are exact
+ * repetitions, its other steps belong to the stem. Otherwise the whole group is one repetition.
+ */
+function loopOf(steps: readonly Fact[], calm: Period): Repetition[] {
+  const texts = new Map(
+    steps.map((fact) => [
+      fact,
+      contentOf(fact)
+        .map((value) => outlineOf(value, 0))
+        .join(' '),
+    ]),
+  );
+  const shapeOf = (fact: Fact): string =>
+    `${fact.record?.kind === 'lost'} ${fact.name} ${withoutNumbers(texts.get(fact)!)}`;
+  const groups = [...groupBy(steps, shapeOf).values()];
+  const recurring = new Set(groups.filter((group) => recurs(group, calm)));
+  const others = groups.filter((group) => !recurring.has(group)).flat();
+  const newUs = lastTimeOf(others, calm);
+  // Numbers also rise in a healthy run, so such a loop starts when the clients do nothing new.
+  const risingUs = lastTimeOf(
+    others.filter(({ type }) => type === 'operation'),
+    calm,
+  );
+  const found = [...recurring].flatMap((group) => {
+    const exact = [...groupBy(group, (fact) => `${linkOf(fact)} ${texts.get(fact)}`).values()]
+      .filter((same) => recurs(same, calm))
+      .flatMap((same) => lastSeries(same, calm))
+      .toSorted(byTime);
+    if (exact.length > 0 && 2 * since(exact, newUs).length >= since(group, newUs).length)
+      return [...groupBy(exact, (fact) => texts.get(fact)).values()];
+    const links = [...groupBy(since(group, risingUs), linkOf).values()];
+    // A few occurrences on a link cannot show that it has stopped.
+    const live = links.filter((own) => own.length < 2 * ROUNDS_MIN || recurs(own, calm));
+    return [live.flat().toSorted(byTime)].filter((facts) => recurs(facts, calm));
+  });
+  return found.map((facts) => ({ facts, unanswered: [] }));
+}
+
+function since(facts: readonly Fact[], fromUs: number): Fact[] {
+  return facts.filter(({ timeUs }) => timeUs >= fromUs);
+}
+
+/** Returns true if a step has had several rounds in a period, and has not stopped. */
+function recurs(facts: readonly Fact[], { fromUs, endUs }: Period): boolean {
+  const own = since(facts, fromUs);
+  return own.length >= ROUNDS_MIN && endUs - own.at(-1)!.timeUs <= maxPauseUs(own);
+}
+
+/**
+ * Returns the longest pause after which a step still counts as repeated. It follows from the
+ * second longest interval, because a single one may lie between two bursts that are no loop.
+ */
+function maxPauseUs(facts: readonly Fact[]): number {
+  const intervals = facts.slice(1).map(({ timeUs }, i) => timeUs - facts[i]!.timeUs);
+  return PAUSE_FACTOR * intervals.toSorted((a, b) => b - a)[1]!;
+}
+
+/** Returns a step's occurrences in a period, and those that lead up to it without a pause. */
+function lastSeries(facts: readonly Fact[], { fromUs }: Period): Fact[] {
+  const own = since(facts, fromUs);
+  const pauseUs = maxPauseUs(own);
+  let first = facts.length - own.length;
+  while (first > 0 && facts[first]!.timeUs - facts[first - 1]!.timeUs <= pauseUs) first--;
+  return facts.slice(first);
+}
