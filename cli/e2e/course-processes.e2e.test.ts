@@ -136,26 +136,6 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     expect([unknown.code, unknown.err]).toEqual([64, expect.stringContaining('--log Chatty: no')]);
   });
 
-  test('--log keeps the saved trace of a long run, unless the code has changed', async () => {
-    const module = edited(
-      tracedModule(),
-      'raft1/raft_test.go',
-      'if applied > 0',
-      'for range 60000 { go func() {}(); time.Sleep(1) }; if applied > 0',
-    );
-    const replayAfter = async (labs: string, ...options: string[]): Promise<string> => {
-      const { out } = await faultlab('test', labs, '--lab', '3', ...options);
-      expect(out).toContain('goroutine switches');
-      return (await faultlab('replay', '.faultlab/latest', '--until', '1ms')).err;
-    };
-    const moved = edited(module, 'raft1/raft.go', 'if Debug {', '\nif Debug {');
-
-    await replayAfter(module);
-
-    expect(await replayAfter(module, '--log')).not.toContain('has no trace');
-    expect(await replayAfter(moved, '--log')).toContain('has no trace');
-  });
-
   test('--log says why a test that passes has no log', async () => {
     const module = edited(tracedModule(), 'raft1/raft_test.go', 'applied > 0', 'applied < 0');
     const { code, err } = await faultlab('test', module, '--lab', '3', '--log');

@@ -36,6 +36,23 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     expect(outcome).toMatchObject({ status: 'passed' });
   });
 
+  test('code finds its files in the ways that work under go test', async () => {
+    const source = `package raft
+      import ("os"; "path/filepath"; "runtime"; "testing")
+      func TestFiles(t *testing.T) {
+        _, self, _, _ := runtime.Caller(0)
+        for _, folder := range []string{filepath.Dir(self), ".", os.Getenv("PWD")} {
+          for _, file := range []string{"testdata/limits", "../go.mod"} {
+            if _, err := os.Stat(filepath.Join(folder, file)); err != nil { t.Fatal(err) }
+          }
+        }
+      }`;
+    const files = { 'raft/files_test.go': source, 'raft/testdata/limits': '1' };
+    expect(await runsOf(withFiles(courseTests, files), '--run', 'Files')).toMatchObject([
+      { status: 'passed' },
+    ]);
+  });
+
   test('gob encodes a log correctly when it reuses unchanged entries', async () => {
     const source = readFileSync(path.join(courseTests, '../gob-cache/cache_test.go'), 'utf8');
     const module = withFiles(courseTests, { 'raft/cache_test.go': source });

@@ -39,7 +39,7 @@ export function withLogging(module: LabModule, log: string | true): LabModule {
 }
 
 /** Says which switches a build has turned on, or how to name one. */
-export function describeLogging({ logSwitches = [] }: LabModule): string {
+export function describeLogging(logSwitches: readonly LogSwitch[]): string {
   if (logSwitches.length === 0) {
     return (
       'No switch such as "const Debug = false" was found. If your logging is off, name its ' +

@@ -8,6 +8,9 @@ const MAX_HOLDERS = 3;
 const MAX_SERVERS = 5;
 const MAX_REASON_LENGTH = 300;
 
+/** See `faultlabBusySpins` in library/runtime/hooks.go. */
+const BUSY = 'over 50,000 iterations without a sleep.';
+
 /** Matches the packages through which every RPC passes. Their calls say nothing about a failure. */
 const PLUMBING = /^(labrpc|tester1)\//;
 
@@ -29,10 +32,9 @@ export function shortReason({ reason = '' }: TestOutcome): string {
   return reason.length > MAX_REASON_LENGTH ? `${reason.slice(0, MAX_REASON_LENGTH)} ...` : reason;
 }
 
-/** Returns the lines that show where a test failed, and which goroutines were blocked. */
+/** Returns the lines that show where a test failed, and which lock or loop is in its way. */
 export function explainOutcome(outcome: TestOutcome): string[] {
-  const { stack, blocked } = outcome;
-  const omitted = blocked.length - MAX_BLOCKED_GROUPS;
+  const { stack, busyLoop } = outcome;
   const outer = stack.filter(({ file }) => !PLUMBING.test(file));
   return [
     ...(outer.length > 0 ? outer : stack)
@@ -40,6 +42,14 @@ export function explainOutcome(outcome: TestOutcome): string[] {
       .map((frame) => `at ${describeFrame(frame)}`),
     ...(outcome.workerPanic === undefined ? [] : [outcome.workerPanic]),
     ...describeHolders(outcome),
+    ...(busyLoop === undefined ? [] : [`Busy loop at ${describeFrame(busyLoop)}: ${BUSY}`]),
+  ];
+}
+
+/** Lists where goroutines are blocked. */
+export function describeBlocked(blocked: readonly BlockedGoroutines[]): string[] {
+  const omitted = blocked.length - MAX_BLOCKED_GROUPS;
+  return [
     ...(blocked.length > 0 ? ['Goroutines blocked in your code:'] : []),
     ...blocked.slice(0, MAX_BLOCKED_GROUPS).map((group) => `  ${describeGroup(group)}`),
     ...(omitted > 0
@@ -69,8 +79,9 @@ function describeCalls(stack: readonly Frame[]): string {
 }
 
 function describeGroup({ count, servers, reason, waitedMs, stack }: BlockedGoroutines): string {
+  const bound = count > 1 ? 'up to ' : '';
   const where = servers === undefined ? '' : ` on ${describeServers(servers)}`;
-  const duration = waitedMs < 1000 ? '' : ` for ${Math.round(waitedMs / 1000)} s`;
+  const duration = waitedMs < 1000 ? '' : ` for ${bound}${Math.round(waitedMs / 1000)} s`;
   const calls = describeCalls(stack);
   return `${count}${where} ${WAITS[reason] ?? `in ${reason}`}${duration} at ${calls}`;
 }

@@ -205,7 +205,7 @@ function instrumentedSources({ suite, test, variant }: TestBuild, sources: Sourc
   return new Map([
     ...scheduled,
     ...(test.lab === 1 ? linkedPlugins(suite, scheduled) : []),
-    ...(hasTracer ? tracedSources(suite.module, scheduled) : []),
+    ...(hasTracer ? tracedSources(suite.module, scheduled, test.lab !== 1) : []),
   ]);
 }
 

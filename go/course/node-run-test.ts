@@ -9,9 +9,9 @@ import { HANG_MS, limitsOfEnvironment } from '../../harness/workers/node-limits.
 import { noSpaceLine, requireSpace, rethrowDiskError } from '../build/node-disk-space.ts';
 import { switchVariables } from '../build/log-switches.ts';
 import { guardGroup } from '../build/node-process-group.ts';
-import { subfoldersOf } from '../build/node-sources.ts';
 import type { TestBinaries } from './node-build-tests.ts';
-import { inputTexts, type CourseTest, type TestSuite } from './node-test-suite.ts';
+import type { CourseTest, TestSuite } from './node-test-suite.ts';
+import { prepareWorkingFolder } from './node-working-folder.ts';
 import { withoutArguments } from './stacks.ts';
 import { parseTestOutput, type TestOutcome } from './test-output.ts';
 
@@ -51,9 +51,6 @@ const MAX_OUTPUT_BYTES = 2 ** 31;
 /** Only this many bytes at the end of a test's output are parsed to find its outcome. */
 const PARSED_BYTES = 2 ** 25;
 
-/** Data files of the tested package are copied to the run's folder if they are at most this big. */
-const MAX_COPIED_BYTES = 2 ** 16;
-
 /** This much free space always suffices to trust a failure. */
 const MAX_SPARE_BYTES = 2 ** 25;
 
@@ -74,8 +71,10 @@ export interface TestRun extends RunSettings, TestBinaries {
   readonly suite: TestSuite;
   /** How fast the tester's clients send their requests. Default: `slowed`. */
   readonly pace?: keyof typeof PACE_RATIO;
-  /** Additional environment variables, for the debugger. */
+  /** Additional environment variables, for the debugger and the tracer. */
   readonly variables?: NodeJS.ProcessEnv;
+  /** True if the binary has the tracer. Default: false. */
+  readonly isTraced?: boolean;
   /** True if the output is read while it grows. Its stacks then keep their addresses. */
   readonly isOutputFollowed?: boolean;
   /** Called about twice per second with the virtual time that the run has reached, in ms. */
@@ -117,12 +116,12 @@ async function runProcess(
 ): Promise<TestOutcome | undefined> {
   const { suite, test, binary, folder } = run;
   if (interrupted.aborted) return undefined;
-  const cwd = prepareWorkingFolder(run);
+  const cwd = prepareWorkingFolder(suite, test, folder);
   const output = fs.openSync(path.join(folder, OUTPUT_FILE), 'a+');
   const progress = fs.openSync(path.join(folder, 'progress'), 'a+');
   const child = spawn(binary, [`-test.run=^${test.name}$`, '-test.v'], {
     cwd,
-    env: environmentOf(run),
+    env: { ...environmentOf(run), PWD: cwd },
     stdio: ['ignore', output, output, progress],
     // Start a process group, so that the servers can be killed together with the test.
     detached: true,
@@ -149,8 +148,9 @@ async function runProcess(
       module: suite.module.name,
       exit: code ?? signal,
       maxTurnMs: maxTurnMs(),
+      isTraced: run.isTraced,
     };
-    if (run.isOutputFollowed !== true) removeAddresses(output);
+    if (run.isOutputFollowed !== true && run.isTraced !== true) removeAddresses(output);
     return parseTestOutput(readEnd(output).toString(), context);
   } finally {
     kill();
@@ -175,10 +175,13 @@ export function rejectTemporaryFolder(error: unknown): never {
  */
 function environmentOf(run: TestRun): NodeJS.ProcessEnv {
   const { test, seed, timeoutMs, isStress, pace = 'slowed', programs, variables } = run;
+  const { module } = run.suite;
   return {
     ...process.env,
-    ...switchVariables(run.suite.module.logSwitches),
+    ...switchVariables(module.logSwitches),
     ...variables,
+    FAULTLAB_MODULE: `${module.name}/`,
+    FAULTLAB_SOURCES: `${path.resolve(module.root)}/`,
     FAULTLAB_PROGRAMS: programs,
     FAULTLAB_PACE_RATIO: String(PACE_RATIO[pace]),
     // Include the test's name in the seed, so that tests that start alike get different schedules.
@@ -209,36 +212,6 @@ function environmentOf(run: TestRun): NodeJS.ProcessEnv {
  */
 function mapHashSetting(): string {
   return process.env['GODEBUG']?.split(',').includes('cpu.aes=on') === true ? '' : ',cpu.aes=off';
-}
-
-/**
- * Creates the folder in which the test runs. `go test` would use the package's own folder, but
- * nothing may be written there. Solutions open paths such as `../logs/raft.log`, so the folders
- * around the package and its small data files are recreated.
- */
-function prepareWorkingFolder({ suite, test, folder }: TestRun): string {
-  const source = path.join(suite.module.root, test.folder);
-  const cwd = path.join(folder, 'src', test.folder);
-  fs.mkdirSync(cwd, { recursive: true });
-  for (const level of ['.', '..']) {
-    for (const name of subfoldersOf(path.join(source, level))) {
-      fs.mkdirSync(path.join(cwd, level, name), { recursive: true });
-    }
-  }
-  for (const entry of fs.readdirSync(source, { withFileTypes: true })) {
-    const file = path.join(source, entry.name);
-    if (entry.isFile() && !file.endsWith('.go') && fs.statSync(file).size <= MAX_COPIED_BYTES) {
-      fs.writeFileSync(path.join(cwd, entry.name), fs.readFileSync(file));
-    }
-  }
-  if (test.lab === 1) copyInputs(suite, path.join(folder, 'src/main'));
-  return cwd;
-}
-
-function copyInputs({ files }: TestSuite, target: string): void {
-  fs.mkdirSync(target, { recursive: true });
-  for (const file of inputTexts(files))
-    fs.copyFileSync(file, path.join(target, path.basename(file)));
 }
 
 /** Removes the addresses from the stacks at the end of an output file, which becomes shorter. */

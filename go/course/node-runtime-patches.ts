@@ -54,6 +54,13 @@ const RUNTIME_PATCHES: readonly Patch[] = [
     edits: [['false, 0, 0, waitReasonSemacquire)', 'false, 0, 0, waitReasonStoppingTheWorld)']],
   },
   {
+    file: 'runtime/symtab.go',
+    edits: [
+      ['frame.File, frame.Line = file,', 'frame.File, frame.Line = faultlabSourcePath(file),'],
+      ['return file, int(line32)', 'return faultlabSourcePath(file), int(line32)'],
+    ],
+  },
+  {
     file: 'runtime/select.go',
     edits: [['cheaprandn(uint32(norder + 1))', 'faultlabSchedule.below(uint64(norder + 1))']],
   },
@@ -87,7 +94,10 @@ const RUNTIME_PATCHES: readonly Patch[] = [
   {
     file: 'runtime/time_fake.go',
     edits: [
-      ['if !(fd == 1 || fd == 2) {', 'if fd == 1 || fd == 2 { faultlabPrinting(n) }; if true {'],
+      [
+        'if !(fd == 1 || fd == 2) {',
+        'if (fd == 1 || fd == 2) && !faultlabPrinting(n) { return n }; if true {',
+      ],
     ],
   },
   ...['math/rand/rand.go', 'math/rand/v2/rand.go'].map((file): Patch => ({
@@ -225,6 +235,36 @@ const PROCESS_PATCHES: readonly Patch[] = [
   },
 ];
 
+/** Patches that report the RPCs of lab 1 to the tracer. */
+const RPC_PATCHES: readonly Patch[] = [
+  {
+    file: 'net/rpc/client.go',
+    edits: [
+      [/^package rpc$/m, '$&; import "runtime"'],
+      [
+        /call := <-client\.Go\(.*/,
+        'returned := func(bool) {}; ' +
+          'if hook := runtime.FaultlabTracer.Call; hook != nil { ' +
+          'returned = hook(serviceMethod, args) }; $&; ' +
+          '_, isReply := call.Error.(ServerError); returned(isReply || call.Error == nil)',
+      ],
+    ],
+  },
+  {
+    file: 'net/rpc/server.go',
+    edits: [
+      [/^package rpc$/m, '$&; import "runtime"'],
+      [
+        /returnValues := function\.Call\(.*/,
+        'handled := func(any) {}; ' +
+          'if hook := runtime.FaultlabTracer.Handle; hook != nil { ' +
+          'handled = hook(mtype.method.Name, replyv.Interface()) }; $&; ' +
+          'handled(returnValues[0].Interface())',
+      ],
+    ],
+  },
+];
+
 /** Returns the patch that lets library/os/ intercept the signals to a test's processes. */
 function killPatch({ architecture }: Toolchain): Patch {
   return {
@@ -298,6 +338,7 @@ export function deterministicRuntime(toolchain: Toolchain): Map<string, string> 
     ...RUNTIME_PATCHES,
     ...GOB_PATCHES,
     ...PROCESS_PATCHES,
+    ...RPC_PATCHES,
     killPatch(toolchain),
     ...LOCK_PATCHES,
   ]);

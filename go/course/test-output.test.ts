@@ -94,3 +94,12 @@ test("a failure of lab 1 mentions a worker's earlier panic", () => {
     workerPanic: 'worker3 crashed at mr/worker.go:64 (Worker): panic: boom',
   });
 });
+
+test('endless goroutines are reported at the line that has started most of them', () => {
+  const samples = [7, 9, 9].map(
+    (line) =>
+      `\nfaultlab: goroutine started at\n6.5840/raft1.Make(...)\n\t6.5840/raft1/raft.go:${line}\n`,
+  );
+  const { stack } = parseTestOutput(`\nfaultlab: stopped goroutines\n${samples.join('')}`, context);
+  expect(stack).toEqual([{ function: 'Make', file: 'raft1/raft.go', line: 9 }]);
+});

@@ -1,11 +1,15 @@
 /** Interprets the output of one test, including the reports of library/runtime/report.go. */
+import { groupBy, largestGroups } from '../../harness/group-by.ts';
 import { describeRace, racesIn, type Race } from './races.ts';
 import { describeFrame, framesIn, isStudentFrame, type Frame } from './stacks.ts';
 
 /** Goroutines that are blocked in the same way at the same place. */
 export interface BlockedGoroutines {
   readonly count: number;
-  /** The processes in which they run, such as `s1`. Undefined for the test's own process. */
+  /**
+   * The processes in which they run, such as `s1`. Undefined for the test's own process, unless the
+   * run is traced. It then has the tracer's number of the server or clerk, such as `#3`.
+   */
   readonly servers?: readonly string[] | undefined;
   /** Go's name for what the goroutines wait for, for example `chan send`. */
   readonly reason: string;
@@ -31,6 +35,8 @@ export interface TestOutcome {
   readonly deadServer?: string;
   /** The first panic of a worker of lab 1, which is no failure by itself. Default: none. */
   readonly workerPanic?: string;
+  /** A loop that has run for long without sleeping or waiting. Default: none. */
+  readonly busyLoop?: Frame;
   /** Where the test failed, panicked or hung, innermost call first. */
   readonly stack: readonly Frame[];
   /** The student's goroutines that were stuck at that time, most suspicious first. */
@@ -61,6 +67,8 @@ export interface OutputContext {
   readonly exit: number | string;
   /** The CPU time after which a goroutine that does not block is stopped, in ms. */
   readonly maxTurnMs: number;
+  /** True to keep all blocked goroutines of a failed test. Default: false. */
+  readonly isTraced?: boolean | undefined;
 }
 
 type Failure = Pick<
@@ -86,6 +94,7 @@ export function parseTestOutput(output: string, context: OutputContext): TestOut
   };
   const races = racesIn(output, context.module);
   const failure = firstFailure(output, context);
+  const busyLoop = failure && commonestPlace(output, 'busy loop', context);
   const outcome = {
     stack: [],
     blocked: [],
@@ -93,6 +102,7 @@ export function parseTestOutput(output: string, context: OutputContext): TestOut
     ...(failure ?? cleanExit(output, context)),
     ...waitIn(output),
     ...(failure !== undefined && workerPanicIn(output, context)),
+    ...(busyLoop && { busyLoop }),
   };
   // The detector also fails a test for a race within the tester, which is not the student's fault.
   const isOnlyRace = outcome.reason === RACE_MESSAGE;
@@ -117,6 +127,17 @@ function workerPanicIn(output: string, context: OutputContext): Pick<TestOutcome
     start = index;
   }
   return {};
+}
+
+/** Returns the line of the student's code that the reports with a heading name most often. */
+function commonestPlace(
+  output: string,
+  heading: string,
+  { module }: OutputContext,
+): Frame | undefined {
+  const reports = output.matchAll(new RegExp(`^faultlab: ${heading} at\n(.+\n.+)`, 'gm'));
+  const frames = [...reports].flatMap(([, stack]) => framesIn(stack!, module));
+  return largestGroups(frames.filter(isStudentFrame), describeFrame)[0]?.[0];
 }
 
 function waitIn(output: string): Pick<TestOutcome, 'waitingFromMs'> {
@@ -207,7 +228,7 @@ function reportedFailure(output: string, context: OutputContext): Failure | unde
     stack: framesIn(ownStack, context.module),
     // Report the blocked goroutines only if one of them waits for a lock. A blocked channel send
     // alone is normal, because the tester stops receiving from a crashed server's applyCh.
-    blocked: blocked.some(isWaitingForLock) ? blocked : [],
+    blocked: context.isTraced === true || blocked.some(isWaitingForLock) ? blocked : [],
     virtualMs: Number(report[1]),
   };
 }
@@ -232,7 +253,7 @@ function failureMessage(before: string, stack: string): string {
   // extends to the end of `lines`.
   const message = [lines[start]!.split(prefix)[1]!, ...lines.slice(start + 1)];
   return message
-    .filter((line) => !/^\s+\S+\.go:\d+$/.test(line))
+    .filter((line) => !/^\s+(\S+|\/.*)\.go:\d+$/.test(line))
     .map((line) => line.trim())
     .join(' ');
 }
@@ -266,14 +287,11 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
         stack,
         blocked,
       };
-    case 'goroutines':
-      return {
-        status: 'failed',
-        reason: `more than 200,000 goroutines exist at once${where}`,
-        stop: cause,
-        stack,
-        blocked,
-      };
+    case 'goroutines': {
+      const reason = `more than 200,000 goroutines exist at once${where}`;
+      const creator = commonestPlace(report, 'goroutine started', context);
+      return { status: 'failed', reason, stop: cause, stack: creator ? [creator] : stack, blocked };
+    }
     case 'loop': {
       const used = `${context.maxTurnMs / 1000} s of CPU time`;
       const reason = `endless loop${where}: a goroutine used ${used} without blocking`;
@@ -314,7 +332,7 @@ function crash(output: string, context: OutputContext): Failure {
 
 /** Groups the blocked goroutines of a report that are inside the student's code. */
 function blockedIn(report: string, context: OutputContext): BlockedGoroutines[] {
-  const groups = new Map<string, BlockedGoroutines>();
+  const found: BlockedGoroutines[] = [];
   for (const match of report.matchAll(
     /^faultlab: blocked for (\d+) ms in (.*?)(?: on (\S+))?\n((?:.+\n)*)/gm,
   )) {
@@ -324,22 +342,39 @@ function blockedIn(report: string, context: OutputContext): BlockedGoroutines[] 
     if (stack.length === 0) continue;
     const reason = /^(labrpc|tester1\/(demux|sockrpc))\//.test(frames[0]!.file) ? 'RPC' : match[2]!;
     const holder = taker === undefined ? undefined : framesIn(taker, context.module);
-    const key = JSON.stringify([reason, stack, holder]);
-    const { count = 0, waitedMs = 0, servers = [] } = groups.get(key) ?? {};
-    groups.set(key, {
-      count: count + 1,
-      servers: match[3] === undefined ? undefined : [...new Set([...servers, match[3]])],
+    found.push({
+      count: 1,
+      servers: match[3] === undefined ? undefined : [match[3]],
       reason,
-      waitedMs: Math.max(waitedMs, Number(match[1])),
+      waitedMs: Number(match[1]),
       stack,
       holder: holder?.filter(isStudentFrame),
     });
   }
-  return [...groups.values()].toSorted((a, b) => rank(a) - rank(b) || b.waitedMs - a.waitedMs);
+  // A trace first has to say which of the servers are still running.
+  return context.isTraced === true ? found : mergeBlocked(found);
+}
+
+/** Merges the goroutines that wait in the same way at the same place, most suspicious first. */
+export function mergeBlocked(blocked: readonly BlockedGoroutines[]): BlockedGoroutines[] {
+  const groups = groupBy(blocked, ({ reason, stack, holder }) =>
+    JSON.stringify([reason, stack, holder]),
+  );
+  return [...groups.values()]
+    .map((same) => ({
+      ...same[0]!,
+      count: same.length,
+      servers: same[0]!.servers && [...new Set(same.flatMap(({ servers = [] }) => servers))],
+      waitedMs: same.reduce((max, { waitedMs }) => Math.max(max, waitedMs), 0),
+    }))
+    .toSorted((a, b) => rank(a) - rank(b) || b.waitedMs - a.waitedMs);
 }
 
 /** A goroutine that has waited for at least this long, in ms, is stuck and not merely busy. */
 export const STUCK_MS = 2000;
+
+/** Matches the functions for whose return a test waits. */
+export const AWAITED: RegExp = /^(Clerk\.|Lock\.|ShardCtrler\.[A-Z]|RSM\.Submit|Worker$)/;
 
 /**
  * Returns a sort key for blocked goroutines, lowest first. A stuck channel send comes first,
@@ -349,7 +384,7 @@ function rank(group: BlockedGoroutines): number {
   const isStuck = group.waitedMs >= STUCK_MS;
   if (isStuck && group.reason === 'chan send') return 0;
   if (isStuck && (isWaitingForLock(group) || isStarting(group))) return 1;
-  return group.stack.some(({ function: name }) => name.startsWith('Clerk.')) ? 2 : 3;
+  return group.stack.some(({ function: name }) => AWAITED.test(name)) ? 2 : 3;
 }
 
 /** Returns true if the goroutines are still creating their server, which cannot listen yet. */

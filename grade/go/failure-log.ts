@@ -2,12 +2,13 @@
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { isOwnLine } from '../../explain/timeline/output.ts';
+import { stallStartUs, type TracedFailure as FailedRun } from '../../explain/timeline/timeline.ts';
+import { targetInputs } from '../../go/build/node-build-inputs.ts';
 import { describeLogging, withLogging } from '../../go/build/node-logging.ts';
 import type { LabModule } from '../../go/build/node-module.ts';
 import type { RunSettings } from '../../go/course/node-run-test.ts';
-import type { TestSuite } from '../../go/course/node-test-suite.ts';
+import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
 import type { RunTracer } from '../../go/course/trace/node-trace-run.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
 import { quoted } from '../../report/shell-word.ts';
 import { pageWidth } from '../../report/text/node-width.ts';
 import { ownLogLines } from '../../report/text/own-log.ts';
@@ -39,19 +40,35 @@ export class FailureLog {
   }
 
   /**
-   * Returns the end of the log in a trace.
+   * Returns the part of the log around the failure, or from the start of a stall.
    * @param folder the folder in which the trace is saved, if it is
    */
-  linesIn(trace: Trace, result: RunResult | undefined, folder?: string, remark = ''): string[] {
+  linesIn(
+    test: CourseTest,
+    trace: Trace,
+    run: FailedRun | undefined,
+    folder?: string,
+    remark = '',
+  ): string[] {
+    const heading = wrapDetail(`${this.describeSwitches(test)} ${remark}`.trim());
+    if (!trace.records.some((one) => isOwnLine(one) && one.node !== 'tester'))
+      return [...heading, ...wrapDetail(SILENT)];
     const width = Math.max(DETAIL_WIDTH, pageWidth() - DETAIL_INDENT);
-    const lines = ownLogLines(trace, result, { width, last: LOG_LINES });
-    const isSilent = !trace.records.some((one) => isOwnLine(one) && one.node !== 'tester');
+    const excerpt = { lines: LOG_LINES, stallUs: run && stallStartUs(run) };
     return [
-      ...wrapDetail(`${describeLogging(this.module)} ${remark}`.trim()),
-      ...(isSilent ? wrapDetail(SILENT) : []),
-      ...lines,
+      ...heading,
+      ...ownLogLines(trace, run?.result, { width, excerpt }),
       ...(folder === undefined ? [] : [`Your log: npx faultlab replay ${quoted(folder)} --log`]),
     ].map((line) => stripVTControlCharacters(line));
+  }
+
+  /** Names only the switches in the code that a test runs. */
+  private describeSwitches({ folder }: CourseTest): string {
+    const { root, logSwitches = [] } = this.module;
+    const inputs = targetInputs(this.module, folder, new Map());
+    const isRun = (file: string): boolean =>
+      file.startsWith(`${folder}/`) || inputs.has(path.join(root, file));
+    return describeLogging(logSwitches.filter(({ file }) => isRun(file)));
   }
 
   /**
@@ -65,19 +82,20 @@ export class FailureLog {
     signal: AbortSignal,
   ): Promise<string[]> {
     const { digest, races, virtualMs } = failure.outcome;
+    const { test } = failure;
     let run;
     try {
       run = await this.tracer.outline(settings, virtualMs, signal);
     } catch (error) {
       const cause = `There is no log, because ${describeThrown(error).message}`;
-      return wrapDetail(`${describeLogging(this.module)} ${cause}`);
+      return wrapDetail(`${this.describeSwitches(test)} ${cause}`);
     }
     if (run === undefined) return [];
     const { traced } = run;
     if (run.outcome.digest !== digest)
-      return this.linesIn(traced.trace, undefined, undefined, CHANGED);
-    const { result, isSaved } = saveTrace(path.join(folder, LOG_FOLDER), { ...failure, traced });
+      return this.linesIn(test, traced.trace, undefined, undefined, CHANGED);
+    const { isSaved, ...saved } = saveTrace(path.join(folder, LOG_FOLDER), { ...failure, traced });
     const remarks = [...(races === undefined ? [] : [RACE_TIME]), ...traced.briefRemarks];
-    return this.linesIn(traced.trace, result, isSaved ? folder : undefined, remarks.join(' '));
+    return this.linesIn(test, traced.trace, saved, isSaved ? folder : undefined, remarks.join(' '));
   }
 }

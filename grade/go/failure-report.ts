@@ -2,8 +2,7 @@
 import { closeSync, cpSync, openSync, readdirSync, readSync, rmSync, statSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { hashSources } from '../../go/build/node-build-inputs.ts';
-import { explainOutcome, shortReason } from '../../go/course/explain.ts';
+import { describeBlocked, explainOutcome, shortReason } from '../../go/course/explain.ts';
 import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../go/course/node-run-test.ts';
 import type { SeedOutcome } from '../../go/course/node-test-runner.ts';
 import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
@@ -28,7 +27,7 @@ import { isUsage } from '../../harness/judge/usage-error.ts';
 import { explainedLines, plainLines } from '../../report/text/node-explained-failure.ts';
 import { DETAIL_WIDTH, wrapDetail, wrapStack } from './detail-lines.ts';
 import { FailureLog } from './failure-log.ts';
-import { hasTraceOf, LOG_FOLDER, saveTrace } from './saved-trace.ts';
+import { saveTrace } from './saved-trace.ts';
 
 /** The arguments of `faultlab test` that a failure depends on, apart from the test and the seed. */
 export interface TestInvocation {
@@ -46,10 +45,8 @@ export interface TestInvocation {
 /** How many bytes are saved from each end of an output that is longer than twice this size. */
 const SAVED_END_BYTES = 2 ** 25;
 
-/** The trace of a run with this many goroutine switches can take minutes. */
-const LONG_SWITCHES = 100_000;
-
-const isLong = ({ switches = 0 }: SeedOutcome): boolean => switches > LONG_SWITCHES;
+/** The tasks of lab 1 differ only in their numbers, and need this many lines to stay unfolded. */
+const JOB_LINES = 80;
 
 /** Returns true if a run failed or was inconclusive. */
 export function isUnsuccessful({ status }: SeedOutcome): boolean {
@@ -61,13 +58,9 @@ function savedRunFolder(test: CourseTest, seed: string, root?: string): string {
   return runFolder(`test/${test.folder}/${test.name}`, seed, root);
 }
 
-/**
- * Copies a run's output, and the visualizations that the tester wrote, to a permanent folder.
- * @param keepsTrace if false, the folder is emptied first
- */
-function saveRun(source: string, test: CourseTest, target: string, keepsTrace: boolean): void {
-  const outdated = keepsTrace ? path.join(target, LOG_FOLDER) : target;
-  orFileError(target, () => rmSync(outdated, { recursive: true, force: true }));
+/** Copies a run's output, and the visualizations that the tester wrote, to a permanent folder. */
+function saveRun(source: string, test: CourseTest, target: string): void {
+  orFileError(target, () => rmSync(target, { recursive: true, force: true }));
   prepareFolder(target);
   saveOutput(path.join(source, OUTPUT_FILE), path.join(target, OUTPUT_FILE));
   const cwd = path.join(source, 'src', test.folder);
@@ -127,7 +120,6 @@ function kindOf({ folder }: CourseTest, outcome: SeedOutcome): string {
 /** Saves each test's first failure, and explains each kind once. The caller must close it. */
 export class FailureRecorder {
   private readonly suite: TestSuite;
-  private readonly sourceHash: string;
   private readonly invocation: TestInvocation;
   private readonly root: string | undefined;
   private readonly output: string | undefined;
@@ -147,7 +139,6 @@ export class FailureRecorder {
    */
   constructor(suite: TestSuite, invocation: TestInvocation, root?: string, output?: string) {
     this.suite = suite;
-    this.sourceHash = hashSources(suite.module);
     this.invocation = invocation;
     this.root = root;
     this.output = output;
@@ -183,10 +174,7 @@ export class FailureRecorder {
     if (!isFirst && races.length === 0) return;
     for (const race of races) this.reportedRaces.add(raceKey(race));
     const folder = savedRunFolder(test, outcome.seed, this.root);
-    // A run that is repeated only for its log gets no new trace, which could take minutes.
-    const keepsTrace = this.showsOnlyLog(outcome) && hasTraceOf(folder, outcome, this.sourceHash);
-    const save = (): void => saveRun(source, test, folder, keepsTrace);
-    const isSaved = fillRunFolder(folder, save, this.output);
+    const isSaved = fillRunFolder(folder, () => saveRun(source, test, folder), this.output);
     const others = races.map(describeRace).filter((line) => !isFirst || line !== outcome.reason);
     const output = `Output: ${isSaved ? path.join(folder, OUTPUT_FILE) : 'could not be saved'}`;
     if (!isFirst) {
@@ -207,7 +195,7 @@ export class FailureRecorder {
     this.explained.set(kind, test);
     // Even without a trace, `view` must not open an older failure instead.
     if (isSaved) pointTo(folder, this.output);
-    const known = [...explainOutcome(outcome).flatMap(wrapStack), ...this.waitNote(test, outcome)];
+    const known = explainOutcome(outcome).flatMap(wrapStack);
     onKnown?.(known);
     const traced = await this.explain(test, outcome, folder, signal);
     this.details.set(test, [...known, ...traced, ...others, output]);
@@ -223,21 +211,6 @@ export class FailureRecorder {
     this.log?.tracer.close();
   }
 
-  private showsOnlyLog(outcome: SeedOutcome): boolean {
-    return this.log !== undefined && isLong(outcome);
-  }
-
-  /** Says before a slow explanation that the log comes sooner. */
-  private waitNote(test: CourseTest, outcome: SeedOutcome): string[] {
-    if (!isLong(outcome) || !isTraceable(test, outcome)) return [];
-    const size = `This run has ${outcome.switches} goroutine switches`;
-    return wrapDetail(
-      this.log === undefined
-        ? `${size}, so its explanation may take minutes. With --log, only your log is shown.`
-        : `${size}, so only your log is shown. Leave out --log for a timeline.`,
-    );
-  }
-
   /** Returns the explanation of a failure, and its log or the command that shows it. */
   private async explain(
     test: CourseTest,
@@ -245,20 +218,21 @@ export class FailureRecorder {
     folder: string,
     signal: AbortSignal,
   ): Promise<string[]> {
-    const { invocation, log, sourceHash } = this;
+    const { invocation, log } = this;
     const { timeoutMs = DEFAULT_TIMEOUT_MS, isStress = false } = invocation;
     const { seed } = outcome;
     const settings = { test, seed, timeoutMs, isStress };
     const isRaced = outcome.races !== undefined;
     const repro = repeatCommand({ ...invocation, isRaced }, test, seed);
-    const failure = { test, outcome, reason: shortReason(outcome), repro, sourceHash };
+    const failure = { test, outcome, reason: shortReason(outcome), repro };
     const separateLog = async (): Promise<string[]> => {
       if (log !== undefined) return await log.repeat(settings, failure, folder, signal);
       return [`Your log: ${repro} --log`];
     };
-    if (!isTraceable(test, outcome) || this.showsOnlyLog(outcome)) return await separateLog();
-    const lastRpcs = (): Promise<string[]> =>
-      this.tracer.lastRpcs(settings, outcome, signal).catch(() => []);
+    // Of endless goroutines, only the first are known.
+    const blocked = (all = outcome.blocked): string[] =>
+      describeBlocked(outcome.stop === 'goroutines' ? [] : all).flatMap(wrapStack);
+    if (!isTraceable(test, outcome)) return [...blocked(), ...(await separateLog())];
     // If the run cannot be traced with the logging, a trace without it still explains the failure.
     const logged = await log?.tracer.trace(settings, outcome, signal).catch(() => undefined);
     let traced = logged;
@@ -268,26 +242,26 @@ export class FailureRecorder {
       // The verdict stands, even if Faultlab fails to explain it.
       const prefix = isUsage(error) ? '' : 'internal error: ';
       const note = `No trace: ${prefix}${describeThrown(error).message}`;
-      return [...(await lastRpcs()), ...wrapDetail(note), ...(await separateLog())];
+      return [...blocked(), ...wrapDetail(note), ...(await separateLog())];
     }
     if (traced === undefined) return [];
     const { isSaved, ...run } = saveTrace(folder, { ...failure, traced });
     const saved = isSaved ? folder : undefined;
-    const rpcs = traced.isTruncated ? await lastRpcs() : [];
     const files = traced.recording.files.map((file) => ({
       ...file,
       path: this.shortPath(file.path),
     }));
     const recording = { ...traced.recording, files };
-    const options = { width: DETAIL_WIDTH + 3, folder: saved };
+    const maxLines = test.lab === 1 ? JOB_LINES : undefined;
+    const options = { maxLines, width: DETAIL_WIDTH + 3, folder: saved };
     const omitsOutput = logged !== undefined;
     return [
-      ...rpcs.flatMap(wrapStack),
       ...plainLines(adviceLines(run.result, options.width)),
       ...plainLines(explainedLines({ ...run, recording, omitsOutput }, options)),
+      ...blocked(traced.waiting),
       ...invariantNotes(traced).flatMap(wrapDetail),
       ...(logged?.isTruncated === false
-        ? log!.linesIn(logged.trace, run.result, saved)
+        ? log!.linesIn(test, logged.trace, run, saved)
         : await separateLog()),
       ...(isSaved ? [`View: npx faultlab view ${quoted(folder)}`] : []),
     ];

@@ -59,7 +59,6 @@ const testFile = z.object({
   advice: z.array(z.object({ check: z.string(), message: z.string(), timeUs: count })).optional(),
   simMs: count,
   digest: z.string(),
-  sourceHash: z.string().optional(),
   repro: z.string(),
   remarks: z.array(z.string()),
   revealed: z.array(
@@ -94,8 +93,6 @@ export interface TracedFailure {
   readonly traced: TracedRun;
   readonly reason: string;
   readonly repro: string;
-  /** Identifies the solution's sources, because the digest covers only the schedule. */
-  readonly sourceHash: string;
 }
 
 /** Saves a traced run, and returns it in the form of a run of the simulator. */
@@ -121,7 +118,6 @@ export function saveTrace(
     advice: [...traced.advice],
     simMs: outcome.virtualMs ?? Math.ceil((last?.timeUs ?? 0) / 1000),
     digest,
-    sourceHash: failure.sourceHash,
     repro,
     remarks: [...remarks],
     revealed: [...revealed],
@@ -134,17 +130,6 @@ export function saveTrace(
   });
   const focus = focusOf(test.folder);
   return { result: resultOf(content, trace), trace: trace.toColumns(), focus, isSaved };
-}
-
-/** Returns true if {@link saveTrace} has written the same run of the same code to a folder. */
-export function hasTraceOf(folder: string, { digest }: SeedOutcome, sourceHash: string): boolean {
-  try {
-    const saved = testFile.parse(JSON.parse(readText(path.join(folder, TEST_FILE))));
-    return saved.digest === digest && saved.sourceHash === sourceHash;
-  } catch {
-    // A missing or damaged file is replaced.
-    return false;
-  }
 }
 
 /**
@@ -226,14 +211,16 @@ function resultOf(saved: z.output<typeof testFile>, trace: Trace): RunResult {
   };
 }
 
-/** The timeline of a service leaves out the Raft below it. */
+/** The timeline of a service leaves out the Raft below it. Part 4A has no other layer to show. */
 function focusOf(folder: string): JobReport['focus'] {
-  return folder.startsWith('raft') ? {} : { lowerLayerNames: RAFT_NAMES, relatedFields: ['shard'] };
+  return /^(raft|mr$|kvraft1\/rsm)/.test(folder)
+    ? {}
+    : { lowerLayerNames: RAFT_NAMES, relatedFields: ['shard'] };
 }
 
 /** Returns Raft's views. Its cluster diagram shows only one group, and no clients. */
 async function viewsOf(folder: string): Promise<readonly View[]> {
-  if (folder.startsWith('kvsrv')) return [];
+  if (folder.startsWith('kvsrv') || folder === 'mr') return [];
   const { views = [] } = (await import('../../scenarios/lab3-raft/pack.ts')).lab3;
   return folder.startsWith('raft') ? views : views.filter(({ kind }) => kind !== 'cluster');
 }

@@ -8,7 +8,7 @@ function nextStart(limits: readonly number[], failure: number): number | undefin
     kind: limits.includes(second) ? 'code-limit' : 'handle',
     ns: second * 1e9,
   })) as RawRecord[];
-  const window = windowAround(records, endingOf(30_000), failure * 1e9);
+  const window = windowAround(records, endingOf({ virtualMs: 30_000 }), failure * 1e9);
   return window && window.fromNs / 1e9;
 }
 

@@ -2,6 +2,7 @@
  * Chooses the part of a long run whose code is recorded. Each process records the start of the run
  * and one later window, each up to a limit. See ../tracer/code.go.
  */
+import type { TestOutcome } from '../test-output.ts';
 import type { RawRecord } from './raw-trace.ts';
 
 export interface CodeWindow {
@@ -9,8 +10,9 @@ export interface CodeWindow {
   readonly untilNs: number;
 }
 
-/** The first attempt records this last part of a run. */
+/** The first attempt records at most this much of the end of a run. */
 const ENDING_NS = 6e9;
+const ENDING_SWITCHES = 10_000;
 
 /** A window should start this long before the failure, and ends this long after it. */
 const BEFORE_NS = 1e9;
@@ -25,9 +27,22 @@ export function hasTooMuchCode(records: readonly RawRecord[]): boolean {
   return bytes > KEPT_BYTES || records.some(({ kind }) => kind === 'code-limit');
 }
 
-/** @param endMs the length of the run, if it is known */
-export function endingOf(endMs: number = 0): CodeWindow {
-  return { fromNs: Math.max(0, endMs * 1e6 - ENDING_NS), untilNs: Number.MAX_SAFE_INTEGER };
+/** Returns the end of a run. It is shorter if the run switches goroutines at a high rate. */
+export function endingOf({ virtualMs = 0, switches = 1 }: Partial<TestOutcome> = {}): CodeWindow {
+  const endNs = virtualMs * 1e6;
+  const lengthNs = Math.min(ENDING_NS, Math.floor((endNs * ENDING_SWITCHES) / switches));
+  return { fromNs: Math.max(0, endNs - lengthNs), untilNs: Number.MAX_SAFE_INTEGER };
+}
+
+/**
+ * Estimates how long an end of the run fits into its budget, from records that have overfilled it.
+ * @param endFromNs the start of the end that was too long
+ */
+export function fittingEndNs(records: readonly RawRecord[], endFromNs: number): number {
+  const fullNs = records.at(-1)?.ns ?? endFromNs;
+  // The end has at least a fifth of the whole budget, so a tenth of the records leaves room.
+  const tenthNs = records.at(-Math.ceil(records.length / 10))?.ns ?? endFromNs;
+  return Math.max(0, Math.floor(Math.min(fullNs - tenthNs, (fullNs - endFromNs) / 2)));
 }
 
 /** Returns a window that ends at a failure, or undefined if the failure's code is recorded. */
@@ -38,7 +53,8 @@ export function windowAround(
 ): CodeWindow | undefined {
   const earlier = records.filter(({ kind, ns }) => kind !== 'code' && ns <= failureNs);
   const limit = earlier.findLast(({ kind }) => kind === 'code-limit');
-  if (limit === undefined || (limit.ns < fromNs && fromNs + BEFORE_NS <= failureNs))
+  const beforeNs = Math.min(BEFORE_NS, Math.max(0, records.at(-1)!.ns - fromNs) / 2);
+  if (limit === undefined || (limit.ns < fromNs && fromNs + beforeNs <= failureNs))
     return undefined;
   // The number of other records estimates the amount of code. Half of the room is left spare.
   const first = earlier.findIndex(({ kind }) => kind === 'code-limit');

@@ -62,6 +62,10 @@ export interface ConvertedTrace extends Pick<TraceContext, 'module'> {
   /** The tester's calls of clerks and controllers, in the order in which they started. */
   readonly calls: readonly ClerkCall[];
   readonly recording: Recording;
+  /** The part of the run whose details are left out. Raft's rules are checked only before it. */
+  readonly gap: RawRecord<'gap'> | undefined;
+  /** Returns the server or clerk with a number of the tracer. */
+  readonly actorOf: (owner: number) => Actor;
 }
 
 /** After this many records, the conversion lets the process handle signals and other runs. */
@@ -92,10 +96,15 @@ export async function convertTrace(
   const { events, droppedUntil: thinnedUntil = 0 } = log.finish();
   const gapEnd = converter.paused.size > 0 ? converter.builder.event : converter.gapEnd;
   const droppedUntil = Math.max(thinnedUntil, gapEnd) || undefined;
-  const { violations } = checks;
+  const gap = records.find((record) => record.kind === 'gap');
+  const isChecked = ({ timeUs }: { timeUs: number }): boolean =>
+    timeUs < Math.floor((gap?.ns ?? Infinity) / 1000);
+  const violations = checks.violations.filter(isChecked);
+  const { builder } = converter;
   return {
-    ...{ trace, revealed, violations, applies, saves, operations, rpcs },
-    advice: [...checks.advice.values()],
+    ...{ trace, revealed, violations, applies, saves, operations, rpcs, gap },
+    advice: [...checks.advice.values()].filter(isChecked),
+    actorOf: (owner) => builder.actorOf({ owner }),
     module: context.module,
     calls: [...calls.values()],
     recording: { files, sites, events, droppedUntil, problems },
@@ -181,6 +190,17 @@ class Converter {
     }
   }
 
+  private noteGap({ untilNs }: RawRecord<'gap'>): void {
+    const text = `the run is too long, and is not traced until ${(untilNs / 1e9).toFixed(3)}`;
+    this.builder.startEvent(this.builder.tester, {
+      kind: 'action',
+      label: 'untraced',
+      node: undefined,
+      text,
+    });
+    this.gapEnd = this.builder.event;
+  }
+
   private readSteps({ process, steps }: RawRecord<'code'>): void {
     const { readers, context, output } = this;
     if (!readers.has(process)) readers.set(process, new StepReader(context.code, output));
@@ -227,6 +247,8 @@ class Converter {
     const resume = (label: string): void =>
       builder.resume(actor, label, rpcs.causeOf(actor, record.call));
     if (record.kind === 'fields') this.changeFields(record, actor);
+    else if (record.kind === 'gap') this.noteGap(record);
+    else if (record.kind === 'exit') this.crash(actor.node, `exits with status ${record.code}`);
     else if (record.kind === 'code') this.addSteps(record, actor);
     else if (record.kind === 'invoke' || record.kind === 'result') this.noteCall(record, actor);
     else if (record.kind === 'operation') {
@@ -280,12 +302,12 @@ class Converter {
     if (actor.incarnation > 1) builder.note({ kind: 'restart', label: 'restart' });
   }
 
-  private crash(node: string): void {
+  private crash(node: string, label: string = 'crash'): void {
     const actor = this.started.get(node);
     if (actor?.isUp !== true) return;
     actor.isUp = false;
     this.builder.startEvent(actor, { kind: 'action', label: 'crash' });
-    this.builder.note({ kind: 'crash', label: 'crash' });
+    this.builder.note({ kind: 'crash', label });
   }
 
   private remark(text: string): void {

@@ -6,7 +6,7 @@ import type { FailureContext, FailureFacts } from './facts.ts';
 import { findLastStep, isOnLine } from './find-step.ts';
 
 /** Returns true if a process has ended in the solution's own code. */
-export function isCrash({ stack, stop }: TestOutcome): boolean {
+function isCrash({ stack, stop }: TestOutcome): boolean {
   return stop === undefined && stack.some(isStudentFrame);
 }
 

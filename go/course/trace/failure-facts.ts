@@ -17,7 +17,8 @@ const WRONG_HISTORY = /not linearizable|Wrong number of puts|puts on server/;
 /** Matches the tester's complaints that nothing happens. */
 const NO_PROGRESS = new RegExp(
   'took longer than|failed to reach agreement|expected one leader, got none|decided for index|' +
-    "did(n't| not) complete|timed? ?out|only [0-9]+ srvs",
+    "did(n't| not) (complete|return|finish|stop|find a leader)|timed? ?out|only [0-9]+ srvs|" +
+    'few gets finished',
   'i',
 );
 
@@ -79,7 +80,8 @@ function rejectionFacts(
   }
   if (TOO_COSTLY.test(reason)) {
     const isMove = (rpc: Rpc): boolean => UNDELETED.test(reason) && movedShard(rpc) !== undefined;
-    const findings = LARGE_LOG.test(reason) ? traced.saves.describeLargest() : [];
+    const findings =
+      LARGE_LOG.test(reason) && traced.gap === undefined ? traced.saves.describeLargest() : [];
     return { ...about(undefined, traced.rpcs.findLast(isMove)), findings, class: 'performance' };
   }
   const history = WRONG_HISTORY.test(reason) ? explainHistory(operations) : undefined;

@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Pack } from '../../../harness/define/pack.ts';
 import { withDiagnosis } from '../../../harness/record/diagnosis.ts';
-import { largestGroups } from '../../../harness/group-by.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { findToolchain } from '../../build/node-toolchain.ts';
 import { NO_CODE, type RecordedCode } from '../../record/code-tables.ts';
@@ -20,19 +19,19 @@ import type { CourseTest, TestSuite } from '../node-test-suite.ts';
 import { isStalled, type TestOutcome } from '../test-output.ts';
 import {
   endingOf,
+  fittingEndNs,
   hasTooMuchCode,
   windowAround,
   withCodeUntil,
   type CodeWindow,
 } from './code-window.ts';
 import { convertTrace, type ConvertedTrace } from './convert-trace.ts';
-import { crashFacts, isCrash } from './crash-facts.ts';
 import type { FailureFacts } from './facts.ts';
 import { failureFacts } from './failure-facts.ts';
-import { describeLastRpcs, LAST_RPCS_NS } from './last-rpcs.ts';
 import { parseRawTrace, type RawRecord, type RawTrace } from './raw-trace.ts';
 import { describeRejected } from './rejected.ts';
 import { shardCountIn } from './shards.ts';
+import { waitingGoroutines } from './waiting-goroutines.ts';
 import { fieldsInTrace } from './traced-fields.ts';
 import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 
@@ -41,6 +40,8 @@ export interface TracedRun extends ConvertedTrace {
   /** True if the trace ends before the run does, or is only an outline of it. */
   readonly isTruncated: boolean;
   readonly facts: FailureFacts;
+  /** The goroutines that wait at the end of a stall. Undefined for other failures. */
+  readonly waiting?: TestOutcome['blocked'] | undefined;
   /** Sentences that say what the trace or its checks leave out. */
   readonly remarks: readonly string[];
   /** The same in fewer words, for the terminal. */
@@ -54,34 +55,37 @@ const OLD_STATE = 'if a Raft holds its lock, its state is shown as of its last U
 /** The output of a traced run is not read if it is larger than this. V8's limit is 512 MB. */
 const MAX_OUTPUT_BYTES = 400 * 2 ** 20;
 
-/** The hooks run at every unlock, so a busy loop around a mutex can slow them without bound. */
-const MAX_TRACING_S = 120;
+/** The budget for the details at the start of a run. See ../tracer/budget.go. */
+const TRACE_BYTES = 32 * 2 ** 20;
+
+/** The budget for the code at a run's start. A service's wrong value is followed much further back. */
+const CODE_BYTES = { raft: 2 * 2 ** 20, service: 12 * 2 ** 20 };
+
+/** If the end of a run does not fit into the trace, a shorter end is tried at most this often. */
+const MAX_RETRIES = 2;
 
 /** A trace covers this many ms of a stall. */
 const TRACED_STALL_MS = 10_000;
 
-/** If a run is too long for a trace, the code of this many ms before a panic is recorded. */
-const BEFORE_CRASH_MS = 50;
-
-const ONLY_OUTLINE = 'The run is too long, so the trace has no messages and no state.';
-
-class TracingTimeout extends UserCodeError {}
-
 interface TracingSettings extends RunSettings {
   readonly variant: Variant;
   readonly window: CodeWindow;
-  /** If set, only the RPCs from this time on are recorded. */
-  readonly rpcsFromNs?: number;
-  /** True to record only the servers, the faults, the output and the code. */
+  /** The time at which a gap in the trace ends. Default: some seconds before the failure. */
+  readonly endFromNs?: number | undefined;
+  /** True to record only the servers, the faults and the output. */
   readonly isOutlined?: boolean;
 }
 
-type RawRun = RawTrace & { readonly outcome: TestOutcome; readonly code: RecordedCode };
+interface RawRun extends RawTrace {
+  readonly outcome: TestOutcome;
+  readonly code: RecordedCode;
+  readonly endFromNs: number;
+}
 
 /** Traces runs of one solution. The caller must close it. */
 export class RunTracer {
-  /** Replaces the usual limit on the number of records in a trace. */
-  maxRecords: number | undefined;
+  /** Tests lower this budget. */
+  traceBytes: number = TRACE_BYTES;
   private readonly suite: TestSuite;
   private readonly diagnoseStall: Pack['diagnoseStall'];
   private readonly watch: WatchInvariants;
@@ -105,7 +109,8 @@ export class RunTracer {
     untraced: TestOutcome | undefined,
     interrupted: AbortSignal,
   ): Promise<TracedRun | undefined> {
-    const isLong = untraced !== undefined && isStalled(untraced);
+    // A test of lab 1 only waits even while the job makes progress.
+    const isLong = untraced !== undefined && isStalled(untraced) && settings.test.lab !== 1;
     const shortened = isLong ? await this.untilStall(settings, untraced, interrupted) : undefined;
     if (shortened === undefined) return await this.traceAll(settings, untraced, interrupted);
     const traced = await this.traceAll(shortened.settings, shortened.outcome, interrupted);
@@ -152,48 +157,31 @@ export class RunTracer {
     untraced: TestOutcome | undefined,
     interrupted: AbortSignal,
   ): Promise<TracedRun | undefined> {
-    const ending = endingOf(untraced?.virtualMs);
-    const repeat = (variant: Variant, window: CodeWindow): Promise<RawRun | undefined> =>
-      this.run({ ...settings, variant, window }, untraced, interrupted);
-    let run = await repeat('record', ending).catch(asUserCodeError);
-    if (run instanceof TracingTimeout) throw run;
+    const ending = endingOf(untraced);
+    const repeat = (
+      variant: Variant,
+      window: CodeWindow,
+      endFromNs?: number,
+    ): Promise<RawRun | undefined> =>
+      this.runToEnd({ ...settings, variant, window, endFromNs }, untraced, interrupted);
+    // The workers of lab 1 run millions of statements, and no check points at one of them.
+    const first = settings.test.lab === 1 ? 'trace' : 'record';
+    let run = await repeat(first, ending).catch(asUserCodeError);
     const problems =
       run instanceof UserCodeError ? [`the code was not recorded, because ${run.message}`] : [];
     if (run instanceof UserCodeError) run = await repeat('trace', ending);
-    const isTimedCrash = untraced?.virtualMs !== undefined && isCrash(untraced);
-    if (run?.isTruncated === true && problems.length === 0 && isTimedCrash) {
-      run.records.length = 0;
-      return await this.traceCrash(settings, untraced, interrupted);
-    }
     if (run !== undefined && hasTooMuchCode(run.records)) {
       const failureNs = await this.timeOfFailure(settings, run, interrupted);
       const window = windowAround(run.records, ending, failureNs);
       if (window !== undefined) {
         // Free the first run's records before those of the second are read.
         run.records.length = 0;
-        run = await repeat('record', window);
+        run = await repeat('record', window, run.endFromNs);
       }
       run &&= { ...run, records: withCodeUntil(run.records, failureNs) };
     }
     const traced = run && (await this.interpret(settings, run, problems, interrupted));
     return interrupted.aborted ? undefined : traced;
-  }
-
-  /** Records the code that has led to a panic or an exit, in a run that is too long for a trace. */
-  private async traceCrash(
-    settings: RunSettings,
-    crashed: TestOutcome,
-    interrupted: AbortSignal,
-  ): Promise<TracedRun | undefined> {
-    const window = { ...endingOf(), fromNs: (crashed.virtualMs! - BEFORE_CRASH_MS) * 1e6 };
-    const outlined = { ...settings, variant: 'record', window, isOutlined: true } as const;
-    const run = await this.run(outlined, crashed, interrupted);
-    if (run === undefined) return undefined;
-    const traced = await this.interpretOutline(run, interrupted);
-    const facts = crashFacts(traced, run) ?? traced.facts;
-    const remarks = [ONLY_OUTLINE, ...traced.remarks];
-    const recording = { ...traced.recording, starts: facts.starts };
-    return { ...traced, facts, recording, remarks, briefRemarks: remarks };
   }
 
   /**
@@ -213,7 +201,7 @@ export class RunTracer {
       window: endingOf(),
       isOutlined: true,
     } as const;
-    const run = await this.run(outlined, undefined, interrupted);
+    const run = await this.runToEnd(outlined, undefined, interrupted, failureMs);
     if (run === undefined) return undefined;
     const traced = await this.interpretOutline(run, interrupted);
     const { trace } = traced;
@@ -228,26 +216,9 @@ export class RunTracer {
     const { suite, watch } = this;
     const context = { module: suite.module.name, fields: undefined, watch, code: run.code };
     const converted = await convertTrace(run.records, context, interrupted);
-    const remarks = run.isTruncated ? [describeTruncation(converted)] : [];
+    const remarks = describeOmissions(converted, run.isTruncated);
     const facts = { findings: [], related: [] };
     return { ...converted, facts, isTruncated: true, remarks, briefRemarks: remarks };
-  }
-
-  /**
-   * Repeats a run that has no complete trace, records only its last RPCs, and describes them.
-   * Returns no lines if that fails too.
-   */
-  async lastRpcs(
-    settings: RunSettings,
-    untraced: TestOutcome | undefined,
-    interrupted: AbortSignal,
-  ): Promise<string[]> {
-    const rpcsFromNs = Math.max(0, (untraced?.virtualMs ?? 0) * 1e6 - LAST_RPCS_NS);
-    const light = { ...settings, variant: 'trace', window: endingOf(), rpcsFromNs } as const;
-    const run = await this.run(light, untraced, interrupted).catch(asUserCodeError);
-    if (run === undefined || run instanceof UserCodeError || run.isTruncated) return [];
-    const fromNs = rpcsFromNs || (run.records.at(-1)?.ns ?? 0) - LAST_RPCS_NS;
-    return describeLastRpcs(run.records.filter(({ ns }) => ns >= fromNs));
   }
 
   /** The trace alone says when a run went wrong, which is where its code is needed. */
@@ -271,7 +242,7 @@ export class RunTracer {
     const { suite, watch, diagnoseStall } = this;
     const hasRaft = records.some(({ kind }) => kind === 'fields');
     const { fields, note } = hasRaft
-      ? await this.fieldsFor(settings.test, records)
+      ? await this.fieldsFor(settings.test, records, outcome)
       : ({} as Inference);
     const shardcfg = suite.files.get('shardkv1/shardcfg/shardcfg.go');
     const shardCount =
@@ -282,12 +253,12 @@ export class RunTracer {
       interrupted,
     );
     const { recording } = converted;
-    const isRaftTest = settings.test.folder.startsWith('raft');
+    const isRaftTest = isOfRaft(settings.test);
     const context = { outcome, diagnoseStall, isRaftTest, shardCount, isTruncated };
     const facts = failureFacts(converted, context);
     const rejected = describeRejected(records, outcome.reason ?? '', suite.module.name);
     const isLocked = hasRaft && stuckHolders(outcome).length > 0;
-    const truncation = isTruncated && !interrupted.aborted ? [describeTruncation(converted)] : [];
+    const truncation = interrupted.aborted ? [] : describeOmissions(converted, isTruncated);
     return {
       ...converted,
       recording: withDiagnosis(
@@ -302,6 +273,8 @@ export class RunTracer {
         facts.diagnosis,
       ),
       facts,
+      waiting:
+        facts.class === 'liveness' ? waitingGoroutines(outcome.blocked, converted) : undefined,
       isTruncated,
       remarks: [...(note === undefined ? [] : [note]), ...truncation],
       briefRemarks: [...(note === undefined ? [] : [UNCHECKED]), ...truncation],
@@ -312,8 +285,26 @@ export class RunTracer {
     if (this.workFolder !== undefined) rmSync(this.workFolder, { recursive: true, force: true });
   }
 
+  /** Repeats a run until its end fits into the trace, or the retries are used up. */
+  private async runToEnd(
+    settings: TracingSettings,
+    untraced: TestOutcome | undefined,
+    interrupted: AbortSignal,
+    endMs: number | undefined = untraced?.virtualMs,
+  ): Promise<RawRun | undefined> {
+    if (endMs === undefined) return await this.run(settings, untraced, interrupted);
+    let { endFromNs = endingOf({ ...untraced, virtualMs: endMs }).fromNs, window } = settings;
+    for (let retries = 0; ; retries++) {
+      const run = await this.run({ ...settings, window, endFromNs }, untraced, interrupted);
+      if (run?.isTruncated !== true || retries === MAX_RETRIES) return run;
+      // This also frees the records before those of the next run are read.
+      endFromNs = endMs * 1e6 - fittingEndNs(run.records.splice(0), endFromNs);
+      window = { ...window, fromNs: endFromNs };
+    }
+  }
+
   private async run(
-    { variant, window, rpcsFromNs, isOutlined, ...settings }: TracingSettings,
+    { variant, window, endFromNs = Infinity, isOutlined, ...settings }: TracingSettings,
     untraced: TestOutcome | undefined,
     interrupted: AbortSignal,
   ): Promise<RawRun | undefined> {
@@ -326,28 +317,27 @@ export class RunTracer {
     }
     const folder = mkdtempSync(path.join(this.workFolder!, 'run-'));
     const variables = {
+      FAULTLAB_CODE_BYTES: String(CODE_BYTES[isOfRaft(settings.test) ? 'raft' : 'service']),
       FAULTLAB_CODE_FROM_NS: String(window.fromNs),
       FAULTLAB_CODE_UNTIL_NS: String(window.untilNs),
-      FAULTLAB_RPCS_FROM_NS: String(rpcsFromNs ?? ''),
+      FAULTLAB_END_FROM_NS: String(Math.min(endFromNs, Number.MAX_SAFE_INTEGER)),
+      // A leader's process writes about half of the records.
+      FAULTLAB_TRACE_BYTES: String(this.traceBytes / (built.programs === undefined ? 1 : 2)),
       FAULTLAB_OUTLINE: isOutlined === true ? '1' : '',
     };
-    const run = { ...settings, ...built, suite: this.suite, folder, variables };
-    const deadline = AbortSignal.timeout(MAX_TRACING_S * 1000);
-    const outcome = await runTest(run, AbortSignal.any([interrupted, deadline]));
-    if (outcome === undefined && deadline.aborted) {
-      throw new TracingTimeout(
-        `repeating the run with Faultlab's hooks took over ${MAX_TRACING_S} s`,
-      );
-    }
+    const run = { ...settings, ...built, suite: this.suite, folder, variables, isTraced: true };
+    const outcome = await runTest(run, interrupted);
     if (outcome === undefined) return undefined;
     if (untraced !== undefined && outcome.digest !== untraced.digest) {
       throw new UserCodeError("the run was different when it was repeated with Faultlab's hooks");
     }
     const output = path.join(folder, OUTPUT_FILE);
     if (statSync(output).size > MAX_OUTPUT_BYTES) throw new UserCodeError('the run is too long');
-    const raw = parseRawTrace(readFileSync(output), outcome, this.maxRecords);
+    const raw = parseRawTrace(readFileSync(output), outcome, endFromNs);
     rmSync(folder, { recursive: true });
-    return { ...raw, outcome, code: built.code ?? NO_CODE };
+    // A gap may have swallowed the message of the failure.
+    const merged = { ...outcome, ...untraced, blocked: outcome.blocked };
+    return { ...raw, endFromNs, outcome: merged, code: built.code ?? NO_CODE };
   }
 
   private async build(
@@ -367,11 +357,16 @@ export class RunTracer {
   }
 
   /** Returns the meaning of Raft's fields in one run, or a note that says why it is unknown. */
-  private async fieldsFor(test: CourseTest, records: readonly RawRecord[]): Promise<Inference> {
+  private async fieldsFor(
+    test: CourseTest,
+    records: readonly RawRecord[],
+    { busyLoop }: TestOutcome,
+  ): Promise<Inference> {
     // Without the snapshot's fields, a compacted log would look like one that has lost entries.
     const isReadable = (fields: RaftFields | undefined): boolean =>
       fields !== undefined && (fields.snapshot !== undefined || !hasSnapshots(test, records));
-    const tried = await this.inferFields();
+    const isWasteful = busyLoop !== undefined || records.some(({ kind }) => kind === 'gap');
+    const tried = await this.inferFields(isWasteful);
     if (isReadable(tried.fields) && tried.fields!.isValidAfterRestart)
       return { fields: tried.fields };
     const traced = tried.isFinal === true ? undefined : fieldsInTrace(records);
@@ -380,9 +375,12 @@ export class RunTracer {
   }
 
   /** Finds the meaning of Raft's fields as the scenarios do, in trial runs in the simulator. */
-  private async inferFields(): Promise<Inference> {
+  private async inferFields(isWasteful: boolean): Promise<Inference> {
     const { module } = this.suite;
     const config = readConfig(module);
+    // The trials of wasteful code take minutes, so they run only to validate the user's own names.
+    if (isWasteful && config.file === undefined)
+      return withoutFields('this Raft uses too much CPU time for the trials that find its fields');
     this.inference ??= await inferFields(module, config, this.watch).catch((error: unknown) => {
       if (!(error instanceof UserCodeError)) throw error;
       return withoutFields(`the simulator cannot run this Raft (${error.message.split('\n')[0]})`);
@@ -391,18 +389,27 @@ export class RunTracer {
   }
 }
 
+function isOfRaft({ folder }: CourseTest): boolean {
+  return folder.startsWith('raft');
+}
+
 function asUserCodeError(error: unknown): UserCodeError {
   if (error instanceof UserCodeError) return error;
   throw error;
 }
 
-/** Says where a trace ends, and names the RPC that has filled it. */
-function describeTruncation({ trace, rpcs }: ConvertedTrace): string {
-  const seconds = (trace.at(trace.length - 1).timeUs / 1e6).toFixed(3);
-  const [most = []] = largestGroups(rpcs, ({ caller, method }) => `${caller.node} ${method}`);
-  const [rpc] = most;
-  const flood = rpc && ` By then ${rpc.caller.node} had sent ${rpc.method} ${most.length} times.`;
-  return `The run is too long, so the trace already ends at ${seconds} s.${flood ?? ''}`;
+/** Says what a trace leaves out of a long run. */
+function describeOmissions({ trace, gap }: ConvertedTrace, isTruncated: boolean): string[] {
+  const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
+  const parts = [
+    ...(gap === undefined ? [] : [`leaves out ${seconds(gap.ns)} to ${seconds(gap.untilNs)}`]),
+    ...(isTruncated ? [`ends at ${seconds((trace.records.at(-1)?.timeUs ?? 0) * 1000)}`] : []),
+  ];
+  const effect =
+    gap === undefined ? '' : ' Counts omit that part, and no rule is checked after it.';
+  return parts.length === 0
+    ? []
+    : [`The run is too long, so the trace ${parts.join(', and ')}.${effect}`];
 }
 
 /** Returns true if a server may have compacted its log, even without saving the snapshot. */
@@ -414,11 +421,9 @@ function hasSnapshots({ name }: CourseTest, records: readonly RawRecord[]): bool
 }
 
 /** Returns false for the runs that are not traced. */
-export function isTraceable(
-  { lab, name }: CourseTest,
-  { status, stop, races }: TestOutcome,
-): boolean {
-  // Lab 1 does not use labrpc. The tracer's own memory would change the result of a memory test.
-  const hasTrace = lab !== 1 && !name.startsWith('TestMem');
-  return hasTrace && status === 'failed' && stop !== 'loop' && races === undefined;
+export function isTraceable({ name }: CourseTest, { status, stop, races }: TestOutcome): boolean {
+  // The tracer's own memory would change the result of a memory test. The report of an endless loop
+  // or of endless goroutines already names their line.
+  const hasTrace = !name.startsWith('TestMem') && stop !== 'loop' && stop !== 'goroutines';
+  return hasTrace && status === 'failed' && races === undefined;
 }

@@ -107,13 +107,16 @@ const APPLY = /(?<=(?:^|[{;])[ \t]*)[\w.]*appl\w* *<-/gim;
 export function tracedSources(
   module: LabModule,
   sources: ReadonlyMap<string, string>,
+  usesLabrpc: boolean,
 ): Map<string, string> {
   const files = new Map([
     ...ownPackage(module, 'go/course/tracer', TRACER_PACKAGE),
     ...ownPackage(module, 'go/record/recorder', RECORDER_PACKAGE),
   ]);
-  if (!sources.has('labrpc/labrpc.go')) throw new UserCodeError('there is no labrpc/labrpc.go');
+  if (usesLabrpc && !sources.has('labrpc/labrpc.go'))
+    throw new UserCodeError('there is no labrpc/labrpc.go');
   for (const [file, source] of sources) {
+    if (!usesLabrpc && file.startsWith('labrpc/')) continue;
     const traced = traceFile(file, withTestSteps(file, source), module);
     if (traced === source) continue;
     const imports =
@@ -170,12 +173,13 @@ function solutionHooks(file: string, source: string, isRaft: boolean): Insertion
     // Until 2024, ShardCtrler was the name of a server.
     const isClient =
       type === 'ShardCtrler' ? file.startsWith('shardkv1/') : /^(Clerk|Lock)$/.test(type);
-    const receiver = isClient || type === 'Raft' ? variable : undefined;
+    const receiver = isClient || type === 'Raft' || type === 'RSM' ? variable : undefined;
+    const enter = isClient ? 'EnterClient' : type === 'RSM' ? 'EnterMachine' : 'Enter';
     const applyCh = /(\w+) chan\b/.exec(parameters)?.[1] ?? 'nil';
     const owner =
       !isMethod && CONSTRUCTOR.test(name)
         ? `Create(${applyCh})`
-        : receiver && `${isClient ? 'EnterClient' : 'Enter'}(${receiver})`;
+        : receiver && `${enter}(${receiver})`;
     const deferred = [
       owner ?? [],
       isClient && /^[A-Z]/.test(name) && name !== 'Leader' ? 'Invoke()' : [],

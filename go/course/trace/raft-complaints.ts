@@ -45,8 +45,10 @@ function startsAt(recording: Recording, pointer: Pointer): Start[] {
   return [startAt(recording, pointer) ?? []].flat();
 }
 
-function noRequests({ rpcs }: ConvertedTrace): ComplaintFacts | undefined {
-  return rpcs.length === 0 ? { findings: ['No server has sent an RPC.'], starts: [] } : undefined;
+function noRequests({ rpcs, gap }: ConvertedTrace): ComplaintFacts | undefined {
+  return rpcs.length === 0 && gap === undefined
+    ? { findings: ['No server has sent an RPC.'], starts: [] }
+    : undefined;
 }
 
 function startResults({ recording }: ConvertedTrace): ComplaintFacts | undefined {
@@ -72,7 +74,8 @@ function appliedElsewhere(
     .filter(({ parts: [, , isLeader] }) => isLeader === 'true');
   const result = results.at(-1);
   const indexes = results.map(({ parts: [index] }) => Number(index));
-  if (result === undefined || indexes.some(Number.isNaN)) return undefined;
+  if (result === undefined || traced.gap !== undefined || indexes.some(Number.isNaN))
+    return undefined;
   const later = traced.applies.filter(
     ({ event, isSnapshot }) => event > results[0]!.event && !isSnapshot,
   );

@@ -54,12 +54,14 @@ export function raftFacts(
   return { event, subject, findings, related: [], starts: startsOf(traced, broken), broken };
 }
 
-/** Returns the statement that broke a rule, if there is evidence for one. */
+/** Returns the statement that broke a rule, or else the one that made the state which breaks it. */
 function startsOf(traced: ConvertedTrace, broken: BrokenRule): Start[] {
+  const { pointer, isLatestChange = false, isUncertain = false } = broken;
   const remark = 'the wrong step';
-  if (broken.pointer !== undefined)
-    return [startAt(traced.recording, { remark, ...broken.pointer }) ?? []].flat();
-  if (broken.isLatestChange === true || broken.isUncertain === true) return [];
+  const pointed = pointer && startAt(traced.recording, { remark, ...pointer });
+  if (pointed !== undefined) return [pointed];
   const step = findStatement(traced, broken.node, broken.siteEvent, broken.site);
-  return step === undefined ? [] : [{ step: step.id, remark }];
+  const isProven = !isLatestChange && !isUncertain;
+  const fact = isUncertain ? 'the last save' : 'the failure was detected after this';
+  return step === undefined ? [] : [{ step: step.id, remark: isProven ? remark : fact }];
 }

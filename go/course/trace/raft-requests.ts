@@ -53,6 +53,8 @@ export function termOfSent(entry: unknown): number | undefined {
 
 /** Returns true if an entry of a log has the term and the command of an entry of a request. */
 export function isSameEntry(stored: RawEntry, sent: unknown): boolean {
+  const isNumber = typeof stored['$command'] === 'number';
+  if (isNumber && !Object.values(sent ?? {}).includes(stored['$command'])) return false;
   if (termOfSent(stored) !== termOfSent(sent)) return false;
   const command = JSON.stringify(stored['$command']);
   return Object.values(sent ?? {}).some((value) => JSON.stringify(value) === command);

@@ -53,6 +53,8 @@ type Body =
   | { kind: 'code'; process: number; steps: string }
   | { kind: 'code-limit' }
   | { kind: 'caller' }
+  | { kind: 'gap'; untilNs: number }
+  | { kind: 'exit'; code: number }
   | { kind: 'test-step'; name: string; values: unknown[] }
   | { kind: 'create'; stack: string[] }
   | { kind: 'route'; server: ServerName | null; ok: boolean }
@@ -86,20 +88,29 @@ export type RawRecord<Kind extends Body['kind'] = Body['kind']> = Readonly<
 /** The records of a run up to its failure. */
 export interface RawTrace {
   readonly records: RawRecord[];
-  /** True if the run has more records than fit into a trace. */
+  /** True if the records end before the run does. */
   readonly isTruncated: boolean;
 }
 
 const RECORD_START = '\u001E{"kind":"';
 const TRUNCATED = `${RECORD_START}truncated"`;
 const FAILURE = /\nfaultlab: (failed after|stopped) /;
-const MAX_RECORDS = 800_000;
 
-/** Returns the records in a traced test's output. What follows the failure is only cleanup. */
+/** Each process has a budget of its own, so this limits the records of all before the run's end. */
+const MAX_RECORDS = 400_000;
+
+/** The kinds of record that a gap leaves out. See ../tracer/budget.go. */
+const DETAIL = /^(call|route|handle|reply|return|save|apply|print|gap)$/;
+
+/**
+ * Returns the records in a traced test's output. What follows the failure is only cleanup. Once one
+ * process has spent its budget, the details of all are left out, and a record `gap` says so.
+ * @param endFromNs the time at which such a gap ends
+ */
 export function parseRawTrace(
   output: Buffer,
   outcome: TestOutcome,
-  maxRecords: number = MAX_RECORDS,
+  endFromNs: number = Infinity,
 ): RawTrace {
   // Each record is decoded on its own, because a slice of one string would keep all of it alive.
   const bytes = output.toString('latin1');
@@ -108,19 +119,27 @@ export function parseRawTrace(
   const end = failure === -1 ? bytes.length : failure;
   const records: RawRecord[] = [];
   const stacks = new Map<string, unknown>();
-  for (let start = bytes.indexOf(RECORD_START); start !== -1 && start < end;) {
-    const next = bytes.indexOf(RECORD_START, start + 1);
+  let hasGap = false;
+  for (let start = bytes.indexOf(RECORD_START), next; start !== -1 && start < end; start = next) {
+    next = bytes.indexOf(RECORD_START, start + 1);
     const [lineEnd, stop] = [bytes.indexOf('\n', start), next === -1 ? end : Math.min(next, end)];
     const isCut = lineEnd === -1 || lineEnd >= stop || bytes.startsWith(TRUNCATED, start);
-    if (isCut || records.length === maxRecords) return { records, isTruncated: true };
+    if (isCut) return { records, isTruncated: true };
     const record = JSON.parse(output.toString('utf8', start + 1, lineEnd)) as RawRecord;
+    const { kind, ns } = record;
+    if (ns >= endFromNs && kind === 'gap') return { records, isTruncated: true };
+    if (ns < endFromNs && !hasGap && (kind === 'gap' || records.length === MAX_RECORDS)) {
+      if (endFromNs === Infinity) return { records, isTruncated: true };
+      records.push({ kind: 'gap', ns, owner: 0, untilNs: endFromNs });
+      hasGap = true;
+    }
+    if (hasGap && ns < endFromNs && DETAIL.test(kind)) continue;
     const rest = (size: number): string =>
       output.toString('utf8', lineEnd + 1, Math.min(stop, lineEnd + 1 + size));
     if (record.kind === 'print') Object.assign(record, { text: rest(record.size) });
     if (record.kind === 'code') Object.assign(record, { steps: rest(Infinity) });
     shareStacks(record, stacks);
     records.push(record);
-    start = next;
   }
   return { records, isTruncated: false };
 }

@@ -46,6 +46,9 @@ export class RpcConverter {
     const targets = new Map<string, string>();
     for (const record of records) {
       if (record.kind === 'end') targets.set(record.name, nodeName(record.value));
+      // The fate of an RPC that is in flight at a gap is unknown.
+      for (const [id, { isAnswered }] of record.kind === 'gap' ? this.rpcs : [])
+        if (isAnswered === undefined) this.rpcs.delete(id);
       if (record.kind === 'call') {
         const method = record.method.slice(record.method.indexOf('.') + 1);
         const rpc = {
@@ -62,6 +65,8 @@ export class RpcConverter {
       if (rpc === undefined) continue;
       if (record.kind === 'route') rpc.isReachable = record.ok;
       if (record.kind === 'handle') rpc.isHandled = true;
+      // Lab 1 has no endpoints.
+      if (record.kind === 'handle' && rpc.to === 'unknown') rpc.to = builder.actorOf(record).node;
       if (record.kind === 'return') rpc.isAnswered = record.ok;
     }
   }

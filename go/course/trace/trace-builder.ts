@@ -69,7 +69,7 @@ export class TraceBuilder {
     return [...this.actors.values()].filter(({ isServer }) => isServer);
   }
 
-  actorOf({ owner }: RawRecord): Actor {
+  actorOf({ owner }: Pick<RawRecord, 'owner'>): Actor {
     return this.actors.get(owner) ?? this.tester;
   }
 

@@ -1,17 +1,21 @@
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { findModule } from '../../build/node-module.ts';
 import { edited, hasGo, tracedModule } from '../../testing/node-solutions.ts';
 import { readTestSuite } from '../node-test-suite.ts';
+import type { TestOutcome } from '../test-output.ts';
 import { RunTracer, type TracedRun } from './node-trace-run.ts';
 
 const LABRPC = 'labrpc/labrpc.go';
 const RAFT = 'raft1/raft.go';
 
-async function traceFirstTest(module: string, isRepeated = false): Promise<TracedRun | undefined> {
+async function traceFirstTest(
+  module: string,
+  isRepeated = false,
+): Promise<TracedRun & { outcome: TestOutcome | undefined }> {
   const suite = readTestSuite(findModule(module));
   const tracer = new RunTracer(suite, watchRaft);
-  tracer.maxRecords = 10_000;
+  tracer.traceBytes = 200_000;
   const ended = new AbortController();
   onTestFinished(() => {
     ended.abort();
@@ -19,7 +23,8 @@ async function traceFirstTest(module: string, isRepeated = false): Promise<Trace
   });
   const settings = { test: suite.tests[0]!, seed: '1', timeoutMs: 120_000, isStress: false };
   const earlier = isRepeated ? await tracer.outline(settings, undefined, ended.signal) : undefined;
-  return await tracer.trace(settings, earlier?.outcome, ended.signal);
+  const outcome = earlier?.outcome;
+  return { ...(await tracer.trace(settings, outcome, ended.signal))!, outcome };
 }
 
 describe.skipIf(!hasGo || process.platform === 'win32')('tracing', { timeout: 300_000 }, () => {
@@ -30,7 +35,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tracing', { timeout: 30
       [LABRPC, 'reqMsg{}', 'reqMsg{label: label}'],
       [RAFT, '&Reply{})', '&Reply{}, "heartbeat")'],
     ].reduce((folder, [file, from, to]) => edited(folder, file!, from!, to!), tracedModule());
-    const { trace } = (await traceFirstTest(module))!;
+    const { trace } = await traceFirstTest(module);
     const sent = trace.records.filter(({ kind }) => kind === 'send');
     expect(sent.slice(0, 2)).toMatchObject([
       { label: 'Ping', payload: { from: 0 } },
@@ -43,9 +48,9 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tracing', { timeout: 30
     const panic = `${flood}; time.Sleep(time.Second); rf.heard[len(rf.peers)] = 1`;
     const print = 'os.Stdout.WriteString("a line';
     const module = edited(tracedModule(), RAFT, print, `${panic}; ${print}`);
-    const { facts, remarks } = (await traceFirstTest(module, true))!;
+    const { facts, remarks } = await traceFirstTest(module, true);
 
-    expect(remarks[0]).toMatch(/too long/);
+    expect(remarks.at(-1)).toMatch(/too long/);
     expect(facts).toMatchObject({ isCrash: true, starts: [{ remark: 'fails here' }] });
   });
 
@@ -67,13 +72,21 @@ func (ck *Clerk) Get() { os.Stdout.WriteString(ck.name + "\\n") }`;
     expect(lines.map(({ node }) => node)).toEqual(['c0', 'c1']);
   });
 
-  test('can record only the last RPCs', async () => {
-    const suite = readTestSuite(findModule(tracedModule()));
-    const tracer = new RunTracer(suite, watchRaft);
-    onTestFinished(() => tracer.close());
-    const settings = { test: suite.tests[0]!, seed: '1', timeoutMs: 120_000, isStress: false };
-    const lines = await tracer.lastRpcs(settings, undefined, new AbortController().signal);
-    expect(lines.join('\n')).toMatch(/^ {2}\d+ x Ping on s\d: ok=true$/im);
+  test('traces the start and the end of a flood of RPCs and prints', async () => {
+    const module = [
+      ['time.Sleep(500 * time.Millisecond)', 'time.Sleep(time.Millisecond)'],
+      ['Debug = false', 'Debug = true'],
+    ].reduce((folder, [from, to]) => edited(folder, RAFT, from!, to!), tracedModule());
+    const { rpcs, isTruncated, remarks, violations } = await traceFirstTest(module, true);
+
+    expect([rpcs[0]!.sentNs < 1e7, rpcs.at(-1)!.sentNs > 2.9e9, isTruncated]).toEqual([
+      true,
+      true,
+      false,
+    ]);
+    expect(rpcs.length).toBeLessThan(600);
+    expect(remarks.at(-1)).toMatch(/leaves out 0\.\d+ s to 2\.\d+ s/);
+    expect(violations).toEqual([]);
   });
 
   test('names the part of labrpc that does not fit, and says when --tests helps', async () => {
@@ -83,17 +96,12 @@ func (ck *Clerk) Get() { os.Stdout.WriteString(ck.name + "\\n") }`;
     );
   });
 
-  test('stops a run after two minutes, and does not try again without the recorder', async () => {
-    const realTimeout = AbortSignal.timeout.bind(AbortSignal);
-    const timeout = vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => realTimeout(50));
-    onTestFinished(() => timeout.mockRestore());
-    // This system call waits in real time, so the run outlasts the shortened limit on any machine.
-    const wait = 'syscall.Select(0, nil, nil, nil, &syscall.Timeval{Sec: 10})';
-    const print = 'os.Stdout.WriteString("a line';
-    const slow = edited(tracedModule(), RAFT, print, `${wait}; ${print}`);
-    await expect(traceFirstTest(edited(slow, RAFT, '"os"', '"os"; "syscall"'))).rejects.toThrow(
-      "repeating the run with Faultlab's hooks took over 120 s",
-    );
-    expect(timeout.mock.calls).toEqual([[120_000]]);
+  test('records a wrong step next to a busy loop, and names the loop', async () => {
+    const loop = 'go func() { for me == 0 { rf.mu.Lock(); rf.mu.Unlock() } }()';
+    const module = edited(tracedModule(), RAFT, '\treturn rf\n', `\t${loop}; return rf\n`);
+    const { facts, outcome } = await traceFirstTest(module, true);
+
+    expect(facts.starts).toMatchObject([{ remark: 'the wrong step' }]);
+    expect(outcome!.busyLoop).toMatchObject({ file: RAFT, line: 36 });
   });
 });

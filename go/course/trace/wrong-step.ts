@@ -67,7 +67,12 @@ export function findWrongStep(
   const cause =
     causes.findLast(({ node }) => nodes.includes(node)) ??
     causes.findLast((one) => affectsOthers(one, harm));
-  return cause === undefined ? { broken: harm } : { broken: cause, harm };
+  if (cause === undefined) return { broken: harm };
+  // A state that breaks a rule is reported again after each change, until it ends.
+  const first = causes.find(
+    ({ message }) => cause.isLatestChange === true && message === cause.message,
+  );
+  return { broken: cause.pointer === undefined ? (first ?? cause) : cause, harm };
 }
 
 /** Returns true if a step can have led to a violation on servers other than its own. */

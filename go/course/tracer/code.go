@@ -16,10 +16,11 @@ const sameRecordNs = 500_000
 
 var (
 	// A process records its first steps, and those within this window.
-	fromNs, _  = strconv.ParseInt(os.Getenv("FAULTLAB_CODE_FROM_NS"), 10, 64)
-	untilNs, _ = strconv.ParseInt(os.Getenv("FAULTLAB_CODE_UNTIL_NS"), 10, 64)
+	fromNs, _    = strconv.ParseInt(os.Getenv("FAULTLAB_CODE_FROM_NS"), 10, 64)
+	untilNs, _   = strconv.ParseInt(os.Getenv("FAULTLAB_CODE_UNTIL_NS"), 10, 64)
+	codeBytes, _ = strconv.Atoi(os.Getenv("FAULTLAB_CODE_BYTES"))
 	// The bytes that are left for the start, for the window, and for the rest of the run.
-	startBytes, windowBytes, restBytes = 12 << 20, 24 << 20, 0
+	startBytes, windowBytes, restBytes = codeBytes, 2 * codeBytes, 0
 	// The goroutine and time of the last record, if it is of the kind "code".
 	open struct {
 		goroutine *runtime.FaultlabContext
@@ -43,15 +44,16 @@ func init() {
 	if process != 0 {
 		startBytes, windowBytes = startBytes/3, windowBytes/3
 	}
-	recorder.IsOn = func() bool { return runtime.FaultlabIsTraced && *freeBytes() > 0 && !isFull() }
+	recorder.IsOn = func() bool {
+		// In a gap, the next RPC or Unlock finds out whether it has ended, so this needs no clock.
+		return isTraced && leftBytes > 0 && *freeBytes() > 0 && writtenBytes <= maxBytes
+	}
+	recorder.IsMuted = isSpinning
 	recorder.Write = func(step []byte) {
 		goroutine, ns := runtime.FaultlabCurrent(), elapsedNs()
 		if goroutine != open.goroutine || *goroutine != open.context || ns-open.ns > sameRecordNs || runtime.FaultlabIsFlushed() {
 			emit("code", "process", process)
 			open.goroutine, open.context, open.ns = goroutine, *goroutine, ns
-		}
-		if isFull() {
-			return
 		}
 		runtime.FaultlabWriteRecord(step)
 		if *freeBytes() -= len(step); *freeBytes() <= 0 {

@@ -22,6 +22,10 @@ type watched struct {
 	locks []lock
 	// The locks that were held at the last record.
 	held string
+	// The memory from which the fields were last read, and a copy of it. Comparing the two is many
+	// times cheaper than reading the fields again.
+	regions []string
+	copied  []byte
 }
 
 type lock struct {
@@ -30,6 +34,7 @@ type lock struct {
 }
 
 var (
+	rafts       []*watched
 	raftByLock  = map[unsafe.Pointer]*watched{}
 	raftByOwner = map[int64]*watched{}
 )
@@ -59,10 +64,15 @@ func watch(value reflect.Value, owner int64) {
 	if isOutlined {
 		return
 	}
-	raftByOwner[owner] = raft
+	rafts, raftByOwner[owner] = append(rafts, raft), raft
 	raft.sample(nil)
 	sync.FaultlabUnlocking = func(mutex *sync.Mutex) {
+		// If a busy loop changes a field without assigning it, another goroutine notices that.
+		if isFull() || isSpinning() && !hasAssigned {
+			return
+		}
 		if raft := raftByLock[unsafe.Pointer(mutex)]; raft != nil {
+			hasAssigned = false
 			raft.sample(unsafe.Pointer(mutex))
 		}
 	}
@@ -85,7 +95,12 @@ func (raft *watched) sample(released unsafe.Pointer) {
 			held = append(held, lock.name)
 		}
 	}
+	if raft.isUnchanged() && raft.held == strings.Join(held, " ") {
+		return
+	}
+	raft.regions, raft.copied = raft.regions[:0], raft.copied[:0]
 	eachField(raft.value, "", 0, func(name string, field reflect.Value) {
+		raft.remember(field)
 		if change := raft.changeOf(name, field); change != "" {
 			last := siteOf(raft.owner, name[strings.LastIndex(name, ".")+1:])
 			changes = append(changes, `{"name":"`+name+`",`+change+`,"site":`+string(last)+"}")
@@ -99,6 +114,31 @@ func (raft *watched) sample(released unsafe.Pointer) {
 	runtime.Callers(4, here.stack[:])
 	encoded := encodedJSON("[" + strings.Join(changes, ",") + "]")
 	emit("fields", "owner", raft.owner, "held", held, "changes", encoded, "site", here.encode())
+}
+
+// remember copies the memory of a field, and that of a slice's elements.
+func (raft *watched) remember(field reflect.Value) {
+	add := func(region string) {
+		raft.regions, raft.copied = append(raft.regions, region), append(raft.copied, region...)
+	}
+	t := field.Type()
+	if t.Kind() != reflect.Struct {
+		add(unsafe.String((*byte)(unsafe.Pointer(field.UnsafeAddr())), t.Size()))
+	}
+	if t.Kind() == reflect.Slice && t.Elem().Kind() != reflect.Uint8 {
+		add(memoryOf(field, int(t.Elem().Size())))
+	}
+}
+
+func (raft *watched) isUnchanged() bool {
+	rest := raft.copied
+	for _, region := range raft.regions {
+		if region != string(rest[:len(region)]) {
+			return false
+		}
+		rest = rest[len(region):]
+	}
+	return len(raft.regions) > 0
 }
 
 // changeOf returns the JSON members that describe how a field has changed, or an empty string.
@@ -192,9 +232,11 @@ func eachField(holder reflect.Value, prefix string, depth int, visit func(string
 		field, t, name := holder.Field(i), described.Type, prefix+described.Name
 		switch {
 		case t.Kind() == reflect.Ptr && field.IsNil():
+			visit(name, field)
 		case t.Kind() == reflect.Ptr && isLock(t.Elem()):
 			visit(name, field.Elem())
 		case t.Kind() == reflect.Ptr:
+			visit(name, field)
 			isOwn := t.Elem().PkgPath() == holder.Type().PkgPath() && t.Elem().Name() != "Persister"
 			if depth == 0 && isOwn && t.Elem().Kind() == reflect.Struct {
 				eachField(field.Elem(), name+".", 1, visit)

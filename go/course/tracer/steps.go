@@ -27,7 +27,9 @@ type siteKey struct {
 var (
 	// The number of steps that this process has started.
 	steps int64
-	sites = map[siteKey]site{}
+	// True if a step has assigned a field since a lock of a Raft was last released.
+	hasAssigned bool
+	sites       = map[siteKey]site{}
 )
 
 // Step is called before each step, with the names of the fields that the step assigns. It returns
@@ -40,6 +42,8 @@ func Step(fields ...string) bool {
 	if len(fields) > 0 && !isFull() {
 		here := site{step: steps}
 		runtime.Callers(2, here.stack[:])
+		hasAssigned = true
+		spend(stackBytes)
 		for _, field := range fields {
 			sites[siteKey{owner(), field}] = here
 		}
@@ -76,13 +80,21 @@ func (s stack) encode() encodedJSON {
 		for calls, more := runtime.CallersFrames(s[:]), true; more; {
 			var frame runtime.Frame
 			if frame, more = calls.Next(); frame.Function != "" {
-				place := frame.Function + " " + frame.File + ":" + strconv.Itoa(frame.Line)
+				place := frame.Function + " " + trimmed(frame.File) + ":" + strconv.Itoa(frame.Line)
 				frames = append(frames, string(appendString(nil, place)))
 			}
 		}
 		encodedStacks[s] = encodedJSON("[" + strings.Join(frames, ",") + "]")
 	}
 	return encodedStacks[s]
+}
+
+// trimmed reverses faultlabSourcePath in ../library/runtime/paths.go.
+func trimmed(file string) string {
+	if rest, isInLabs := strings.CutPrefix(file, os.Getenv("FAULTLAB_SOURCES")); isInLabs {
+		return os.Getenv("FAULTLAB_MODULE") + rest
+	}
+	return file
 }
 
 // The debugger's stop: the first step from a virtual time on, in the process with a name if one is

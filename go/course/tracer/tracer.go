@@ -16,9 +16,6 @@ import (
 	"time"
 )
 
-// A process writes no more records once it has written this many bytes.
-const maxBytes = 128 << 20
-
 var (
 	// The number of this process among the children of the test, or 0 for the test's own process.
 	process, _ = strconv.ParseInt(os.Getenv("FAULTLAB_NUMBER"), 10, 64)
@@ -27,22 +24,11 @@ var (
 	lastOwner, calls int64
 	writtenBytes     int
 	record           []byte
-	// If this is set, only the RPCs from that time on are recorded, which costs far less.
-	rpcsFrom      = os.Getenv("FAULTLAB_RPCS_FROM_NS")
-	rpcsFromNs, _ = strconv.ParseInt(rpcsFrom, 10, 64)
-	// An outline has only the servers, the faults, the output and the steps of recorded code.
+	// An outline has only the servers, the faults and the output.
 	isOutlined = os.Getenv("FAULTLAB_OUTLINE") != ""
 	isDebugged = os.Getenv("FAULTLAB_DEBUG") != ""
-	isTraced   = !isDebugged && !isOutlined && rpcsFrom == ""
+	isTraced   = !isDebugged && !isOutlined
 )
-
-func init() {
-	runtime.FaultlabIsTraced = isTraced || isOutlined
-	// The processes of lab 1 are not servers of labrpc, which would name them.
-	if name == "coordinator" || strings.HasPrefix(name, "worker") {
-		emit("start", "server", name)
-	}
-}
 
 // owner returns the server or clerk for which the goroutine runs, or 0 for the tester. A server in
 // a process of its own has the negated number of that process.
@@ -57,18 +43,9 @@ func elapsedNs() int64 {
 	return time.Now().UnixNano() - runtime.FaultlabStartNs()
 }
 
-func isFull() bool {
-	return writtenBytes > maxBytes
-}
-
-func isLastRPC(kind string) bool {
-	isRPC := kind == "call" || kind == "route" || kind == "reply" || kind == "return"
-	return rpcsFrom != "" && isRPC && elapsedNs() >= rpcsFromNs
-}
-
 func isInOutline(kind string) bool {
 	switch kind {
-	case "create", "caller", "start", "crash", "peer", "end", "link", "mode", "code", "code-limit":
+	case "create", "caller", "start", "crash", "peer", "end", "link", "mode", "exit", "gap":
 		return isOutlined
 	}
 	return false
@@ -78,13 +55,23 @@ func isInOutline(kind string) bool {
 // the clerks the same names as in a trace.
 var hasCalled = map[int64]bool{}
 
-// emit writes a record. The arguments after the kind are pairs of a key and a value.
+// emit writes a record if the trace has room for its kind.
+// The arguments after the kind are pairs of a key and a value.
 func emit(kind string, pairs ...interface{}) {
 	if isOutlined && (kind == "call" || kind == "invoke") && !hasCalled[owner()] {
 		hasCalled[owner()] = true
 		kind, pairs = "caller", nil
 	}
-	if !(isTraced || isLastRPC(kind) || isInOutline(kind)) || isFull() {
+	if !(isTraced || isInOutline(kind)) || isDetail(kind) && isFull() {
+		return
+	}
+	if write(kind, pairs...); isDetail(kind) || kind == "fields" {
+		spend(len(record))
+	}
+}
+
+func write(kind string, pairs ...interface{}) {
+	if writtenBytes > maxBytes {
 		return
 	}
 	open.goroutine = nil
@@ -101,7 +88,7 @@ func emit(kind string, pairs ...interface{}) {
 	}
 	record = append(record, "}\n"...)
 	runtime.FaultlabWriteRecord(record)
-	if writtenBytes += len(record); isFull() {
+	if writtenBytes += len(record); writtenBytes > maxBytes {
 		runtime.FaultlabWriteRecord([]byte("\x1e{\"kind\":\"truncated\"}\n"))
 	}
 }
@@ -110,6 +97,10 @@ func emit(kind string, pairs ...interface{}) {
 func Enter(object interface{}) (leave func()) {
 	context := runtime.FaultlabCurrent()
 	outer := context.Owner
+	// Most calls stay with their owner, and then need no allocation.
+	if outer != 0 && owners[object] == outer {
+		return func() {}
+	}
 	if owners[object] == 0 {
 		if owners[object] = outer; outer == 0 {
 			lastOwner++
@@ -118,6 +109,15 @@ func Enter(object interface{}) (leave func()) {
 	}
 	context.Owner = owners[object]
 	return func() { context.Owner = outer }
+}
+
+// EnterMachine is Enter for a replicated state machine. The tester of part 4A calls it directly,
+// and first does so right after it has created the server.
+func EnterMachine(object interface{}) (leave func()) {
+	if context := runtime.FaultlabCurrent(); owners[object] == 0 && context.Owner == 0 {
+		owners[object] = context.Created
+	}
+	return Enter(object)
 }
 
 // EnterClient is Enter for a clerk, a lock or a controller. A clerk that one of these calls runs
@@ -152,6 +152,9 @@ func Call(end interface{}, method string, args, reply interface{}, ok *bool) (re
 	outer := context.Call
 	calls++
 	context.Call = process*1e9 + calls
+	if isTraced && isFull() {
+		return func() {}
+	}
 	emit("call", "cause", outer, "end", end, "method", method, "value", args, "stack", callers(),
 		"invocation", context.Invocation)
 	return func() { emit("return", "ok", *ok) }
@@ -165,7 +168,9 @@ func CurrentCall() int64 {
 // Route is called when the network starts to process a request.
 func Route(call int64, server interface{}, isReachable bool) {
 	runtime.FaultlabCurrent().Call = call
-	emit("route", "server", server, "ok", isReachable)
+	if !isFull() {
+		emit("route", "server", server, "ok", isReachable)
+	}
 }
 
 // Handle is called before an RPC handler runs. The result must be called when it has returned.
@@ -176,6 +181,9 @@ func Handle(receiver reflect.Value, method string, reply reflect.Value) (handled
 		return func() {}
 	}
 	leave, call := Enter(receiver.Interface()), CurrentCall()
+	if isFull() {
+		return leave
+	}
 	emit("handle", "method", method)
 	return func() {
 		sampleOwner(owner())
@@ -213,7 +221,7 @@ func Network(kind string, name, value interface{}) {
 
 // Saved is called when Raft saves its state, with the snapshot if the call has one.
 func Saved(state []byte, snapshots ...[]byte) {
-	if !isTraced {
+	if !isTraced || isFull() {
 		return
 	}
 	here := site{step: steps}

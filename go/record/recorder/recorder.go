@@ -17,6 +17,9 @@ import (
 var (
 	// IsOn reports whether lines are recorded at present.
 	IsOn = func() bool { return false }
+	// IsMuted reports whether the lines of the running goroutine are left out, which is no gap for
+	// the others. Its writes are then like those of unrecorded code.
+	IsMuted = func() bool { return false }
 	// Write receives complete lines. It must not keep the slice.
 	Write func(lines []byte)
 )
@@ -105,6 +108,9 @@ func isPanicking() bool {
 
 // start starts a line of this frame, unless recording is off.
 func (f *Frame) start(letter byte, number int) bool {
+	if IsMuted() {
+		return false
+	}
 	if !IsOn() {
 		hasGap = true
 		return false
@@ -213,7 +219,7 @@ func (f *Frame) Peek(evaluate func()) (done bool) {
 		recover()
 		done = true
 	}()
-	if IsOn() {
+	if !IsMuted() && IsOn() {
 		evaluate()
 	}
 	return
@@ -223,7 +229,7 @@ func (f *Frame) Peek(evaluate func()) (done bool) {
 //
 //go:noinline
 func Read[T any](f *Frame, expression int, value T) T {
-	if IsOn() {
+	if !IsMuted() && IsOn() {
 		f.Value(expression, value)
 	}
 	return value

@@ -21,32 +21,38 @@ func FaultlabCurrent() *FaultlabContext {
 	return &getg().faultlab.context
 }
 
-// FaultlabIsTraced is true if each write to stdout or stderr is preceded by a trace record.
-var FaultlabIsTraced bool
+// FaultlabTracer has the tracer's hooks in Go's library. All are nil unless the run is traced.
+var FaultlabTracer struct {
+	// Print is called before the program writes to stdout or stderr. If it returns false, the
+	// write is left out.
+	Print func(size int) bool
+	// Exit is called before a child process exits.
+	Exit func(code int)
+	// Call and Handle are called when net/rpc starts a call or a handler, and their results when
+	// it has returned.
+	Call   func(method string, args any) func(ok bool)
+	Handle func(method string, reply any) func(err any)
+}
 
 // A process that prints more than this is stopped, so that it cannot fill the disk.
 const faultlabMaxOutputBytes = 1 << 30
 
 var faultlabOutputBytes int64
 
-// faultlabPrinting is called before each write to stdout or stderr.
-func faultlabPrinting(size int32) {
-	faultlabOutputBytes += int64(size)
-	faultlabFlushRecords()
+// faultlabPrinting is called before each write to stdout or stderr, and returns false to skip it.
+func faultlabPrinting(size int32) bool {
 	// The runtime's own prints run on the system stack or hold the print lock.
 	gp := getg()
 	isProgram := gp.faultlab.isManaged && gp.m.printlock == 0
 	for isProgram && faultlabIsAborting {
 		usleep(faultlabCheckEveryMs * 1_000)
 	}
-	if isProgram && FaultlabIsTraced {
-		print("\x1e{\"kind\":\"print\",\"ns\":", faketime-faultlab.startNs)
-		owner := gp.faultlab.context.Owner
-		if faultlabTurns.root != nil {
-			owner = -faultlabSetting("FAULTLAB_NUMBER")
-		}
-		print(",\"owner\":", owner, ",\"size\":", size, "}\n")
+	if isProgram && FaultlabTracer.Print != nil && !FaultlabTracer.Print(int(size)) {
+		return false
 	}
+	faultlabOutputBytes += int64(size)
+	faultlabFlushRecords()
+	return true
 }
 
 // faultlabRecords holds the trace records that have not been written yet. It has no pointers,

@@ -4,6 +4,8 @@
 
 package runtime
 
+import "unsafe"
+
 // The number of goroutines that are paused by a preemption.
 var faultlabPreempted uint64
 
@@ -56,21 +58,38 @@ func FaultlabSettle() {
 	}
 }
 
+// A loop is busy once it has run this many iterations without blocking on anything but a lock.
+const faultlabBusySpins = 51_200
+
+// An address in the busy loop that has run last, or 0.
+var faultlabBusyLoop [1]uintptr
+
 // FaultlabSpin is called in each iteration of a loop that may be busy-waiting for another
 // goroutine. Such a loop works on a real multi-core machine, but here only one goroutine runs at a
 // time, so FaultlabSpin pauses the loop regularly. The first pauses are about as long as the
 // iterations would really take. Once the loop is clearly waiting, they get longer to save CPU time.
+//
+//go:noinline
 func FaultlabSpin() {
-	const iterationsPerPause, shortPauses = 256, 200
+	const iterationsPerPause = 256
 	state := &getg().faultlab
 	if state.spins++; state.spins%iterationsPerPause != 0 {
 		return
 	}
-	if state.spins <= iterationsPerPause*shortPauses {
+	if state.spins <= faultlabBusySpins {
 		faultlabPause(1)
 	} else {
+		state.wasBusy = true
+		fpTracebackPCs(unsafe.Pointer(getfp()), faultlabBusyLoop[:])
 		faultlabPause(2_000_000)
 	}
+}
+
+// FaultlabSpins returns the number of iterations since the goroutine last blocked on anything but
+// a lock, and whether it has ever been in a busy loop.
+func FaultlabSpins() (spins int64, wasBusy bool) {
+	state := &getg().faultlab
+	return state.spins, state.wasBusy
 }
 
 // FaultlabCount is called in each iteration of a counting loop, which may be a busy wait with a
@@ -114,6 +133,7 @@ func FaultlabCheckerStep() {
 func faultlabPause(ns int64) {
 	state := &getg().faultlab
 	spins := state.spins
+	state.isPausedInBusyLoop = spins > faultlabBusySpins
 	timeSleep(ns)
-	state.spins = spins
+	state.spins, state.isPausedInBusyLoop = spins, false
 }

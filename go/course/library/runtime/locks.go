@@ -49,14 +49,6 @@ func faultlabPrintHolder(gp *g) {
 	}
 	print("lock taken by\n")
 	for _, pc := range holder.calls {
-		function := findfunc(pc)
-		if !function.valid() {
-			return
-		}
-		unwinder, frame := newInlineUnwinder(function, pc-1)
-		for ; frame.valid(); frame = unwinder.next(frame) {
-			file, line := unwinder.fileLine(frame)
-			print(unwinder.srcFunc(frame).name(), "(...)\n\t", file, ":", line, "\n")
-		}
+		faultlabPrintCall(pc)
 	}
 }

@@ -16,6 +16,9 @@ const (
 // faultlabStop prints the reason and the blocked goroutines, and ends the process.
 func faultlabStop(reason string) {
 	faultlabPrintStop(reason)
+	if reason == "goroutines" {
+		faultlabPrintCreators()
+	}
 	if !faultlabHasFailed {
 		faultlabPrintBlocked(true)
 		faultlabAskChildren(faultlabPrintAll)
@@ -46,6 +49,32 @@ func faultlabPrintStack() {
 	print(string(stack[:Stack(stack, false)]))
 }
 
+// faultlabPrintCall prints the place of a return address in the format of Go's stacks.
+func faultlabPrintCall(pc uintptr) {
+	function := findfunc(pc)
+	if !function.valid() {
+		return
+	}
+	unwinder, frame := newInlineUnwinder(function, pc-1)
+	for ; frame.valid(); frame = unwinder.next(frame) {
+		file, line := unwinder.fileLine(frame)
+		print(unwinder.srcFunc(frame).name(), "(...)\n\t", file, ":", line, "\n")
+	}
+}
+
+// faultlabPrintCreators prints the go statements of a sample of the goroutines.
+func faultlabPrintCreators() {
+	// A prime does not keep step with a loop that starts several kinds of goroutine.
+	const stride = 997
+	count := 0
+	forEachGRace(func(gp *g) {
+		if count++; gp.faultlab.isManaged && count%stride == 0 {
+			print("\nfaultlab: goroutine started at\n")
+			faultlabPrintCall(gp.gopc)
+		}
+	})
+}
+
 var faultlabHasFailed bool
 
 // FaultlabTestFailed is called when the test fails, right after its message is printed. It reports
@@ -67,6 +96,9 @@ func FaultlabTestFailed() {
 // log.Fatal. The exit of a child does not fail the test, because lab 1's workers crash on purpose.
 func faultlabBeforeExit(code int) {
 	if faultlabTurns.root != nil {
+		if FaultlabTracer.Exit != nil {
+			FaultlabTracer.Exit(code)
+		}
 		if code != 0 && !faultlabHasPrefix(faultlabTurns.name, "worker") {
 			print("\nfaultlab: exit")
 			faultlabPrintProcess()
@@ -96,8 +128,14 @@ func faultlabIsStuck(gp *g) bool {
 	return isSuspect && faketime-gp.faultlab.blockedAtNs >= faultlabLongWaitNs
 }
 
-// faultlabPrintBlocked prints the stacks of all blocked goroutines, or only of the stuck ones.
+// faultlabPrintBlocked prints the stacks of all blocked goroutines, or only of the stuck ones. A
+// traced run always prints all, because only it knows the server of each.
 func faultlabPrintBlocked(wantsAll bool) {
+	wantsAll = wantsAll || FaultlabTracer.Print != nil
+	if faultlabBusyLoop[0] != 0 {
+		print("\nfaultlab: busy loop at\n")
+		faultlabPrintCall(faultlabBusyLoop[0])
+	}
 	printed := 0
 	forEachGRace(func(gp *g) {
 		if !gp.faultlab.isManaged || !gp.faultlab.isBlocked || !wantsAll && !faultlabIsStuck(gp) {
@@ -107,7 +145,14 @@ func faultlabPrintBlocked(wantsAll bool) {
 			return
 		}
 		waitedMs := (faketime - gp.faultlab.blockedAtNs) / 1_000_000
-		print("\nfaultlab: blocked for ", waitedMs, " ms in ", gp.waitreason.String())
+		reason := gp.waitreason.String()
+		if gp.faultlab.isPausedInBusyLoop {
+			reason = "a busy loop"
+		}
+		print("\nfaultlab: blocked for ", waitedMs, " ms in ", reason)
+		if owner := gp.faultlab.context.Owner; owner != 0 && faultlabTurns.root == nil {
+			print(" on #", owner)
+		}
 		faultlabPrintProcess()
 		traceback(^uintptr(0), ^uintptr(0), 0, gp)
 		faultlabPrintHolder(gp)

@@ -37,6 +37,8 @@ type faultlabGoroutine struct {
 	// The number of busy-loop iterations (calls to FaultlabSpin) since the goroutine last blocked
 	// on anything but a lock.
 	spins int64
+	// See FaultlabSpin. Only reports and the tracer read these two.
+	wasBusy, isPausedInBusyLoop bool
 	// The same count for the iterations of counting loops (calls to FaultlabCount).
 	counts  int64
 	context FaultlabContext
