@@ -425,8 +425,8 @@ test("a lock's report shows its return statement, and then its clerk's result", 
   const out = await reportWith(
     'kv-async.ts',
     'lock/any-outcome',
-    /(?<=this\.ticket, version\)\)) === 'OK'/,
-    " !== 'ErrVersion'",
+    'await this.clerk.put(this.key, this.ticket, version);',
+    "if ((await this.clerk.put(this.key, this.ticket, version)) !== 'ErrVersion') return;",
   );
 
   expect(out).toMatch(/in acquire, .*produces the result[^]*clerk\.put .* returns ErrMaybe/);
