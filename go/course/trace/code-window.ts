@@ -18,6 +18,9 @@ const ENDING_SWITCHES = 10_000;
 const BEFORE_NS = 1e9;
 const AFTER_NS = 5e7;
 
+/** What a stalled run does in this last time says nothing new. */
+const NEAR_END_NS = 2e8;
+
 /** More code than this may have more steps than a recording keeps. */
 const KEPT_BYTES = 6e6;
 
@@ -43,6 +46,21 @@ export function fittingEndNs(records: readonly RawRecord[], endFromNs: number): 
   // The end has at least a fifth of the whole budget, so a tenth of the records leaves room.
   const tenthNs = records.at(-Math.ceil(records.length / 10))?.ns ?? endFromNs;
   return Math.max(0, Math.floor(Math.min(fullNs - tenthNs, (fullNs - endFromNs) / 2)));
+}
+
+/**
+ * Returns the records of a flood up to where the code of its end was recorded. Returns undefined
+ * unless the trace has a gap, and those records reach almost to the end of the run.
+ */
+export function floodUntilLimit(
+  records: readonly RawRecord[],
+  endNs: number,
+): RawRecord[] | undefined {
+  const gap = records.find((record) => record.kind === 'gap');
+  if (gap === undefined) return undefined;
+  const limit = records.findIndex(({ kind, ns }) => kind === 'code-limit' && ns >= gap.untilNs);
+  const recorded = records.slice(0, limit === -1 ? undefined : limit);
+  return endNs - recorded.at(-1)!.ns <= NEAR_END_NS ? recorded : undefined;
 }
 
 /** Returns a window that ends at a failure, or undefined if the failure's code is recorded. */

@@ -1,5 +1,7 @@
 /** Describes a failed test of the course in the terms of the explanation engine. */
 import { stuckHolders } from '../explain.ts';
+import { isStudentFrame } from '../stacks.ts';
+import type { TestOutcome } from '../test-output.ts';
 import { describeCall, rejectedCall, stuckCall, type ClerkCall } from './clerk-calls.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { crashFacts } from './crash-facts.ts';
@@ -33,6 +35,11 @@ const UNDELETED = /too much space/;
 
 /** Matches the tester's complaints about a run that may have been making progress. */
 const TOO_SLOW = /took longer than|too slow/i;
+
+/** Returns true if a test has failed because something did not happen in time. */
+export function isMissedDeadline({ stop, reason = '', stack }: TestOutcome): boolean {
+  return stop !== undefined || (NO_PROGRESS.test(reason) && !stack.some(isStudentFrame));
+}
 
 export function failureFacts(traced: ConvertedTrace, context: FailureContext): FailureFacts {
   const crash = crashFacts(traced, context);
@@ -75,7 +82,7 @@ function rejectionFacts(
   const mayBeSlow = stuck === undefined && !isTruncated && isLate;
   const slowness = mayBeSlow ? describeSlowCalls(traced, endNs) : undefined;
   if (slowness !== undefined) return { ...slowness, related: [], class: 'performance' };
-  if (isTruncated || stop !== undefined || NO_PROGRESS.test(reason)) {
+  if (isTruncated || isMissedDeadline(outcome)) {
     return { ...about(stuck, stuck?.rpcs.findLast(isRefusal)), class: 'liveness' };
   }
   if (TOO_COSTLY.test(reason)) {

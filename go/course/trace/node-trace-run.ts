@@ -20,6 +20,7 @@ import { isStalled, type TestOutcome } from '../test-output.ts';
 import {
   endingOf,
   fittingEndNs,
+  floodUntilLimit,
   hasTooMuchCode,
   windowAround,
   withCodeUntil,
@@ -27,7 +28,7 @@ import {
 } from './code-window.ts';
 import { convertTrace, type ConvertedTrace } from './convert-trace.ts';
 import type { FailureFacts } from './facts.ts';
-import { failureFacts } from './failure-facts.ts';
+import { failureFacts, isMissedDeadline } from './failure-facts.ts';
 import { parseRawTrace, type RawRecord, type RawTrace } from './raw-trace.ts';
 import { describeRejected } from './rejected.ts';
 import { shardCountIn } from './shards.ts';
@@ -80,6 +81,8 @@ interface RawRun extends RawTrace {
   readonly outcome: TestOutcome;
   readonly code: RecordedCode;
   readonly endFromNs: number;
+  /** True if the run is not worth repeating for another part of its code. Default: false. */
+  readonly isFinal?: boolean;
 }
 
 /** Traces runs of one solution. The caller must close it. */
@@ -170,7 +173,7 @@ export class RunTracer {
     const problems =
       run instanceof UserCodeError ? [`the code was not recorded, because ${run.message}`] : [];
     if (run instanceof UserCodeError) run = await repeat('trace', ending);
-    if (run !== undefined && hasTooMuchCode(run.records)) {
+    if (run !== undefined && run.isFinal !== true && hasTooMuchCode(run.records)) {
       const failureNs = await this.timeOfFailure(settings, run, interrupted);
       const window = windowAround(run.records, ending, failureNs);
       if (window !== undefined) {
@@ -296,6 +299,10 @@ export class RunTracer {
     let { endFromNs = endingOf({ ...untraced, virtualMs: endMs }).fromNs, window } = settings;
     for (let retries = 0; ; retries++) {
       const run = await this.run({ ...settings, window, endFromNs }, untraced, interrupted);
+      // A flood is costly to repeat, and any of its last rounds explains a stall.
+      const isStall = run !== undefined && isMissedDeadline(run.outcome);
+      const records = isStall ? floodUntilLimit(run.records, endMs * 1e6) : undefined;
+      if (records !== undefined) return { ...run!, records, isTruncated: false, isFinal: true };
       if (run?.isTruncated !== true || retries === MAX_RETRIES) return run;
       // This also frees the records before those of the next run are read.
       endFromNs = endMs * 1e6 - fittingEndNs(run.records.splice(0), endFromNs);

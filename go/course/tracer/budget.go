@@ -7,6 +7,8 @@ import (
 	"os"
 	"runtime"
 	"strconv"
+
+	"6.5840/faultlab/recorder"
 )
 
 const (
@@ -23,7 +25,8 @@ var (
 	isAtEnd        bool
 )
 
-// isFull reports whether details are left out at present.
+// isFull reports whether details are left out at present. Each RPC, print and Unlock calls it,
+// so it also ends a gap.
 func isFull() bool {
 	if !isAtEnd && elapsedNs() >= endFromNs {
 		hasGap := leftBytes <= 0
@@ -32,6 +35,7 @@ func isFull() bool {
 			rafts[i].sample(nil)
 		}
 	}
+	recorder.Pause(leftBytes <= 0 || *freeBytes() <= 0)
 	return leftBytes <= 0
 }
 

@@ -45,7 +45,6 @@ func init() {
 		startBytes, windowBytes = startBytes/3, windowBytes/3
 	}
 	recorder.IsOn = func() bool {
-		// In a gap, the next RPC or Unlock finds out whether it has ended, so this needs no clock.
 		return isTraced && leftBytes > 0 && *freeBytes() > 0 && writtenBytes <= maxBytes
 	}
 	recorder.IsMuted = isSpinning

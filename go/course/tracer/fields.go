@@ -34,9 +34,11 @@ type lock struct {
 }
 
 var (
-	rafts       []*watched
-	raftByLock  = map[unsafe.Pointer]*watched{}
-	raftByOwner = map[int64]*watched{}
+	rafts []*watched
+	// The names of the fields of the Rafts, without those of the structs around them.
+	watchedNames = map[string]bool{"<-": true}
+	raftByLock   = map[unsafe.Pointer]*watched{}
+	raftByOwner  = map[int64]*watched{}
 )
 
 func watch(value reflect.Value, owner int64) {
@@ -46,6 +48,7 @@ func watch(value reflect.Value, owner int64) {
 	raft := &watched{value: value, owner: owner, scalars: map[string]interface{}{}, lists: map[string]reflect.Value{}}
 	var ends []reflect.Value
 	eachField(value, "", 0, func(name string, field reflect.Value) {
+		watchedNames[name[strings.LastIndex(name, ".")+1:]] = true
 		if isLock(field.Type()) {
 			raft.locks = append(raft.locks, lock{name, unsafe.Pointer(field.UnsafeAddr())})
 			raftByLock[unsafe.Pointer(field.UnsafeAddr())] = raft
@@ -68,7 +71,7 @@ func watch(value reflect.Value, owner int64) {
 	raft.sample(nil)
 	sync.FaultlabUnlocking = func(mutex *sync.Mutex) {
 		// If a busy loop changes a field without assigning it, another goroutine notices that.
-		if isFull() || isSpinning() && !hasAssigned {
+		if isSpinning() && !hasAssigned {
 			return
 		}
 		if raft := raftByLock[unsafe.Pointer(mutex)]; raft != nil {

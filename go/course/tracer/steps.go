@@ -7,6 +7,7 @@ package tracer
 import (
 	"os"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -39,7 +40,7 @@ func Step(fields ...string) bool {
 	if !isTraced {
 		return isDebugged && isStop() && awaitDebugger()
 	}
-	if len(fields) > 0 && !isFull() {
+	if slices.ContainsFunc(fields, mayBeWatched) && !isFull() {
 		here := site{step: steps}
 		runtime.Callers(2, here.stack[:])
 		hasAssigned = true
@@ -49,6 +50,11 @@ func Step(fields ...string) bool {
 		}
 	}
 	return false
+}
+
+// mayBeWatched returns false for a field that no Raft has, such as one of a reply.
+func mayBeWatched(field string) bool {
+	return len(rafts) == 0 || watchedNames[field]
 }
 
 // callers returns the stack of the function that has called the tracer.

@@ -24,6 +24,13 @@ var (
 	Write func(lines []byte)
 )
 
+var isPaused bool
+
+// Pause turns the recording off or on. The hooks test this first, which is cheaper than IsOn.
+func Pause(isOff bool) {
+	isPaused, hasGap = isOff, hasGap || isOff
+}
+
 // Frame is one call of an instrumented function.
 type Frame struct {
 	// A profiler that reads the frame as a set of labels finds that set empty.
@@ -108,7 +115,7 @@ func isPanicking() bool {
 
 // start starts a line of this frame, unless recording is off.
 func (f *Frame) start(letter byte, number int) bool {
-	if IsMuted() {
+	if isPaused || IsMuted() {
 		return false
 	}
 	if !IsOn() {
@@ -168,10 +175,10 @@ func (f *Frame) record(letter byte, site int, rest string) bool {
 
 // Begin records the start of a statement or condition. Like the methods below, it returns true, so
 // that it can be called within a condition.
-func (f *Frame) Begin(site int) bool { return f.record('B', site, "") }
+func (f *Frame) Begin(site int) bool { return isPaused || f.record('B', site, "") }
 
 // End records that the operation of a site is complete.
-func (f *Frame) End(site int) bool { return f.record('E', site, "") }
+func (f *Frame) End(site int) bool { return isPaused || f.record('E', site, "") }
 
 // Choose records that a case of a switch or select was chosen.
 func (f *Frame) Choose(site int) bool { return f.record('E', site, "\ttrue") }
@@ -219,7 +226,7 @@ func (f *Frame) Peek(evaluate func()) (done bool) {
 		recover()
 		done = true
 	}()
-	if !IsMuted() && IsOn() {
+	if !isPaused && !IsMuted() && IsOn() {
 		evaluate()
 	}
 	return
@@ -229,7 +236,7 @@ func (f *Frame) Peek(evaluate func()) (done bool) {
 //
 //go:noinline
 func Read[T any](f *Frame, expression int, value T) T {
-	if !IsMuted() && IsOn() {
+	if !isPaused && !IsMuted() && IsOn() {
 		f.Value(expression, value)
 	}
 	return value
@@ -239,7 +246,11 @@ func Read[T any](f *Frame, expression int, value T) T {
 //
 //go:noinline
 func Test[T ~bool](f *Frame, site int, result T) bool {
-	f.record('E', site, "\t"+strconv.FormatBool(bool(result)))
+	if result {
+		f.Choose(site)
+	} else {
+		f.record('E', site, "\tfalse")
+	}
 	return bool(result)
 }
 
