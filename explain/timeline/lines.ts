@@ -26,6 +26,9 @@ export const ARROW = '  <- ';
 /** A long cause leaves this many characters to the text. */
 const TEXT_MIN = 40;
 
+/** A step of a stall's loop gets two rows, of which it leaves this many characters to its count. */
+const COUNT_ROOM = 24;
+
 /** If this share of the lines mentions the subject, only the cited ones are marked. */
 const MARKED_MAX = 0.8;
 
@@ -88,7 +91,9 @@ function lineOf(fact: Fact, room: number): TimelineLine {
   const isWhole = whole !== undefined && (!whole.includes('…') || fact.type === 'output');
   const text = isWhole
     ? whole
-    : fact.text(Math.max(TEXT_MIN, (fact.isInLoop === true ? twoRows : room) - causeLength));
+    : fact.text(
+        Math.max(TEXT_MIN, fact.isInLoop === true ? twoRows - COUNT_ROOM : room - causeLength),
+      );
   const lineRoom = text.length + causeLength > room ? twoRows : room;
   const cause = fact.cause?.(lineRoom - text.length - ARROW.length) ?? '';
   return { type, event, laterEvents, timeUs, nodes, text, cause };

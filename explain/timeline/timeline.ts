@@ -13,7 +13,7 @@ import { stallOf } from '../stall/repetitions.ts';
 import { changeFacts } from './change-facts.ts';
 import { Changes } from './changes.ts';
 import { Exchanges } from './exchanges.ts';
-import { byTime, isFact, type Fact, type Past, type Row } from './fact.ts';
+import { byTime, isFact, timeText, type Fact, type Past, type Row } from './fact.ts';
 import { faultFacts } from './faults.ts';
 import { heightOf, linesOf, type TimelineLine } from './lines.ts';
 import { foldLoops } from './loops.ts';
@@ -103,6 +103,9 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
       : Math.floor(size.lines / 4);
   const tell = past.isStall && size.lines !== Infinity ? stallRowsOf : rowsOf;
   const { rows, omissions } = tell(all, past, size, Math.min(changes.states.size, maxStates));
+  const recentUs = failure.trace.numbers.timeUs.at(-RECENT_RECORDS);
+  if (past.isStall && recentUs !== undefined)
+    omissions.push(`without most messages before ${timeText(recentUs)}`);
   // The lines may continue with later operations that the check has listed, but the state does not.
   const records = past.records.filter(({ event }) => event <= (failure.result.event ?? Infinity));
   const atFailure =

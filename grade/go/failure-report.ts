@@ -251,11 +251,15 @@ export class FailureRecorder {
       ...file,
       path: this.shortPath(file.path),
     }));
-    const recording = { ...traced.recording, files };
+    // The tester says only that time ran out, so what is stuck follows its message directly.
+    const { findings = [] } = traced.recording;
+    const stuck = run.result.class === 'liveness' ? findings : [];
+    const recording = { ...traced.recording, files, findings: findings.slice(stuck.length) };
     const maxLines = test.lab === 1 ? JOB_LINES : undefined;
     const options = { maxLines, width: DETAIL_WIDTH + 3, folder: saved };
     const omitsOutput = logged !== undefined;
     return [
+      ...stuck.flatMap(wrapDetail),
       ...plainLines(adviceLines(run.result, options.width)),
       ...plainLines(explainedLines({ ...run, recording, omitsOutput }, options)),
       ...blocked(traced.waiting),

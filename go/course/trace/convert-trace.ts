@@ -190,15 +190,10 @@ class Converter {
     }
   }
 
-  private noteGap({ untilNs }: RawRecord<'gap'>): void {
-    const text = `the run is too long, and is not traced until ${(untilNs / 1e9).toFixed(3)}`;
-    this.builder.startEvent(this.builder.tester, {
-      kind: 'action',
-      label: 'untraced',
-      node: undefined,
-      text,
-    });
-    this.gapEnd = this.builder.event;
+  private noteGap(): void {
+    const { builder } = this;
+    builder.startEvent(builder.tester, { kind: 'action', label: 'untraced', node: undefined });
+    this.gapEnd = builder.event;
   }
 
   private readSteps({ process, steps }: RawRecord<'code'>): void {
@@ -247,7 +242,7 @@ class Converter {
     const resume = (label: string): void =>
       builder.resume(actor, label, rpcs.causeOf(actor, record.call));
     if (record.kind === 'fields') this.changeFields(record, actor);
-    else if (record.kind === 'gap') this.noteGap(record);
+    else if (record.kind === 'gap') this.noteGap();
     else if (record.kind === 'exit') this.crash(actor.node, `exits with status ${record.code}`);
     else if (record.kind === 'code') this.addSteps(record, actor);
     else if (record.kind === 'invoke' || record.kind === 'result') this.noteCall(record, actor);

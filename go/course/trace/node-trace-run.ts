@@ -261,13 +261,15 @@ export class RunTracer {
     const facts = failureFacts(converted, context);
     const rejected = describeRejected(records, outcome.reason ?? '', suite.module.name);
     const isLocked = hasRaft && stuckHolders(outcome).length > 0;
+    // The report of a test of Raft needs only the code that was recorded for it.
+    const limits = isRaftTest ? [] : (recording.problems ?? []);
     const truncation = interrupted.aborted ? [] : describeOmissions(converted, isTruncated);
     return {
       ...converted,
       recording: withDiagnosis(
         {
           ...recording,
-          problems: [...problems, ...(isLocked ? [OLD_STATE] : []), ...(recording.problems ?? [])],
+          problems: [...problems, ...(isLocked ? [OLD_STATE] : []), ...limits],
           findings: rejected === undefined ? facts.findings : [`${rejected}.`],
           related: facts.related,
           starts: facts.starts,

@@ -47,7 +47,7 @@ export interface GroupHistory {
   /** Has an entry for each running server whose state is known. */
   readonly states: ReadonlyMap<string, ServerState>;
   readonly exchanges: readonly Exchange[];
-  /** False if the servers use other RPCs too, so that the absence of an RPC says nothing. */
+  /** False if the absence of an RPC says nothing, because of other RPCs or a gap in the trace. */
   readonly isComplete: boolean;
   /** The RPCs among the connected servers from `sinceUs` on. */
   readonly recent: readonly Exchange[];
@@ -85,7 +85,7 @@ function isPreVote(args: Request): boolean {
 class HistoryReader {
   private endUs = 0;
   private lastFaultUs = 0;
-  private isUntraced = false;
+  private hasGap = false;
   private readonly down = new Set<string>();
   private readonly paused = new Set<string>();
   /** The links, as `from to`, that have carried a request which is not in the paper. */
@@ -101,10 +101,7 @@ class HistoryReader {
     const { kind, node = '', label, payload, timeUs } = record;
     this.endUs = timeUs;
     if (['crash', 'restart', 'fault', 'heal'].includes(kind)) this.lastFaultUs = timeUs;
-    // After a gap in the trace, the absence of an RPC counts only from the next recorded one.
-    if (kind === 'action' && label === 'untraced')
-      [this.isUntraced, this.exchanges.length] = [true, 0];
-    if (this.isUntraced) [this.lastFaultUs, this.isUntraced] = [timeUs, kind !== 'send'];
+    this.hasGap ||= kind === 'action' && label === 'untraced';
     if (kind === 'pause') this.paused.add(node);
     if (kind === 'resume' || kind === 'crash') this.paused.delete(node);
     if (kind === 'crash') {
@@ -141,9 +138,9 @@ class HistoryReader {
         const connected = this.majorityOf(servers, late);
         const recent = late.filter((x) => connected.includes(x.from) && connected.includes(x.to));
         const states = new Map(known.filter(([name]) => servers.includes(name)));
-        const isComplete = servers.every((a) =>
-          servers.every((b) => !this.otherLinks.has(`${a} ${b}`)),
-        );
+        const isComplete =
+          !this.hasGap &&
+          servers.every((a) => servers.every((b) => !this.otherLinks.has(`${a} ${b}`)));
         return {
           size: servers.length,
           isComplete,
