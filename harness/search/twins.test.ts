@@ -79,10 +79,18 @@ test.for(fc.sample(twinSpecs, { seed: 1, numRuns: PROGRAMS }).map((spec, i) => [
   async ([seed, spec]) => {
     const correct = await search(twinOf(spec, 'correct'), seed);
     const weak = await search(twinOf(spec, 'weak'), seed);
+    // A lossy network can expose the bug in the very first run, which then has no single faults.
+    const failsAnyway =
+      weak.singles.total === 0 &&
+      weak.failed.length > 0 &&
+      weak.failed[0]!.plan.strategy === undefined;
     const isExcused = isOutOfReach(spec) && String(weak.singles.excluded).includes('t.call');
 
     expect(correct.failed[0]?.plan, 'a plan that fails the correct twin').toBeUndefined();
-    expect(weak.failed.some(isSingle) || isExcused, 'a single fault finds the bug').toBe(true);
+    expect(
+      weak.failed.some(isSingle) || isExcused || failsAnyway,
+      'a single fault finds the bug',
+    ).toBe(true);
     for (const failed of weak.failed.slice(0, 4)) await checkTimeline(spec, failed);
     for (const failed of new Set([weak.failed[0], weak.failed.at(-1)]))
       if (failed !== undefined) await checkRegression(spec, failed);

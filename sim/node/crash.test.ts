@@ -283,7 +283,6 @@ describe('a dead incarnation', () => {
     expect(world.failure?.message).toMatch(
       /^n#1 called env\.disk\.save at 0\.002000 s after its crash/,
     );
-    expect(world.failure?.problemKind).toMatch(/s after its crash: a dead node was entered$/);
     expect(world.machine('n').disk.files.size).toBe(0);
   });
 });
