@@ -6,7 +6,7 @@ import { placeOf } from './code-lines.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { fieldOf, isChange, type Write } from '../../harness/record/recording.ts';
-import { resultBefore } from './judged-result.ts';
+import { HANDOVER_EVENTS, resultBefore } from './judged-result.ts';
 import { isNodeStart } from './run-index.ts';
 
 /** The remark for a change that may only reveal an earlier bug. */
@@ -27,7 +27,11 @@ export function breakingSteps(
   if (result.verdict === 'crash') {
     // The callers that an exception passes through resume after the step that threw it.
     const steps = graph.stepsOf(graph.index.at(result.event ?? -1));
-    const step = steps.findLast(({ site }) => site.kind !== 'resume');
+    // The harness may rethrow it in a later event, in which none of the user's code runs.
+    const earlier = graph.index.causesOf(graph.index.at(result.event ?? -1), HANDOVER_EVENTS);
+    const step =
+      steps.findLast(({ site }) => site.kind !== 'resume') ??
+      earlier.flatMap((one) => graph.stepsOf(one)).find(({ site }) => /^throw\b/.test(site.text));
     return step === undefined ? [] : [{ step, remark: 'the last statement before the error' }];
   }
   const events = subject.events.length > 0 ? subject.events.slice(0, 2) : [result.event ?? -1];

@@ -1,7 +1,7 @@
 /** Finds the statement that produced the result or the reply that a check has judged. */
 import type { RunResult } from '../../harness/judge/result.ts';
 import { countMentions, type SubjectParts } from '../../harness/judge/subject.ts';
-import { captureValue, valueText } from '../../harness/value-text.ts';
+import { capturedText, captureValue, valueText } from '../../harness/value-text.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { isNodeStart, type RunEvent } from './run-index.ts';
@@ -9,9 +9,12 @@ import { isNodeStart, type RunEvent } from './run-index.ts';
 /** A value is followed back through at most this many steps that only pass it on. */
 const COPIES_MAX = 20;
 
+/** A result or an error reaches a scenario's script within this many events. */
+export const HANDOVER_EVENTS = 5;
+
 /**
- * Returns the origin of the result of the operation that a check has named, or of the reply that
- * its message quotes. Returns undefined if the check is about neither.
+ * Returns the origin of the result of the operation that a check has named, or of the result or
+ * reply that its message quotes. Returns undefined if the check is about neither.
  */
 export function judgedResult(
   graph: DependencyGraph,
@@ -28,7 +31,16 @@ export function judgedResult(
     );
   if (completion !== undefined)
     return originIn(graph, graph.index.at(completion.event), completion.payload, 'result');
-  const [answer, sender] = graph.index.causesOf(graph.index.at(last), 2);
+  const causes = graph.index.causesOf(graph.index.at(last), HANDOVER_EVENTS);
+  const end = causes.map((one) => graph.stepsOf(one).at(-1)).find(Boolean);
+  // A script may make further calls before it checks the result of the function that it names.
+  const isOfNamedFunction = ({ site: { kind, within }, event }: GraphStep): boolean =>
+    kind === 'return' && nodes.includes(event.node!) && reason.startsWith(`${within} `);
+  const returned = [graph.steps.findLast(isOfNamedFunction), end && resultBefore(graph, end)].find(
+    (step) => rule !== undefined && step !== undefined && quotesResult(reason, step),
+  );
+  if (returned !== undefined) return { step: returned, remark: 'produces the result' };
+  const [answer, sender] = causes;
   const { kind, payload } = answer?.record ?? {};
   if (kind !== 'answer' || payload === undefined) return undefined;
   const isQuoted = [valueText(payload), JSON.stringify(payload)].some(
@@ -39,6 +51,14 @@ export function judgedResult(
   return isJudged && !graph.servers.has(answer!.node)
     ? originIn(graph, sender, payload, 'reply')
     : undefined;
+}
+
+/** Returns true if a message has the value that a step returns, or the error code in that value. */
+function quotesResult(message: string, { raw: [, value = ''] }: GraphStep): boolean {
+  const text = capturedText(value);
+  const [, word = text] = /\berr:(\w+)/.exec(text) ?? [];
+  // A message may have the same number by chance.
+  return /\D/.test(word) && countMentions(message, word) > 0;
 }
 
 /** Returns the statement that has made a value which the user's code gave up in an event. */

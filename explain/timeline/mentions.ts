@@ -98,7 +98,7 @@ export function distinctiveData(
   data: readonly SubjectEntry[],
   relatedFields: readonly string[],
 ): readonly SubjectEntry[] {
-  if (!data.some(([name]) => name === 'key')) return data;
+  if (!data.some(([name]) => name === 'key' || relatedFields.includes(name))) return data;
   return data.filter(
     ([name, value]) =>
       [...relatedFields, 'key'].includes(name) ||

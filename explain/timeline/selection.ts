@@ -16,6 +16,7 @@ const LAST_FAULTS_MAX = 2;
 
 /** A run with at most this many faults, such as a shrunk one, shows each with its neighbours. */
 const FEW_FAULTS = 6;
+const FEW_MARKED = 8;
 
 /** The number of facts on each side of the last fault, and of an earlier one. */
 const NEIGHBOURS = { last: 6, earlier: 1 };
@@ -38,7 +39,9 @@ export function selectRows(rows: readonly Row[], past: Past, limit: number): Row
     limit,
     isLocated || fewFaults.length === 0 ? ROWS.usual : ROWS.aroundFaults,
   );
-  const named = new Set([...past.subject.nodes, ...cited.flatMap(({ nodes }) => nodes)]);
+  // The server that a final check has asked for its state need not be involved.
+  const failing = cited.filter(({ sender }) => sender !== 'tester');
+  const named = new Set([...past.subject.nodes, ...failing.flatMap(({ nodes }) => nodes)]);
   const isOfNamed = ({ nodes, sender }: Fact): boolean =>
     named.has(sender!) || nodes.some((node) => named.has(node));
   const steps = latest.filter(({ type, isAboutOtherKey }) => type !== 'fault' && !isAboutOtherKey);
@@ -55,6 +58,7 @@ export function selectRows(rows: readonly Row[], past: Past, limit: number): Row
     // The first mention of the subject says where its data came from.
     [...marked.slice(0, 2), ...marked.slice(-1), ...marked.filter(isOfNamed)],
     marked.toSorted((a, b) => (b.mentions ?? 0) - (a.mentions ?? 0)),
+    isLocated ? [] : stepsBetween(marked, steps),
     faults.slice(0, LAST_FAULTS_MAX),
     neighboursOf(fewFaults, latest)
       .filter((fact) => !fact.isAboutOtherKey && (!isLocated || isOfNamed(fact)))
@@ -72,6 +76,20 @@ export function selectRows(rows: readonly Row[], past: Past, limit: number): Row
     }
   }
   return withGaps(rows, shown);
+}
+
+/**
+ * Returns the steps between the marked ones, if those are few. A lost value has few mentions, and
+ * what happened between them decides. The shortest intervals come first.
+ */
+function stepsBetween(marked: readonly Fact[], steps: readonly Fact[]): Fact[] {
+  if (marked.length > FEW_MARKED) return [];
+  return marked
+    .slice(1)
+    .map((fact, i) => steps.slice(steps.indexOf(marked[i]!) + 1, steps.indexOf(fact)))
+    .filter(({ length }) => length <= ROWS.aroundFaults)
+    .toSorted((a, b) => a.length - b.length)
+    .flatMap((interval) => interval.toReversed());
 }
 
 /** Returns the facts next to some faults, the nearest first. Both lists start with the latest. */

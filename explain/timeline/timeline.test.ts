@@ -118,6 +118,15 @@ test('a long run shows its subject and the lines next to a fault, and no filler'
   expect(steps.length - gaps.length + sum(gaps, Number)).toBe(whole.length - 3);
 });
 
+test('a long run shows what happened between the few mentions of its subject', async () => {
+  const requests = worded(200).with(58, { key: 'k50' });
+  const lines = await timelineOf(append, requests, { subject: { key: 'k50' } });
+
+  expect(lines.flatMap((line) => /log\[(\d+)\]/.exec(line)?.[1] ?? []).join()).toBe(
+    '50,51,52,53,54,55,56,57,58',
+  );
+});
+
 test('no gap hides only two lines', async () => {
   const requests = worded(200).map(({ key }, i) => ({ key, value: i % 3 === 0 ? 'wanted' : '' }));
   const lines = await timelineOf(append, requests, { subject: { value: 'wanted' } });

@@ -20,6 +20,22 @@ export function traceLayerCall({ kernel }: World, node: string, describe: () => 
   kernel.tell({ kind: 'log', node, label: LAYER_CALL, text, payload: copyOf(call) });
 }
 
+/**
+ * Adds a call to the trace when its result is known. Returns the same promise, so that the caller
+ * resumes exactly as it does without a trace.
+ */
+export function tracedResult<T>(
+  world: World,
+  node: string,
+  call: LayerCall,
+  promise: Promise<T>,
+): Promise<T> {
+  const trace = (result: T): void => traceLayerCall(world, node, () => ({ ...call, result }));
+  // This handles a rejection, so it must also happen in a run without a trace.
+  void Promise.resolve(promise).then(trace, () => {});
+  return promise;
+}
+
 /** Returns undefined if the record is not from {@link traceLayerCall}. */
 export function layerCallOf({ kind, label, payload }: TraceRecord): LayerCall | undefined {
   return kind === 'log' && label === LAYER_CALL ? (payload as LayerCall) : undefined;

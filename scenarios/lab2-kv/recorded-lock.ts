@@ -2,7 +2,7 @@ import type { KvClerk, KvLayers, Lock } from '../../kvsrv/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 import type { Selector } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
-import { traceLayerCall } from '../../harness/record/layer-call.ts';
+import { tracedResult } from '../../harness/record/layer-call.ts';
 
 /**
  * Creates a lock of the implementation under test, and records its use for the mutual exclusion
@@ -33,13 +33,8 @@ export function addLock<P>(
 
 /** Wraps a clerk, so that a trace has the results that it returns to the lock. */
 function tracedClerk(world: World, node: string, clerk: KvClerk): KvClerk {
-  if (!world.kernel.isTraced) return clerk;
-  // The lock gets the clerk's own promise, so that it resumes exactly as it does without a trace.
-  const traced = <T>(name: string, args: object, call: Promise<T>): Promise<T> => {
-    const trace = (result: T): void => traceLayerCall(world, node, () => ({ name, args, result }));
-    void call.then(trace, () => {});
-    return call;
-  };
+  const traced = <T>(name: string, args: object, call: Promise<T>): Promise<T> =>
+    tracedResult(world, node, { name, args }, call);
   return {
     get: (key) => traced('clerk.get', { key }, clerk.get(key)),
     put: (key, value, version) =>

@@ -1,3 +1,4 @@
+import { tracedResult } from '../../harness/record/layer-call.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import {
   type ConfigNum,
@@ -57,16 +58,18 @@ export class CtrlerObserver {
 
   ctrler(node: string, own: ShardCtrler): ShardCtrler {
     own.onRequest?.((server, method, args) => this.onDirectRequest(node, server, method, args));
+    const traced = <T>(name: string, args: unknown, call: Promise<T>): Promise<T> =>
+      tracedResult(this.t.world, node, { name, args }, call);
     // Copy the methods one by one. A spread would miss them if the controller is a class instance.
     return {
       initConfig: (config) => {
         this.wanted.push(config);
         return own.initConfig(config);
       },
-      initController: () => own.initController(),
+      initController: () => traced('initController', undefined, own.initController()),
       changeConfigTo: (config) => {
         this.wanted.push(config);
-        return own.changeConfigTo(config);
+        return traced('changeConfigTo', config, own.changeConfigTo(config));
       },
       ...(own.queryNext && { queryNext: () => own.queryNext!() }),
       query: () => {
