@@ -310,8 +310,9 @@ describePages('the page of the labs', (pages) => {
     expect(await page.locator('.broken-note').innerText()).toBe(shrunk);
     await button('Report').click();
     await button('Show the original run').click();
-    await expectResult('What happened');
-    expect(await page.locator('.report').innerText()).not.toContain('shrunk');
+    await expect
+      .poll(() => page.locator('.report').innerText())
+      .toMatch(/^(?![^]*shrunk)[^]*What happened/);
   });
 
   test('a phone opens the handout of a part, and links a skeleton to it', async () => {

@@ -18,7 +18,7 @@ async function findingsOf(requests: readonly Request[]): Promise<string[]> {
     {
       expect: (check, holds) => void (holds || findings.push(check)),
       skipCheck: () => void findings.push('off'),
-      world: { events: 0 } as World,
+      world: { events: 0, kernel: { isTraced: false } } as World,
     },
     Number,
   );
