@@ -21,7 +21,7 @@ test('replacements are distinct and legal, and include inherited names and prefi
 test("a user's code gets awkward inputs only on request", async () => {
   const chaos = paxos.scenarios[0]!;
   const name = chaos.contract!.exports[0]!;
-  const layers = { [name]: (chaos.layers[name] as () => unknown).bind(undefined) };
+  const layers = { [name]: (Reflect.get(chaos.layers, name) as () => unknown).bind(undefined) };
   const keysWith = async (options: object): Promise<string[]> =>
     keysOf((await runScenario(chaos, 5, { ...options, repeat: false })).history);
 

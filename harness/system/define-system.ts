@@ -195,7 +195,7 @@ function variantSpecsOf(
       if (specs.has(name)) return [];
       const defaults = { ...base.defaults, ...variant.defaults };
       const ungraded = { isGraded: false, isSearched: false };
-      return { ...base, ...variant, ...ungraded, name, defaults } as ScenarioSpec;
+      return { ...base, ...variant, ...ungraded, name, defaults };
     }),
   );
 }
