@@ -84,10 +84,7 @@ function lineOf(fact: Fact, room: number): TimelineLine {
   const brief = fact.cause?.(0) ?? '';
   const causeLength = brief === '' ? 0 : (ARROW + brief).length;
   const twoRows = 2 * room - WRAP_LOSS;
-  const whole =
-    isCited || fact.changesCheckedField === true || fact.type === 'output'
-      ? fact.text(twoRows - causeLength)
-      : undefined;
+  const whole = isCited || fact.type === 'output' ? fact.text(twoRows - causeLength) : undefined;
   const isWhole = whole !== undefined && (!whole.includes('…') || fact.type === 'output');
   const text = isWhole
     ? whole

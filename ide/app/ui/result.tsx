@@ -181,7 +181,7 @@ function Obstacle({ ide, obstacle }: Props & { readonly obstacle: ObstacleReport
   if (obstacle.kind === 'failed')
     return (
       <p class="hidden">
-        {obstacle.run.test} fails. {obstacle.run.result.reason}
+        {obstacle.run.test} fails. {(obstacle.run.details?.shrunk ?? obstacle.run).result.reason}
       </p>
     );
   const { files } = ide.state.results[ide.state.unit.id]!.code!;
