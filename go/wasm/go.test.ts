@@ -223,13 +223,18 @@ describe.skipIf(!hasGo)(
       ['loops', 'Start has not returned for 10 s', /habits\.go:67\).*a loop that does not wait/s],
       ['jumps back', 'a loop does not end', /habits\.go:72/],
       ['calls itself', 'stack overflow, probably caused by infinite recursion', /^/],
-      ['reads a file', 'open /etc/hosts: Faultlab simulates files only in lab 1', /habits\.go:80/],
       ['dials', 'but no other sockets', /habits\.go:83/],
     ])('reports a solution that %s, with the line', async (habit, told, place) => {
       const { verdict, reason, stack = '' } = await run(withHabit(habit), basic);
       expect(verdict).toBe('crash');
       expect(reason).toMatch(told);
       expect(stack).toMatch(place);
+    });
+
+    test('gives no verdict on a solution that needs a file', async () => {
+      await expect(run(withHabit('reads a file'), basic)).rejects.toThrow(
+        /no verdict, .* needs a file .*open \/etc\/hosts/,
+      );
     });
 
     test('may use test declarations, have a config.go, and have go.mod above src/', async () => {

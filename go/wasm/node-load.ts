@@ -16,6 +16,7 @@ import {
 } from './node-edition-params.ts';
 import { describeRuntime } from './node-environment.ts';
 import { aboutOf, findModule, type Lab, type LabModule } from '../build/node-module.ts';
+import { NO_FILES } from './no-file-system.ts';
 import { withLogging } from '../build/node-logging.ts';
 import { lab2Notes, unusableLab2Parts } from './node-lab2-parts.ts';
 import { findPersisterEdits } from './node-persister-edits.ts';
@@ -266,6 +267,12 @@ function rejectUnsupported(path: string, { verdict, reason = '' }: RunResult): v
       `${path}: there is no verdict, because a call to your Raft's Start blocked on a lock. ` +
         "This scenario runs Faultlab's own service on your Raft, and that service needs Start to " +
         'return at once. Scenarios that run your own Go service do not have this limit.',
+    );
+  }
+  if (verdict === 'crash' && reason.includes(NO_FILES)) {
+    throw new UserCodeError(
+      `${path}: there is no verdict, because your code needs a file (${reason}). ` +
+        "The course's own tests can read it. For Faultlab's scenarios, include it with go:embed.",
     );
   }
   if (verdict !== 'crash' || !reason.startsWith(INTERNAL_PANIC)) return;
