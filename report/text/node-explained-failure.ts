@@ -24,6 +24,9 @@ const CODE_SHARE = 0.4;
 /** A report shows the code of a longer run only on request, because recording it takes too long. */
 const MAX_RECORDED_EVENTS = { typescript: 50_000, go: 20_000 };
 
+/** A stall may be this many times as long, because only its end is recorded. */
+const STALL_FACTOR = 5;
+
 /**
  * Yields the report of a run's outcome in parts. The verdict and the command that repeats it come
  * at once. The rest describes one run, which is the shrunk one if there is one.
@@ -153,7 +156,9 @@ async function codeLinesOf(
   if (!isRequested && run.result.class === 'performance') return [];
   if (!isRequested && maxLines !== Infinity && !mayHaveExcerpt(run.result)) return [];
   const { events } = run.result;
-  const maxEvents = MAX_RECORDED_EVENTS[runs.info.runtime === undefined ? 'typescript' : 'go'];
+  const maxEvents =
+    MAX_RECORDED_EVENTS[runs.info.runtime === undefined ? 'typescript' : 'go'] *
+    (run.result.class === 'liveness' ? STALL_FACTOR : 1);
   // The code that has thrown or panicked is worth the wait.
   if (!isRequested && events > maxEvents && run.result.verdict !== 'crash')
     return formatted(

@@ -4,7 +4,7 @@ import { NO_CODE } from '../../record/code-tables.ts';
 import { parseTestOutput } from '../test-output.ts';
 import { convertTrace } from './convert-trace.ts';
 import { failureFacts } from './failure-facts.ts';
-import { parseRawTrace } from './raw-trace.ts';
+import { parseRawTrace, type RawRecord } from './raw-trace.ts';
 
 const printed = (ns: number): string => `\u001E{"kind":"print","ns":${ns},"size":2}\nhi\n`;
 
@@ -35,4 +35,23 @@ test("a server's crash is explained at its own event, not where the tester gives
     findings: [],
     related: [],
   });
+});
+
+test('the trace of lab 1 says which worker got a task, and that it exited', async () => {
+  const records = [
+    { kind: 'start', owner: -1, server: 'coordinator' },
+    { kind: 'start', owner: -2, server: 'worker2' },
+    { kind: 'call', owner: -2, end: '', method: 'Coordinator.Ask', value: {}, stack: [] },
+    { kind: 'handle', owner: -1 },
+    { kind: 'reply', owner: -1, value: { Task: 3 } },
+    { kind: 'return', owner: -2, ok: true },
+    { kind: 'exit', owner: -2, code: 1 },
+  ].map((one) => ({ ...one, ns: 0, call: 1 }) as RawRecord);
+  const context = { module: '6.5840', fields: undefined, watch: watchRaft, code: NO_CODE };
+  const { trace } = await convertTrace(records, context);
+
+  expect(trace.records.filter(({ kind }) => kind === 'answer' || kind === 'crash')).toMatchObject([
+    { from: 'coordinator', to: 'worker2', payload: { task: 3 } },
+    { node: 'worker2', label: 'exits with status 1' },
+  ]);
 });

@@ -54,6 +54,15 @@ export function diagnoseLateLeader(
   return { finding: `${late} ${finding}`, pointers };
 }
 
+/** Describes several servers that act as the leader of the latest term. It needs no state. */
+export function diagnoseRivals({ recent }: GroupHistory): Diagnosis | undefined {
+  const appends = recent.filter(({ method }) => method === 'AppendEntries');
+  const term = appends.at(-1)?.args.term;
+  const senders = appends.filter(({ args }) => args.term === term).map(({ from }) => from);
+  if (new Set(senders).size < 2) return undefined;
+  return { finding: `Several servers sent AppendEntries with term ${term}: ${tally(senders)}.` };
+}
+
 /** Returns the recent requests for votes, with one list per candidate and term. */
 function electionsOf({ recent }: GroupHistory): Exchange[][] {
   const requests = recent.filter(({ method }) => method === 'RequestVote');

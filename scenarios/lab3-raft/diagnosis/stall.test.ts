@@ -129,3 +129,8 @@ test('tells a slow group from a stuck one', () => {
     diagnose((n) => [n < 8 ? vote('s0', 's1', n, n === 7) : append('s1', true, 4, 7)]),
   ).toContain('slow, but not stuck: s0 has led since 2.400 s');
 });
+
+test('names two servers that lead the same term', () => {
+  const rival = rpc('s1', 's0', 'AppendEntries', { term: 1 }, { success: true });
+  expect(diagnose(() => [append('s1', true), rival])).toContain('term 1: s0 (10), s1 (10).');
+});

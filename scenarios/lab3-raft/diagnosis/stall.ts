@@ -4,7 +4,12 @@
  */
 import type { Diagnosis } from '../../../harness/record/diagnosis.ts';
 import type { Subject, TraceRecord } from '../../../sim/index.ts';
-import { diagnoseElection, diagnoseLateLeader, diagnoseLeaderChanges } from './election.ts';
+import {
+  diagnoseElection,
+  diagnoseLateLeader,
+  diagnoseLeaderChanges,
+  diagnoseRivals,
+} from './election.ts';
 import {
   FLOOD_RPCS,
   groupHistories,
@@ -25,7 +30,7 @@ export function diagnoseRaftStall(
 ): Diagnosis | undefined {
   if (reachesNoServer(trace, [client].flat())) return undefined;
   return groupHistories(trace)
-    .map((group) => diagnoseApply(group) ?? diagnoseMajority(group))
+    .map((group) => diagnoseApply(group) ?? diagnoseMajority(group) ?? diagnoseRivals(group))
     .find(Boolean);
 }
 
