@@ -56,6 +56,7 @@ test.for([true, false])('a sum keeps all its operations (reference: %s)', async 
   const scenario = defineScenario({
     ...base,
     layers: hasReference ? { amount: 1 } : wrong,
+    setup: () => {},
     clients: () => clientWith('add', 'add', 'add'),
     async run(t) {
       const { length } = t.clients.flatMap(({ intents }) => intents);
