@@ -13,7 +13,7 @@ const MAX_FILE_BYTES = 2 ** 16;
 /** A folder with more data files than this usually holds old logs, which would slow each run. */
 const MAX_FILES = 20;
 
-/** Creates a copy of the labs' folders below `runFolder`, and returns that of the test's package. */
+/** Copies the labs' folders below `runFolder`, and returns that of the test's package. */
 export function prepareWorkingFolder(
   { module, files }: TestSuite,
   test: CourseTest,

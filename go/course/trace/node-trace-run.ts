@@ -59,7 +59,7 @@ const MAX_OUTPUT_BYTES = 400 * 2 ** 20;
 /** The budget for the details at the start of a run. See ../tracer/budget.go. */
 const TRACE_BYTES = 32 * 2 ** 20;
 
-/** The budget for the code at a run's start. A service's wrong value is followed much further back. */
+/** The budget for the code at a run's start. A service's wrong value is followed further back. */
 const CODE_BYTES = { raft: 2 * 2 ** 20, service: 12 * 2 ** 20 };
 
 /** If the end of a run does not fit into the trace, a shorter end is tried at most this often. */

@@ -50,7 +50,9 @@ export function diagnoseLateLeader(
   const isLate = first !== undefined && 2 * first.sent.timeUs > group.sinceUs + group.endUs;
   if (!isLate || elections.length < REPEATED_ELECTIONS) return undefined;
   const { finding, pointers } = summarizeElections(group, elections);
-  const late = `The elections were slow, but not stuck: ${first.from} has led since ${seconds(first.sent.timeUs)}.`;
+  const late =
+    'The elections were slow, but not stuck: ' +
+    `${first.from} has led since ${seconds(first.sent.timeUs)}.`;
   return { finding: `${late} ${finding}`, pointers };
 }
 
