@@ -60,7 +60,7 @@ const MAX_OUTPUT_BYTES = 400 * 2 ** 20;
 const TRACE_BYTES = 32 * 2 ** 20;
 
 /** The budget for the code at a run's start. A service's wrong value is followed further back. */
-const CODE_BYTES = { raft: 2 * 2 ** 20, service: 12 * 2 ** 20 };
+const CODE_BYTES = { usual: 2 * 2 ** 20, wrongValue: 12 * 2 ** 20 };
 
 /** If the end of a run does not fit into the trace, a shorter end is tried at most this often. */
 const MAX_RETRIES = 2;
@@ -261,8 +261,8 @@ export class RunTracer {
     const facts = failureFacts(converted, context);
     const rejected = describeRejected(records, outcome.reason ?? '', suite.module.name);
     const isLocked = hasRaft && stuckHolders(outcome).length > 0;
-    // The report of a test of Raft needs only the code that was recorded for it.
-    const limits = isRaftTest ? [] : (recording.problems ?? []);
+    // The report of a stall or of Raft needs only the code that was recorded for it.
+    const limits = isRaftTest || facts.class === 'liveness' ? [] : (recording.problems ?? []);
     const truncation = interrupted.aborted ? [] : describeOmissions(converted, isTruncated);
     return {
       ...converted,
@@ -325,8 +325,11 @@ export class RunTracer {
       );
     }
     const folder = mkdtempSync(path.join(this.workFolder!, 'run-'));
+    const isStall = untraced !== undefined && isMissedDeadline(untraced);
     const variables = {
-      FAULTLAB_CODE_BYTES: String(CODE_BYTES[isOfRaft(settings.test) ? 'raft' : 'service']),
+      FAULTLAB_CODE_BYTES: String(
+        CODE_BYTES[isOfRaft(settings.test) || isStall ? 'usual' : 'wrongValue'],
+      ),
       FAULTLAB_CODE_FROM_NS: String(window.fromNs),
       FAULTLAB_CODE_UNTIL_NS: String(window.untilNs),
       FAULTLAB_END_FROM_NS: String(Math.min(endFromNs, Number.MAX_SAFE_INTEGER)),
