@@ -94,7 +94,6 @@ export {
 export { drawRecipe, type Cast, type RecipeName } from './faults/draw/recipes.ts';
 export type { DiskRecipe } from './faults/draw/disk-recipes.ts';
 /** @internal */
-export { isDrawn } from './faults/draw/drawn.ts';
 export { drawJepsen } from './faults/draw/jepsen.ts';
 export { drawVopr } from './faults/draw/vopr.ts';
 export { prioritySchedule } from './faults/draw/priorities.ts';

@@ -129,6 +129,8 @@ function isFairFailure(trial: Run, original: Run): boolean {
     return false;
   if (brokenPremises(plan, original.plan, original.limits?.premises).length > 0) return false;
   if (!hasSameWorkload(plan, original.plan) && !isSelfEvident(result)) return false;
+  if (original.limits && !new Tolerance(original.limits, original.plan).allowsRun(trial))
+    return false;
   // While shrinking names the messages that a fault has hit, a plan can exceed `maxFaults`.
   return limits === undefined || new Tolerance(limits, original.plan).allows(plan);
 }

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
-import { profileByName, type FaultAction, type Ties } from '../sim/index.ts';
+import type { FaultAction, Ties } from '../sim/index.ts';
 import type { ClientPlan, JsonObject, Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
-import { isPremise } from '../harness/define/premises.ts';
+import { isPremise, simplestProfile } from '../harness/define/premises.ts';
 import { plannedPremises } from '../harness/run/planned-premises.ts';
 import { drawn } from './drawn.ts';
 import { keepingFailure } from './failure-keeping.ts';
@@ -52,7 +52,6 @@ export function simplifying(
   plan: Plan,
   options: PlansOptions,
 ): fc.Arbitrary<Plan> {
-  const { steady } = profileByName(plan.profile);
   const premises = plannedPremises(scenario, plan);
   const optional = plan.faults.filter((fault) => !isPremise(fault, premises));
   const withPremises = (some: Plan['faults']): Plan['faults'] =>
@@ -62,7 +61,7 @@ export function simplifying(
       faults: options.faults ?? thinned(optional).map(withPremises),
       clients: options.clients ?? fc.tuple(...plan.clients.map(fewerIntents)),
       ties: options.ties ?? drawn<Ties>(plan.ties, 'fifo'),
-      profile: options.profile ?? drawn(plan.profile, steady),
+      profile: options.profile ?? drawn(plan.profile, simplestProfile(plan, premises)),
       streamSeed: options.streamSeed ?? drawn(plan.streamSeed, ...STREAM_SEEDS),
     })
     .map((made) => ({ ...plan, ...made, clients: withoutIdle(made, plan) }));

@@ -3,7 +3,7 @@
  * isolated primary rejects writes", so correct code can fail a run that lacks it. The search, the
  * shrinker and the variations of a regression therefore keep every premise as it is.
  */
-import type { FaultAction, MessageOverride } from '../../sim/index.ts';
+import { profileByName, type FaultAction, type MessageOverride } from '../../sim/index.ts';
 import type { Plan } from './plan.ts';
 
 /** The premises of one run, as plain data that can cross threads. */
@@ -14,6 +14,8 @@ export interface Premises {
   readonly missing: readonly string[];
   /** True if the scenario itself has chosen the plan's network profile. */
   readonly hasOwnProfile: boolean;
+  /** True if the steady network is faster, or times out sooner, than all the scenario's own. */
+  readonly needsProfile: boolean;
   /** True if a reference implementation can show that a check does not rely on a premise. */
   readonly hasReference: boolean;
 }
@@ -45,6 +47,14 @@ export function withOnlyPremises(plan: Plan, premises: Premises | undefined): Pl
   return { ...plan, faults: plan.faults.filter(isKept), overrides: plan.overrides.filter(isKept) };
 }
 
+/** Returns the network without randomness that may replace a plan's own, or else its own. */
+export function simplestProfile(
+  { profile }: Plan,
+  premises: Pick<Premises, 'needsProfile'> | undefined,
+): string {
+  return premises?.needsProfile === true ? profile : profileByName(profile).steady;
+}
+
 /** Returns the names of the premises that a derived plan has removed, changed or skipped. */
 export function brokenPremises(
   derived: Plan,
@@ -55,5 +65,14 @@ export function brokenPremises(
   const kept = new Set(premisesIn(derived).map((entry) => JSON.stringify(entry)));
   const changed = premisesIn(original).filter((entry) => !kept.has(JSON.stringify(entry)));
   const skipped = derived.skipped?.filter((name) => isPremise(name, premises)) ?? [];
-  return [...changed.map(entryName), ...skipped];
+  const isOtherNetwork =
+    derived.profile !== original.profile || (outrunsProfile(derived) && !outrunsProfile(original));
+  const network = premises?.needsProfile === true && isOtherNetwork ? [original.profile] : [];
+  return [...changed.map(entryName), ...skipped, ...network];
+}
+
+/** Returns true if an override delivers a message sooner than the plan's network can. */
+function outrunsProfile({ profile, overrides }: Plan): boolean {
+  const [minUs] = profileByName(profile).latencyUs;
+  return overrides.some(({ fate }) => typeof fate === 'object' && fate.delayUs < minUs);
 }

@@ -11,12 +11,7 @@ import {
   type NetworkProfile,
   type NodeTarget,
 } from '../../sim/index.ts';
-import {
-  assumptionsBrokenBy,
-  isCrash,
-  type BrokenAssumption,
-  type CrashLimits,
-} from './assumptions.ts';
+import { assumptionsBrokenBy, isCrash, type CrashLimits } from './assumptions.ts';
 import {
   mayAffect,
   settingOf,
@@ -46,8 +41,8 @@ export interface FaultLimits {
   readonly crashes?: CrashLimits | undefined;
   /** The sets of nodes that the scenario itself kept down at one time, before it healed. */
   readonly ownCrashes?: readonly (readonly string[])[] | undefined;
-  /** The assumptions of the protocol that this run has broken. Default: none. */
-  readonly broken?: readonly BrokenAssumption[] | undefined;
+  /** The IDs of the assumptions that this run has broken and the premises that it has undone. */
+  readonly broken?: readonly string[] | undefined;
   /** The faults that a derived plan must keep. Default: none. */
   readonly premises?: Premises | undefined;
 }
@@ -121,12 +116,12 @@ export class Tolerance {
   }
 
   /**
-   * Returns false if a derived run has broken an assumption that the original keeps. A scenario can
-   * state its assumptions as a function, so only the run's own thread can find that out.
+   * Returns false if a derived run has broken an assumption or undone a premise that the original
+   * keeps. Its plan does not show that, because an override can meet a premise at any message.
    */
   allowsRun({ limits }: { readonly limits?: FaultLimits | undefined }): boolean {
-    const excused = new Set(this.limits.broken?.map(({ id }) => id));
-    return limits?.broken?.every(({ id }) => excused.has(id)) ?? true;
+    const excused = new Set(this.limits.broken);
+    return limits?.broken?.every((id) => excused.has(id)) ?? true;
   }
 
   /** Returns true if a steady network may be replaced by one with a profile's jitter and loss. */

@@ -3,7 +3,7 @@ import { assumptionsBrokenBy, type BrokenAssumption } from '../define/assumption
 import type { AutoFaults } from '../define/auto-faults.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
-import type { Premises } from '../define/premises.ts';
+import { isPremise, type Premises } from '../define/premises.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { FaultLimits } from '../define/tolerance.ts';
 import { plannedPremises } from './planned-premises.ts';
@@ -29,14 +29,17 @@ export function faultLimitsOf(
 ): FaultLimits {
   const { plan, world } = tester;
   const { params } = plan;
+  const premises = premisesOf(scenario, tester, options);
+  const broken = brokenAssumptions(scenario, withTargets(plan, world.faultsStarted), tester);
+  const undone = [...world.network.overrides.undoneFaults].filter((id) => isPremise(id, premises));
   return {
     autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
     nodes: tester.plannedNodes,
     budget: options.hasBudget === false ? undefined : scenario.budget?.(params),
     crashes: scenario.crashLimits?.(params),
     ownCrashes: tester.faults.ownCrashes,
-    broken: brokenAssumptions(scenario, withTargets(plan, world.faultsStarted), tester),
-    premises: premisesOf(scenario, tester, options),
+    broken: [...broken.map(({ id }) => id), ...undone],
+    premises,
   };
 }
 
@@ -65,13 +68,20 @@ function premisesOf(
   { plan, world }: ScenarioTester,
   { implementation = ours, fixedFaults }: LimitOptions,
 ): Premises {
-  const { names, missing, hasOwnProfile } = plannedPremises(scenario, plan, fixedFaults);
+  const { names, missing, hasOwnProfile, needsProfile } = plannedPremises(
+    scenario,
+    plan,
+    fixedFaults,
+  );
+  const hasReference = implementation !== ours;
   const skipped = new Set(plan.skipped);
   const scripted = [...world.fixedFaults];
   return {
     names: [...names, ...scripted.filter((id) => !skipped.has(id))],
     missing: [...missing, ...scripted.filter((id) => skipped.has(id))],
     hasOwnProfile,
-    hasReference: implementation !== ours,
+    // The reference implementation has to pass the shrunk plan, on whichever network.
+    needsProfile: needsProfile && !hasReference,
+    hasReference,
   };
 }

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { versionedKvModel } from '../../porcupine-ts/index.ts';
 import { rulesField } from '../define/params.ts';
 import { defineScenario } from '../define/scenario.ts';
+import { failureKey } from '../judge/failure-key.ts';
 import { linearizable } from '../judge/linearizable.ts';
 import { makePlan } from './make-plan.ts';
 import { nodeHost } from './node-host.ts';
@@ -40,6 +41,7 @@ test('a run stops early at the wanted violation, and at no other', async () => {
   // read starts in the event in which the eleventh returns.
   expect([whole.history.length, short.history.length]).toEqual([100, 12]);
   expect(short.result.signature).toBe(signature);
+  expect((await run(failureKey(whole.result))).history).toHaveLength(12);
   expect((await run('another')).result).toEqual(whole.result);
 });
 

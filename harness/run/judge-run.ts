@@ -4,7 +4,8 @@ import type { Scenario } from '../define/scenario.ts';
 import type { Check, FinishedRun } from '../judge/check.ts';
 import { impliedSubject } from '../judge/subject.ts';
 import { subjectOfMessage } from '../judge/subject-of-message.ts';
-import { signatureOf, verdicts, type Finding, type Verdict } from '../judge/verdict.ts';
+import { failureKey, identityOfFinding } from '../judge/failure-key.ts';
+import { verdicts, type Finding, type Verdict } from '../judge/verdict.ts';
 import { TESTER, type ScenarioTester } from './scenario-tester.ts';
 import type { Stall } from './stall-watch.ts';
 import { withStuckOperations } from './stuck-operations.ts';
@@ -247,14 +248,15 @@ function judgeOne(
 
 /**
  * Checks the history while the run is in progress, and ends the run as soon as a check finds a
- * failure with the given signature.
+ * failure with the given key or signature.
  */
-export function stopAt(signature: string, scenario: Scenario, tester: ScenarioTester): void {
+export function stopAt(wanted: string, scenario: Scenario, tester: ScenarioTester): void {
   const { history } = tester;
   const violated = (): void => {
     history.watcher = undefined;
     const finding = judge(scenario, tester);
-    if (finding !== undefined && signatureOf(finding) === signature) tester.finish();
+    const found = finding && identityOfFinding(finding);
+    if (found && [failureKey(found), found.signature].includes(wanted)) tester.finish();
   };
   const run = finished(tester);
   const watchers = scenario.checks.flatMap(({ watch }) => watch?.(run, violated) ?? []);

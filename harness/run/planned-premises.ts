@@ -1,5 +1,6 @@
 /** Finds the premises in a plan, by comparing the plans that its scenario draws for many seeds. */
-import { isDrawn } from '../../sim/index.ts';
+import { isDrawn } from '../../sim/faults/draw/drawn.ts';
+import { profileByName } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { entriesOf, entryName, type PlanEntry, type Premises } from '../define/premises.ts';
 import type { Scenario } from '../define/scenario.ts';
@@ -42,11 +43,26 @@ export function plannedPremises(
     if (countIn(premises) < Math.min(...samples.map(countIn))) premises.push(entry);
   }
   const missing = samples[0]?.filter((entry) => isInAll(entry) && !isIn(own, entry)) ?? [];
+  const { steady } = profileByName(plan.profile);
   return {
     names: premises.map(entryName),
     missing: missing.map(entryName),
     hasOwnProfile: drawn.every(({ profile }) => profile === plan.profile),
+    // A built-in scenario has a reference implementation to judge its smaller plans.
+    needsProfile:
+      scenario.isBuiltIn !== true &&
+      ![plan, ...drawn].some(({ profile }) => canBehaveAs(profile, steady)),
   };
+}
+
+/** Returns true if every run on a steady network is also possible with a profile. */
+function canBehaveAs(name: string, steadyName: string = profileByName(name).steady): boolean {
+  const [profile, steady] = [profileByName(name), profileByName(steadyName)];
+  return (
+    profile.steady === steadyName &&
+    profile.callTimeoutMs === steady.callTimeoutMs &&
+    profile.latencyUs[0] <= steady.latencyUs[0]
+  );
 }
 
 function samplesOf(scenario: Scenario, overrides: PlanOverrides): Sample[] {
@@ -59,7 +75,10 @@ function samplesOf(scenario: Scenario, overrides: PlanOverrides): Sample[] {
 
 function drawSamples(scenario: Scenario, overrides: PlanOverrides): Sample[] {
   const samples: Sample[] = [];
-  for (let seed = 1; seed <= SEEDS && samples.at(-1)?.entries.length !== 0; seed++) {
+  const mayHavePremise = (): boolean =>
+    samples.every(({ entries }) => entries.length > 0) ||
+    (scenario.isBuiltIn !== true && samples.every(({ profile }) => !canBehaveAs(profile)));
+  for (let seed = 1; seed <= SEEDS && mayHavePremise(); seed++) {
     try {
       const plan = makePlan(scenario, String(seed), overrides);
       samples.push({ profile: plan.profile, entries: entriesOf(plan).filter(mayBeFixed) });

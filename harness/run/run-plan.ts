@@ -4,7 +4,6 @@ import {
   PlanError,
   YIELD_EVERY,
   type CallRecorder,
-  type FaultAction,
   type Host,
   type Invariant,
   type MessageOverride,
@@ -29,14 +28,14 @@ import type { Span } from '../define/span.ts';
 import type { Scenario, Selector } from '../define/scenario.ts';
 import type { FaultLimits } from '../define/tolerance.ts';
 import type { Revealed } from '../define/view.ts';
-import { signatureOf, withoutValues, type Finding } from '../judge/verdict.ts';
+import { identityOfFinding } from '../judge/failure-key.ts';
+import type { Finding } from '../judge/verdict.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
 import { faultLimitsOf, withTargets, type LimitOptions } from './fault-limits.ts';
 import { withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
 import { type HostPorts, ScenarioTester, type ReadInput } from './scenario-tester.ts';
-import { storedCheckName } from '../judge/stored-check-names.ts';
 import { isIdle } from './idle-run.ts';
 import { ScenarioWorld, type Injected } from './scenario-world.ts';
 import { runToLimit } from './time-limit.ts';
@@ -62,8 +61,8 @@ export interface RunOptions extends LimitOptions {
   /** Whether to record the {@link Picture} for the viewer. Default: false. */
   readonly isPictured?: boolean | undefined;
   /**
-   * A failure signature at which the run may end early. Shrinking uses this, because it only needs
-   * to know whether the failure recurs. By default the run continues to its end.
+   * The key or signature of a failure at which the run may end early. Shrinking only needs to know
+   * whether the failure recurs. By default the run continues to its end.
    */
   readonly stopsAt?: string | undefined;
   /**
@@ -170,7 +169,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   if (found?.verdict === 'crash' && scenario.isBuiltIn !== true) rejectRunnerError(found.thrown);
   const finding = found && (await explainStuckMutexes(found, scenario, tester, options));
   const limits = faultLimitsOf(scenario, tester, options);
-  const started = asStarted(plan, tester.world.faultsStarted, limits);
+  const started = asStarted(scenario, tester, limits);
   const result = resultOf(
     scenario,
     tester,
@@ -240,13 +239,17 @@ function withGaps(
 }
 
 /**
- * Returns the plan with each fault's selector replaced by the nodes that it actually targeted. In a
- * search, a premise keeps its selector, because the runs that are derived from it pick other nodes.
+ * Returns the plan with each fault's selector replaced by the nodes that it actually targeted. A
+ * premise keeps its selector, which may pick other nodes in a derived run or after a fix. Outside a
+ * search, a built-in scenario stores the nodes, which lets its plan shrink further.
  */
-function asStarted(plan: Plan, started: readonly FaultAction[], { premises }: FaultLimits): Plan {
-  const resolved = started.filter(
-    (one) => plan.strategy === undefined || !isPremise(one, premises),
-  );
+function asStarted(
+  { isBuiltIn }: Scenario,
+  { plan, world }: ScenarioTester,
+  { premises }: FaultLimits,
+): Plan {
+  const resolvesAll = isBuiltIn === true && plan.strategy === undefined;
+  const resolved = world.faultsStarted.filter((one) => resolvesAll || !isPremise(one, premises));
   return withTargets(plan, resolved);
 }
 
@@ -416,16 +419,13 @@ function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult>
   const rule = scenario.ruleOf?.(finding.check, finding.subject);
   return {
     class: finding.class,
-    check: storedCheckName(finding.check),
+    ...identityOfFinding(finding),
     checkTitle: titleOfCheck(finding.check, scenario.checkTitles),
     ...(rule !== undefined && { rule }),
-    signature: signatureOf(finding),
-    ...(finding.kind !== undefined && { failureKind: withoutValues(finding.kind) }),
     reason: finding.message,
     event: finding.event,
     ...(finding.place !== undefined && { place: finding.place }),
     where: finding.where,
-    stack: finding.stack,
     story: finding.story,
     ...(finding.subject !== undefined && { subject: finding.subject }),
     ...(finding.note !== undefined && { note: finding.note }),

@@ -2,13 +2,8 @@
  * Tracks what a scenario injects while it runs. A plan does not list those faults and steps, so
  * shrinking removes them by adding their names to {@link Plan.skipped}.
  */
-import {
-  isDrawn,
-  World,
-  type FaultAction,
-  type FaultNow,
-  type WorldOptions,
-} from '../../sim/index.ts';
+import { isDrawn } from '../../sim/faults/draw/drawn.ts';
+import { World, type FaultAction, type FaultNow, type WorldOptions } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { AIMED } from '../define/tolerance.ts';
 

@@ -161,3 +161,85 @@ test('the search reports no run that breaks an assumption of its scenario', asyn
   expect(search.failedRun).toBeUndefined();
   expect(warnings[0]).toContain("breaks the scenario's assumptions");
 });
+
+/** A client sends two notes, 10 ms apart, and checks the times at which they have arrived. */
+function notes(
+  world: Partial<Plan>,
+  isExpected: (arrivalsMs: readonly number[]) => boolean,
+): Scenario {
+  return defineScenario({
+    ...base,
+    world,
+    setup(t) {
+      const arrivalsMs: number[] = [];
+      t.addNode('s', (env) => env.receive({ note: () => void arrivalsMs.push(env.monotonic()) }));
+      t.addClient('c', async (env) => {
+        env.send('s', 'note', null);
+        await env.sleep(10);
+        env.send('s', 'note', null);
+        await env.sleep(1000);
+        t.expect('the notes arrive as expected', isExpected(arrivalsMs));
+      });
+    },
+  });
+}
+
+const during = { id: 'premise', atMs: 0, untilMs: 5, ppm: 1_000_000 };
+
+test.for<[string, Partial<Plan>, (arrivalsMs: readonly number[]) => boolean]>([
+  [
+    'delay',
+    { faults: [{ id: 'premise', kind: 'delay', atMs: 0, extraMs: [30, 30] }] },
+    (times) => times.every((ms) => ms > 30),
+  ],
+  ['loss', { faults: [{ ...during, kind: 'loss' }] }, (times) => times.length <= 1],
+  ['slow network', { profile: 'vopr' }, (times) => times.every((ms) => ms >= 10)],
+])("a shrunk plan does not undo the scenario's %s", async ([, world, holds]) => {
+  const weak = notes(world, (times) => holds(times) && times.every((ms) => ms < 500));
+  const late = { link: 'c>s', type: 'note', n: 1, fate: { delayUs: 900_000 }, untilHeal: true };
+  const plan = { ...makePlan(weak, '1'), overrides: [late] };
+  const shrunk = await shrink(weak, plan, { host });
+
+  expect((await run(notes(world, holds), shrunk!.plan)).result.verdict).toBe('pass');
+});
+
+test("the search does not undo the scenario's duplicates by delaying a message", async () => {
+  const scenario: Scenario = {
+    ...notes({ faults: [{ ...during, kind: 'duplicate' }] }, (times) => times.length === 3),
+    autoFaults: { all: false, delay: true, maxMs: 50 },
+  };
+  const { search } = await new SeedSearch((seed) => makePlan(scenario, seed)).run('1', {
+    run: (plan, how) => runPlan(scenario, plan, { ...how, host }),
+  });
+
+  expect(search.failedRun).toBeUndefined();
+});
+
+test('a premise keeps its selector, and an optional fault gets the selected node', async () => {
+  const fault = { ...PAUSE, node: { select: 'leader' } };
+  const scenario = defineScenario({
+    ...base,
+    selectors: { leader: () => 's' },
+    world: { faults: [fault, { ...fault, id: 'q', isOptional: true }] },
+    run: (t) => t.sleep(10),
+  });
+
+  expect((await run(scenario)).plan.faults).toMatchObject([fault, { node: ['s'] }]);
+});
+
+test('shrinking keeps its error if a helper throws for several callers', async () => {
+  const assert = (holds: boolean, message: string): void => {
+    if (!holds) throw new Error(message);
+  };
+  const scenario = defineScenario({
+    ...base,
+    clients: () => clientWith('a', 'b', 'c'),
+    setup: (t) =>
+      t.addClient('c', () => {
+        assert((t.clients[0]?.intents.length ?? 0) < 2, 'the log is full');
+        assert(false, 'the configuration is missing');
+      }),
+  });
+
+  expect((await shrink(scenario, makePlan(scenario, '1'), { host }))!.after.intents).toBe(2);
+});

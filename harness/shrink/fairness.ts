@@ -5,7 +5,12 @@
  */
 import { profileByName } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
-import { brokenPremises, withOnlyPremises, type Premises } from '../define/premises.ts';
+import {
+  brokenPremises,
+  simplestProfile,
+  withOnlyPremises,
+  type Premises,
+} from '../define/premises.ts';
 import { TESTER } from '../run/scenario-tester.ts';
 import { skipping } from './edit-plan.ts';
 import { RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
@@ -134,13 +139,13 @@ export function isSelfEvident({
   return story !== undefined || (verdict === 'crash' && place?.node !== TESTER);
 }
 
-/** Returns a plan with only the premises of its run, on a network without randomness. */
+/** Returns a plan with only the premises of its run, on the simplest network. */
 export function withoutOptionalFaults(plan: Plan, { limits }: TrialRun): Plan {
-  const { steady } = profileByName(plan.profile);
-  return { ...withOnlyPremises(plan, limits?.premises), profile: steady };
+  const profile = simplestProfile(plan, limits?.premises);
+  return { ...withOnlyPremises(plan, limits?.premises), profile };
 }
 
 function withoutAnyFaults(plan: Plan, run: TrialRun): Plan {
-  const calm = { ...withoutOptionalFaults(plan, run), faults: [], overrides: [] };
+  const calm = { ...plan, profile: profileByName(plan.profile).steady, faults: [], overrides: [] };
   return skipping(calm, run.injected?.faults);
 }

@@ -1,5 +1,6 @@
-import { profileByName, type FaultAction, type MessageOverride } from '../../sim/index.ts';
+import type { FaultAction, MessageOverride } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
+import { simplestProfile } from '../define/premises.ts';
 import { AIMED, hasAimedFaults } from '../define/tolerance.ts';
 import { withoutOptionalFaults } from './fairness.ts';
 import { minimise } from './minimise.ts';
@@ -63,7 +64,7 @@ function isBlanket({ id, kind }: FaultAction): boolean {
  * overrides. Returns `plan` itself if no such plan is found.
  */
 async function withoutStreams(plan: Plan, trials: Trials): Promise<Plan> {
-  const { steady } = profileByName(plan.profile);
+  const steady = simplestProfile(plan, trials.runOf(plan).limits?.premises);
   if (plan.profile === steady) return plan;
   const calm: Plan = { ...plan, profile: steady };
   if (await trials.fails(calm)) return calm;

@@ -1,7 +1,7 @@
 import type { MessageOverride } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { Tolerance } from '../define/tolerance.ts';
-import { failureKey } from '../judge/failure-key.ts';
+import { failureKey, isSameFailure } from '../judge/failure-key.ts';
 import { Fairness } from './fairness.ts';
 import { isRefusal, RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
 
@@ -149,9 +149,9 @@ export class Trials {
     const mayGrow = this.needsFaults && plan.faults.length + plan.overrides.length === 0;
     const maxEvents = Math.min(limit, this.eventLimit(mayGrow));
     const maxMs = this.timeLimitMs();
-    const stopsAt = this.endsEarly ? originalRun.signature : undefined;
+    const stopsAt = this.endsEarly ? failureKey(originalRun) : undefined;
     const found = await this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs });
-    if (found === undefined || failureKey(found) !== failureKey(originalRun)) return undefined;
+    if (found === undefined || !isSameFailure(found, originalRun)) return undefined;
     const { events, simMs = 0 } = found;
     if (events > maxEvents || simMs >= maxMs) return undefined;
     if (this.tolerance?.allowsRun(found) === false) return undefined;

@@ -23,6 +23,7 @@ export function onMessages(
   const covers = (from: string, to: string): boolean =>
     isMeant(from, to) && !site.isImmune(from) && !site.isImmune(to);
   return site.addRule({
+    faultId: action.id,
     covers,
     effectOn: (link) => ({ types, meets, ...effectOn(link) }),
   });

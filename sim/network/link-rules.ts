@@ -34,6 +34,8 @@ export interface LinkEffect {
 
 /** An active network fault: which links it covers, and what it does to them. */
 export interface LinkRule {
+  /** The ID of the fault, if an override could undo its effect. */
+  readonly faultId?: string;
   covers(from: string, to: string): boolean;
   /** Creates the effect for a covered link. Called once per link, when the link is first used. */
   effectOn(link: { readonly name: string }): LinkEffect;

@@ -85,6 +85,13 @@ export class Link {
     }
   }
 
+  /** Returns the IDs of the faults that {@link shape} has just applied to a message. */
+  shapingFaults({ type }: Lane): string[] {
+    return [...this.effects].flatMap(([{ faultId }, effect]) =>
+      effect.shape !== undefined && concerns(effect, type) ? (faultId ?? []) : [],
+    );
+  }
+
   /** Returns the function that holds arriving messages of this type, if a fault is holding them. */
   holder(type: string): ((release: () => void) => void) | undefined {
     if (this.isQuiet()) return undefined;

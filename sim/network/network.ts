@@ -15,6 +15,7 @@ import {
   forceFate,
   Overrides,
   toOverride,
+  undoesFaults,
   type Interceptor,
   type MessageOverride,
 } from './override.ts';
@@ -232,8 +233,13 @@ export class Network {
     // Even a message that is lost in transit occupies the sender's network card.
     fate.departure = sender?.hardware === undefined ? undefined : depart(sender, link, payload);
     const override = lane.overrides?.get(n);
-    if (override !== undefined) this.applyOverride(override);
-    else if (this.interceptor !== undefined && !fate.isLost) this.intercept(link, lane, n, isReply);
+    if (override !== undefined || (this.interceptor !== undefined && !fate.isLost)) {
+      const shaped = { ...fate };
+      if (override === undefined) this.intercept(link, lane, n, isReply);
+      else this.applyOverride(override);
+      if (undoesFaults(fate, shaped, drawnUs))
+        for (const id of link.shapingFaults(lane)) this.overrides.undoneFaults.add(id);
+    }
     const { from } = link;
     const hash = payload.hash ^ link.hash ^ n;
     // This runs for every message, so only allocate the details when tracing.

@@ -49,6 +49,8 @@ export type OverrideFate =
 export class Overrides {
   readonly total: number;
   isHealed = false;
+  /** The IDs of the faults whose effect on a message an override may have undone. */
+  readonly undoneFaults: Set<string> = new Set();
   private readonly lanes = new Map<string, Map<number, MessageOverride>>();
   private readonly used = new Set<string>();
 
@@ -85,6 +87,19 @@ export class Overrides {
 export function toOverride({ delayUs, isLost, copies }: Fate): OverrideFate {
   if (isLost) return { delayUs, and: 'drop' };
   return copies === 2 ? { delayUs, and: 'duplicate' } : { delayUs };
+}
+
+/**
+ * Returns true if a forced fate delivers a message without the loss, damage, copy or delay that it
+ * would have had.
+ * @param shaped the fate that the network and the faults gave the message
+ * @param drawnUs the latency that the network alone gave the message
+ */
+export function undoesFaults(forced: Fate, shaped: Fate, drawnUs: number): boolean {
+  if (forced.isLost) return false;
+  const isRepaired = shaped.isLost || (shaped.isDamaged && !forced.isDamaged);
+  const isEarly = forced.delayUs < shaped.delayUs && forced.delayUs <= shaped.delayUs - drawnUs;
+  return isRepaired || isEarly || forced.copies < shaped.copies;
 }
 
 /** Changes `fate` to have the latency, loss or duplication of an override. */
