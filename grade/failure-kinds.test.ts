@@ -38,3 +38,13 @@ test('the failures of one check are one kind, with the signature of its shortest
   });
   expect(kinds.sorted()).toMatchObject([{ count: 2, signature: 'lost write' }]);
 });
+
+test('errors are grouped by the place where they were thrown', () => {
+  const kinds = new FailureKinds(() => false);
+  for (const [i, signature] of ['no term', 'no index', 'no index'].entries()) {
+    const stack = `    at append (mine.ts:${i < 2 ? 10 : 20}:1)`;
+    const result = { signature, stack, verdict: 'crash', expected: 'pass' } as RunResult;
+    kinds.add({ name: 'Test' } as GradedTest, result, 'mine.ts');
+  }
+  expect(kinds.sorted().map(({ count }) => count)).toEqual([2, 1]);
+});

@@ -1,15 +1,17 @@
 import type { GradedTest } from './grading.ts';
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
-import type { RunFailure } from '../harness/judge/run-failure.ts';
 import type { FailureKind } from './grade-rows.ts';
-import { placeIn } from './outcome.ts';
+import { gradeFailureOf, type GradeFailure } from './outcome.ts';
 
 /**
  * Returns the key by which failures are grouped. That is their check, because one bug usually fails
- * a check in several ways. Crashes share a check whatever their cause, so their signature decides.
+ * a check in several ways. Crashes share a check whatever their cause, so their place decides.
  */
-export function kindKeyOf({ verdict, check = verdict, signature = verdict }: RunFailure): string {
-  return verdict === 'crash' ? signature : `${verdict}: ${check}`;
+export function kindKeyOf(failure: GradeFailure): string {
+  const { verdict, check = verdict, signature = verdict, where = signature } = failure;
+  if (verdict !== 'crash') return `${verdict}: ${check}`;
+  // A loop is interrupted at an arbitrary line, and an unwritten part has several stubs.
+  return check === 'hang' || failure.unwrittenPart !== undefined ? signature : `${check}: ${where}`;
 }
 
 /** Groups the failures of all tests of one solution by {@link kindKeyOf}. */
@@ -27,15 +29,15 @@ export class FailureKinds {
 
   add(test: GradedTest, result: RunResult, file: string): void {
     if (isAsExpected(result)) return;
-    const { check = result.verdict, stack } = result;
-    const signature = result.signature ?? result.verdict;
-    const key = kindKeyOf(result);
+    const failure = gradeFailureOf(result);
+    const { verdict, check = verdict, signature = verdict, where } = failure;
+    const key = kindKeyOf(failure);
     const before = this.kinds.get(key);
     const isSmaller = before === undefined || this.replaces(test, result, before);
     const baseline = before?.baseline ?? (test.isBaseline === true ? test.name : undefined);
     const tests = new Set([...(before?.tests ?? []), test.name]);
     this.kinds.set(key, {
-      ...(isSmaller ? { signature, smallest: result, test, file, where: placeIn(stack) } : before),
+      ...(isSmaller ? { signature, smallest: result, test, file, where } : before),
       check,
       count: (before?.count ?? 0) + 1,
       tests: [...tests],

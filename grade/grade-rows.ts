@@ -56,7 +56,7 @@ export type RowStatus =
   | 'not implemented'
   | 'not run';
 
-/** All failures of one check in a grade, or all crashes that have the same signature. */
+/** All failures of one check in a grade, or all crashes at one place. */
 export interface FailureKind {
   /** The signature of {@link smallest}. */
   readonly signature: string;

@@ -83,16 +83,16 @@ export function tallyOf(
     ran: results.length,
     passed: results.length - failed.length,
     failed: failed.map(({ seed }) => seed),
-    failures: failed.map((run) => ({
-      ...failureOf(run),
-      where: placeIn(run.stack),
-      events: run.events,
-      unwrittenPart: unwrittenPart(run),
-    })),
+    failures: failed.map(gradeFailureOf),
     remark: warningFor(results.length, seeds, summary),
     ...(summary.unchecked !== undefined && { unchecked: summary.unchecked }),
     ...((test.eventChecks ?? []).length > 0 && { checkedEvents: checkedEvents(test, summary) }),
   };
+}
+
+export function gradeFailureOf(run: RunResult): GradeFailure {
+  const { stack, events } = run;
+  return { ...failureOf(run), where: placeIn(stack), events, unwrittenPart: unwrittenPart(run) };
 }
 
 function checkedEvents({ eventChecks = [] }: GradedTest, summary: SweepSummary): string[] {

@@ -1,6 +1,7 @@
 /** Runs one test with a range of seeds, on any platform. */
 import { parseSeedRange, seedsIn, type SeedRange } from '../harness/define/seed-range.ts';
 import type { SweepHeader } from '../harness/files/sweep-file.ts';
+import { isSameFailure } from '../harness/judge/failure-key.ts';
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
 import { storedCheckName } from '../harness/judge/stored-check-names.ts';
 import type { Job, JobReport, TargetInfo } from '../harness/run/job.ts';
@@ -174,7 +175,7 @@ async function runSeeds(
       if (result === undefined) break;
       // If the seed fails in the same way with all checks and with only the course's checks, keep
       // the result with all checks. The command that reproduces that result is shorter.
-      results.push(before !== undefined && before.signature === result.signature ? before : result);
+      results.push(before !== undefined && isSameFailure(before, result) ? before : result);
       if (result !== before) test.onResult(result, options, results.length);
       if (isDecided()) break;
     }

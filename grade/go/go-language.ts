@@ -4,6 +4,7 @@ import type { ErrorDetails } from '../../harness/workers/node-protocol.ts';
 import { WorkersClosed } from '../../harness/workers/node-workers.ts';
 import { quoted } from '../../report/shell-word.ts';
 import { runFolder, writeRun } from '../../report/store/node-output-folder.ts';
+import { failureKey } from '../../harness/judge/failure-key.ts';
 import { explanationOf, plainLines } from '../../report/text/node-explained-failure.ts';
 import { stackLines } from '../../report/text/run.ts';
 import { packs } from '../../scenarios/loaded-packs.ts';
@@ -85,9 +86,10 @@ export class GoLanguage implements Language {
     options: TestOptions,
     failure: RunResult,
   ): Promise<string[] | undefined> {
-    const { signature = failure.verdict, seed } = failure;
-    if (this.explained.has(signature) || isCostly(failure)) return undefined;
-    this.explained.add(signature);
+    const { seed } = failure;
+    const key = failureKey(failure);
+    if (this.explained.has(key) || isCostly(failure)) return undefined;
+    this.explained.add(key);
     if (this.interrupted.aborted) return undefined;
     this.listener.onStep?.(`explaining the failure of ${test.name}`);
     const runs = await this.tracer.open(test.scenario, options);

@@ -53,3 +53,14 @@ test.each([
 ])('the seeds %j are %s', (seeds, text) => {
   expect(ranges(seeds)).toBe(text);
 });
+
+test('another message is the same outcome, and another kind is not', () => {
+  const endsOf = (change: Partial<RunResult>): number =>
+    sweepChanges('a/b', [result('1', bad)], [result('1', { ...bad, digest: 'b', ...change })]).ends
+      .length;
+
+  expect(endsOf({ signature: 'c: y' })).toBe(0);
+  expect(endsOf({ signature: 'c: y', failureKind: 'y' })).toBe(1);
+  // A sweep of 0.9.0 has the kind only in its signature.
+  expect(endsOf({ failureKind: 'x' })).toBe(0);
+});

@@ -1,3 +1,4 @@
+import { isSameFailure } from '../../harness/judge/failure-key.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import { wrap } from '../text/run.ts';
 import { failureTitle } from '../failed-check.ts';
@@ -14,7 +15,7 @@ export interface SweepChanges {
   readonly scenario: string;
   /** Number of seeds with identical results. */
   readonly same: number;
-  /** Seeds with a different verdict, check or failure signature. */
+  /** Seeds with a different verdict or failure. */
   readonly ends: readonly ChangedSeed[];
   /** Seeds with the same outcome but a different execution. */
   readonly ways: readonly ChangedSeed[];
@@ -38,7 +39,7 @@ export function sweepChanges(
     if (was === undefined) onlyAfter++;
     else if (identityOf(was) === identityOf(result)) same++;
     else
-      (outcomeOf(was) === outcomeOf(result) ? ways : ends).push({
+      (hasSameOutcome(was, result) ? ways : ends).push({
         seed,
         before: was,
         after: result,
@@ -47,8 +48,10 @@ export function sweepChanges(
   return { scenario, same, ends, ways, only: { before: old.size, after: onlyAfter } };
 }
 
-function outcomeOf({ verdict, check, signature }: RunResult): string {
-  return JSON.stringify([verdict, check, signature]);
+/** An edit between two sweeps can move the place of an error, so equal signatures count too. */
+function hasSameOutcome(before: RunResult, after: RunResult): boolean {
+  const isStoredAlike = before.verdict === after.verdict && before.signature === after.signature;
+  return isStoredAlike || isSameFailure(before, after);
 }
 
 /** Maximum number of changed outcomes to print individually. */
