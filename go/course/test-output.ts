@@ -56,6 +56,8 @@ export interface TestOutcome {
   readonly races?: readonly Race[];
   /** True if the run has timed out in a way that the pauses of the clients may have caused. */
   readonly mayDependOnPacing?: true;
+  /** True if a traced run was stopped at its limit of CPU time. */
+  readonly isOverCpuLimit?: true;
 }
 
 /** The facts about a run that are needed to interpret its output. */
@@ -86,6 +88,8 @@ export function isStalled({ waitingFromMs = Infinity, virtualMs = 0 }: TestOutco
 
 /** Decides the outcome of a test from its output. */
 export function parseTestOutput(output: string, context: OutputContext): TestOutcome {
+  if (/^faultlab: stopped cpu\b/m.test(output))
+    return { status: 'inconclusive', stack: [], blocked: [], isOverCpuLimit: true };
   const ended = /^faultlab: ended after (\d+) ms, (\d+) switches, digest 0x(\w+)$/m.exec(output);
   const totals = ended && {
     virtualMs: Number(ended[1]),

@@ -65,8 +65,13 @@ const CODE_BYTES = { usual: 2 * 2 ** 20, wrongValue: 12 * 2 ** 20 };
 /** If the end of a run does not fit into the trace, a shorter end is tried at most this often. */
 const MAX_RETRIES = 2;
 
+/** Tracing is given up once a process of a repeated run has used this many ms of CPU time. */
+const MAX_CPU_MS = 60_000;
+
 /** A trace covers this many ms of a stall. */
 const TRACED_STALL_MS = 10_000;
+
+class CpuLimitError extends UserCodeError {}
 
 interface TracingSettings extends RunSettings {
   readonly variant: Variant;
@@ -89,6 +94,8 @@ interface RawRun extends RawTrace {
 export class RunTracer {
   /** Tests lower this budget. */
   traceBytes: number = TRACE_BYTES;
+  /** Tests lower this limit. */
+  maxCpuMs: number = MAX_CPU_MS;
   private readonly suite: TestSuite;
   private readonly diagnoseStall: Pack['diagnoseStall'];
   private readonly watch: WatchInvariants;
@@ -170,6 +177,7 @@ export class RunTracer {
     // The workers of lab 1 run millions of statements, and no check points at one of them.
     const first = settings.test.lab === 1 ? 'trace' : 'record';
     let run = await repeat(first, ending).catch(asUserCodeError);
+    if (run instanceof CpuLimitError) throw run;
     const problems =
       run instanceof UserCodeError ? [`the code was not recorded, because ${run.message}`] : [];
     if (run instanceof UserCodeError) run = await repeat('trace', ending);
@@ -335,11 +343,17 @@ export class RunTracer {
       FAULTLAB_END_FROM_NS: String(Math.min(endFromNs, Number.MAX_SAFE_INTEGER)),
       // A leader's process writes about half of the records.
       FAULTLAB_TRACE_BYTES: String(this.traceBytes / (built.programs === undefined ? 1 : 2)),
+      FAULTLAB_MAX_CPU_MS: String(this.maxCpuMs),
       FAULTLAB_OUTLINE: isOutlined === true ? '1' : '',
     };
     const run = { ...settings, ...built, suite: this.suite, folder, variables, isTraced: true };
     const outcome = await runTest(run, interrupted);
     if (outcome === undefined) return undefined;
+    if (outcome.isOverCpuLimit === true) {
+      throw new CpuLimitError(
+        `repeating the run with Faultlab's hooks took over ${this.maxCpuMs / 1000} s of CPU time`,
+      );
+    }
     if (untraced !== undefined && outcome.digest !== untraced.digest) {
       throw new UserCodeError("the run was different when it was repeated with Faultlab's hooks");
     }

@@ -12,10 +12,12 @@ const RAFT = 'raft1/raft.go';
 async function traceFirstTest(
   module: string,
   isRepeated = false,
+  maxCpuMs?: number,
 ): Promise<TracedRun & { outcome: TestOutcome | undefined }> {
   const suite = readTestSuite(findModule(module));
   const tracer = new RunTracer(suite, watchRaft);
   tracer.traceBytes = 200_000;
+  if (maxCpuMs !== undefined) tracer.maxCpuMs = maxCpuMs;
   const ended = new AbortController();
   onTestFinished(() => {
     ended.abort();
@@ -87,6 +89,12 @@ func (ck *Clerk) Get() { os.Stdout.WriteString(ck.name + "\\n") }`;
     expect(rpcs.length).toBeLessThan(600);
     expect(remarks.at(-1)).toMatch(/leaves out 0\.\d+ s to 2\.\d+ s/);
     expect(violations).toEqual([]);
+  });
+
+  test('gives up at its limit of CPU time, even if the goroutines keep switching', async () => {
+    const loop = 'go func() { for { time.Sleep(1); _ = append([]int{}, make([]int, 1e6)...) } }()';
+    const module = edited(tracedModule(), RAFT, '\treturn rf\n', `\t${loop}; return rf\n`);
+    await expect(traceFirstTest(module, false, 100)).rejects.toThrow('over 0.1 s of CPU time');
   });
 
   test('names the part of labrpc that does not fit, and says when --tests helps', async () => {

@@ -18,6 +18,10 @@ const (
 // at all for a while.
 var faultlabMaxTurnCPUMs int64
 
+// The limit for the CPU time of the whole process in ms, or 0. Only a traced run has one, because
+// the estimate in work.go does not include the tracer's work.
+var faultlabMaxCPUMs int64
+
 // faultlabIsAborting is true once the watchdog has started to end the process.
 var faultlabIsAborting bool
 
@@ -27,6 +31,7 @@ func faultlabStartWatchdog() {
 		return
 	}
 	faultlabMaxTurnCPUMs = faultlabSetting("FAULTLAB_MAX_TURN_MS")
+	faultlabMaxCPUMs = faultlabSetting("FAULTLAB_MAX_CPU_MS")
 	systemstack(func() { newm(faultlabWatch, nil, -1) })
 }
 
@@ -37,18 +42,22 @@ func faultlabWatch() {
 	unlock(&sched.lock)
 
 	switches := faultlab.switches
-	var turnRealMs, turnCPUMs int64
+	var turnRealMs, turnCPUMs, totalCPUMs int64
 	faultlabElapsedCPUMs()
 	for {
 		usleep(faultlabCheckEveryMs * 1_000)
 		faultlabReportProgress()
 		turnRealMs += faultlabCheckEveryMs
-		turnCPUMs += faultlabElapsedCPUMs()
+		cpuMs := faultlabElapsedCPUMs()
+		turnCPUMs += cpuMs
+		totalCPUMs += cpuMs
 		switch {
 		case gcController.heapLive.Load() > faultlabMaxHeapBytes:
 			faultlabAbort("memory")
 		case faultlabOutputBytes > faultlabMaxOutputBytes:
 			faultlabAbort("output")
+		case faultlabMaxCPUMs > 0 && totalCPUMs >= faultlabMaxCPUMs:
+			faultlabAbort("cpu")
 		case switches != faultlab.switches || faultlabTurns.isWaiting:
 			switches, turnRealMs, turnCPUMs = faultlab.switches, 0, 0
 		case turnCPUMs >= faultlabMaxTurnCPUMs:
