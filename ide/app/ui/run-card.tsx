@@ -103,7 +103,8 @@ export function RunCard({ ide, run }: Props): VNode {
 function Actions({ ide, run }: Props): VNode {
   const { store, state } = ide;
   const {
-    result: { rule, verdict },
+    test,
+    result: { rule, verdict, seed },
     details,
   } = run.report;
   const readRule = (): void => {
@@ -118,7 +119,7 @@ function Actions({ ide, run }: Props): VNode {
         </button>
       )}
       {details?.shrunk && (
-        <button type="button" onClick={() => void ide.runs.runOne(run.inputs)}>
+        <button type="button" onClick={() => void ide.runs.runOne({ test, seed })}>
           Show the original run
         </button>
       )}
