@@ -1,7 +1,5 @@
 /** Tests that the systems recognize an owner, a block, a task or a file by its identity. */
 import { expect, test } from 'vitest';
-import { defineScenario, type Tester } from '../harness/index.ts';
-import { runScenario } from '../testing/index.ts';
 import { bitcoinRules } from './bitcoin/ledger.ts';
 import { BitcoinNetwork, genesisOf } from './bitcoin/network.ts';
 import { Node } from './bitcoin/node.ts';
@@ -9,9 +7,13 @@ import { Chunkserver } from './gfs/chunkserver.ts';
 import { GfsClient } from './gfs/client.ts';
 import { Master } from './gfs/master.ts';
 import { settingsOf } from './gfs/reference.ts';
+import { serveConfiguration } from './grove/configuration.ts';
+import { reconfigure } from './grove/reconfigure.ts';
+import { groveLayers } from './grove/reference.ts';
 import type { Rdd } from './spark/contract.ts';
 import { Driver } from './spark/driver.ts';
 import type { Task } from './spark/messages.ts';
+import { runFor } from './testing/run-for.ts';
 import { ZooKeeper } from './zookeeper/client.ts';
 import { ensureNode, lock } from './zookeeper/recipes.ts';
 import { zooKeeperLayers } from './zookeeper/reference.ts';
@@ -19,17 +21,6 @@ import { Replica } from './zookeeper/replica.ts';
 import { Tree } from './zookeeper/tree.ts';
 
 const SERVERS = ['s0', 's1', 's2'];
-
-async function runFor(ms: number, setup: (t: Tester<unknown, unknown>) => void): Promise<void> {
-  const scenario = defineScenario({
-    name: 'adhoc',
-    description: 'made for a test',
-    plan: () => ({ profile: 'steady' }),
-    setup,
-    run: (t) => t.sleep(ms),
-  });
-  await runScenario(scenario, 1, { repeat: false });
-}
 
 test('a ZooKeeper lock has one holder, whatever the names and sessions', async () => {
   const { makeZooKeeperServer, rules } = zooKeeperLayers;
@@ -131,4 +122,27 @@ test('a busy GFS client notices that its path names another file', async () => {
   });
 
   expect(blocks).toContain('e');
+});
+
+test('two reconfigurations that a Grove node starts at once do not share an epoch', async () => {
+  const { makeGroveReplica, rules } = groveLayers;
+  const group = { masters: ['config'], replicas: 3, leaseMs: 100, repeatMs: 30 } as const;
+  const primaries: string[] = [];
+
+  await runFor(100, (t) => {
+    t.addNode('config', (env) =>
+      serveConfiguration(env, { ...group, servers: SERVERS, onReserve() {} }, rules),
+    );
+    t.addNodes(SERVERS, (env) => {
+      const report = ({ type }: { type: string }): void => {
+        if (type === 'primary') primaries.push(env.id);
+      };
+      makeGroveReplica(env, { ...group, configService: 'config', report }, rules);
+    });
+    t.addNode('admin', (env) => {
+      for (const servers of [SERVERS, SERVERS.toReversed()]) void reconfigure(env, group, servers);
+    });
+  });
+
+  expect(primaries).toHaveLength(1);
 });

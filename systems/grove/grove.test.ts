@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { makePlan } from '../../harness/run/make-plan.ts';
 import { runScenario } from '../../testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { invariants } from './invariants.ts';
@@ -49,4 +50,10 @@ test('a lease longer than half of convergeMs is rejected', async () => {
   const run = runScenario(chaos, 1, { params: { leaseMs: 20_000 } });
 
   await expect(run).rejects.toThrow('leaseMs: 20000 is more than half of convergeMs');
+});
+
+test('a replica restarts after a crash has torn its last write', async () => {
+  const { result } = await runScenario(chaos, { ...makePlan(chaos, '2'), disk: 'torn' });
+
+  expect(result.reason).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 /** The reconfiguration protocol. Any node may run it at any time, even concurrently with others. */
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { firstMember, GroupClient } from '../parts/group-client.ts';
 import type { Group } from '../parts/membership.ts';
 import type { Configuration, WriteResult } from './configuration.ts';
@@ -16,6 +16,9 @@ export interface GroveGroup extends Group {
 
 const RETRY_MS = 10;
 const ATTEMPTS = 3;
+
+/** The number of the next reconfiguration that each incarnation of a node starts. */
+const nextNumbers = new WeakMap<Env, number>();
 
 /** The places at which scenarios can crash a node that is changing the configuration. */
 export const reconfigurationPoints: readonly string[] = ['config:after-seal', 'config:after-write'];
@@ -40,7 +43,9 @@ export async function reconfigure(
   const servers = candidates.filter((_, i) => probes[i] !== undefined).slice(0, replicas);
 
   // 1. Reserve a new epoch.
-  const change = `${env.id} at ${env.monotonic()}`;
+  const number = nextNumbers.get(env) ?? firstRequestNumber(env);
+  nextNumbers.set(env, number + 1);
+  const change = `${env.id}.${number}`;
   const reserved = await call<Configuration>(service, 'reserve', { change });
   // Never shrink to a single server, because its failure would leave no copy of the state.
   if (servers.length < Math.min(2, replicas) || reserved === undefined) return false;

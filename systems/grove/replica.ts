@@ -41,6 +41,8 @@ interface SavedState extends State, InEpoch {
 /** The primary announces the commit index this often, in ms. */
 const ANNOUNCE_MS = 5;
 const FILE = 'state';
+/** The next state is written here first, because a crash can tear a write that is not flushed. */
+const DRAFT = 'state.new';
 
 /** A replica server. A restart creates a new instance, which recovers its state from disk. */
 export class Replica {
@@ -310,6 +312,7 @@ export class Replica {
 
   /** Makes the state durable before returning. */
   private save(): void {
+    this.env.disk.remove(DRAFT);
     this.env.disk.save(FILE, this.serialize());
     this.markDurable(this.store.next);
   }
@@ -324,13 +327,26 @@ export class Replica {
     const { env, epoch } = this;
     const { next } = this.store;
     env.point(`${this.role}:before-durable`);
-    env.disk.write(FILE, this.serialize());
-    env.disk.flush(FILE, (error) => {
-      if (error !== undefined) throw error;
+    this.replaceFile(() => {
       this.isSaving = false;
       if (epoch === this.epoch && next > this.durable) this.markDurable(next);
       if (this.durable < this.store.next) this.saveInBackground();
       this.acknowledge();
+    });
+  }
+
+  private replaceFile(done: () => void): void {
+    const { disk } = this.env;
+    const flush = (file: string, next: () => void): void =>
+      disk.flush(file, (error) => {
+        if (error !== undefined) throw error;
+        next();
+      });
+    disk.write(DRAFT, this.serialize());
+    flush(DRAFT, () => {
+      // The draft is gone if `save` has stored a newer state in the meantime.
+      if (disk.exists(DRAFT)) disk.rename(DRAFT, FILE);
+      flush(FILE, done);
     });
   }
 
