@@ -103,6 +103,8 @@ export class Coordinator implements FarmCoordinator {
 
   /** Executes the transaction's remaining steps, with one one-sided read per object. */
   private execute(attempt: Attempt): void {
+    // A new configuration may have ended the attempt since its last read.
+    if (!this.isCurrent(attempt)) return;
     const { request, values, readSet, writeSet } = attempt;
     const step = request.steps[values.length];
     if (step === undefined) return this.lock(attempt);

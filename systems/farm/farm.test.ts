@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import { FIRST_BALANCE, type Tester } from '../../harness/index.ts';
 import { runScenario } from '../../testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
+import { type ClusterParams, connect, layoutOf } from './cluster.ts';
 import { ORDER_CHECK, RETURN_CHECK } from './commit-order.ts';
 import { Coordinator } from './coordinator.ts';
 import { commit } from './figure.ts';
@@ -13,6 +15,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 import { bugsOf } from '../../harness/define/pack.ts';
 
 const { scenarios, figures = [] } = farm;
+const quiet = scenarios.find(({ name }) => name === 'farm/quiet')!;
 
 testSystem(farm, {
   seeds: 1,
@@ -112,3 +115,31 @@ test.each(figures.flatMap((figure) => figure.curves.map((curve) => ({ figure, ..
     expect(result.activity[figure.measure]).toBe(expected);
   },
 );
+
+test('an attempt that a new configuration ends after its last read locks nothing', async () => {
+  // The paused coordinator gets the reply to its read and the new configuration at once. Its LOCK
+  // records then arrive too late for recovery to release their locks.
+  const faults = [
+    { id: 'crash', kind: 'crash', node: 's4', atMs: 100 },
+    { id: 'read', kind: 'clog', to: 's0', types: ['read.reply'], atMs: 0, untilMs: 260 },
+    { id: 'lease', kind: 'clog', from: 'manager', to: 's0', atMs: 170, untilMs: 261 },
+    { id: 'pause', kind: 'pause', node: 's0', atMs: 259, untilMs: 262 },
+    { id: 'lock', kind: 'cut', types: ['LOCK'], atMs: 0, untilMs: 500 },
+  ] as const;
+  let values: unknown;
+  const run = async (t: Tester<unknown, object>): Promise<void> => {
+    t.addNode('application', async (env) => {
+      values = await connect(env, layoutOf(t.params as ClusterParams), 0)([{ key: 'k0', add: 1 }]);
+    });
+    await t.sleep(800);
+  };
+  await runScenario({ ...quiet, run }, { ...makePlan(quiet, '1', { faults }), clients: [] });
+
+  expect(values).toEqual([FIRST_BALANCE]);
+});
+
+test('more replicas per region than machines are rejected', async () => {
+  const run = runScenario(quiet, 1, { params: { machines: 2 } });
+
+  await expect(run).rejects.toThrow('backups: 2 needs at least 3 machines, got 2');
+});

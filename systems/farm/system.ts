@@ -65,7 +65,12 @@ export const farm: Pack = defineSystem({
   loadFollowsFaults: true,
   hasAdverseLoad: true,
   workload: bankWorkload(),
-  observer: ({ world, params }) => new FarmObserver(world, layoutOf(params)),
+  observer(t) {
+    const { machines, backups } = t.params;
+    if (backups >= machines)
+      t.refuse(`backups: ${backups} needs at least ${backups + 1} machines, got ${machines}`);
+    return new FarmObserver(t.world, layoutOf(t.params));
+  },
   invariants: [allOrNothing],
   roles: {
     manager: {
