@@ -33,6 +33,7 @@ export class Worker implements RayWorker {
   private readonly store = new Map<string, { value: Value; owner: Address; task: string }>();
   private readonly executions = new Map<string, Execution>();
   private nextId = 0;
+  private mains = 0;
 
   constructor(session: Session, config: RayConfig, owner: Owner = new Owner(session)) {
     this.session = session;
@@ -62,8 +63,15 @@ export class Worker implements RayWorker {
   }
 
   runMain(spec: TaskSpec, done: (value: Value) => void): void {
-    const reply = ({ result }: ResultReply): void => done((result as { value: Value }).value);
-    this.onExecute({ key: spec.name, spec, args: [] }, reply, this.session.address);
+    const key = `main ${this.mains++}`;
+    // A main function has no owner that would fetch, confirm or free its result.
+    const reply = ({ result }: ResultReply): void => {
+      const { value } = this.store.get(key) ?? (result as { value: Value });
+      if (this.store.delete(key)) this.showStore();
+      done(value);
+      this.end(key);
+    };
+    this.onExecute({ key, spec, args: [] }, reply, this.session.address);
   }
 
   countValues(): number {
