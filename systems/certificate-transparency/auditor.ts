@@ -8,15 +8,6 @@
  */
 import type { Env } from '../../sim/index.ts';
 import {
-  isNatural,
-  isNumber,
-  isString,
-  listOf,
-  objectOf,
-  type Shape,
-  signed,
-} from '../parts/shapes.ts';
-import {
   type AuditorConfig,
   type Browser,
   type Certificate,
@@ -28,6 +19,7 @@ import {
 } from './contract.ts';
 import { isWellFormed, MerkleTree, rootFromInclusion, rootsFromConsistency } from './merkle.ts';
 import type { CtRules } from './rules.ts';
+import { isSct, replyShapes } from './shapes.ts';
 
 /**
  * A gossip message, which contains tree heads and signed certificate timestamps (SCTs) from the
@@ -47,14 +39,6 @@ interface AuditorState {
   /** The tree heads involved in the first lie that this auditor found. Undefined until then. */
   evidence?: readonly TreeHead[];
 }
-
-/** The shapes of the log's replies. `isWellFormed` validates the hashes of a proof. */
-const replyShapes: Readonly<Record<keyof CtLog, Shape>> = {
-  getHead: signed(objectOf({ size: isNatural, root: isString, timeMs: isNumber })),
-  getConsistency: () => true,
-  getInclusion: (reply) => reply === null || objectOf({ index: isNatural })(reply),
-  getEntries: listOf(objectOf({ name: isString, key: isString, serial: isString })),
-};
 
 const FILE = 'auditor';
 
@@ -91,6 +75,7 @@ export class Auditor implements Browser {
    * saves the promise, and checks after the merge delay that the log has kept it.
    */
   accept(certificate: Certificate, sct: Sct): boolean {
+    if (!isSct(sct)) return this.reject('the SCT is malformed');
     if (!this.config.verifySct(sct))
       return this.reject("the log did not sign the certificate's SCT");
     if (sct.content.leaf !== leafOf(certificate))
@@ -289,7 +274,7 @@ function byTimeAndSize({ content: a }: TreeHead, { content: b }: TreeHead): numb
  */
 export class Monitor extends Auditor {
   private readonly notifyOwner: MonitorConfig['notifyOwner'];
-  private readonly tree: MerkleTree;
+  private tree: MerkleTree;
   /** The downloaded certificates that have not been checked against a signed root yet. */
   private readonly unchecked: Certificate[] = [];
 
@@ -317,8 +302,10 @@ export class Monitor extends Auditor {
       tree.leaves.push(...entries.map(leafOf));
       unchecked.push(...entries);
     }
-    if (unchecked.length === 0) return;
     if (!rules.matchesEntries(tree.root(), root)) {
+      // Discard the entries, so that one false reply does not hide all later certificates.
+      this.tree = new MerkleTree(tree.leaves.slice(0, size - unchecked.length), rules.split);
+      unchecked.length = 0;
       return this.accuse('the entries that the log returned do not hash to its signed root', [
         head,
       ]);

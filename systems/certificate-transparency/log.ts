@@ -1,10 +1,12 @@
 /** The honest log (RFC 6962, §3 and §4). */
 import { type Env, LaterReply } from '../../sim/index.ts';
+import { isNatural } from '../parts/shapes.ts';
 import type { Sign } from '../parts/signatures.ts';
 import { WriteAheadLog } from '../parts/write-ahead-log.ts';
 import { type Certificate, type CtLog, leafOf, type Sct, type TreeHead } from './contract.ts';
 import { MerkleTree } from './merkle.ts';
 import type { CtRules } from './rules.ts';
+import { isCertificate } from './shapes.ts';
 
 /** A list of certificates with its Merkle tree. */
 export class Entries {
@@ -67,13 +69,15 @@ export class Log {
       this.entries.push(certificate);
     }
     this.durable = this.promises.size;
-    const served = (reader: string): CtLog => this.interfaceFor(reader);
+    const serve = (method: keyof CtLog) => (request: unknown, reader: string) =>
+      this.interfaceFor(reader)[method]((request ?? {}) as never);
     env.serve({
-      add: (certificate: Certificate) => this.add(certificate),
-      getHead: (request: object, from) => served(from).getHead(request),
-      getConsistency: (request: never, from) => served(from).getConsistency(request),
-      getInclusion: (request: never, from) => served(from).getInclusion(request),
-      getEntries: (request: never, from) => served(from).getEntries(request),
+      // A malformed entry would make monitors discard every page that contains it.
+      add: (entry: Certificate) => (isCertificate(entry) ? this.add(entry) : undefined),
+      getHead: serve('getHead'),
+      getConsistency: serve('getConsistency'),
+      getInclusion: serve('getInclusion'),
+      getEntries: serve('getEntries'),
     });
   }
 
@@ -144,15 +148,16 @@ export class Log {
 
   protected interfaceOver(entries: Entries, headSize: number, headTimeMs: number): CtLog {
     const { tree, certificates } = entries;
+    const isSize = (size: number): boolean => isNatural(size) && size <= tree.leaves.length;
     return {
       getHead: () => this.signHead(entries, headSize, headTimeMs),
       getConsistency: ({ oldSize, size }) =>
-        0 < oldSize && oldSize <= size && size <= tree.leaves.length
+        isSize(oldSize) && isSize(size) && 0 < oldSize && oldSize <= size
           ? tree.consistencyProof(oldSize, size)
           : [],
       getInclusion({ leaf, size }) {
         const index = tree.leaves.indexOf(leaf);
-        if (index < 0 || index >= size || size > tree.leaves.length) return null;
+        if (index < 0 || index >= size || !isSize(size)) return null;
         return { index, proof: tree.inclusionProof(index, size) };
       },
       getEntries: ({ from, to }) => certificates.slice(from, to).slice(0, this.config.pageSize),

@@ -1,6 +1,6 @@
 import { hexToBytes } from '@noble/hashes/utils.js';
 import { describe, expect, test } from 'vitest';
-import { hashLeaf } from './hashes.ts';
+import { hashChildren, hashLeaf } from './hashes.ts';
 import { isWellFormed, MerkleTree, rootFromInclusion, rootsFromConsistency } from './merkle.ts';
 
 /** The test vectors of Google's reference implementation of RFC 6962 (transparency-dev/merkle). */
@@ -89,4 +89,11 @@ describe('in every tree of up to 20 leaves', () => {
 
 test.each([[['not a hash']], [null], [[7]]])('the proof %j is malformed', (proof) => {
   expect(isWellFormed(proof)).toBe(false);
+});
+
+test.each([31, 32, 52])('a proof verifies in a tree of more than 2^%i leaves', (bits) => {
+  const [left, leaf] = [hashLeaf('left'), hashLeaf('last')];
+  const place = { index: 2 ** bits, size: 2 ** bits + 1 };
+
+  expect(rootFromInclusion(leaf, place, [left])).toBe(hashChildren(left, leaf));
 });

@@ -8,7 +8,11 @@ export type Split = (size: number) => number;
  * Returns the largest power of two below `size`. The left subtree is then complete, so appending
  * leaves never changes its hash.
  */
-export const balancedSplit: Split = (size) => 1 << (31 - Math.clz32(size - 1));
+export const balancedSplit: Split = (size) => {
+  let left = 1;
+  while (2 * left < size) left *= 2;
+  return left;
+};
 
 /** An append-only Merkle tree. It can compute the root and proofs for any earlier size too. */
 export class MerkleTree {
