@@ -65,7 +65,6 @@ export interface Raft {
    * Starts agreement on a command if this server is the leader, and returns immediately. There is
    * no guarantee that the command will ever be committed.
    * @throws CommandTooLarge in the reference Raft, if the encoded command exceeds 1 MiB
-   * @throws TypeError in the reference Raft, for bytes, bigints and numbers that JSON cannot store
    */
   start(command: Command): StartResult;
   /**

@@ -159,10 +159,6 @@ describe('a command', () => {
     expect(bench.raft.start(largest)).toEqual({ index: 1, term: 1, isLeader: true });
   });
 
-  test.each([new Uint8Array(1), Infinity, Number.NaN, 1n])('is rejected if it has %s', (value) => {
-    expect(() => new Bench().boot().raft.start({ list: [value] })).toThrow('must be JSON');
-  });
-
   test('is applied when a majority has it', () => {
     const bench = new Bench().boot();
     bench.elect();

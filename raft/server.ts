@@ -8,7 +8,7 @@ import { type Rules, rules as correctRules } from './core/rules.ts';
 import type { Durable } from './core/state.ts';
 import { Outbox } from './outbox.ts';
 import { type Ports, ports as correctPorts } from './ports.ts';
-import { checkStorable, type Storage } from './storage/storage.ts';
+import type { Storage } from './storage/storage.ts';
 
 /** Maximum size of a command for {@link Raft.start}, in bytes of the message encoding. */
 const MAX_COMMAND_BYTES = 1 << 20;
@@ -50,7 +50,6 @@ class Server {
         // Copy the command, so that the service cannot change the log by mutating it later.
         const { value, bytes } = pack(command);
         if (bytes > MAX_COMMAND_BYTES) throw new CommandTooLarge(bytes, MAX_COMMAND_BYTES);
-        checkStorable(value);
         return this.take({ type: 'Start', command: value }).started!;
       },
       getState: () => ({

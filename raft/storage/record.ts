@@ -1,4 +1,5 @@
 import { asciiBytes } from '../../sim/index.ts';
+import type { StoredEntry } from './stored-entry.ts';
 
 /**
  * One change to the persistent state. The state is stored as one record per line, in the form
@@ -9,9 +10,7 @@ export interface StateRecord {
   /** The current term, and the vote in it. */
   readonly v?: readonly [currentTerm: number, votedFor: number | null] | undefined;
   /** Log entries that replace everything from index `from` onwards. */
-  readonly l?:
-    | readonly [from: number, entries: readonly (readonly [term: number, command: unknown])[]]
-    | undefined;
+  readonly l?: readonly [from: number, entries: readonly StoredEntry[]] | undefined;
   /** The last entry that the snapshot covers. */
   readonly s?: readonly [snapshotIndex: number, snapshotTerm: number];
 }
@@ -42,6 +41,7 @@ function toJson(record: StateRecord): string {
   const { v, l, s } = record;
   if (v !== undefined || s !== undefined || l?.[1].length !== 1) return JSON.stringify(record);
   const entry = l[1][0]!;
+  if (entry[2] === true) return JSON.stringify(record);
   // A corrupted message can put any value in place of a number.
   if (!Number.isFinite(l[0]) || !Number.isFinite(entry[0])) return JSON.stringify(record);
   return `{"l":[${l[0]},[[${entry[0]},${JSON.stringify(entry[1]) ?? 'null'}]]]}`;

@@ -2,6 +2,7 @@ import type { Changes } from '../core/effects.ts';
 import type { LogEntry } from '../core/messages.ts';
 import { type Durable, NOTHING } from '../core/state.ts';
 import { DamagedState, type StateRecord } from './record.ts';
+import { decodeEntry, encodeEntry } from './stored-entry.ts';
 
 /** Stores the state of a Raft server across crashes. */
 export interface Storage {
@@ -19,22 +20,12 @@ export interface Storage {
   persist(changes: Changes, whole: () => Durable, done: () => void): void;
 }
 
-/** Throws if a message can carry a command, but the JSON of the stored log would change it. */
-export function checkStorable(value: unknown): void {
-  const isBytes = value instanceof Uint8Array;
-  if (isBytes || typeof value === 'bigint' || (typeof value === 'number' && !isFinite(value))) {
-    const found = isBytes ? 'a Uint8Array' : `the ${typeof value} ${value}`;
-    throw new TypeError(`a command must be JSON, but contains ${found}; encode it as a string`);
-  }
-  if (typeof value === 'object' && value !== null) Object.values(value).forEach(checkStorable);
-}
-
 /** Converts a step's changes to a record. */
 export function recordOf({ vote, log }: Changes): StateRecord {
   // JSON.stringify omits the fields that are undefined.
   return {
     v: vote === undefined ? undefined : [vote.currentTerm, vote.votedFor ?? null],
-    l: log === undefined ? undefined : [log.from, pairs(log.entries)],
+    l: log === undefined ? undefined : [log.from, log.entries.map(encodeEntry)],
   };
 }
 
@@ -44,7 +35,7 @@ export function wholeRecord(durable: Durable): StateRecord {
   return {
     v: [currentTerm, votedFor ?? null],
     s: [snapshotIndex, snapshotTerm],
-    l: [snapshotIndex + 1, pairs(entries)],
+    l: [snapshotIndex + 1, entries.map(encodeEntry)],
   };
 }
 
@@ -68,14 +59,10 @@ export function replayRecords(
       throw new DamagedState(file, `there is a gap in the log before index ${l[0]}`);
     }
     entries.length = place;
-    for (const [term, command] of l[1]) entries.push({ term, command });
+    for (const entry of l[1]) entries.push(decodeEntry(entry));
   }
   if (snapshotIndex > 0 && snapshot === undefined) {
     throw new DamagedState(file, `the snapshot up to index ${snapshotIndex} is missing`);
   }
   return { currentTerm, votedFor, snapshotIndex, snapshotTerm, entries, snapshot: snapshot ?? '' };
-}
-
-function pairs(entries: readonly LogEntry[]): (readonly [number, unknown])[] {
-  return entries.map(({ term, command }) => [term, command] as const);
 }

@@ -4,7 +4,7 @@
  * but this log also has no-op and configuration entries, so the adapter translates indexes.
  */
 import { type Apply, type MakeRaft, type Persister, persisterStorage } from '../../raft/index.ts';
-import { checkStorable, type Storage } from '../../raft/storage/storage.ts';
+import type { Storage } from '../../raft/storage/storage.ts';
 import { type Env, pack } from '../../sim/index.ts';
 import { type Entry, serviceSnapshotOf, type Snapshot } from './configuration.ts';
 import { MultiRaft } from './multi-raft.ts';
@@ -69,9 +69,7 @@ class LabService implements Service {
     const index = this.commands + pending.length + 1;
     const isLeader = leadership !== undefined;
     // Append a copy, so that the service cannot change the log by mutating the command later.
-    const { value } = pack(command);
-    checkStorable(value);
-    if (isLeader) this.replica.append({ kind: 'command', command: value });
+    if (isLeader) this.replica.append({ kind: 'command', command: pack(command).value });
     return { index, term: state.currentTerm, isLeader };
   }
 
