@@ -107,6 +107,15 @@ describe('the differences between two plans', () => {
     ]);
   });
 
+  test.each([
+    ['lan', 'cut all messages to s0, at 0 ms'],
+    ['lab-reliable', 'cut all requests to s0, and the replies to them, at 0 ms'],
+  ])('a one-way cut is described as it acts on the network %s', (profile, text) => {
+    const plan = { ...one.plan, profile, faults: [] };
+    const faults = [{ id: 'f', kind: 'cut', to: 's0', atMs: 0 } as const];
+    expect(planChanges(plan, { ...plan, faults })).toMatchObject([{ b: text }]);
+  });
+
   test('removing one operation does not make all later ones differ', () => {
     const [first, ...rest] = one.plan.clients;
     const intents = first!.intents.toSpliced(2, 1);

@@ -1,4 +1,4 @@
-import { describeFault, type FaultAction, type MessageOverride } from '../../sim/index.ts';
+import { describeFault, type MessageOverride, profileByName } from '../../sim/index.ts';
 import type { ClientPlan, Plan } from '../../harness/define/plan.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import { toJson } from '../export/json.ts';
@@ -20,7 +20,7 @@ export function planChanges(a: Plan, b: Plan): PlanChange[] {
   return [
     ...changes('world', worldOf(a), worldOf(b)),
     ...changes('param', paramsOf(a), paramsOf(b)),
-    ...changes('fault', a.faults.map(faultEntry), b.faults.map(faultEntry)),
+    ...changes('fault', faultsOf(a), faultsOf(b)),
     ...changes('fault', skippedOf(a), skippedOf(b)),
     ...clientChanges(a.clients, b.clients),
     ...changes('override', a.overrides.map(overrideEntry), b.overrides.map(overrideEntry)),
@@ -52,10 +52,13 @@ function skippedOf({ skipped = [] }: Plan): Entry[] {
   return skipped.map((name) => [name, 'skipped']);
 }
 
-function faultEntry(action: FaultAction): Entry {
-  const { id, atMs, untilMs } = action;
-  const until = untilMs === undefined ? '' : ` to ${untilMs}`;
-  return [id, `${describeFault(action)}, at ${atMs}${until} ms`];
+function faultsOf({ faults, profile }: Plan): Entry[] {
+  const { style } = profileByName(profile);
+  return faults.map((action) => {
+    const { id, atMs, untilMs } = action;
+    const until = untilMs === undefined ? '' : ` to ${untilMs}`;
+    return [id, `${describeFault(action, style)}, at ${atMs}${until} ms`];
+  });
 }
 
 function overrideEntry({ link, type, n, fate }: MessageOverride): Entry {
