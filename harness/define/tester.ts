@@ -47,6 +47,8 @@ export interface Tester<P, L> {
    * to read the properties of the exported functions and objects. Do not call the functions.
    */
   declaredLayers(): L;
+  /** True if a user's code or a known bug replaces any of the scenario's layers. */
+  readonly hasReplacedLayers?: boolean;
   /** Adds a node of the system under test. */
   addNode(id: string, program: Program, options?: NodeOptions): void;
   /** Adds several nodes that run the same program; see {@link fleet}. */

@@ -10,7 +10,7 @@ import {
 import { tracked } from '../../nodejs/running-node.ts';
 import type { PlannedNode } from '../define/auto-faults.ts';
 import { History } from '../define/history.ts';
-import { eventLimit, type Implementation } from '../define/implementation.ts';
+import { eventLimit, type Implementation, ours } from '../define/implementation.ts';
 import { hasCourseRules } from '../define/params.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import { timeLimit, type Layers, type Scenario } from '../define/scenario.ts';
@@ -54,6 +54,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   cluster: unknown = undefined;
   /** True once the scenario has finished. */
   hasFinished = false;
+  readonly hasReplacedLayers: boolean;
   readonly checks: RunChecks;
   readonly faults: ScriptedFaults;
   declare readonly world: ScenarioWorld;
@@ -96,6 +97,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     this.faults = new ScriptedFaults(world, this.evidence);
     this.history = new History(world.kernel);
     this.implementation = implementation;
+    this.hasReplacedLayers = implementation !== ours;
     this.stallWatch = new StallWatch(world, this.history);
     // A fault that the user has added can delay an operation for any time. The course's own limit
     // applies with its rules, unless the code is too slow to reach that limit.

@@ -29,6 +29,23 @@ export const AWKWARD_VALUES: readonly string[] = [
   'null',
 ];
 
+/** Ordinary names with the same length and the same shard of lab 5 as the inherited ones. */
+const STAND_INS = new Map([
+  ['__proto__', '__label__'],
+  ['constructor', 'declaration'],
+]);
+
+/**
+ * Returns the string that a lab uses for an awkward key or value. Only the reference implementation
+ * gets the names that every JavaScript object inherits, so that they cost a user no points.
+ */
+export function labInput(
+  t: Pick<Tester<unknown, unknown>, 'hasReplacedLayers'>,
+  text: string,
+): string {
+  return t.hasReplacedLayers === true ? (STAND_INS.get(text) ?? text) : text;
+}
+
 /** Strings that look like a number, a node, or the ID of an operation. */
 const LOOKALIKES = ['k-1', 'k0.5', 's0', 'c0.1', '[c0#1.0]'];
 

@@ -3,7 +3,7 @@ import type { VersionedGetOutput, VersionedPutOutput } from '../../porcupine-ts/
 import type { Env, Random } from '../../sim/index.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
-import { AWKWARD_KEYS, AWKWARD_VALUES } from './awkward-inputs.ts';
+import { AWKWARD_KEYS, AWKWARD_VALUES, labInput } from './awkward-inputs.ts';
 import { patienceSettings } from './clients.ts';
 import {
   drawKeyed,
@@ -111,13 +111,13 @@ export function recordedClerk(
  * sends a future version.
  */
 export async function putAtAnyVersion(
-  t: Pick<Tester<unknown, unknown>, 'skips'>,
+  t: Pick<Tester<unknown, unknown>, 'skips' | 'hasReplacedLayers'>,
   { id, random }: Env,
   clerk: VersionedClerk,
   puts: number,
 ): Promise<void> {
   for (let i = 0; i < puts; i++) {
-    const [key, offset] = [random.pick(AWKWARD_KEYS), random.between(-2, 2)];
+    const [key, offset] = [labInput(t, random.pick(AWKWARD_KEYS)), random.between(-2, 2)];
     if (t.skips(`${id} put ${i + 1}`)) continue;
     const { version } = await clerk.get(key);
     await clerk.put(key, i % 3 === 0 ? '' : `${i}`, Math.max(0, version + offset));
@@ -129,16 +129,18 @@ export async function putAtAnyVersion(
  * and values, of keys that exist and that do not, and with current, past and future versions.
  */
 export async function sendAnyRequests(
-  t: Pick<Tester<unknown, unknown>, 'skips'>,
+  t: Pick<Tester<unknown, unknown>, 'skips' | 'hasReplacedLayers'>,
   { id, random }: Env,
   clerk: VersionedClerk,
   puts: number,
 ): Promise<void> {
   for (let i = 0; i < puts; i++) {
     const isNew = random.chance(1, 3);
-    const key = isNew ? `new/${random.below(puts)}` : random.pick([...AWKWARD_KEYS, 'a\nb']);
+    const key = isNew
+      ? `new/${random.below(puts)}`
+      : labInput(t, random.pick([...AWKWARD_KEYS, 'a\nb']));
     const offset = random.pick(isNew ? [0, 1, 1, 1] : [-1, 0, 0, 1]);
-    const value = random.pick(AWKWARD_VALUES);
+    const value = labInput(t, random.pick(AWKWARD_VALUES));
     if (t.skips(`${id} put ${i + 1}`)) continue;
     const { version } = await clerk.get(key);
     await clerk.put(key, value, Math.max(0, version + offset));

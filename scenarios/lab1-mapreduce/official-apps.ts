@@ -1,4 +1,5 @@
-import { AWKWARD_KEYS, AWKWARD_VALUES } from '../../harness/workload/awkward-inputs.ts';
+import type { Tester } from '../../harness/define/tester.ts';
+import { AWKWARD_KEYS, AWKWARD_VALUES, labInput } from '../../harness/workload/awkward-inputs.ts';
 import {
   wordCount,
   type Application,
@@ -133,8 +134,11 @@ const KEYS = [...new Set([...AWKWARD_KEYS, ...AWKWARD_VALUES])].filter(
   (key) => !key.includes('\n'),
 );
 
-/** An application whose keys and values contain unusual characters. */
-export const anyPairs: Application = {
-  map: (file, content) => KEYS.map((key) => ({ key, value: `${file}: ${key}\n${content}` })),
-  reduce: (_key, values) => `${values.length} with ${values.join('').length} characters`,
-};
+/** Returns an application whose keys and values contain unusual characters. */
+export function anyPairs(t: Tester<unknown, unknown>): Application {
+  const keys = KEYS.map((key) => labInput(t, key));
+  return {
+    map: (file, content) => keys.map((key) => ({ key, value: `${file}: ${key}\n${content}` })),
+    reduce: (_key, values) => `${values.length} with ${values.join('').length} characters`,
+  };
+}

@@ -343,10 +343,8 @@ export const longJob: Scenario = official({
 
 export const anyPairsJob: Scenario = official({
   name: 'any-pairs',
-  description:
-    'the job has unusual keys and values: empty strings, spaces, line breaks and names such as ' +
-    '"__proto__"',
+  description: 'the job has unusual keys and values: empty strings, spaces, quotes and line breaks',
   workers: [3, 3],
   limitMs: 45_000,
-  start: () => compareOutput(anyPairs),
+  start: (t) => compareOutput(anyPairs(t)),
 });

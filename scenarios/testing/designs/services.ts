@@ -8,6 +8,11 @@ const SHARDKV = 'examples/shardkv-async.ts';
 
 const ASK = "(await this.host.coordinator.call('ask', {})) as Work | undefined;";
 
+/** A table that mishandles the keys that every object inherits, such as `constructor`. */
+const OBJECT_TABLE = `((rows) => ({
+get: (key) => rows[key], set: (key, row) => (rows[key] = row), keys: () => Object.keys(rows),
+}))({})`;
+
 /** A request that is retried gets the reply of its first copy. */
 const REPLY_CACHE: readonly Change[] = [
   ['ask: () => this.ask(),', 'ask: ({ id }) => ((this.replies ??= {})[id] ??= this.ask()),'],
@@ -188,6 +193,20 @@ export const serviceDesigns: readonly Design[] = [
     edits: { [KVRAFT]: [...BATCHES, EAGER_SNAPSHOTS, UNORDERED_SNAPSHOTS] },
     parts: ['4'],
     tests: ['rsm/any-snapshot', 'kvraft/growth', 'kvraft/steady-load', 'kvraft/chaos-3'],
+  },
+  {
+    name: 'solutions that keep keys in plain objects',
+    edits: {
+      [MAPREDUCE]: [['groups = new Map<string, string[]>()', `groups = ${OBJECT_TABLE}`]],
+      [KVRAFT]: [
+        [
+          'JSON.stringify([...this.rows])',
+          'JSON.stringify(Object.entries(Object.assign({}, Object.fromEntries(this.rows))))',
+        ],
+      ],
+    },
+    parts: ['1', '4C'],
+    tests: ['mapreduce/any-pairs', 'kvraft/any-snapshot'],
   },
   {
     name: 'a service with a read index',

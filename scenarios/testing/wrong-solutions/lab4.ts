@@ -235,18 +235,6 @@ if (n === 100) return { value: '', version: 0, err: 'ErrNoKey' };
       says: /returned OK/,
     },
     {
-      bug: 'a snapshot is built in a plain object',
-      changes: [
-        [
-          'JSON.stringify([...this.rows])',
-          'JSON.stringify(Object.entries(Object.assign({}, Object.fromEntries(this.rows))))',
-        ],
-      ],
-      shows: ['kvraft/any-snapshot', 1],
-      check: 'all replicas compute the same result for each request',
-      says: /__proto__/,
-    },
-    {
       bug: 'a leader rejects the version of a put without the log',
       changes: [
         ['constructor(rsm: Rsm) {', 'constructor(table: Table, rsm: Rsm) {'],
