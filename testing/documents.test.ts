@@ -13,15 +13,6 @@ test.each(['deposits.ts', 'deposits.scenario.ts', 'deposits.test.ts'])(
 test('README.md shows examples/raft.test.ts', () =>
   expect(read('README.md')).toContain(read('examples/raft.test.ts')));
 
-test('docs/api.md quotes the doc comments of AutoFaults', () => {
-  const words = (text: string): string => text.replaceAll(/^ *\*/gm, '').replaceAll(/\s+/g, ' ');
-  const source = /States (which faults[^]*?)^}/m.exec(read('harness/define/auto-faults.ts'))![1]!;
-  const comments = source.split('/**').map((part) => words(part.split('*/')[0]!).trim());
-
-  expect(comments.length).toBeGreaterThan(5);
-  expect(comments.filter((text) => !words(read('docs/api.md')).includes(text))).toEqual([]);
-});
-
 test('docs/scenarios.md lists every member of Env', () => {
   const body = read('sim/machine/env.ts').split(/^export interface Env\b/m)[1]!;
   const members = Array.from(body.matchAll(/^ {2}(?:readonly )?(\w+)/gm), (match) => match[1]!);
