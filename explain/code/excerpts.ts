@@ -32,6 +32,9 @@ const COPY_COST = 4;
 /** The distance of a line that is only next to the statement. */
 const CONTEXT_COST = 2.5;
 
+/** The distance of an `else` around the statement, which is less than that of any condition. */
+const ELSE_COST = 1;
+
 /** Matches a line that only copies a value into a field of a literal. */
 const LITERAL_FIELD = /^\s*(\w+:\s*)?[\w.]+,\s*$/;
 
@@ -42,6 +45,23 @@ function isPassingOn({ site, reads, raw }: GraphStep): boolean {
   return (
     reads.length <= 1 && (result === undefined || reads.every(({ value }) => value === result))
   );
+}
+
+/**
+ * Returns the lines with an `else` that encloses a line, judging by indentation. Without them, an
+ * excerpt would show the line as part of the branch that was not taken.
+ */
+function enclosingElses(source: readonly string[], line: number, firstLine: number): number[] {
+  const elses: number[] = [];
+  let depth = source[line - 1]?.search(/\S/) ?? 0;
+  for (let above = line - 1; above > firstLine && depth > 0; above--) {
+    const text = source[above - 1] ?? '';
+    const indent = text.search(/\S/);
+    if (indent === -1 || indent >= depth) continue;
+    depth = indent;
+    if (/^[\s}]*else[\s{]*$/.test(text)) elses.push(above);
+  }
+  return elses;
 }
 
 export class Excerpts {
@@ -120,6 +140,7 @@ export class Excerpts {
       if (!ran.has(line)) ran.set(line, one);
       distances.set(line, Math.min(distances.get(line) ?? Infinity, 0.25 + distance));
     }
+    for (const line of enclosingElses(source, site.line, start)) distances.set(line, ELSE_COST);
     const lines = [...distances]
       .toSorted(([a], [b]) => a - b)
       .map(([line, distance]): ExcerptLine => {
