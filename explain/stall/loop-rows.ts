@@ -74,7 +74,11 @@ function factOf({ facts, unanswered }: Repetition): Fact {
 function trendText(facts: readonly Fact[]): string {
   const middle = facts[facts.length >> 1]!;
   const later = changedNumbers(middle, facts.at(-1)!);
+  // A number that differs only between nodes, such as a candidate's ID, has no trend.
+  const byNode = groupBy(facts, ({ sender, nodes }) => sender ?? nodes[0]);
+  const changing = [...byNode.values()].map((own) => changedNumbers(own[0]!, own.at(-1)!));
   const trends = [...changedNumbers(facts[0]!, middle)].flatMap(([name, [first, between]]) => {
+    if (!changing.some((numbers) => numbers.has(name))) return [];
     const last = later.get(name)?.[1] ?? between;
     return (between - first) * (last - between) > 0 ? `${name} ${first} to ${last}` : [];
   });

@@ -10,6 +10,7 @@ import { failureTimeline } from '../timeline/timeline.ts';
 async function stallOf(
   round: (env: Env, n: number) => unknown,
   profile: string = 'lan',
+  clients: readonly string[] = ['c'],
 ): Promise<{ stem: string[]; loop: string[] }> {
   const scenario = defineScenario({
     name: 'stall',
@@ -18,12 +19,13 @@ async function stallOf(
     setup(t) {
       for (const id of ['a', 'b'])
         t.addNode(id, (env) => env.serve({ get: () => 'busy', put: () => 'ok' }));
-      t.addNode('c', async (env) => {
-        for (let n = 0; ; n++) {
-          round(env, n);
-          await env.sleep(100);
-        }
-      });
+      for (const id of clients)
+        t.addNode(id, async (env) => {
+          for (let n = 0; ; n++) {
+            round(env, n);
+            await env.sleep(100);
+          }
+        });
     },
     async run(t) {
       await t.sleep(9990);
@@ -56,6 +58,14 @@ test('shows the step into a loop, and then the loop once, whatever was lost', as
 test('summarizes a loop whose numbers rise', async () => {
   const { loop } = await stallOf((env, n) => env.call('a', 'get', { term: n }));
   expect(loop).toEqual(['a get {term:0} returns busy <- c, the first of 100, term 0 to 99']);
+});
+
+test('sees no trend in a number that only names its sender', async () => {
+  const clients = ['c', 'd', 'e'];
+  const takeTurns = (env: Env, n: number): unknown =>
+    n < 99 && env.id === clients[n % 3] && env.call('a', 'get', { id: n % 3, term: n });
+  const { loop } = await stallOf(takeTurns, 'lan', clients);
+  expect(loop).toEqual([expect.stringMatching(/ to a, term 0 to 98$/)]);
 });
 
 test('starts the loop where a number has stopped rising', async () => {
