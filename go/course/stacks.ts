@@ -40,7 +40,10 @@ export function isStudentFrame({ file }: Frame): boolean {
   return !isTesterFile(file);
 }
 
-/** Formats a frame as `raft1/raft.go:12 (Raft.ticker)`. */
+/**
+ * Formats a frame as `raft1/raft.go:12 (Raft.ticker)`. A closure has no number, as in
+ * `Raft.ticker.func`, because the closures that Faultlab inserts change Go's numbering.
+ */
 export function describeFrame({ file, line, function: name }: Frame): string {
-  return `${file}:${line} (${name})`;
+  return `${file}:${line} (${name.replace(/\.func\d+(\.\d+)*$/, '.func')})`;
 }

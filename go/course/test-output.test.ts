@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { vetFindings } from './node-vet.ts';
 import { confirmedOutcome } from './node-test-runner.ts';
+import { describeFrame } from './stacks.ts';
 import { parseTestOutput } from './test-output.ts';
 
 const context = { test: 'TestOne', module: '6.5840', exit: 1, maxTurnMs: 20_000 };
@@ -24,6 +25,11 @@ test('a race in a server fails a test that passes, and is listed once in either 
   expect(reason).toBe(
     'data race: write at raft1/raft.go:9 (Raft.f9) and read at raft1/raft.go:5 (Raft.f5)',
   );
+});
+
+test('a frame omits the number of a closure, which differs from that of go test', () => {
+  const frame = { function: 'Raft.vote.func7.1', file: 'raft.go', line: 5 };
+  expect(describeFrame(frame)).toBe('raft.go:5 (Raft.vote.func)');
 });
 
 test("a race within the course's tester is not the student's", () => {
