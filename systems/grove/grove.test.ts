@@ -53,7 +53,13 @@ test('a lease longer than half of convergeMs is rejected', async () => {
 });
 
 test('a replica restarts after a crash has torn its last write', async () => {
-  const { result } = await runScenario(chaos, { ...makePlan(chaos, '2'), disk: 'torn' });
+  const node = ['s0', 's1', 's2'];
+  const faults = [
+    { id: 'slow', kind: 'disk-slow', node, extraMs: [200, 200], atMs: 400, untilMs: 550 },
+    { id: 'crash', kind: 'crash', node, atMs: 550, untilMs: 560 },
+  ] as const;
+  const plan = makePlan(chaos, '2', { faults, params: { administrators: 0 } });
+  const { result } = await runScenario(chaos, { ...plan, disk: 'torn' });
 
   expect(result.reason).toBeUndefined();
 });
