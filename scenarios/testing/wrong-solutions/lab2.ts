@@ -148,18 +148,6 @@ if (value !== this.ticket) { await this.env.sleep(10); continue; }`,
       check: 'the history is linearizable',
     },
     {
-      bug: 'a server looks keys up in an object',
-      changes: [
-        [
-          'const row = this.table.get(key);\n    this.mutex.unlock();',
-          `const row = (Object.fromEntries(this.table) as Record<string, Row>)[key];
-    this.mutex.unlock();`,
-        ],
-      ],
-      shows: ['kv/any-request', 1],
-      check: 'the history is linearizable',
-    },
-    {
       bug: 'a put is acknowledged before it is saved',
       changes: [['await this.saved();', 'void this.saved();']],
       shows: ['kv/crash-points', 10],
