@@ -24,9 +24,7 @@ export function initialNotes({ model, history, result, levels }: HistoryOutcome)
   const own = history.filter(({ input }) => model.partitionKey?.(input) === violation.partition);
   // A failed compare-and-set neither changes the state nor reveals it.
   const [first] = own
-    .filter(
-      ({ output }) => output !== undefined && (output as { ok?: boolean } | null)?.ok !== false,
-    )
+    .filter(({ output }) => output !== undefined && Reflect.get(Object(output), 'ok') !== false)
     .toSorted((a, b) => a.return! - b.return!);
   if (first === undefined) return [];
   const start = own
