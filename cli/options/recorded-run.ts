@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Trace } from '../../sim/index.ts';
+import { pairUnambiguousReplies } from '../../explain/trace/earlier-replies.ts';
 import { FileError } from '../../harness/files/file-error.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import { parseJson } from '../../harness/files/json-file.ts';
@@ -34,7 +35,7 @@ export function recordedRun(folder: string): ComparedRun {
     );
   }
   const trace = new Trace(header.level);
-  for (const record of records) trace.record(record);
+  for (const record of pairUnambiguousReplies(records)) trace.record(record);
   return { name: 'saved run', plan, result, trace, history: historyOf(folder) };
 }
 

@@ -3,7 +3,7 @@ import { isNodeStart } from '../code/run-index.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { messageName } from '../trace/event-words.ts';
 import { httpOf } from '../trace/http-text.ts';
-import { isArrival, Messages, REPLY } from '../trace/messages.ts';
+import { isArrival, isUnpairedReply, Messages, REPLY } from '../trace/messages.ts';
 import { isSegment, tcpMessages, type TcpMessage } from '../trace/tcp-messages.ts';
 import type { Past } from './fact.ts';
 import { decoded } from '../../harness/decoded.ts';
@@ -43,6 +43,8 @@ export class Exchanges {
   private readonly byRecord = new Map<TraceRecord | undefined, Exchange>();
   /** The types of request of which at least one has a reply. */
   private readonly answeredTypes = new Set<string>();
+  /** The links and types of the replies whose request the trace does not name. */
+  private readonly unpaired = new Set<string>();
   /** For each server, the exchanges whose reply it sent while no other was due, in that order. */
   private readonly lone = new Map<string | undefined, Exchange[]>();
   /** The other exchanges with a reply. */
@@ -55,7 +57,8 @@ export class Exchanges {
     for (const [i, record] of past.records.entries()) {
       const { kind, label, replyTo = -1 } = record;
       if (past.isHidden(label)) continue;
-      if (label.endsWith(REPLY)) this.addReply(record, past.events.get(replyTo));
+      if (isUnpairedReply(record)) this.unpaired.add(`${record.to} ${record.from} ${label}`);
+      else if (label.endsWith(REPLY)) this.addReply(record, past.events.get(replyTo));
       else if (kind === 'lost' || (kind === 'message' && this.messages.isDelivered(record))) {
         const sent = this.messages.sending(record) ?? record;
         const whole = segments.get(sent);
@@ -97,8 +100,9 @@ export class Exchanges {
   }
 
   /** Returns true if no reply was sent to a request, although others of its type get one. */
-  isUnanswered({ request, reply }: Exchange): boolean {
-    return reply === undefined && this.answeredTypes.has(request.label);
+  isUnanswered({ request: { from, to, label }, reply }: Exchange): boolean {
+    if (reply !== undefined || this.unpaired.has(`${from} ${to} ${label}${REPLY}`)) return false;
+    return this.answeredTypes.has(label);
   }
 
   /** Returns what is unusual about the arrival of a reply, such as `after 812 ms`, or `''`. */

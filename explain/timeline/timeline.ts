@@ -10,6 +10,7 @@ import type { JobReport } from '../../harness/run/job.ts';
 import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../sim/index.ts';
 import { loopRows } from '../stall/loop-rows.ts';
 import { stallOf } from '../stall/repetitions.ts';
+import { isUnpairedReply } from '../trace/messages.ts';
 import { changeFacts } from './change-facts.ts';
 import { Changes } from './changes.ts';
 import { Exchanges } from './exchanges.ts';
@@ -106,6 +107,8 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const recentUs = failure.trace.numbers.timeUs.at(-RECENT_RECORDS);
   if (past.isStall && recentUs !== undefined)
     omissions.push(`without most messages before ${timeText(recentUs)}`);
+  if (past.records.some((record) => isUnpairedReply(record) && !past.isHidden(record.label)))
+    omissions.push('without replies that the trace links to no request');
   // The lines may continue with later operations that the check has listed, but the state does not.
   const records = past.records.filter(({ event }) => event <= (failure.result.event ?? Infinity));
   const atFailure =

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
+import { pairRepliesByNumber } from '../../explain/trace/earlier-replies.ts';
 import type { SeedOutcome } from '../../go/course/node-test-runner.ts';
 import type { CourseTest } from '../../go/course/node-test-suite.ts';
 import type { TracedRun } from '../../go/course/trace/node-trace-run.ts';
@@ -155,7 +156,8 @@ export function savedTestRun(folder: string, options: object): SavedTestRun | un
   }
   const saved = validate(testFile, parseJson(readText(file), file), file);
   const trace = new Trace();
-  for (const record of parseTrace(readText(traceFile), traceFile).records) trace.record(record);
+  const { records } = parseTrace(readText(traceFile), traceFile);
+  for (const record of pairRepliesByNumber(records)) trace.record(record);
   const report: JobReport = {
     plan: undefined,
     result: resultOf(saved, trace),
