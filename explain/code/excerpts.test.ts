@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { Excerpt } from '../../harness/record/explanation.ts';
 import type { Recording } from '../../harness/record/recording.ts';
 import { Excerpts } from './excerpts.ts';
 import { DependencyGraph } from './graph.ts';
@@ -16,15 +17,39 @@ const SOURCE = `if (isRejected) {
   match = next;
 }`;
 
+function lastExcerpt(recording: Recording): Excerpt {
+  const timer = { event: 1, cause: 1, timeUs: 0, node: 'a', kind: 'timer', label: 'tick' } as const;
+  const graph = new DependencyGraph([timer], recording);
+  return new Excerpts(graph).of({ step: graph.steps.at(-1)! });
+}
+
 test('an excerpt has the else around its statement, but not one that has ended', () => {
   const recording: Recording = {
     files: [{ path: 'leader.ts', text: SOURCE }],
     sites: [{ kind: 'variable', file: 0, line: 11, within: '', text: 'match = next' }],
     events: [{ event: 1, steps: [[0, '5']] }],
   };
-  const timer = { event: 1, cause: 1, timeUs: 0, node: 'a', kind: 'timer', label: 'tick' } as const;
-  const graph = new DependencyGraph([timer], recording);
-  const { lines } = new Excerpts(graph).of({ step: graph.steps[0]! });
+  const { lines } = lastExcerpt(recording);
 
   expect(lines.filter(({ text }) => text.includes('else'))).toMatchObject([{ line: 3 }]);
+});
+
+test('a line that has made several calls has the values of the call that is shown', () => {
+  const dependencies = [
+    { id: 1, reads: [{ name: 'peer', value: '2' }] },
+    { id: 2, reads: [{ name: 'peer', value: '1' }] },
+    { id: 3, parent: 2, reads: [] },
+    { id: 4, parent: 3, reads: [{ name: 'count', value: '5', from: 1 }] },
+  ].map((step) => ({ ...step, reads: [...step.reads, { name: 'term', value: '3' }], writes: [] }));
+  const { lines } = lastExcerpt({
+    files: [{ path: 'leader.ts', text: 'send(peer);\nfunction send() {\n  return count;\n}' }],
+    sites: [
+      { kind: 'call', file: 0, line: 1, within: '', text: 'send(peer)' },
+      { kind: 'function', file: 0, line: 2, within: 'send', text: 'send' },
+      { kind: 'return', file: 0, line: 3, within: 'send', text: 'return count' },
+    ],
+    events: [{ event: 1, steps: [[0], [0], [1], [2, '5']], dependencies }],
+  });
+
+  expect(lines[0]!.values[0]).toMatchObject({ name: 'peer', value: '1' });
 });

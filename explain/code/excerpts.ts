@@ -1,6 +1,6 @@
 /** Turns recorded steps into excerpts of the source, and into stacks. */
 import { groupBy } from '../../harness/group-by.ts';
-import { sourceLines } from './code-lines.ts';
+import { placeOf, sourceLines } from './code-lines.ts';
 import type { Excerpt, ExcerptLine, StackFrame } from '../../harness/record/explanation.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { LineValues } from './line-values.ts';
@@ -114,7 +114,8 @@ export class Excerpts {
       [...ran.keys()].filter((line) => !LITERAL_FIELD.test(source[line - 1] ?? '')),
     );
     // A helper or a repeated call says little without the conditions under which it was called.
-    const [caller] = graph.callersOf(step);
+    const calls = graph.callersOf(step);
+    const [caller] = calls;
     for (const [line, one] of caller?.site.file === site.file ? this.linesBefore(caller) : []) {
       const isGuard = one.site.kind === 'condition' && one.event === event;
       if (!isGuard || ran.has(line) || leads.every((lead) => lead.step !== one)) continue;
@@ -137,7 +138,9 @@ export class Excerpts {
     for (const { step: one, distance } of leads) {
       const { line } = one.site;
       if (distance > DISTANCE_MAX && !distances.has(line)) continue;
-      if (!ran.has(line)) ran.set(line, one);
+      // A line that has made several calls shows the values of the call that led to the statement.
+      const own = calls.find((other) => placeOf(other.site) === placeOf(one.site));
+      if (!ran.has(line)) ran.set(line, own ?? one);
       distances.set(line, Math.min(distances.get(line) ?? Infinity, 0.25 + distance));
     }
     for (const line of enclosingElses(source, site.line, start)) distances.set(line, ELSE_COST);
@@ -157,7 +160,7 @@ export class Excerpts {
           isOnPath: path.has(line),
         };
       });
-    const [frame, ...callers] = this.framesOf([step, ...graph.callersOf(step)]);
+    const [frame, ...callers] = this.framesOf([step, ...calls]);
     const record = { ...event.record, node: event.node };
     return { ...frame!, event: record, step: step.id, remark, breaksRule, lines, callers };
   }
