@@ -60,18 +60,31 @@ export function mentionsInChange(
 /** An abbreviated value gets up to this many characters, to show the subject's data in it. */
 const MENTION_ROOM = 80;
 
-/** Quotes a value in `room` characters, or in more if that would hide what the subject names. */
+/** Returns the fields and values that a failure's message quotes, such as `isMaybe:true`. */
+export function fieldsIn(message: string): string[] {
+  return (message.match(/\w+: ?\w+/g) ?? []).map((field) => field.replace(' ', ''));
+}
+
+/**
+ * Quotes a value in `room` characters, or in more if that would hide what the check names.
+ * @param fields see {@link fieldsIn}
+ */
 export function quoteWithMentions(
   data: readonly SubjectEntry[],
+  fields: readonly string[],
   value: unknown,
   room: number,
   quote: (room: number) => string,
 ): string {
-  const wanted = room < MENTION_ROOM ? mentionsIn(data, value) : [];
+  if (room >= MENTION_ROOM) return quote(room);
+  const longest = fields.length > 0 ? quote(MENTION_ROOM) : '';
+  const wanted = [
+    ...mentionsIn(data, value).map(([, one]) => String(one)),
+    ...fields.filter((field) => countMentions(longest, field) > 0),
+  ];
   for (let own = room; own < MENTION_ROOM; own += 8) {
     const text = quote(own);
-    const isShown = ([, one]: SubjectEntry): boolean => countMentions(text, String(one)) > 0;
-    if (text !== '{…}' && wanted.every(isShown)) return text;
+    if (text !== '{…}' && wanted.every((one) => countMentions(text, one) > 0)) return text;
   }
   return quote(room);
 }

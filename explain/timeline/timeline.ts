@@ -20,6 +20,7 @@ import { heightOf, linesOf, type TimelineLine } from './lines.ts';
 import { foldLoops } from './loops.ts';
 import {
   distinctiveData,
+  fieldsIn,
   itemsIn,
   mentionsIn,
   otherKeysIn,
@@ -324,6 +325,8 @@ function pastOf(failure: TracedFailure): Past {
         : Math.max(...subject.events),
     isHidden,
     quote: (value, room) =>
-      quoteWithMentions(data, value, room, (own) => valueText(value, own, weigh)),
+      quoteWithMentions(data, fieldsIn(result.reason ?? ''), value, room, (own) =>
+        valueText(value, own, weigh),
+      ),
   };
 }
