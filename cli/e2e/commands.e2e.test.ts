@@ -42,7 +42,7 @@ describe('help', () => {
     expect(code).toBe(0);
     const commands = [...out.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
     expect(commands.join(' ')).toBe('run sweep replay shrink view check init test grade play');
-    expect(out).toMatch(/^More commands: diff, [^]* doctor, /m);
+    expect(out).toMatch(/^More commands: diff, [^]*\sdoctor, /m);
     expect(out).not.toContain('specimen');
     for (const line of out.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
   });

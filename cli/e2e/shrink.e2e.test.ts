@@ -52,7 +52,7 @@ describe('shrink', () => {
     expect(out).toMatch(/^ {2}events +\d{3} +\d\d$/m);
     expect(out).toMatch(/\(limit: 1000\)$[^]*^ {2}network profile: \S*steady$/m);
     expect(out).toMatch(/^VIOLATION {2}lock\/chaos {2}seed 1\n.* acquired lock /m);
-    expect(out).toContain('npx faultlab view .faultlab/lock/chaos/1-shrunk ');
+    expect(out).toContain('npx faultlab view .faultlab/lock/chaos/1-shrunk\n');
     expect(readdirSync(shrunk).toSorted()).toEqual([
       'history.jsonl',
       'plan.json',

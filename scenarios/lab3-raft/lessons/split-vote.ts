@@ -224,7 +224,7 @@ export const splitVote: Lesson = {
         { message: 'RequestVote.reply', to: 's0', note: 'no, I voted for myself' },
       ],
       shows: [{ node: 's0', fields: { role: 'candidate', term: 3 }, byMs: 1510 }],
-      reason: 's0 0, s1 0, s2 0',
+      reason: 'no server has applied an entry after index 0',
       violation: 'All servers are up and connected, and yet they never elect a leader.',
     },
     {
