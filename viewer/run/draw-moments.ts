@@ -19,12 +19,15 @@ export interface MomentMark {
 
 /** Places the numbers of the story's events below their nodes' lines. */
 export function placeMoments(diagram: DiagramFrame): MomentMark[] {
-  const { model, laneY, width } = diagram;
+  const { model, laneY, laneTop, laneHeight, width } = diagram;
   const marks: MomentMark[] = [];
   const numbered = model.moments.filter(({ number }) => number !== undefined);
   for (const [node, own] of groupBy(numbered, ({ nodes }) => nodes[0])) {
-    const lineY = laneY[model.lanes.findIndex(({ id }) => id === node)] ?? NaN;
+    const lane = model.lanes.findIndex(({ id }) => id === node);
+    const lineY = laneY[lane] ?? NaN;
     if (Number.isNaN(lineY)) continue;
+    // The heading of the next section would cover a number that leaves its lane.
+    const y = Math.min(lineY + BELOW_PX, laneTop[lane]! + laneHeight[lane]! - RADIUS_PX);
     let free = RADIUS_PX;
     for (const [i, { number, timeUs }] of own.toSorted((a, b) => a.record - b.record).entries()) {
       const eventX = xOf(diagram, timeUs);
@@ -32,7 +35,7 @@ export function placeMoments(diagram: DiagramFrame): MomentMark[] {
       // At the right edge, the numbers of visible events leave room for those that follow.
       const limit = eventX > width ? Infinity : width - (own.length - i) * (2 * RADIUS_PX + 1);
       if (eventX < 0) continue;
-      const [x, y] = [Math.max(Math.min(eventX - LEFT_PX, limit), free), lineY + BELOW_PX];
+      const x = Math.max(Math.min(eventX - LEFT_PX, limit), free);
       free = x + 2 * RADIUS_PX + 1;
       marks.push({ number, x, y, eventX });
     }
