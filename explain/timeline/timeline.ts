@@ -165,7 +165,7 @@ function rowsOf(
   const plainLines = lines === undefined ? PLAIN_LINES : wholeLines;
   const omissions: string[] = [];
   let facts = foldRepeats(all);
-  // A quiet message may be decisive, as a read during recovery is, so a small run folds loops first.
+  // A quiet message may be decisive, like a read during recovery, so a small run folds loops first.
   const shortest = facts.length <= wholeLines ? foldLoops(facts) : facts;
   if (shortest.length > plainLines && all.some(({ isQuiet }) => isQuiet)) {
     facts = foldRepeats(all.filter(({ isQuiet }) => isQuiet !== true));

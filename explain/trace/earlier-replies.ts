@@ -2,7 +2,7 @@
 import type { TraceRecord } from '../../sim/index.ts';
 import { isUnpairedReply, messageOf, Messages, REPLY } from './messages.ts';
 
-/** Pairs the replies in a run of the course's tests, where a reply has the number of its request. */
+/** Pairs the replies in a run of the course's tests, where a reply has its request's number. */
 export function pairRepliesByNumber(records: readonly TraceRecord[]): TraceRecord[] {
   const arrivals = new Map<string | undefined, number>();
   return records.map((record) => {

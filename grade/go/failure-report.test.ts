@@ -14,8 +14,8 @@ test('a seed that fails replaces one that failed only with pacing, and is then k
   onTestFinished(() => rmSync(root, { recursive: true }));
   mkdirSync(path.join(root, 'src', 'mr'), { recursive: true });
   writeFileSync(path.join(root, OUTPUT_FILE), '');
-  // Lab 1 has no trace, so the suite is never built.
-  const wordCount = { lab: 1, folder: 'mr', name: 'TestWc' } as CourseTest;
+  // A test of memory use has no trace, so the suite is never built.
+  const memory = { lab: 1, folder: 'mr', name: 'TestMem' } as CourseTest;
   const module = findModule(path.join(import.meta.dirname, '../../go/testing/one-worker'));
   const recorder = new FailureRecorder({ module } as TestSuite, { path: 'labs' }, root, root);
   const failure = { status: 'failed', reason: 'too slow', stack: [], blocked: [] } as const;
@@ -24,11 +24,11 @@ test('a seed that fails replaces one that failed only with pacing, and is then k
     { ...failure, seed: '2' },
     { ...failure, seed: '3' },
   ];
-  for (const run of runs) await recorder.record(wordCount, run, root, new AbortController().signal);
+  for (const run of runs) await recorder.record(memory, run, root, new AbortController().signal);
 
-  expect(recorder.detailsOf(wordCount)).toEqual([
-    "Your log: npx faultlab test labs --lab mr --run '^TestWc$' --seed 2 --log",
-    `Output: ${path.join(root, 'test/mr/TestWc/2', OUTPUT_FILE)}`,
+  expect(recorder.detailsOf(memory)).toEqual([
+    "Your log: npx faultlab test labs --lab mr --run '^TestMem$' --seed 2 --log",
+    `Output: ${path.join(root, 'test/mr/TestMem/2', OUTPUT_FILE)}`,
   ]);
 });
 
