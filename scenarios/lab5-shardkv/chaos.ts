@@ -8,7 +8,7 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { loadField } from '../../harness/workload/follow-faults.ts';
 import { keysOf } from '../../harness/workload/keyed.ts';
 import { addKvClient } from '../../harness/workload/versioned-kv.ts';
-import { chaosIsLinearizable } from '../lab4-kvraft/chaos/chaos.ts';
+import { chaosIsLinearizable } from '../lab4-kvraft/chaos/chaos-check.ts';
 import { chaosFields, maxRaftStateOf } from '../lab4-kvraft/chaos/chaos-run.ts';
 import { waitForConvergence } from './convergence.ts';
 import {

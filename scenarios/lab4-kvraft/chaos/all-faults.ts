@@ -13,7 +13,7 @@ import {
 import { everythingProbes, healNetwork } from '../../lab3-raft/chaos/all-faults.ts';
 import { Supervisor } from '../../lab3-raft/supervisor.ts';
 import { addKvClients, addServers, chaosFields, finishAndAgree } from './chaos-run.ts';
-import { chaosIsLinearizable } from './chaos.ts';
+import { chaosIsLinearizable } from './chaos-check.ts';
 import { replicatedKvLayers } from '../cluster.ts';
 
 /**

@@ -1,0 +1,42 @@
+import {
+  openMaybe,
+  versionedKvModel,
+  type VersionedKvOperation,
+} from '../../../porcupine-ts/index.ts';
+import { profileByName } from '../../../sim/index.ts';
+import { linearizable } from '../../../harness/judge/linearizable.ts';
+import type { Check } from '../../../harness/judge/check.ts';
+import { canGiveUp } from '../../../harness/workload/clients.ts';
+
+/**
+ * The linearizability check for chaos runs.
+ *
+ * It normally requires that a put which returned ErrMaybe took effect before it returned, or never.
+ * This is sound for a clerk that retries until it gets a reply. Such a clerk returns ErrMaybe only
+ * after a server has rejected one of its attempts because of the version. Clients never use future
+ * versions, so the key's version was already too high, and no delayed attempt can succeed
+ * afterwards.
+ *
+ * The put may also take effect after it returned in two cases: if the clerk can give up without a
+ * reply, and if the network duplicates requests. In the second case, the rejection of a duplicate
+ * may reach the clerk before the reply to the original.
+ */
+export const chaosIsLinearizable: Check = linearizable(versionedKvModel, {
+  name: 'the history is linearizable',
+  description: 'the history of gets and puts is linearizable for a versioned key/value store',
+  reading({ plan }) {
+    const open = new Set(plan.clients.filter(canGiveUp).map(({ id }) => id));
+    const isRepeating = profileByName(plan.profile).duplicatePpm > 0;
+    return (operation) => {
+      const read = isRepeating ? withoutRefusal(operation) : operation;
+      const isOpen = isRepeating || open.has(String(operation.clientId));
+      return isOpen ? (openMaybe([read])[0] ?? read) : read;
+    };
+  },
+});
+
+function withoutRefusal(operation: VersionedKvOperation): VersionedKvOperation {
+  const { input, output } = operation;
+  if (input.op !== 'put' || output?.err !== 'ErrVersion') return operation;
+  return { ...operation, output: { ...output, err: 'ErrMaybe' } };
+}
