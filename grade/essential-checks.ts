@@ -1,4 +1,5 @@
 /** Decides whether the runs of a test show that the protocol's main idea is missing. */
+import { CheckTable } from '../harness/define/check-table.ts';
 import type { Pack } from '../harness/define/pack.ts';
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
 import { ESSENTIAL_COUNTER, ESSENTIAL_ONLY } from '../harness/run/run-checks.ts';
@@ -53,7 +54,7 @@ export async function decideEssentialChecks(
   const counted = [...results, ...(lab !== undefined ? [] : (stricter?.results ?? []))];
   const lacks = firstLack(packs, counted);
   if (lacks !== undefined) return { lacks };
-  if (scenarioNamed(packs, scenario)?.essentialChecks !== undefined)
+  if (CheckTable.of(scenarioNamed(packs, scenario)).namesWith('essential') !== undefined)
     return await repeatWithEssentialChecks(host, packs, outcome);
   const { hints = [] } = packWithScenario(packs, scenario) ?? {};
   const isEssential = hints.some((hint) => hint.isEssential && hint.scenarios?.includes(scenario));

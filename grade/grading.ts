@@ -1,3 +1,4 @@
+import { CheckTable } from '../harness/define/check-table.ts';
 import { appliesTo, type Hint, type HintedRun, type Pack } from '../harness/define/pack.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { seedCount, type SeedRange } from '../harness/define/seed-range.ts';
@@ -135,7 +136,7 @@ function systemTests(pack: Pack, exported: readonly string[]): GradedTest[] {
     .filter(({ expect, isGraded = true }) => expect === 'pass' && isGraded)
     .filter((scenario) => has(scenario, exported))
     .flatMap((scenario) => {
-      const { name, contract, part, isChaos, isBaseline, eventChecks, seedFactor = 1 } = scenario;
+      const { name, contract, part, isChaos, isBaseline, seedFactor = 1 } = scenario;
       const weight =
         seedFactor * (contract === undefined || isBaseline === true ? 1 : SYSTEM_WEIGHT);
       const missing = contract?.optional?.filter((layer) => !exported.includes(layer)) ?? [];
@@ -148,7 +149,7 @@ function systemTests(pack: Pack, exported: readonly string[]): GradedTest[] {
         set: [],
         weight,
         isChaos,
-        eventChecks,
+        eventChecks: CheckTable.of(scenario).namesWith('event'),
         ...(isBaseline && { isBaseline }),
         ...(missing.length > 0 && { missingExports: missing }),
         ...(requiredParts.includes(part ?? '') && { isRequired: true }),

@@ -2,6 +2,7 @@
  * The second stage of a grade: the loop that runs tests. The command, a class, the watch screen and
  * the browser all use it, and differ only in their {@link Schedule}.
  */
+import { CheckTable } from '../harness/define/check-table.ts';
 import type { Pack } from '../harness/define/pack.ts';
 import { seedCount, type SeedRange } from '../harness/define/seed-range.ts';
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
@@ -149,14 +150,14 @@ export class GradeRunner {
     spec: RunSettings,
   ): Promise<GradedRuns> {
     const { scenario, isOfficial, eventChecks } = test;
+    const checks = CheckTable.of(scenarioNamed(this.packs, scenario));
     this.costlyRuns.delete(test);
     const results = await runTest(host, {
       ...spec,
       scenario,
       isOfficial,
       eventChecks,
-      observers:
-        test.unscored === 'observers' ? scenarioNamed(this.packs, scenario)?.observers : undefined,
+      observers: test.unscored === 'observers' ? checks.namesWith('observer') : undefined,
       isDecided: (done) => this.isDecided(test, done),
       onResult: (result, options, done) => {
         if (isCostly(result)) this.costlyRuns.set(test, (this.costlyRuns.get(test) ?? 0) + 1);

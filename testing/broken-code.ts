@@ -2,6 +2,7 @@
  * Runs tests of the form "this broken code fails this check in this scenario, and the correct code
  * passes the same plan". The tests of the labs' assertions and of the systems' examples use it.
  */
+import { CheckTable } from '../harness/define/check-table.ts';
 import type { Implementation } from '../harness/define/implementation.ts';
 import type { JsonObject, Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
@@ -79,7 +80,7 @@ export async function firstFailure(scenario: Scenario, code: BrokenCode): Promis
   const { layers = {}, implementation, params = {}, schedule, seeds = 1, from = 1 } = code;
   const evaluate = (): object => implementation?.evaluate() ?? layers;
   const broken =
-    scenario.observers === undefined
+    CheckTable.of(scenario).namesWith('observer') === undefined
       ? { layers: code.layers, implementation }
       : { implementation: { name: 'broken code', isKnownBug: true, evaluate } };
   const list =

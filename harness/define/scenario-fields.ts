@@ -59,7 +59,10 @@ export interface ScenarioContract {
   readonly optional?: readonly string[] | undefined;
 }
 
-/** The weight that a grade gives to each check, and how a report presents the check. */
+/**
+ * The weight that a grade gives to each check, and how a report presents the check. A scenario of
+ * your own needs at most `checkClasses`. A run merges it and the four lists into one `CheckTable`.
+ */
 export interface CheckFields<C> {
   /** The checks that are commitments or advice, by name. Default: every check is a promise. */
   readonly checkClasses?: CheckClasses | undefined;

@@ -40,6 +40,16 @@ describe.each(Object.entries(ways))('a failed %s', (_way, make) => {
     });
   });
 
+  test('is advice under its earlier name too', async () => {
+    const checkClasses = { 'each epoch has at most one primary': 'advice' } as const;
+    const result = await resultOf({
+      ...make('one primary in an epoch', () => 'two'),
+      checkClasses,
+    });
+
+    expect(result).toMatchObject({ verdict: 'pass', advice: [{ message: 'two' }] });
+  });
+
   test.each(['backed', 'unlisted'])('fails if it is %s', async (check) => {
     expect(await resultOf(make(check, () => 'no'))).toMatchObject({ verdict: 'violation', check });
   });

@@ -1,4 +1,5 @@
 import { describeThrown, guarded, placeOf, type Failure, type Subject } from '../../sim/index.ts';
+import { CheckTable } from '../define/check-table.ts';
 import type { HistoryWatcher } from '../define/history.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { Check, FinishedRun } from '../judge/check.ts';
@@ -65,7 +66,8 @@ function internalError({ message, stack }: Pick<Finding, 'message' | 'stack'>): 
  * operations, so its timeline follows the causes of the failure instead.
  */
 function withSubject(finding: Finding, scenario: Scenario, tester: ScenarioTester): Finding {
-  const isLabOrSystem = scenario.isBuiltIn === true || scenario.essentialChecks !== undefined;
+  const isLabOrSystem =
+    scenario.isBuiltIn === true || CheckTable.of(scenario).namesWith('essential') !== undefined;
   if (!isLabOrSystem || finding.verdict !== 'violation' || finding.subject) return finding;
   const { class: kind, event, message, place } = finding;
   const { history, world } = tester;

@@ -1,4 +1,5 @@
 import { InvariantViolation, type Problem } from '../../sim/index.ts';
+import { CheckTable, type CheckTag } from '../define/check-table.ts';
 import type { Implementation } from '../define/implementation.ts';
 import { hasCourseRules } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
@@ -8,7 +9,7 @@ import { storedCheckName } from '../judge/stored-check-names.ts';
 import type { ViolationClass } from '../judge/verdict.ts';
 import { checkCondition, problemOf } from './check-condition.ts';
 import type { RunOutput } from './run-output.ts';
-import { INTERNAL_ERROR, type CheckClasses, type IgnoredAdvice } from '../judge/check-class.ts';
+import { INTERNAL_ERROR, type IgnoredAdvice } from '../judge/check-class.ts';
 
 /** The parameter that turns off all safety and performance checks that are not essential. */
 export const ESSENTIAL_ONLY = 'essentialOnly';
@@ -21,31 +22,25 @@ export const ESSENTIAL_COUNTER = 'essential checks';
 
 /** Decides which checks count in a run, and fails the run if an assertion does not hold. */
 export class RunChecks {
-  /** Stored names of the checks that are turned off in this run. */
-  private readonly uncounted: ReadonlySet<string>;
-  /** With {@link ESSENTIAL_ONLY}, whether each essential check was made, by its stored name. */
-  private readonly essential: Map<string, boolean> | undefined;
+  private readonly table: CheckTable;
+  /** The tags of the checks that are turned off in this run. */
+  private readonly uncounted: CheckTag[] = [];
+  /** With {@link ESSENTIAL_ONLY}, the stored names of the essential checks that were made. */
+  private readonly essential: Set<string> | undefined;
   /** Class of the assertion that failed, if any. */
   failedClass: ViolationClass | undefined = undefined;
   /** The advice that the code has ignored so far, by the name of its check. */
   readonly advice: Map<string, IgnoredAdvice> = new Map();
-  private readonly classes: CheckClasses;
   private readonly isKnownBug: boolean;
   private readonly isBuiltIn: boolean;
   private readonly output: RunOutput;
 
   constructor(scenario: Scenario, plan: Plan, implementation: Implementation, output: RunOutput) {
-    const stricter = hasCourseRules(plan.params) ? scenario.stricter : [];
-    const isObserved = implementation.isKnownBug !== true && plan.params[CHECK_RULES] !== false;
-    const observers = isObserved ? [] : scenario.observers;
-    this.uncounted = new Set([...(stricter ?? []), ...(observers ?? [])].map(storedCheckName));
-    const essential = (scenario.essentialChecks ?? []).map(storedCheckName);
-    this.essential =
-      plan.params[ESSENTIAL_ONLY] === true
-        ? new Map(essential.map((name) => [name, false]))
-        : undefined;
-    this.classes = scenario.checkClasses ?? {};
+    this.table = CheckTable.of(scenario);
     this.isKnownBug = implementation.isKnownBug === true;
+    if (hasCourseRules(plan.params)) this.uncounted.push('stricter');
+    if (this.isKnownBug || plan.params[CHECK_RULES] === false) this.uncounted.push('observer');
+    this.essential = plan.params[ESSENTIAL_ONLY] === true ? new Set() : undefined;
     this.isBuiltIn = scenario.isBuiltIn === true;
     this.output = output;
   }
@@ -55,14 +50,13 @@ export class RunChecks {
    * stays on with {@link ESSENTIAL_ONLY}, because later checks rely on that progress.
    */
   isCounted(check: string, kind: ViolationClass = 'safety'): boolean {
-    const name = storedCheckName(check);
-    const wasMade = this.essential?.get(name);
-    if (wasMade === false) {
-      this.essential!.set(name, true);
-      this.output.count(ESSENTIAL_COUNTER);
+    if (this.essential !== undefined) {
+      if (!this.table.has(check, 'essential')) return kind === 'liveness';
+      const name = storedCheckName(check);
+      if (!this.essential.has(name)) this.output.count(ESSENTIAL_COUNTER);
+      this.essential.add(name);
     }
-    if (this.essential !== undefined && wasMade === undefined) return kind === 'liveness';
-    return !this.uncounted.has(name);
+    return !this.uncounted.some((tag) => this.table.has(check, tag));
   }
 
   /**
@@ -72,7 +66,7 @@ export class RunChecks {
   noteAdvice(
     check: string,
     problem: () => Problem,
-    isAdvice: boolean = this.classes[check] === 'advice',
+    isAdvice: boolean = this.table.has(check, 'advice'),
   ): boolean {
     if (!isAdvice || this.isKnownBug) return false;
     if (this.advice.has(check)) return true;
