@@ -20,14 +20,13 @@ export function extentText({ runs, singleFaults, combinations, failedRun }: Sear
   const singles =
     total === 0 ? 'no single faults' : `${share} ${many(total, 'single fault')} of one schedule`;
   const others = `${many(combinations, 'combination')} of faults`;
-  const uncounted = [...excluded];
-  if (ineffective > 0) uncounted.push(`${many(ineffective, 'fault')} without effect`);
   return [
     `${many(runs, 'run')} tried ${singles}, and ${others}`,
     tried > 0 &&
       tried < total &&
       `About ${many(roundedUp((runs * total) / tried))} runs would try every single fault`,
-    uncounted.length > 0 && `The single faults leave out ${uncounted.join(', ')}`,
+    excluded.length > 0 && `The single faults leave out ${excluded.join(', ')}`,
+    ineffective > 0 && `The count omits ${many(ineffective, 'fault')} that had no effect`,
   ]
     .filter((sentence) => sentence !== false)
     .join('. ');
