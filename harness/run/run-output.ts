@@ -22,7 +22,7 @@ export class RunOutput {
   private readonly spans: (Omit<Span, 'toMs'> & { toMs: number | undefined })[] = [];
   /** The node state that the scenario revealed. Empty unless the run is recorded for the viewer. */
   readonly revealed: Revealed[] = [];
-  /** What the scenario revealed as {@link CHECKED_FIELDS}. Empty unless the run is traced. */
+  /** The scenario's revealed {@link CHECKED_FIELDS}. Empty unless the run is traced. */
   readonly checkedFields: Revealed[] = [];
   private readonly isPictured: boolean;
   /** The content of each output file, by name. */
