@@ -42,16 +42,6 @@ function bareEvents(pending: number, events: number): Promise<number> {
   return Promise.resolve(events);
 }
 
-/**
- * Returns the CPU time of one event in a minimal event loop that is just a heap, in ns. Other
- * benchmarks print this number next to their results, to show how fast and how loaded the machine
- * was.
- */
-export async function timeBaselineEventNs(): Promise<number> {
-  const { cpuMs, value: events } = await time(() => bareEvents(100, 1_000_000));
-  return (cpuMs * 1e6) / events;
-}
-
 export const timers: Comparison = {
   name: 'timer vs. bare heap',
   async subject() {
