@@ -2,7 +2,7 @@
 import { nodeHost } from '../harness/run/node-host.ts';
 import { bulk, World, type Env, type Host } from '../sim/index.ts';
 import { BareHeap, Delays } from './bare-heap.ts';
-import { compare, type Comparison, time } from './measure.ts';
+import { compare, type Comparison } from './measure.ts';
 import type { Table } from './table.ts';
 
 const ROUNDS = 15;
