@@ -21,7 +21,7 @@ import type {
  */
 export interface PartitionState extends PartitionSummary {
   /** Maps each reserved key to the prepared transaction that writes it or has a condition on it. */
-  readonly pending: Readonly<Record<string, PrepareRequest>>;
+  readonly pending: ReadonlyMap<string, PrepareRequest>;
 }
 
 /**
@@ -44,7 +44,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
   private readonly rules: PartitionRules;
 
   constructor({ firstValue }: PartitionConfig, rules: PartitionRules) {
-    super({ items: {}, pending: {}, deleted: { ts: 0, lsn: 0 }, written: {}, lsn: 0 });
+    super({ items: {}, pending: new Map(), deleted: { ts: 0, lsn: 0 }, written: {}, lsn: 0 });
     this.firstValue = firstValue;
     this.rules = rules;
   }
@@ -59,7 +59,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
   }
 
   pending(): ReadonlyMap<string, string> {
-    return new Map(Object.entries(this.state.pending).map(([key, { id }]) => [key, id]));
+    return new Map([...this.state.pending].map(([key, { id }]) => [key, id]));
   }
 
   summary(): PartitionSummary {
@@ -68,7 +68,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
 
   private read(key: string): Found {
     const { value, lsn } = this.item(key);
-    return { key, value, lsn, isPending: ownValue(this.state.pending, key) !== undefined };
+    return { key, value, lsn, isPending: this.state.pending.has(key) };
   }
 
   private item(key: string): PartitionState['items'][string] {
@@ -81,7 +81,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
     const { id, ts, operations } = request;
     // Skip the items that this transaction has already reserved, so that a duplicate prepare gets a
     // yes again instead of a conflict.
-    const unmarked = operations.filter(({ key }) => ownValue(this.state.pending, key)?.id !== id);
+    const unmarked = operations.filter(({ key }) => this.state.pending.get(key)?.id !== id);
     for (const operation of unmarked) {
       const refusal = this.validate(operation, ts);
       if (refusal !== undefined) return refusal;
@@ -95,14 +95,14 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
    * has a condition, so that the condition still holds when the transaction commits.
    */
   protected markPending(operations: readonly Operation[], request: PrepareRequest): void {
-    const marks = Object.fromEntries(operations.map(({ key }) => [key, request]));
-    this.update({ pending: { ...this.state.pending, ...marks } });
+    const marks = operations.map(({ key }) => [key, request] as const);
+    this.update({ pending: new Map([...this.state.pending, ...marks]) });
   }
 
   /** Returns the reason to reject an operation, or undefined if there is none. */
   private validate({ key, expected }: Operation, ts: number): Refusal | undefined {
     const { items, pending, deleted } = this.state;
-    if (ownValue(pending, key) !== undefined) return 'conflict';
+    if (pending.has(key)) return 'conflict';
     const last = ownValue(items, key)?.ts ?? this.rules.writtenWhileMissing(deleted.ts);
     if (!this.rules.isInOrder(ts, last)) return 'too late';
     const isAsExpected = expected === undefined || expected === this.item(key).value;
@@ -114,11 +114,11 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
    * items, for example because the request is a duplicate.
    */
   private finish(id: string, isCommitted: boolean): void {
-    const marks = Object.entries(this.state.pending);
+    const marks = [...this.state.pending];
     const own = marks.find(([, request]) => request.id === id)?.[1];
     if (own === undefined) return;
     if (isCommitted) for (const operation of own.operations) this.apply(operation, own.ts);
-    this.update({ pending: Object.fromEntries(marks.filter(([, request]) => request.id !== id)) });
+    this.update({ pending: new Map(marks.filter(([, request]) => request.id !== id)) });
   }
 
   private apply({ op, key, value = 0 }: Operation, ts: number): void {

@@ -1,9 +1,9 @@
-import { JsonMachine, ownValue } from '../parts/json-machine.ts';
+import { JsonMachine } from '../parts/json-machine.ts';
 import type { Signed } from '../parts/signatures.ts';
 import type { Reply, Request } from './messages.ts';
 
 interface State {
-  texts: Record<string, string>;
+  readonly texts: Map<string, string>;
   /**
    * The last reply to each client. It is part of the replicated state, because all replicas must
    * give the same reply to a repeated request.
@@ -14,7 +14,7 @@ interface State {
 /** The replicated service: a key/value store whose string values clients read and append to. */
 export class Service extends JsonMachine<State> {
   constructor() {
-    super({ texts: {}, replies: {} });
+    super({ texts: new Map(), replies: {} });
   }
 
   /** Returns the timestamp and the result of the client's last executed request. */
@@ -31,8 +31,8 @@ export class Service extends JsonMachine<State> {
   doOp({ by: client, content: { t, key, text } }: Signed<Request>): boolean {
     if (this.hasExecuted(client, t)) return false;
     const { texts, replies } = this.state;
-    const result = ownValue(texts, key) ?? '';
-    if (text !== undefined) this.state.texts = { ...texts, [key]: result + text };
+    const result = texts.get(key) ?? '';
+    if (text !== undefined) texts.set(key, result + text);
     replies[client] = { t, result };
     return true;
   }
