@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { bugsOf } from '../../harness/define/pack.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 import { overSeeds, runScenario } from '../../testing/index.ts';
+import type { Signatures } from '../parts/signatures.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { oneRequest } from './figure.ts';
@@ -60,6 +61,18 @@ test('a status message that waits for view 0 gets no new-view message', async ()
   const { result } = await runScenario(scenarioOf('quiet'), 1, { layers: { makePbftReplica } });
 
   expect(result.verdict).toBe('pass');
+});
+
+test("replicas ignore a faulty client's request whose text is not a string", async () => {
+  const makePbftReplica: PbftLayers['makePbftReplica'] = (env, config, rules) => {
+    const sign = (config.group.clientKeys as Signatures).signer('r3');
+    const request = { t: 1, key: 'other', text: { toString: 0 } };
+    if (env.id === 'r3') env.send('r0', 'request', sign('request', request));
+    return pbftLayers.makePbftReplica(env, config, rules);
+  };
+  const { result } = await runScenario(scenarioOf('quiet'), 1, { layers: { makePbftReplica } });
+
+  expect(result.reason).toBeUndefined();
 });
 
 test('a primary may reuse a sequence number that it had not saved before a crash', async () => {

@@ -9,7 +9,9 @@ import {
   signed,
 } from '../parts/shapes.ts';
 
-const request = signed(objectOf({ t: isNatural, key: isString }));
+const request = signed(
+  objectOf({ t: isNatural, key: isString, text: (text) => text === undefined || isString(text) }),
+);
 const voteFields = { view: isNatural, n: isNatural, digest: isString };
 const vote = signed(objectOf(voteFields));
 const prePrepare = signed(
