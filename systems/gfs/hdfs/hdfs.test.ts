@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { defineScenario } from '../../../harness/index.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 import { runScenario } from '../../../testing/index.ts';
+import { runFor } from '../../testing/run-for.ts';
 import type { GfsResult } from '../client.ts';
 import { settingsOf } from '../reference.ts';
 import { HdfsClient } from './client.ts';
@@ -78,4 +79,24 @@ test('a restarted writer does not share a pipeline with its earlier packets', as
 
   expect(stored).toEqual(['ok', 'ok']);
   expect(results).toEqual([{ offset: 1 }]);
+});
+
+test("a late copy of a close does not end the writer's next lease", async () => {
+  const pipelines: unknown[] = [];
+  await runFor(300, (t) => {
+    t.addNode('master', (env) => void new NameNode(env, settings));
+    t.addNodes(['s0', 's1', 's2'], (env) => void new DataNode(env, { ...settings, report() {} }));
+    t.addNode('c0', async (env) => {
+      const open = (writer: string) =>
+        env.call('master', 'locate', { path: '/log', isMutation: true, writer });
+      await new HdfsClient(env, settings).create('/log');
+      const close = { ...((await open('a')) as object), writer: 'a', isDone: true };
+      await env.call('master', 'close', close);
+      pipelines.push(await open('a'));
+      await env.call('master', 'close', close);
+      pipelines.push(await open('b'));
+    });
+  });
+
+  expect(pipelines).toMatchObject([{ version: 2 }, undefined]);
 });

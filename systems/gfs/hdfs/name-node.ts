@@ -31,7 +31,9 @@ export class NameNode extends Master {
         writer,
         isDone,
       }: ChunkVersion & { writer: string; isDone: boolean }) => {
-        this.used.set(chunk, Math.max(version, this.used.get(chunk) ?? 0));
+        // A late copy of a request must not end a lease that its writer has obtained since.
+        if (version <= (this.used.get(chunk) ?? 0)) return { ok: true };
+        this.used.set(chunk, version);
         if (isDone && this.writers.get(fileOf(chunk))?.client === writer)
           this.writers.delete(fileOf(chunk));
         return { ok: true };
