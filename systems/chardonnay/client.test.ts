@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { World } from '../../sim/index.ts';
+import { runFor } from '../testing/run-for.ts';
 import { ChardonnayClient } from './client.ts';
 import type { DecideRequest, Decision, Layout } from './contract.ts';
 import { chardonnayRules } from './rules.ts';
@@ -45,4 +46,21 @@ async function proposalAfter(holders: string[]): Promise<Decision | undefined> {
 test('a transaction aborts if two lease holders granted its locks in one range', async () => {
   expect(await proposalAfter(['old', 'old'])).toBe('COMMITTED');
   expect(await proposalAfter(['old', 'new'])).toBe('ABORTED');
+});
+
+test('a program without steps and a snapshot without keys finish', async () => {
+  const results: unknown[] = [];
+  await runFor(50, (t) => {
+    t.addNode('service', (env) =>
+      env.serve({ ask: ({ decision }: DecideRequest) => decision ?? 1 }),
+    );
+    t.addNodes(['c0', 'c1'], (env) => {
+      const client = new ChardonnayClient(env, layout, chardonnayRules);
+      const done = (values: unknown): void => void results.push(values);
+      if (env.id === 'c0') client.readSnapshot([], done);
+      else client.runProgram(function* () {}, done);
+    });
+  });
+
+  expect(results).toEqual([[], []]);
 });

@@ -102,6 +102,7 @@ export class ChardonnayClient implements DatabaseClient {
   }
 
   private readAt(epoch: number, keys: readonly string[], done: (values: number[]) => void): void {
+    if (keys.length === 0) return done([]);
     const found = new Map<string, number>();
     for (const range of new Set(keys.map(this.layout.rangeOf))) {
       const own = keys.filter((key) => this.layout.rangeOf(key) === range);
@@ -206,6 +207,7 @@ export class ChardonnayClient implements DatabaseClient {
     const updated = new Map(attempt.found);
     for (const { key, add = 0 } of steps) updated.set(key, updated.get(key)! + add);
     let missing = holders.size;
+    if (missing === 0) return this.decide(attempt, 'COMMITTED');
     const onVote = (isPrepared: boolean): void => {
       if (missing === holders.size) env.point('client:after-one-prepare');
       if (!isPrepared) this.decide(attempt, 'ABORTED');
