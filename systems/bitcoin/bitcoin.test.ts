@@ -79,6 +79,14 @@ test('a retry waits for the disk even if its transaction is already in a block',
   expect(done).toHaveBeenCalledOnce();
 });
 
+test.each([NaN, '5'])('a submitted payment of %o stays out of the next block', (amount) => {
+  const { network, node } = isolatedNode();
+  const outputs = [{ owner: 'merchant', amount: amount as number }];
+  node.submit(network.sign('alice', { inputs: ['alice:0'], outputs }), () => {});
+
+  expect(node.candidate().transactions).toEqual([]);
+});
+
 test('valid blocks that lose a fork are not counted as rejected', async () => {
   const { result } = await runScenario(scenarioOf('most-work'), 1);
 

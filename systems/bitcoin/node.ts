@@ -70,8 +70,10 @@ export class Node implements BitcoinNode {
     this.pooled = new Ledger(config.genesis, config, rules);
     this.log = new WriteAheadLog(env);
     for (const stored of this.log.found) {
-      if ('block' in stored) this.connect(config.idOfBlock(stored.block), stored.block);
-      else this.addToPool(stored.transaction);
+      if ('transaction' in stored) this.addToPool(stored.transaction);
+      // Blocks are not flushed, so a crash can lose a block and keep its child.
+      else if (this.tree.links.has(stored.block.parent))
+        this.connect(config.idOfBlock(stored.block), stored.block);
     }
     env.receive(
       ignoringMalformed(peerShapes, {
@@ -88,6 +90,8 @@ export class Node implements BitcoinNode {
   // --- §5, steps 1 and 2: broadcast transactions, and collect them into a block -----------------
 
   submit(transaction: Transaction, done: () => void): void {
+    // Peers would ignore every block that contains a malformed transaction.
+    if (!transactionShape(transaction)) return done();
     const problem = this.addToPool(transaction);
     if (problem !== undefined) this.env.log(`ignored a transaction: ${problem}`);
     else this.broadcast('transaction', transaction);

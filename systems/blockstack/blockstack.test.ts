@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { makePlan } from '../../harness/run/make-plan.ts';
 import { Trace } from '../../sim/index.ts';
 import { runScenario } from '../../testing/index.ts';
 import { IdealHash } from '../parts/ideal-hash.ts';
@@ -91,4 +92,14 @@ test('the trace says why a thin client rejected the data for a block', async () 
 
   expect(records).toMatch(/rejected the data for block \d+: the operations do not match/);
   expect(records).toMatch(/rejected the data for block \d+: it does not match the trusted/);
+});
+
+test.each([
+  ['a name node', '1'],
+  ['a miner', '3'],
+])('%s recovers from a log with gaps', async (_, seed) => {
+  const chaos = scenarioOf('chaos');
+  const { result } = await runScenario(chaos, { ...makePlan(chaos, seed), disk: 'reordered' });
+
+  expect(result.reason).toBeUndefined();
 });

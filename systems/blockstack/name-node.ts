@@ -15,7 +15,7 @@ export class FollowingNode implements NameNode {
   private readonly config: NameNodeConfig;
   private readonly rules: BlockstackRules;
   private readonly chain: VirtualChain;
-  private readonly log: WriteAheadLog<ChainBlock>;
+  private readonly log: WriteAheadLog<ChainBlock & { readonly height: number }>;
   /** The ID of the last processed block. */
   private lastId: string | undefined;
   private isStopped = false;
@@ -26,7 +26,8 @@ export class FollowingNode implements NameNode {
     this.rules = rules;
     this.chain = new VirtualChain(config, rules);
     this.log = new WriteAheadLog(env);
-    for (const block of this.log.found) this.process(block);
+    // Blocks are not flushed, so a crash can leave a gap. The blocks after it are fetched again.
+    for (const block of this.log.found) if (block.height === this.height() + 1) this.process(block);
     this.poll();
   }
 
@@ -71,7 +72,7 @@ export class FollowingNode implements NameNode {
     }
     for (const block of settled) {
       this.process(block);
-      this.log.write(block);
+      this.log.write({ ...block, height: this.height() });
       this.env.point('node:names-saved');
     }
   }

@@ -4,8 +4,8 @@ const FILE = 'log';
 
 /**
  * An append-only log of JSON records in the node's file `log`, one record per line. All records up
- * to the last completed `force` survive a crash. Of the later records, any prefix may survive, and
- * a partly written record is dropped. Create only one log per node.
+ * to the last completed `force` survive a crash. Of the later records, any prefix may survive, or
+ * any subset on a `reordered` disk. A partly written record is dropped. Create one log per node.
  */
 export class WriteAheadLog<Record> {
   /** The records that were on disk when the log was opened, oldest first. */
