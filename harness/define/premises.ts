@@ -65,14 +65,7 @@ export function brokenPremises(
   const kept = new Set(premisesIn(derived).map((entry) => JSON.stringify(entry)));
   const changed = premisesIn(original).filter((entry) => !kept.has(JSON.stringify(entry)));
   const skipped = derived.skipped?.filter((name) => isPremise(name, premises)) ?? [];
-  const isOtherNetwork =
-    derived.profile !== original.profile || (outrunsProfile(derived) && !outrunsProfile(original));
+  const isOtherNetwork = derived.profile !== original.profile;
   const network = premises?.needsProfile === true && isOtherNetwork ? [original.profile] : [];
   return [...changed.map(entryName), ...skipped, ...network];
-}
-
-/** Returns true if an override delivers a message sooner than the plan's network can. */
-function outrunsProfile({ profile, overrides }: Plan): boolean {
-  const [minUs] = profileByName(profile).latencyUs;
-  return overrides.some(({ fate }) => typeof fate === 'object' && fate.delayUs < minUs);
 }

@@ -31,7 +31,9 @@ export function faultLimitsOf(
   const { params } = plan;
   const premises = premisesOf(scenario, tester, options);
   const broken = brokenAssumptions(scenario, withTargets(plan, world.faultsStarted), tester);
-  const undone = [...world.network.overrides.undoneFaults].filter((id) => isPremise(id, premises));
+  const { undoneFaults, hasOutrunNetwork } = world.network.overrides;
+  const undone = [...undoneFaults].filter((id) => isPremise(id, premises));
+  if (hasOutrunNetwork) undone.push('minimum latency');
   return {
     autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
     nodes: tester.plannedNodes,
@@ -68,20 +70,13 @@ function premisesOf(
   { plan, world }: ScenarioTester,
   { implementation = ours, fixedFaults }: LimitOptions,
 ): Premises {
-  const { names, missing, hasOwnProfile, needsProfile } = plannedPremises(
-    scenario,
-    plan,
-    fixedFaults,
-  );
-  const hasReference = implementation !== ours;
+  const { names, missing, ...network } = plannedPremises(scenario, plan, fixedFaults);
   const skipped = new Set(plan.skipped);
   const scripted = [...world.fixedFaults];
   return {
     names: [...names, ...scripted.filter((id) => !skipped.has(id))],
     missing: [...missing, ...scripted.filter((id) => skipped.has(id))],
-    hasOwnProfile,
-    // The reference implementation has to pass the shrunk plan, on whichever network.
-    needsProfile: needsProfile && !hasReference,
-    hasReference,
+    ...network,
+    hasReference: implementation !== ours,
   };
 }

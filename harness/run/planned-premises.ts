@@ -55,13 +55,13 @@ export function plannedPremises(
   };
 }
 
-/** Returns true if a profile has a steady network's timeout, and its latency to within 1 ms. */
+/** Returns true if every run on a steady network is also possible with a profile. */
 function canBehaveAs(name: string, steadyName: string = profileByName(name).steady): boolean {
   const [profile, steady] = [profileByName(name), profileByName(steadyName)];
   return (
     profile.steady === steadyName &&
     profile.callTimeoutMs === steady.callTimeoutMs &&
-    profile.latencyUs[0] - steady.latencyUs[0] < 1000
+    profile.latencyUs[0] <= steady.latencyUs[0]
   );
 }
 

@@ -13,6 +13,7 @@ import { isAsExpected } from '../judge/result.ts';
 import { compareWithSaved } from '../regression/saved-failure.ts';
 import type { JobReport } from '../run/job.ts';
 import { wholeUs } from '../shrink/numbers.ts';
+import { hasDuplicates } from '../shrink/overrides.ts';
 import { isRefusal } from '../shrink/trial-run.ts';
 
 /** The default number of nearby plans. */
@@ -85,7 +86,7 @@ function nearbyPlan(plan: Plan, index: number, tolerance: Tolerance): Plan {
   // The first profile that a steady one stands in for is the one that only adds jitter.
   const jittery = [...profiles.values()].find(({ steady }) => steady === plan.profile);
   const hasJitter = random.chance(1, 3) && jittery !== undefined && tolerance.allowsJitter(jittery);
-  return {
+  const moved = {
     ...reseeded,
     profile: hasJitter ? jittery.name : plan.profile,
     faults: plan.faults.map((fault) =>
@@ -95,6 +96,8 @@ function nearbyPlan(plan: Plan, index: number, tolerance: Tolerance): Plan {
       isFixed(one) ? one : { ...one, n: nudged(one.n, 0, 2, random) },
     ),
   };
+  // An override that lands on the message of another would replace it, even if that is a premise.
+  return hasDuplicates(moved.overrides) ? { ...moved, overrides: plan.overrides } : moved;
 }
 
 /**

@@ -8,6 +8,7 @@ import { compareWithSaved } from '../regression/saved-failure.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run } from '../run/run-plan.ts';
+import { searchNearby } from '../search/nearby-plans.ts';
 import { SeedSearch } from '../search/seed-search.ts';
 import { shrink } from './shrink.ts';
 
@@ -172,7 +173,9 @@ function notes(
     world,
     setup(t) {
       const arrivalsMs: number[] = [];
-      t.addNode('s', (env) => env.receive({ note: () => void arrivalsMs.push(env.monotonic()) }));
+      t.addNode('s', (env) => env.receive({ note: () => void arrivalsMs.push(env.monotonic()) }), {
+        labels: { region: 'eu' },
+      });
       t.addClient('c', async (env) => {
         env.send('s', 'note', null);
         await env.sleep(10);
@@ -185,22 +188,42 @@ function notes(
 }
 
 const during = { id: 'premise', atMs: 0, untilMs: 5, ppm: 1_000_000 };
+const DELAY: FaultAction = { id: 'premise', kind: 'delay', atMs: 0, extraMs: [420, 420] };
+const LATE = { link: 'c>s', type: 'note', n: 1, fate: { delayUs: 900_000 }, untilHeal: true };
+const allAfter = (minMs: number) => (times: readonly number[]) => times.every((ms) => ms >= minMs);
 
 test.for<[string, Partial<Plan>, (arrivalsMs: readonly number[]) => boolean]>([
-  [
-    'delay',
-    { faults: [{ id: 'premise', kind: 'delay', atMs: 0, extraMs: [30, 30] }] },
-    (times) => times.every((ms) => ms > 30),
-  ],
+  ['delay', { faults: [DELAY] }, allAfter(420)],
   ['loss', { faults: [{ ...during, kind: 'loss' }] }, (times) => times.length <= 1],
-  ['slow network', { profile: 'vopr' }, (times) => times.every((ms) => ms >= 10)],
+  ['slow network', { profile: 'vopr' }, allAfter(10)],
+  ['latency of 1 ms', { profile: 'madsim' }, allAfter(1)],
+  ['own latency', { profile: 'lan', network: { latencyUs: [20_000, 30_000] } }, allAfter(20)],
+  ['distance between regions', { profile: 'wan' }, allAfter(45)],
+  ['delay between regions', { profile: 'wan', faults: [DELAY] }, allAfter(465)],
 ])("a shrunk plan does not undo the scenario's %s", async ([, world, holds]) => {
   const weak = notes(world, (times) => holds(times) && times.every((ms) => ms < 500));
-  const late = { link: 'c>s', type: 'note', n: 1, fate: { delayUs: 900_000 }, untilHeal: true };
-  const plan = { ...makePlan(weak, '1'), overrides: [late] };
+  const plan = { ...makePlan(weak, '1'), overrides: [LATE] };
   const shrunk = await shrink(weak, plan, { host });
 
   expect((await run(notes(world, holds), shrunk!.plan)).result.verdict).toBe('pass');
+});
+
+test('a slow network stays if the reference implementation fails too', async () => {
+  const weak = notes({ profile: 'vopr' }, () => false);
+  const implementation = { name: 'other', evaluate: () => ({}) };
+  const shrunk = await shrink(weak, makePlan(weak, '1'), { host, implementation });
+
+  expect(shrunk!.plan.profile).toBe('vopr');
+});
+
+test("a variation of a regression does not replace the scenario's own override", async () => {
+  const lost = { link: 'c>s', type: 'note', n: 0, fate: 'drop' } as const;
+  const fixed = notes({ overrides: [lost] }, (times) => times.length <= 1);
+  const { plan, limits } = await run(fixed, { overrides: [lost, LATE] });
+  const expected = { verdict: 'violation', signature: '' } as const;
+  const search = { plan, limits, expected, count: 20, run: (one: Plan) => run(fixed, one) };
+
+  expect((await searchNearby(search)).found?.plan.overrides).toBeUndefined();
 });
 
 test("the search does not undo the scenario's duplicates by delaying a message", async () => {

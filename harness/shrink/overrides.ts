@@ -82,7 +82,7 @@ export const earlierIntents: Pass = async (plan, { fails }) => {
 };
 
 /** Returns true if two overrides refer to the same message. */
-function hasDuplicates(overrides: readonly MessageOverride[]): boolean {
+export function hasDuplicates(overrides: readonly MessageOverride[]): boolean {
   const names = overrides.map(({ link, type, n }) => `${link} ${type} ${n}`);
   return new Set(names).size < names.length;
 }

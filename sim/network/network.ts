@@ -237,7 +237,10 @@ export class Network {
       const shaped = { ...fate };
       if (override === undefined) this.intercept(link, lane, n, isReply);
       else this.applyOverride(override);
-      if (undoesFaults(fate, shaped, drawnUs))
+      const isSooner = fate.delayUs < shaped.delayUs;
+      const minUs = isSooner ? this.minLatencyUs(link, isReply) : 0;
+      if (fate.delayUs < minUs) this.overrides.hasOutrunNetwork = true;
+      if (undoesFaults(fate, shaped, drawnUs - minUs))
         for (const id of link.shapingFaults(lane)) this.overrides.undoneFaults.add(id);
     }
     const { from } = link;
@@ -416,6 +419,16 @@ export class Network {
     this.counters[kind]++;
     const detail = this.kernel.trace === undefined ? undefined : { from, to, n };
     this.kernel.note(kind, from, undefined, label, hash ^ n, detail);
+  }
+
+  /**
+   * Returns the shortest time that a message can take on a link. A steady profile's default latency
+   * is no minimum, because its overrides repeat the jitter of the profile that it has replaced.
+   */
+  private minLatencyUs(link: Link, isReply: boolean): number {
+    const { latencyUs, requestDelayMs, regionUs = {}, steady } = this.profile;
+    const baseUs = latencyUs === profileByName(steady).latencyUs ? 1 : latencyUs[0];
+    return baseUs + (isReply ? 0 : 1000 * requestDelayMs[0]) + this.betweenRegions(link, regionUs);
   }
 
   private betweenRegions(link: Link, regionUs: Readonly<Record<string, number>>): number {

@@ -51,6 +51,8 @@ export class Overrides {
   isHealed = false;
   /** The IDs of the faults whose effect on a message an override may have undone. */
   readonly undoneFaults: Set<string> = new Set();
+  /** True once an override has delivered a message sooner than the network can. */
+  hasOutrunNetwork = false;
   private readonly lanes = new Map<string, Map<number, MessageOverride>>();
   private readonly used = new Set<string>();
 
@@ -93,12 +95,12 @@ export function toOverride({ delayUs, isLost, copies }: Fate): OverrideFate {
  * Returns true if a forced fate delivers a message without the loss, damage, copy or delay that it
  * would have had.
  * @param shaped the fate that the network and the faults gave the message
- * @param drawnUs the latency that the network alone gave the message
+ * @param jitterUs the part of the message's latency that the network has drawn at random
  */
-export function undoesFaults(forced: Fate, shaped: Fate, drawnUs: number): boolean {
+export function undoesFaults(forced: Fate, shaped: Fate, jitterUs: number): boolean {
   if (forced.isLost) return false;
   const isRepaired = shaped.isLost || (shaped.isDamaged && !forced.isDamaged);
-  const isEarly = forced.delayUs < shaped.delayUs && forced.delayUs <= shaped.delayUs - drawnUs;
+  const isEarly = forced.delayUs < shaped.delayUs - jitterUs;
   return isRepaired || isEarly || forced.copies < shaped.copies;
 }
 
