@@ -1,5 +1,5 @@
 /** Finds the failures that a scenario's first failed round has hidden. */
-import { failureKey } from '../harness/judge/failure-key.ts';
+import { isSameFailure } from '../harness/judge/failure-key.ts';
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
 import { RPC_FAULTS, SKIPPED_FAULTS } from '../harness/workload/rpc-faults.ts';
 import type { TestHost, TestOptions, TestResults } from './run-test.ts';
@@ -25,7 +25,7 @@ export async function failuresOfLaterRounds(
 ): Promise<LaterFailure[]> {
   // A run without a digest was killed, and would only hang again.
   let last = results.find((result) => !isAsExpected(result) && result.digest !== '');
-  const known = new Set(results.map(failureKey));
+  const known = [...results];
   const skipped: number[] = [];
   const failures: LaterFailure[] = [];
   while (last !== undefined && last.digest !== '' && skipped.length < MAX_REPEATS) {
@@ -43,8 +43,8 @@ export async function failuresOfLaterRounds(
     for await (const result of runs.results([seed])) {
       if (result === undefined || isAsExpected(result)) continue;
       last = result;
-      if (!known.has(failureKey(result))) failures.push({ options, result });
-      known.add(failureKey(result));
+      if (!known.some((one) => isSameFailure(one, result))) failures.push({ options, result });
+      known.push(result);
     }
   }
   return failures;

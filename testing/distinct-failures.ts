@@ -2,7 +2,7 @@ import { ours } from '../harness/define/implementation.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { aimedEntries, Tolerance } from '../harness/define/tolerance.ts';
 import { brokenPremises } from '../harness/define/premises.ts';
-import { failureKey } from '../harness/judge/failure-key.ts';
+import { FailureNumbers, isSameFailure } from '../harness/judge/failure-key.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { shrinkPlan, type ShrinkProgress } from '../harness/shrink/shrink-plan.ts';
@@ -38,7 +38,8 @@ export class DistinctFailures {
   isCutShort = false;
   private readonly scenario: Scenario;
   private readonly code: Options;
-  private readonly runs = new Map<string, Run>();
+  private readonly numbers = new FailureNumbers();
+  private readonly runs = new Map<number, Run>();
 
   constructor(scenario: Scenario, code: Options) {
     this.scenario = scenario;
@@ -64,7 +65,7 @@ export class DistinctFailures {
     const { result } = run;
     this.hasAbandonedRun ||= isAbandoned(result);
     // One bug can fail a check in several ways, so only one of them is reported.
-    const key = failureKey({ ...result, failureKind: undefined });
+    const key = this.numbers.of({ ...result, failureKind: undefined });
     const before = this.runs.get(key);
     const isWanted = before === undefined ? this.runs.size < MAX_FAILURES : isSimpler(run, before);
     if (isWanted) this.runs.set(key, run);
@@ -103,7 +104,7 @@ export class DistinctFailures {
     this.isCutShort ||= !shrunk.isMinimal && isExhausted();
     const smallest = shrunk.runs === 1 ? failed : await runInTest(scenario, shrunk.plan, code);
     // The plan may pass with the full time limit, or if the code has state outside the simulation.
-    return failureKey(smallest.result) === failureKey(result) ? smallest : failed;
+    return isSameFailure(smallest.result, result) ? smallest : failed;
   }
 
   private mustEnd(): boolean {

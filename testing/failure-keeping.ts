@@ -2,26 +2,25 @@
 import * as fc from 'fast-check';
 import type { Plan } from '../harness/define/plan.ts';
 import { isAsExpected, type RunResult } from '../harness/judge/result.ts';
-import { failureKey } from '../harness/judge/failure-key.ts';
+import { FailureNumbers } from '../harness/judge/failure-key.ts';
 import { toShrinks, type Shrinks } from './fast-check-versions.ts';
 
 /** The failures of one generated plan and of the plans that it shrinks to. */
 export interface Family {
-  /** The key of the first failure, which shrinking preserves. */
-  first?: string;
-  /** The latest description of each failure, by key. */
-  readonly texts: Map<string, string>;
+  /** Shrinking preserves the first failure, which has the number 0. */
+  readonly numbers: FailureNumbers;
+  /** The latest description of each failure, by number. */
+  readonly texts: Map<number, string>;
 }
 
 const families = new WeakMap<object, Family>();
-const failures = new WeakMap<Plan, string>();
+const failures = new WeakMap<Plan, number>();
 
 /** Records how a plan ended, and associates its run with the plan's family. */
 export function recordOutcome(plan: Plan, run: { readonly result: RunResult }): void {
   const family = families.get(plan);
   if (family === undefined || isAsExpected(run.result)) return;
-  failures.set(plan, failureKey(run.result));
-  family.first ??= failureKey(run.result);
+  failures.set(plan, family.numbers.of(run.result));
   families.set(run, family);
 }
 
@@ -47,7 +46,7 @@ class KeepingFailure extends fc.Arbitrary<Plan> {
 
   generate(random: fc.Random, bias: number | undefined): fc.Value<Plan> {
     const { value, context } = this.plans.generate(random, bias);
-    families.set(value, { texts: new Map() });
+    families.set(value, { numbers: new FailureNumbers(), texts: new Map() });
     return new fc.Value(value, { inner: context });
   }
 
@@ -58,8 +57,7 @@ class KeepingFailure extends fc.Arbitrary<Plan> {
   shrink(plan: Plan, context: unknown): Shrinks<Plan> {
     const { inner, parent, isFinal } = (context ?? { isFinal: true }) as Context;
     if (isFinal === true) return toShrinks([].values());
-    const failure = failures.get(plan);
-    const hasSlipped = failure !== undefined && failure !== families.get(plan)?.first;
+    const hasSlipped = (failures.get(plan) ?? 0) > 0;
     if (hasSlipped && parent !== undefined) return toShrinks(candidates(parent, true));
     return toShrinks(candidates({ plan, rest: this.plans.shrink(plan, inner) }, false));
   }

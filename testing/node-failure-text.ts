@@ -6,7 +6,6 @@ import { replayLine } from '../report/repro.ts';
 import { failureFoot, failureHead, runLine, sweepBlock } from '../report/text/run.ts';
 import type { SweepSummary } from '../harness/sweep/summary.ts';
 import type { Run } from '../harness/run/run-plan.ts';
-import { failureKey } from '../harness/judge/failure-key.ts';
 import { familyOf } from './failure-keeping.ts';
 import { explanationOfFile } from './node-explanation.ts';
 import { keepPlan } from './node-kept-plan.ts';
@@ -54,7 +53,8 @@ export function failureText(
 
 /** Appends the other failures that a property has met while it shrank the same plan. */
 function withRelatives(judged: Judged, text: string): string {
-  const texts = familyOf(judged)?.texts.set(failureKey(resultOf(judged)), text) ?? [];
+  const family = familyOf(judged);
+  const texts = family?.texts.set(family.numbers.of(resultOf(judged)), text) ?? [];
   const others = [...texts.values()].filter((other) => other !== text);
   return [text, ...others].join('\n\nShrinking also met this failure:\n');
 }

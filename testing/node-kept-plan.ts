@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { FileError } from '../harness/files/file-error.ts';
 import { readText } from '../harness/files/node-read-text.ts';
 import { parsePlanOrRegression } from '../harness/files/regression-file.ts';
-import { failureKey } from '../harness/judge/failure-key.ts';
+import { FailureNumbers } from '../harness/judge/failure-key.ts';
 import type { Plan } from '../harness/define/plan.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { pointTo, prepareFolder, runFolder } from '../report/store/node-output-folder.ts';
 
 /** The distinct failures that have been saved for each scenario and seed. */
-const saved = new Map<string, string[]>();
+const saved = new Map<string, FailureNumbers>();
 
 /**
  * Saves the plan and result of a failed test run, so that it can be replayed. While a property
@@ -19,9 +19,8 @@ const saved = new Map<string, string[]>();
  */
 export function keepPlan(plan: Plan, result: RunResult): string {
   const first = runFolder(plan.scenario, `test-${plan.seed}`);
-  const keys = [...new Set([...(saved.get(first) ?? []), failureKey(result)])];
-  saved.set(first, keys);
-  const index = keys.indexOf(failureKey(result));
+  if (!saved.has(first)) saved.set(first, new FailureNumbers());
+  const index = saved.get(first)!.of(result);
   const folder = index === 0 ? first : `${first}-failure-${index + 1}`;
   const file = join(folder, 'plan.json');
   prepareFolder(folder);

@@ -4,7 +4,7 @@ import type { ErrorDetails } from '../../harness/workers/node-protocol.ts';
 import { WorkersClosed } from '../../harness/workers/node-workers.ts';
 import { quoted } from '../../report/shell-word.ts';
 import { runFolder, writeRun } from '../../report/store/node-output-folder.ts';
-import { failureKey } from '../../harness/judge/failure-key.ts';
+import { isSameFailure } from '../../harness/judge/failure-key.ts';
 import { explanationOf, plainLines } from '../../report/text/node-explained-failure.ts';
 import { stackLines } from '../../report/text/run.ts';
 import { packs } from '../../scenarios/loaded-packs.ts';
@@ -36,7 +36,7 @@ export class GoLanguage implements Language {
   private readonly tracer: Runner;
   private readonly interrupted: AbortSignal;
   private readonly listener: GradeListener;
-  private readonly explained = new Set<string>();
+  private readonly explained: RunResult[] = [];
 
   /** @param tracer repeats failed runs with a trace, while other runners continue with the tests */
   constructor(job: GradeJob, tracer: Runner, interrupted: AbortSignal, listener: GradeListener) {
@@ -87,9 +87,9 @@ export class GoLanguage implements Language {
     failure: RunResult,
   ): Promise<string[] | undefined> {
     const { seed } = failure;
-    const key = failureKey(failure);
-    if (this.explained.has(key) || isCostly(failure)) return undefined;
-    this.explained.add(key);
+    if (this.explained.some((one) => isSameFailure(one, failure)) || isCostly(failure))
+      return undefined;
+    this.explained.push(failure);
     if (this.interrupted.aborted) return undefined;
     this.listener.onStep?.(`explaining the failure of ${test.name}`);
     const runs = await this.tracer.open(test.scenario, options);

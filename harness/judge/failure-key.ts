@@ -29,25 +29,49 @@ export function failureKey(failure: FailureIdentity): string {
   // Some kinds list values. Only their words count, so that the list may shrink.
   if (verdict !== 'crash') return JSON.stringify([verdict, check, failureKind.match(/\w+/g)]);
   // A loop is interrupted at an arbitrary line, and a thrown string has no place at all.
-  const place = check === 'hang' ? undefined : ownFrames(failure)[0];
+  const place = check === 'hang' ? undefined : framesOf(failure).find(isOwn);
   return JSON.stringify([verdict, check, place ?? signature]);
 }
 
 /**
  * Returns true if one run can stand for the other. A helper such as `assert` throws all its errors
- * at one place, so two errors also need the same caller or the same words.
+ * at one place, so two errors also need the same callers or the same words.
  */
 export function isSameFailure(one: FailureIdentity, other: FailureIdentity): boolean {
   if (failureKey(one) !== failureKey(other)) return false;
   if (one.verdict !== 'crash' || one.signature === other.signature) return true;
-  return ownFrames(one)[1] === ownFrames(other)[1];
+  return framesOf(one).join() === framesOf(other).join();
+}
+
+/** Groups failures by {@link isSameFailure}, and numbers the groups in order of appearance. */
+export class FailureNumbers {
+  private count = 0;
+  /** The first failure of each group, by its key. */
+  private readonly groups = new Map<string, { first: FailureIdentity; number: number }[]>();
+
+  /** Returns the number of a failure's group. The first group has the number 0. */
+  of(failure: FailureIdentity): number {
+    const key = failureKey(failure);
+    const groups = this.groups.get(key) ?? [];
+    const known = groups.find(({ first }) => isSameFailure(first, failure));
+    if (known !== undefined) return known.number;
+    this.groups.set(key, [...groups, { first: failure, number: this.count }]);
+    return this.count++;
+  }
 }
 
 /** Matches the places in Node.js, in packages and in Faultlab, which throw for their callers. */
-const LIBRARY = /^node:|[\\/](?:node_modules|dist[\\/](?:cli|go|harness|nodejs|raft|sim))[\\/]/;
+const LIBRARY =
+  /^node:|(?:^|\/)node_modules\/|(?:\/dist|^<faultlab>)\/(?:cli|go|harness|nodejs|raft|sim)\//;
 
-/** Returns the file, line and column of each frame outside the libraries, innermost first. */
-function ownFrames({ stack = '' }: FailureIdentity): string[] {
-  const frames = stack.matchAll(/^\s+at (?:.*? \()?(.*:\d+)\)?$/gm);
-  return [...frames].map(([, place]) => place!).filter((place) => !LIBRARY.test(place));
+const isOwn = (place: string): boolean => !LIBRARY.test(place.replaceAll('\\', '/'));
+
+/**
+ * Returns the file, line and column of each frame, innermost first. The list ends where a library
+ * has called the code, because the frames beyond that depend on how the run was started.
+ */
+function framesOf({ stack = '' }: FailureIdentity): string[] {
+  const places = [...stack.matchAll(/^\s+at (?:.*? \()?(.*:\d+)\)?$/gm)].map(([, place]) => place!);
+  const end = places.findIndex((place, i) => i > 0 && !isOwn(place) && isOwn(places[i - 1]!));
+  return end < 0 ? places : places.slice(0, end);
 }

@@ -65,6 +65,24 @@ describe('exit codes', () => {
 });
 
 describe('the summary of a sweep', () => {
+  test.for<[string, number, string, string]>([
+    ['one statement with two messages', 1, 'ann a.ts:1 a.ts:5', 'bob a.ts:1 a.ts:5'],
+    ['one error with two callers', 1, 'full a.ts:1 a.ts:5', 'full a.ts:1 a.ts:6'],
+    ['two errors of a helper', 2, 'full a.ts:1 a.ts:5', 'stale a.ts:1 a.ts:6'],
+    ['two errors of nested helpers', 2, 'full a.ts:1 a.ts:2 a.ts:5', 'stale a.ts:1 a.ts:2 a.ts:6'],
+    ['two wrong calls', 2, 'x <faultlab>/sim/a.ts:1 a.ts:5', 'x <faultlab>/sim/a.ts:1 a.ts:6'],
+    ['two errors of a library', 2, 'full node:a:1 a.ts:5', 'stale node:a:2 a.ts:5'],
+    ['one statement in two tests', 1, 'ann a.ts:1 node:a:1 b.ts:5', 'bob a.ts:1 node:a:1 b.ts:6'],
+  ])('counts %s as %i', ([, count, ...errors]) => {
+    const results = errors.map((error) => {
+      const [signature, ...places] = error.split(' ');
+      const stack = places.map((place) => `    at f (${place}:1)`).join('\n');
+      return resultOf({ verdict: 'crash', signature, stack });
+    });
+
+    expect(summarise('s', results, [], false).groups).toHaveLength(count);
+  });
+
   test('names the faults that had no effect in any run', () => {
     const results = [['a', 'b'], ['b', 'c'], ['b']].map((idleFaults) => resultOf({ idleFaults }));
     const killed = resultOf({ digest: '', verdict: 'crash' });

@@ -1,5 +1,5 @@
 import { Digest } from '../../sim/index.ts';
-import { failureKey } from '../judge/failure-key.ts';
+import { FailureNumbers } from '../judge/failure-key.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import type { Latencies, Latency } from '../define/latency.ts';
 import { addExtents } from '../define/search-extent.ts';
@@ -52,7 +52,8 @@ export function summarise(
 export class SweepTally {
   private readonly demands: SweepDemands;
   private readonly digest = new Digest();
-  private readonly groups = new Map<string, FailureGroup>();
+  private readonly numbers = new FailureNumbers();
+  private readonly groups = new Map<number, FailureGroup>();
   private readonly verdicts = new Set<Verdict>();
   private readonly codes = new Set<number>();
   private readonly activity = new Map<string, Distribution>();
@@ -165,7 +166,7 @@ export class SweepTally {
     this.failures++;
     // A pass counts as a violation if the scenario expected a failure.
     this.verdicts.add(failure.verdict === 'pass' ? 'violation' : failure.verdict);
-    const key = failureKey(failure);
+    const key = this.numbers.of(failure);
     const { count = 0, smallest = failure } = this.groups.get(key) ?? {};
     const least = failure.events < smallest.events ? failure : smallest;
     const signature = least.signature ?? least.verdict;
