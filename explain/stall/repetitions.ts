@@ -4,6 +4,7 @@
  */
 import { groupBy } from '../../harness/group-by.ts';
 import { byTime, type Fact, type Past } from '../timeline/fact.ts';
+import { FAULT_KINDS } from '../timeline/faults.ts';
 import { outlineOf, withoutNumbers } from '../timeline/loops.ts';
 
 /** One step of a loop. */
@@ -35,8 +36,6 @@ const PAUSE_FACTOR = 2.5;
 
 /** A fault or a new step in this last share of a period has come too late to start the stall. */
 const LATE_SHARE = 0.1;
-
-const FAULT_KINDS: ReadonlySet<string> = new Set(['fault', 'heal', 'crash', 'restart']);
 
 /** @param facts in the order of time */
 export function stallOf(facts: readonly Fact[], { records }: Past): Stall {

@@ -19,8 +19,7 @@ const messageKey = ({ from, to, label, n }: TraceRecord): string => `${from} ${t
 /** Returns the lines of a whole timeline that the trace does not support, with the reasons. */
 export function falseLines(run: TracedFailure): string[] {
   const { lines, endUs } = failureTimeline(run, { lines: Infinity, room: ROOM });
-  const listedUs = (run.result.story ?? []).map(({ timeUs }) => timeUs);
-  const evidence = new Evidence(run, Math.max(endUs, ...listedUs));
+  const evidence = new Evidence(run, endUs);
   return lines.flatMap((line) => {
     const problem = evidence.problemOf(line);
     const { event, nodes, text, cause } = line;
@@ -85,7 +84,7 @@ class Evidence {
     return (
       this.textsOf(isLost ? steps[0]! : record).some((request) => call === request + result) &&
       (fate === 'reply lost') === isReplyLost &&
-      (fate !== 'no reply' || reply === undefined)
+      (!fate.startsWith('no reply') || reply === undefined)
     );
   }
 

@@ -49,6 +49,8 @@ export class Exchanges {
   private readonly lone = new Map<string | undefined, Exchange[]>();
   /** The other exchanges with a reply. */
   private readonly concurrent = new Set<Exchange | undefined>();
+  /** The event of each node's last crash. */
+  private readonly crashes = new Map<string | undefined, number>();
 
   constructor(past: Past) {
     this.past = past;
@@ -56,6 +58,7 @@ export class Exchanges {
     const segments = tcpMessages(past.records, (one) => this.messages.isDelivered(one));
     for (const [i, record] of past.records.entries()) {
       const { kind, label, replyTo = -1 } = record;
+      if (kind === 'crash') this.crashes.set(record.node, record.event);
       if (past.isHidden(label)) continue;
       if (isUnpairedReply(record)) this.unpaired.add(`${record.to} ${record.from} ${label}`);
       else if (label.endsWith(REPLY)) this.addReply(record, past.events.get(replyTo));
@@ -103,6 +106,11 @@ export class Exchanges {
   isUnanswered({ request: { from, to, label }, reply }: Exchange): boolean {
     if (reply !== undefined || this.unpaired.has(`${from} ${to} ${label}${REPLY}`)) return false;
     return this.answeredTypes.has(label);
+  }
+
+  /** Returns true if the receiver of a request has crashed since its arrival. */
+  hasReceiverCrashed({ request: { to, event } }: Exchange): boolean {
+    return (this.crashes.get(to) ?? -1) >= event;
   }
 
   /** Returns what is unusual about the arrival of a reply, such as `after 812 ms`, or `''`. */

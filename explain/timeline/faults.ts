@@ -34,15 +34,25 @@ export function faultFacts({ records }: Past): Fact[] {
 /** A partition that is shorter than this many µs seems to last no time in a report. */
 const INSTANT_US = 1000;
 
-/** A test that starts servers or rearranges links passes through partitions without effect. */
+/** The kinds of record with which a fault starts or ends. */
+export const FAULT_KINDS: ReadonlySet<string> = new Set(['fault', 'heal', 'crash', 'restart']);
+
+/**
+ * Returns true for a partition that a test only passes through while it starts servers or
+ * rearranges links. A partition that a script injects on its own counts, however brief it is.
+ */
 export function isWithoutEffect(
-  { action, fromUs, untilUs }: FaultSpan,
+  { id, action, fromUs, untilUs }: FaultSpan,
   records: readonly TraceRecord[],
 ): boolean {
   const isOfLinks = action.kind === 'partition' || action.kind === 'cut';
-  const isLoss = ({ kind, timeUs }: TraceRecord): boolean =>
-    kind === 'lost' && fromUs <= timeUs && timeUs <= untilUs;
-  return isOfLinks && untilUs - fromUs < INSTANT_US && !records.some(isLoss);
+  if (!isOfLinks || untilUs - fromUs >= INSTANT_US) return false;
+  const during = records.filter(({ timeUs }) => fromUs <= timeUs && timeUs <= untilUs);
+  if (during.some(({ kind }) => kind === 'lost')) return false;
+  // An action without an ID was not injected, but derived from the links of a Go test.
+  return (
+    !('id' in action) || during.some(({ kind, label }) => FAULT_KINDS.has(kind) && label !== id)
+  );
 }
 
 /** Returns true for the record of a Node.js program's call that a fault has hit. */

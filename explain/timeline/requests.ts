@@ -10,8 +10,6 @@ import type { Operations } from './operations.ts';
 /** A reply is abbreviated only beyond this length, because a refusal shows only there. */
 const REPLY_ROOM = 34;
 
-const NO_REPLY = ' (no reply)';
-
 /** Says which requests the other lines of a timeline already show. */
 export interface RequestRoles extends Pick<Operations, 'attempts' | 'covered'> {
   /** The requests or replies in whose handling a rule was broken. */
@@ -42,7 +40,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     const { event, timeUs, from, to = '' } = request;
     const link = linkOf(exchange);
     const isWanted = cited.has(exchange) || attempts.has(exchange) || isNamed;
-    const isUsual = remarks === '' && (fate === '' || (fate === NO_REPLY && !isOfClient));
+    const isUsual = remarks === '' && (fate === '' || (isWithoutReply(fate) && !isOfClient));
     const isChange =
       changing.has(exchange) && (!isOfClient || (reply?.payload === undefined && isUsual));
     const isShown = isChange || (isUsual && covered.has(exchange));
@@ -112,7 +110,7 @@ function requestOf(
   const isCutShort = hasFailed || cited.has(exchange);
   return {
     ...exchange,
-    fate: fate === NO_REPLY && isCutShort ? '' : fate,
+    fate: isWithoutReply(fate) && isCutShort ? '' : fate,
     remarks: exchanges.remarksOn(request),
     isOfClient: clients.has(from) || clients.has(to),
     isNamed,
@@ -137,11 +135,16 @@ function fateOf(exchanges: Exchanges, exchange: Exchange, end: number): string {
   }
   if (exchange.isPartial) return ' (only a part arrived)';
   if (exchanges.isReplyLost(exchange)) return ' (reply lost)';
-  if (exchanges.isUnanswered(exchange)) return NO_REPLY;
+  if (exchanges.isUnanswered(exchange))
+    return exchanges.hasReceiverCrashed(exchange) ? ' (no reply)' : ' (no reply yet)';
   if (exchange.reply !== undefined && end < Infinity && !exchanges.isAnsweredBy(exchange, end))
     return ' (reply after the result)';
   const remarks = exchanges.remarksOnReply(exchange);
   return remarks === '' ? '' : ` (reply ${remarks})`;
+}
+
+function isWithoutReply(fate: string): boolean {
+  return fate.startsWith(' (no reply');
 }
 
 /** Describes a request with its reply, given the room for each value. */

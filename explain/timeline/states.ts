@@ -86,7 +86,7 @@ function stateText(
         }),
       ...(shown.length > 0 && shown.length < all.length ? [`(+${all.length - shown.length})`] : []),
     ].join(' ');
-  // What the subject names may take a second row.
+  // The fields and values that the subject names may take a second row.
   const roomFor = (entry: StateEntry): number => (tiers.get(entry)! < 0 ? 2 * room : room);
   const shown: StateEntry[] = [];
   for (const entry of entries)

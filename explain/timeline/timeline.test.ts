@@ -8,7 +8,8 @@ import { failureTimelineLines, type TimelineOptions } from '../../report/text/fa
 import { falseLines } from '../testing/false-lines.ts';
 import { failureTimeline, type TracedFailure } from './timeline.ts';
 
-interface Setting extends Pick<TracedFailure, 'focus'>, TimelineOptions {
+interface Setting
+  extends Pick<TracedFailure, 'focus'>, Pick<RunResult, 'event' | 'story'>, TimelineOptions {
   readonly reason?: string;
   readonly disk?: string;
   readonly method?: string;
@@ -268,6 +269,44 @@ test('a request without a handler is not called lost', async () => {
   const lines = await timelineOf(append, [{ key: 'one' }], { method: 'putt' });
 
   expect(lines).toContain('s putt {key:one} (no handler) <- c');
+});
+
+test.each([
+  ['no reply yet', {}],
+  ['no reply', { crashMs: 100 }],
+])('a request whose handler has not returned has "%s" with %o', async (fate, setting) => {
+  const put = (_: Env, n: number): unknown => (n === 1 ? n : new Promise(() => {}));
+  const lines = await timelineOf(put, [1, 2], { ...setting, class: 'liveness' });
+
+  expect(lines).toContain(`s put 2 (${fate}) <- c`);
+});
+
+test('the state includes every line, if the check lists an operation after its event', async () => {
+  const story = [{ timeUs: 30_000, who: 'c', text: 'reads 1' }];
+  const lines = await timelineOf((env, n) => env.show({ n }), [1, 2, 3], { event: 5, story });
+
+  expect(lines.at(-4)).toContain('n: 1 -> 2');
+  expect(lines.at(-1)).toBe('s n=2');
+});
+
+function partition(atMs: number, untilMs: number): FaultAction {
+  return { id: `at ${atMs}`, kind: 'partition', groups: [['s'], ['c']], atMs, untilMs };
+}
+
+test('a brief partition is shown, unless it only leads to the next one', async () => {
+  const faults = [partition(1, 1.1), partition(4.9, 5), partition(5, 8)];
+  const lines = await timelineOf(append, [1], { faults });
+
+  expect(lines.filter((line) => line.startsWith('fault'))).toEqual([
+    'fault partition s | c, until 0.001',
+    'fault partition s | c, until 0.008',
+  ]);
+});
+
+test('a timeline that ends at an earlier event says that it lacks later faults', async () => {
+  const setting = { subject: { event: 5 }, faults: [partition(50, 60)] };
+
+  expect((await timelineOf(append, [1], setting))[0]).toMatch(/without the faults after 0\.01/);
 });
 
 test('a deleted file is called that', async () => {

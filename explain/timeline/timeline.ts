@@ -42,7 +42,7 @@ export interface FailureTimeline {
   readonly lines: readonly TimelineLine[];
   /** Phrases for the heading, which say what kinds of line are left out without a gap. */
   readonly omissions: readonly string[];
-  /** The time of the failure, and of `states`, in µs. */
+  /** The time of `states` in µs: that of the failure, or of a later operation that it lists. */
   readonly endUs: number;
   /** The nodes that the failure is about come first. */
   readonly states: readonly TimelineState[];
@@ -110,15 +110,14 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     omissions.push(`without most messages before ${timeText(recentUs)}`);
   if (past.records.some((record) => isUnpairedReply(record) && !past.isHidden(record.label)))
     omissions.push('without replies that the trace links to no request');
-  // The lines may continue with later operations that the check has listed, but the state does not.
-  const records = past.records.filter(({ event }) => event <= (failure.result.event ?? Infinity));
-  const atFailure =
-    records.length < past.records.length ? new Changes({ ...past, records }) : changes;
-  const states = statesOf(past, atFailure.states, rows.filter(isFact), room);
+  const later = past.records.filter(({ event }) => event > past.lastEvent);
+  if (later.some(({ kind }) => kind === 'fault' || kind === 'crash'))
+    omissions.push(`without the faults after ${timeText(all.at(-1)?.timeUs ?? 0)}`);
+  const states = statesOf(past, changes.states, rows.filter(isFact), room);
   return {
     lines: linesOf(rows, room),
     omissions,
-    endUs: records.at(-1)?.timeUs ?? 0,
+    endUs: past.records.at(-1)?.timeUs ?? 0,
     states: states.slice(0, maxStates),
     omittedNodes: states.slice(maxStates).flatMap(({ nodes }) => nodes).length,
   };

@@ -42,8 +42,12 @@ test('an earlier simulator trace neither guesses a reply nor calls it missing', 
 });
 
 test('a reply does not belong to a request from before a restart', () => {
-  expect(timelineOf(pairUnambiguousReplies, [request(0), request(1, 2), reply(0, 'b')])).toEqual([
+  const crash = { kind: 'crash', label: 'crash', node: 's' } as const;
+  const steps = [request(0), crash, request(1, 2), reply(0, 'b')];
+
+  expect(timelineOf(pairUnambiguousReplies, steps)).toEqual([
     'get 0 (no reply)',
+    'crash s',
     'get 1 returns b',
   ]);
 });

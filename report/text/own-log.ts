@@ -1,14 +1,12 @@
 /** Formats what a program has printed, in one column per node. */
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Trace, TraceRecord } from '../../sim/index.ts';
-import { isWithoutEffect } from '../../explain/timeline/faults.ts';
+import { FAULT_KINDS, isWithoutEffect } from '../../explain/timeline/faults.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
 import { isOwnLine, withoutColors } from '../../explain/timeline/output.ts';
 import { matches, type TraceFilter } from '../trace/filter.ts';
 import { logExcerpt } from './log-excerpt.ts';
 import { tracePage } from './trace.ts';
-
-const FAULTS: ReadonlySet<TraceRecord['kind']> = new Set(['fault', 'heal', 'crash', 'restart']);
 
 /** A run that goes on for this long after the failed step did not end because of it, in ms. */
 const LATE_MS = 1;
@@ -61,7 +59,7 @@ export function ownLogLines(
   if (own.length === 0) return [];
   const idle = faultSpans(recorded).filter((span) => isWithoutEffect(span, recorded));
   const faults = records
-    .filter(({ kind }) => FAULTS.has(kind))
+    .filter(({ kind }) => FAULT_KINDS.has(kind))
     .filter(({ label }) => !idle.some(({ id }) => id === label));
   const failure = failed && failureRecord(trace, failed);
   const shown =

@@ -36,7 +36,7 @@ export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
       <Moments app={app} />
       {explanation.states.length > 0 && (
         <details>
-          <summary>State at the failure</summary>
+          <summary>Final state</summary>
           {explanation.states.map(({ nodes, text }) => (
             <p key={text} class="final-state">
               <b>{app.named(nodes.join(' '))}</b> {app.named(text)}

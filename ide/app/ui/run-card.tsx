@@ -255,7 +255,7 @@ function Timeline({ ide, run }: Props): VNode | null {
           ))}
         </ol>
       </div>
-      {states.length > 0 && <h3>State at the failure</h3>}
+      {states.length > 0 && <h3>Final state</h3>}
       {states.map(({ nodes, text }) => (
         <p key={nodes.join()} class="state">
           <b>{nodes.join(' ')}</b> {text}
