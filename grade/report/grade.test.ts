@@ -21,9 +21,13 @@ function failedRow(...runs: [check: string, events: number][]): GradeRow {
   return { test: 'chaos', verdict: 'violation', ran: 3, failed, failures } as unknown as GradeRow;
 }
 
-function linesOf(rows: readonly GradeRow[], maxExplained: number): string[] {
+function tableOf(maxExplained: number): GradeTable {
   const about = { file: '', description: '', code: '', notes: [], tests: [], range: undefined };
-  const table = new GradeTable({ ...about, width: 100, maxExplained });
+  return new GradeTable({ ...about, width: 100, maxExplained });
+}
+
+function linesOf(rows: readonly GradeRow[], maxExplained: number): string[] {
+  const table = tableOf(maxExplained);
   return rows.flatMap((row) => table.add(row)).map(stripVTControlCharacters);
 }
 
@@ -48,4 +52,17 @@ test('a full score mentions a failed check that costs no points', () => {
     scoreText({ ...full, verdict: 'pass', exitCode } as Grade);
 
   expect(textOf(1)).toBe(`${textOf(0)}; a check that costs no points has failed`);
+});
+
+test('the end of a report has the command of a run once, even if the run was not saved', () => {
+  const [smallest] = failedRow(['stale read', 1]).failures;
+  const kinds = [{ smallest, count: 1, tests: ['chaos'], test: { name: 'chaos' } }];
+  const none = { counted: 0, tests: 0 };
+  const grade = { ...none, official: none, beyond: none, kinds, parts: [], remarks: [], runs: 1 };
+
+  expect(
+    tableOf(1)
+      .end(grade as unknown as Grade)
+      .match(/run --seed 1/g),
+  ).toHaveLength(1);
 });

@@ -115,8 +115,9 @@ export class GradeTable {
     const [kind] = isExplained ? [] : kinds;
     const stub = this.unwrittenRows[0]?.failures[0];
     const task = stub && `write lab ${stub.unwrittenPart}${stub.where ? `, at ${stub.where}` : ''}`;
-    const repro = (kind?.smallest ?? first)?.repro ?? task;
-    const next = kind?.folder === undefined ? repro : `npx faultlab view ${quoted(kind.folder)}`;
+    // The explanation of a kind already has the command that repeats its run.
+    const view = kind?.folder && `npx faultlab view ${quoted(kind.folder)}`;
+    const next = kind === undefined ? (first?.repro ?? task) : view;
     const omitted = counted(this.unwrittenRows.length, 'test');
     const note = `Not listed: ${omitted} that stopped at code that is not written yet.`;
     const repeats =
