@@ -1,6 +1,6 @@
 /** Describes a run that did not pass, for the student. */
 import { describeFrame, type Frame } from './stacks.ts';
-import { STUCK_MS, type BlockedGoroutines, type TestOutcome } from './test-output.ts';
+import { AWAITED, STUCK_MS, type BlockedGoroutines, type TestOutcome } from './test-output.ts';
 
 const MAX_FRAMES = 4;
 const MAX_BLOCKED_GROUPS = 5;
@@ -46,15 +46,31 @@ export function explainOutcome(outcome: TestOutcome): string[] {
   ];
 }
 
-/** Lists where goroutines are blocked. */
-export function describeBlocked(blocked: readonly BlockedGoroutines[]): string[] {
+/**
+ * Returns true for a background goroutine, such as an applier, that waits for work in its main
+ * function. It may also have missed a signal. RPC handlers and constructors have exported names.
+ */
+function mayBeIdle({ reason, stack }: BlockedGoroutines): boolean {
+  const name = stack.length === 1 ? stack[0]!.function : '';
+  const isBackground = /(^|\.)[a-z]\w*$/.test(name) && !AWAITED.test(name);
+  return isBackground && ['chan receive', 'select', 'sync.Cond.Wait'].includes(reason);
+}
+
+/** Lists where goroutines are blocked, and then where others wait for work. */
+export function describeBlocked(all: readonly BlockedGoroutines[]): string[] {
+  const blocked = all.filter((group) => !mayBeIdle(group));
   const omitted = blocked.length - MAX_BLOCKED_GROUPS;
+  const idle = all
+    .filter(mayBeIdle)
+    .slice(0, Math.max(0, -omitted))
+    .map(({ stack, servers }) => describeCalls(stack) + describeServers(servers));
   return [
     ...(blocked.length > 0 ? ['Goroutines blocked in your code:'] : []),
     ...blocked.slice(0, MAX_BLOCKED_GROUPS).map((group) => `  ${describeGroup(group)}`),
     ...(omitted > 0
       ? [`  and more goroutines at ${omitted} other ${omitted === 1 ? 'line' : 'lines'}`]
       : []),
+    ...(idle.length > 0 ? [`Waiting, but possibly just idle: ${idle.join('; ')}`] : []),
   ];
 }
 
@@ -80,12 +96,13 @@ function describeCalls(stack: readonly Frame[]): string {
 
 function describeGroup({ count, servers, reason, waitedMs, stack }: BlockedGoroutines): string {
   const bound = count > 1 ? 'up to ' : '';
-  const where = servers === undefined ? '' : ` on ${describeServers(servers)}`;
+  const where = describeServers(servers);
   const duration = waitedMs < 1000 ? '' : ` for ${bound}${Math.round(waitedMs / 1000)} s`;
   const calls = describeCalls(stack);
   return `${count}${where} ${WAITS[reason] ?? `in ${reason}`}${duration} at ${calls}`;
 }
 
-function describeServers(servers: readonly string[]): string {
-  return servers.length > MAX_SERVERS ? `${servers.length} servers` : servers.join(', ');
+function describeServers(servers: readonly string[] | undefined): string {
+  if (servers === undefined) return '';
+  return ` on ${servers.length > MAX_SERVERS ? `${servers.length} servers` : servers.join(', ')}`;
 }

@@ -1,4 +1,5 @@
 import pc from 'picocolors';
+import { storedCheckName } from '../../harness/judge/stored-check-names.ts';
 import type { Latencies } from '../../harness/define/latency.ts';
 import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
@@ -121,9 +122,16 @@ export function reasonLines(result: RunResult, width: number, maxFrames: number 
 const MAX_ADVICE = 2;
 
 /** Lists the advice that the code ignored on its way to a violation. */
-export function adviceLines({ verdict, advice = [] }: RunResult, width: number): string[] {
+export function adviceLines(
+  { verdict, check: failed, advice = [] }: RunResult,
+  width: number,
+): string[] {
   if (verdict !== 'violation' && verdict !== 'crash') return [];
-  return advice.slice(-MAX_ADVICE).flatMap(({ check, message, timeUs }) => {
+  // A check may report a harmless case as advice before it fails.
+  const others = advice.filter(
+    ({ check }) => storedCheckName(check) !== storedCheckName(failed ?? ''),
+  );
+  return others.slice(-MAX_ADVICE).flatMap(({ check, message, timeUs }) => {
     const text = `ignored advice, which is no failure by itself: "${check}".`;
     return wrap(`${text} At ${seconds(timeUs / 1000)}, ${message}`, '   ', width);
   });

@@ -18,7 +18,7 @@ const ENDING_SWITCHES = 10_000;
 const BEFORE_NS = 1e9;
 const AFTER_NS = 5e7;
 
-/** What a stalled run does in this last time says nothing new. */
+/** A stalled run only repeats itself, so its recording may stop this long before its end. */
 const NEAR_END_NS = 2e8;
 
 /** More code than this may have more steps than a recording keeps. */

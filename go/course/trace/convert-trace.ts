@@ -103,7 +103,9 @@ export async function convertTrace(
   const { builder } = converter;
   return {
     ...{ trace, revealed, violations, applies, saves, operations, rpcs, gap },
-    advice: [...checks.advice.values()].filter(isChecked),
+    advice: [...checks.advice.values()]
+      .filter(isChecked)
+      .filter(({ check }) => violations.every(({ rule }) => rule !== check)),
     actorOf: (owner) => builder.actorOf({ owner }),
     module: context.module,
     calls: [...calls.values()],

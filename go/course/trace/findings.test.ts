@@ -60,10 +60,11 @@ describe('a Raft that has committed index 1', () => {
     site,
     value: { CommandValid: true, CommandIndex, Command: 7 },
   });
-  function run(...rest: object[]): Promise<ConvertedTrace> {
+  const run = (...rest: object[]): Promise<ConvertedTrace> => runWith(watchRaft, rest);
+  function runWith(watch: typeof watchRaft, rest: object[]): Promise<ConvertedTrace> {
     const all = [...start(1), set(1, { commit: 1 }, [{ Term: 1, $command: 7 }]), ...rest];
     const records = all.map((one) => ({ ns: 0, owner: 1, ...one }) as RawRecord);
-    return convertTrace(records, { module: 'labs', fields, watch: watchRaft, code: NO_CODE });
+    return convertTrace(records, { module: 'labs', fields, watch, code: NO_CODE });
   }
 
   test('must apply it first', async () => {
@@ -71,6 +72,17 @@ describe('a Raft that has committed index 1', () => {
     expect((await run(apply(2))).violations).toMatchObject([
       { message: 's0 applied index 2 first' },
     ]);
+  });
+
+  test('gets no advice about a rule that it has also broken', async () => {
+    const watch: typeof watchRaft = (t, ids) => {
+      for (const check of [LOG_RECOVERY, 'other']) t.advise!(check, () => 'harmless');
+      return watchRaft(t, ids);
+    };
+    const checks = (await runWith(watch, start(2))).advice.map(({ check }) => check);
+
+    expect(checks).toContain('other');
+    expect(checks).not.toContain(LOG_RECOVERY);
   });
 
   test('is blamed for a missing save only if there was none', async () => {

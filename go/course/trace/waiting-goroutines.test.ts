@@ -21,6 +21,14 @@ test('lists awaited calls and stopped goroutines, but not working or crashed one
 
   expect(describeBlocked(waiting).slice(1)).toEqual([
     '  1 on s1 in a select at rsm.go:1 (RSM.Submit)',
-    '  1 on s1 in a select for 5 s at rsm.go:1 (reader)',
+    'Waiting, but possibly just idle: rsm.go:1 (reader) on s1',
   ]);
+});
+
+test('an applier is blocked if it cannot send, but not if it waits for work', () => {
+  const headingOf = (reason: string): string | undefined =>
+    describeBlocked([{ ...blocked(1, 'Raft.applier', 5000), reason }])[0];
+
+  expect(headingOf('chan send')).toContain('blocked');
+  expect(headingOf('sync.Cond.Wait')).toContain('idle');
 });
