@@ -421,6 +421,32 @@ test("a clerk's wrong result is shown at its return statement", async () => {
   expect(out).toMatch(/> +\d+ \| +return err;[^]*from c0 \(reply lost\)/);
 });
 
+test.each([
+  [
+    'late-requests',
+    /if \(num < own\.num\) .*(?=\n.*already installed)/,
+    "if (own.status === 'absent' && num < own.num) " +
+      "this.setShard(shard, { ...own, status: 'serving' });\n$&",
+    /one owner per[^]*\(in install\)[^]*> +\d+ \| +this\.shards\[shard\] =/,
+  ],
+  [
+    'any-stall',
+    "if (num > config.num) return { err: 'ErrMaybe' }",
+    "if (num > config.num) return { err: 'OK' }",
+    /in changeConfigTo, .*produces the result/,
+  ],
+  [
+    'join-basic',
+    'entries: [...own.entries] }',
+    "num: own.status === 'absent' ? 0 : own.num, $&",
+    /in snapshot, .*returns the state that is\s+restored/,
+  ],
+])('a failure of shardkv/%s shows its statement', async (name, find, replacement, expected) => {
+  const out = await reportWith('shardkv-async.ts', `shardkv/${name}`, find, replacement);
+
+  expect(out).toMatch(expected);
+});
+
 test("a lock's report shows its return statement, and then its clerk's result", async () => {
   const out = await reportWith(
     'kv-async.ts',

@@ -59,11 +59,13 @@ function lastFieldChange(graph: DependencyGraph, { nodes, fields }: SubjectParts
 /** Returns the step of an event that has changed a field of the subject. */
 function fieldChange(
   graph: DependencyGraph,
-  { fields }: SubjectParts,
+  { fields, events }: SubjectParts,
   number: number,
 ): CitedStep | undefined {
   const steps = graph.stepsOf(graph.index.at(number));
   const step = fields.map((field) => changeOf(graph, steps, field)).find(Boolean);
+  const encoder = step && encoderOf(graph, step, events);
+  if (encoder !== undefined) return { step: encoder, remark: 'returns the state that is restored' };
   const event = graph.index.at(number);
   if (event === undefined || fields.length === 0 || !isNodeStart(event.record))
     return step && { step, remark: DETECTED };
@@ -72,6 +74,26 @@ function fieldChange(
   // A statement that restores a value only reveals what was saved, unless a lower layer saved it.
   const save = graph.recording.hasLowerLayer === true ? undefined : graph.lastSave(event);
   return save === undefined ? restoring : { step: save, remark: 'the last save before the crash' };
+}
+
+/**
+ * Returns the statement, in an earlier one of some events, that has returned the encoded state with
+ * which a step's function was called. Decoding that state only reveals what it contains.
+ */
+function encoderOf(
+  graph: DependencyGraph,
+  step: GraphStep,
+  events: readonly number[],
+): GraphStep | undefined {
+  const inputs = [step, ...graph.callersOf(step)]
+    .flatMap(({ parent }) => graph.step(parent)?.writes ?? [])
+    .filter(({ kind }) => kind === 'encoded');
+  return events
+    .filter((event) => event < step.event.record.event)
+    .flatMap((event) => graph.stepsOf(graph.index.at(event)))
+    .find(
+      ({ site, raw }) => site.kind === 'return' && inputs.some(({ value }) => value === raw[1]),
+    );
 }
 
 /**

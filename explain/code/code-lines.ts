@@ -15,7 +15,7 @@ export function codeLines(recording: Recording, steps: readonly Step[]): CodeLin
 }
 
 /** @param steps the steps of one line. If a site ran more than once, its last values are kept */
-export function codeLine({ files, sites }: Recording, steps: readonly Step[]): CodeLine {
+function codeLine({ files, sites }: Recording, steps: readonly Step[]): CodeLine {
   const bySite = [...groupBy(steps, ([site]) => site).values()];
   const results = bySite.map((own) => {
     const [number, ...values] = own.at(-1)!;

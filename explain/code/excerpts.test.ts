@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Excerpt } from '../../harness/record/explanation.ts';
 import type { Recording } from '../../harness/record/recording.ts';
+import { explanationLines } from '../../report/text/explanation.ts';
 import { Excerpts } from './excerpts.ts';
 import { DependencyGraph } from './graph.ts';
 
@@ -34,22 +35,27 @@ test('an excerpt has the else around its statement, but not one that has ended',
   expect(lines.filter(({ text }) => text.includes('else'))).toMatchObject([{ line: 3 }]);
 });
 
-test('a line that has made several calls has the values of the call that is shown', () => {
+test('a line of a caller has its function, and the values of the call that is shown', () => {
   const dependencies = [
     { id: 1, reads: [{ name: 'peer', value: '2' }] },
     { id: 2, reads: [{ name: 'peer', value: '1' }] },
     { id: 3, parent: 2, reads: [] },
     { id: 4, parent: 3, reads: [{ name: 'count', value: '5', from: 1 }] },
   ].map((step) => ({ ...step, reads: [...step.reads, { name: 'term', value: '3' }], writes: [] }));
-  const { lines } = lastExcerpt({
+  const excerpt = lastExcerpt({
     files: [{ path: 'leader.ts', text: 'send(peer);\nfunction send() {\n  return count;\n}' }],
     sites: [
-      { kind: 'call', file: 0, line: 1, within: '', text: 'send(peer)' },
+      { kind: 'call', file: 0, line: 1, within: 'tick', text: 'send(peer)' },
       { kind: 'function', file: 0, line: 2, within: 'send', text: 'send' },
       { kind: 'return', file: 0, line: 3, within: 'send', text: 'return count' },
     ],
     events: [{ event: 1, steps: [[0], [0], [1], [2, '5']], dependencies }],
   });
+  const rest = { findings: [], stacks: [], trail: [], missing: [], limits: [], trailLimits: [] };
+  const text = explanationLines({ ...rest, excerpts: [excerpt] }, 100);
 
-  expect(lines[0]!.values[0]).toMatchObject({ name: 'peer', value: '1' });
+  expect(text.filter((line) => line.includes('(in '))).toEqual([
+    expect.stringMatching(/send\(peer\);.*\(in tick\)/),
+  ]);
+  expect(excerpt.lines[0]!.values[0]).toMatchObject({ name: 'peer', value: '1' });
 });

@@ -154,6 +154,7 @@ export class Excerpts {
         return {
           line,
           text,
+          within: one.site.within,
           values: this.values.of(one),
           timeUs,
           distance,

@@ -36,9 +36,10 @@ export function judgedResult(
   // A script may make further calls before it checks the result of the function that it names.
   const isOfNamedFunction = ({ site: { kind, within }, event }: GraphStep): boolean =>
     kind === 'return' && nodes.includes(event.node!) && reason.startsWith(`${within} `);
-  const returned = [graph.steps.findLast(isOfNamedFunction), end && resultBefore(graph, end)].find(
-    (step) => rule !== undefined && step !== undefined && quotesResult(reason, step),
-  );
+  const returned = [
+    graph.steps.findLast(isOfNamedFunction),
+    rule && end && resultBefore(graph, end),
+  ].find((step) => step !== undefined && quotesResult(reason, step));
   if (returned !== undefined) return { step: returned, remark: 'produces the result' };
   const [answer, sender] = causes;
   const { kind, payload } = answer?.record ?? {};

@@ -30,6 +30,8 @@ export interface ExcerptLine {
   readonly line: number;
   /** The source line, with its indentation. */
   readonly text: string;
+  /** The function that contains the line. Undefined if the line is shown only as context. */
+  readonly within?: string;
   /** Empty if the line is shown only as context. */
   readonly values: readonly NamedValue[];
   /** The time of the values, in µs. A call that waits spans several events. */

@@ -109,8 +109,15 @@ function excerptLines(excerpt: Excerpt, width: number): string[] {
   const arrow = excerpt.breaksRule === true ? pc.red('>') : pc.bold('>');
   const rows = lines.flatMap((one, i) => {
     const text = clean(texts[i]!.slice(margin));
+    const { within = excerpt.within } = one;
+    const label =
+      within === excerpt.within
+        ? ''
+        : `  (${clean(within ? `in ${within}` : `outside ${excerpt.within}`)})`;
     const [code, rest] =
-      one.line === excerpt.line ? splitLine(text, room) : [ellipsized(text, room)];
+      one.line === excerpt.line
+        ? splitLine(text, room)
+        : [ellipsized(text, Math.max(room >> 1, room - label.length)) + (label && pc.dim(label))];
     const pad = ' '.repeat(Math.min(code.search(/\S|$/), 12) + 2);
     const time = timeText(one.timeUs ?? event.timeUs);
     const start = `${pad}^ ${time === timeText(event.timeUs) ? '' : `at ${time} s: `}`;

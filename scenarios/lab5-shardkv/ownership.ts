@@ -32,6 +32,12 @@ interface Group {
   readonly sizes: number[];
 }
 
+/** The events in which a snapshot was restored and, if that is known, taken. */
+interface Restore {
+  readonly event: number;
+  readonly takenAt: number | undefined;
+}
+
 /**
  * Checks shard ownership across groups. All servers of a group apply the same log, so each change
  * of a shard's state is checked once, when the first server applies it. Groups that do not expose
@@ -45,6 +51,8 @@ export class Ownership {
   private readonly groups = new Map<Gid, Group>();
   /** The group that served each shard in each configuration, keyed by `<shard>@<num>`. */
   private readonly owners = new Map<string, Gid>();
+  /** The latest snapshot of each server, with the event in which the server first took it. */
+  private readonly snapshots = new Map<string, { snapshot: string; event: number }>();
 
   constructor(t: Judge, acknowledged: Acknowledged, told: ShardChangeListener = () => {}) {
     this.t = t;
@@ -110,8 +118,8 @@ export class Ownership {
     let [last, count] = [0, 0];
     // True if the group's state was taken from this server after its last request.
     let wasFirst = false;
-    // The event in which the server last restored a snapshot, until its shards are checked.
-    let restoredAt: number | undefined = undefined;
+    // The server's last restore, until its shards are checked.
+    let restored: Restore | undefined = undefined;
     const { read } = machine;
     return {
       doOp: (request, index) => {
@@ -128,16 +136,25 @@ export class Ownership {
         Object.assign(group, { lastIndex: index, count, view: now });
         this.t.checking(() => {
           if (now.changes === undefined || now.changes !== seen)
-            this.look(gid, node, group, now, restoredAt);
+            this.look(gid, node, group, now, restored);
           if (seen === undefined) this.checkRestoredShards(node, now);
           this.checkShrunkShards(node, group, now);
         });
-        [seen, restoredAt] = [now.changes ?? 0, undefined];
+        [seen, restored] = [now.changes ?? 0, undefined];
         return answer;
       },
-      snapshot: () => machine.snapshot(),
+      snapshot: () => {
+        const snapshot = machine.snapshot();
+        if (this.snapshots.get(node)?.snapshot !== snapshot)
+          this.snapshots.set(node, { snapshot, event: this.t.world.events });
+        return snapshot;
+      },
       restore: (snapshot) => {
-        [seen, wasFirst, restoredAt] = [undefined, false, this.t.world.events];
+        const taken = [this.snapshots.get(node), ...this.snapshots.values()].find(
+          (one) => one?.snapshot === snapshot,
+        );
+        restored = { event: this.t.world.events, takenAt: taken?.event };
+        [seen, wasFirst] = [undefined, false];
         machine.restore(snapshot);
       },
       ...(read === undefined ? {} : { read: (question: unknown) => read.call(machine, question) }),
@@ -185,7 +202,7 @@ export class Ownership {
     node: string,
     group: Group,
     view: GroupView,
-    restoredAt: number | undefined,
+    restored: Restore | undefined,
   ): void {
     for (const [shard, own] of view.shards.entries()) {
       const { status, num } = own;
@@ -201,7 +218,7 @@ export class Ownership {
             node,
             shard,
             field: [`shard${shard}`, 'shards'],
-            event: [restoredAt ?? [], this.t.world.events].flat(),
+            event: [restored?.event ?? [], this.t.world.events, restored?.takenAt ?? []].flat(),
           },
           message:
             `the configuration number of shard ${shard} on ${node} decreased from ` +
@@ -272,7 +289,7 @@ export class Ownership {
     owners.set(name, gid);
     t.expect('each shard has one owner per configuration', owner === gid, () => ({
       kind: `${at} is served by group ${gid} at configuration ${num}, and by group ${owner}`,
-      subject: { shard, num, field: `shard${shard}` },
+      subject: { node, shard, num, field: [`shard${shard}`, 'status'] },
       message:
         `groups ${owner} and ${gid} both served shard ${shard} in configuration ${num} (seen ` +
         `at ${node})`,
@@ -281,7 +298,7 @@ export class Ownership {
       const isServing = other !== gid && shards[shard]?.status === 'serving';
       t.expect('at most one group serves a shard at a time', !isServing, () => ({
         kind: `${at} is served by group ${gid} at configuration ${num}, while ${other} serves it`,
-        subject: { shard, field: `shard${shard}` },
+        subject: { node, shard, field: [`shard${shard}`, 'status'] },
         message:
           `group ${gid} started to serve shard ${shard} in configuration ${num} while group ` +
           `${other} was still serving it (seen at ${node})`,

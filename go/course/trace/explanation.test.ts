@@ -16,7 +16,7 @@ const SERVER = 'shardkv1/shardgrp/server.go';
 
 /** Matches an excerpt's line that ends with the comment `// MARK`, and the values below it. */
 function shown(mark: string, values: string = ''): RegExp {
-  return new RegExp(`\\| .*// ${mark}$${values && `\n.*${values}`}`, 'm');
+  return new RegExp(`\\| .*// ${mark}(  \\(in .*)?$${values && `\n.*${values}`}`, 'm');
 }
 
 /** Returns `file:line` for the line of the fixture that ends with the comment `// MARK`. */
