@@ -511,6 +511,33 @@ test('a power cut can tear a write that is synced immediately', async () => {
   expect(torn.map(({ plan }) => plan.strategy)).toContain('power cuts');
 });
 
+test('only aimed faults interrupt a broadcast that an earlier crash has caused', async () => {
+  const aborting = defineScenario({
+    name: 'aborting',
+    description: 'a leader that restarts during a transaction tells both workers to abort it',
+    autoFaults: { ...crashesOnly, crash: ['leader'] },
+    world: { profile: 'lan' },
+    setup(t) {
+      t.addNodes(['a', 'b'], (env) => env.receive({ abort: () => t.count('aborts') }));
+      t.addNode('leader', async (env) => {
+        await env.sleep(10);
+        const state = env.disk.read('state');
+        if (state === undefined) {
+          env.disk.save('state', 'open');
+          await env.sleep(50);
+        }
+        env.disk.save('state', 'closed');
+        if (state === 'open') for (const to of 'ab') env.send(to, 'abort', null);
+      });
+    },
+    run: (t) => t.sleep(500),
+  });
+  const runs = await searched(aborting, 20);
+  const partial = runs.filter(({ result }) => result.activity['aborts'] === 1);
+
+  expect(new Set(partial.map(({ plan }) => plan.strategy))).toEqual(new Set(['aimed faults']));
+});
+
 test('"all" adds every kind of fault that can affect nodes on env', async () => {
   const everything = defineScenario({
     ...scenario,
