@@ -50,7 +50,9 @@ export default defineScenario({
         via: INSTANCES[(i + offset) % 2]!,
       })),
     }));
-    return { profile: 'madsim', faults, clients };
+    // The check relies on none of these faults, so shrinking may remove them.
+    const optional = faults.map((fault) => ({ ...fault, isOptional: true }));
+    return { profile: 'madsim', faults: optional, clients };
   },
   setup(t) {
     const deposits = { acknowledged: 0, sent: 0 };
