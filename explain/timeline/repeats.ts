@@ -21,9 +21,10 @@ export function foldRepeats(facts: readonly Fact[]): Fact[] {
   let requestsFrom = 0;
   for (const group of groups) {
     const first = group[0]!;
-    const twin = lines
-      .slice(Math.max(requestsFrom, lines.length - TWINS_MAX))
-      .find((line) => isTwin(line, first));
+    const recent = lines.slice(Math.max(requestsFrom, lines.length - TWINS_MAX));
+    // A message must not move ahead of one that its receiver has sent, which may have caused it.
+    const sent = recent.findLastIndex(([line]) => line!.sender === first.nodes[0]);
+    const twin = recent.slice(Math.max(0, sent)).find((line) => isTwin(line, first));
     if (twin === undefined) lines.push(group);
     else for (const fact of group) twin.push(fact);
     if (first.type !== 'request') requestsFrom = lines.length;

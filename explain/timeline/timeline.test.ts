@@ -194,6 +194,24 @@ test('each of several concurrent requests is shown with its own reply', async ()
   );
 });
 
+test('sharing a line does not move a message ahead of the one that caused it', async () => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace, plan: { profile: 'lan' } });
+  world.addNode('s', (env) => env.receive({ ask: (_, from) => env.send(from, 'grant', 1) }));
+  for (const [i, id] of ['a', 'b'].entries()) {
+    world.addNode(id, (env) => {
+      env.receive({ grant() {} });
+      env.setTimer(10 * i, () => env.send('s', 'ask', id));
+    });
+  }
+  await world.run();
+  const result = { verdict: 'violation' } as RunResult;
+
+  const { lines } = failureTimeline({ result, trace: trace.toColumns() });
+
+  expect(lines.map(({ nodes }) => nodes.join())).toEqual(['s', 'a', 's', 'b']);
+});
+
 test('repeated requests are counted, and one that differs keeps its line', async () => {
   const lines = await timelineOf((_, n) => n, [1, 1, 1, 2, 1, 1]);
 
