@@ -171,7 +171,9 @@ describe('the printed result of a run', () => {
     const search = { runs: 1500, singleFaults, combinations: 100 };
     const text = sweepBlock(summarise('kv/chaos', [{ ...RESULT, search }], [], false));
 
-    expect(text.replaceAll(/\s+/g, ' ')).toMatch(/About 2,200 runs .* torn writes, 2 faults with/);
+    expect(text.replaceAll(/\s+/g, ' ')).toMatch(
+      /About 2,200 runs .* torn writes\. The count omits 2 faults that had no effect/,
+    );
   });
 
   test('a sweep omits a rare counter whose median is 0', () => {

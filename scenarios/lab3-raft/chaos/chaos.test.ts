@@ -77,7 +77,7 @@ describe('clients of a chaos scenario', () => {
       checkTitle: 'all servers apply the same log after the faults have ended',
     });
     expect(result.reason).toMatch(
-      /^10 ms after healing .* applied: s0 \d+, s1 \d+, s2 \d+; not finished: c\d/,
+      /^10 ms after healing .* different indexes: s0 \d+, s1 \d+, s2 \d+; not finished: c\d/,
     );
   });
 });
