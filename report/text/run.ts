@@ -1,5 +1,4 @@
 import pc from 'picocolors';
-import { storedCheckName } from '../../harness/judge/stored-check-names.ts';
 import type { Latencies } from '../../harness/define/latency.ts';
 import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judge/result.ts';
 import type { Verdict } from '../../harness/judge/verdict.ts';
@@ -123,14 +122,12 @@ const MAX_ADVICE = 2;
 
 /** Lists the advice that the code ignored on its way to a violation. */
 export function adviceLines(
-  { verdict, check: failed, advice = [] }: RunResult,
+  { verdict, check: failed, checkTitle, advice = [] }: RunResult,
   width: number,
 ): string[] {
   if (verdict !== 'violation' && verdict !== 'crash') return [];
   // A check may report a harmless case as advice before it fails.
-  const others = advice.filter(
-    ({ check }) => storedCheckName(check) !== storedCheckName(failed ?? ''),
-  );
+  const others = advice.filter(({ check }) => check !== failed && check !== checkTitle);
   return others.slice(-MAX_ADVICE).flatMap(({ check, message, timeUs }) => {
     const text = `ignored advice, which is no failure by itself: "${check}".`;
     return wrap(`${text} At ${seconds(timeUs / 1000)}, ${message}`, '   ', width);

@@ -5,7 +5,7 @@ import { VERSION } from '../../harness/define/version.ts';
 import { runFolder } from '../store/node-output-folder.ts';
 import { reproLine } from '../repro.ts';
 import { summarise } from '../../harness/sweep/tally.ts';
-import { failureBlock, runLine, seconds, sweepBlock, wrap } from './run.ts';
+import { adviceLines, failureBlock, runLine, seconds, sweepBlock, wrap } from './run.ts';
 
 describe('the rerun command', () => {
   test('includes every option, the version and the code under test', () => {
@@ -164,6 +164,15 @@ describe('the printed result of a run', () => {
     const text = stripVTControlCharacters(sweepBlock(summary, new Map()));
 
     expect(text).toMatch(/1 seed; took [^]*median of one run per seed: [^]*start at seed 1/);
+  });
+
+  test('a failed check is not also listed as advice, even if it has been renamed', () => {
+    const advice = ['new name', 'other'].map((check) => ({ check, message: 'no', timeUs: 0 }));
+    const failure = { verdict: 'violation', check: 'old name', checkTitle: 'new name' } as const;
+
+    expect(adviceLines({ ...RESULT, ...failure, advice }, 200)).toEqual([
+      expect.stringContaining('"other"'),
+    ]);
   });
 
   test('an unfinished search says how many runs it needs, and what its count leaves out', () => {
