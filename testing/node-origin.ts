@@ -37,11 +37,17 @@ export function framesOf(scenario: Scenario): string[] {
 }
 
 const importsAssertions = new WeakMap<Scenario, boolean>();
+/** The same results by the list of defining files, because one file may define many scenarios. */
+const resultsByFiles = new Map<string, boolean>();
 
 /** Returns true if a scenario's files, or their helpers, import assertions that are not counted. */
 export function mayAssert(scenario: Scenario): boolean {
-  if (!importsAssertions.has(scenario))
-    importsAssertions.set(scenario, reachesAssertions(new Set(originFilesOf(scenario))));
+  if (!importsAssertions.has(scenario)) {
+    const files = new Set(originFilesOf(scenario));
+    const key = [...files].join();
+    if (!resultsByFiles.has(key)) resultsByFiles.set(key, reachesAssertions(files));
+    importsAssertions.set(scenario, resultsByFiles.get(key)!);
+  }
   return importsAssertions.get(scenario)!;
 }
 
