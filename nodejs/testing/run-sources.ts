@@ -8,7 +8,7 @@ import { defineScenario } from '../../harness/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
 import { Trace } from '../../sim/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { runInTest } from '../../testing/node-run-plan.ts';
 import { nodeProgram, type NodeProgramOptions } from '../index.ts';
 
 /** Writes files to a temporary folder. Returns a function that gives the path of one of them. */
@@ -58,7 +58,8 @@ export function simulatorOf(file: (name: string) => string): Simulate {
       run: (t) => t.sleep(20_000),
     });
     const plan = { ...makePlan(scenario, String(seed), {}), ...(version && { faultlab: version }) };
-    const { result } = await runScenario(scenario, plan, { trace, repeat: false });
+    // After a failure, `runScenario` would bundle this file, and with it most of the project.
+    const { result } = await runInTest(scenario, plan, { repeat: false }, { trace });
     return { lines, result, trace, labels: new Set([...trace].map(({ label }) => label)) };
   };
 }
