@@ -37,7 +37,7 @@ export function framesOf(scenario: Scenario): string[] {
 }
 
 const importsAssertions = new WeakMap<Scenario, boolean>();
-/** The same results by the list of defining files, because one file may define many scenarios. */
+/** Caches {@link mayAssert} by the defining files, because one file may define many scenarios. */
 const resultsByFiles = new Map<string, boolean>();
 
 /** Returns true if a scenario's files, or their helpers, import assertions that are not counted. */

@@ -77,8 +77,8 @@ function fieldChange(
 }
 
 /**
- * Returns the statement, in an earlier one of some events, that has returned the encoded state with
- * which a step's function was called. Decoding that state only reveals what it contains.
+ * If a step restores encoded state, such as a snapshot, finds the statement in `events` that
+ * returned that state. Data that a restore lacks may have been left out there.
  */
 function encoderOf(
   graph: DependencyGraph,
