@@ -8,6 +8,7 @@ import {
 } from '../../harness/define/seed-range.ts';
 import { ExitCode, worstExitCode } from '../../harness/judge/exit-code.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
+import { durationMs } from '../../harness/experiment/settings.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 
 /** The options that select the seeds of a sweep, as a range or as a time limit. */
@@ -99,14 +100,12 @@ export function parseCount(option: string, text: string): number {
 
 /** Parses a duration such as `60s`, `5m` or `500ms` to ms. */
 export function parseDuration(text: string, option: string = '--duration'): number {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text);
-  if (match === null) {
+  const ms = durationMs(text);
+  if (ms === undefined) {
     throw new UsageError(`${option}: expected 500ms, 60s, 5m or 1h, not "${text}"`);
   }
-  if (Number(match[1]) === 0)
-    throw new UsageError(`${option}: expected a duration above zero, not "${text}"`);
-  const unit = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }[match[2] as 'ms' | 's' | 'm' | 'h'];
-  return Number(match[1]) * unit;
+  if (ms === 0) throw new UsageError(`${option}: expected a duration above zero, not "${text}"`);
+  return ms;
 }
 
 /** Returns the number of failures after which `--bail` stops, or undefined if it is not given. */
