@@ -26,7 +26,7 @@ const go = [
 const slow = [
   ...named('.prop.test.ts'),
   'cli/e2e/!(smoke).e2e.test.ts',
-  '{bench/explain,site,testing}/*.e2e.test.ts',
+  '{bench/explain,site,test-support,testing}/*.e2e.test.ts',
   'examples/gallery/*.test.ts',
   'scenarios/{lab*,regressions}/**/*.test.ts',
   'scenarios/{lessons,questions,system-examples,wrong-solutions}.test.ts',

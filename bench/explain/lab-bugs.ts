@@ -3,6 +3,29 @@ import type { Program } from './bugs.ts';
 
 export const labBugs: readonly Program[] = [
   {
+    group: 'MapReduce',
+    folder: 'examples',
+    file: 'mapreduce-async.ts',
+    options: ['--impl', 'mapreduce-async.ts'],
+    bugs: [
+      [
+        'never reassigns a task',
+        'mapreduce/crash',
+        1,
+        ["this.env.spawn('timer', () => this.expire(row, attempt));", ''],
+      ],
+      [
+        'ends the job early',
+        'mapreduce/early-exit',
+        1,
+        [
+          "reduces.every(({ state }) => state === 'done')",
+          "reduces.every(({ state }) => state !== 'idle')",
+        ],
+      ],
+    ],
+  },
+  {
     group: 'Raft',
     folder: 'examples',
     file: 'raft-async.ts',
