@@ -387,6 +387,11 @@ export class World implements FaultWorld {
     return this.faults.started.length;
   }
 
+  /** The faults that are currently active, with their targets resolved to node names. */
+  get activeFaults(): readonly FaultAction[] {
+    return this.faults.activeActions;
+  }
+
   /** Number of faults that are currently active. */
   get faultsInForce(): number {
     return this.faults.inForce;

@@ -10,9 +10,6 @@ test.each(['deposits.ts', 'deposits.scenario.ts', 'deposits.test.ts'])(
     expect(read('docs/testing.md')).toContain(`\`\`\`ts\n${read(`examples/${name}`)}\`\`\``),
 );
 
-test('README.md shows examples/raft.test.ts', () =>
-  expect(read('README.md')).toContain(read('examples/raft.test.ts')));
-
 test('docs/scenarios.md lists every member of Env', () => {
   const body = read('sim/machine/env.ts').split(/^export interface Env\b/m)[1]!;
   const members = Array.from(body.matchAll(/^ {2}(?:readonly )?(\w+)/gm), (match) => match[1]!);

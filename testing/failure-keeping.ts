@@ -7,12 +7,15 @@ import { toShrinks, type Shrinks } from './fast-check-versions.ts';
 
 /** The failures of one generated plan and of the plans that it shrinks to. */
 export interface Family {
+  /** Counts the generated plans of this thread. */
+  readonly id: number;
   /** Shrinking preserves the first failure, which has the number 0. */
   readonly numbers: FailureNumbers;
   /** The latest description of each failure, by number. */
   readonly texts: Map<number, string>;
 }
 
+let generated = 0;
 const families = new WeakMap<object, Family>();
 const failures = new WeakMap<Plan, number>();
 
@@ -46,7 +49,7 @@ class KeepingFailure extends fc.Arbitrary<Plan> {
 
   generate(random: fc.Random, bias: number | undefined): fc.Value<Plan> {
     const { value, context } = this.plans.generate(random, bias);
-    families.set(value, { numbers: new FailureNumbers(), texts: new Map() });
+    families.set(value, { id: ++generated, numbers: new FailureNumbers(), texts: new Map() });
     return new fc.Value(value, { inner: context });
   }
 

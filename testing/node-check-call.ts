@@ -117,7 +117,13 @@ function nameProblem(
   return `unknown option "${name}"; did you mean "${intended}"?`;
 }
 
-function codeProblem({ layers, implementation, code, signal }: CodeUnderTest): string | undefined {
+/** Says what is wrong with the options that select the code under test, if anything is. */
+export function codeProblem({
+  layers,
+  implementation,
+  code,
+  signal,
+}: CodeUnderTest): string | undefined {
   if (signal !== undefined && typeof signal?.aborted !== 'boolean')
     return `signal: expected an AbortSignal, got ${inspect(signal, { depth: 0 })}`;
   if (implementation !== undefined) {

@@ -12,13 +12,16 @@ import type { RunScenarioOptions, ScenarioRun } from './run-scenario.ts';
 
 const WIDTH = 100;
 
+/** Returns true if a plan runs code of which a report can show an excerpt. */
+export function hasUserCode({ code }: Plan): boolean {
+  return (code?.impl ?? code?.scenarioFile ?? code?.packs) !== undefined;
+}
+
 /**
- * Returns the timeline and the excerpt of a saved failure, or no lines if none of the user's code
- * ran. The command computes them, because the test runner has loaded that code without
- * instrumentation.
+ * Returns the timeline and the excerpt of a saved failure. The command computes them, because the
+ * test runner has loaded the code without instrumentation.
  */
-export function explanationOfFile(file: string, { code }: Plan): string[] {
-  if ((code?.impl ?? code?.scenarioFile ?? code?.packs) === undefined) return [];
+export function explanationOfFile(file: string): string[] {
   const args = [packageFile('cli/faultlab.js'), 'replay', file, '--explain'];
   const env = { ...process.env, NODE_OPTIONS: '' };
   // The command limits the CPU time of the code itself, so it needs no limit of wall time.

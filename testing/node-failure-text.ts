@@ -7,9 +7,10 @@ import { failureFoot, failureHead, runLine, sweepBlock } from '../report/text/ru
 import type { SweepSummary } from '../harness/sweep/summary.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { familyOf } from './failure-keeping.ts';
-import { explanationOfFile } from './node-explanation.ts';
-import { keepPlan } from './node-kept-plan.ts';
+import { explanationOfFile, hasUserCode } from './node-explanation.ts';
+import { keepPlan, testName } from './node-kept-plan.ts';
 import { isAbandoned } from './node-repeat.ts';
+import { callingTask } from './node-vitest.ts';
 import type { ScenarioRun } from './run-scenario.ts';
 
 /** A run or its result, as the matchers accept it. */
@@ -19,34 +20,46 @@ export function resultOf(judged: Judged): RunResult {
   return 'result' in judged ? judged.result : judged;
 }
 
+/** Options of {@link failureText}. */
+interface FailureTextOptions {
+  /**
+   * The seed to show. A search passes its own, because the seed that it has derived for one plan
+   * does not repeat the added faults.
+   */
+  readonly seed?: string | undefined;
+  /** Shown if the command cannot explain the failure; see `timelineOf`. */
+  readonly timeline?: readonly string[];
+  /** True to leave out the command's explanation, which takes seconds. */
+  readonly isUrgent?: boolean;
+  /** The lines that list the calls of a test that drives its own cluster. */
+  readonly calls?: readonly string[];
+  /** The name under which the plan is saved. Default: its seed, and the name of the running test. */
+  readonly name?: string;
+}
+
 /**
  * Describes a failure and how to reproduce it. The plan is saved to a file, to which
  * `.faultlab/latest` then points. The text has no colours, because it may end up in a log.
- * @param seed the seed to show. A search passes its own, because the seed that it has derived for
- *   one plan does not repeat the added faults
- * @param timeline is shown if the command cannot explain the failure; see `timelineOf`
- * @param isUrgent true to leave out the command's explanation, which takes seconds
  */
-export function failureText(
-  judged: Judged,
-  seed: string = resultOf(judged).seed,
-  timeline: readonly string[] = [],
-  isUrgent: boolean = false,
-): string {
-  const { repro, file } = saved(judged);
+export function failureText(judged: Judged, options: FailureTextOptions = {}): string {
+  const { seed = resultOf(judged).seed, timeline = [], isUrgent = false, calls } = options;
+  const { repro, file } = saved(judged, options.name);
   const result = { ...resultOf(judged), seed, repro };
   // While fast-check shrinks, every candidate fails with a message, and most are never shown.
   const isFinal = familyOf(judged) === undefined;
   const hasPlan = file !== undefined && 'plan' in judged;
   const isExplained = isFinal && !isUrgent && !isAbandoned(result);
-  const explained = isExplained && hasPlan ? explanationOfFile(file, judged.plan) : [];
+  // The report of a cluster is built synchronously, so only the command can compute its timeline.
+  const needsCommand = hasPlan && (calls !== undefined || hasUserCode(judged.plan));
+  const explained = isExplained && needsCommand ? explanationOfFile(file) : [];
   // A single line only says why the command has no explanation.
   const body = explained.length > 1 ? explained : [...timeline, ...explained];
   const [title, ...head] = failureHead(body.length > 1 ? { ...result, story: undefined } : result);
   // If the report shows the check's title, also print the check's stored name before the reason.
   // Users' tests match the message against that name.
   const name = checkLabel(result) === undefined ? '' : `  [${result.check}]`;
-  const middle = body.length === 0 ? [] : ['', ...body, ''];
+  const parts = [calls ?? [], body].filter((part) => part.length > 0);
+  const middle = parts.length === 0 ? [] : ['', ...parts.flatMap((part) => [...part, ''])];
   const lines = [title + name, ...head, ...middle, ...failureFoot(result, undefined)];
   return withRelatives(judged, plain(lines.join('\n')));
 }
@@ -70,13 +83,17 @@ export function sweepText(summary: SweepSummary): string {
 }
 
 /** Saves the plan, and returns how to run it again. `file` is set if the command can replay it. */
-function saved(judged: Judged): { readonly repro: string; readonly file?: string } {
+function saved(judged: Judged, name?: string): { readonly repro: string; readonly file?: string } {
   const { repro } = resultOf(judged);
   if (!('plan' in judged)) {
     return { repro: repro || '(not available: the result does not include its plan)' };
   }
   try {
-    const file = keepPlan(judged.plan, judged.result);
+    const file = keepPlan(
+      judged.plan,
+      judged.result,
+      name ?? `${judged.plan.seed}-${testName(callingTask(), judged)}`,
+    );
     const isKnown = !('isKnownToCommand' in judged) || judged.isKnownToCommand;
     // The command needs no `--impl` or `--bug`, because the plan records which code it was run
     // with.

@@ -6,19 +6,32 @@ import { parsePlanOrRegression } from '../harness/files/regression-file.ts';
 import { FailureNumbers } from '../harness/judge/failure-key.ts';
 import type { Plan } from '../harness/define/plan.ts';
 import type { RunResult } from '../harness/judge/result.ts';
-import { pointTo, prepareFolder, runFolder } from '../report/store/node-output-folder.ts';
+import type { Run } from '../harness/run/run-plan.ts';
+import { planHash, pointTo, prepareFolder, runFolder } from '../report/store/node-output-folder.ts';
+import { familyOf } from './failure-keeping.ts';
+import type { VitestTask } from './node-vitest.ts';
 
-/** The distinct failures that have been saved for each scenario and seed. */
+/**
+ * Returns a short name that no other test has. Only Vitest says which test is running. Under another
+ * runner the name stands for the run itself, or for all plans that one generated plan shrinks to.
+ */
+export function testName(task: VitestTask | undefined, run: Pick<Run, 'plan' | 'result'>): string {
+  const own = familyOf(run)?.id ?? [run.plan, run.result.digest, run.result.reason];
+  return planHash(task?.context === undefined ? [process.argv[1], own] : task.id).slice(0, 8);
+}
+
+/** The distinct failures that have been saved under each name. */
 const saved = new Map<string, FailureNumbers>();
 
 /**
  * Saves the plan and result of a failed test run, so that it can be replayed. While a property
  * shrinks, each smaller plan overwrites the previous one with the same failure.
+ * @param name distinguishes the run's folder from those of other tests; see {@link testName}
  * @returns the path of the plan file
  * @throws FileError if it cannot be written
  */
-export function keepPlan(plan: Plan, result: RunResult): string {
-  const first = runFolder(plan.scenario, `test-${plan.seed}`);
+export function keepPlan(plan: Plan, result: RunResult, name: string): string {
+  const first = runFolder(plan.scenario, `test-${name}`);
   if (!saved.has(first)) saved.set(first, new FailureNumbers());
   const index = saved.get(first)!.of(result);
   const folder = index === 0 ? first : `${first}-failure-${index + 1}`;

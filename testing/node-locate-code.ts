@@ -7,6 +7,7 @@ import type { Scenario } from '../harness/define/scenario.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { fromHere } from '../harness/regression/node-code-paths.ts';
 import { isTestFile } from '../harness/regression/node-moved-scenario.ts';
+import { userFile } from '../harness/user-code/node-user-code.ts';
 import { loadCode, loadedFileOf, specOf } from './node-loader.ts';
 import { framesOf, isOwn, pathOf } from './node-origin.ts';
 import { isAbandoned } from './node-repeat.ts';
@@ -43,7 +44,7 @@ async function search(
   const { code: given = {} } = options;
   const parts = partsOf(options);
   const hasCode = parts.length === 0 || (given.impl ?? given.specimen) !== undefined;
-  const impl = hasCode ? undefined : (loadedFileOf(parts[0]!)?.name ?? fileOfFunction(parts[0]!));
+  const impl = hasCode ? undefined : fileOfCode(parts[0]!);
   if (!hasCode && !isLoadable(impl)) return undefined;
   const isGiven = (given.scenarioFile ?? given.packs) !== undefined;
   for (const place of isGiven ? [{}] : placesOf(scenario)) {
@@ -53,6 +54,11 @@ async function search(
       return code;
   }
   return undefined;
+}
+
+function fileOfCode(code: object): string | undefined {
+  const loaded = loadedFileOf(code);
+  return loaded === undefined ? fileOfFunction(code) : userFile(loaded.name);
 }
 
 /** Returns the places that may define a scenario. An empty place means that it is built in. */

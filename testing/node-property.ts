@@ -228,7 +228,11 @@ async function describe(
     (line) => `   ${plain(line)}`,
   );
   const timeline = await timelineOf(scenario, run, options);
-  const lines = [failureText(run, options.seed, timeline, isStopped), '', ...shrunk];
+  const lines = [
+    failureText(run, { seed: options.seed, timeline, isUrgent: isStopped }),
+    '',
+    ...shrunk,
+  ];
   if (hasAimedFaults(plan)) {
     lines.push(
       '   If the protocol need not tolerate such faults, set autoFaults (docs/testing.md).',

@@ -126,8 +126,8 @@ export async function awaitedInTest<Options extends { signal?: AbortSignal | und
   await outcome.catch(() => {});
   if (!call.isOrphaned) pending?.delete(call);
   // Nothing may be waiting for the call of a test that has returned, so a rejection would go
-  // unhandled. If `runScenario` rejected, fast-check would start to shrink during the next test.
-  else if (name === 'runScenario' || call.stopReason === 'the test ended')
+  // unhandled. If a single run rejected, fast-check would start to shrink during the next test.
+  else if (['runScenario', 'withCluster'].includes(name) || call.stopReason === 'the test ended')
     await new Promise(() => {});
   return await outcome;
 }

@@ -8,6 +8,8 @@ import { runningVitest } from '../harness/user-code/node-vitest-module.ts';
 
 /** The parts of a test, suite or file that are used here. */
 export interface VitestTask {
+  /** Unique in the project, and the same in every run of an unchanged file. */
+  readonly id?: string;
   readonly timeout?: number;
   readonly concurrent?: boolean;
   readonly suite?: VitestTask;

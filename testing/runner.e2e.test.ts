@@ -36,7 +36,8 @@ function project(files: Readonly<Record<string, string>>): string {
   onTestFinished(() => fs.rmSync(folder, { recursive: true, force: true }));
   fs.mkdirSync(join(folder, 'node_modules'));
   fs.symlinkSync(root, join(folder, 'node_modules/faultlab'));
-  fs.symlinkSync(join(root, 'node_modules/vitest'), join(folder, 'node_modules/vitest'));
+  for (const name of ['vitest', 'fast-check'])
+    fs.symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   // Vitest would transform a linked package, unlike an installed one.
   const settings = `server: { deps: { external: [/\\/dist\\//] } }`;
   const all = {

@@ -49,7 +49,7 @@ export const PACK_FIELDS: readonly (keyof PackDefinition)[] = [
   ...(['lab', 'courseFigures', 'beyond', 'contracts', 'hints', 'courseCatches'] as const),
   ...(['checkTitles', 'topic', 'summary', 'requiredParts', 'isConsensusLab', 'stories'] as const),
   ...(['labParts', 'components', 'consensusExports', 'diagnoseStall', 'lowerLayers'] as const),
-  'operationNames',
+  ...(['operationNames', 'unlisted'] as const),
   ...(['diagnoseViolation', 'lowerLayerNames', 'relatedFields', 'longTests', 'isBuiltIn'] as const),
 ];
 
@@ -69,19 +69,27 @@ export function definePack({
   };
   throwIfProblem(unknownNameProblem(Object.keys(definition), PACK_FIELDS, 'a pack'));
   const ofLab = definition.lab === undefined ? {} : { lab: definition.lab };
-  const scenarios = definition.scenarios?.map((scenario) => ({
+  const complete = (scenario: Scenario): Scenario => ({
     checkTitles,
     ...scenario,
     ...ofLab,
     ...(isBuiltIn === true && { isBuiltIn }),
-  }));
+  });
+  const scenarios = definition.scenarios?.map(complete);
+  const unlisted = definition.unlisted && { unlisted: definition.unlisted.map(complete) };
   const known = bugs.map((bug): KnownBug => {
     const scenario = scenarios?.find(({ name }) => name === bug.scenarios?.[0]);
     const idle = scenario && layerProblem(bug, scenario);
     throwIfProblem(idle && `bug ${bug.id}: "layers": ${idle}`);
     return { ...ofLab, seam: 'rule', class: 'safety', ...bug, ...completeLayers(bug, scenario) };
   });
-  const pack: Pack = { title: definition.name, specimens: known, ...definition, scenarios };
+  const pack: Pack = {
+    title: definition.name,
+    specimens: known,
+    ...definition,
+    scenarios,
+    ...unlisted,
+  };
   checkPacks([pack]);
   return Object.freeze(pack);
 }

@@ -138,6 +138,8 @@ export interface Pack {
   /** Faultlab's exports that provide this pack's consensus; see {@link isConsensusLab}. */
   readonly consensusExports?: readonly string[];
   readonly scenarios: readonly Scenario[];
+  /** Scenarios that run by name, but that lists, patterns and grades leave out. Default: none. */
+  readonly unlisted?: readonly Scenario[];
   /** The known bugs. Write them as `bugs` in `definePack`, and read them with {@link bugsOf}. */
   readonly specimens: readonly KnownBug[];
   /** How the viewer presents the nodes. Default: a list of the fields that they show. */

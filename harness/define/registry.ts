@@ -104,9 +104,9 @@ export class Registry {
   }
 }
 
-/** Returns a pack's scenarios and those of its stories, which run by name but are not listed. */
-function runnableScenarios({ scenarios, stories = [] }: Pack): Scenario[] {
-  return [...scenarios, ...stories.map(({ scenario }) => scenario)];
+/** Returns a pack's scenarios, including those that run by name but are not listed. */
+export function runnableScenarios({ scenarios, unlisted = [], stories = [] }: Pack): Scenario[] {
+  return [...scenarios, ...unlisted, ...stories.map(({ scenario }) => scenario)];
 }
 
 /** Returns the three names that are most similar to `name`. */

@@ -1,4 +1,4 @@
-import type { LinearizationInfo } from '../../porcupine-ts/index.ts';
+import type { LinearizationInfo, Operation } from '../../porcupine-ts/index.ts';
 import type { Counters } from '../../sim/index.ts';
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
 import type { Plan } from '../define/plan.ts';
@@ -35,6 +35,8 @@ export interface Check<C = unknown> {
    * soon as it is certain that `judge` will find a violation.
    */
   watch?(run: FinishedRun, violated: () => void): HistoryWatcher;
+  /** Optionally returns the operations as the check passes them to the checker. */
+  operations?(run: FinishedRun): Operation<unknown, unknown>[];
   /** Optionally returns the linearization that the viewer draws. */
   picture?(run: FinishedRun, cluster: C): Omit<CheckedHistory, 'check'>;
 }

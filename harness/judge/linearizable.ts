@@ -53,6 +53,7 @@ export function linearizable<S, I, O>(
     name: options.name ?? 'the history is linearizable',
     description: options.description ?? `the history is linearizable for the model "${model.name}"`,
     model: model.name,
+    operations: (run) => readLines(run)[1],
     judge(run) {
       const [lines, operations] = readLines(run);
       let result: CheckResult<I, O>;

@@ -15,6 +15,7 @@ interface AssertionContext {
 export interface VitestModule {
   readonly vi: object;
   readonly chai: {
+    readonly util: { flag(assertion: object, name: string, value?: unknown): unknown };
     readonly Assertion: {
       readonly prototype: { withContext?(context: AssertionContext): unknown };
     };
@@ -99,14 +100,40 @@ export function adaptAssertions({ chai }: VitestModule): void {
   // Every matcher reads one of these members of Chai's interface for plugins. Unlike a wrapper, a
   // getter does not appear in the stack trace of a failure.
   for (const name of ['assert', '_obj']) {
-    const original = Object.create(null, {
-      [name]: Object.getOwnPropertyDescriptor(prototype, name) ?? {},
-    }) as object;
-    Object.defineProperty(prototype, name, {
-      get(): unknown {
-        if (isGuarded()) libraryAssertions.count++;
-        return Reflect.get(original, name, this);
-      },
+    interceptGetter(prototype, name, (read) => {
+      libraryAssertions.count++;
+      return read();
     });
   }
+  // A test waits for each of its asynchronous assertions, but the promises of a node never settle
+  // once it has crashed or its run has ended. These two members therefore must not see the test.
+  for (const name of ['resolves', 'rejects']) {
+    interceptGetter(prototype, name, (read, assertion) => {
+      const test = chai.util.flag(assertion, 'vitest-test');
+      chai.util.flag(assertion, 'vitest-test', undefined);
+      const matchers = read();
+      chai.util.flag(assertion, 'vitest-test', test);
+      // Vitest takes a failure's stack from this error, which must start at the caller.
+      const { get } = Object.getOwnPropertyDescriptor(prototype, name)!;
+      Error.captureStackTrace(Object(chai.util.flag(assertion, 'error')) as object, get);
+      return matchers;
+    });
+  }
+}
+
+/** Lets `intercept` handle each read of a property that happens during a run. */
+function interceptGetter(
+  prototype: object,
+  name: string,
+  intercept: (read: () => unknown, owner: object) => unknown,
+): void {
+  const original = Object.create(null, {
+    [name]: Object.getOwnPropertyDescriptor(prototype, name) ?? {},
+  }) as object;
+  Object.defineProperty(prototype, name, {
+    get(this: object): unknown {
+      const read = (): unknown => Reflect.get(original, name, this);
+      return isGuarded() ? intercept(read, this) : read();
+    },
+  });
 }

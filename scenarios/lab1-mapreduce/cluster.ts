@@ -65,6 +65,8 @@ export interface ClusterOptions {
    * Wraps or replaces the `WorkerHost`, through which a worker reaches the coordinator and files.
    */
   readonly hostOf?: (env: Env, host: WorkerHost) => WorkerHost;
+  /** Delays each node's program. Until it resolves, `splits` may still grow. */
+  readonly untilSubmitted?: (env: Env) => Promise<void>;
   /** Called and awaited after a worker has exited on its own. */
   readonly afterWorkerExit?: ((env: Env) => Promise<void>) | undefined;
   /**
@@ -298,7 +300,9 @@ export class Cluster {
     );
   }
 
-  private addNode(id: string, program: (env: Env) => Promise<void>): void {
+  private addNode(id: string, work: (env: Env) => Promise<void>): void {
+    const program = (env: Env): Promise<void> =>
+      this.options.untilSubmitted?.(env).then(() => work(env)) ?? work(env);
     if (this.options.intermediate === 'local') this.t.addClient(id, program);
     else this.t.addClient(id, program, { disk: SHARED });
   }

@@ -12,6 +12,7 @@ import { figure3 } from './figure-3.ts';
 import { ownJobs } from './user-jobs.ts';
 import { anyPairsJob, longJob, officialTests } from './official.ts';
 import { variants } from './variants.ts';
+import { drivenMapReduce } from './driven.ts';
 import { hints } from './hints.ts';
 import { lastTask } from './lesson.ts';
 import { mapReduceViews } from './views.ts';
@@ -52,6 +53,7 @@ export const lab1: Pack = definePack({
     ],
     lab1Rules,
   ),
+  unlisted: withRules([drivenMapReduce], lab1Rules),
   bugs,
   beyond: [
     { scenario: 'mapreduce/each-rpc', part: '1', weight: 0.2 },

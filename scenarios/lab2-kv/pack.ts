@@ -15,6 +15,7 @@ import { lockChaos, lockInMemory } from './lock-chaos.ts';
 import { lockOfficial } from './lock-official.ts';
 import { lockLostPuts } from './lost-puts.ts';
 import { kvEachRpc } from './each-rpc.ts';
+import { drivenKv } from './driven.ts';
 import { hints } from './hints.ts';
 import { errMaybe } from './lesson.ts';
 import { kvClusters } from './cluster-view.ts';
@@ -58,6 +59,7 @@ export const lab2: Pack = definePack({
   components: labComponents[2],
   labParts: [{ name: '2', title: 'Key/value server and lock', handout: 'handouts/lab2-kv.md' }],
   scenarios: withRules(scenarios, lab2Rules),
+  unlisted: withRules([drivenKv], lab2Rules),
   bugs,
   views: [keysView, kvWords, ...kvClusters],
   courseFigures,

@@ -59,6 +59,7 @@ import { votesAreKept } from './lessons/votes-are-kept.ts';
 import { raftStories } from './stories/stories.ts';
 import { variants } from './variants.ts';
 import { diagnoseRaftStall } from './diagnosis/stall.ts';
+import { drivenRaft } from './driven.ts';
 import { hints } from './hints.ts';
 import { raftCluster } from './cluster-view.ts';
 import { raftViews } from './views.ts';
@@ -163,6 +164,7 @@ export const lab3: Pack = definePack({
   bugs: lab3Bugs,
   figures: [figure16],
   lessons: [splitVote, replication, logRepair, figure8, votesAreKept, snapshots],
+  unlisted: withRules([drivenRaft], lab3Rules),
   stories: raftStories,
   views: [
     ...raftViews,

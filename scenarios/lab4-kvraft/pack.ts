@@ -24,6 +24,7 @@ import { rsmGivenUp, rsmIndexAgain } from './scripted/deposed-leader.ts';
 import { snapshot4C, tests4A } from './official/rsm-official.ts';
 import { variants } from './variants.ts';
 import { diagnoseRaftStall } from '../lab3-raft/diagnosis/stall.ts';
+import { drivenKvRaft } from './driven.ts';
 import { hints } from './hints.ts';
 import { duplicateRequests, kvRaftBank } from './lessons/duplicate-requests.ts';
 import { readsAreLogged } from './lessons/reads-are-logged.ts';
@@ -67,6 +68,8 @@ const others: readonly Scenario[] = [
   kvRaftBank,
 ];
 
+const rules = [...lab4Rules, ...lab3Rules, ...lab2Rules];
+
 /** Lab 4: the replicated state machine, and the key/value service on it. */
 export const lab4: Pack = definePack({
   name: 'lab4-kvraft',
@@ -94,10 +97,8 @@ export const lab4: Pack = definePack({
     },
     { name: '4C', title: 'Snapshots', handout: 'handouts/lab4-kvraft.md#4c-snapshots' },
   ],
-  scenarios: withRules(
-    [...tests4A, ...tests4B, snapshot4C, ...tests4C, ...others],
-    [...lab4Rules, ...lab3Rules, ...lab2Rules],
-  ),
+  scenarios: withRules([...tests4A, ...tests4B, snapshot4C, ...tests4C, ...others], rules),
+  unlisted: withRules([drivenKvRaft], rules),
   bugs,
   views: [
     ...raftViews,

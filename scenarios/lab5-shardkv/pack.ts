@@ -13,6 +13,7 @@ import { scriptedScenario } from './scripted.ts';
 import { experiments } from './scripted/experiments.ts';
 import { variants } from './variants.ts';
 import { diagnoseRaftStall } from '../lab3-raft/diagnosis/stall.ts';
+import { drivenShardKv } from './driven.ts';
 import { hints } from './hints.ts';
 import { movingShard } from './lesson.ts';
 import { shardViews } from './views.ts';
@@ -27,6 +28,8 @@ const scripted = [...tests5A, ...tests5B, ...tests5C, ...experiments].map(script
 
 /** The RPCs that a controller sends to a group to move a shard. */
 const MOVES = ['freezeShard', 'installShard', 'deleteShard'];
+
+const rules = [...lab5Rules, ...lab4Rules, ...lab3Rules, ...lab2Rules];
 
 /** Lab 5: shards that move between groups. */
 export const lab5: Pack = definePack({
@@ -59,8 +62,9 @@ export const lab5: Pack = definePack({
   ],
   scenarios: withRules(
     [...scripted, ctrlerCrash, ...[3, 5].map(shardChaos), ...variants, scale],
-    [...lab5Rules, ...lab4Rules, ...lab3Rules, ...lab2Rules],
+    rules,
   ),
+  unlisted: withRules([drivenShardKv], rules),
   bugs,
   views: shardViews,
   courseFigures,

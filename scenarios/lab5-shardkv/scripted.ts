@@ -132,7 +132,12 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
       subject: { node: this.id },
       message: `${this.id} did not complete its configuration change within ${ms} ms`,
     }));
-    const { config, result } = await work;
+    return await this.expectSuccess(await work);
+  }
+
+  /** Asserts that a change has succeeded, and returns the configuration that a query then gives. */
+  async expectSuccess({ config, result }: Attempt): Promise<ShardConfig> {
+    const { t } = this.run;
     t.expect(
       'a change succeeds if no other controller competes with it',
       result.err === 'OK',

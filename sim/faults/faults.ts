@@ -121,6 +121,11 @@ export class Faults {
     this.start(action);
   }
 
+  /** The faults that are currently active, with their targets resolved to node names. */
+  get activeActions(): FaultAction[] {
+    return Array.from(this.active.values(), ({ action }) => action);
+  }
+
   /** Number of faults that are currently active. */
   get inForce(): number {
     return this.active.size;

@@ -15,19 +15,24 @@ export interface Partition extends FaultBase {
   readonly allowsLateNodes?: boolean | undefined;
 }
 
+/** Returns a function that returns true if the groups separate two nodes. */
+export function areSeparated(groups: Partition['groups']): (from: string, to: string) => boolean {
+  const groupsOf = new Map<string, Set<number>>();
+  for (const [i, group] of groups.entries()) {
+    for (const node of group) groupsOf.set(node, (groupsOf.get(node) ?? new Set()).add(i));
+  }
+  return (from, to) => {
+    const [a, b] = [groupsOf.get(from), groupsOf.get(to)];
+    return a !== undefined && b !== undefined && [...a].every((group) => !b.has(group));
+  };
+}
+
 export const partition: FaultKind<Partition> = {
   isAwaited: () => true,
   problem: ({ flapMs }) => flapProblem(flapMs),
   describe: ({ groups }) => `partition ${groups.map((group) => group.join(' ')).join(' | ')}`,
   start(site, { id, groups, flapMs }) {
-    const groupsOf = new Map<string, Set<number>>();
-    for (const [i, group] of groups.entries()) {
-      for (const node of group) groupsOf.set(node, (groupsOf.get(node) ?? new Set()).add(i));
-    }
-    const covers = (from: string, to: string): boolean => {
-      const [a, b] = [groupsOf.get(from), groupsOf.get(to)];
-      return a !== undefined && b !== undefined && [...a].every((group) => !b.has(group));
-    };
+    const covers = areSeparated(groups);
     const meets = (): void => site.matched(id);
     const begin = (): (() => void) =>
       site.addRule({ covers, effectOn: () => ({ isCut: true, meets }) });

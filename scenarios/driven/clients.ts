@@ -1,0 +1,79 @@
+/** The clients of the three key/value labs. */
+import { z } from 'zod';
+import type { GetReply, KvClerk, PutOutcome } from '../../kvsrv/index.ts';
+import type { VersionedKvInput, VersionedKvOutput } from '../../porcupine-ts/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { ScriptedNode } from '../../harness/workload/scripted-node.ts';
+import type { ClusterControls, Controls } from './controls.ts';
+import type { Session } from './session.ts';
+
+/**
+ * A node with a clerk, which retries until it has a result. A client runs its calls one at a time,
+ * so use several clients for concurrent operations.
+ */
+export interface KvClient {
+  /** The name of the client's node: `c0`, `c1`, ... */
+  readonly id: string;
+  /** Reads a key. A missing key gives `{ value: '', version: 0, err: 'ErrNoKey' }`. */
+  get(key: string): Promise<GetReply>;
+  /**
+   * Writes a key if it has this version, and increments the version. Version 0 creates the key.
+   * After a lost message or a change of leader, the result can be `ErrMaybe`, which means that the
+   * put may or may not have taken effect.
+   */
+  put(key: string, value: string, version: number): Promise<PutOutcome>;
+}
+
+/** A cluster that stores versioned keys. Its history is checked against `versionedKvModel`. */
+export interface KvService extends ClusterControls<VersionedKvInput, VersionedKvOutput> {
+  /** The clients that the option `clients` has created. */
+  readonly clients: readonly KvClient[];
+  /** Adds a new client. */
+  client(): KvClient;
+}
+
+export const clientsField: z.ZodDefault<z.ZodInt> = z
+  .int()
+  .min(0)
+  .max(100)
+  .default(0)
+  .describe('number of clients at the start');
+
+const GET = { key: z.string() };
+const PUT = { ...GET, value: z.string(), version: z.int().min(0) };
+
+/** Returns a function that runs each piece of work after the previous one has ended. */
+export function oneAtATime(): <T>(work: () => Promise<T>) => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work) => {
+    const next = last.then(work);
+    last = next.catch(() => {});
+    return next;
+  };
+}
+
+/** Adds `count` clients, and returns them with the method that adds more. */
+export function kvClients(
+  session: Session,
+  controls: Controls,
+  count: number,
+  makeClerk: (env: Env) => KvClerk,
+): Pick<KvService, 'client' | 'clients'> {
+  let added = 0;
+  const add = (): KvClient => {
+    const id = `c${added++}`;
+    const node = new ScriptedNode(session.t, id, makeClerk);
+    const inTurn = oneAtATime();
+    controls.nodeAdded(id);
+    return {
+      id,
+      get: session.asyncMethod(`${id}.get`, GET, (key: string) =>
+        inTurn(() => node.ask((clerk) => clerk.get(key))),
+      ),
+      put: session.asyncMethod(`${id}.put`, PUT, (...args: Parameters<KvClient['put']>) =>
+        inTurn(() => node.ask((clerk) => clerk.put(...args))),
+      ),
+    };
+  };
+  return { clients: Array.from({ length: count }, add), client: session.method('client', {}, add) };
+}

@@ -1,0 +1,42 @@
+/** Ends a test that waits forever. */
+import { describeFault } from '../../sim/index.ts';
+import { describeCall, type Session } from './session.ts';
+
+/** A test's limits of virtual time, in ms. They count from the plan's last change of faults. */
+export interface Deadlines {
+  readonly callTimeoutMs: number;
+  readonly timeoutMs: number;
+}
+
+const MAX_NAMED_CALLS = 3;
+
+/** Fails the run when it exceeds a limit. */
+export async function enforceDeadlines(
+  session: Session,
+  { callTimeoutMs, timeoutMs }: Deadlines,
+): Promise<void> {
+  const { t } = session;
+  const calmMs = Math.max(0, ...t.plan.faults.map(({ atMs, untilMs = atMs }) => untilMs));
+  const stuckMs = (): number => Math.max(session.progressMs, calmMs) + callTimeoutMs;
+  const leftMs = (): number => Math.ceil(Math.min(stuckMs(), calmMs + timeoutMs) - t.now());
+  while (leftMs() > 0) await t.sleep(leftMs());
+  if (session.hasEnded) return;
+  const calls = [...session.pending].slice(0, MAX_NAMED_CALLS).map(describeCall).join(', ');
+  const [check, problem] =
+    t.now() >= stuckMs()
+      ? [
+          'every call of the test returns',
+          `${calls} did not return within ${callTimeoutMs / 1000} s of virtual time (callTimeoutMs)`,
+        ]
+      : [
+          'the test ends',
+          `after ${timeoutMs / 1000} s of virtual time (timeoutMs), the test is still at ${calls}`,
+        ];
+  if (session.difference !== undefined) return session.fail(problem);
+  const message = `${problem}. Faults in force: ${faultsInForce(session).join('; ') || 'none'}`;
+  t.expectInTime(check, false, () => ({ kind: check, message }));
+}
+
+function faultsInForce({ t: { world } }: Session): string[] {
+  return world.activeFaults.map((fault) => describeFault(fault, world.network.profile.style));
+}

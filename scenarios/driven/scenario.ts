@@ -1,0 +1,108 @@
+/** Defines the scenario `LAB/calls`, in which a test or its recording drives a lab's cluster. */
+import { z } from 'zod';
+import type { ParamsSchema } from '../../harness/define/params.ts';
+import { defineScenario, type Layers, type Scenario } from '../../harness/define/scenario.ts';
+import type { Tester } from '../../harness/define/tester.ts';
+import type { Topology } from '../../harness/experiment/topology.ts';
+import type { Check } from '../../harness/judge/check.ts';
+import { enforceDeadlines, type Deadlines } from './deadlines.ts';
+import { Replay, type Recording } from './replay.ts';
+import { Session, type Driver } from './session.ts';
+
+/** The result of a driven scenario's `setup`. */
+export interface Stage {
+  readonly session: Session;
+  /** The object whose methods the test calls. */
+  readonly cluster: unknown;
+  /** Returns the last observed leader of each Raft group, for the faults of the plan. */
+  leaders?(): readonly string[];
+}
+
+/** The nodes that a plan's faults can name. By default, the only role is `leader`. */
+type ServiceNodes = Pick<Topology, 'servers'> & Partial<Pick<Topology, 'others' | 'roles'>>;
+
+/** A scenario that `withCluster` can run. */
+export interface DrivenScenario extends Scenario<unknown, Layers, Stage> {
+  nodes(params: unknown): ServiceNodes;
+}
+
+interface DrivenLab<S extends ParamsSchema, L extends Layers> {
+  readonly lab: string;
+  readonly params: S;
+  readonly layers: L;
+  readonly checks: readonly Check[];
+  /** The default of the parameter of this name. */
+  readonly callTimeoutMs?: number;
+  nodes(params: z.output<S>): ServiceNodes;
+  setup(t: Tester<z.output<S>, L>, session: Session): Omit<Stage, 'session'>;
+}
+
+const DAY_MS = 86_400_000;
+
+const testPasses: Check<Stage> = {
+  name: 'the test passes',
+  description: 'the body of the test does not throw',
+  judge(_run, { session: { outcome, t } }) {
+    if (outcome?.verdict !== 'violation') return outcome;
+    return { ...outcome, class: 'safety', kind: 'the test throws', event: t.world.events };
+  },
+};
+
+const jsonString = z.string().refine((text) => {
+  try {
+    return JSON.parse(text) !== undefined;
+  } catch {
+    return false;
+  }
+}, 'expected JSON');
+
+const recordedCall = z.strictObject({
+  name: z.string(),
+  args: jsonString.startsWith('['),
+  atMs: z.number(),
+  after: z.int().min(-1),
+  result: z.string().optional(),
+});
+
+/** Returns a lab's driven scenario. By itself, it replays the calls in its parameters. */
+export function drivenScenario<S extends ParamsSchema, L extends Layers>(
+  definition: DrivenLab<S, L>,
+): DrivenScenario {
+  const { lab, params, layers, checks, callTimeoutMs = 30_000 } = definition;
+  const limit = z.int().min(1).max(DAY_MS);
+  const scenario = defineScenario({
+    name: `${lab}/calls`,
+    description: 'repeats the calls that a test has made with withCluster',
+    params: params.extend({
+      callTimeoutMs: limit.default(callTimeoutMs).describe('time within which a call must return'),
+      timeoutMs: limit.default(600_000).describe('time within which the test must end'),
+      calls: z.array(recordedCall).default([]).describe("the test's calls"),
+      callbacks: z
+        .array(z.tuple([z.string(), jsonString]))
+        .default([])
+        .describe("the results of the test's own functions"),
+    }),
+    layers,
+    // The deadlines end a run earlier, and with a better message.
+    maxSimMs: 3 * DAY_MS,
+    setup(t): Stage {
+      const session = new Session(t);
+      return { session, ...definition.setup(t as unknown as Tester<z.output<S>, L>, session) };
+    },
+    checks: [...checks, testPasses],
+    selectors: { leader: (_t, stage) => stage.leaders?.() },
+    run(t, { session }) {
+      const recording = session.t.params as Recording;
+      if (recording.calls.length === 0)
+        t.refuse(`${lab}/calls only repeats the calls that withCluster has saved in a plan`);
+      return drive(session, new Replay(session, recording));
+    },
+  });
+  return { ...scenario, nodes: definition.nodes };
+}
+
+/** Lets a driver make its calls, within the deadlines of the run. */
+export function drive(session: Session, driver: Driver): Promise<void> {
+  session.inOwnEvent(() => enforceDeadlines(session, session.t.params as Deadlines));
+  return session.run(driver);
+}

@@ -1,0 +1,217 @@
+/**
+ * Runs the calls that a test makes on a cluster, and records them as data.
+ *
+ * An asynchronous call starts and returns in simulator events of its own. The test's code therefore
+ * never shares an event with the code behind a call, and a run depends only on which calls follow
+ * which return. That is all that a replay needs in order to repeat the run without the test.
+ */
+import { z } from 'zod';
+import { describeIssue } from '../../harness/define/schema-problem.ts';
+import type { Tester } from '../../harness/define/tester.ts';
+import { describeStep } from '../../harness/define/view.ts';
+import { UsageError } from '../../harness/judge/usage-error.ts';
+import { TESTER } from '../../harness/run/scenario-tester.ts';
+import { shortenedText } from '../../harness/value-text.ts';
+
+/** One call on a cluster. Values are stored as JSON strings, which the test cannot modify later. */
+export type Call = {
+  /** The method, such as `crash` or `c0.put`. */
+  readonly name: string;
+  readonly args: string;
+  readonly atMs: number;
+  /** The index of the call whose return resumed the test, or -1 at the start of the test. */
+  readonly after: number;
+  /** Unset until the call returns. Empty if it returns nothing. */
+  result?: string;
+};
+
+/** One call of a function that the test has passed to the cluster, with its result as JSON. */
+export type Callback = readonly [call: string, result: string];
+
+/** The schemas of a method's arguments, by name and in order. */
+type Signature = Readonly<Record<string, z.ZodType>>;
+
+/** The source of a run's calls: a test, or its recording. */
+export interface Driver {
+  /** Starts the test's own code. */
+  start?(): void;
+  /** Called before each call, which it may reject by throwing. */
+  calling?(name: string): void;
+  /** Returns the promise that the caller of an asynchronous method gets. */
+  promise<T>(call: Call, result: Promise<T>): Promise<T>;
+  /** Called once the driver has reacted to the start of the run, or to the return of a call. */
+  waiting(): void;
+  /** Returns the recorded result of one of the test's functions. Only a replay defines this. */
+  recall?(call: string): unknown;
+}
+
+/** Why a run is not a pass, even if the lab's own checks hold. */
+export interface Outcome {
+  readonly verdict: 'violation' | 'unknown';
+  readonly message: string;
+}
+
+/** The call that ends a test. Its argument is the message of the test's error, or null. */
+export const END = 'end';
+
+/** Formats a call as it appears in a test. */
+export function describeCall({ name, args }: Pick<Call, 'name' | 'args'>): string {
+  const values = (JSON.parse(args) as unknown[]).map((value) => JSON.stringify(value));
+  return `${name}(${shortenedText(values.join(', '), 60, 0)})`;
+}
+
+/** The methods of one cluster, and the calls that have been made so far. */
+export class Session {
+  readonly t: Tester<unknown, unknown>;
+  readonly methods: Map<string, (...args: never[]) => unknown> = new Map();
+  readonly calls: Call[] = [];
+  readonly callbacks: Callback[] = [];
+  readonly pending: Set<Call> = new Set();
+  /** The index of the call that has returned last, or -1. */
+  after = -1;
+  /** The time up to which the test is known to make progress, in ms. */
+  progressMs = 0;
+  hasEnded = false;
+  outcome: Outcome | undefined = undefined;
+  /** Says how a replay has departed from its recording. Undefined as long as it has not. */
+  difference: string | undefined = undefined;
+  driver!: Driver;
+  private finish: () => void = () => {};
+  private isResumed = false;
+
+  constructor(t: Tester<unknown, unknown>) {
+    this.t = t;
+    this.method(END, { error: z.string().nullable() }, (message: string | null) => {
+      if (message === null) this.end();
+      else this.fail(message);
+    });
+  }
+
+  /** True during the events in which the test's code may run. */
+  get isDriversTurn(): boolean {
+    return this.isResumed;
+  }
+
+  /** Starts the driver, and resolves when the session has ended. */
+  run(driver: Driver): Promise<void> {
+    this.driver = driver;
+    this.t.world.observe(TESTER, () => {
+      if (this.isResumed && !this.hasEnded) driver.waiting();
+      this.isResumed = false;
+    });
+    this.resume(-1, () => driver.start?.());
+    return new Promise((resolve) => (this.finish = resolve));
+  }
+
+  /** Calls a method by its name. */
+  invoke(name: string, args: readonly unknown[]): unknown {
+    const method = this.methods.get(name);
+    if (method === undefined) throw new UsageError(`the cluster has no method "${name}"`);
+    return method(...(args as never[]));
+  }
+
+  /** Ends the run. Pending calls never return. */
+  end(outcome?: Outcome): void {
+    if (this.hasEnded) return;
+    this.hasEnded = true;
+    this.outcome = outcome;
+    this.inOwnEvent(this.finish);
+  }
+
+  /** Fails the run, unless it is a replay in which the test might have acted differently. */
+  fail(message: string): void {
+    const { difference } = this;
+    if (difference === undefined) return this.end({ verdict: 'violation', message });
+    this.end({
+      verdict: 'unknown',
+      message: `${difference}. Only the test can check this run, so run the test again`,
+    });
+  }
+
+  /** Defines a method that returns at once. If `work` throws, it must have had no effect. */
+  method<A extends unknown[], R>(
+    name: string,
+    signature: Signature,
+    work: (...args: A) => R,
+  ): (...args: A) => R {
+    return this.define(name, signature, (call, args: A) => {
+      const result = work(...args);
+      call.result = JSON.stringify(result) ?? '';
+      this.calls.push(call);
+      return result;
+    });
+  }
+
+  /** Defines a method that takes virtual time. `work` rejects bad input with a `UsageError`. */
+  asyncMethod<A extends unknown[], R>(
+    name: string,
+    signature: Signature,
+    work: (...args: A) => Promise<R>,
+  ): (...args: A) => Promise<R> {
+    return this.define(name, signature, (call, args: A) => {
+      const index = this.calls.push(call) - 1;
+      this.pending.add(call);
+      describeStep(this.t, () => describeCall(call));
+      const result = new Promise<R>((resolve, reject) => {
+        const settle = (text: string, deliver: () => void): void =>
+          this.resume(index, () => {
+            call.result = text;
+            this.pending.delete(call);
+            deliver();
+          });
+        this.inOwnEvent(async () => {
+          try {
+            const value = await work(...args);
+            settle(JSON.stringify(value) ?? '', () => resolve(value));
+          } catch (error) {
+            if (!(error instanceof UsageError)) throw error;
+            settle(JSON.stringify(String(error)), () => reject(error));
+          }
+        });
+      });
+      return this.driver.promise(call, result);
+    });
+  }
+
+  /** Runs `work` in a new event of the tester. If it throws or rejects, the run fails. */
+  inOwnEvent(work: () => unknown): void {
+    this.t.world.machine(TESTER).life!.wake(work);
+  }
+
+  private resume(after: number, deliver: () => void): void {
+    this.inOwnEvent(() => {
+      if (this.hasEnded) return;
+      this.after = after;
+      this.progressMs = Math.max(this.progressMs, this.t.now());
+      this.isResumed = true;
+      deliver();
+    });
+  }
+
+  private define<A extends unknown[], R>(
+    name: string,
+    signature: Signature,
+    start: (call: Call, args: A) => R,
+  ): (...args: A) => R {
+    const schemas = Object.entries(signature);
+    const method = (...given: A): R => {
+      this.driver.calling?.(name);
+      const values = schemas.map(([field, schema], i) =>
+        checkArgument(`${name}: ${field}`, schema, given[i]),
+      );
+      const args = JSON.stringify(values);
+      return start({ name, args, atMs: this.t.now(), after: this.after }, JSON.parse(args) as A);
+    };
+    this.methods.set(name, method as (...args: unknown[]) => R);
+    return method;
+  }
+}
+
+/** Returns `value`, or throws a `UsageError` if it does not match the schema. */
+export function checkArgument<T>(place: string, schema: z.core.$ZodType, value: T): T {
+  const [issue] = z.safeParse(schema, value).error?.issues ?? [];
+  if (issue === undefined) return value;
+  const hasPromise = [value].flat(2).some((part) => part instanceof Promise);
+  const problem = hasPromise ? 'got a promise; add the missing await' : describeIssue(issue, value);
+  throw new UsageError(`${place}: ${problem}`);
+}

@@ -1,0 +1,185 @@
+import { z } from 'zod';
+import { invertedIndex, wordCount, type Application, type Split } from '../../mapreduce/index.ts';
+import { pairsOf } from '../../mapreduce/user-code.ts';
+import type { Env } from '../../sim/index.ts';
+import type { Scenario } from '../../harness/define/scenario.ts';
+import { UsageError } from '../../harness/judge/usage-error.ts';
+import { Controls, type ClusterControls } from '../driven/controls.ts';
+import { drivenScenario } from '../driven/scenario.ts';
+import { checkArgument, type Session } from '../driven/session.ts';
+import { outputsAreWrittenOnce } from './checks.ts';
+import { Cluster, COORDINATOR, FILES, mapReduceLayers, workerIds } from './cluster.ts';
+
+/** The input of a job: texts by file name, or a list, whose files are called `0`, `1`, ... */
+export type JobInput = readonly string[] | Readonly<Record<string, string>>;
+
+/**
+ * The cluster of lab 1. Its `servers` are the workers `w0`, `w1`, ... A partition also separates
+ * the nodes `coordinator` and `files`, which never crash.
+ */
+export interface MapReduceCluster extends ClusterControls {
+  /**
+   * Runs the cluster's one job, checks its output against a sequential run, and resolves with the
+   * value of each key. Each text is a map task that takes 100 ms. To inject faults during the job,
+   * await the promise after them.
+   * @param application your own functions, or a built-in application. Default: `word-count`, for
+   *   which a word is a sequence of letters. `faultlab/mapreduce` also exports `grep` and `sort`.
+   * @example
+   * await cluster.run(['a b', 'b']); // { a: '1', b: '2' }
+   */
+  run(
+    texts: JobInput,
+    application?: 'word-count' | 'inverted-index' | Application,
+  ): Promise<Record<string, string>>;
+}
+
+const MAP_MS = 100;
+const POLL_MS = 50;
+const BUILT_IN = { 'word-count': wordCount, 'inverted-index': invertedIndex };
+const PARTS = ['map', 'reduce', 'combine', 'partition'] as const;
+
+/** An application as data: the name of a built-in one, or the names of the test's functions. */
+type ApplicationName = keyof typeof BUILT_IN | readonly string[];
+
+const EXPECTED = 'expected "word-count", "inverted-index" or the functions { map, reduce }';
+const FUNCTIONS = z
+  .custom<Partial<Application> | null>()
+  .refine(
+    (given) =>
+      typeof given?.map === 'function' &&
+      typeof given.reduce === 'function' &&
+      !Array.isArray(given),
+    EXPECTED,
+  );
+const RUN = {
+  texts: z.union(
+    [z.array(z.string()), z.record(z.string(), z.string())],
+    'expected a list of strings, or an object of strings by file name',
+  ),
+  application: z.union([z.literal(Object.keys(BUILT_IN)), z.array(z.enum(PARTS))], EXPECTED),
+};
+
+/**
+ * Records the results of the test's functions, so that a replay does not need the functions.
+ * @param own undefined in a replay
+ */
+function recordedApplication(
+  session: Session,
+  parts: readonly string[],
+  own: Application | undefined,
+): Application {
+  const recorded =
+    <A extends unknown[], R>(name: string, work: (app: Application, ...args: A) => R) =>
+    (...args: A): R => {
+      const call = `${name}(${JSON.stringify(args).slice(1, -1)})`;
+      if (own === undefined) return session.driver.recall!(call) as R;
+      const save = (result: unknown): unknown => {
+        session.callbacks.push([call, JSON.stringify(result ?? null)]);
+        return result;
+      };
+      const result = work(own, ...args);
+      return (result instanceof Promise ? result.then(save) : save(result)) as R;
+    };
+  return {
+    map: recorded('map', pairsOf),
+    reduce: recorded('reduce', (app, key, values) => app.reduce(key, values)),
+    ...(parts.includes('combine') && {
+      combine: recorded('combine', (app, key, values) => app.combine!(key, values)),
+    }),
+    ...(parts.includes('partition') && {
+      partition: recorded('partition', (app, key, reduces) => app.partition!(key, reduces)),
+    }),
+  };
+}
+
+/** A job that the test submits after the nodes have started. */
+class Submission {
+  readonly splits: Split[] = [];
+  texts = new Map<string, string>();
+  application: Application | undefined = undefined;
+  private readonly waiting: (() => void)[] = [];
+
+  submit(texts: JobInput, application: Application): void {
+    if (this.application !== undefined)
+      throw new UsageError('run: a cluster runs one job; call withCluster again for another');
+    this.texts = new Map(Object.entries(texts));
+    for (const file of this.texts.keys()) this.splits.push({ file });
+    this.application = application;
+    for (const wake of this.waiting) wake();
+  }
+
+  /** Resolves in an event of the node, once the job has been submitted. */
+  async wait({ t }: Session, { id }: Env): Promise<void> {
+    if (this.application !== undefined) return;
+    const life = t.world.machine(id).life!;
+    await new Promise<void>((resolve) => this.waiting.push(() => life.alive && life.wake(resolve)));
+  }
+}
+
+/** Waits for the job, and returns its checked output. */
+async function outputOf(job: Cluster, application: Application): Promise<Record<string, string>> {
+  await job.untilDone([]);
+  job.recordCounts();
+  // A line of output does not show where its key ends. The check proves that these are its pairs.
+  const pairs = new Map<string, string>();
+  await job.checkOutput({
+    ...application,
+    reduce: async (key, values) => pairs.set(key, await application.reduce(key, values)).get(key)!,
+  });
+  return Object.fromEntries(pairs);
+}
+
+export const drivenMapReduce: Scenario = drivenScenario({
+  lab: 'mapreduce',
+  params: z.object({
+    servers: z.int().min(1).max(2000).default(3).describe('number of workers'),
+    reduces: z.int().min(1).max(10_000).default(3).describe('number of reduce tasks'),
+  }),
+  layers: mapReduceLayers,
+  checks: [outputsAreWrittenOnce],
+  callTimeoutMs: 120_000,
+  nodes: ({ servers }) => ({
+    servers: workerIds(servers),
+    others: [COORDINATOR, FILES],
+    roles: [],
+  }),
+  setup(t, session) {
+    const submission = new Submission();
+    const job = new Cluster(t, {
+      workers: t.params.servers,
+      reduces: t.params.reduces,
+      untilSubmitted: (env) => submission.wait(session, env),
+      splits: submission.splits,
+      read: ({ file }) => submission.texts.get(file)!,
+      makeApplication: (env) => ({
+        ...submission.application!,
+        async map(file, content) {
+          await env.compute(MAP_MS);
+          return await submission.application!.map(file, content);
+        },
+      }),
+      onBadRecord: (error) => t.refuse(`the application throws: ${error.message}`, error),
+      intermediate: 'local',
+      expiryMs: 2000,
+      backups: true,
+      pollMs: POLL_MS,
+      lingerMs: POLL_MS,
+    });
+    let own: Application | undefined;
+    const start = session.asyncMethod('run', RUN, (texts: JobInput, name: ApplicationName) => {
+      const application =
+        typeof name === 'string' ? BUILT_IN[name] : recordedApplication(session, name, own);
+      submission.submit(texts, application);
+      return outputOf(job, application);
+    });
+    const run: MapReduceCluster['run'] = (texts, application = 'word-count') => {
+      if (typeof application === 'string') return start(texts, application);
+      own ??= checkArgument('run: application', FUNCTIONS, application);
+      const parts = PARTS.filter((part) => application[part] !== undefined);
+      return start(texts, parts);
+    };
+    const controls = new Controls(session, workerIds(t.params.servers), () => t.world.targets());
+    const cluster: MapReduceCluster = controls.cluster({ run }, outputsAreWrittenOnce);
+    return { cluster };
+  },
+});

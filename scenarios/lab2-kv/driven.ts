@@ -1,0 +1,37 @@
+import { z } from 'zod';
+import type { Scenario } from '../../harness/define/scenario.ts';
+import { clientsField, kvClients, type KvService } from '../driven/clients.ts';
+import { Controls } from '../driven/controls.ts';
+import { drivenScenario } from '../driven/scenario.ts';
+import { kvIsLinearizable } from './checks.ts';
+import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
+
+/**
+ * The cluster of lab 2, whose only server is called `server`. In a partition, the clients that you
+ * do not name join the unnamed side, so `partition('server')` cuts off all clients.
+ */
+export interface KvCluster extends KvService {
+  /** Resolves with `server`, so that one test can run on `kv` and on `kvraft`. */
+  leader(): Promise<string>;
+}
+
+export const drivenKv: Scenario = drivenScenario({
+  lab: 'kv',
+  params: z.object({
+    servers: z.literal(1).default(1).describe('number of servers'),
+    clients: clientsField,
+  }),
+  layers: kvLayers,
+  checks: [kvIsLinearizable],
+  nodes: () => ({ servers: [SERVER] }),
+  setup(t, session) {
+    addServer(t);
+    const controls = new Controls(session, [SERVER], () => t.world.targets());
+    const own = {
+      ...kvClients(session, controls, t.params.clients, (env) => addRecordedClerk(t, env)),
+      leader: session.asyncMethod('leader', {}, () => Promise.resolve(SERVER)),
+    };
+    const cluster: KvCluster = controls.cluster(own, kvIsLinearizable);
+    return { cluster, leaders: () => [SERVER] };
+  },
+});

@@ -1,0 +1,97 @@
+import { z } from 'zod';
+import type { Command, ServerState, StartResult } from '../../raft/index.ts';
+import type { Scenario } from '../../harness/define/scenario.ts';
+import { TESTER } from '../../harness/run/scenario-tester.ts';
+import { Controls, knownNodes, type ClusterControls } from '../driven/controls.ts';
+import { waitForLeader } from '../driven/leader.ts';
+import { drivenScenario } from '../driven/scenario.ts';
+import { Cluster, raftLayers, serverIds } from './cluster.ts';
+
+/** The cluster of lab 3, with the servers `s0`, `s1`, ... A command is any JSON value. */
+export interface RaftCluster extends ClusterControls<{ op: 'submit'; command: Command }, number> {
+  /** Waits for a leader that can reach a majority, and resolves with its name. */
+  leader(): Promise<string>;
+  /**
+   * Commits a command, and resolves with its log index, counted from 1. At least one server has
+   * then applied it, and the others may need a `sleep`. If the leader changes during the call, the
+   * command is submitted again, and may appear in the log twice.
+   */
+  submit(command: Command): Promise<number>;
+  /**
+   * Calls Raft's `start` on one server, and does not wait for a commit. Resolves with undefined if
+   * the server is down.
+   */
+  start(server: string, command: Command): Promise<StartResult | undefined>;
+  /** Calls Raft's `getState` on one server. Resolves with undefined if the server is down. */
+  state(server: string): Promise<ServerState | undefined>;
+  /**
+   * Returns the commands that a server has applied since it started, including those of a snapshot.
+   * The list is empty while the server is down. A new leader may apply the commands of earlier
+   * terms only after the next `submit` (Raft §5.4.2).
+   */
+  applied(server: string): Command[];
+}
+
+const SERVER = { server: z.string() };
+const JSON_VALUE = z.json();
+const COMMAND = {
+  command: z.custom((value) => JSON_VALUE.safeParse(value).success, 'expected a JSON value'),
+};
+const POLL_MS = 10;
+
+function leaderOf(raft: Cluster): Promise<string> {
+  return waitForLeader(raft.t, raft.ids, (i) => raft.state(i));
+}
+
+/** Offers a command to one leader per term, until one of those entries is applied. */
+async function commit(raft: Cluster, command: Command): Promise<number> {
+  const entries: StartResult[] = [];
+  const applied = (): StartResult | undefined =>
+    entries.find(({ index }) => raft.chosen.isChosen(index) && raft.chosen.is(index, command));
+  while (applied() === undefined) {
+    const leader = raft.ids.indexOf(await leaderOf(raft));
+    const isNewTerm = (await raft.state(leader))?.term !== entries.at(-1)?.term;
+    if (applied() !== undefined) break;
+    const entry = isNewTerm ? await raft.offer(leader, command) : undefined;
+    if (entry?.isLeader === true) entries.push(entry);
+    await raft.t.sleep(POLL_MS);
+  }
+  return applied()!.index;
+}
+
+export const drivenRaft: Scenario = drivenScenario({
+  lab: 'raft',
+  params: z.object({
+    servers: z.int().min(1).max(15).default(3).describe('number of servers'),
+    snapshotEvery: z.int().min(0).default(0).describe('entries between snapshots, or 0 for never'),
+  }),
+  layers: raftLayers,
+  checks: [],
+  nodes: ({ servers }) => ({ servers: serverIds(servers) }),
+  setup(t, session) {
+    const raft = new Cluster(t, t.params);
+    const indexOf = (method: string, server: string): number =>
+      raft.ids.indexOf(knownNodes(method, server, raft.ids)[0]!);
+    const own = {
+      leader: session.asyncMethod('leader', {}, () => leaderOf(raft)),
+      submit: session.asyncMethod('submit', COMMAND, (command: Command) =>
+        t.record({ id: TESTER }, { op: 'submit', command }, () => commit(raft, command)),
+      ),
+      start: session.asyncMethod(
+        'start',
+        { ...SERVER, ...COMMAND },
+        (server: string, command: Command) => raft.offer(indexOf('start', server), command),
+      ),
+      state: session.asyncMethod('state', SERVER, (server: string) =>
+        raft.state(indexOf('state', server)),
+      ),
+      applied: session.method('applied', SERVER, (server: string) => {
+        // The run would have failed if this server had applied other commands than the chosen ones.
+        const count = raft.server(indexOf('applied', server))?.service.lastApplied ?? 0;
+        return raft.chosen.commands.slice(1, count + 1).map((json): Command => JSON.parse(json));
+      }),
+    };
+    const cluster: RaftCluster = new Controls(session, raft.ids).cluster(own);
+    return { cluster, leaders: () => [raft.leader() ?? []].flat() };
+  },
+});

@@ -1,0 +1,54 @@
+import { z } from 'zod';
+import type { Scenario } from '../../harness/define/scenario.ts';
+import { clientsField, kvClients, type KvService } from '../driven/clients.ts';
+import { Controls } from '../driven/controls.ts';
+import { waitForLeader } from '../driven/leader.ts';
+import { drivenScenario } from '../driven/scenario.ts';
+import { kvIsLinearizable } from '../lab2-kv/checks.ts';
+import { serverIds } from '../lab3-raft/cluster.ts';
+import { addKvServers, addRecordedClerk, replicatedKvLayers } from './cluster.ts';
+import type { Booted, Replicas } from './replicas.ts';
+
+/** The cluster of lab 4, with the servers `s0`, `s1`, ... */
+export interface KvRaftCluster extends KvService {
+  /** Waits for a leader that can reach a majority, and resolves with its name. */
+  leader(): Promise<string>;
+}
+
+/** The parameters that labs 4 and 5 share. */
+export const replicatedFields: Readonly<
+  Record<'servers' | 'clients' | 'maxRaftState', z.ZodDefault<z.ZodInt>>
+> = {
+  servers: z.int().min(1).max(15).default(3).describe('number of servers in a Raft group'),
+  clients: clientsField,
+  maxRaftState: z
+    .int()
+    .min(-1)
+    .default(-1)
+    .describe('Raft state size in bytes that triggers a snapshot, or -1 for never'),
+};
+
+/** Waits for a leader of these servers that can commit. */
+export function leaderOfReplicas<B extends Booted>(replicas: Replicas<B>): Promise<string> {
+  const { t, ids } = replicas;
+  return waitForLeader(t, ids, (i) => replicas.enter(i, (server) => server.getState()));
+}
+
+export const drivenKvRaft: Scenario = drivenScenario({
+  lab: 'kvraft',
+  params: z.object(replicatedFields),
+  layers: replicatedKvLayers,
+  checks: [kvIsLinearizable],
+  nodes: ({ servers }) => ({ servers: serverIds(servers) }),
+  setup(t, session) {
+    const replicas = addKvServers(t, t.params);
+    const { ids } = replicas;
+    const controls = new Controls(session, ids);
+    const own = {
+      ...kvClients(session, controls, t.params.clients, (env) => addRecordedClerk(t, env, ids)),
+      leader: session.asyncMethod('leader', {}, () => leaderOfReplicas(replicas)),
+    };
+    const cluster: KvRaftCluster = controls.cluster(own, kvIsLinearizable);
+    return { cluster, leaders: () => [replicas.knownLeader() ?? []].flat() };
+  },
+});

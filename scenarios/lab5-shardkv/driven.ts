@@ -1,0 +1,91 @@
+import { z } from 'zod';
+import { gidsOf, joined, left, shardOf, type ShardConfig } from '../../shardkv/index.ts';
+import type { Scenario } from '../../harness/define/scenario.ts';
+import { UsageError } from '../../harness/judge/usage-error.ts';
+import { kvClients, oneAtATime, type KvService } from '../driven/clients.ts';
+import { Controls } from '../driven/controls.ts';
+import { drivenScenario } from '../driven/scenario.ts';
+import { checkArgument } from '../driven/session.ts';
+import { kvIsLinearizable } from '../lab2-kv/checks.ts';
+import { serverIds } from '../lab3-raft/cluster.ts';
+import { leaderOfReplicas, replicatedFields } from '../lab4-kvraft/driven.ts';
+import { ShardCluster, shardLayers } from './cluster.ts';
+import { ScriptedCtrler } from './scripted.ts';
+
+/**
+ * The cluster of lab 5. The groups 1, 2, ... have the servers `g1.s0`, `g1.s1`, ... All groups run
+ * from the start, but only group 1 has joined. One controller makes the changes, one at a time.
+ */
+export interface ShardKvCluster extends KvService {
+  /** The IDs of all groups, whether or not they have joined. */
+  readonly groups: readonly number[];
+  /** Adds a group unless it has joined, and resolves once the shards are balanced again. */
+  join(group: number): Promise<ShardConfig>;
+  /**
+   * Removes a group if it has joined, and resolves once its shards have moved. Its servers keep
+   * running. The last group cannot leave.
+   */
+  leave(group: number): Promise<ShardConfig>;
+  /** Queries the current configuration. */
+  config(): Promise<ShardConfig>;
+  /** Waits until a group has a leader that can reach a majority, and resolves with its name. */
+  leader(group: number): Promise<string>;
+  /** Returns the names of a group's servers. */
+  serversOf(group: number): string[];
+  /** Returns a key's shard, which is an index into the `shards` of a configuration. */
+  shardOf(key: string): number;
+}
+
+function without(config: ShardConfig, gid: number): ShardConfig {
+  if (gidsOf(config).length > 1) return left(config, [gid]);
+  throw new UsageError(`leave: group ${gid} is the last one; let another group join first`);
+}
+
+export const drivenShardKv: Scenario = drivenScenario({
+  lab: 'shardkv',
+  params: z.object({
+    ...replicatedFields,
+    groups: z.int().min(1).max(50).default(3).describe('number of groups'),
+  }),
+  layers: shardLayers,
+  checks: [kvIsLinearizable],
+  nodes: ({ servers, groups }) => ({
+    servers: Array.from({ length: groups }, (_, i) => serverIds(servers, `g${i + 1}`)).flat(),
+  }),
+  setup(t, session) {
+    const shards = new ShardCluster(t, t.params);
+    const groups = [...shards.groups.values()];
+    t.addNode('admin', (env) => shards.ctrler(env).initConfig(shards.firstConfig()), {
+      isImmune: true,
+    });
+    const ctrler = new ScriptedCtrler({ t, cluster: shards }, 'ctrler');
+    // A query has its own controller, so that it does not wait for a change.
+    const reader = new ScriptedCtrler({ t, cluster: shards }, 'reader');
+    const [changeInTurn, queryInTurn] = [oneAtATime(), oneAtATime()];
+    const setMember = (gid: number, isMember: boolean): Promise<ShardConfig> =>
+      changeInTurn(async () => {
+        const config = await ctrler.query();
+        if (gid in config.groups === isMember) return config;
+        const next = isMember ? joined(config, shards.serversOf(gid)) : without(config, gid);
+        return await ctrler.expectSuccess(await ctrler.request(next));
+      });
+    const gids = [...shards.groups.keys()];
+    const group = z.literal(gids, `expected 1 to ${gids.length} (see the option "groups")`);
+    const servers = groups.flatMap(({ ids }) => ids);
+    const controls = new Controls(session, servers);
+    const own = {
+      ...kvClients(session, controls, t.params.clients, (env) => shards.clerk(env)),
+      groups: gids,
+      join: session.asyncMethod('join', { group }, (gid: number) => setMember(gid, true)),
+      leave: session.asyncMethod('leave', { group }, (gid: number) => setMember(gid, false)),
+      config: session.asyncMethod('config', {}, () => queryInTurn(() => reader.query())),
+      leader: session.asyncMethod('leader', { group }, (gid: number) =>
+        leaderOfReplicas(shards.group(gid)),
+      ),
+      serversOf: (gid: number) => [...shards.group(checkArgument('serversOf', group, gid)).ids],
+      shardOf: (key: string) => shardOf(key, shards.shards),
+    };
+    const cluster: ShardKvCluster = controls.cluster(own, kvIsLinearizable);
+    return { cluster, leaders: () => groups.flatMap((one) => one.knownLeader() ?? []) };
+  },
+});

@@ -1,0 +1,110 @@
+/** Turns the options of `withCluster` into a plan. */
+import { Streams, type FaultAction } from '../sim/index.ts';
+import { unknownNameProblem } from '../harness/define/needed.ts';
+import type { JsonObject, Plan } from '../harness/define/plan.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
+import { namedFaults } from '../harness/experiment/named-faults.ts';
+import { faultSettings, parseExperiment, type Settings } from '../harness/experiment/settings.ts';
+import type { Topology } from '../harness/experiment/topology.ts';
+import { UsageError } from '../harness/judge/usage-error.ts';
+import { makePlan } from '../harness/run/make-plan.ts';
+import { CHECK_RULES } from '../harness/run/run-checks.ts';
+import type { DrivenScenario } from '../scenarios/driven/scenario.ts';
+import { checkArgument } from '../scenarios/driven/session.ts';
+import { codeProblem } from './node-check-call.ts';
+import type { CodeUnderTest } from './node-run-plan.ts';
+
+/**
+ * The options that all labs have. The faults are written as on the command line, as in `loss: 0.1`,
+ * `latency: '5ms..50ms'`, `crash: 'leader@2s..4s'` or `partition: 'random'`. By default, the
+ * reference implementation runs on a reliable network.
+ */
+export interface ClusterOptions
+  extends Omit<Settings, 'clients' | 'rate'>, Omit<CodeUnderTest, 'code'> {
+  /** Decides all timeouts, delays and losses. Generate it with `fc.nat()`. Default: 1. */
+  readonly seed?: number | string | undefined;
+  /** The number of servers, of workers in lab 1, or per group in lab 5. Default: 3; 1 in lab 2. */
+  readonly servers?: number | undefined;
+  /** The virtual time at which the faults of these options end, such as `'5s'`. Default: never. */
+  readonly time?: number | string | undefined;
+  /** A known bug to enable, such as `R2`, which shows that a property can fail. */
+  readonly bug?: string | undefined;
+  /** The virtual time after which a call fails as stuck. Default: 30 s, and 120 s for a job. */
+  readonly callTimeoutMs?: number | undefined;
+  /** The virtual time after which the body fails as endless. Default: 10 minutes. */
+  readonly timeoutMs?: number | undefined;
+}
+
+const COMMON = [
+  'seed',
+  'time',
+  ...faultSettings,
+  'bug',
+  'implementation',
+  'layers',
+  'repeat',
+  'signal',
+];
+const INTERNAL_PARAMS = new Set(['calls', 'callbacks', CHECK_RULES]);
+
+/** The default start of a fault that is aimed at the leader, who must first be elected. */
+const ROLES_FROM_MS = 1000;
+
+/** @throws UsageError, PlanError that names the invalid option */
+export function clusterPlan(scenario: DrivenScenario, options: ClusterOptions): Plan {
+  const plan = makePlan(scenario, String(options.seed ?? 1), {
+    params: paramsOf(scenario, options),
+  });
+  const experiment = parseExperiment({ ...options, clients: undefined });
+  if (experiment === undefined) return plan;
+  const { servers, others = [], roles = ['leader'] } = scenario.nodes(plan.params);
+  const isSingle = servers.length + others.length === 1;
+  const count = Math.max(Number(plan.params['clients'] ?? 0), isSingle ? 1 : 0);
+  const clients = Array.from({ length: count }, (_, i) => `c${i}`);
+  const topology: Topology = {
+    servers,
+    others,
+    roles,
+    clients,
+    neverCrash: [...others, ...clients],
+  };
+  const streams = new Streams(plan.seed);
+  const window = { rolesFromMs: ROLES_FROM_MS, untilMs: experiment.timeMs };
+  const faults = namedFaults(
+    experiment,
+    topology,
+    (name) => streams.stream(`plan/${name}`),
+    window,
+  );
+  return { ...plan, faults: isSingle ? faults.map((one) => forAllClients(one, servers)) : faults };
+}
+
+/** Extends the partition of the only server to the clients that the body adds later. */
+function forAllClients(fault: FaultAction, server: readonly string[]): FaultAction {
+  if (fault.kind === 'cut') return { ...fault, between: [server] };
+  if (fault.kind !== 'partition') return fault;
+  const { groups, ...rest } = fault;
+  return groups[0]!.join() === server.join() ? { ...rest, kind: 'cut', between: [server] } : fault;
+}
+
+/** Validates the options, and returns those that are parameters of the scenario. */
+function paramsOf({ params: { shape } }: Scenario, options: ClusterOptions): JsonObject {
+  const names = Object.keys(shape).filter((name) => !INTERNAL_PARAMS.has(name));
+  const problem =
+    optionProblem(options) ??
+    unknownNameProblem(Object.keys(options), [...names, ...COMMON], "this lab's options") ??
+    codeProblem(options);
+  if (problem !== undefined) throw new UsageError(`withCluster: ${problem}`);
+  const given = Object.entries(options).filter(([name]) => names.includes(name));
+  for (const [name, value] of given) checkArgument(`withCluster: ${name}`, shape[name]!, value);
+  return Object.fromEntries(given);
+}
+
+function optionProblem(options: ClusterOptions): string | undefined {
+  const { seed = 1, bug, implementation, layers } = options;
+  if ('rate' in options) return '"rate" does not apply, because the body makes all calls';
+  if (typeof seed !== 'string' && !Number.isFinite(seed))
+    return 'seed: expected a number or a string';
+  const sources = [bug, implementation, layers].filter((code) => code !== undefined);
+  return sources.length > 1 ? 'pass only one of "implementation", "layers" and "bug"' : undefined;
+}

@@ -1,0 +1,190 @@
+import { isGuarded } from '../sim/guard/guard.ts';
+import type { World } from '../sim/index.ts';
+import type { Scenario } from '../harness/define/scenario.ts';
+import { UsageError } from '../harness/judge/usage-error.ts';
+import type { Run } from '../harness/run/run-plan.ts';
+import { TESTER } from '../harness/run/scenario-tester.ts';
+import { Replay } from '../scenarios/driven/replay.ts';
+import { drive, type DrivenScenario, type Stage } from '../scenarios/driven/scenario.ts';
+import type { Driver } from '../scenarios/driven/session.ts';
+import type { MapReduceCluster } from '../scenarios/lab1-mapreduce/driven.ts';
+import type { KvCluster } from '../scenarios/lab2-kv/driven.ts';
+import type { RaftCluster } from '../scenarios/lab3-raft/driven.ts';
+import type { KvRaftCluster } from '../scenarios/lab4-kvraft/driven.ts';
+import type { ShardKvCluster } from '../scenarios/lab5-shardkv/driven.ts';
+import { ClusterBody } from './cluster-body.ts';
+import { clusterPlan, type ClusterOptions } from './cluster-plan.ts';
+import { labPacks } from './lab-packs.ts';
+import { ClusterFailed, clusterReport } from './node-cluster-failure.ts';
+import { testName } from './node-kept-plan.ts';
+import { loadCode } from './node-loader.ts';
+import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import { awaitedInTest, Stopped, type InCall } from './node-test-runner.ts';
+import { callingTask, type VitestTask } from './node-vitest.ts';
+import { warnOfGaps } from './node-warning.ts';
+import { withCommand } from './run-scenario.ts';
+
+/** The cluster of each lab, by the name that {@link withCluster} takes. */
+export interface LabClusters {
+  mapreduce: MapReduceCluster;
+  kv: KvCluster;
+  raft: RaftCluster;
+  kvraft: KvRaftCluster;
+  shardkv: ShardKvCluster;
+}
+
+/** The options that each lab has in addition to {@link ClusterOptions}. */
+export interface LabOptions {
+  mapreduce: {
+    /** The number of reduce tasks. Default: 3. */
+    readonly reduces?: number | undefined;
+  };
+  kv: {
+    /** The number of clients in `cluster.clients`. Default: 0. */
+    readonly clients?: number | undefined;
+  };
+  raft: {
+    /** The number of log entries between two snapshots. Default: no snapshots. */
+    readonly snapshotEvery?: number | undefined;
+  };
+  kvraft: LabOptions['kv'] & {
+    /** The size of Raft's state in bytes at which a server takes a snapshot. Default: never. */
+    readonly maxRaftState?: number | undefined;
+  };
+  shardkv: LabOptions['kvraft'] & {
+    /** The number of groups that can join. Default: 3. */
+    readonly groups?: number | undefined;
+  };
+}
+
+/**
+ * Starts a lab's cluster, runs `body` once in virtual time, and resolves with the body's value. The
+ * lab's invariants are checked throughout, and its history at the end. The same options and body
+ * always give the same run, so fast-check can generate and shrink their values.
+ *
+ * The body may use `expect`, `fc.pre` and `Promise.all`. It must await every asynchronous call of
+ * the cluster, and must not wait for anything else, such as a real timer.
+ * @throws ClusterFailed if the body throws, a check fails or a call never returns
+ * @example
+ * await withCluster('kvraft', { seed, servers: 3, loss: 0.1 }, async (cluster) => {
+ *   const client = cluster.client();
+ *   await client.put('k', value, 0);
+ *   cluster.crash(await cluster.leader());
+ *   expect((await client.get('k')).value).toBe(value);
+ * });
+ */
+export async function withCluster<Lab extends keyof LabClusters, T>(
+  lab: Lab,
+  options: ClusterOptions & LabOptions[Lab],
+  body: (cluster: LabClusters[Lab]) => T | Promise<T>,
+): Promise<T> {
+  if (!Object.hasOwn(labPacks, lab)) {
+    const labs = Object.keys(labPacks).join(', ');
+    throw new UsageError(`withCluster: unknown lab "${lab}"; use one of: ${labs}`);
+  }
+  if (typeof options !== 'object' || options === null || typeof body !== 'function')
+    throw new UsageError('withCluster: expected a lab, an object of options and a function');
+  if (isGuarded())
+    throw new UsageError('withCluster cannot be nested; run one cluster after the other');
+  const task = callingTask();
+  const site = new Error('the call of withCluster');
+  Error.captureStackTrace(site, withCluster);
+  return await awaitedInTest('withCluster', options, async ({ call }) => {
+    try {
+      return await runBody(lab, options, body as (cluster: unknown) => T, { call, task, site });
+    } catch (error) {
+      if (task !== undefined && error instanceof ClusterFailed) lastFailures.set(task, error);
+      throw (error instanceof Stopped && task && lastFailures.get(task)) || error;
+    }
+  });
+}
+
+/** The latest failure of each test, which is reported if the test times out while it shrinks. */
+const lastFailures = new WeakMap<VitestTask, ClusterFailed>();
+
+/** Creates the driver of each running world. */
+const drivers = new WeakMap<World, (stage: Stage) => Driver>();
+
+/** The scenarios and the known bugs. The runner caches its work by the identity of these objects. */
+const scenarios = new Map<string, DrivenScenario>();
+const bugs = new Map<string, CodeUnderTest>();
+
+async function scenarioOf(lab: keyof LabClusters): Promise<DrivenScenario> {
+  if (!scenarios.has(lab)) {
+    const { unlisted = [] } = await labPacks[lab]();
+    scenarios.set(lab, {
+      ...(unlisted.find(({ name }) => name === `${lab}/calls`) as DrivenScenario),
+      run: (t, stage) => drive(stage.session, drivers.get(t.world)!(stage)),
+    });
+  }
+  return scenarios.get(lab)!;
+}
+
+async function codeOf({ name }: Scenario, options: ClusterOptions): Promise<CodeUnderTest> {
+  const { bug, implementation, layers } = options;
+  if (bug === undefined) return { implementation, layers };
+  const key = `${name} ${bug}`;
+  if (!bugs.has(key)) {
+    const { scenario, implementation: buggy } = await loadCode({ scenario: name, bug });
+    if (!Object.keys(buggy!.evaluate()).some((layer) => layer in scenario.layers))
+      throw new UsageError(`withCluster: the bug ${bug} is in code that this lab does not run`);
+    bugs.set(key, { implementation: buggy, code: { specimen: bug } });
+  }
+  return bugs.get(key)!;
+}
+
+async function runBody<T>(
+  lab: keyof LabClusters,
+  options: ClusterOptions,
+  work: (cluster: unknown) => T,
+  { call, task, site }: InCall & { readonly task: VitestTask | undefined; readonly site: Error },
+): Promise<T> {
+  const scenario = await scenarioOf(lab);
+  const plan = clusterPlan(scenario, options);
+  const code = { ...(await codeOf(scenario, options)), call, repeat: options.repeat };
+  let body = undefined as ClusterBody<T> | undefined;
+  // The runner repeats some runs. The body may have side effects, so those replay its calls.
+  const driverOf = ({ session, cluster }: Stage): Driver =>
+    body === undefined
+      ? (body = new ClusterBody(session, () => work(cluster)))
+      : new Replay(session, body.session);
+  const run = await runInTest(scenario, plan, code, {
+    attach: (world) => drivers.set(world, driverOf),
+  });
+  if (body !== undefined) rejectMisuse(body, run);
+  const { ending, unawaited = [] } = body ?? {};
+  if (run.result.verdict === 'pass') {
+    warnOfGaps({ scenario: lab, unchecked: run.result.unchecked ?? [] });
+    if ('error' in ending!) throw ending.error;
+    return ending!.value;
+  }
+  const { calls = [], callbacks = [] } = body?.session ?? {};
+  const recorded = { ...run.plan, params: { ...run.plan.params, calls, callbacks } };
+  const failed = await withCommand(scenario, { ...run, plan: recorded }, code);
+  const report = (): string => clusterReport(failed, calls, unawaited, testName(task, failed));
+  throw new ClusterFailed(
+    run.result,
+    report,
+    site,
+    ending && 'error' in ending ? { cause: ending.error } : {},
+  );
+}
+
+/** Throws if the run has ended because of the body itself, in a way that no replay would show. */
+function rejectMisuse({ misuse, session }: ClusterBody<unknown>, { result }: Run): void {
+  const { failure, kernel, hasStrayRejection } = session.t.world;
+  const global = failure?.node === TESTER ? failure.subject?.['global'] : undefined;
+  if (global !== undefined) {
+    const error = new UsageError(
+      `withCluster: the body used ${String(global)}, which differs from run to run. Use ` +
+        'cluster.sleep(ms), cluster.now() and values from fast-check',
+    );
+    const frames = (failure!.stack ?? '').split('\n').slice(1);
+    throw Object.assign(error, { stack: [String(error), ...frames].join('\n') });
+  }
+  if (misuse !== undefined) throw misuse;
+  if (hasStrayRejection && failure?.rule === 'stray rejection' && result.verdict === 'pass') {
+    const problem = 'a promise of the body was rejected while nothing waited for it; add an await';
+    throw new Error(`withCluster: ${problem}`, { cause: kernel.failureCause });
+  }
+}
