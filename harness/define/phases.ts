@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Tester } from './tester.ts';
+import { whileProgressing } from './progress.ts';
 
 /** The timing of a chaos run: warm-up, then faults, then healing and convergence. */
 export interface Phases {
@@ -60,7 +61,7 @@ export function refuseLong<Name extends string>(
 /**
  * Sleeps through the warm-up and fault phases, then ends all faults and waits for `work`.
  * @param core the nodes that recover; all other nodes are paused permanently. Default: all nodes
- * @returns false if the work did not finish within `convergeMs`
+ * @returns false if the work did not finish within `convergeMs`, and clients make no progress
  */
 export async function throughPhases<P extends Phases, L>(
   t: Tester<P, L>,
@@ -72,7 +73,7 @@ export async function throughPhases<P extends Phases, L>(
   if (safetyOnly) return true;
   if (core === undefined) t.heal();
   else t.world.heal(core);
-  return await t.inTime(convergeMs, work());
+  return await whileProgressing(t, convergeMs, work());
 }
 
 /**

@@ -229,7 +229,7 @@ function checkFields(definition: Pick<Scenario, 'name' | 'test'>, world: object)
 }
 
 /** Default limit of virtual time per run, in ms. */
-const DEFAULT_LIMIT_MS = 600_000;
+export const DEFAULT_LIMIT_MS = 600_000;
 
 const NO_DECISIONS: Omit<Decisions, 'clients'> = {
   profile: 'lab-reliable',

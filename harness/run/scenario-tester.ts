@@ -13,7 +13,7 @@ import { History } from '../define/history.ts';
 import { eventLimit, type Implementation, ours } from '../define/implementation.ts';
 import { hasCourseRules } from '../define/params.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
-import { timeLimit, type Layers, type Scenario } from '../define/scenario.ts';
+import { DEFAULT_LIMIT_MS, timeLimit, type Layers, type Scenario } from '../define/scenario.ts';
 import type { Description, HealthyNodes, InjectedFault, Tester } from '../define/tester.ts';
 import { describeStep } from '../define/view.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
@@ -25,6 +25,7 @@ import { RunChecks } from './run-checks.ts';
 import { RunOutput } from './run-output.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
 import { StallWatch } from './stall-watch.ts';
+import { workFactor } from '../define/progress.ts';
 
 /** Name of the node that runs the scenario itself. Faults never affect it. */
 export const TESTER = 'tester';
@@ -67,7 +68,9 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   /** Set if the scenario rejected the user's input with {@link refuse}. */
   refusal: UserCodeError | undefined = undefined;
   /** The run's limit of virtual time in ms, not counting the time until a search's faults end. */
-  readonly maxSimMs: number;
+  maxSimMs: number;
+  /** True if `maxSimMs` is only the default of a run in phases, so that progress may extend it. */
+  readonly isLimitSoft: boolean;
   /** The maximum number of events in the run. */
   readonly maxEvents: number;
   private readonly scenario: Scenario;
@@ -107,7 +110,10 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
       (implementation.isSlow === true || !hasCourseRules(plan.params));
     const ownLimitMs = timeLimit(scenario.maxSimMs, plan.params);
     this.maxSimMs = Math.min(ownLimitMs, plan.timeoutMs ?? Infinity, maxMs);
-    this.maxEvents = Math.min(maxEvents, eventLimit(implementation, ownLimitMs));
+    const isUncapped = (plan.timeoutMs ?? maxMs) === Infinity;
+    this.isLimitSoft =
+      isUncapped && scenario.maxSimMs === DEFAULT_LIMIT_MS && 'convergeMs' in plan.params;
+    this.maxEvents = Math.min(maxEvents, workFactor(plan) * eventLimit(implementation, ownLimitMs));
     this.heapBytes = heapBytes;
     this.retainedBytes = retainedBytes;
     this.readInput = readInput;

@@ -7,6 +7,8 @@ import { AIMED } from '../define/tolerance.ts';
 import { sum } from '../sum.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { STALL_POLL_MS } from './stall-watch.ts';
+import { hasProgressed } from '../define/progress.ts';
+import { DEFAULT_LIMIT_MS } from '../define/scenario.ts';
 
 /** Runs the world until the scenario ends, stalls, or reaches its limit of time or events. */
 export async function runToLimit(tester: ScenarioTester, yieldEvery: number): Promise<void> {
@@ -15,7 +17,11 @@ export async function runToLimit(tester: ScenarioTester, yieldEvery: number): Pr
     const untilMs = endsAtStall ? Math.min(limitMs, world.now() + STALL_POLL_MS) : limitMs;
     await world.run({ untilMs, maxEvents, yieldEvery });
     const isOver = world.kernel.stopped || world.failure !== undefined;
-    if (isOver || world.now() < untilMs || timeLimitMs(tester) <= untilMs) return;
+    if (isOver || world.now() < untilMs) return;
+    const isExtensible = tester.isLimitSoft && timeLimitMs(tester) <= untilMs;
+    if (isExtensible && hasProgressed(tester, DEFAULT_LIMIT_MS / 2))
+      tester.maxSimMs += DEFAULT_LIMIT_MS;
+    if (timeLimitMs(tester) <= untilMs) return;
     if (endsAtStall && stallWatch.poll()) return;
   }
 }

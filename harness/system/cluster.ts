@@ -16,6 +16,7 @@ import { enforceRestrictions } from './restrictions.ts';
 import { lastFaultEndMs } from './standard-faults.ts';
 import type { ClientSide, Cluster, NodeContext, SystemModel } from './definition.ts';
 import { checksEvents, EventDispatcher, type SystemEvent } from './events.ts';
+import { whileProgressing } from '../define/progress.ts';
 
 /**
  * A system's definition with the overrides of one scenario applied. Its type parameters are widened
@@ -37,6 +38,8 @@ export interface ResolvedSystem
  */
 export class SystemCluster implements Cluster {
   readonly observer: unknown;
+  /** The reason why the system did not have to recover from the run's faults, if there is one. */
+  excuse: string | undefined = undefined;
   private readonly t: Tester<Phases, Layers>;
   private readonly system: ResolvedSystem;
   private readonly events: EventDispatcher<SystemEvent, unknown, Phases>;
@@ -75,9 +78,9 @@ export class SystemCluster implements Cluster {
     await t.sleep(Math.max(0, (atMs ?? warmUpMs + chaosMs) - t.world.now()));
     if (safetyOnly) return;
     t.heal();
-    const areDone = this.isAudited || (await t.inTime(convergeMs, this.audit()));
-    const excuse = system.unrecoverable?.(t, this);
-    if (excuse !== undefined) return t.count(excuse);
+    const areDone = this.isAudited || (await whileProgressing(t, convergeMs, this.audit()));
+    this.excuse = system.unrecoverable?.(t, this);
+    if (this.excuse !== undefined) return t.count(this.excuse);
     expectClientsDone(t, areDone);
     await system.afterHealing?.(t, this);
   }
@@ -93,9 +96,9 @@ export class SystemCluster implements Cluster {
       const remaining = this.clients.filter((id) => !lost.includes(id));
       const canAudit = remaining.length === this.clients.length;
       const work = canAudit ? this.audit() : Promise.all(remaining.map((id) => this.exitOf(id)));
-      const areDone = await t.inTime(t.params.convergeMs, work);
-      const excuse = system.unrecoverable?.(t, this);
-      if (excuse !== undefined) return t.count(excuse);
+      const areDone = await whileProgressing(t, t.params.convergeMs, work);
+      this.excuse = system.unrecoverable?.(t, this);
+      if (this.excuse !== undefined) return t.count(this.excuse);
       expectServed(t, lost, areDone);
       this.isAudited = canAudit;
     }
