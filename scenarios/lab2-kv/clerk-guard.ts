@@ -31,14 +31,12 @@ interface Attempt extends ClerkRequest {
  * Returns true if the latest request exceeds the limit. Requests for other keys do not count,
  * because an earlier operation may still be trying other servers in the background.
  */
-function isStorm(attempts: readonly Attempt[]): boolean {
+function isStorm(attempts: readonly Attempt[], limit: number): boolean {
   const { args, sentMs } = attempts.at(-1)!;
   const isRecent = (one: Attempt | undefined): boolean =>
     one !== undefined && sentMs - one.sentMs <= STORM_WINDOW_MS;
-  if (!isRecent(attempts.at(-STORM_REQUESTS - 1))) return false;
-  return (
-    attempts.filter((one) => isRecent(one) && one.args?.key === args?.key).length > STORM_REQUESTS
-  );
+  if (!isRecent(attempts.at(-limit - 1))) return false;
+  return attempts.filter((one) => isRecent(one) && one.args?.key === args?.key).length > limit;
 }
 
 /**
@@ -53,8 +51,14 @@ export class ClerkGuard {
   /** The requests since the clerk was last idle. */
   private attempts: Attempt[] = [];
   private running = 0;
+  private readonly limit: number;
 
-  constructor(t: Checker, env: Env, { patienceMs }: ClerkOptions = {}) {
+  /**
+   * @param scale the number of servers, relative to the lab's official tests. A clerk may try each
+   *   server before it pauses, so its limit of requests grows with a larger cluster.
+   */
+  constructor(t: Checker, env: Env, { patienceMs }: ClerkOptions = {}, scale: number = 1) {
+    this.limit = Math.ceil(STORM_REQUESTS * Math.max(1, scale));
     this.t = t;
     this.env = env;
     this.mayGiveUp = patienceMs !== undefined;
@@ -108,17 +112,17 @@ export class ClerkGuard {
 
   /** Records a request, and returns the function that records its reply. */
   private sending(server: string, args: unknown): (reply: unknown) => unknown {
-    const { t, env, attempts } = this;
+    const { t, env, attempts, limit } = this;
     const sentMs = t.world.now();
     const attempt: Attempt = { server, args: args as Attempt['args'], sentMs, reply: undefined };
     attempts.push(attempt);
-    t.expectWithin('a clerk pauses between retries', !isStorm(attempts), () => {
-      const rateLimit = `${STORM_REQUESTS} in ${STORM_WINDOW_MS} ms`;
+    t.expectWithin('a clerk pauses between retries', !isStorm(attempts, limit), () => {
+      const rateLimit = `${limit} in ${STORM_WINDOW_MS} ms`;
       return {
         kind: `${env.id} sends more requests for one operation than ${rateLimit}`,
         subject: { node: env.id },
         message:
-          `${env.id} sent more than ${STORM_REQUESTS} requests within ${STORM_WINDOW_MS} ms ` +
+          `${env.id} sent more than ${limit} requests within ${STORM_WINDOW_MS} ms ` +
           'for a single operation; a clerk must pause between retries',
       };
     });

@@ -14,6 +14,9 @@ import { recordedClerk } from '../../harness/workload/versioned-kv.ts';
 import { ClerkGuard } from '../lab2-kv/clerk-guard.ts';
 import { Replicas, type ReplicasOptions } from './replicas.ts';
 
+/** The size of the largest cluster in the course's tests. */
+const MAX_OFFICIAL_SERVERS = 7;
+
 /** The reference implementation of lab 4. */
 export const replicatedKvLayers: ReplicatedKvLayers = {
   makeRaft,
@@ -50,7 +53,7 @@ export function addClerk(
   servers: readonly string[],
   options: ClerkOptions = {},
 ): KvClerk {
-  const guard = new ClerkGuard(t, env, options);
+  const guard = new ClerkGuard(t, env, options, servers.length / MAX_OFFICIAL_SERVERS);
   const peers = servers.map((id) => guard.peer(env.peer(id)));
   return guard.clerk(t.layers(env).makeReplicatedKvClerk(env, peers, options));
 }
