@@ -102,7 +102,8 @@ export function parsePlan(text: string, file: string): Plan {
 }
 
 /**
- * Parses a `--faults` file, which holds either an array of faults or a whole plan.
+ * Parses a `--faults` file, which holds either an array of faults or a whole plan. A fault
+ * of an array that has no `id` is named after its position.
  * @throws FileError
  */
 export function parseFaults(text: string, file: string): readonly FaultAction[] {
@@ -111,5 +112,10 @@ export function parseFaults(text: string, file: string): readonly FaultAction[] 
   if (!Array.isArray(value)) {
     throw new FileError(file, `expected an array of faults, or a plan: ${planFormat.shape}`);
   }
-  return validate(z.array(faultAction), value, file, text);
+  const named = value.map((fault: unknown, i) =>
+    typeof fault === 'object' && fault !== null && !Array.isArray(fault)
+      ? { id: `fault ${i + 1}`, ...fault }
+      : fault,
+  );
+  return validate(z.array(faultAction), named, file, text);
 }
