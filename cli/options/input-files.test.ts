@@ -56,7 +56,6 @@ describe('the files that a pattern matches', () => {
   test.each([
     ['none.md', /none\.md: cannot be read: no such file/],
     ['z/**/*.md', /--input: no file matches ".*z\/\*\*\/\*\.md"/],
-    ['x', /x: is not a regular file/],
     ['binary', /binary: is not a text file: it has a zero byte at offset 4/],
     ['notepad', /notepad: is encoded as UTF-16; save it as UTF-8/],
   ])('%s is rejected', (pattern, message) => {

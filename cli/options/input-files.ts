@@ -1,5 +1,5 @@
 import { closeSync, openSync, existsSync, readdirSync, readSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import picomatch from 'picomatch';
 import { FileError } from '../../harness/files/file-error.ts';
 import { isUtf16, unreadable } from '../../harness/files/node-read-text.ts';
@@ -18,13 +18,23 @@ const SPECIAL = /[*?[{]/;
 const LOOK_BYTES = 8192;
 
 /**
- * Expands `--input` patterns to a sorted list of text files. Patterns may use `*`, `?`, `[ab]`,
- * `{a,b}` and `**`. Links to files are followed, but links to folders are not.
+ * Expands the values of `--input` to a sorted list of text files. Patterns may use `*`, `?`,
+ * `[ab]`, `{a,b}` and `**`. Links to files are followed, but links to folders are not.
  * @throws UsageError if a pattern matches nothing
  * @throws FileError if a file or folder cannot be read, or a file is not text
  */
 export function inputFiles(patterns: readonly string[]): InputFile[] {
-  return filesLike(patterns, '--input').map((file) => ({ file, bytes: textBytes(file) }));
+  const files = new Set(filesLike(patterns, '--input').flatMap(filesAt));
+  return [...files].toSorted().map((file) => ({ file, bytes: textBytes(file) }));
+}
+
+/** Returns a file itself, or the files below a folder without hidden ones such as `.DS_Store`. */
+function filesAt(path: string): string[] {
+  if (!orFileError(path, () => statSync(path)).isDirectory()) return [path];
+  const isHidden = (name: string): boolean => basename(name).startsWith('.');
+  const files = filesBelow(path, Infinity, isHidden).filter((file) => !isHidden(file));
+  if (files.length === 0) throw new UsageError(`--input: the folder ${path} has no files`);
+  return files;
 }
 
 /**
