@@ -103,9 +103,8 @@ describePages('node state over time', (pages) => {
     expect(await told(page, 'depth', 0.6)).toMatch(/^depth: 3\s/);
   });
 
-  test('graphs share the time axis and the pointer with the diagram', async () => {
+  test('a pass opens with graphs, which share the time axis and the pointer', async () => {
     const page = await opened(await pageOf('kv/chaos', '1'));
-    await page.keyboard.press('g');
     const graphs = page.getByRole('img', { name: 'Graphs of messages' });
     const numbers = page.locator('.graph-names');
     expect(await numbers.innerText()).toMatch(/^Messages[^]*In flight[^]*Operations[^]*Latency/);

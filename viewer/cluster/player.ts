@@ -71,6 +71,7 @@ export class Player {
 
   constructor(model: RunModel, view: ViewName) {
     this.app = new RunApp(model);
+    if (view === 'timeline' && model.data.about.result.verdict === 'pass') this.app.showService();
     this.spanUs = model.data.endUs;
     this.store = new Store<PlayerState>({
       view,

@@ -84,6 +84,10 @@ export class GraphPlots implements Painter {
       context.fillStyle = palette.dim;
       context.font = `10px ${palette.sans}`;
       context.textBaseline = 'top';
+      context.strokeStyle = palette.card;
+      context.lineWidth = 4;
+      context.lineJoin = 'round';
+      context.strokeText(rangeText(graph, scale), 4, i * GRAPH_PX + 4);
       context.fillText(rangeText(graph, scale), 4, i * GRAPH_PX + 4);
     }
     context.fillStyle = palette.dim;

@@ -100,6 +100,17 @@ export class RunApp extends App<Row> {
     });
   }
 
+  /** Shows the whole run to scale, with the graphs of its operations if it has many messages. */
+  showService(): void {
+    const { flights, operations } = this.model;
+    if (flights.length <= READABLE_MESSAGES) return;
+    const hasGraphs = operations.all.length > 0;
+    // The graphs take the room of the source pane, and the faults explain their dips.
+    const panes = hasGraphs && { hasGraphs, hasSource: false, folded: new Set<string>() };
+    this.store.set({ isShort: false, ...panes });
+    this.setWindow(this.axis.bounds);
+  }
+
   /**
    * Replaces the displayed run.
    * @param sameUntilUs the time up to which the new run equals the current one. If set, the visible
