@@ -1,5 +1,5 @@
-import { bugsOf, type Pack } from '../harness/define/pack.ts';
 import { runnableScenarios } from '../harness/define/registry.ts';
+import { bugsOf, mainScenarioOf, type Pack } from '../harness/define/pack.ts';
 import { isPath, type PacksOfFile } from '../harness/user-code/node-load-target.ts';
 import type { CatalogueFor } from '../harness/workers/node-worker.ts';
 import { courseLayers } from './lab-components.ts';
@@ -37,7 +37,10 @@ export async function packWith(scenario: string): Promise<Pack | undefined> {
       ? import(`../systems/${systems[word] ?? word}/system.ts`)
       : import(`./${lab}/pack.ts`))) as Readonly<Record<string, Pack>>;
     const packs = Object.values(exported);
-    return packs.find((pack) => runnableScenarios(pack).some(({ name }) => name === scenario));
+    const main = packs.find((pack) => mainScenarioOf(pack, scenario) !== undefined);
+    return (
+      main ?? packs.find((pack) => runnableScenarios(pack).some(({ name }) => name === scenario))
+    );
   } catch {
     // The folder does not exist, or its pack is broken. In the second case the error is reported
     // when the caller falls back to loading all packs.

@@ -115,6 +115,7 @@ function variantOf<P>(chaos: Scenario<P>, name: string, defaults: JsonObject): S
     name: chaos.name.replace(/[^/]+$/, name),
     params: withDefaults(chaos.params, defaults),
     isChaos: false,
+    experiment: undefined,
     probes: [],
   };
 }

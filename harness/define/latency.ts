@@ -31,10 +31,11 @@ export function latencyOf(history: readonly HistoryLine[]): Latencies {
     if (same === undefined) times.set(name, [completedUs - invokedUs]);
     else same.push(completedUs - invokedUs);
   }
-  return sortedByName([...times].map(([name, all]) => [name, summarize(all)]));
+  return sortedByName([...times].map(([name, all]) => [name, summarizeLatency(all)]));
 }
 
-function summarize(timesUs: readonly number[]): Latency {
+/** Computes the statistics of some latencies, which are given in µs. */
+export function summarizeLatency(timesUs: readonly number[]): Latency {
   const sorted = timesUs.toSorted((a, b) => a - b);
   const ms = (percent: number): number => percentile(sorted, percent) / 1000;
   return { count: sorted.length, p50: ms(50), p90: ms(90), p99: ms(99), max: ms(100) };

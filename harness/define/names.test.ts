@@ -23,7 +23,7 @@ describe('the registry', () => {
   test.each([
     ['kv/chos', 'kv/chaos'],
     ['KV/CHAOS', 'kv/chaos'],
-    ['chaos', 'kv/chaos'],
+    ['chaos', 'mapreduce/chaos'],
     ['TestUnreliabeNet', 'TestUnreliableNet'],
     ['lock/nestd', 'lock/nested'],
   ])('suggests similar names for %s', (name, nearest) => {

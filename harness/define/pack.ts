@@ -140,6 +140,8 @@ export interface Pack {
   readonly scenarios: readonly Scenario[];
   /** Scenarios that run by name, but that lists, patterns and grades leave out. Default: none. */
   readonly unlisted?: readonly Scenario[];
+  /** The scenario that runs if a user names only the lab or system. Default: `NAME/chaos`. */
+  readonly mainScenario?: string | undefined;
   /** The known bugs. Write them as `bugs` in `definePack`, and read them with {@link bugsOf}. */
   readonly specimens: readonly KnownBug[];
   /** How the viewer presents the nodes. Default: a list of the fields that they show. */
@@ -221,4 +223,13 @@ export function bugsOf(pack: Pick<Pack, 'specimens'>): readonly KnownBug[] {
 /** Returns true if a hint's restrictions to scenarios and runs allow this run. */
 export function appliesTo(hint: Hint, run: HintedRun): boolean {
   return hint.scenarios?.includes(run.scenario) !== false && hint.when?.(run) !== false;
+}
+
+/** Returns the scenario of a pack that a bare name such as `raft` stands for, if there is one. */
+export function mainScenarioOf(pack: Pack, name: string): Scenario | undefined {
+  const isMain = (one: Scenario): boolean =>
+    one.name === pack.mainScenario || one.name.endsWith('/chaos');
+  const mains = pack.scenarios.filter(isMain);
+  const named = mains.find((one) => one.name.startsWith(`${name}/`));
+  return named ?? (name === pack.name ? mains[0] : undefined);
 }

@@ -1,6 +1,6 @@
 import { distance } from 'fastest-levenshtein';
 import { checkPacks } from './check-packs.ts';
-import { bugsOf, type Pack } from './pack.ts';
+import { bugsOf, mainScenarioOf, type Pack } from './pack.ts';
 import type { Scenario } from './scenario.ts';
 import type { KnownBug } from './known-bug.ts';
 import type { View } from './view.ts';
@@ -41,11 +41,12 @@ export class Registry {
   }
 
   /**
-   * Finds a scenario by its own name or by the name of its official test.
+   * Finds a scenario by its own name, or by that of its official test, its lab or its system.
    * @throws UnknownNameError
    */
   scenario(name: string): Scenario {
-    const found = this.byName.get(name);
+    const found =
+      this.byName.get(name) ?? this.packs.flatMap((pack) => mainScenarioOf(pack, name) ?? [])[0];
     if (found !== undefined) return found;
     const names = [...this.byName.keys()];
     const [prefix = ''] = name.split('/');

@@ -5,6 +5,7 @@ import type { CheckTitles } from '../judge/check-titles.ts';
 import type { CrashLimits } from './assumptions.ts';
 import type { HandoutRule } from './handout-rule.ts';
 import type { JsonObject, Plan } from './plan.ts';
+import type { ExperimentSupport } from './experiment-support.ts';
 
 /** A scenario's place in the course. */
 export interface CourseFields {
@@ -105,6 +106,8 @@ export interface FaultLimitFields<P> {
   brokenAssumptions?(plan: Plan): readonly { readonly id: string; readonly message: string }[];
   /** Returns the crashes that the protocol is not designed to survive. Default: none. */
   crashLimits?(params: P): CrashLimits;
+  /** Adapts options such as `--time` and `--crash` to the scenario. */
+  readonly experiment?: ExperimentSupport<P> | undefined;
 }
 
 /** The parameters that shrinking may change, and those that stored plans lack. */

@@ -200,6 +200,11 @@ export interface Tester<P, L> {
    */
   skipCheck(check: string, reason: string): void;
   /**
+   * Names the invariants of an observer that calls {@link expect} only if one is violated, so that
+   * a pass can list them. `evaluated` is called after the run.
+   */
+  listInvariants?(evaluated: () => readonly string[]): void;
+  /**
    * Returns the lines of an input file that start between the byte offsets `from` and `to`.
    * @throws Error if the file cannot be read, or the host has no file system
    */

@@ -60,6 +60,11 @@ export interface Experiment {
   readonly faults: readonly NamedFault[];
 }
 
+/** Returns true if an experiment sets a run's load or faults, and not only its size. */
+export function isTimed({ timeMs, rate, faults }: Experiment): boolean {
+  return (timeMs ?? rate ?? faults[0]) !== undefined;
+}
+
 /** The maximum of every time in the settings, in ms. */
 export const MAX_TIME_MS = 3_600_000;
 

@@ -86,10 +86,14 @@ export interface RunResult {
    * reach all probes.
    */
   readonly awaited?: readonly string[] | undefined;
-  /** IDs of the faults from `--faults` that had no effect in this run. */
+  /** The faults from `--faults` or an experiment that had no effect in this run. */
   readonly idleFaults?: readonly string[] | undefined;
   /** True if no fault, crash or lost message occurred. Not set for the labs' scripted tests. */
   readonly isFaultless?: true | undefined;
+  /** True if the user chose the settings, and none of the run's faults met an operation. */
+  readonly isUndisturbed?: true | undefined;
+  /** True for an experiment in which no operation completed before the run healed. */
+  readonly isUnserved?: true | undefined;
   /** The reason why a pass proves nothing. A sweep in which every run has one is `vacuous`. */
   readonly vacuity?: string | undefined;
   /** The checks and layers that a passing run did not use, each with its reason. */

@@ -18,7 +18,7 @@ import type { StepLog } from '../record/step-log.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Finding, Verdict } from '../judge/verdict.ts';
-import type { PlanOverrides } from './make-plan.ts';
+import type { CommandOverrides } from './make-plan.ts';
 import type { ModuleVariable } from '../user-code/module-state.ts';
 import { runPlan, type Picture, type Run, type RunOptions } from './run-plan.ts';
 import { withConsoleIn } from './traced-console.ts';
@@ -30,7 +30,7 @@ import type { Scenario } from '../define/scenario.ts';
 export interface TargetSpec {
   /** The name of a scenario or an official test, or the path of a scenario file. */
   readonly scenario: string;
-  readonly overrides: PlanOverrides;
+  readonly overrides: CommandOverrides;
   /** Whether to aim faults at the plan of each seed; see `searchRuns`. Default: false. */
   readonly hasAutoFaults?: boolean | undefined;
   /** Chooses among the scenarios that a scenario file exports. Default: the default export. */
@@ -170,6 +170,9 @@ export interface JobReport {
   /** IDs of the faults that had no effect. */
   readonly idleFaults: readonly string[];
   readonly prolongedFaults?: Run['prolongedFaults'];
+  readonly impact?: Run['impact'];
+  /** Set only if the run has passed and the job set `isTraced`. */
+  readonly overview?: Run['overview'];
   /** The names of all nodes at the end of the run. */
   readonly nodeIds?: readonly string[];
   /** The faults that the protocol tolerates. Undefined if the run was killed. */
@@ -254,6 +257,7 @@ export async function runJob(
     ...platform,
     trace: trace.level === 'off' ? undefined : (steps?.following(trace) ?? trace),
     metrics,
+    hasOverview: isTraced,
     recordCalls:
       job.recordCalls === true
         ? (node, life, _name, call, time) => void calls.push({ node, life, call, ...time! })
@@ -271,6 +275,8 @@ export async function runJob(
     unmatchedSkips: run.unmatchedSkips,
     idleFaults,
     prolongedFaults: run.prolongedFaults,
+    impact: run.impact,
+    overview: run.overview,
     nodeIds: run.nodeIds,
     limits: run.limits,
     injected: run.injected,

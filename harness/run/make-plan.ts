@@ -15,6 +15,8 @@ import type { JsonObject, Plan } from '../define/plan.ts';
 import { hasDefaultDisk, type DrawStream, type Scenario } from '../define/scenario.ts';
 import { schedules, type WorldChoices } from '../define/world-choices.ts';
 import { VERSION } from '../define/version.ts';
+import { planExperiment } from '../experiment/plan-experiment.ts';
+import type { Experiment } from '../experiment/settings.ts';
 
 /** Settings that the user fixes instead of leaving them to the seed. */
 export interface PlanOverrides extends WorldChoices {
@@ -24,25 +26,56 @@ export interface PlanOverrides extends WorldChoices {
   readonly timeoutMs?: number | undefined;
 }
 
+/** The overrides of the command line, which can include an experiment. */
+export interface CommandOverrides extends PlanOverrides {
+  readonly experiment?: Experiment | undefined;
+}
+
 /**
  * Draws the plan for a seed. Every draw uses a named stream that is separate from the streams of
  * the run itself.
  * @throws ParamsError if a parameter does not match the scenario's schema
- * @throws PlanError if a profile does not exist
+ * @throws PlanError if a profile does not exist, or the scenario cannot honour an experiment
  */
-export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverrides = {}): Plan {
-  const params = parseParams(scenario, overrides.params ?? {});
+export function makePlan(scenario: Scenario, seed: string, overrides: CommandOverrides = {}): Plan {
+  const { params: given = {}, experiment, profile, disk, clocks, hardware } = overrides;
   // Look up the profiles now, so that an unknown name fails before a sweep starts.
-  const { profile, disk, clocks, hardware } = overrides;
   if (profile !== undefined) profileByName(profile);
   if (disk !== undefined) diskProfileByName(disk);
   if (clocks !== undefined) clockProfileByName(clocks);
   if (hardware !== undefined) hardwareByName(hardware);
   const streams = new Streams(seed);
   const stream: DrawStream = (name) => streams.stream(`plan/${name}`);
-  const drawn = guarded('plan()', () => scenario.plan(stream, params, turnOf(seed, stream)));
+  const draw = (params: JsonObject, from: DrawStream): Plan =>
+    ownPlan(scenario, seed, params, from);
+  const { network, machines, endsAtStall, ...drawn } =
+    experiment === undefined
+      ? draw(given, stream)
+      : planExperiment(scenario, experiment, { given, stream, draw });
   const schedule = scheduleOf(overrides.schedule, stream);
-  const faults = [...(overrides.faults ?? drawn.faults), ...schedule.faults];
+  // A list of faults replaces the random ones, but not those that an experiment names.
+  const isKept = overrides.faults === undefined || (experiment?.faults.length ?? 0) > 0;
+  const faults = [...(overrides.faults ?? []), ...(isKept ? drawn.faults : []), ...schedule.faults];
+  return {
+    ...drawn,
+    profile: profile ?? drawn.profile,
+    // `network` adjusts the profile that was drawn. Omit it if the user chose the profile instead.
+    ...(profile === undefined && network !== undefined && { network }),
+    disk: disk ?? drawn.disk,
+    clocks: clocks ?? drawn.clocks,
+    hardware: hardware ?? drawn.hardware,
+    ...(hardware === undefined && machines !== undefined && { machines }),
+    ties: schedule.ties ?? drawn.ties,
+    faults,
+    ...(endsAtStall === true && faults.length === 0 && { endsAtStall }),
+    ...(overrides.timeoutMs !== undefined && { timeoutMs: overrides.timeoutMs }),
+  };
+}
+
+/** Returns the plan as the scenario draws it. */
+function ownPlan(scenario: Scenario, seed: string, given: JsonObject, stream: DrawStream): Plan {
+  const params = parseParams(scenario, given);
+  const drawn = guarded('plan()', () => scenario.plan(stream, params, turnOf(seed, stream)));
   return {
     format: 1,
     kind: 'plan',
@@ -51,22 +84,19 @@ export function makePlan(scenario: Scenario, seed: string, overrides: PlanOverri
     seed,
     streamSeed: seed,
     params,
-    profile: profile ?? drawn.profile,
-    // `drawn.network` adjusts the network profile that the scenario drew. Omit it if the user chose
-    // the profile instead.
-    ...(profile === undefined && drawn.network !== undefined && { network: drawn.network }),
-    disk: disk ?? drawn.disk,
-    clocks: clocks ?? drawn.clocks,
-    hardware: hardware ?? drawn.hardware,
-    ...(hardware === undefined && drawn.machines !== undefined && { machines: drawn.machines }),
-    ties: schedule.ties ?? drawn.ties,
-    faults,
+    profile: drawn.profile,
+    network: drawn.network,
+    disk: drawn.disk,
+    clocks: drawn.clocks,
+    hardware: drawn.hardware,
+    machines: drawn.machines,
+    ties: drawn.ties,
+    faults: drawn.faults,
     clients: drawn.clients,
     overrides: drawn.overrides,
+    endsAtStall: drawn.endsAtStall,
     ...(drawn.flushOnHeal === true && { flushOnHeal: true }),
-    ...(drawn.endsAtStall === true && faults.length === 0 && { endsAtStall: true }),
     ...(drawn.endsOnTime === true && { endsOnTime: true }),
-    ...(overrides.timeoutMs !== undefined && { timeoutMs: overrides.timeoutMs }),
   };
 }
 

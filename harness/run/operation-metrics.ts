@@ -2,6 +2,9 @@ import type { RunMetrics, World } from '../../sim/index.ts';
 import type { HistoryLine } from '../define/history.ts';
 import { operationName } from '../define/latency.ts';
 
+/** An operation of a client, or a task of a job. */
+export type Work = Pick<HistoryLine, 'status' | 'invokedUs' | 'completedUs'>;
+
 /**
  * Records the latency of each completed operation in the metric `operation`. Operations that
  * overlapped a fault are also recorded in `operation under faults`.
@@ -28,9 +31,7 @@ type FaultTimes = World['faultTimes'];
 export function underFaults(history: readonly HistoryLine[], faults: FaultTimes): HistoryLine[] {
   const times = mergeIntervals(faults);
   return history.filter(({ status, invokedUs, completedUs }) => {
-    if (status !== 'ok' || completedUs === undefined) return false;
-    const last = times.findLast(({ fromUs }) => fromUs <= completedUs);
-    return last !== undefined && last.untilUs > invokedUs;
+    return status === 'ok' && completedUs !== undefined && overlaps(times, invokedUs, completedUs);
   });
 }
 
@@ -43,4 +44,23 @@ function mergeIntervals(times: FaultTimes): FaultTimes {
     else last.untilUs = Math.max(last.untilUs, time.untilUs);
   }
   return all;
+}
+
+/** Returns true if a fault was in force while any of the work was in progress. */
+export function meetsFaults(work: readonly Work[], faults: FaultTimes): boolean {
+  const times = mergeIntervals(faults);
+  return work.some(({ invokedUs, completedUs = Infinity }) =>
+    overlaps(times, invokedUs, completedUs),
+  );
+}
+
+/** Returns true if one of the sorted, disjoint intervals overlaps the given one. */
+function overlaps(times: FaultTimes, fromUs: number, untilUs: number): boolean {
+  let [low, high] = [0, times.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (times[middle]!.fromUs <= untilUs) low = middle + 1;
+    else high = middle;
+  }
+  return low > 0 && times[low - 1]!.untilUs > fromUs;
 }

@@ -20,6 +20,8 @@ export class PassEvidence {
   ownCalls = 0;
   /** The names of the invariants that were evaluated. */
   readonly invariants: Set<string> = new Set();
+  /** One function per observer of the run, which lists the invariants that it has evaluated. */
+  readonly observers: (() => readonly string[])[] = [];
   /** The names of the checks that have started to wait for their condition, and have not ended. */
   readonly waitingChecks: Set<string> = new Set();
   /** The method of a `t.call` after which `run` returned without waiting for anything. */

@@ -31,6 +31,8 @@ export class RunChecks {
   failedClass: ViolationClass | undefined = undefined;
   /** The advice that the code has ignored so far, by the name of its check. */
   readonly advice: Map<string, IgnoredAdvice> = new Map();
+  /** If set, collects the names of the assertions that the run makes. */
+  asserted: Set<string> | undefined = undefined;
   private readonly isKnownBug: boolean;
   private readonly isBuiltIn: boolean;
   private readonly output: RunOutput;
@@ -57,6 +59,12 @@ export class RunChecks {
       this.essential.add(name);
     }
     return !this.uncounted.some((tag) => this.table.has(check, tag));
+  }
+
+  /** Returns true if a violation of the check would have failed this run. */
+  isBinding(check: string): boolean {
+    if (this.essential !== undefined) return this.table.has(check, 'essential');
+    return this.isCounted(check) && !this.table.has(check, 'advice') && !this.advice.has(check);
   }
 
   /**
@@ -94,6 +102,7 @@ export class RunChecks {
   /** @throws InvariantViolation if the check counts, does not hold, and is not advice */
   assert(kind: ViolationClass, check: string, holds: boolean, why?: Description): void {
     this.output.evidence.hasAsserted = true;
+    this.asserted?.add(check);
     if (typeof holds !== 'boolean') checkCondition(check, holds, why);
     if (holds && this.essential === undefined) return;
     if (!this.isCounted(check, kind) || holds) return;

@@ -67,6 +67,10 @@ export class RunOutput {
     this.skippedChecks.add(`${check} (${reason})`);
   }
 
+  listInvariants(evaluated: () => readonly string[]): void {
+    this.evidence.observers.push(evaluated);
+  }
+
   span(span: Span): void {
     this.spans.push(span);
   }

@@ -40,6 +40,8 @@ import { isIdle } from './idle-run.ts';
 import { ScenarioWorld, type Injected } from './scenario-world.ts';
 import { runToLimit } from './time-limit.ts';
 import { rejectRunnerError } from './library-assertions.ts';
+import { overviewOf, type Overview } from './overview.ts';
+import { impactOf, type Impact } from './service.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions extends LimitOptions {
@@ -60,6 +62,8 @@ export interface RunOptions extends LimitOptions {
   readonly recordFates?: boolean | undefined;
   /** Whether to record the {@link Picture} for the viewer. Default: false. */
   readonly isPictured?: boolean | undefined;
+  /** Whether a run that passes gets an {@link Overview}. Default: false. */
+  readonly hasOverview?: boolean | undefined;
   /**
    * The key or signature of a failure at which the run may end early. Shrinking only needs to know
    * whether the failure recurs. By default the run continues to its end.
@@ -137,6 +141,10 @@ export interface Run {
   readonly healedMs: number | undefined;
   /** True if no operation ran, so that a pass proves nothing. */
   readonly isIdle: boolean;
+  /** Set only if the run has passed. */
+  readonly impact?: Impact | undefined;
+  /** Set only if the run has passed and `hasOverview` was set. */
+  readonly overview?: Overview | undefined;
 }
 
 /**
@@ -196,6 +204,8 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     nodeIds: world.nodeIds(),
     healedMs: world.healedMs,
     isIdle: isIdle(scenario, tester),
+    ...(!finding && { impact: impactOf(scenario, tester) }),
+    ...(options.hasOverview === true && !finding && { overview: overviewOf(scenario, tester) }),
   };
   endRun(tester);
   return run;
@@ -299,6 +309,7 @@ async function execute(
     maxEvents: options.maxEvents ?? Infinity,
     maxMs: options.maxMs ?? Infinity,
   });
+  if (options.hasOverview === true) tester.checks.asserted = new Set();
   if (options.stopsAt !== undefined) stopAt(options.stopsAt, scenario, tester);
   monitor?.({ id: 'the set-up of the scenario', incarnation: 0 }, 0, 0);
   try {

@@ -25,6 +25,7 @@ import type { Recording } from '../record/recording.ts';
 import type { LoadedTarget } from '../user-code/bind-target.ts';
 import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
+import { coverageOf } from '../experiment/coverage.ts';
 
 /** Callbacks that let the watchdog follow a job; see node-watchdog.ts. */
 export interface JobWatch {
@@ -121,11 +122,7 @@ export class ScenarioTarget {
       ? this.record(run, plan, job, vary)
       : this.runJob(run, plan, job));
     for (const one of this.code) one.rejectUnsupported?.(report.result);
-    // Report faults that had no effect only if the user supplied the faults. It is normal for a
-    // randomly drawn fault to have no effect.
-    const isWritten = 'seed' in from && spec.overrides.faults !== undefined;
-    const { idleFaults } = report;
-    const idle = isWritten && idleFaults.length > 0 ? { idleFaults } : {};
+    const coverage = 'seed' in from && coverageOf(scenario, spec.overrides, report);
     warnings.push(...(report.result.warnings ?? []));
     const warned = warnings.length > 0 ? { warnings } : {};
     const { lowerLayerNames, relatedFields, operationNames } = this.pack ?? {};
@@ -133,7 +130,13 @@ export class ScenarioTarget {
     return {
       ...report,
       trace: decoders.reduce((trace, one) => one.decodeMessages?.(trace) ?? trace, report.trace),
-      result: { ...report.result, ...this.mapped(report.result), ...idle, ...warned, ...searched },
+      result: {
+        ...report.result,
+        ...this.mapped(report.result),
+        ...coverage,
+        ...warned,
+        ...searched,
+      },
       focus: job.isTraced ? { lowerLayerNames, relatedFields, operationNames } : undefined,
       newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
     };

@@ -20,6 +20,8 @@ export interface ProbeRow extends ProbeBound {
   readonly seeds: number;
   /** `not yet` means that the sweep was too small for the probe to be expected. */
   readonly status: 'hit' | 'not yet' | 'never';
+  /** True if no plan of the sweep was expected to reach the probe. */
+  readonly isOptional?: boolean;
 }
 
 export interface ActivityRow {
@@ -48,6 +50,8 @@ export interface SweepSummary {
   readonly idleFaults?: readonly string[];
   /** True if no seed had a fault, a crash or a lost message. */
   readonly isFaultless?: true;
+  /** The number of an experiment's runs that served nothing before they healed, if any did. */
+  readonly unserved?: number;
   /** The invariants that no seed checked, because the code did not report their events. */
   readonly unchecked?: readonly string[];
   /** The faults that the search has left out. Set only with `--faults auto`. */

@@ -71,6 +71,8 @@ export class SweepTally {
   private seeds = 0;
   private failures = 0;
   private faultless = 0;
+  private undisturbed = 0;
+  private unserved = 0;
   /** Total virtual time in µs. Integers add up without rounding errors. */
   private simUs = 0;
   private wallMs = 0;
@@ -87,6 +89,8 @@ export class SweepTally {
     this.untried ??= result.untried;
     if (result.search !== undefined) this.search = addExtents(this.search, result.search);
     if (result.isFaultless === true) this.faultless++;
+    if (result.isUndisturbed === true) this.undisturbed++;
+    if (result.isUnserved === true) this.unserved++;
     mixHex(this.digest, result.digest);
     this.simUs += Math.round(result.simMs * 1000);
     this.wallMs += result.wallMs;
@@ -118,6 +122,8 @@ export class SweepTally {
     const activity = this.activityRows();
     const hasEnoughRuns = !isInterrupted && this.seeds >= MIN_RUNS_FOR_MEDIANS;
     const tooLow = hasEnoughRuns ? this.describeLowActivity(activity) : [];
+    if (hasEnoughRuns && 2 * this.undisturbed >= this.seeds)
+      tooLow.push(`in ${this.undisturbed} of ${this.seeds} runs, the faults met no operation`);
     if (this.vacuity !== undefined && tooLow.length === 0) tooLow.push(this.vacuity);
     // The verdict `vacuous` means that too little happened. That includes a sweep without runs.
     const isVacuous =
@@ -139,6 +145,7 @@ export class SweepTally {
       tooLow,
       ...(idleFaults.length > 0 && { idleFaults }),
       ...(this.seeds > 0 && this.faultless === this.seeds && { isFaultless: true }),
+      ...(this.unserved > 0 && { unserved: this.unserved }),
       ...(unchecked.length > 0 && { unchecked }),
       ...(this.untried && { untried: this.untried }),
       ...(this.search && { search: this.search }),
@@ -241,7 +248,12 @@ export class SweepTally {
     return this.demands.probes.map((probe, i) => {
       const { seeds, awaiting } = this.probes[i]!;
       const status = seeds > 0 ? 'hit' : awaiting < probe.within ? 'not yet' : 'never';
-      return { ...probe, seeds, status };
+      return {
+        ...probe,
+        seeds,
+        status,
+        ...(awaiting === 0 && this.seeds > 0 && { isOptional: true }),
+      };
     });
   }
 }

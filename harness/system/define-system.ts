@@ -252,6 +252,7 @@ function buildScenario(
     eventChecks: eventChecksOf(system, checks).filter((name) => !isAdvice(name)),
     essentialChecks: essentialChecksOf(shared, spec.name),
     crashLimits: (values) => crashLimitsOf(system, values as unknown as Phases),
+    experiment: experimentSupportOf(system, spec),
     selectors: system.selectors,
     sizes: shared.sizes,
     world: { profile: 'lan', ...system.world },
@@ -268,6 +269,20 @@ function buildScenario(
         ...checks.flatMap((check) => check.unchecked?.(cluster) ?? []),
       ].filter((text) => !isAdvice(text)),
   });
+}
+
+/** Of a built-in system's scenarios, only those of random faults accept an experiment's faults. */
+function experimentSupportOf(
+  system: ResolvedSystem,
+  { name }: ScenarioSpec,
+): Scenario['experiment'] {
+  if (system.isBuiltIn === true && !name.endsWith('chaos')) return undefined;
+  return {
+    startsOnTime: system.loadFollowsFaults === true && name.endsWith('/chaos'),
+    excuseOf: (cluster) => (cluster instanceof SystemCluster ? cluster.excuse : undefined),
+    servers: (params) =>
+      Object.values(system.roles).flatMap((role) => role.nodes(params as Phases)),
+  };
 }
 
 function drawPlan(

@@ -105,6 +105,11 @@ export class EventDispatcher<Event extends SystemEvent, Observer, Params> {
       problem: undefined,
       unreadable: undefined,
     }));
+    t.listInvariants?.(() =>
+      this.invariants
+        .filter(({ missing, unreadable }) => missing.size === 0 && unreadable === undefined)
+        .map(({ name }) => name),
+    );
   }
 
   /** Returns the function with which an incarnation reports its events. */

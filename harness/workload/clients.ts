@@ -74,3 +74,19 @@ export function drawPatience(stream: DrawStream): (client: string) => JsonObject
 export function canGiveUp({ settings }: ClientPlan): boolean {
   return settings['patienceMs'] !== undefined;
 }
+
+/** Returns a client whose clerk retries forever. */
+export function withoutGivingUp(client: ClientPlan): ClientPlan {
+  const { patienceMs: _, ...settings } = client.settings;
+  return { ...client, settings };
+}
+
+/** Gives a client the setting `untilMs`, after which it drops the operations that are overdue. */
+export function endingAt(client: ClientPlan, untilMs: number): ClientPlan {
+  return { ...client, settings: { ...client.settings, untilMs } };
+}
+
+/** Returns the time from which a client starts no further operation, in ms. */
+export function endOf({ settings: { untilMs } }: ClientPlan): number {
+  return typeof untilMs === 'number' ? untilMs : Infinity;
+}

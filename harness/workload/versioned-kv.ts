@@ -4,7 +4,7 @@ import type { Env, Random } from '../../sim/index.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 import { AWKWARD_KEYS, AWKWARD_VALUES, labInput } from './awkward-inputs.ts';
-import { patienceSettings } from './clients.ts';
+import { endOf, patienceSettings } from './clients.ts';
 import {
   drawKeyed,
   keyedIntent,
@@ -61,10 +61,12 @@ export function addKvClient(
   isOver?: () => boolean,
 ): void {
   const intents = t.intentsOf(client, kvIntent);
-  const settings = t.settingsOf(client, patienceSettings);
-  t.addClient(client.id, (env) =>
-    runKeyed(env, getAndPut(makeClerk(env, settings)), intents, isOver),
-  );
+  const { untilMs, ...ofClerk } = client.settings;
+  const settings = t.settingsOf({ ...client, settings: ofClerk }, patienceSettings);
+  t.addClient(client.id, (env) => {
+    const stops = untilMs === undefined ? isOver : (): boolean => env.monotonic() >= endOf(client);
+    return runKeyed(env, getAndPut(makeClerk(env, settings)), intents, stops);
+  });
 }
 
 /** Wraps a clerk so that the results of its puts are counted in the run's activity. */

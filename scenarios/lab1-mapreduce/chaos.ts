@@ -10,7 +10,7 @@ import {
 } from '../../mapreduce/index.ts';
 import type { Probe } from '../../harness/judge/check.ts';
 import { oneRunIn, seen, withFault } from '../../harness/judge/probes.ts';
-import { phaseFields, settableMs, throughPhases } from '../../harness/define/phases.ts';
+import { phaseFields, settableMs } from '../../harness/define/phases.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import {
   defineScenario,
@@ -23,6 +23,7 @@ import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers } from './cluster.ts';
 import { revealing } from './data-panel.ts';
 import { drawInputs, inputsOf } from './inputs.ts';
+import { throughJobPhases } from './job-phases.ts';
 
 /** The default parameters of the MapReduce chaos scenarios. A scenario can override them. */
 const DEFAULTS = {
@@ -224,14 +225,7 @@ function addReader(t: Run, cluster: Cluster, client: Plan['clients'][number]): v
 }
 
 async function runChaos(t: Run, cluster: Cluster): Promise<void> {
-  let isDone = await throughPhases(t, () => cluster.untilDone());
-  // A solution in Go uses the lab's task timeout of 10 s, and may sleep for seconds between tasks.
-  // So extend the deadline for as long as the job makes progress.
-  let progress = 0;
-  while (!isDone && cluster.direct !== undefined && cluster.progress() > progress) {
-    progress = cluster.progress();
-    isDone = await t.inTime(t.params.convergeMs, cluster.untilDone());
-  }
+  const isDone = await throughJobPhases(t, cluster);
   t.expectInTime('the job finishes after the faults have ended', isDone, () => {
     const missing = cluster.outputs().filter((output) => output === undefined).length;
     const waitedMs = t.now() - t.params.warmUpMs - t.params.chaosMs;

@@ -91,6 +91,8 @@ export class Cluster {
   atFirstExit: readonly (string | undefined)[] | undefined = undefined;
   /** The time at which the coordinator reported that the job is done, in ms. */
   doneMs: number | undefined = undefined;
+  /** The latest time at which a map task started for the first time, in ms. */
+  lastNewTaskMs = 0;
   private coordinator: Coordinator | undefined = undefined;
   private readonly exited = new Set<string>();
   /** For each worker that can say where it waits, the function that does so. */
@@ -423,7 +425,7 @@ export class Cluster {
     if (startedSplits.has(split)) {
       t.count('maps done again');
       t.probe('a map task was done again');
-    }
+    } else this.lastNewTaskMs = t.now();
     startedSplits.add(split);
   }
 

@@ -1,6 +1,7 @@
 import type { Application, Split } from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
+import type { Span } from '../../harness/define/span.ts';
 
 type Recorder = Pick<Tester<unknown, unknown>, 'span' | 'reveal' | 'world'>;
 
@@ -18,6 +19,11 @@ const BACKUP = { what: 'backup map attempt', mark: 'b' };
 const REDUCE = { what: 'reduce', mark: 'r' };
 const REDUCE_AGAIN = { what: 'reduce again', mark: 'R' };
 const DEAD = { what: 'attempt lost in a crash', mark: 'x' };
+
+/** Returns true for the span of an attempt that ran to its end. */
+export function isFinishedTask({ mark }: Span): boolean {
+  return mark !== DEAD.mark;
+}
 
 /**
  * Records which worker runs which task. A map task lasts from reading its input to returning its

@@ -16,14 +16,19 @@ import {
   type Split,
 } from '../../mapreduce/index.ts';
 import { PlanError, type Env } from '../../sim/index.ts';
-import { phaseFields, settableMs, throughPhases } from '../../harness/define/phases.ts';
-import type { ParamsSchema } from '../../harness/define/params.ts';
+import { phaseFields, settableMs } from '../../harness/define/phases.ts';
+import { withDefaults, type ParamsSchema } from '../../harness/define/params.ts';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { drawJobChaos } from './chaos-plan.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, mapReduceLayers } from './cluster.ts';
 import { drawInputs, type Inputs } from './inputs.ts';
+import { jobExperiment, MAX_FILES, SPLIT_KB } from './experiment.ts';
+import { throughJobPhases } from './job-phases.ts';
+
+/** Only this many keys per worker take time, so that reduce tasks stay short for any input. */
+const SLOW_KEYS = 500;
 
 const params = z.object({
   input: z
@@ -32,7 +37,12 @@ const params = z.object({
     .describe(
       'names and sizes of the input files, set by --input; if empty, random input is generated',
     ),
-  splitKB: z.int().min(1).max(65_536).default(256).describe('size of a map task, in KB of input'),
+  splitKB: z
+    .int()
+    .min(1)
+    .max(65_536)
+    .default(SPLIT_KB)
+    .describe('size of a map task, in KB of input'),
   reduces: z
     .int()
     .min(1)
@@ -40,13 +50,15 @@ const params = z.object({
     .default(10)
     .describe('number of reduce tasks, one per output file'),
   workers: z.int().min(1).max(2000).default(5).describe('number of workers'),
-  files: z.int().min(1).max(1000).default(24).describe('number of input files to generate'),
+  files: z.int().min(1).max(MAX_FILES).default(24).describe('number of input files to generate'),
   words: z.int().min(1).max(1_000_000).default(500).describe('words per generated file'),
   intermediate: z
     .enum(['local', 'shared'])
     .default('local')
     .describe('where map tasks store their output: one disk per worker, or one shared disk'),
   cpuMsPerMB: settableMs(0, 2000, 'CPU time of a map task per MB'),
+  mapMs: settableMs(0, 0, 'maximum of a random CPU time that each map task takes in addition'),
+  reduceMs: settableMs(0, 0, `maximum CPU time for each of a worker's first ${SLOW_KEYS} keys`),
   expiryMs: settableMs(1, 2000, 'timeout after which a task is reassigned'),
   backups: z
     .boolean()
@@ -110,7 +122,8 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
     description: `${what}, using your own files (--input) and injected faults`,
     params: job.params,
     layers: { ...mapReduceLayers, application },
-    maxSimMs: 3_600_000,
+    maxSimMs: 24 * 3_600_000,
+    experiment: jobExperiment,
     checks: [outputsAreWrittenOnce],
     sizes: ['workers', 'files', 'reduces'],
     plan: (stream, chosen) => ({
@@ -131,7 +144,7 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
         ...inputs,
         workers,
         reduces,
-        makeApplication: takingTime(applicationOf, t.params.cpuMsPerMB),
+        makeApplication: takingTime(applicationOf, t.params),
         intermediate,
         expiryMs,
         backups,
@@ -208,16 +221,26 @@ function refuse(t: Run, { read }: Inputs, error: RecordError): void {
   t.refuse(`${file}, line ${lines + line}, byte ${bytes}: map throws: ${reason}\n${advice}`, error);
 }
 
-function takingTime(applicationOf: MakeApplication, cpuMsPerMB: number): MakeApplication {
+function takingTime(
+  applicationOf: MakeApplication,
+  { cpuMsPerMB, mapMs, reduceMs }: Params,
+): MakeApplication {
   return (env) => {
     const application = applicationOf(env);
+    let slowKeys = reduceMs === 0 ? 0 : SLOW_KEYS;
     return {
       ...application,
       async map(file, content) {
-        await env.compute(Math.ceil((content.length * cpuMsPerMB) / MB));
+        const extraMs = mapMs === 0 ? 0 : env.random.between(0, mapMs);
+        await env.compute(Math.ceil((content.length * cpuMsPerMB) / MB) + extraMs);
         return await application.map(file, content);
       },
-      reduce: (key, values) => application.reduce(key, values),
+      reduce(key, values) {
+        if (slowKeys-- <= 0) return application.reduce(key, values);
+        return env
+          .compute(env.random.between(0, reduceMs))
+          .then(() => application.reduce(key, values));
+      },
     };
   };
 }
@@ -231,7 +254,7 @@ async function throughJob(
   { cluster, applicationOf }: Running,
 ): Promise<readonly string[] | undefined> {
   const { convergeMs, safetyOnly, compare } = t.params;
-  const isDone = await throughPhases(t, () => cluster.untilDone());
+  const isDone = await throughJobPhases(t, cluster);
   t.expectInTime('the job finishes after the faults have ended', isDone, () => ({
     kind: `${convergeMs} ms after healing somebody is still at work`,
     message: `${convergeMs} ms after all faults ended, ${cluster.describeUnfinished()}`,
@@ -301,6 +324,19 @@ function regexOf(pattern: string): RegExp {
 
 /** The scenarios that run a user's own input files and applications. */
 export const ownJobs: readonly Scenario[] = [
+  jobScenario({
+    name: 'chaos',
+    what: 'count words in slow tasks on a shared disk',
+    params: withDefaults(params, {
+      intermediate: 'shared',
+      words: 100,
+      mapMs: 500,
+      reduceMs: 2,
+      expiryMs: 1000,
+      chaosMs: 2500,
+    }),
+    application: wordCount,
+  }),
   jobScenario({
     name: 'word-count',
     what: 'count the occurrences of each word',

@@ -6,11 +6,13 @@ import { finishAfterHealing, phaseFields, settableMs } from '../../harness/defin
 import { keysOf, readBack } from '../../harness/workload/keyed.ts';
 import { addKvClient, drawGetsAndPuts } from '../../harness/workload/versioned-kv.ts';
 import { BUDGET, drawCrashPoints, drawKvChaos, drawWithoutCrashes } from './chaos-plan.ts';
-import { addRecordedClerk, addServer, kvLayers } from './cluster.ts';
+import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
+import { MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
+import { endingAt } from '../../harness/workload/clients.ts';
 
 const params = z.object({
-  clients: z.int().min(1).max(50).default(5).describe('number of clients'),
+  clients: z.int().min(1).max(MAX_CLIENTS).default(5).describe('number of clients'),
   keys: z.int().min(1).default(3).describe('number of keys'),
   operations: z.int().min(1).default(40).describe('gets and puts per client'),
   thinkMs: settableMs(0, 60, "maximum pause between a client's operations"),
@@ -27,6 +29,12 @@ function kvScenario({ draw, ...own }: Own): Scenario {
     params,
     layers: kvLayers,
     budget: ({ safetyOnly }) => (safetyOnly ? undefined : BUDGET),
+    experiment: {
+      startsOnTime: true,
+      rate: 100,
+      adaptClient: endingAt,
+      neverCrash: draw === drawWithoutCrashes ? [SERVER] : [],
+    },
     checks: [kvIsLinearizable],
     plan: (stream, drawn) => draw(stream, drawn, (random) => drawGetsAndPuts(random, drawn)),
     setup(t) {

@@ -5,12 +5,13 @@ import { BUDGET, drawKvChaos, drawWithoutCrashes } from './chaos-plan.ts';
 import type { Probe } from '../../harness/judge/check.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
 import { lockIsExclusive } from './checks.ts';
-import { addClerk, addServer, kvLayers } from './cluster.ts';
+import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { addHolders, drawHolderPauses, drawHolds } from './hold-in-turn.ts';
 import { holder } from './recorded-lock.ts';
+import { MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
 
 const params = z.object({
-  clients: z.int().min(1).max(50).default(6).describe('number of clients'),
+  clients: z.int().min(1).max(MAX_CLIENTS).default(6).describe('number of clients'),
   locks: z.int().min(1).default(2).describe('number of different locks'),
   rounds: z.int().min(1).default(6).describe('number of times that each client takes locks'),
   holdMs: settableMs(0, 20, 'maximum time in the critical section'),
@@ -30,6 +31,11 @@ function lockScenario({ draw, ...own }: Own): Scenario {
     params,
     layers: kvLayers,
     budget: ({ safetyOnly }) => (safetyOnly ? undefined : BUDGET),
+    experiment: {
+      startsOnTime: true,
+      operationsParam: 'rounds',
+      neverCrash: draw === drawWithoutCrashes ? [SERVER] : [],
+    },
     checks: [lockIsExclusive],
     selectors: { holder },
     plan(stream, drawn) {

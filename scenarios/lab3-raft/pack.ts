@@ -122,6 +122,7 @@ export const lab3: Pack = definePack({
     'Servers agree on one log of commands despite crashes, by electing a leader that copies ' +
     'each command to a majority.',
   lab: 3,
+  mainScenario: 'raft/chaos-5',
   components: labComponents[3],
   consensusExports: ['makeRaft', 'raftOf', 'perfectRsm', 'serveMachine', 'serveMembership'],
   labParts: [

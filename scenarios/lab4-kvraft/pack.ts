@@ -80,6 +80,7 @@ export const lab4: Pack = definePack({
     'A key/value service survives the loss of a minority of its servers, because all of them ' +
     'apply the same Raft log.',
   lab: 4,
+  mainScenario: 'kvraft/chaos-5',
   components: labComponents[4],
   labParts: [
     {

@@ -16,12 +16,18 @@ import {
   drawShardChaos,
   isCtrler,
   leaderOf,
+  shardExperiment,
   STORE_LEADER,
 } from './chaos-plan.ts';
 import { type Lab5Layers, ShardCluster, shardLayers } from './cluster.ts';
 import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
 import { steps } from './ctrler-steps.ts';
 import { persisterField } from '../lab3-raft/persister.ts';
+import {
+  MAX_CLIENTS,
+  MAX_OPERATIONS,
+  MAX_SERVERS,
+} from '../../harness/define/experiment-support.ts';
 
 /** Id of the node that stores the first configuration. */
 const ADMIN = 'admin';
@@ -70,9 +76,9 @@ export function shardChaos(groups: number): Scenario {
       'kinds of fault; the cluster must converge after the faults end',
     params: z.object({
       groups: z.int().min(1).max(9).default(groups).describe('number of groups'),
-      servers: z.int().min(1).max(7).default(3).describe('servers per group'),
+      servers: z.int().min(1).max(MAX_SERVERS).default(3).describe('servers per group'),
       shards: z.int().min(1).max(1000).default(12).describe('number of shards'),
-      clients: z.int().min(1).max(50).default(10).describe('number of clients'),
+      clients: z.int().min(1).max(MAX_CLIENTS).default(10).describe('number of clients'),
       ctrlers: z
         .int()
         .min(0)
@@ -90,7 +96,7 @@ export function shardChaos(groups: number): Scenario {
       operations: z
         .int()
         .min(1)
-        .max(10_000)
+        .max(MAX_OPERATIONS)
         .default(400)
         .describe('maximum number of operations per client'),
       thinkMs: settableMs(0, 20, 'maximum pause between operations'),
@@ -122,6 +128,7 @@ export function shardChaos(groups: number): Scenario {
       { name: 'a put answered ErrMaybe', within: oneRunIn(3) },
       { name: 'a snapshot was installed', within: 20 },
     ],
+    experiment: shardExperiment,
     plan: drawShardChaos,
     setup: prepare,
     selectors: leadersOf(groups),
@@ -129,7 +136,7 @@ export function shardChaos(groups: number): Scenario {
   });
 }
 
-/** Returns fault selectors for the leader of each group and of the configuration store. */
+/** Returns fault selectors for the store's leader, each group's leader, and all groups' leaders. */
 function leadersOf(groups: number): Readonly<Record<string, Selector<Stage>>> {
   const selectors: Record<string, Selector<Stage>> = {
     [STORE_LEADER]: (_t, { cluster }) => cluster.storeLeader(),
@@ -137,6 +144,8 @@ function leadersOf(groups: number): Readonly<Record<string, Selector<Stage>>> {
   for (let gid = 1; gid <= groups; gid++) {
     selectors[leaderOf(gid)] = (_t, { cluster }) => cluster.groups.get(gid)?.knownLeader();
   }
+  selectors['leader'] = (_t, { cluster }) =>
+    [...cluster.groups.values()].flatMap((group) => group.knownLeader() ?? []);
   return selectors;
 }
 

@@ -41,6 +41,7 @@ export const lab5: Pack = definePack({
     'A store outgrows one Raft group by splitting its keys into shards, which move between ' +
     'groups while clients keep working.',
   lab: 5,
+  mainScenario: 'shardkv/chaos-3',
   components: labComponents[5],
   labParts: [
     {

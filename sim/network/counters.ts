@@ -8,6 +8,8 @@ export class Counters {
   /** Calls and one-way messages sent, lost ones included. */
   messages = 0;
   calls = 0;
+  /** Like `messages`, but with replies. `lost` is a part of this number. */
+  sentWithReplies = 0;
   /** Total bytes of call arguments, one-way messages and delivered replies. */
   bytes = 0;
   /** Requests, replies and one-way messages that got lost. */
@@ -41,6 +43,7 @@ export class Counters {
 
   sent(counter: TypeCounter, bytes: number): void {
     this.messages++;
+    this.sentWithReplies++;
     this.bytes += bytes;
     counter.sent++;
   }

@@ -223,6 +223,7 @@ export class Network {
     const { label, fateSource } = lane;
     const { profile, kernel, fate } = this;
     const isReply = replyTo !== undefined;
+    if (isReply) this.counters.sentWithReplies++;
     resetFate(fate);
     fateSource.next();
     if (isReply) fateSource.reply(profile, fate);

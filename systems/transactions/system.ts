@@ -11,4 +11,5 @@ export const transactions: Pack = definePack({
     'One bank workload runs on five transaction systems, to show what each design costs in ' +
     'latency, aborts and messages.',
   scenarios: [compare],
+  mainScenario: compare.name,
 });

@@ -14,8 +14,16 @@ import { drawRaftChaos, type ChaosParams, type Storage } from './chaos-plan.ts';
 import { pollsField, Waiter } from './waiter.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 import { persisterField } from '../persister.ts';
+import {
+  MAX_CLIENTS,
+  MAX_OPERATIONS,
+  MAX_SERVERS,
+} from '../../../harness/define/experiment-support.ts';
+import { startField } from '../../../harness/workload/follow-faults.ts';
+import { LeaderClient, type AppendResult } from './leader-client.ts';
+import { endingAt, endOf } from '../../../harness/workload/clients.ts';
 
-const intent = z.object({ op: z.literal('append'), thinkMs: z.int().min(0) });
+const intent = z.object({ op: z.literal('append'), thinkMs: z.int().min(0), atMs: startField });
 
 export interface RunParams extends Omit<ChaosParams, 'storage'> {
   readonly snapshotEvery: number;
@@ -61,15 +69,15 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
     isChaos: true,
     description: `${serversText} under all faults at once; all must agree after healing`,
     params: z.object({
-      servers: z.int().min(1).max(9).default(servers).describe('number of servers'),
+      servers: z.int().min(1).max(MAX_SERVERS).default(servers).describe('number of servers'),
       storage: z
         .enum(['persister', 'disk'])
         .default(storage)
         .describe(
           "where servers store their state: persister (the lab's), or disk (own files and fsync)",
         ),
-      clients: z.int().min(1).max(50).default(4).describe('number of clients'),
-      operations: z.int().min(1).max(10_000).default(30).describe('commands per client'),
+      clients: z.int().min(1).max(MAX_CLIENTS).default(4).describe('number of clients'),
+      operations: z.int().min(1).max(MAX_OPERATIONS).default(30).describe('commands per client'),
       thinkMs: settableMs(0, 150, "maximum pause between a client's commands"),
       snapshotEvery: z
         .int()
@@ -98,6 +106,13 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
       { name: 'a server crashed', within: oneRunIn(2), seen: seen.crash },
       { name: 'an entry was overwritten', within: oneRunIn(2) },
     ],
+    experiment: {
+      startsOnTime: true,
+      rate: 100,
+      paramsFor: () => ({ pumpMs: 0 }),
+      adaptClient: (client, timeMs) =>
+        endingAt({ ...client, settings: { followsLeader: true } }, timeMs),
+    },
     sizes: ['servers'],
     lighterParams,
     formerDefaults: { polls: true, persister: 'files' },
@@ -182,11 +197,17 @@ export function appliedText(cluster: Cluster): string {
 /** Submits a client's commands, and stops halfway through the recovery phase at the latest. */
 async function runClient(t: Run, waiter: Waiter, client: ClientPlan): Promise<void> {
   const { warmUpMs, chaosMs, convergeMs } = t.params;
-  const endMs = warmUpMs + chaosMs + convergeMs / 2;
-  for (const [i, { thinkMs }] of t.intentsOf(client, intent).entries()) {
+  const endMs = Math.min(endOf(client), warmUpMs + chaosMs + convergeMs / 2);
+  const own = client.settings['followsLeader'] === true ? new LeaderClient(waiter) : undefined;
+  for (const [i, { thinkMs, atMs = 0 }] of t.intentsOf(client, intent).entries()) {
+    if (atMs > t.now()) await t.sleep(atMs - t.now());
     if (t.now() >= endMs) return;
     const value = `${client.id}.${i}`;
-    await t.record(client, { op: 'append', value }, () => append(waiter, value));
+    await t.record(
+      client,
+      { op: 'append', value },
+      () => own?.append(value) ?? append(waiter, value),
+    );
     await t.sleep(Math.min(thinkMs, Math.max(0, endMs - t.now())));
   }
 }
@@ -228,10 +249,7 @@ export async function startUnasked(
 }
 
 /** Submits a command to the leader, and waits until some command is applied at its index. */
-async function append(
-  waiter: Waiter,
-  value: string,
-): Promise<{ readonly index: number } | typeof NO_EFFECT | typeof NO_ANSWER> {
+async function append(waiter: Waiter, value: string): Promise<AppendResult> {
   const { cluster } = waiter;
   const { chosen } = cluster;
   const servers = [...cluster.ids.keys()];

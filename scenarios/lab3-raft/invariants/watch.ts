@@ -47,7 +47,7 @@ const OF_TERMS: ReadonlySet<string> = new Set([
 
 /** The services that the checks need. A run of the course's Go tests provides them from a trace. */
 type Judge = Parameters<WatchInvariants>[0] &
-  Partial<Pick<Tester<unknown, unknown>, 'skipCheck' | 'checking' | 'advise'>>;
+  Partial<Pick<Tester<unknown, unknown>, 'skipCheck' | 'checking' | 'advise' | 'listInvariants'>>;
 
 /** Maximum length of a command in the viewer's log diagram. */
 const COMMAND_ROOM = 80;
@@ -107,6 +107,13 @@ export class Watch {
       conflictsOnly(false),
       conflictsOnly(true),
     ];
+    t.listInvariants?.(() => {
+      const all = this.servers.size === 0 ? [] : [...this.invariants, ...this.ofMessages];
+      const isBlind = (one: unknown): boolean =>
+        (one === this.elected && this.elected.isUnderstood === false) ||
+        (one === this.promises && !this.checksDurability);
+      return all.filter((one) => !isBlind(one) && this.isChecked(one.name)).map(({ name }) => name);
+    });
   }
 
   /**
@@ -300,10 +307,13 @@ export class Watch {
     }
   }
 
+  private isChecked(name: string): boolean {
+    if (this.demanded === 'figure 3' && !FIGURE_3.has(name)) return false;
+    return this.trustsViews && (this.checksLog || OF_TERMS.has(name));
+  }
+
   private broken(name: string, problem: Problem | Harmless): void {
-    if (!this.trustsViews) return;
-    if (this.demanded === 'figure 3' && !FIGURE_3.has(name)) return;
-    if (!this.checksLog && !OF_TERMS.has(name)) return;
+    if (!this.isChecked(name)) return;
     if (typeof problem === 'string' || !('harmless' in problem))
       this.t.expect(name, false, () => problem);
     else this.t.advise?.(name, () => problem.harmless);

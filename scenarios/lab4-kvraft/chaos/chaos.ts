@@ -22,6 +22,12 @@ import {
 } from './chaos-run.ts';
 import { replicatedKvLayers } from '../cluster.ts';
 import { persisterField } from '../../lab3-raft/persister.ts';
+import {
+  MAX_CLIENTS,
+  MAX_OPERATIONS,
+  MAX_SERVERS,
+} from '../../../harness/define/experiment-support.ts';
+import { endingAt } from '../../../harness/workload/clients.ts';
 
 /** The numbers of keys that a run chooses from: one heavily contended key, a few keys, or many. */
 const KEYS = [1, 3, 30];
@@ -35,8 +41,8 @@ export function kvRaftChaos(servers: number): Scenario {
       `clients get and put on ${servers} servers under all kinds of fault; after the faults ` +
       'end, all clients must finish and all servers must agree',
     params: z.object({
-      servers: z.int().min(1).max(9).default(servers).describe('number of servers'),
-      clients: z.int().min(1).max(50).default(5).describe('number of clients'),
+      servers: z.int().min(1).max(MAX_SERVERS).default(servers).describe('number of servers'),
+      clients: z.int().min(1).max(MAX_CLIENTS).default(5).describe('number of clients'),
       keys: z
         .int()
         .min(0)
@@ -45,7 +51,7 @@ export function kvRaftChaos(servers: number): Scenario {
       operations: z
         .int()
         .min(1)
-        .max(10_000)
+        .max(MAX_OPERATIONS)
         .default(600)
         .describe('maximum number of operations per client'),
       thinkMs: settableMs(0, 20, 'maximum pause between operations'),
@@ -73,6 +79,7 @@ export function kvRaftChaos(servers: number): Scenario {
       ErrMaybe: 3,
     },
     probes: [...chaosProbes, { name: 'a put answered ErrMaybe', within: oneRunIn(3) }],
+    experiment: { startsOnTime: true, rate: 100, adaptClient: endingAt },
     sizes: ['servers'],
     selectors: { leader },
     plan(stream, params) {

@@ -24,6 +24,11 @@ import {
   leader,
 } from './chaos-run.ts';
 import { addClerk, replicatedKvLayers } from '../cluster.ts';
+import {
+  MAX_CLIENTS,
+  MAX_OPERATIONS,
+  MAX_SERVERS,
+} from '../../../harness/define/experiment-support.ts';
 
 /** Runs the locks of lab 2 on the replicated service, with leader changes while locks are held. */
 export const replicatedLockChaos: Scenario = defineScenario({
@@ -33,13 +38,13 @@ export const replicatedLockChaos: Scenario = defineScenario({
     'clients take nested locks that are stored in the replicated service, under all kinds of ' +
     'fault and with clerks that may give up on a request',
   params: z.object({
-    servers: z.int().min(1).max(9).default(5).describe('number of servers'),
-    clients: z.int().min(1).max(50).default(6).describe('number of clients'),
+    servers: z.int().min(1).max(MAX_SERVERS).default(5).describe('number of servers'),
+    clients: z.int().min(1).max(MAX_CLIENTS).default(6).describe('number of clients'),
     locks: z.int().min(1).default(2).describe('number of distinct locks'),
     rounds: z
       .int()
       .min(1)
-      .max(10_000)
+      .max(MAX_OPERATIONS)
       .default(100)
       .describe('maximum number of times that each client acquires and releases locks'),
     holdMs: settableMs(0, 20, 'maximum time in the critical section'),
@@ -56,6 +61,7 @@ export const replicatedLockChaos: Scenario = defineScenario({
     { name: 'a lock was acquired', within: 1 },
     { name: 'a put answered ErrMaybe', within: oneRunIn(3) },
   ],
+  experiment: { startsOnTime: true, operationsParam: 'rounds', rate: 20 },
   sizes: ['servers'],
   selectors: { leader, holder },
   plan(stream, params) {

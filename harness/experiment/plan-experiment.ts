@@ -1,0 +1,110 @@
+/** Turns an experiment into an ordinary plan, which needs no settings to be run or replayed. */
+import { PlanError, profileByName, withinBudget, type FaultAction } from '../../sim/index.ts';
+import type { JsonObject, Plan } from '../define/plan.ts';
+import type { DrawStream, Scenario } from '../define/scenario.ts';
+import { healingMs, loadedClients, loadOf, type Load } from './load.ts';
+import { namedFaults } from './named-faults.ts';
+import { recoveryMsOf, topologyOf } from './scenario-nodes.ts';
+import { isTimed, type Experiment } from './settings.ts';
+import { sizeParams } from './sizes.ts';
+import { withoutGivingUp } from '../workload/clients.ts';
+
+/** By default, a fault on a role starts at this time, when a cluster has elected its leader. */
+const ROLES_FROM_MS = 1000;
+
+/** Draws a scenario's own plan with some parameters and random streams. */
+type DrawPlan = (params: JsonObject, stream: DrawStream) => Plan;
+
+/**
+ * Returns the plan of an experiment.
+ * @param given the parameters that the user has set by name
+ * @throws PlanError if the scenario cannot honour a setting
+ */
+export function planExperiment(
+  scenario: Scenario,
+  experiment: Experiment,
+  { given, stream, draw }: { given: JsonObject; stream: DrawStream; draw: DrawPlan },
+): Plan {
+  const params = { ...given, ...sizeParams(scenario, experiment, given) };
+  if (!isTimed(experiment)) return draw(params, stream);
+  rejectScripted(scenario, experiment);
+  const load = loadOf(scenario, experiment, params);
+  const drawn = draw(load?.params ?? params, stream);
+  const plan = load ? { ...drawn, clients: loadedClients(scenario, drawn, load, stream) } : drawn;
+  if (experiment.faults.length > 0) return withNamedFaults(scenario, experiment, plan, stream);
+  const faults = repeatedFaults(scenario, load!, (round) =>
+    draw(params, (name) => stream(`round ${round}/${name}`)),
+  );
+  const budget = scenario.budget?.(plan.params);
+  return { ...plan, faults: budget === undefined ? faults : withinBudget(faults, budget) };
+}
+
+function rejectScripted(scenario: Scenario, { prefix, faults, timeMs }: Experiment): void {
+  if (scenario.isBuiltIn !== true || scenario.experiment !== undefined) return;
+  const setting = faults[0]?.kind ?? (timeMs === undefined ? 'rate' : 'time');
+  throw new PlanError(
+    `${prefix}${setting}: ${scenario.name} relies on its own faults and load; ` +
+      'name a lab or a system instead, such as raft or paxos',
+  );
+}
+
+/** Repeats a scenario's phase of faults, with new draws, for as long as the load lasts. */
+function repeatedFaults(
+  scenario: Scenario,
+  { timeMs }: Load,
+  drawRound: (round: number) => Plan,
+): FaultAction[] {
+  const faults: FaultAction[] = [];
+  for (let round = 1, startMs = 0; startMs < timeMs; round++) {
+    const plan = drawRound(round);
+    // A round's faults end with the round, as they would when its own run heals.
+    const endMs = Math.min(timeMs, startMs + healingMs(plan.params)!);
+    for (const fault of plan.faults) {
+      const atMs = startMs + fault.atMs;
+      const untilMs = Math.min(endMs, startMs + (fault.untilMs ?? Infinity));
+      if (atMs < endMs) faults.push({ ...fault, id: `${fault.id} #${round}`, atMs, untilMs });
+    }
+    startMs = endMs + (recoveryMsOf(scenario, plan) ?? 0);
+  }
+  return faults;
+}
+
+/** Replaces a plan's faults and its network with what the experiment names. */
+function withNamedFaults(
+  scenario: Scenario,
+  experiment: Experiment,
+  plan: Plan,
+  stream: DrawStream,
+): Plan {
+  const topology = topologyOf(scenario, plan);
+  const untilMs = healingMs(plan.params);
+  const rolesFromMs = Math.min(ROLES_FROM_MS, Math.floor((untilMs ?? Infinity) / 2));
+  const faults = namedFaults(experiment, topology, stream, { rolesFromMs, untilMs });
+  // A server's planned misbehavior, and a clerk that gives up, are faults that were not named.
+  const clients = plan.clients
+    .filter(({ id }) => !topology.servers.includes(id))
+    .map(withoutGivingUp);
+  const delayMs = Math.max(0, ...faults.map((one) => (one.kind === 'delay' ? one.extraMs[1] : 0)));
+  const { network: _, ...rest } = plan;
+  return {
+    ...rest,
+    ...reliableNetwork(scenario, plan, delayMs),
+    ...(delayMs > 0 && { flushOnHeal: true }),
+    faults,
+    clients,
+    overrides: [],
+  };
+}
+
+/** Returns a network without loss, which reports a failed call as the plan's network does. */
+function reliableNetwork(
+  { lab }: Scenario,
+  { profile, network }: Plan,
+  delayMs: number,
+): Pick<Plan, 'profile' | 'network'> {
+  const { style, steady } = profileByName(profile);
+  if (lab !== undefined || style === 'labrpc') return { profile: 'lab-reliable' };
+  // The default timeout of a call must cover a round trip, or the latency would act as a loss.
+  const timeoutMs = network?.callTimeoutMs ?? profileByName(steady).callTimeoutMs;
+  return { profile: steady, network: { callTimeoutMs: timeoutMs + 2 * delayMs } };
+}

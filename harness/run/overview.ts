@@ -1,0 +1,101 @@
+/** Collects the facts with which a pass says what ran, what hit it and what was checked. */
+import type { FaultAction } from '../../sim/index.ts';
+import type { Plan } from '../define/plan.ts';
+import type { Scenario } from '../define/scenario.ts';
+import { topologyOf } from '../experiment/scenario-nodes.ts';
+import { titleOfCheck } from '../judge/check-titles.ts';
+import type { ScenarioTester } from './scenario-tester.ts';
+import { serviceOf, workOf, type Service } from './service.ts';
+
+/** A summary of a run that has passed. */
+export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'hardware'> {
+  readonly servers: number;
+  readonly clients: number;
+  /** The time at which the phase of faults ended, in ms. Undefined if there was no such phase. */
+  readonly healedMs?: number | undefined;
+  /** The faults that affected a node or a message, with the nodes that they picked. */
+  readonly faults: readonly FaultAction[];
+  /** The number of requests, replies and one-way messages. */
+  readonly sent: number;
+  /** The checks of the history, and then the scenario's assertions, the latest first. */
+  readonly checks: readonly string[];
+  /** The invariants that were evaluated during the run. */
+  readonly invariants: readonly string[];
+  /** The counters that are part of the outcome, as in a scenario that measures something. */
+  readonly counters: readonly string[];
+  /** The kind of work that `service` counts. */
+  readonly unit: 'operation' | 'task';
+  /** Undefined if the run recorded no work. */
+  readonly service?: Service | undefined;
+}
+
+/** Summarizes a run that has passed. */
+export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview {
+  const { plan, world, plannedNodes } = tester;
+  const { profile, disk, clocks, hardware, params } = plan;
+  const { servers, clients } = topologyOf(scenario, plan, plannedNodes);
+  const idle = new Set(world.idleFaults);
+  const healedMs = 'chaosMs' in params ? world.healedMs : undefined;
+  const planned = new Set(plan.clients.map(({ id }) => id));
+  // Raft's clients are part of the tester, so only the history knows them.
+  const recorded = tester.history.lines.map(({ client }) => client).filter((id) => planned.has(id));
+  return {
+    servers: servers.length,
+    clients: new Set([...clients, ...recorded]).size,
+    healedMs,
+    profile,
+    disk,
+    clocks,
+    hardware,
+    faults: world.faultsStarted.filter(({ id }) => !idle.has(id)),
+    sent: world.network.counters.sentWithReplies,
+    ...checksOf(scenario, tester),
+    counters: countersOf(scenario, tester),
+    unit: scenario.experiment?.isTask === undefined ? 'operation' : 'task',
+    service: serviceIn(scenario, tester, healedMs),
+  };
+}
+
+/** The counters of the labs' tests and of built-in chaos only describe the activity of a run. */
+function countersOf(
+  { isBuiltIn, experiment, lab, once }: Scenario,
+  { activity, cluster }: ScenarioTester,
+): string[] {
+  const isActivity = isBuiltIn === true && (experiment ?? lab) !== undefined && once !== true;
+  const excuse = experiment?.excuseOf?.(cluster);
+  return [...activity.keys()].filter((name) =>
+    isActivity ? name === excuse : name !== 'under faults',
+  );
+}
+
+function checksOf(
+  scenario: Scenario,
+  { checks, evidence, cluster }: ScenarioTester,
+): Pick<Overview, 'checks' | 'invariants'> {
+  const titlesOf = (names: readonly string[]): string[] => {
+    const binding = names.filter((name) => checks.isBinding(name));
+    return [...new Set(binding.map((name) => titleOfCheck(name, scenario.checkTitles)))];
+  };
+  const judged = scenario.checks.filter((check) => check.unchecked?.(cluster) === undefined);
+  const invariants = [...evidence.invariants, ...evidence.observers.flatMap((list) => list())];
+  const asserted = [...(checks.asserted ?? [])].filter((name) => !invariants.includes(name));
+  return {
+    checks: titlesOf([...judged.map(({ name }) => name), ...asserted.toReversed()]),
+    invariants: titlesOf(invariants),
+  };
+}
+
+function serviceIn(
+  scenario: Scenario,
+  tester: ScenarioTester,
+  healedMs: number | undefined,
+): Service | undefined {
+  const work = workOf(scenario, tester);
+  if (work.length === 0) return undefined;
+  const timesUs = work.flatMap(({ status, completedUs }) => (status === 'ok' ? completedUs! : []));
+  // A load with fixed times ends with the faults. The work that follows is only its backlog.
+  const isTimed = tester.plan.clients.some(({ intents }) => intents[0]?.['atMs'] !== undefined);
+  if (healedMs !== undefined && (isTimed || timesUs.every((us) => us > 1000 * healedMs)))
+    return serviceOf(work, Math.round(1000 * healedMs));
+  return serviceOf(work, timesUs.reduce((a, b) => Math.max(a, b), 0) || tester.world.kernel.now);
+}

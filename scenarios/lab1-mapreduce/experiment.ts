@@ -1,0 +1,52 @@
+/** Makes a MapReduce job last for the time of an experiment. */
+import type { ExperimentSupport } from '../../harness/define/experiment-support.ts';
+import type { JsonObject } from '../../harness/define/plan.ts';
+import { COORDINATOR, FILES, workerIds } from './cluster.ts';
+import { isFinishedTask } from './timeline.ts';
+import { sum } from '../../harness/sum.ts';
+
+/** The maximum number of generated input files. A longer job gets longer tasks instead. */
+export const MAX_FILES = 5000;
+
+/** The default size of a map task, in KB of input. */
+export const SPLIT_KB = 256;
+
+/** The mean CPU time of a map task, if the number of tasks is free, in ms. */
+const TASK_MS = 250;
+
+/**
+ * The share of the time that healthy workers need for the map tasks. The rest is for the tasks that
+ * faults make them repeat, and for the reduce tasks, which should meet faults too.
+ */
+const MAP_SHARE = 0.7;
+
+interface JobParams {
+  readonly workers: number;
+  readonly expiryMs: number;
+  readonly input: readonly { readonly bytes: number }[];
+}
+
+export const jobExperiment: ExperimentSupport<JobParams> = {
+  servers: ({ workers }) => workerIds(workers),
+  neverCrash: [COORDINATOR, FILES],
+  isTask: isFinishedTask,
+  paramsFor(timeMs, { workers, expiryMs, input }) {
+    const workMs = MAP_SHARE * timeMs * workers;
+    const { tasks, params } = splitInput(input, Math.min(MAX_FILES, Math.ceil(workMs / TASK_MS)));
+    // CPU times are uniform, so their mean is half of `mapMs`.
+    const mapMs = Math.ceil(Math.min((2 * workMs) / tasks, timeMs / 4));
+    return { ...params, mapMs, reduceMs: 2, expiryMs: Math.max(expiryMs, 2 * mapMs) };
+  },
+};
+
+/** Divides the user's files, or generated ones, into about `wanted` map tasks. */
+function splitInput(
+  input: JobParams['input'],
+  wanted: number,
+): { readonly tasks: number; readonly params: JsonObject } {
+  if (input.length === 0) return { tasks: wanted, params: { files: wanted } };
+  const totalKB = sum(input, ({ bytes }) => bytes) / 1000;
+  const splitKB = Math.min(SPLIT_KB, Math.max(1, Math.ceil(totalKB / wanted)));
+  const tasks = sum(input, ({ bytes }) => Math.max(1, Math.ceil(bytes / (1000 * splitKB))));
+  return { tasks, params: { splitKB } };
+}

@@ -1,0 +1,23 @@
+import { throughPhases, type Phases } from '../../harness/define/phases.ts';
+import type { Tester } from '../../harness/define/tester.ts';
+import type { Cluster } from './cluster.ts';
+
+/**
+ * Runs a job through its faults, and then waits for as long as it makes progress. Returns false if
+ * the job has not finished.
+ */
+export async function throughJobPhases(
+  t: Tester<Phases, unknown>,
+  cluster: Cluster,
+): Promise<boolean> {
+  const { convergeMs } = t.params;
+  let isDone = await throughPhases(t, () => cluster.untilDone());
+  // A solution in Go uses the lab's task timeout of 10 s, and may sleep for seconds between tasks.
+  const isSlow = cluster.direct !== undefined;
+  const isWorking = (): boolean => isSlow || t.now() - cluster.lastNewTaskMs < convergeMs / 2;
+  for (let progress = 0; !isDone && isWorking() && cluster.progress() > progress;) {
+    progress = cluster.progress();
+    isDone = await t.inTime(convergeMs, cluster.untilDone());
+  }
+  return isDone;
+}

@@ -1,0 +1,63 @@
+import { NO_ANSWER, NO_EFFECT } from '../../../harness/define/history.ts';
+import type { Waiter } from './waiter.ts';
+
+/** The log index at which a command was applied, or the reason why there is none. */
+export type AppendResult = { readonly index: number } | typeof NO_EFFECT | typeof NO_ANSWER;
+
+/** How often a waiting client looks for a newer leader, in ms. */
+const LOOK_AGAIN_MS = 100;
+
+/** The resolution of a measured latency, in ms. */
+const POLL_MS = 1;
+
+/**
+ * Submits commands to the leader of the latest term. Its throughput shows whether the cluster is
+ * available, whereas a client that takes any leader can stay with a deposed one.
+ */
+export class LeaderClient {
+  private readonly waiter: Waiter;
+  private leader: { readonly server: number; readonly term: number } | undefined = undefined;
+
+  constructor(waiter: Waiter) {
+    this.waiter = waiter;
+  }
+
+  /** Submits a command, and waits until its index is applied or its leader is replaced. */
+  async append(value: string): Promise<AppendResult> {
+    const { cluster } = this.waiter;
+    for (;;) {
+      if (this.leader === undefined) await this.findLeader();
+      const server = this.leader?.server;
+      if (server !== undefined && cluster.server(server) !== undefined) {
+        const started = await cluster.start(server, value);
+        // The server crashed during `start`, and may have persisted the command first.
+        if (started === undefined) return NO_ANSWER;
+        if (started.isLeader) return await this.outcome(value, started);
+      }
+      this.leader = undefined;
+      await cluster.t.sleep(LOOK_AGAIN_MS);
+    }
+  }
+
+  private async outcome(
+    value: string,
+    { index, term }: { index: number; term: number },
+  ): Promise<AppendResult> {
+    const { commands } = this.waiter.cluster.chosen;
+    const isChosen = (): boolean => commands[index] !== undefined;
+    while (!(await this.waiter.poll(isChosen, POLL_MS, LOOK_AGAIN_MS))) {
+      await this.findLeader();
+      if (this.leader?.term !== term) return NO_ANSWER;
+    }
+    return commands[index] === JSON.stringify(value) ? { index } : NO_EFFECT;
+  }
+
+  private async findLeader(): Promise<void> {
+    const { cluster } = this.waiter;
+    this.leader = undefined;
+    for (const server of cluster.ids.keys()) {
+      const { isLeader = false, term = 0 } = (await cluster.state(server)) ?? {};
+      if (isLeader && term > (this.leader?.term ?? -1)) this.leader = { server, term };
+    }
+  }
+}

@@ -1,0 +1,27 @@
+import { withBug } from '../../harness/define/implementation.ts';
+import { Registry } from '../../harness/define/registry.ts';
+import type { Scenario } from '../../harness/define/scenario.ts';
+import { coverageOf } from '../../harness/experiment/coverage.ts';
+import { parseExperiment, type Settings } from '../../harness/experiment/settings.ts';
+import { makePlan, type PlanOverrides } from '../../harness/run/make-plan.ts';
+import { nodeHost } from '../../harness/run/node-host.ts';
+import { runPlan, type Run } from '../../harness/run/run-plan.ts';
+import { packs } from '../catalogue.ts';
+
+export const registry: Registry = new Registry(packs);
+
+/** Runs a seed with the options of an experiment, as the command line does. */
+export async function runExperiment(
+  what: string | Scenario,
+  { bug, ...options }: Settings & PlanOverrides & { readonly bug?: string },
+  seed: number = 1,
+): Promise<Run> {
+  const scenario = typeof what === 'string' ? registry.scenario(what) : what;
+  const overrides = { ...options, experiment: parseExperiment(options, '--') };
+  const run = await runPlan(scenario, makePlan(scenario, String(seed), overrides), {
+    host: nodeHost(),
+    implementation: withBug(bug === undefined ? undefined : registry.bug(bug)),
+    hasOverview: true,
+  });
+  return { ...run, result: { ...run.result, ...coverageOf(scenario, overrides, run) } };
+}
