@@ -1,13 +1,16 @@
 /** The examples at the top of each command's help, as pairs of arguments and explanation. */
 const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
   run: [
-    ['run kv/chaos', 'run seed 1, and save its result, history and trace'],
-    ['run TestFigure8Unreliable3C --seed 7', 'run an official test by its name in the course'],
-    ['run kv/chaos --impl my-kv.ts', 'test your server instead of the reference implementation'],
-    ['run raft/chaos-5 --faults none', 'run the same workload without injected faults'],
+    ['run raft', 'run a lab under a mix of faults'],
+    ['run kvraft --servers 7 --time 60s --loss 10%', 'choose the size, time and faults'],
+    ['run raft --crash leader@2s..4s', 'crash the leader, and restart it'],
+    ['run mapreduce --input books --out counts', 'count the words of your files'],
+    ['run TestFigure8Unreliable3C --seed 7', 'run an official test'],
+    ['run kv --impl my-kv.ts', 'test your own server'],
+    ['run paxos --loss 0', 'run a system without any fault'],
   ],
   sweep: [
-    ['sweep raft/chaos-5', 'run seeds 1 to 100'],
+    ['sweep raft --partition random', 'run an experiment with seeds 1 to 100'],
     ['sweep kv/chaos lock/chaos --duration 60s', 'run each scenario for one minute'],
     ['sweep kv/chaos --impl my-kv.ts --fresh', 'test your server with new random seeds'],
     [`sweep 'raft/*' --count 9999 --resume`, 'continue an interrupted sweep'],

@@ -29,7 +29,7 @@ const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
 
 const DESCRIPTION = `Test distributed systems in a deterministic simulator that injects faults.
 
-  Run seeded scenarios:    faultlab sweep lock/chaos --bug LK1
+  Run an experiment:       faultlab run kvraft --loss 10% --partition random
   Write a property test:   testProperty(scenario), from faultlab/testing
   Replay a failing seed:   faultlab replay .faultlab/latest`;
 

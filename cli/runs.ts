@@ -126,7 +126,13 @@ export class Runs {
     const { set = [] } = options;
     const isDrawn = worldChoices.every((choice) => options[choice] === undefined);
     const isOurs = options.impl === undefined;
-    return isOurs && set.length === 0 && isDrawn && options.faults === undefined;
+    const { experiment } = this.spec.overrides;
+    return (
+      isOurs &&
+      set.length === 0 &&
+      isDrawn &&
+      (options.faults ?? experiment ?? options.input) === undefined
+    );
   }
 
   /** Prints the seeds that an interruption stopped, each with the command that runs it again. */

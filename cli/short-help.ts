@@ -8,10 +8,12 @@ const COMMON_COMMANDS = new Set(
   'run sweep replay shrink view check init test grade play'.split(' '),
 );
 
+const EXPERIMENT = 'servers clients time rate loss latency crash partition input';
+
 /** The common options of each command that has too many to describe them all. */
 const COMMON_OPTIONS: Readonly<Record<string, string>> = {
-  run: 'seed impl pack set faults bug json',
-  sweep: 'count seeds duration impl pack set faults bug reporter',
+  run: `seed out ${EXPERIMENT} impl pack set faults bug json`,
+  sweep: `count seeds duration ${EXPERIMENT} impl pack set faults bug reporter`,
   shrink: 'seed save max-runs impl pack set bug',
   view: 'seed out serve no-source no-open impl pack',
   check: 'model consistency initial timeout json html',

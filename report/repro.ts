@@ -2,9 +2,10 @@ import { worldChoices, type WorldChoices } from '../harness/define/world-choices
 import type { SweepHeader } from '../harness/files/sweep-file.ts';
 import { VERSION } from '../harness/define/version.ts';
 import { quoted, withComment } from './shell-word.ts';
+import { settingWords, type Settings } from '../harness/experiment/settings.ts';
 
 /** The command-line options of a run, other than the seed. */
-export interface Choices extends WorldChoices {
+export interface Choices extends WorldChoices, Settings {
   readonly scenario: string;
   readonly set?: readonly string[] | undefined;
   readonly faults?: string | undefined;
@@ -34,8 +35,9 @@ export function optionWords(choices: Omit<Choices, 'scenario'>): string[] {
   const { set = [], faults, timeout, input = [] } = choices;
   const chosen = worldChoices.map((choice) => [`--${choice}`, choices[choice]] as const);
   const options = [
+    settingWords(choices),
     ...set.map((pair) => ['--set', pair]),
-    ...input.map((pattern) => ['--input', pattern]),
+    input.length === 0 ? [] : ['--input', ...input],
     ...chosen.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])),
     ...(faults === undefined ? [] : [['--faults', faults]]),
     ...(timeout === undefined ? [] : [['--timeout', timeout]]),

@@ -22,7 +22,7 @@ export interface ExploreOptions extends SubjectOptions, JobsOption {
   readonly after?: string;
   readonly late: string;
   /** How long the crashed node stays down, or true for the default. */
-  readonly crash?: string | true;
+  readonly downtime?: string | true;
   readonly json?: boolean;
 }
 
@@ -59,13 +59,15 @@ async function exploreSeed(
   }
 }
 
-function scopeOf({ messages, after, late, crash }: ExploreOptions): Scope {
+function scopeOf({ messages, after, late, downtime }: ExploreOptions): Scope {
   return {
     messages: parseCount('--messages', messages),
     after: after === undefined || after === '0' ? 0 : parseCount('--after', after),
     lateMs: parseDuration(late, '--late'),
     downMs:
-      crash === undefined ? undefined : parseDuration(crash === true ? DOWN : crash, '--crash'),
+      downtime === undefined
+        ? undefined
+        : parseDuration(downtime === true ? DOWN : downtime, '--crash'),
   };
 }
 

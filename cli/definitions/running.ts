@@ -2,27 +2,27 @@
 import { Option, type Command } from 'commander';
 import { traceLevels } from '../../sim/trace/level.ts';
 import { numberOfLab } from '../options/lab-names.ts';
-import { collect, withPacks, withTargetOptions } from '../options/target-options.ts';
+import { withPacks, withTargetOptions } from '../options/target-options.ts';
 import { JOBS, noShrinkOption, SCENARIO, withSeedRange, withResultOptions } from './shared.ts';
 
 export function addRun(root: Command): void {
   const command = root
     .command('run')
-    .description('run a scenario once and save its history and trace')
+    .description('run a lab, system or scenario once, and save the run')
     .argument('<scenario>', `${SCENARIO}; or a plan file, a regression or a folder of regressions`)
     .option('--seed <seed>', 'any string or number, or "random" for a new seed (default: 1)')
     .option('--seeds <from..to>', 'run and save each seed of a range (sweep is faster)')
     .option('--count <n>', 'run and save seeds 1 to n')
     .addOption(
-      new Option('--trace <level>', 'level of detail of the saved trace')
-        .choices(traceLevels)
-        .default('full'),
+      new Option(
+        '--trace <level>',
+        'level of detail of the saved trace (default: full, but off if an experiment passes)',
+      ).choices(traceLevels),
     )
-    .option('--metrics', 'also print message, latency and event metrics (with --json: on line 2)')
+    .option('--metrics', 'also print all counters, checks and metrics (with --json: on line 2)')
     .addOption(noShrinkOption())
     .option('--nearby <n>', 'number of variations of a passing regression to try (default: 200)')
     .option('--update', "replace a regression's plan with a variation that still fails")
-    .option('--input <files>', 'input files of a MapReduce job: names or quoted patterns', collect)
     .option('--out <folder>', 'write the output files of the job to this new or empty folder')
     .option('--json', 'print the result as one line of JSON');
   withTargetOptions(command).action(async (scenario, options) => {
@@ -77,13 +77,20 @@ export function addExplore(root: Command): void {
       'extra delay of a late message; also how long a link stays down after a drop',
       '500ms',
     )
-    .option('--crash [time]', 'also crash one node at each step, for this long (default: 100ms)')
+    .option(
+      '--crash [time]',
+      'also crash one node at each step, for this long (default: 100ms); ' +
+        'with nodes instead of a time, crash those as "run" does',
+    )
     .option('--jobs <n>', JOBS)
     .option('--json', 'print the result as one line of JSON')
     .addHelpText('after', EXPLORE_HELP);
   withTargetOptions(command).action(async (what, options) => {
     const { exploreCommand } = await import('../commands/explore.ts');
-    process.exitCode = await exploreCommand(what, options);
+    const { crash } = options as { crash?: string | true };
+    const isTime = crash === true || /^\d/.test(crash ?? '');
+    const crashes = isTime && { crash: undefined, downtime: crash };
+    process.exitCode = await exploreCommand(what, { ...options, ...crashes });
   });
 }
 

@@ -7,7 +7,8 @@ import { collect } from '../options/target-options.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 
 export const SCENARIO =
-  'name of a scenario or official test (see "faultlab list"), or a file that exports a scenario';
+  'a lab (mapreduce, kv, raft, kvraft, shardkv), a system, a scenario or an official test ' +
+  '(see "faultlab list"), or a file that exports a scenario';
 
 /** Help for an argument that identifies a single run. */
 export const RUN = 'a plan file, the folder of a saved run, or a scenario';

@@ -9,8 +9,8 @@ const root = path.resolve(import.meta.dirname, '../..');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readme-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test.each(['README.md', 'docs/debugging.md', 'docs/node.md'])(
-  'the seeded failure prints the lines that %s shows',
+test.each(['README.md', 'docs/experiments.md', 'docs/debugging.md', 'docs/node.md'])(
+  'the seeded run prints the lines that %s shows',
   async (page) => {
     const text = readFileSync(path.join(root, page), 'utf8');
     const [, line, shown = ''] = /^\$ npx faultlab (run .*)\n([^]*?)^```/m.exec(text)!;
@@ -21,8 +21,8 @@ test.each(['README.md', 'docs/debugging.md', 'docs/node.md'])(
     // The samples leave out the version, which changes with every build.
     const printed = relative.replace(/# faultlab \d.*/, '').replaceAll(/\s+/g, ' ');
 
-    expect(code).toBe(1);
-    for (const part of shown.split(/^ +\.\.\.\n/m))
+    expect(code).toBe(shown.startsWith('pass') ? 0 : 1);
+    for (const part of shown.split(/ +\.\.\.\n/))
       expect(printed).toContain(part.replaceAll(/\s+/g, ' ').trim());
   },
 );
@@ -40,8 +40,10 @@ test('every command and option in the README and the docs exists', async () => {
     ...text.matchAll(/npx faultlab ((?:(?:bugs|specimens|report) )?[a-z]+)([^`#\n]*)/g),
   ];
   expect(lines.length).toBeGreaterThan(80);
+  const helps = new Map<string, ReturnType<typeof run>>();
   for (const [line, name = '', rest = ''] of lines) {
-    const { code, out } = await run(`${name} --help-all`, { cwd: folder });
+    if (!helps.has(name)) helps.set(name, run(`${name} --help-all`, { cwd: folder }));
+    const { code, out } = await helps.get(name)!;
     const options = [...rest.matchAll(/--[a-z]+(?:-[a-z]+)*/g)].map(([option]) => option);
     const missing = options.filter((option) => !out.includes(option));
     expect({ line, code, missing }).toEqual({ line, code: 0, missing: [] });

@@ -17,6 +17,7 @@ import type { TargetOptions } from './target-options.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
 import type { CodeRuntime } from '../../harness/define/code-runtime.ts';
 import { codeOfPlan } from '../../harness/regression/node-code-paths.ts';
+import { settingNames } from '../../harness/experiment/settings.ts';
 
 /** The options of a command that takes one run as its argument. */
 export interface SubjectOptions extends TargetOptions, EachSeedOptions {}
@@ -72,6 +73,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
   }
   const unfit = [
     ...worldChoices,
+    ...settingNames,
     'set',
     'input',
     'faults',

@@ -2,6 +2,8 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { schedules, type WorldChoices } from '../../harness/define/world-choices.ts';
 import { courseComponents } from '../../scenarios/lab-components.ts';
 import { visible } from '../../report/text/fold.ts';
+import type { Settings } from '../../harness/experiment/settings.ts';
+import { withExperimentOptions } from './experiment-options.ts';
 
 /** The options that select the code under test. */
 export interface CodeOptions {
@@ -14,13 +16,13 @@ export interface CodeOptions {
  * The options that define a run, other than the seed. `target-spec.ts` interprets them. It is a
  * separate file because it imports the plan parsers, which would slow down other commands.
  */
-export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions {
+export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions, Settings {
   readonly set?: readonly string[] | undefined;
   readonly faults?: string | undefined;
   /** A limit of virtual time, such as `30s`. */
   readonly timeout?: string | undefined;
   readonly strict?: boolean | undefined;
-  /** Glob patterns of a job's input files; see `input-files.ts`. */
+  /** The files, patterns and folders of a job's input; see `input-files.ts`. */
   readonly input?: readonly string[] | undefined;
   /** See {@link TargetSpec.log}. */
   readonly log?: string | true | undefined;
@@ -83,7 +85,7 @@ export function withCodeOptions(command: Command): Command {
 
 /** Adds {@link TargetOptions} to a command. Call it last, because it starts new help sections. */
 export function withTargetOptions(command: Command): Command {
-  return withPacks(withCodeOptions(command))
+  return withPacks(withCodeOptions(withExperimentOptions(command)))
     .option(
       '--strict',
       'also fail if a node modifies a message after sending it, creates a promise although ' +
@@ -106,7 +108,7 @@ export function withTargetOptions(command: Command): Command {
 
 /** Parses the command-line arguments that a sweep header stores. */
 export function optionsOfWords(words: readonly string[]): TargetOptions {
-  const command = withTargetOptions(new Command()).option('--input <files>', '', collect);
+  const command = withTargetOptions(new Command());
   return command.exitOverride().parse(words, { from: 'user' }).opts<TargetOptions>();
 }
 

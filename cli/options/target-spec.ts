@@ -13,6 +13,7 @@ import { inputFiles } from './input-files.ts';
 import { parseTimeout } from './seeds.ts';
 import type { TargetOptions } from './target-options.ts';
 import { rejectReferenceForGo } from '../../go/wasm/node-loader.ts';
+import { parseExperiment } from '../../harness/experiment/settings.ts';
 
 /** Converts command-line options to a {@link TargetSpec}. */
 export function targetSpec(scenario: string, options: TargetOptions): TargetSpec {
@@ -41,6 +42,7 @@ export function targetSpec(scenario: string, options: TargetOptions): TargetSpec
       ...worldChoicesOf(options),
       params,
       faults: faults === undefined || faults === 'auto' ? undefined : faultsOf(faults),
+      experiment: parseExperiment(options, '--'),
       timeoutMs: parseTimeout(options.timeout),
     },
   };

@@ -2,7 +2,8 @@ import { isAsExpected } from '../../harness/judge/result.ts';
 import type { TracedFailure } from '../../explain/timeline/timeline.ts';
 import { quoted } from '../shell-word.ts';
 import { failureTimelineLines } from './failure-timeline.ts';
-import { failureFoot, failureHead, runLine } from './run.ts';
+import { failureFoot, failureHead } from './run.ts';
+import { passText } from './pass.ts';
 
 export interface OutcomeOptions {
   /** Maximum line width, in columns. */
@@ -16,7 +17,7 @@ export interface OutcomeOptions {
 /** Formats the outcome of a traced run. A failure comes with its timeline. */
 export function outcomeText(run: TracedFailure, { width, folder, notes }: OutcomeOptions): string {
   const { result } = run;
-  if (isAsExpected(result)) return runLine(result, width);
+  if (isAsExpected(result)) return passText(run, width, folder);
   const foot = failureFoot(result, folder, width, { notes });
   const wholeCommand = replayAllCommand(folder);
   const timeline = hasTimeline(run) ? failureTimelineLines(run, width, { wholeCommand }) : [];

@@ -12,15 +12,19 @@ import { alignColumns } from './table.ts';
 /** The default line width, in columns. */
 const WIDTH = 100;
 
-/** Summarizes a run that ended as expected. For an expected failure, this includes the reason. */
-export function runLine(result: RunResult, width: number = WIDTH): string {
-  const { scenario, seed, verdict, operations, messages, events, simMs, wallMs, digest } = result;
-  // Clients need not record their operations, so a count of 0 does not mean that they were idle.
-  const recorded = operations === 0 ? '' : `${counted(operations, 'operation')}, `;
-  const counts = `${recorded}${messages} messages, ${events} events`;
+/**
+ * Summarizes a run that ended as expected. For an expected failure, this includes the reason.
+ * @param body the lines that describe the run. Default: its counters
+ */
+export function runLine(
+  result: RunResult,
+  width: number = WIDTH,
+  body: readonly string[] = detailLines(result, width),
+): string {
+  const { scenario, seed, verdict, digest } = result;
   const heading =
     verdict === 'pass'
-      ? [`${verdictText(verdict)}  ${scenario}  seed ${seed}`]
+      ? [`${verdictText(verdict)}  ${scenario}  seed ${seed}  ${pc.dim(`digest ${digest}`)}`]
       : [
           `${verdictText(verdict)} (expected)  ${scenario}  seed ${seed}${nameSuffix(result)}`,
           ...reasonLines(result, width),
@@ -29,14 +33,25 @@ export function runLine(result: RunResult, width: number = WIDTH): string {
   return [
     ...heading,
     ...bugLines(result.bug, '  '),
+    ...body,
+    ...lateLines(result.activity[ANSWERED_LATE], '  '),
+    ...gapLines(result, width),
+    ...(verdict === 'pass' ? [] : [`  digest ${digest}`]),
+    ...tableLines(result.table ?? []),
+  ].join('\n');
+}
+
+/** Lists a run's counters and latencies. */
+export function detailLines(result: RunResult, width: number = WIDTH): string[] {
+  const { operations, messages, events, simMs, wallMs } = result;
+  // Clients need not record their operations, so a count of 0 does not mean that they were idle.
+  const recorded = operations === 0 ? '' : `${counted(operations, 'operation')}, `;
+  const counts = `${recorded}${messages} messages, ${events} events`;
+  return [
     `  ${counts}; ${seconds(simMs)} simulated in ${seconds(wallMs)}`,
     ...wrap(activityText(Object.entries(result.activity)), '  ', width, AFTER_COMMA),
     ...latencyLines(result.latency, 'latency'),
-    ...lateLines(result.activity[ANSWERED_LATE], '  '),
-    ...gapLines(result, width),
-    `  digest ${digest}`,
-    ...tableLines(result.table ?? []),
-  ].join('\n');
+  ];
 }
 
 /** Lists the warnings of a run that passed, and what it did not test. */
@@ -76,6 +91,11 @@ function smallSearchLines({ search }: SweepSummary, width: number): string[] {
 function untriedLines({ untried }: Pick<RunResult, 'untried'>, width: number): string[] {
   const text = untried && untriedText(untried);
   return text === undefined ? [] : wrap(text, '  ', width).map((line) => pc.yellow(line));
+}
+
+function unservedLines({ unserved }: SweepSummary): string[] {
+  if (unserved === undefined) return [];
+  return [pc.yellow(`  in ${counted(unserved, 'run')}, nothing was served before healing`)];
 }
 
 function uncheckedLines(invariants: readonly string[] = []): string[] {
@@ -251,6 +271,7 @@ export function sweepBlock(
     ...(summary.isFaultless === true
       ? [pc.yellow('  no fault was injected in any seed; try --faults auto')]
       : []),
+    ...unservedLines(summary),
     ...uncheckedLines(summary.unchecked),
     ...(failures === 0
       ? [...untriedLines(summary, width), ...smallSearchLines(summary, width)]
@@ -323,6 +344,7 @@ export function seconds(ms: number): string {
 const COUNTER_NOUNS: ReadonlyMap<string, readonly [one: string, many: string]> = new Map([
   ['operations', ['operation', 'operations']],
   ['leaders', ['leader', 'leaders']],
+  ['truncations', ['truncation', 'truncations']],
   ['changes', ['change', 'changes']],
   ['lost', ['lost message', 'lost messages']],
   ['late', ['late request', 'late requests']],
@@ -367,7 +389,7 @@ export function counted(count: number, noun: string): string {
 }
 
 /** Matches the space after a comma, so that the items of a list are not split across lines. */
-const AFTER_COMMA = /(?<=,) /;
+export const AFTER_COMMA: RegExp = /(?<=,) /;
 
 /**
  * Wraps and indents text to a width, and escapes its control characters.
@@ -411,12 +433,13 @@ function probeLines({ probes }: SweepSummary, width: number): string[] {
   if (probes.length === 0) return [];
   const hit = probes.filter((probe) => probe.status === 'hit').length;
   const rest = probes
-    .filter((probe) => probe.status !== 'hit')
+    .filter((probe) => probe.status !== 'hit' && probe.isOptional !== true)
     .map(
       ({ name, status, within }) =>
         `"${name}" ${status === 'never' ? 'never' : 'not yet'} reached (expected within ` +
         `${within} seeds)`,
     );
+  if (hit + rest.length < probes.length) rest.push('these plans need not reach the others');
   const lines = wrap(
     `coverage probes: ${[`${hit} of ${probes.length} reached`, ...rest].join('; ')}`,
     '  ',

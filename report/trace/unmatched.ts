@@ -1,5 +1,6 @@
 import type { JobReport } from '../../harness/run/job.ts';
 import type { FaultAction } from '../../sim/index.ts';
+import { isConcrete, targetsOf } from '../../sim/faults/target.ts';
 
 /** Maximum number of fault IDs to print. */
 const MAX_IDS = 8;
@@ -41,6 +42,8 @@ function reason(action: FaultAction | undefined, endMs: number): string | undefi
   if (action === undefined) return undefined;
   if (action.atMs >= endMs)
     return `it was planned for ${action.atMs} ms, but the run ended at ${Math.round(endMs)} ms`;
+  if (targetsOf(action).some(({ target }) => isConcrete(target) && target.length === 0))
+    return `no node had that role at ${action.atMs} ms`;
   if (!('types' in action) || action.types === undefined) return undefined;
   return `no message had the type ${action.types.join(' or ')}`;
 }

@@ -3,13 +3,7 @@ import pc from 'picocolors';
 import { Trace } from '../../../sim/index.ts';
 import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
 import { isAsExpected } from '../../../harness/judge/result.ts';
-import {
-  counted,
-  failureBlock,
-  failureFoot,
-  failureHead,
-  runLine,
-} from '../../../report/text/run.ts';
+import { counted, failureBlock, failureFoot, failureHead } from '../../../report/text/run.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import { ownLogLines } from '../../../report/text/own-log.ts';
@@ -36,6 +30,7 @@ import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { driftOf } from '../../running/drift.ts';
+import { passText } from '../../../report/text/pass.ts';
 
 export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions {
   readonly json?: boolean;
@@ -199,9 +194,9 @@ function isWhole(view: View, options: ReplayOptions): boolean {
   return hasPage(options) && (view.events ?? view.why) === undefined;
 }
 
-function briefOutcome({ result }: JobReport): string {
+function briefOutcome({ result, overview }: JobReport): string {
   return isAsExpected(result)
-    ? runLine(result, textWidth())
+    ? passText({ result, overview }, textWidth())
     : failureBlock(result, undefined, textWidth());
 }
 

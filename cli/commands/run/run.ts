@@ -22,9 +22,13 @@ import { Runs } from '../../runs.ts';
 import { forEachSeed } from '../../options/seeds.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
+import { isTimed, parseExperiment } from '../../../harness/experiment/settings.ts';
+import type { Job } from '../../../harness/run/job.ts';
+
+const MAX_TRACED_EVENTS = 2_000_000;
 
 export interface RunCommandOptions extends SubjectOptions, NearbyOptions {
-  readonly trace: TraceLevel;
+  readonly trace?: TraceLevel | undefined;
   readonly metrics?: boolean;
   readonly json?: boolean;
   /** The folder for the scenario's output files. */
@@ -59,8 +63,8 @@ async function runOnce(
     // A scenario that measures the heap runs without a trace, which would distort the measurement.
     const isTraced = !runs.info.once;
     const isMetered = options.metrics === true;
-    const order = { ...job, isTraced, isMetered, traceLevel: options.trace };
-    const report = await runs.run(order).catch(blaming(file));
+    const order = { ...job, isTraced, isMetered };
+    const report = await runWithTrace(runs, order, options).catch(blaming(file));
     if (report === undefined) return ExitCode.interrupted;
     const { result } = report;
     const folder = writeRun(target, report);
@@ -68,8 +72,8 @@ async function runOnce(
       writeOutFolder(options.out, report.outputs);
     // Warn about faults that had no effect only if the user specified the faults. It is normal for
     // a randomly generated fault to have no effect.
-    const isWritten = file !== undefined || ![undefined, 'auto'].includes(options.faults);
-    const remarks = isWritten ? unmatchedTexts(report) : [];
+    const written = { unmatchedOverrides: 0, idleFaults: result.idleFaults ?? [] };
+    const remarks = unmatchedTexts(file === undefined ? { ...report, ...written } : report);
     if (file !== undefined) {
       const rerun = (plan: Plan): ReturnType<Runs['run']> =>
         runs.run({ from: { plan }, isTraced: false, tracesConsole: true });
@@ -81,10 +85,15 @@ async function runOnce(
         : {};
     if (exitCode !== undefined) return interrupted.aborted ? ExitCode.interrupted : exitCode;
     if (options.json === true) {
-      printJson({ ...result, folder, ...(remarks.length === 0 ? {} : { remarks }) });
+      printJson({
+        ...result,
+        overview: report.overview,
+        folder,
+        ...(remarks.length === 0 ? {} : { remarks }),
+      });
     } else {
       await printExplainedOutcome(runs, report, { folder: isTraced ? folder : undefined });
-      if (isAsExpected(result)) print(`  saved in ${folder}`);
+      if (isAsExpected(result) && !isTraced) print(`  saved in ${folder}`);
     }
     // The chart would push the report of a failure off the screen.
     if (options.json !== true && report.spans.length > 0 && isAsExpected(result)) {
@@ -100,6 +109,27 @@ async function runOnce(
   } finally {
     await runs.close();
   }
+}
+
+/**
+ * Runs a job with the trace that is to be saved. A trace doubles the cost of a long experiment, and
+ * a replay can produce it, so an experiment is traced only if it fails.
+ */
+async function runWithTrace(
+  runs: Runs,
+  job: Job,
+  options: RunCommandOptions,
+): ReturnType<Runs['run']> {
+  const experiment = parseExperiment(options);
+  if (options.trace !== undefined || experiment === undefined || !isTimed(experiment))
+    return await runs.run({ ...job, traceLevel: options.trace ?? 'full' });
+  const report = await runs.run({ ...job, traceLevel: 'off' });
+  // A run without a digest has hung or killed its worker, and would do so again.
+  if (report === undefined || isAsExpected(report.result) || report.result.digest === '')
+    return report;
+  // The trace of a very long run would exhaust the worker's memory, and the verdict with it.
+  if (report.result.events > MAX_TRACED_EVENTS) return report;
+  return await runs.run(job);
 }
 
 /** Says whether a regression still fails in the way that was saved. */

@@ -1,0 +1,77 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { run } from '../testing/built-command.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'faultlab-experiments-'));
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+const faultlab = (line: string): ReturnType<typeof run> => run(line, { cwd });
+const hasTrace = (): boolean => existsSync(join(cwd, '.faultlab/latest/trace.ndjson'));
+
+test('a failure saves its trace, and its command repeats the options', async () => {
+  const options = '--clients 2 --time 2s --loss 20% --loss 5%@1s --bug KV1';
+  const { code, out } = await faultlab(`run kv ${options} --json`);
+
+  expect([code, hasTrace()]).toEqual([1, true]);
+  expect(out).toContain(`npx faultlab run kv --seed 1 ${options}`);
+});
+
+test('a passing experiment saves a trace only on request', async () => {
+  await faultlab('run kv --time 1s');
+  expect(hasTrace()).toBe(false);
+  await faultlab('run kv --time 1s --trace full');
+  expect(hasTrace()).toBe(true);
+});
+
+test('a file of faults needs no IDs, and adds to the named faults', async () => {
+  writeFileSync(join(cwd, 'pause.json'), '[{"kind": "pause", "node": "server", "atMs": 500}]');
+  const { out } = await faultlab('run kv --time 1s --loss 0.1 --faults pause.json');
+
+  expect(out).toMatch(/^ {2}faults +lose 10% of the messages, pause server at 500 ms$/m);
+});
+
+test('a sweep does not demand the probes that one server cannot reach', async () => {
+  const { code } = await faultlab(
+    'sweep raft --servers 1 --time 1s --rate 9 --crash random --count 25 --jobs 1',
+  );
+
+  expect(code).toBe(0);
+});
+
+test.for([
+  'mapreduce --input in/a.txt in/more/b.txt',
+  'mapreduce --input in',
+  '--input in/**/*.txt mapreduce/word-count',
+])('run %s counts the words of the files', async (words) => {
+  mkdirSync(join(cwd, 'in/more'), { recursive: true });
+  const files = { 'a.txt': 'one two', 'more/b.txt': 'two', '.DS_Store': '\0' };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, 'in', name), text);
+  const out = join(cwd, 'out');
+  rmSync(out, { recursive: true, force: true });
+  await faultlab(`run ${words} --out out`);
+  const lines = readdirSync(out).flatMap((name) =>
+    readFileSync(join(out, name), 'utf8').split('\n'),
+  );
+
+  expect(lines.filter(Boolean).toSorted()).toEqual(['one 1', 'two 2']);
+});
+
+test.for([
+  ['--nodes 3', '--servers'],
+  ['--nemesis partition', '--partition random'],
+  ['--duration 60s', '--time'],
+])('run %s names the right option', async ([words, ours]) => {
+  const { code, err } = await faultlab(`run raft ${words}`);
+
+  expect(code).toBe(64);
+  expect(err).toContain(`use ${ours}`);
+});

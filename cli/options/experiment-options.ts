@@ -1,0 +1,77 @@
+/** The options with which a user sets up an experiment; see `harness/experiment/`. */
+import { existsSync } from 'node:fs';
+import { Option, type Command } from 'commander';
+import { faultSettings, type Settings } from '../../harness/experiment/settings.ts';
+import { UsageError } from '../../harness/judge/usage-error.ts';
+
+const HELP: Readonly<Record<keyof Settings, readonly [value: string, help: string]>> = {
+  servers: ['n', 'number of servers: per group in shardkv, and workers in mapreduce'],
+  clients: ['n', 'number of clients'],
+  time: [
+    'time',
+    'virtual time with load and faults, up to 1h; the run then heals and must recover (with ' +
+      '--rate or a fault, the default is 10s, or 2s after the last window)',
+  ],
+  rate: ['n', 'operations that the clients together try to start per second'],
+  loss: ['share', 'lose this share of the messages: 10% or 0.1'],
+  latency: ['time', 'delay each message: 20ms or 5ms..50ms'],
+  crash: [
+    'who',
+    'crash nodes, and restart them when the fault ends: s0,s1, a role such as leader, all, or ' +
+      'random for repeated faults',
+  ],
+  partition: ['who', 'separate these nodes from the other servers; takes the values of --crash'],
+};
+
+const HEADING = 'Experiment (a fault can be repeated, and can end in @2s or @2s..4s):';
+
+/** The options that users of other tools try, and what to write instead. */
+const OTHER_NAMES: Readonly<Record<string, string>> = {
+  nodes: '--servers 5',
+  'node-count': '--servers 5',
+  workers: '--servers 5',
+  concurrency: '--clients 10',
+  duration: '--time 60s',
+  'time-limit': '--time 60s',
+  nemesis: '--partition random or --crash random',
+};
+
+/** Adds the options of an experiment, except those whose name the command already uses. */
+export function withExperimentOptions(command: Command): Command {
+  const add = (option: Option): void => {
+    if (!command.options.some(({ long }) => long === option.long)) command.addOption(option);
+  };
+  command.optionsGroup(HEADING);
+  for (const [name, [value, help]] of Object.entries(HELP)) {
+    const option = new Option(`--${name} <${value}>`, help);
+    const isFault = faultSettings.some((fault) => fault === name);
+    add(isFault ? option.argParser((text, before: string[] = []) => [...before, text]) : option);
+  }
+  for (const [name, instead] of Object.entries(OTHER_NAMES)) {
+    const reject = (): never => {
+      throw new UsageError(`${command.name()} has no option --${name}; use ${instead}`);
+    };
+    add(new Option(`--${name} [value]`).preset('').hideHelp().argParser(reject));
+  }
+  return withInput(command);
+}
+
+/** Adds `--input`. It takes all names that follow, but leaves the scenario if that comes last. */
+function withInput(command: Command): Command {
+  const parseOptions = command.parseOptions.bind(command);
+  command.parseOptions = (words) => {
+    const parsed = parseOptions(words);
+    const { input = [] } = command.opts<{ input?: string[] }>();
+    // The parent has already taken the arguments that precede the first option.
+    const startsWithOption = command.parent?.args[1]?.startsWith('-') === true;
+    if (startsWithOption && parsed.operands.length === 0 && input.length > 1) {
+      const index = input.findLastIndex((word) => /^[\w/-]+$/.test(word) && !existsSync(word));
+      parsed.operands.push(...input.splice(index, 1));
+    }
+    return parsed;
+  };
+  return command.option(
+    '--input <files...>',
+    'input of a MapReduce job: files, patterns or folders',
+  );
+}
