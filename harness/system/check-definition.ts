@@ -26,6 +26,7 @@ const OPTIONAL: Needed = {
   clientsRestart: 'boolean',
   loadFollowsFaults: 'boolean',
   hasAdverseLoad: 'boolean',
+  hasDenseFaults: 'boolean',
   adversary: 'object',
   parts: 'object',
   invariants: 'object',

@@ -162,6 +162,7 @@ export type StandardScenarioName =
   | 'restart-clients'
   | 'slow-network'
   | 'lasting-faults'
+  | 'dense-faults'
   | 'outage'
   | 'slow-outage'
   | 'derived-lies'
@@ -209,6 +210,12 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
    */
   readonly hasAdverseLoad?: boolean | undefined;
   /**
+   * True to add the standard scenario `dense-faults`, which is not graded. It is most effective
+   * with `clientsRestart`, `loadFollowsFaults` and a selector for each leader. Default: false,
+   * except for Faultlab's own systems.
+   */
+  readonly hasDenseFaults?: boolean | undefined;
+  /**
    * The nodes that may lie. It adds the standard scenario `derived-lies`. It also adds
    * `malformed-lies`, in an optional part that a solution joins by exporting
    * `validatesMessages = true`. Default: none.
@@ -224,7 +231,7 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   readonly world?: Partial<Omit<Decisions, 'clients' | 'faults'>>;
   /**
    * Returns settings that replace those of the standard `chaos` scenario. Its `kinds` and `budget`
-   * also limit `lasting-faults`.
+   * also limit `lasting-faults` and `dense-faults`.
    */
   chaos?(stream: DrawStream, params: P): Partial<ChaosPlan>;
   /**

@@ -33,6 +33,11 @@ const CHAOS_NAMES: Partial<Record<FaultAction['kind'], keyof Kinds>> = {
   priorities: 'delay',
 };
 
+/** Returns true if a system whose `chaos` scenario has these kinds tolerates a fault's kind. */
+export function isAmongKinds({ kind }: Pick<FaultAction, 'kind'>, kinds: Kinds): boolean {
+  return (kinds[CHAOS_NAMES[kind] ?? (kind as keyof Kinds)] ?? 0) > 0;
+}
+
 /**
  * Draws conditions that last from the start of the faults until `untilMs`. They have only the kinds
  * that the system's `chaos` scenario has, and stay within its budget. In half of the runs, one
@@ -69,7 +74,7 @@ export function drawLastingFaults(
         return kind === 'crash' ? durable : [...servers, ...clients];
       },
       add(fault, ms) {
-        if (!isDeclared(CHAOS_NAMES[fault.kind] ?? fault.kind)) return undefined;
+        if (!isAmongKinds(fault, kinds)) return undefined;
         const times = { atMs: fromMs, untilMs: fromMs + Math.min(ms, lengthMs) };
         faults.push({ ...fault, id: `condition${faults.length}`, ...times });
         return faults.at(-1);

@@ -3,7 +3,7 @@
  * faults rarely trigger, because it needs two faults in a certain order or of a certain length. The
  * schedules know only a system's roles and timeouts, so they work for any implementation.
  */
-import type { FaultAction, Random } from '../../sim/index.ts';
+import type { AimedFaults, FaultAction, Random } from '../../sim/index.ts';
 
 /**
  * The crashes that a role tolerates.
@@ -200,6 +200,19 @@ export const clientRestarts: DrawFaults = (random, targets) =>
       { id: `${id} crash`, kind: 'crash', node, atMs: crashMs, untilMs: crashMs + downMs },
     ];
   });
+
+/**
+ * Returns the crashes that the system tolerates: several for nodes that keep their state on disk,
+ * and at most one in total for nodes that keep it in memory.
+ */
+export function toleratedCrashes(roles: readonly RoleNodes[]): AimedFaults[] {
+  const nodesWith = (tolerance: string): string[] =>
+    roles.filter(({ crashes }) => crashes === tolerance).flatMap(({ nodes }) => nodes);
+  return [
+    { name: 'durable', node: { oneOf: nodesWith('any') }, counts: [0, 2, 4, 6] },
+    { name: 'in-memory', node: { oneOf: nodesWith('one-at-a-time') }, counts: [0, 1, 1] },
+  ].filter(({ node }) => node.oneOf.length > 0);
+}
 
 /** Draws a constant delay of messages that is between 1.1 and 2 times a timeout. */
 export function slowerThan(

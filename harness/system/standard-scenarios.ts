@@ -1,5 +1,4 @@
 /** The scenarios that every system gets. docs/defining-systems.md describes them for users. */
-import type { AimedFaults } from '../../sim/index.ts';
 import type { CrashLimits } from '../define/assumptions.ts';
 import { lastingKinds, planChaos, replicatedKinds } from '../define/chaos.ts';
 import type { Phases } from '../define/phases.ts';
@@ -7,9 +6,15 @@ import type { ClientPlan, Decisions } from '../define/plan.ts';
 import type { DrawStream, Layers } from '../define/scenario.ts';
 import { chaosProbes } from '../judge/probes.ts';
 import { drawCrashes } from '../workload/crash-table.ts';
-import { busyAround, type LoadParams, momentsOf } from '../workload/follow-faults.ts';
+import {
+  busyAround,
+  isTimedClient,
+  type LoadParams,
+  momentsOf,
+} from '../workload/follow-faults.ts';
 import type { ClientLoad, ClientNeeds } from '../workload/workload.ts';
 import { drawLies, LIES } from './adversary.ts';
+import { drawDenseSchedule, lastArrivalMs, withDenseLoad } from './dense-faults.ts';
 import { deposeServers, drawDepositions } from './deposed-server.ts';
 import { LIE_KINDS, type LieKind, MALFORMED_KINDS } from './falsify.ts';
 import { drawLastingFaults } from './lasting-faults.ts';
@@ -148,6 +153,17 @@ export const standardScenarios: Readonly<Record<StandardScenarioName, StandardSc
     planFor: planLastingFaults,
     run: (_, cluster) => cluster.healAndFinish(),
   },
+  'dense-faults': {
+    description: 'a few operations span crashes of clients and servers, and very late duplicates',
+    suits: (system) => (system.hasDenseFaults ?? system.isBuiltIn) === true,
+    extends: 'chaos',
+    isGraded: false,
+    atLeast: { operations: 1, 'under faults': 1 },
+    defaultsFor: withDenseLoad,
+    planFor: planDenseFaults,
+    widensWindows: true,
+    run: ({ plan }, cluster) => cluster.healAndFinish(lastArrivalMs(plan.faults)),
+  },
   outage: {
     description:
       'nodes that the system can afford to lose stay down or cut off; clients must finish',
@@ -234,6 +250,28 @@ function planLastingFaults(
   };
 }
 
+function planDenseFaults(
+  system: ResolvedSystem,
+  stream: DrawStream,
+  params: Phases,
+): Partial<Decisions> {
+  const chaos = system.chaos?.(stream, params) ?? {};
+  const schedule = drawDenseSchedule(stream('faults'), {
+    ...targetsOf(system, stream, params),
+    selectors: Object.keys(system.selectors ?? {}),
+    clientsRestart: system.clientsRestart === true,
+    chaos,
+  });
+  const clients = drawPlanEntries(system, stream, params, { spanMs: schedule.endMs });
+  const isTimed = system.loadFollowsFaults === true;
+  return {
+    ...drawProfiles(system, stream, params),
+    disk: stream('disk').pick(chaos.disks ?? [...DISKS, 'reordered']),
+    clients: clients.map((one) => (isTimed && isTimedClient(one) ? schedule.place(one) : one)),
+    faults: schedule.faults,
+  };
+}
+
 function planDepositions(
   system: ResolvedSystem,
   stream: DrawStream,
@@ -289,7 +327,7 @@ export function withLoad(
   return {
     ...drawn,
     clients: clients.flatMap((client) =>
-      /^c\d+$/.test(client.id) ? busyAround(stream, params, [client], moments, true) : client,
+      isTimedClient(client) ? busyAround(stream, params, [client], moments, true) : client,
     ),
   };
 }
@@ -375,24 +413,11 @@ function planStandardChaos(
     clients,
     servers: schedules.serversOf(targets),
     kinds: areAllDurable ? replicatedKinds : lastingKinds,
-    aimed: areAllDurable ? [] : toleratedCrashes(roles),
+    aimed: areAllDurable ? [] : schedules.toleratedCrashes(roles),
     faults: points.length === 0 ? [] : drawCrashes(stream, params, durableNodes, points, 6),
     ...system.chaos?.(stream, params),
   });
   return { ...plan, clients: [...plan.clients!, ...(system.serverPlans?.(stream, params) ?? [])] };
-}
-
-/**
- * Returns the crashes that the system tolerates: several for nodes that keep their state on disk,
- * and at most one in total for nodes that keep it in memory.
- */
-function toleratedCrashes(roles: readonly schedules.RoleNodes[]): AimedFaults[] {
-  const nodesWith = (tolerance: string): string[] =>
-    roles.filter(({ crashes }) => crashes === tolerance).flatMap(({ nodes }) => nodes);
-  return [
-    { name: 'durable', node: { oneOf: nodesWith('any') }, counts: [0, 2, 4, 6] },
-    { name: 'in-memory', node: { oneOf: nodesWith('one-at-a-time') }, counts: [0, 1, 1] },
-  ].filter(({ node }) => node.oneOf.length > 0);
 }
 
 /**

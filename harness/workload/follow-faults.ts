@@ -45,6 +45,11 @@ export async function sleepUntil(env: Env, atMs: number = 0): Promise<void> {
   if (atMs > 0 && atMs > env.monotonic()) await env.sleep(atMs - env.monotonic());
 }
 
+/** Returns true for the clients whose operations `loadFollowsFaults` may move. */
+export function isTimedClient({ id }: ClientPlan): boolean {
+  return /^c\d+$/.test(id);
+}
+
 /** Returns the times at which faults start or end, in ms. */
 export function momentsOf(faults: readonly FaultAction[]): number[] {
   const times = faults.flatMap(({ atMs, ...rest }) => [

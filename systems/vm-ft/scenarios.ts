@@ -12,7 +12,7 @@ import {
   type SystemParams,
   type SystemScenario,
 } from '../../harness/index.ts';
-import type { FaultAction } from '../../sim/index.ts';
+import type { AimedFaults, FaultAction } from '../../sim/index.ts';
 import { lossyChannel } from './bugs.ts';
 import { crashPoints, type HostEvent } from './contract.ts';
 import { type HostObserver, stateInvariants } from './invariants.ts';
@@ -31,20 +31,24 @@ export type HostScenario = SystemScenario<HostParams, HostLayers, HostObserver, 
  */
 const MANY_KEYS = 40;
 
+const atPair = { node: roles('primary', 'backup'), counts: [0, 1, 2, 4] };
+
+/** The selectors of these faults never pick the only host that has the guest. */
+export const aimedAtPair: readonly AimedFaults[] = [
+  { ...atPair, name: 'crash', kinds: ['crash'], lastingMs: [1, 400] },
+  { ...atPair, name: 'aside', kinds: ['pause', 'off', 'mute'], lastingMs: [50, 400] },
+];
+
 const chaos: HostScenario = {
   name: 'vm-ft/chaos',
   description: 'hosts crash one at a time, pause, and are cut off from each other',
   plan(stream, params) {
-    const aimed = { node: roles('primary', 'backup'), counts: [0, 1, 2, 4] };
     const { faults = [], ...decisions } = planChaos(stream, params, {
       profiles: ['lan', 'madsim', 'vopr'],
       clients: drawTextClients(stream, params),
       servers: fleet('h', params.hosts),
       kinds: { ...lastingKinds, 'disk-error': 1 },
-      aimed: [
-        { ...aimed, name: 'crash', kinds: ['crash'], lastingMs: [1, 400] },
-        { ...aimed, name: 'aside', kinds: ['pause', 'off', 'mute'], lastingMs: [50, 400] },
-      ],
+      aimed: aimedAtPair,
     });
     // `planChaos` can pair a disk error with a crash. Remove those crashes, because they could hit
     // the only host that has a copy of the guest.

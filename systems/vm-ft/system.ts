@@ -14,7 +14,7 @@ import { figures, logging } from './figure.ts';
 import { boundedBuffer, HostObserver, invariants } from './invariants.ts';
 import { twoAlive } from './lesson.ts';
 import { hostLayers } from './reference.ts';
-import { scenarios } from './scenarios.ts';
+import { aimedAtPair, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { channelHint, heldLog } from './channel.ts';
 
@@ -71,7 +71,7 @@ export const vmFt: Pack = defineSystem({
     primary: (_, { observer }) => observer.expendable('primary'),
     backup: (_, { observer }) => observer.expendable('backup'),
   },
-  chaos: () => ({ disks: ['perfect'] }),
+  chaos: () => ({ disks: ['perfect'], aimed: aimedAtPair }),
   async afterHealing(t, { observer }) {
     await t.sleep(REJOIN_MS);
     t.expectInTime(

@@ -12,6 +12,7 @@ import {
   type Workload,
   remainingIntents,
 } from '../../harness/index.ts';
+import { sleepUntil, startField } from '../../harness/workload/follow-faults.ts';
 import type { Env, Random } from '../../sim/index.ts';
 import { MarkedAppend, withoutMarks } from './marked-text.ts';
 import { isInterrupted, type Result, type ZooKeeper } from './client.ts';
@@ -83,6 +84,7 @@ const PARTS = ['/a', '/b', '/c'];
 const READY = '/ready';
 
 const configurationIntent = z.strictObject({
+  atMs: startField,
   op: z.enum(['write', 'read']),
   thinkMs: z.number().min(0).max(3_600_000),
 });
@@ -107,7 +109,8 @@ export const configurationWorkload: Workload<ClientLoad, ZooKeeper> = {
     t.addClient(client.id, async (env) => {
       const zk = connect(env);
       for (const path of PARTS) await ensureNode(zk, path);
-      for (const [i, { op, thinkMs }] of remainingIntents(intents)) {
+      for (const [i, { op, thinkMs, atMs }] of remainingIntents(intents)) {
+        await sleepUntil(env, atMs);
         zk.replaceExpiredSession();
         await t.record(env, { op }, () =>
           op === 'write'
