@@ -1,5 +1,6 @@
 import type { Env } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
+import { Waiters } from '../parts/waiters.ts';
 import {
   type AuroraRequest,
   type AuroraWriter,
@@ -49,7 +50,7 @@ export class Writer implements AuroraWriter {
   private links: number[] = [];
   private lastLsn = 0;
   private durable: DurablePoint = { vdl: 0, tails: [] };
-  private waiting: { readonly lsn: number; readonly reply: () => void }[] = [];
+  private readonly waiting = new Waiters();
 
   constructor(
     env: Env,
@@ -223,14 +224,11 @@ export class Writer implements AuroraWriter {
     this.durable = point;
     this.config.report({ type: 'durable', epoch: this.config.epoch, vdl });
     this.env.show({ vdl });
-    const ready = this.waiting.filter(({ lsn }) => lsn <= vdl);
-    this.waiting = this.waiting.filter(({ lsn }) => lsn > vdl);
-    for (const { reply } of ready) reply();
+    this.waiting.recheck();
   }
 
   private whenDurable(lsn: number, reply: () => void): void {
-    if (lsn <= this.durable.vdl) reply();
-    else this.waiting.push({ lsn, reply });
+    this.waiting.when(() => lsn <= this.durable.vdl, reply);
   }
 }
 

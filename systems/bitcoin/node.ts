@@ -134,14 +134,26 @@ export class Node implements BitcoinNode {
     // not remember the ID as invalid, because the same block may arrive again with its proof.
     if (!this.config.hasProofOfWork(block))
       return this.logRejection(id, block, 'the block has no proof of work');
-    if (this.invalid.has(block.parent)) return this.rejectChild(id, block);
-    if (!this.tree.links.has(block.parent)) return this.onOrphan(id, block, from);
+    const isParentKnown = this.tree.links.has(block.parent) || this.invalid.has(block.parent);
+    if (!isParentKnown) return this.onOrphan(id, block, from);
+    // After a long outage, the chain of orphans can be too long for recursion.
+    const ready = new Map([[id, block]]);
+    for (const [readyId, readyBlock] of ready) {
+      this.settle(readyId, readyBlock);
+      for (const [childId, child] of this.orphans)
+        if (child.parent === readyId) ready.set(childId, child);
+    }
+  }
+
+  /** Accepts or rejects a block whose parent has been accepted or rejected. */
+  private settle(id: string, block: Block): void {
     this.orphans.delete(id);
+    if (this.invalid.has(block.parent))
+      return this.reject(id, block, `the parent block ${block.parent} is invalid`);
     if (!this.connect(id, block)) return;
     this.log.write({ block });
     this.env.point('node:stored-before-sent');
     this.broadcast('block', block);
-    for (const child of this.orphans.values()) if (child.parent === id) this.onBlock(child, from);
   }
 
   /**
@@ -167,22 +179,14 @@ export class Node implements BitcoinNode {
     return true;
   }
 
-  /** Rejects a block, and all orphans that build on it. */
   private reject(id: string, block: Block, problem: string): void {
     this.invalid.add(id);
-    this.orphans.delete(id);
     this.logRejection(id, block, problem);
-    for (const [childId, child] of this.orphans)
-      if (child.parent === id) this.rejectChild(childId, child);
   }
 
   private logRejection(id: string, block: Block, problem: string): void {
     this.env.log(`rejected block ${id} of ${block.miner}: ${problem}`);
     this.env.show({ rejected: `block ${id}: ${problem}` });
-  }
-
-  private rejectChild(id: string, block: Block): void {
-    this.reject(id, block, `the parent block ${block.parent} is invalid`);
   }
 
   /**
@@ -215,8 +219,9 @@ export class Node implements BitcoinNode {
    */
   private request(wanted: readonly string[], from: string): void {
     const firstMissing = (id: string): string => {
-      const orphan = this.orphans.get(id);
-      return orphan === undefined ? id : firstMissing(orphan.parent);
+      let missing = id;
+      while (this.orphans.has(missing)) missing = this.orphans.get(missing)!.parent;
+      return missing;
     };
     const ids = wanted
       .map(firstMissing)

@@ -30,7 +30,7 @@ interface RangeState {
 /** The replicated state of a range. Every replica builds it from the log. */
 export class Range extends JsonMachine<RangeState> {
   /** Called after every change of the state. */
-  onChange: () => void = () => {};
+  onChange: (isRestored?: boolean) => void = () => {};
   private readonly config: RangeServerConfig;
   private readonly rules: ChardonnayRules;
 
@@ -79,7 +79,7 @@ export class Range extends JsonMachine<RangeState> {
   }
 
   protected override onRestore(): void {
-    this.onChange();
+    this.onChange(true);
   }
 
   private write({ tx, epoch, writes }: PreparedTransaction): void {

@@ -39,7 +39,7 @@ export class RangeServer implements RangeReplica {
     this.env = env;
     this.config = config;
     this.rules = rules;
-    const onChange = (): void => this.onChange();
+    const onChange = (isRestored?: boolean): void => this.onChange(isRestored);
     this.lease = new LeaderLease(env, { logged: () => this.loggedLease(), onResign: onChange });
     this.range = new Range(config, rules);
     this.range.onChange = onChange;
@@ -103,7 +103,8 @@ export class RangeServer implements RangeReplica {
   }
 
   /** Updates this replica's role after the replicated state has changed or it gave up its lease. */
-  private onChange(): void {
+  private onChange(isRestored?: boolean): void {
+    this.lease.update(isRestored);
     const holdsLease = this.holdsLease();
     if (holdsLease && !this.isLeader) this.takeOver();
     this.isLeader = holdsLease;

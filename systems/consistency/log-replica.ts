@@ -13,6 +13,9 @@ import { atMostOnce, type SessionReply, type SessionRequest } from './session.ts
 import { Store } from './store.ts';
 
 type Entry = Numbered & Pick<SessionRequest, 'client' | 'key' | 'value'>;
+/** An operation's index in the log, or `obsolete` if its client has sent a later operation. */
+type Position = number | 'obsolete';
+
 type Respond = (reply: SessionReply) => void;
 
 export class LogReplica {
@@ -34,7 +37,7 @@ export class LogReplica {
       write: atMostOnce<SessionReply>((request, respond) => {
         this.order(request, (index) => this.respondAt(index, request, respond));
       }),
-      order: atMostOnce<number>((request, respond) => respond(this.append(request))),
+      order: atMostOnce<Position>((request, respond) => respond(this.append(request)), 'obsolete'),
     });
   }
 
@@ -53,8 +56,11 @@ export class LogReplica {
   /** Adds an operation to the log, and passes its index to `done`. */
   protected order(request: SessionRequest, done: (index: number) => void): void {
     const sequencer = this.config.replicas[0]!;
-    if (this.env.id === sequencer) done(this.append(request));
-    else retryUntilReply(this.env, [sequencer], 'order', request, done, this.config);
+    if (this.env.id === sequencer) return done(this.append(request));
+    const onReply = (position: Position): void => {
+      if (position !== 'obsolete') done(position);
+    };
+    retryUntilReply(this.env, [sequencer], 'order', request, onReply, this.config);
   }
 
   /** Replies with the key's value once this replica has applied the log up to `index`. */

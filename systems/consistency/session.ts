@@ -69,16 +69,18 @@ export class SessionClient implements RegisterClient {
 
 /**
  * Returns an RPC handler that executes each request at most once. A retry gets the same reply as
- * the original. A request that is older than the client's latest one is ignored.
+ * the original. A request that is older than the client's latest one is not executed.
+ * @param obsolete the reply to such a request. Default: none, so that its sender keeps retrying
  */
 export function atMostOnce<Reply>(
   execute: (request: SessionRequest, reply: (reply: Reply) => void) => void,
-): (request: SessionRequest) => LaterReply<Reply> | undefined {
+  obsolete?: Reply,
+): (request: SessionRequest) => LaterReply<Reply> | Reply | undefined {
   const last = new Map<string, { number: number; reply: LaterReply<Reply> }>();
   return (request) => {
     const { client, number } = request;
     const known = last.get(client);
-    if (known !== undefined && number < known.number) return undefined;
+    if (known !== undefined && number < known.number) return obsolete;
     if (number === known?.number) return known.reply;
     const reply = new LaterReply<Reply>();
     last.set(client, { number, reply });

@@ -56,6 +56,8 @@ export class CopsServer {
   /** The last put of each client, so that a retry gets the same version. */
   private readonly lastPuts = new Map<string, { number: number; version: number }>();
   private readonly dependencyChecks = new Waiters();
+  /** The pending replies to other servers' dependency checks, by version. */
+  private readonly checkReplies = new Map<number, LaterReply<boolean>>();
   private readonly checkpoint: Checkpoint;
   private records = 0;
   /** The number of puts that this server has accepted. */
@@ -81,14 +83,7 @@ export class CopsServer {
     env.serve({
       put_after: (request: PutRequest) => this.put(request),
       get_by_version: (request: GetRequest) => this.get(request),
-      dep_check: (dependency: Dependency) => {
-        const reply = new LaterReply<boolean>();
-        this.dependencyChecks.when(
-          () => this.isCommitted(dependency),
-          () => reply.answer(true),
-        );
-        return reply;
-      },
+      dep_check: (dependency: Dependency) => this.onDependencyCheck(dependency),
     });
     env.receive({
       replicate: (write: ReplicatedWrite, peer) => {
@@ -161,6 +156,22 @@ export class CopsServer {
     if (stored === undefined) return { write: null, stableBelow };
     const all = stored.all.filter((one) => one.version >= stableBelow);
     return { write: { key, value: stored.value, version: stored.version, all }, stableBelow };
+  }
+
+  /** Replies once a version is committed. Retransmissions share a reply, and add no waiter. */
+  private onDependencyCheck(dependency: Dependency): LaterReply<boolean> {
+    const pending = this.checkReplies.get(dependency.version);
+    if (pending !== undefined) return pending;
+    const reply = new LaterReply<boolean>();
+    this.checkReplies.set(dependency.version, reply);
+    this.dependencyChecks.when(
+      () => this.isCommitted(dependency),
+      () => {
+        this.checkReplies.delete(dependency.version);
+        reply.answer(true);
+      },
+    );
+    return reply;
   }
 
   private linkTo(peer: string): Link {

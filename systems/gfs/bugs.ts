@@ -4,7 +4,7 @@ import { GfsClient } from './client.ts';
 import type { GfsReply } from './contract.ts';
 import { DataNode } from './hdfs/data-node.ts';
 import { NameNode } from './hdfs/name-node.ts';
-import { type Chunk, type LogRecord, Master } from './master.ts';
+import { type Chunk, type LogRecord, Master, REPLICAS } from './master.ts';
 import type { GfsLayers } from './reference.ts';
 import type { Replica } from './replica-store.ts';
 
@@ -15,6 +15,10 @@ class FixedVersionMaster extends Master {
 }
 
 class OneRackNameNode extends NameNode {
+  protected override areEnough(servers: readonly string[]): boolean {
+    return servers.length >= REPLICAS;
+  }
+
   protected override isGoodRack(rack: number, used: ReadonlySet<number>): boolean {
     return used.has(rack);
   }

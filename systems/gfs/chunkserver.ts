@@ -12,6 +12,9 @@ import type {
 import { type Replica, ReplicaStore, writeAt } from './replica-store.ts';
 import { FAILED, type Rpc, rpcOf } from './rpc.ts';
 
+/** Beyond this many pushes, the oldest ages out (§3.1), because its client may have crashed. */
+const MAX_BUFFERS = 1000;
+
 /**
  * A write or append to which the primary has assigned a serial number (§3.1, step 5). A mutation of
  * size 0 only pads the chunk up to `offset`.
@@ -141,6 +144,7 @@ export class Chunkserver {
     const buffer = this.buffers.get(dataId) ?? [];
     buffer[part] = block;
     this.buffers.set(dataId, buffer);
+    if (this.buffers.size > MAX_BUFFERS) this.buffers.delete(this.buffers.keys().next().value!);
     return next === undefined
       ? { ok: true }
       : await this.rpc(next, 'push', { dataId, part, block, rest }, 1);

@@ -7,7 +7,7 @@ import { Placement } from './placement.ts';
 import { ATTEMPTS, FAILED, type Rpc, rpcOf } from './rpc.ts';
 
 /** The number of replicas per chunk (§2.3). */
-const REPLICAS = 3;
+export const REPLICAS = 3;
 
 /**
  * A request to create the file `path` or, if `to` is set, to rename it. `number` is the client's
@@ -224,7 +224,7 @@ export class Master {
     const { handle, version: current } = chunk;
     const existing = this.currentReplicas(chunk);
     if (this.awaitsChunkservers(current === 0 ? this.liveServers() : existing)) return;
-    const missing = Math.max(0, REPLICAS - existing.length);
+    const missing = Math.max(Number(this.needsRepair(chunk)), REPLICAS - existing.length);
     const chosen = this.chooseServers(this.spareServers(chunk), missing, existing);
     // A new chunk is created empty on its chunkservers, so there is nothing to copy.
     let [replicas, added] = current === 0 ? [chosen, []] : [existing, chosen];
@@ -265,7 +265,12 @@ export class Master {
    */
   private awaitsChunkservers(known: readonly string[]): boolean {
     const isStarting = this.env.monotonic() < this.startedAt + ATTEMPTS * this.settings.retryMs;
-    return isStarting && known.length < REPLICAS;
+    return isStarting && !this.areEnough(known);
+  }
+
+  /** Returns true if a chunk can be placed as intended on these chunkservers alone. */
+  protected areEnough(servers: readonly string[]): boolean {
+    return servers.length >= REPLICAS;
   }
 
   /**
@@ -308,8 +313,11 @@ export class Master {
   }
 
   private needsRepair(chunk: Chunk): boolean {
-    const count = this.currentReplicas(chunk).length;
-    return count > 0 && count < REPLICAS && this.spareServers(chunk).length > 0;
+    const current = this.currentReplicas(chunk);
+    if (current.length === 0 || this.areEnough(current)) return false;
+    const helps = (id: string): boolean =>
+      current.length < REPLICAS || this.areEnough([...current, id]);
+    return this.spareServers(chunk).some(helps);
   }
 
   private currentReplicas({ holders, version }: Chunk): string[] {

@@ -7,6 +7,7 @@ import type { Env } from '../../sim/index.ts';
 import type { Reply, Request } from '../parts/group-client.ts';
 import type { InEpoch } from '../parts/member.ts';
 import { Stream, StreamReceiver } from '../parts/stream.ts';
+import { Waiters } from '../parts/waiters.ts';
 import type { ReconfigurationRpcs, ReplicaConfig } from './contract.ts';
 import type { GroveRules } from './rules.ts';
 import { type State, Store } from './store.ts';
@@ -64,8 +65,8 @@ export class Replica {
   private backups: Map<string, Backup> | undefined;
   /** The node from which this backup last received an operation. */
   private primary: string | undefined;
-  /** The replies that are held back, each until the operation at its `index` is committed. */
-  private waiting: { readonly index: number; readonly send: () => void }[] = [];
+  /** The replies that are held back, each until the operation that it depends on is committed. */
+  private waiting = new Waiters();
   protected readonly received: StreamReceiver<Operation>;
 
   private readonly env: Env;
@@ -188,9 +189,7 @@ export class Replica {
     this.committed = next;
     this.config.report({ type: 'committed', epoch: this.epoch, next });
     this.show();
-    const { waiting } = this;
-    this.waiting = waiting.filter(({ index }) => index >= next);
-    for (const { index, send } of waiting) if (index < next) send();
+    this.waiting.recheck();
   }
 
   // --- Reads at any replica ---------------------------------------------------------------------
@@ -211,8 +210,7 @@ export class Replica {
    */
   private replyAfterCommit(client: string, reply: Reply, index: number): void {
     const send = (): void => this.env.send(client, 'reply', reply);
-    if (index < this.committed) send();
-    else this.waiting.push({ index, send });
+    this.waiting.when(() => index < this.committed, send);
   }
 
   private renewLease(): void {
@@ -264,7 +262,7 @@ export class Replica {
     this.received.discardEarly();
     this.primary = undefined;
     this.leaseUntil = 0;
-    this.waiting = [];
+    this.waiting = new Waiters();
   }
 
   private becomePrimary(epoch: number, servers: readonly string[]): boolean {

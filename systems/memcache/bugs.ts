@@ -83,8 +83,12 @@ class EarlySavingDaemon extends InvalidationDaemon {
 }
 
 class UnmarkedWebServer extends LookAsideWebServer {
-  protected override setMarker(): Promise<void> {
-    return Promise.resolve();
+  protected override withMarker(
+    _key: string,
+    _id: string,
+    commit: () => Promise<void>,
+  ): Promise<void> {
+    return commit();
   }
 }
 
@@ -98,9 +102,8 @@ class RejectionIgnoringWebServer extends LookAsideWebServer {
 class EarlyDeletingWebServer extends LookAsideWebServer {
   override async write(key: string, value: string): Promise<{ isDeleteConfirmed: boolean }> {
     const id = `${this.env.id}.${++this.writes}`;
-    await this.setMarker(key, id);
     const reply = await this.callOnce(this.cacheIn(this.config.cluster, key), 'delete', { key });
-    await this.call(this.master, 'commit', { id, key, value });
+    await this.withMarker(key, id, () => this.call(this.master, 'commit', { id, key, value }));
     return { isDeleteConfirmed: reply !== undefined };
   }
 }

@@ -9,6 +9,9 @@ import type { LogEntry } from './contract.ts';
 /** The lifetime of a gutter entry, in ms. The paper says only that entries expire quickly. */
 const GUTTER_TTL_MS = 2000;
 
+/** The lifetime of a marker whose writer has not confirmed its commit, in ms. */
+const TENTATIVE_TTL_MS = 1000;
+
 /**
  * Runs the gutter, a spare cache that receives no deletes. Only expiry limits how stale its entries
  * can be.
@@ -36,16 +39,27 @@ export function serveGutter(env: Env, onHit: (key: string) => void): void {
  * @param markerOf returns the name of the marker that a write sets
  */
 export function serveMarkers(env: Env, markerOf: (write: LogEntry) => string): void {
-  const markers = new Map<string, Set<string>>();
+  /** The time at which each marker expires, in ms, by key and name. */
+  const markers = new Map<string, Map<string, number>>();
   /**
    * The IDs of the writes that have reached the local database replica. A late `mark` request for
    * one of these writes must have no effect.
    */
   const replicated = new Set<string>();
+  const mark = (write: LogEntry, untilMs: number): void => {
+    if (replicated.has(write.id)) return;
+    const [ofKey, name] = [markers.get(write.key) ?? new Map<string, number>(), markerOf(write)];
+    markers.set(write.key, ofKey.set(name, Math.max(untilMs, ofKey.get(name) ?? 0)));
+  };
   env.serve({
-    mark(write: LogEntry) {
-      if (replicated.has(write.id)) return true;
-      markers.set(write.key, (markers.get(write.key) ?? new Set<string>()).add(markerOf(write)));
+    mark(write: LogEntry & { readonly isTentative?: boolean }) {
+      const { isTentative = false } = write;
+      mark(write, isTentative ? env.monotonic() + TENTATIVE_TTL_MS : Infinity);
+      return isTentative ? env.incarnation : true;
+    },
+    confirm(write: LogEntry & { readonly incarnation: number }) {
+      // An earlier incarnation may have received the only `unmark` of this write.
+      if (write.incarnation === env.incarnation) mark(write, Infinity);
       return true;
     },
     unmark(write: LogEntry) {
@@ -53,6 +67,10 @@ export function serveMarkers(env: Env, markerOf: (write: LogEntry) => string): v
       markers.get(write.key)?.delete(markerOf(write));
       return true;
     },
-    is_marked: ({ key }: LogEntry) => (markers.get(key)?.size ?? 0) > 0,
+    is_marked({ key }: LogEntry) {
+      const ofKey = markers.get(key) ?? new Map<string, number>();
+      for (const [name, untilMs] of ofKey) if (untilMs <= env.monotonic()) ofKey.delete(name);
+      return ofKey.size > 0;
+    },
   });
 }

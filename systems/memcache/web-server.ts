@@ -49,8 +49,7 @@ export class LookAsideWebServer implements WebServer {
 
   async write(key: string, value: string): Promise<{ isDeleteConfirmed: boolean }> {
     const id = `${this.env.id}.${++this.writes}`;
-    await this.setMarker(key, id);
-    await this.call(this.master, 'commit', { id, key, value });
+    await this.withMarker(key, id, () => this.call(this.master, 'commit', { id, key, value }));
     // The invalidation daemon will delete the key from all caches later. Delete it from the local
     // cache now, so that this web server's next read sees the write.
     const reply = await this.callOnce(this.cacheIn(this.config.cluster, key), 'delete', { key });
@@ -58,12 +57,16 @@ export class LookAsideWebServer implements WebServer {
   }
 
   /**
-   * Sets a remote marker, which records that the local database replica lacks this write. The
-   * region's daemon removes the marker once the write has been replicated (§5).
+   * Commits a write under a remote marker, which records that the local database replica lacks the
+   * write. The region's daemon removes the marker once the write has been replicated (§5). If this
+   * web server crashes before the commit, that never happens, so the marker starts as tentative.
    */
-  protected async setMarker(key: string, id: string): Promise<void> {
+  protected async withMarker(key: string, id: string, commit: () => Promise<void>): Promise<void> {
     const { markerServer } = this.region;
-    if (markerServer !== undefined) await this.call(markerServer, 'mark', { key, id });
+    if (markerServer === undefined) return await commit();
+    const incarnation = await this.call(markerServer, 'mark', { key, id, isTentative: true });
+    await commit();
+    await this.call(markerServer, 'confirm', { key, id, incarnation });
   }
 
   /**

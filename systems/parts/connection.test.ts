@@ -66,3 +66,13 @@ test('the sender closes if a duplicate first message reaches a restarted receive
 
   expect(log).toEqual([1, 2, 3, 1, 'closed']);
 });
+
+test.for<[string, FaultAction[], number?]>([
+  ['restarted', [{ id: 'restart', kind: 'crash', node: 'b', atMs: 100, untilMs: 110 }]],
+  ['closed the connection', [], 3],
+])('late copies repeat only the first message if the receiver has %s', async ([, more, last]) => {
+  const copies = { kind: 'duplicate', from: 'a', ppm: 1e6, laterMs: [200, 200] } as const;
+  const log = await sendThree([{ id: 'copies', ...copies, atMs: 0, untilMs: 25 }, ...more], last);
+
+  expect(log.filter((one) => one !== 'closed')).toEqual([1, 2, 3, 1]);
+});

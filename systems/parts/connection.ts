@@ -1,19 +1,20 @@
-import type { Env } from '../../sim/index.ts';
+import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { Stream, StreamReceiver } from './stream.ts';
 
 interface Segment {
   readonly connection: string;
   readonly sn: number;
   readonly content: unknown;
+  /** The sender's {@link Connection.life}. */
+  readonly life?: number;
+  /** The `life` of the end for which the segment is meant, if the sender has heard from that. */
+  readonly peerLife?: number | undefined;
 }
 
 interface Acknowledgement {
   readonly connection: string;
   readonly sn: number;
-  /**
-   * The incarnation number of the node that sends this acknowledgement. It increases with each
-   * restart. The name `life` is part of the message format, so it cannot change.
-   */
+  /** The sender's {@link Connection.life}. */
   readonly life: number;
 }
 
@@ -39,9 +40,23 @@ export class Connection {
   private sentLast = 0;
   private readonly incoming: StreamReceiver<Segment>;
   private isOpen: () => boolean = () => true;
-  private peerIncarnation: number | undefined;
+  /**
+   * Identifies this end, like TCP's initial sequence number. A late copy of the first segment opens
+   * a closed connection again, with a higher `life`. Late copies of the segments that were meant
+   * for the old end must not be delivered there.
+   */
+  private readonly life: number;
+  private peerLife: number | undefined;
 
-  constructor(env: Env, id: string, peer: string, repeatMs: number, receiver: Receiver) {
+  constructor(
+    env: Env,
+    id: string,
+    peer: string,
+    repeatMs: number,
+    receiver: Receiver,
+    life: number = env.incarnation,
+  ) {
+    this.life = life;
     this.env = env;
     this.id = id;
     this.peer = peer;
@@ -57,7 +72,8 @@ export class Connection {
 
   /** Sends a JSON value, and retransmits it until it is acknowledged. */
   send(content: unknown): void {
-    this.sent.send({ connection: this.id, sn: ++this.sentLast, content });
+    const { id: connection, life, peerLife } = this;
+    this.sent.send({ connection, sn: ++this.sentLast, content, life, peerLife });
   }
 
   /**
@@ -66,27 +82,29 @@ export class Connection {
    *   because the handler of the previous message may have closed the connection
    */
   take(segment: Segment, isOpen: () => boolean): void {
-    const { env, id: connection } = this;
+    const { env, id: connection, life } = this;
+    this.peerLife ??= segment.life;
+    const isCurrent =
+      (segment.life ?? this.peerLife) === this.peerLife && (segment.peerLife ?? life) === life;
     this.heardAt = env.monotonic();
     this.isOpen = isOpen;
-    if (isOpen()) this.incoming.receive(segment);
+    if (isCurrent && isOpen()) this.incoming.receive(segment);
     const received: Acknowledgement = {
       connection,
       sn: this.incoming.delivered,
-      life: env.incarnation,
+      life,
     };
     env.send(this.peer, 'segment received', received);
   }
 
   /**
    * Handles an acknowledgement.
-   * @returns false if the acknowledgement comes from a restarted peer. The peer has then lost the
-   *   segments that it acknowledged earlier, so the connection must be closed. This happens when a
-   *   duplicate of the first segment reopens the connection on the restarted peer
+   * @returns false if the peer has opened the connection again. It has then lost the segments that
+   *   it acknowledged earlier, so the connection must be closed
    */
   acknowledge({ sn, life }: Acknowledgement): boolean {
-    this.peerIncarnation ??= life;
-    if (life > this.peerIncarnation) return false;
+    this.peerLife ??= life;
+    if (life !== this.peerLife) return life < this.peerLife;
     this.heardAt = this.env.monotonic();
     this.sent.acknowledge(sn);
     return true;
@@ -110,6 +128,7 @@ export class Connections {
   private readonly repeatMs: number;
   private readonly open = new Map<string, Connection>();
   private opened = 0;
+  private ends = 0;
 
   /**
    * Starts handling this node's connection messages.
@@ -155,7 +174,8 @@ export class Connections {
   }
 
   private add(id: string, peer: string, receiver: Receiver): Connection {
-    const connection = new Connection(this.env, id, peer, this.repeatMs, receiver);
+    const life = firstRequestNumber(this.env) + ++this.ends;
+    const connection = new Connection(this.env, id, peer, this.repeatMs, receiver, life);
     this.open.set(id, connection);
     return connection;
   }

@@ -36,3 +36,24 @@ test('a holder gives up the lease only once if several of its submissions fail',
     'a',
   ]);
 });
+
+test.for([
+  ['another holder', 'b#1.0', false],
+  ['a snapshot', 'a#1.0', true],
+] as const)(
+  'a replica does not hold the lease under its old name after %s',
+  ([, next, isRestored]) => {
+    let holder: string = 'a#1.0';
+    const host = { logged: () => ({ holder, until: 10 }), onResign: () => {} };
+    const lease = new LeaderLease({ id: 'a', incarnation: 1 } as Env, host);
+    lease.update();
+    lease.update();
+    expect(lease.isHeld()).toBe(true);
+
+    holder = next;
+    lease.update(isRestored);
+    holder = 'a#1.0';
+    lease.update();
+    expect([lease.isHeld(), lease.name]).toEqual([false, 'a#1.1']);
+  },
+);

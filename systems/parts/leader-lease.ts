@@ -44,8 +44,9 @@ export interface LeaseHost {
 export class LeaderLease {
   private readonly env: Env;
   private readonly host: LeaseHost;
-  private resignations = 0;
+  private endedTenures = 0;
   private currentName: string;
+  private wasHeld = false;
 
   constructor(env: Env, host: LeaseHost) {
     this.env = env;
@@ -55,8 +56,8 @@ export class LeaderLease {
 
   /**
    * The name under which this replica requests the lease. The name changes whenever the replica
-   * restarts or gives up the lease, because it then loses its in-memory state. Under the new name,
-   * it cannot renew its old lease, and must wait for that lease to expire.
+   * restarts, gives up the lease or loses it, because it then loses its in-memory state. Under the
+   * new name, it cannot renew its old lease, and must wait for that lease to expire.
    */
   get name(): string {
     return this.currentName;
@@ -67,6 +68,16 @@ export class LeaderLease {
    */
   isHeld(): boolean {
     return this.host.logged().holder === this.currentName;
+  }
+
+  /**
+   * Takes a new name if this replica has lost the lease, so that a name identifies one
+   * uninterrupted tenure. Call it after every change of the state machine.
+   * @param isRestored true if the change was a snapshot, which can hide another replica's tenure
+   */
+  update(isRestored: boolean = false): void {
+    if (this.wasHeld && (isRestored || !this.isHeld())) this.rename();
+    this.wasHeld = this.isHeld();
   }
 
   /** Returns true if this replica does not hold the lease, or if the lease ends before `time`. */
@@ -85,13 +96,18 @@ export class LeaderLease {
     service.submit(record, (result) => {
       if (result !== undefined) return done(result);
       if (name !== this.currentName) return;
-      this.resignations++;
-      this.currentName = this.makeName();
+      this.rename();
       this.host.onResign();
     });
   }
 
+  private rename(): void {
+    this.endedTenures++;
+    this.wasHeld = false;
+    this.currentName = this.makeName();
+  }
+
   private makeName(): string {
-    return `${this.env.id}#${this.env.incarnation}.${this.resignations}`;
+    return `${this.env.id}#${this.env.incarnation}.${this.endedTenures}`;
   }
 }

@@ -3,6 +3,7 @@
  */
 export class Waiters {
   private readonly waiting: { isReady(): boolean; run(): void }[] = [];
+  private isChecking = false;
 
   /**
    * Calls `run` now if `isReady` returns true. Otherwise, the first `recheck` during which
@@ -13,12 +14,19 @@ export class Waiters {
     else this.waiting.push({ isReady, run });
   }
 
-  /** Runs the callbacks whose conditions hold, oldest first. A callback may call this method. */
+  /**
+   * Runs the callbacks whose conditions hold, oldest first. If a callback calls this method, the
+   * others run after it has returned, so that a long backlog cannot overflow the stack.
+   */
   recheck(): void {
-    for (;;) {
-      const index = this.waiting.findIndex((waiter) => waiter.isReady());
-      if (index < 0) return;
-      this.waiting.splice(index, 1)[0]!.run();
+    if (this.isChecking) return;
+    this.isChecking = true;
+    try {
+      for (let i; (i = this.waiting.findIndex((waiter) => waiter.isReady())) >= 0;) {
+        this.waiting.splice(i, 1)[0]!.run();
+      }
+    } finally {
+      this.isChecking = false;
     }
   }
 }

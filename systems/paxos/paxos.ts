@@ -64,6 +64,8 @@ export class Paxos implements PaxosPeer {
     for (const file of env.disk.list()) {
       const seq = seqOf(file);
       if (seq >= this.min) this.instance(seq, env.disk.load<AcceptorState>(file, INITIAL_STATE));
+      // A crash can interrupt or undo the removal of a forgotten instance.
+      else if (seq < this.min) env.disk.remove(file);
     }
     for (const type of TYPES) {
       env.receive({ [type]: (message: Envelope, from) => this.onMessage(type, message, from) });

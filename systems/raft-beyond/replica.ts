@@ -12,6 +12,7 @@ import type { State } from '../../raft/core/state.ts';
 import { raftRules, type RaftRules } from '../../raft/index.ts';
 import { Outbox } from '../../raft/outbox.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
+import { Waiters } from '../parts/waiters.ts';
 import {
   configurationAt,
   type Entry,
@@ -52,7 +53,7 @@ export class Replica implements ReplicaContext {
   private readonly service: Service;
   private readonly initial: Configuration;
   private readonly outbox = new Outbox();
-  private waitingReads: { readonly index: number; readonly read: () => void }[] = [];
+  private readonly waitingReads = new Waiters();
 
   constructor(node: NodeContext, group: number, storage: Storage, service: Service) {
     const { env, config } = node;
@@ -108,8 +109,7 @@ export class Replica implements ReplicaContext {
 
   /** Calls `read` once the service has applied the entry at `index`. */
   afterApplied(index: number, read: () => void): void {
-    if (index <= this.delivered) read();
-    else this.waitingReads.push({ index, read });
+    this.waitingReads.when(() => index <= this.delivered, read);
   }
 
   observeTerm(term: number): void {
@@ -191,8 +191,7 @@ export class Replica implements ReplicaContext {
       if (message.kind === 'command') this.service.apply(index, message.command as Entry);
       else this.service.restore(index, (JSON.parse(message.snapshot) as Snapshot).service);
     }
-    if (apply.length === 0 || this.waitingReads.length === 0) return;
-    for (const { index, read } of this.waitingReads.splice(0)) this.afterApplied(index, read);
+    if (apply.length > 0) this.waitingReads.recheck();
   }
 
   /**

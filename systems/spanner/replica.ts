@@ -33,6 +33,8 @@ export class Replica implements SpannerReplica, ReplicaParts {
    * timestamp. A function returns true if it has served its read.
    */
   private waitingReads: (() => boolean)[] = [];
+  /** The timestamps for which this replica keeps requesting a `tick` record. */
+  private readonly requestedTicks = new Set<number>();
   private isRenewing = false;
 
   constructor(env: Env, config: SpannerReplicaConfig, rules: SpannerRules) {
@@ -44,7 +46,7 @@ export class Replica implements SpannerReplica, ReplicaParts {
     const logged = (): LeaseInterval => this.tablet.state.lease;
     this.lease = new LeaderLease(env, { logged, onResign: () => this.onChange() });
     this.service = serveMachine(env, config.groups[config.group]!, this.tablet);
-    this.tablet.onChange = () => this.onChange();
+    this.tablet.onChange = (isRestored) => this.onChange(isRestored);
     env.serve({
       snapshot: (request: SnapshotRequest) => this.onSnapshot(request),
       tick: ({ ts }: SnapshotRequest) => this.activeLeader()?.log.advanceSafeTime(ts),
@@ -97,7 +99,8 @@ export class Replica implements SpannerReplica, ReplicaParts {
    * Starts or stops leading, reports the safe time, and retries the waiting snapshot reads. Called
    * when the lease or the safe time may have changed.
    */
-  private onChange(): void {
+  private onChange(isRestored?: boolean): void {
+    this.lease.update(isRestored);
     if (this.lease.isHeld()) this.leader ??= new Leader(this);
     else if (this.leader !== undefined) {
       this.leader.log.isClosed = true;
@@ -131,14 +134,15 @@ export class Replica implements SpannerReplica, ReplicaParts {
     };
     if (!tryToServe()) {
       this.waitingReads.push(tryToServe);
-      this.requestTick(ts);
+      if (!this.requestedTicks.has(ts)) this.requestTick(ts);
     }
     return reply;
   }
 
   /** Asks the leader to log a `tick` record, which advances an idle group's safe time to `ts`. */
   private requestTick(ts: number): void {
-    if (this.tablet.state.last >= ts) return;
+    if (this.tablet.state.last >= ts) return void this.requestedTicks.delete(ts);
+    this.requestedTicks.add(ts);
     const { groups, group, repeatMs } = this.config;
     const leader = this.service.leader();
     for (const node of leader === undefined ? groups[group]! : [leader]) {

@@ -19,7 +19,7 @@ interface TabletState {
 /** The replicated state of a group (§2.1). Every replica builds it from the log. */
 export class Tablet extends JsonMachine<TabletState> {
   /** Called after every change to the tablet's state. */
-  onChange: () => void = () => {};
+  onChange: (isRestored?: boolean) => void = () => {};
   private readonly config: SpannerReplicaConfig;
   private readonly rules: SpannerRules;
 
@@ -68,7 +68,7 @@ export class Tablet extends JsonMachine<TabletState> {
   }
 
   protected override onRestore(): void {
-    this.onChange();
+    this.onChange(true);
   }
 
   private storeOutcome(tid: string, outcome: Outcome): void {

@@ -36,8 +36,8 @@ export interface OutcomeState {
   /** The committed transactions that some worker may not have acknowledged. */
   readonly unfinished: readonly CommitRecord[];
   /**
-   * Each client's last committed transaction. The coordinator uses it to reply to a retransmitted
-   * request without executing the request again. This is not in the book.
+   * Each client's committed transaction with the highest number. The coordinator uses it to reply
+   * to a retransmitted request without executing the request again. This is not in the book.
    */
   readonly last: Readonly<Record<string, CommitRecord>>;
 }
@@ -77,7 +77,9 @@ export class Outcomes extends JsonMachine<OutcomeState> {
 
   protected store(record: CommitRecord): void {
     const unfinished = [...this.state.unfinished, record];
-    const last = { ...this.state.last, [record.client]: record };
+    // The request that a client abandoned in a crash can commit after the client's next request.
+    const isLatest = record.number >= (this.state.last[record.client]?.number ?? 0);
+    const last = { ...this.state.last, ...(isLatest && { [record.client]: record }) };
     this.state = { ...this.state, unfinished, last };
   }
 }

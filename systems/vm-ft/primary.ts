@@ -67,7 +67,10 @@ export class Primary implements Devices {
     const now = env.monotonic();
     if (now - this.lastTimerAt >= TIMER_INTERRUPT_MS) {
       this.lastTimerAt = now;
-      this.interrupts.push({ kind: 'timer' });
+      // As in hardware, a pending timer interrupt absorbs later ones. They would otherwise pile up
+      // faster than a slow logging channel can carry them.
+      if (!this.interrupts.some(({ kind }) => kind === 'timer'))
+        this.interrupts.push({ kind: 'timer' });
       if (this.channel !== undefined) sendToPeer('beat');
     }
     for (let i = 0; i < STEPS_PER_SLICE && this.unacknowledged < config.buffer; i++) {
@@ -80,8 +83,13 @@ export class Primary implements Devices {
     }
   }
 
+  /** Queues a packet for the guest, unless it repeats one that is still queued. */
   onPacket(packet: Packet): void {
-    this.interrupts.push({ kind: 'packet', packet });
+    const isCopy = (one: Interrupt): boolean =>
+      one.kind === 'packet' &&
+      one.packet.client === packet.client &&
+      one.packet.number === packet.number;
+    if (!this.interrupts.some(isCopy)) this.interrupts.push({ kind: 'packet', packet });
   }
 
   /** Handles the backup's acknowledgement of the entries up to `sn`. */

@@ -98,6 +98,12 @@ export class NameNode extends Master {
     return chosen;
   }
 
+  protected override areEnough(servers: readonly string[]): boolean {
+    const { racks = 1 } = this.settings;
+    const used = new Set(servers.map((id) => rackOf(id, racks)));
+    return super.areEnough(servers) && used.size >= Math.min(2, racks);
+  }
+
   /** Returns true if the next replica should go to `rack`, given the other replicas' racks. */
   protected isGoodRack(rack: number, used: ReadonlySet<number>): boolean {
     return used.size < 2 ? !used.has(rack) : used.has(rack);
