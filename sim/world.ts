@@ -52,6 +52,8 @@ export class World implements FaultWorld {
   crashes = 0;
   /** The time of the first {@link heal} in ms, after which no fault of the plan starts. */
   healedMs: number | undefined = undefined;
+  /** Equal to {@link healedMs} if {@link confineFaults} has ended the faults, and else undefined. */
+  confinedMs: number | undefined = undefined;
   private readonly host: Host;
   private readonly watch: Watch;
   private readonly faults: Faults;
@@ -353,6 +355,7 @@ export class World implements FaultWorld {
    * faults. The remaining faults last until {@link heal}; see also {@link WorldPlan.endsOnTime}.
    */
   confineFaults(faulty: readonly string[]): void {
+    if (this.healedMs === undefined) this.confinedMs = this.now();
     this.endFaultPhase(() => this.faults.confine(new Set(faulty), this.plan.endsOnTime === true));
   }
 

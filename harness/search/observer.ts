@@ -108,6 +108,11 @@ export class Observer implements TraceSink {
     return this;
   }
 
+  /** The time at which `t.keepHealthy` has frozen the faults. Undefined if it has not. */
+  get confinedMs(): number | undefined {
+    return this.world.confinedMs;
+  }
+
   record(record: TraceRecord): void {
     const { kind, node, label, payload } = record;
     this.checkTime.record(record);

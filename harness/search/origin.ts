@@ -3,6 +3,7 @@ import { withOnlyPremises } from '../define/premises.ts';
 import { isAsExpected } from '../judge/result.ts';
 import { searchedKinds } from './exposure.ts';
 import { observe, type Runner, type SearchRun } from './runner.ts';
+import { SecondFaults } from './second-faults.ts';
 import { SingleFaults } from './single-faults.ts';
 
 /** The result of running the first plan of a search with only its premises. */
@@ -11,6 +12,8 @@ interface OriginRuns {
   readonly runs: readonly SearchRun[];
   /** Undefined if the plan fails without any added fault. */
   readonly singles?: SingleFaults;
+  /** Set whenever `singles` is. */
+  readonly seconds?: SecondFaults;
 }
 
 /** The first plan of a search. All rounds try their single faults in one run of this plan. */
@@ -45,7 +48,7 @@ async function listSingleFaults(plan: Plan, runner: Runner, known: SearchRun): P
     bases.unshift(await observe(lossy, runner, base.tolerance));
   }
   const runs = bases.filter((one) => one !== first);
-  return bases.every(hasPassed)
-    ? { runs, singles: new SingleFaults(bases[0]!, bases[1]) }
-    : { runs };
+  if (!bases.every(hasPassed)) return { runs };
+  const singles = new SingleFaults(bases[0]!, bases[1]);
+  return { runs, singles, seconds: new SecondFaults(singles) };
 }

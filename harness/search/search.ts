@@ -1,5 +1,5 @@
 import { PlanError, Streams } from '../../sim/index.ts';
-import { checkAutoFaults } from '../define/auto-faults.ts';
+import { checkAutoFaults, type AutoFaultKind } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import type { SearchExtent } from '../define/search-extent.ts';
 import { aimedEntries } from '../define/tolerance.ts';
@@ -35,6 +35,9 @@ type Runs = AsyncGenerator<SearchRun, void, void>;
  */
 const AIMED_FAULTS = 4;
 
+/** The number of faults that are aimed in the turn of a strategy that has nothing to inject. */
+const SPARE_FAULTS = 2;
+
 /** The strategies that add faults while a run is in progress. */
 const LIVE_STRATEGIES = {
   triggers: (injector) => new Triggers(injector),
@@ -48,11 +51,25 @@ const LIVE_STRATEGIES = {
 
 type MixedStrategy = keyof typeof LIVE_STRATEGIES | 'lasting conditions';
 
+/** The kinds of fault and the number of servers that a strategy needs. The others use any. */
+const NEEDS: Partial<Record<MixedStrategy, { anyOf: AutoFaultKind[]; servers: number }>> = {
+  'bare majorities': { anyOf: ['loss', 'delay'], servers: 1 },
+  'scattered broadcasts': { anyOf: ['loss', 'delay'], servers: 2 },
+  'interrupted recoveries': { anyOf: ['partition'], servers: 1 },
+  'interrupted takeovers': { anyOf: ['partition'], servers: 2 },
+  'moving cuts': { anyOf: ['partition'], servers: 2 },
+};
+
 /** The name of a strategy, as failures report it. */
-type StrategyName = MixedStrategy | 'single faults' | 'aimed faults';
+type StrategyName = MixedStrategy | 'single faults' | 'second faults' | 'aimed faults';
 
 export const strategyNames: readonly string[] = [
-  ...(['single faults', 'aimed faults', 'lasting conditions'] satisfies StrategyName[]),
+  ...([
+    'single faults',
+    'second faults',
+    'aimed faults',
+    'lasting conditions',
+  ] satisfies StrategyName[]),
   ...Object.keys(LIVE_STRATEGIES),
 ];
 
@@ -164,8 +181,16 @@ export async function startRound(
     const turn = (part - 1) >> 1;
     if (part % 2 === 0) return yield* variantsOf(base, turn, runner);
     if (origin?.singles === undefined || turn >= SINGLES_PER_ROUND) return;
-    const labels = { seed: first.seed, strategy: 'single faults' satisfies StrategyName };
-    yield* origin.singles.runs((position!.number - 1) * SINGLES_PER_ROUND + turn, labels, runner);
+    const index = (position!.number - 1) * SINGLES_PER_ROUND + turn;
+    const beyond = index - origin.singles.list.length;
+    const strategy: StrategyName = beyond < 0 ? 'single faults' : 'second faults';
+    const labels = { seed: first.seed, strategy };
+    if (beyond < 0) return yield* origin.singles.runs(index, labels, runner);
+    if (runner.without === strategy || base.tolerance.limits.autoFaults.maxFaults === 1) return;
+    const runs = await origin.seconds!.runs(beyond, labels, runner);
+    // A series of aimed faults takes several turns.
+    if (runs.length > 0) yield* runs;
+    else if (turn % AIMED_FAULTS === 0) yield* aimedRuns(base, `second faults/${turn}`, runner);
   }
   return async function* (part) {
     for await (const one of runsOfPart(part)) {
@@ -190,7 +215,6 @@ export async function startRound(
 
 /** @param part 0 for the aimed faults, and otherwise the position in {@link ROUND}, from 1 */
 async function* variantsOf(base: SearchRun, part: number, runner: Runner): Runs {
-  const isUsed = (name: StrategyName): boolean => name !== runner.without;
   const { strategies = [], variant = -1 } = ROUND[part - 1] ?? {};
   const cutsPower = strategies.includes('power cuts');
   const disks = new Streams(base.plan.seed).stream(`disks/${part}`);
@@ -200,22 +224,39 @@ async function* variantsOf(base: SearchRun, part: number, runner: Runner): Runs 
   const { unsyncedWrites, hasVolatileWrites } = base.seen;
   const canLose = isVolatile ? unsyncedWrites.length > 0 : hasVolatileWrites;
   if (cutsPower && !(canLose && exposedTargets(base, 'crash').length > 0)) return;
-  if (part > 0) {
-    const used = strategies.filter(isUsed);
+  const able = strategies.filter((name) => canInject(name, base));
+  if (able.length > 0) {
+    const used = able.filter((name) => name !== runner.without);
     if (used.length > 0) yield await runWith(used, { ...base, plan }, variant, runner);
-  } else if (isUsed('aimed faults')) {
+  } else if (part > 0) {
+    yield* aimedRuns(base, `spare turn/${variant}`, runner, SPARE_FAULTS);
+  } else if (runner.without !== 'aimed faults') {
     // An fsync takes longer on another disk, which moves everything that a fault can be aimed at.
     const first = isVolatile ? await observe(plan, runner, base.tolerance) : base;
     if (isVolatile) yield first;
-    yield* aimedRuns(first, runner);
+    yield* aimedRuns(first, 'auto faults', runner);
   }
 }
 
-async function* aimedRuns(first: SearchRun, runner: Runner): Runs {
-  const random = new Streams(first.plan.seed).stream('auto faults');
+/** Returns false if a strategy would inject nothing, because it lacks its faults or its nodes. */
+function canInject(name: MixedStrategy, { kinds, tolerance: { servers } }: SearchRun): boolean {
+  const needs = NEEDS[name];
+  // Without any kind of fault, the variants still try other schedules.
+  if (needs === undefined || kinds!.on.length === 0) return true;
+  return servers.length >= needs.servers && needs.anyOf.some((kind) => kinds!.on.includes(kind));
+}
+
+async function* aimedRuns(
+  first: SearchRun,
+  stream: string,
+  runner: Runner,
+  count: number = AIMED_FAULTS,
+): Runs {
+  if (runner.without === 'aimed faults') return;
+  const random = new Streams(first.plan.seed).stream(stream);
   const kinds = drawKinds(first, random);
   // Each fault is aimed at the previous run, so it can hit the recovery from an earlier fault.
-  for (let last = first, fromUs = 0, left = AIMED_FAULTS; left > 0; left--) {
+  for (let last = first, fromUs = 0, left = count; left > 0; left--) {
     const aimed = withAimedFault(last, kinds, random, fromUs);
     if (aimed === undefined) break;
     fromUs = aimed.atUs;

@@ -14,6 +14,8 @@ export interface SiteFault {
   /** The setting of `autoFaults` that turns the fault on. */
   readonly setting: AutoFaultKind;
   readonly siteKind: SiteKind;
+  /** True if the fault takes a node out of service while it lasts. Default: false. */
+  readonly isOutage?: boolean;
   /** Returns undefined if the fault does not apply to the site's group. */
   at(site: Site, aim: Aim): FaultAction | MessageOverride | undefined;
 }
@@ -33,6 +35,10 @@ function at<K extends SiteKind>(
   fault: (site: Site<K>, aim: Aim) => ReturnType<SiteFault['at']>,
 ): SiteFault {
   return { setting, siteKind, at: fault as SiteFault['at'] };
+}
+
+function outage(fault: SiteFault): SiteFault {
+  return { ...fault, isOutage: true };
 }
 
 /** The time for which a node is down if it restarts before any other node notices, in ms. */
@@ -99,7 +105,7 @@ export const siteFaults: readonly SiteFault[] = [
     return ends && aim.after({ kind: 'reset', ...ends }, 0.001);
   }),
   crashPoint('send', 'after'),
-  crashPoint('send', 'after', true),
+  outage(crashPoint('send', 'after', true)),
   crashPoint('write', 'before'),
   crashPoint('write', 'after'),
   at('instant', 'crash', ({ node }, aim) => {
@@ -107,13 +113,16 @@ export const siteFaults: readonly SiteFault[] = [
     return all.includes(node) ? aim.after({ kind: 'crash', node: all }, RESTART_MS) : undefined;
   }),
   at('silence', 'crash', ({ node }, { after }) => after({ kind: 'crash', node }, RESTART_MS)),
-  at('step', 'pause', ({ node }, { after }) => after({ kind: 'pause', node })),
-  at('instant', 'partition', ({ node }, { tolerance: { servers, clients }, after }) => {
-    // A server that is cut off from the other servers does most harm if clients still reach it.
-    const peers = servers.length > 1 && servers.includes(node) ? servers : [...servers, ...clients];
-    const others = peers.filter((id) => id !== node);
-    return others.length > 0 ? after({ kind: 'partition', groups: [[node], others] }) : undefined;
-  }),
+  outage(at('step', 'pause', ({ node }, { after }) => after({ kind: 'pause', node }))),
+  outage(
+    at('instant', 'partition', ({ node }, { tolerance: { servers, clients }, after }) => {
+      // A server that is cut off from the other servers does most harm if clients still reach it.
+      const peers =
+        servers.length > 1 && servers.includes(node) ? servers : [...servers, ...clients];
+      const others = peers.filter((id) => id !== node);
+      return others.length > 0 ? after({ kind: 'partition', groups: [[node], others] }) : undefined;
+    }),
+  ),
   clockJump(1),
   clockJump(-1),
   at('instant', 'terminate', ({ node }, { seen, tolerance, after }) => {
