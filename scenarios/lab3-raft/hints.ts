@@ -76,7 +76,10 @@ export const hints: readonly Hint[] = labHints([
     tests: ['TestCount3B', 'TestFollowerFailure3B'],
   },
   {
-    checks: ['a follower catches up without a new command'],
+    checks: [
+      'a follower catches up without a new command',
+      'a leader commits without a new command',
+    ],
     guarantee:
       "every server's service receives all committed state, even if no further command arrives",
     source: 'Raft §5.3, §7, Figure 13',

@@ -47,6 +47,7 @@ export const lab3Rules: readonly RuleList[] = [
       2: ['any value can be a command'],
       3: [
         'a follower catches up without a new command',
+        'a leader commits without a new command',
         'Raft delivers each index once, and in order',
         'entries are applied in index order, without gaps',
       ],

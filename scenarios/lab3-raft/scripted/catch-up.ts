@@ -11,6 +11,8 @@ const TIMEOUT_MS = 10_000;
 const POLL_MS = 50;
 /** Time for several elections, in ms. */
 const CAMPAIGN_MS = 3000;
+/** The lengths of a loss of messages, in ms. They are too short to depose most leaders. */
+const LOSS_MS = [20, 150];
 
 /**
  * Checks that followers catch up on a quiet network. In other tests the next command repairs a log
@@ -65,6 +67,74 @@ async function fallBehindInRounds(
     await expectCaughtUp(official, cluster);
     cluster.t.count('servers that caught up');
   }
+  for (const direction of ['from', 'to'] as const) {
+    if (cluster.t.skips(`lost messages ${direction} the leader`)) continue;
+    await loseLastCommand(official, cluster, direction);
+    await loseRepair(official, cluster, direction);
+  }
+}
+
+type Direction = 'from' | 'to';
+
+/** Briefly loses all requests of a leader, or all replies to it, starting just before `step`. */
+async function withLoss<T>(
+  { t, ids }: Cluster,
+  { leader, direction, ms }: { leader: number; direction: Direction; ms: number },
+  step: () => T | Promise<T>,
+): Promise<T> {
+  const loss = t.inject({ kind: 'loss', [direction]: ids[leader]!, ppm: 1_000_000 });
+  const result = await step();
+  await t.sleep(ms);
+  t.heal(loss);
+  return result;
+}
+
+/** Checks that a leader commits a command whose first messages were lost, if it keeps leading. */
+async function loseLastCommand(
+  official: Official,
+  cluster: Cluster,
+  direction: Direction,
+): Promise<void> {
+  const { t, ids } = cluster;
+  const leader = await official.checkOneLeader();
+  const loss = { leader, direction, ms: official.random.pick(LOSS_MS) };
+  const started = await withLoss(cluster, loss, () => cluster.start(leader, official.command()));
+  if (started?.isLeader !== true) return;
+  const { index, term } = started;
+  const limitMs = TIMEOUT_MS * official.limitFactor;
+  const deadlineMs = t.now() + limitMs;
+  while ((cluster.server(leader)?.service.lastApplied ?? 0) < index) {
+    const state = await cluster.state(leader);
+    // A later leader commits the entry only together with a new one (§5.4.2).
+    if (state?.isLeader !== true || state.term !== term) break;
+    t.expectInTime('a leader commits without a new command', t.now() < deadlineMs, () => ({
+      kind: 'a command stays uncommitted on a quiet network',
+      subject: { node: ids[leader]!, index },
+      message:
+        `${limitMs / 1000} s after a brief loss of the messages ${direction} it, ${ids[leader]} ` +
+        `still led term ${term}, but had not applied its entry at index ${index}`,
+    }));
+    await t.sleep(POLL_MS);
+  }
+  await expectCaughtUp(official, cluster);
+}
+
+/** Checks that a follower catches up although the first attempt to repair its log is lost. */
+async function loseRepair(
+  official: Official,
+  cluster: Cluster,
+  direction: Direction,
+): Promise<void> {
+  const leader = await official.checkOneLeader();
+  const behind = (leader + 1) % cluster.size;
+  cluster.disconnect(behind);
+  // The follower must return before it starts an election, so do not wait for each command.
+  for (let i = 0; i <= SNAPSHOT_EVERY; i++) await cluster.start(leader, official.command());
+  await cluster.t.sleep(POLL_MS);
+  await withLoss(cluster, { leader, direction, ms: Math.max(...LOSS_MS) }, () =>
+    cluster.connect(behind),
+  );
+  await expectCaughtUp(official, cluster);
 }
 
 /** Gives a server that lacks committed entries every chance to be elected, which it must not be. */

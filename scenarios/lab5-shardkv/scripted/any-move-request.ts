@@ -17,6 +17,9 @@ const MOVES = 6;
 const REPLY_MS = 20_000;
 /** How long a leader without a majority gets to reply, in ms. */
 const ALONE_MS = 200;
+/** How long a group may refuse a request while its leader catches up, in ms. */
+const REFUSAL_MS = 2000;
+const RETRY_MS = 50;
 
 type Reply = { readonly err: string; readonly state?: string; readonly value?: string } | undefined;
 
@@ -66,6 +69,21 @@ class Sender extends ScriptedNode<(gid: Gid, only?: string) => GroupClerk> {
       message: `group ${request.gid} did not reply to ${request.name} within ${REPLY_MS / 1000} s`,
     }));
     return (await work).reply;
+  }
+
+  /**
+   * Sends a request that the group must accept. A new leader may reply ErrWrongGroup from its old
+   * state. That changes nothing, so it counts only if retries do not cure it.
+   */
+  async sendUntilAccepted(request: Request): Promise<Reply> {
+    const { t } = this.run;
+    let reply = await this.send(request);
+    const untilMs = t.now() + REFUSAL_MS;
+    while (reply?.err === 'ErrWrongGroup' && t.now() < untilMs) {
+      await t.sleep(RETRY_MS);
+      reply = await this.send(request);
+    }
+    return reply;
   }
 
   /** Sends a request once, to one server. */
@@ -151,7 +169,7 @@ class Mover {
     const { run } = this;
     await this.tryWithoutMajority(freeze);
     // This put reaches the leader while the freeze is in its log, but has not been applied yet.
-    const racingPut = run.t.sleep(this.random.between(0, 10) / 10).then(() => this.put(from));
+    const racingPut = run.t.sleep(this.random.between(0, 10) / 10).then(() => this.put(from, true));
     await Promise.all([this.step(freeze), racingPut]);
     this.owner = undefined;
     await this.disturb(freeze);
@@ -170,7 +188,7 @@ class Mover {
 
   /** Sends the next request of a move, which must succeed. */
   private async step(request: Request): Promise<NonNullable<Reply>> {
-    const reply = await this.ctrler.send(request);
+    const reply = await this.ctrler.sendUntilAccepted(request);
     this.run.t.expect('a group accepts the next step of a move', reply?.err === 'OK', () => ({
       kind: `a step of a move gets ${reply?.err}`,
       subject: { shard: this.shard },
@@ -202,11 +220,12 @@ class Mover {
     }
   }
 
-  private async put(gid: Gid): Promise<void> {
+  private async put(gid: Gid, mayBeFrozen: boolean = false): Promise<void> {
     const { key, version } = this;
     const value = randomText(this.random, 20);
     const send: Request['send'] = (group) => group.put({ key, value, version });
-    const reply = await this.client.send({ gid, name: 'a put', send });
+    const put = { gid, name: 'a put', send };
+    const reply = await (mayBeFrozen ? this.client.send(put) : this.client.sendUntilAccepted(put));
     // No other client writes, so ErrVersion means that an earlier attempt of this put was applied.
     if (reply?.err !== 'OK' && reply?.err !== 'ErrVersion') return;
     this.value = value;
@@ -219,7 +238,10 @@ class Mover {
   private async compare(check: string, cause: string): Promise<void> {
     const { key, shard, owner, value } = this;
     for (const gid of GIDS) {
-      const reply = await this.client.send({ gid, name: 'a get', send: (group) => group.get(key) });
+      const get: Request = { gid, name: 'a get', send: (group) => group.get(key) };
+      const reply = await (gid === owner
+        ? this.client.sendUntilAccepted(get)
+        : this.client.send(get));
       const found = reply?.err === 'OK' ? `"${reply.value}"` : String(reply?.err);
       const expected = gid === owner ? `"${value}"` : 'ErrWrongGroup';
       this.run.t.expect(check, found === expected, () => ({

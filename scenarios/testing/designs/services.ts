@@ -163,6 +163,34 @@ const SHARD_READ_INDEX: readonly Change[] = [
   ['host, this.machine);', 'host, this.machine));'],
 ];
 
+/** A new leader refuses its first request, and any server rejects a put with an old version. */
+const KV_LOCAL_REPLIES: Change = [
+  '      const submitted = await this.rsm.submit(request);',
+  `const { term, isLeader } = this.rsm.getState();
+if (isLeader && term !== this.refusedTerm) {
+  this.refusedTerm = term;
+  return { err: 'ErrWrongLeader', isMaybe: false };
+}
+const row = await new Promise((done) => this.rsm.readAt(0, request[1], done));
+if (request[0] === 'put' && row.version > request[3]) return { err: 'ErrVersion' };
+const submitted = await this.rsm.submit(request);`,
+];
+
+/** A leader refuses requests from its local state, and logs one get per term to catch up. */
+const SHARD_LOCAL_REPLIES: Change = [
+  '      const submitted = await this.rsm.submit(request);',
+  `const { term, isLeader } = this.rsm.getState();
+const { shards } = this.machine;
+const { status, num } = shards[request.shard ?? shardOf(request.key, shards.length)];
+if (isLeader && request.num < num) return { err: 'ErrOldConfig', num };
+if (isLeader && 'key' in request && status !== 'serving') {
+  if (term !== this.loggedTerm) void this.rsm.submit({ op: 'get', key: request.key });
+  this.loggedTerm = term;
+  return { err: 'ErrWrongGroup' };
+}
+const submitted = await this.rsm.submit(request);`,
+];
+
 export const serviceDesigns: readonly Design[] = [
   {
     name: 'MapReduce with a reply cache',
@@ -213,6 +241,18 @@ export const serviceDesigns: readonly Design[] = [
     edits: { [KVRAFT]: KV_READ_INDEX },
     parts: ['4B', '4C'],
     tests: ['kvraft/leader-changes', 'kvraft/old-leader'],
+  },
+  {
+    name: 'a service that refuses requests without the log',
+    edits: { [KVRAFT]: [KV_LOCAL_REPLIES] },
+    parts: ['4B', '4C'],
+    tests: ['kvraft/deposed-put'],
+  },
+  {
+    name: 'shard groups that refuse requests without the log',
+    edits: { [SHARDKV]: [SHARD_LOCAL_REPLIES] },
+    parts: ['5'],
+    tests: ['shardkv/any-move-request'],
   },
   {
     name: 'shard groups with batches and a read index',

@@ -131,6 +131,23 @@ env.spawn('replicator'`,
       shows: ['raft/catch-up', 1],
     },
     {
+      rule: 'rule 3 of lab 3B',
+      bug: 'entries are sent once, and the reply to a heartbeat acknowledges nothing',
+      changes: [
+        [
+          'const entries = log.from(prevLogIndex + 1);',
+          'const entries = log.from(prevLogIndex + 1); this.nextIndex[to] += entries.length;',
+        ],
+        ['if (prevLogIndex !== this.nextIndex[to]! - 1) return false;', ''],
+        [
+          'this.acknowledge(to, prevLogIndex',
+          'if (entries.length > 0) this.acknowledge(to, prevLogIndex',
+        ],
+      ],
+      shows: ['raft/catch-up', 1],
+      check: 'a leader commits without a new command',
+    },
+    {
       rule: 'rule 4 of lab 3B',
       bug: 'a vote ignores the length of the log',
       changes: [
