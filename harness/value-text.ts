@@ -86,6 +86,15 @@ export function operationName(input: unknown): string | undefined {
   return isComposite(input) && typeof input['op'] === 'string' ? input['op'] : undefined;
 }
 
+/** Stands for a part of a value of which only the text is known. */
+export class Verbatim {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
 /** The text of a value in a recording. */
 export interface ValueCapture {
   readonly text: string;
@@ -281,6 +290,7 @@ class Formatter {
     }
     if (types.isMap(object) || types.isSet(object)) return this.entriesOf(object);
     const prototype = Object.getPrototypeOf(object) as object | null;
+    if (prototype === Verbatim.prototype) return (object as Verbatim).text;
     if (prototype === Sized.prototype) return `<${(object as Sized).bytes} bytes>`;
     if (types.isPromise(object) && !this.isRecording) {
       this.hasPromise = true;
@@ -321,6 +331,7 @@ class Formatter {
   }
 
   private keyText(key: unknown): string {
+    if (!types.isProxy(key) && key instanceof Verbatim) return key.text;
     return Object(key) === key ? this.partial('{…}') : this.text(key, ROOM_MIN, 0);
   }
 

@@ -33,6 +33,16 @@ export function addReplay(root: Command): void {
         'and the messages between them',
       collect,
     )
+    .option(
+      '--field <path>',
+      'print only the changes of a field or variable, such as votedFor or next[1], each with ' +
+        'its statement and cause',
+    )
+    .option(
+      '--grep <text>',
+      'print only the lines of the timeline that contain this text, such as shard:11, and ' +
+        'the faults',
+    )
     .option('--topic <name,...>', `show only these topics: ${topics.join(', ')}`, collect)
     .option('--event <n|n..m>', 'show only these events, with their full payloads and code')
     .option(
@@ -49,7 +59,10 @@ export function addReplay(root: Command): void {
     )
     .option('--why <event>', 'show only the chain of events that caused this event')
     .option('--state', 'print the state of every node at the end')
-    .option('--all', 'also show timers and repeated messages; with --why, show the whole chain')
+    .option(
+      '--all',
+      'also show timers and repeated messages; with --why, --field or --grep, fold nothing',
+    )
     .option('--lines', 'print one line per record instead of one column per node')
     .option('--step', 'step through the run interactively (type "help" at the prompt)')
     .option('--debug', 'stop in your TypeScript or JavaScript, and wait for VS Code or Chrome')

@@ -2,12 +2,14 @@ import { topics, type Topic, type Trace } from '../../sim/index.ts';
 import type { Recording } from '../../harness/record/recording.ts';
 import { periodicMessages } from '../../report/trace/periodic.ts';
 import { causesOf } from '../../report/trace/event-groups.ts';
+import { HeldState } from '../../report/trace/held-state.ts';
 import { statesAt } from '../../report/trace/state-at.ts';
 import { eventLines, eventRecords } from '../../report/text/event.ts';
 import { stateLines } from '../../report/text/state.ts';
 import { tracePage } from '../../report/text/trace.ts';
 import { whyLines } from '../../report/text/why.ts';
 import { matches, type TraceFilter } from '../../report/trace/filter.ts';
+import { lastEventAt } from '../../report/step/run-events.ts';
 import { parseSpan } from '../../report/step/moment.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 
@@ -106,18 +108,36 @@ export function* viewLines(
   }
   if (!hasState) return;
   yield '';
-  yield* stateLines(trace, momentUs(trace, view), width);
+  const [held, event] = [new HeldState(trace, recording), stateEventOf(trace, view)];
+  yield* stateLines(trace, momentUs(trace, view), width, (node) =>
+    filter.nodes?.includes(node) === false ? [] : held.groupsAfter(node, event),
+  );
+  yield* held.notesAfter(event);
 }
 
 /** Yields the selected records for `--json`, followed by the node states if they were requested. */
-export function* viewData(trace: Trace, view: View): Generator<object, undefined> {
+export function* viewData(
+  trace: Trace,
+  view: View,
+  recording?: Recording,
+): Generator<object, undefined> {
   const { filter, why, events } = view;
   if (why !== undefined) yield* causesOf(trace, why).map((link) => link.event);
   else if (events !== undefined) yield* eventRecords(trace, events[0], events[1]);
   else for (const record of trace) if (matches(record, filter)) yield record;
   if (!view.hasState) return;
   const atUs = momentUs(trace, view);
-  yield { format: 1, kind: 'state', atMs: atUs / 1000, nodes: statesAt(trace, atUs) };
+  const [held, event] = [new HeldState(trace, recording), stateEventOf(trace, view)];
+  const nodes = statesAt(trace, atUs).map((state) => ({
+    ...state,
+    ...(recording?.state && { objects: held.groupsAfter(state.node, event) }),
+  }));
+  yield { format: 1, kind: 'state', atMs: atUs / 1000, nodes };
+}
+
+/** Returns the event after which the nodes' objects are shown. */
+export function stateEventOf(trace: Trace, view: View): number {
+  return view.why ?? view.events?.[1] ?? lastEventAt(trace, momentUs(trace, view));
 }
 
 /** Returns the time at which to show the node states, which is the end of the selection. */

@@ -91,9 +91,7 @@ function encoderOf(
   return events
     .filter((event) => event < step.event.record.event)
     .flatMap((event) => graph.stepsOf(graph.index.at(event)))
-    .find(
-      ({ site, raw }) => site.kind === 'return' && inputs.some(({ value }) => value === raw[1]),
-    );
+    .find(({ site, value }) => site.kind === 'return' && inputs.some((one) => one.value === value));
 }
 
 /**

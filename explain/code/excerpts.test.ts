@@ -51,7 +51,15 @@ test('a line of a caller has its function, and the values of the call that is sh
     ],
     events: [{ event: 1, steps: [[0], [0], [1], [2, '5']], dependencies }],
   });
-  const rest = { findings: [], stacks: [], trail: [], missing: [], limits: [], trailLimits: [] };
+  const rest = {
+    findings: [],
+    stacks: [],
+    oldValues: [],
+    trail: [],
+    missing: [],
+    limits: [],
+    trailLimits: [],
+  };
   const text = explanationLines({ ...rest, excerpts: [excerpt] }, 100);
 
   expect(text.filter((line) => line.includes('(in '))).toEqual([

@@ -39,9 +39,8 @@ const ELSE_COST = 1;
 const LITERAL_FIELD = /^\s*(\w+:\s*)?[\w.]+,\s*$/;
 
 /** Returns true for a step that decides and computes nothing, such as a copy of a value. */
-function isPassingOn({ site, reads, raw }: GraphStep): boolean {
+function isPassingOn({ site, reads, value: result }: GraphStep): boolean {
   if (site.kind === 'condition' || site.kind === 'assignment') return false;
-  const [, result] = raw;
   return (
     reads.length <= 1 && (result === undefined || reads.every(({ value }) => value === result))
   );
@@ -182,7 +181,16 @@ export class Excerpts {
 
   /** Returns one excerpt for each function on a trail, the nearest first. */
   ofTrail(trail: readonly Lead[], shown: readonly CitedStep[]): Excerpt[] {
-    const functionOf = ({ step: { site } }: Lead): string => `${site.file} ${site.within}`;
+    const named = this.graph.recording.sites.filter(
+      ({ kind, text, within }) => kind === 'function' && text.startsWith(`${within}(`),
+    );
+    const starts = groupBy(named, ({ file, within }) => `${file} ${within}`);
+    // Two functions can have the same name, such as a handler and the method that it calls.
+    const functionOf = ({ step: { site } }: Lead): string => {
+      const name = `${site.file} ${site.within}`;
+      const own = site.within === '' ? undefined : starts.get(name);
+      return `${name} ${own?.findLast(({ line }) => line <= site.line)?.line}`;
+    };
     const leads = trail
       .filter(({ step: { site } }) => site.kind !== 'function' && site.kind !== 'resume')
       .filter(({ step }) => shown.every((one) => one.step.parent !== step.parent));

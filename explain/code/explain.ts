@@ -6,6 +6,9 @@
 import { describeThrown, type TraceRecord } from '../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
+import type { JobReport } from '../../harness/run/job.ts';
+import { nextQuestion } from '../questions/next-question.ts';
+import { oldValues } from '../stall/old-values.ts';
 import { breakingSteps, failingSteps } from './breaking-steps.ts';
 import { Excerpts } from './excerpts.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
@@ -35,9 +38,11 @@ export interface ExplainedRun {
   readonly trace: Iterable<TraceRecord>;
   /** Without a recording, the explanation has no excerpts. */
   readonly recording?: Recording | undefined;
+  readonly focus?: JobReport['focus'];
 }
 
-export function explain({ result, trace, recording = NO_RECORDING }: ExplainedRun): Explanation {
+export function explain(run: ExplainedRun): Explanation {
+  const { result, trace, focus, recording = NO_RECORDING } = run;
   const graph = new DependencyGraph(trace, recording, result.event);
   const subject = partsOfSubject(result.subject, graph.index.nodes);
   const isStall = result.class === 'liveness' || result.class === 'performance';
@@ -66,7 +71,10 @@ export function explain({ result, trace, recording = NO_RECORDING }: ExplainedRu
   const main = judged === undefined ? found : [judged];
   const excerpts = new Excerpts(graph);
   const missing = found.length > 0 ? [] : missingSources(graph, trail);
+  const old = result.class === 'liveness' ? oldValues(graph, trace, focus?.lowerLayerNames) : [];
   return {
+    oldValues: old,
+    question: nextQuestion(graph, old, main[0]?.step),
     findings: [...(recording.findings ?? []), ...[damage?.finding ?? []].flat()],
     stacks: pending.map(({ title, steps }) => ({ title, frames: excerpts.framesOf(steps) })),
     excerpts: main.map((cited) => excerpts.of(cited)),

@@ -19,8 +19,11 @@ export interface GraphStep extends Dependencies {
   readonly order: number;
   readonly event: RunEvent;
   readonly site: Site;
-  /** The site's index, followed by the values that its kind defines. */
-  readonly raw: Step;
+  readonly siteIndex: number;
+  /** The texts of the values that the site's kind defines. */
+  readonly values: readonly string[];
+  /** The first of them: a result, the outcome of a condition, or the first argument of a call. */
+  readonly value: string | undefined;
 }
 
 /** The search for the sender of a value ends after this many causes of an event. */
@@ -52,11 +55,23 @@ export class DependencyGraph {
       const event = this.index.at(number);
       if (event === undefined) continue;
       for (const [i, raw] of steps.entries()) {
-        const [site, order] = [recording.sites[raw[0]]!, this.steps.length];
+        const [siteIndex, ...values] = raw;
+        const [site, order] = [recording.sites[siteIndex]!, this.steps.length];
         const links = dependencies?.[i] ?? withoutLinks(site, raw, order);
         const { id, parent, reads } = links;
         const writes = site.kind === 'assignment' ? this.stateWrites(links) : links.writes;
-        const step = { id, parent, reads, writes, order, event, site, raw };
+        const step = {
+          id,
+          parent,
+          reads,
+          writes,
+          order,
+          event,
+          site,
+          siteIndex,
+          values,
+          value: values[0],
+        };
         this.steps.push(step);
         this.byId.set(id, step);
       }
@@ -123,7 +138,7 @@ export class DependencyGraph {
     // A function that returns a promise has not produced that promise's value.
     const isUnknown = ({ from, value }: Read): boolean => {
       const source = this.step(from);
-      return from === undefined || (source?.site.kind === 'return' && source.raw[1] !== value);
+      return from === undefined || (source?.site.kind === 'return' && source.value !== value);
     };
     if (site.kind === 'resume') return reads.every(isUnknown);
     return site.kind === 'function' && this.step(parent)?.event !== event;
@@ -141,9 +156,9 @@ export class DependencyGraph {
       if (event === input.event) continue;
       const steps = this.stepsOf(event).filter(({ site }) => site.kind !== 'function');
       const found = steps.findLast(
-        ({ writes, site, raw }) =>
-          writes.some(isSame) ||
-          (site.kind === 'return' && raw[1] === value && raw === steps.at(-1)!.raw),
+        (one) =>
+          one.writes.some(isSame) ||
+          (one.site.kind === 'return' && one.value === value && one === steps.at(-1)),
       );
       if (found !== undefined) return found;
       if (event.node !== input.event.node) sender = event.node;
@@ -156,7 +171,7 @@ export class DependencyGraph {
     const [result] = reads;
     if (site.kind !== 'resume' || result?.kind === undefined) return undefined;
     return this.stepsOf(event).findLast(
-      (one) => one.order < order && one.site.kind === 'call' && one.raw[1] === result.value,
+      (one) => one.order < order && one.site.kind === 'call' && one.value === result.value,
     );
   }
 
@@ -175,10 +190,8 @@ export class DependencyGraph {
     if (this.firstUses === undefined) {
       this.firstUses = new Map();
       for (const step of this.steps.toReversed()) {
-        for (const text of step.raw) {
-          const isLong = typeof text === 'string' && text.length >= DISTINCTIVE_LENGTH;
-          if (isLong) this.firstUses.set(text, step);
-        }
+        for (const text of step.values)
+          if (text.length >= DISTINCTIVE_LENGTH) this.firstUses.set(text, step);
       }
     }
     return this.firstUses.get(value);

@@ -55,7 +55,7 @@ export function judgedResult(
 }
 
 /** Returns true if a message has the value that a step returns, or the error code in that value. */
-function quotesResult(message: string, { raw: [, value = ''] }: GraphStep): boolean {
+function quotesResult(message: string, { value = '' }: GraphStep): boolean {
   const text = capturedText(value);
   const [, word = text] = /\berr:(\w+)/.exec(text) ?? [];
   // A message may have the same number by chance.
@@ -72,12 +72,12 @@ function originIn(
   const steps = graph.stepsOf(event);
   const { text } = captureValue(value);
   let step =
-    steps.findLast((one) => isHandover(one) && one.raw[1] === text) ??
+    steps.findLast((one) => isHandover(one) && one.value === text) ??
     (steps.length === 0 ? undefined : resultBefore(graph, steps.at(-1)!));
   // A client that only passes on a reply has not produced it.
   for (let [at, count] = [step, 0]; at !== undefined && count < COPIES_MAX; count++) {
-    if (isHandover(at) && at.raw[1] === step!.raw[1]) step = at;
-    const copied = at.reads.find((one) => one.kind !== undefined && one.value === step!.raw[1]);
+    if (isHandover(at) && at.value === step!.value) step = at;
+    const copied = at.reads.find((one) => one.kind !== undefined && one.value === step!.value);
     at = copied && graph.sourceOf(at, copied);
   }
   return step && { step, remark: `produces the ${noun}` };
@@ -113,7 +113,7 @@ export function resultBefore(graph: DependencyGraph, last: GraphStep): GraphStep
   // A wrapper, such as one that holds a lock, only passes the result on.
   for (let at = step; at?.site.kind === 'return' || at?.site.kind === 'resume';) {
     if (at.site.kind === 'return') step = at;
-    const source = graph.step(at.reads.find(({ value }) => value === step!.raw[1])?.from);
+    const source = graph.step(at.reads.find(({ value }) => value === step!.value)?.from);
     at = source?.event === last.event ? source : undefined;
   }
   return step;

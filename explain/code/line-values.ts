@@ -82,11 +82,11 @@ export class LineValues {
       named.set(one.name, this.withConstants({ ...one, old: first?.old }));
     }
     const condition = steps.findLast(
-      ({ site, raw }) => site.kind === 'condition' && site.text !== raw[1],
+      ({ site, value }) => site.kind === 'condition' && site.text !== value,
     );
     // A condition that has panicked has no result.
-    if (condition?.raw[1] !== undefined && !named.has(condition.site.text.replace(/^!/, ''))) {
-      named.set('', { name: condition.site.text, value: condition.raw[1], isCondition: true });
+    if (condition?.value !== undefined && !named.has(condition.site.text.replace(/^!/, ''))) {
+      named.set('', { name: condition.site.text, value: condition.value, isCondition: true });
     }
     return [...named.values()];
   }

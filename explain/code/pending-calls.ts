@@ -55,7 +55,14 @@ export function pendingCalls(graph: DependencyGraph, subject: SubjectParts): Pen
       // A client may make its first call as it starts.
       const isNamedClient = (step: GraphStep | undefined): boolean =>
         subject.nodes.includes(step?.event.node ?? '') && !graph.servers.has(step!.event.node);
-      const entry = entries.findLast(isEntry) ?? entries.findLast(isNamedClient);
+      // A task that the code has started without waiting for it may be meant to run forever.
+      const starters = graph.callersOf(steps[0]!).slice(steps.length - 1);
+      const first = graph.step((starters.at(-1) ?? steps.at(-1)!).parent);
+      const isBackground =
+        starters.some((one) => !needsResult(graph, one)) ||
+        graph.step(first?.parent)?.event.node === steps[0]!.event.node;
+      const entry =
+        entries.findLast(isEntry) ?? (isBackground ? undefined : entries.findLast(isNamedClient));
       if (entry === undefined) return [];
       const isOld = entry.event.record.timeUs <= endUs * (1 - AGE_MIN);
       const isLast = steps[0]!.event === graph.steps.at(-1)!.event;
@@ -76,6 +83,12 @@ export function pendingCalls(graph: DependencyGraph, subject: SubjectParts): Pen
       const more = nodes.size === 0 ? '' : ` (nor on ${[...nodes].slice(0, NODES_MAX).join(', ')})`;
       return { title: `${call} and has not returned${more}:`, steps: first!.steps };
     });
+}
+
+/** Returns true if a caller waits, or has returned the promise of its call. */
+function needsResult(graph: DependencyGraph, call: GraphStep): boolean {
+  const { kind, line } = graph.siblingsOf(call).at(-1)!.site;
+  return kind === 'wait' || (kind === 'return' && line === call.site.line);
 }
 
 /** Returns true for an operation, and for a call that a request or the test has made. */

@@ -8,8 +8,9 @@ import { describeThrown } from '../../sim/index.ts';
 import type { Job } from '../run/job.ts';
 import { instrument, RECORDER } from './javascript/instrument.ts';
 import { Frame } from './javascript/frame.ts';
+import { StateRecorder } from './javascript/state-recorder.ts';
 import { StepRecorder } from './javascript/step-recorder.ts';
-import type { Recording, Site, SourceFile } from './recording.ts';
+import type { Origin, Recording, Site, SourceFile } from './recording.ts';
 import { SiteTable } from './javascript/site-table.ts';
 import { StepLog } from './step-log.ts';
 
@@ -46,13 +47,19 @@ export class CodeRecorder {
   private readonly skippedPackages = new Set<string>();
 
   constructor(
-    job: Pick<Job, 'recordsFrom' | 'recordsSteps' | 'recordsPackages'>,
+    job: Pick<Job, 'recordsFrom' | 'recordsSteps' | 'recordsPackages' | 'recordsState'>,
     sources: SourceFiles,
   ) {
     this.sources = sources;
     this.log = new StepLog(undefined, job.recordsFrom);
     this.recorder = new StepRecorder(this.log, job.recordsSteps);
     this.recordedPackages = job.recordsPackages ?? [];
+    this.log.writtenName = job.recordsState?.name;
+    this.log.onRestart = () => {
+      const request = job.recordsState;
+      this.recorder.state = request && new StateRecorder(this.recorder, this.sites, request);
+    };
+    this.log.onRestart();
     this.log.onSave = () => {
       const call = this.runningCall();
       if (call !== undefined) this.saves.push(call.frame.stepOfCall(call));
@@ -93,6 +100,7 @@ export class CodeRecorder {
     for (const name of this.recordedPackages.filter((one) => !isBundled(one))) {
       problems.push(`the code imports no package named ${name}`);
     }
+    const isGo = files.some(({ path }) => path.endsWith('.go'));
     const packages = [...this.skippedPackages];
     return {
       files,
@@ -105,7 +113,25 @@ export class CodeRecorder {
       findings: kept.map(({ text }) => text),
       related: kept.map(({ event }) => event),
       ...steps,
+      ...(!isGo && { origins: this.missingOrigins(steps), state: this.recorder.state?.finish() }),
     };
+  }
+
+  private missingOrigins({
+    events,
+    droppedUntil,
+  }: ReturnType<StepLog['finish']>): Recording['origins'] {
+    if (droppedUntil === undefined) return undefined;
+    const { origins } = this.recorder;
+    const missing: Record<number, Origin> = {};
+    for (const { dependencies = [] } of events) {
+      for (const { from } of dependencies.flatMap(({ reads }) => reads)) {
+        if (from === undefined || from >= dependencies[0]!.id) continue;
+        const event = origins.eventOf(from);
+        if (event <= droppedUntil) missing[from] ??= { site: origins.siteOf(from), event };
+      }
+    }
+    return missing;
   }
 
   private rewrite(bundle: BundleText): RewrittenCode | undefined {

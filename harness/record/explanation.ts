@@ -71,10 +71,33 @@ export interface CallStack {
   readonly frames: readonly StackFrame[];
 }
 
+/** A value that the conditions of a stalled run keep reading, and that was set long before. */
+export interface OldValue {
+  readonly value: NamedValue;
+  /** The name with which `replay --field` finds the value, if it has one. */
+  readonly field: string | undefined;
+  readonly nodes: readonly string[];
+  readonly reader: StackFrame;
+  readonly writer: StackFrame;
+  /** The ID, the event and the time of the writing step. Of several nodes, the last one's. */
+  readonly step: number;
+  readonly event: number;
+  readonly timeUs: number;
+}
+
+/** Asks for the changes of a field on a node. */
+export interface Question {
+  readonly field: string;
+  readonly node: string;
+}
+
 export interface Explanation {
   /** Recorded facts that precede the code, such as an entry that a restart lost. */
   readonly findings: readonly string[];
   readonly stacks: readonly CallStack[];
+  /** Empty unless the run has stalled. */
+  readonly oldValues: readonly OldValue[];
+  readonly question?: Question | undefined;
   /**
    * The statement that broke the rule or destroyed the value, or one for each of two conflicting
    * events. Empty if there is no such statement.

@@ -23,7 +23,12 @@ export async function recordRun(
   { result, plan }: Repeatable,
   more: Pick<
     Job,
-    'isPictured' | 'isExplained' | 'recordsFrom' | 'recordsSteps' | 'recordsPackages'
+    | 'isPictured'
+    | 'isExplained'
+    | 'recordsFrom'
+    | 'recordsSteps'
+    | 'recordsPackages'
+    | 'recordsState'
   > = {},
 ): Promise<JobReport | string | undefined> {
   try {

@@ -2,6 +2,7 @@
  * What the user's code did in each event of a replay. The format is plain JSON and the same for
  * every language.
  */
+import type { StateLog } from './state-log.ts';
 
 /** One of the user's source files, without instrumentation. */
 export interface SourceFile {
@@ -145,6 +146,13 @@ export interface Start {
   readonly remark?: string | undefined;
 }
 
+/** The place and the time of a step. */
+export interface Origin {
+  /** Index into {@link Recording.sites}. */
+  readonly site: number;
+  readonly event: number;
+}
+
 export interface Recording {
   readonly files: readonly SourceFile[];
   readonly sites: readonly Site[];
@@ -152,6 +160,10 @@ export interface Recording {
   readonly events: readonly RecordedEvent[];
   /** If set, the steps of many events up to this one were dropped to limit memory. */
   readonly droppedUntil?: number | undefined;
+  /** By their IDs, the steps that may have been dropped, although a kept step reads their value. */
+  readonly origins?: Readonly<Record<number, Origin>> | undefined;
+  /** The nodes' objects. Set only on request, and only for TypeScript and JavaScript. */
+  readonly state?: StateLog | undefined;
   /** Why some of the code could not be recorded. */
   readonly problems?: readonly string[] | undefined;
   /** Facts that only the runner of this language knows, such as a failed call of Go's `Decode`. */

@@ -17,8 +17,9 @@ export class StepLog {
   isOpen = false;
   /** True outside of events, and while the harness calls the user's code to observe a node. */
   isPaused = true;
-  /** The number of the running event. */
+  /** The number of the running event, and its node. */
   event = 0;
+  node: string | undefined = undefined;
   /**
    * The ID of the step whose message, write or result the simulator is handling. Only a recorder
    * sets it whose program queues its outputs, so that a check fails after the step has ended.
@@ -27,13 +28,19 @@ export class StepLog {
   /** Called when the running code writes to a disk, and when it makes a check fail. */
   onSave: (() => void) | undefined = undefined;
   onFailure: (() => void) | undefined = undefined;
+  /** Called before the next event starts, when a node crashes, and when the run starts over. */
+  onEventEnd: (() => void) | undefined = undefined;
+  onCrash: ((node: string) => void) | undefined = undefined;
+  onRestart: (() => void) | undefined = undefined;
+  /** If set, only the steps are collected that write to a location with this in its name. */
+  writtenName: string | undefined = undefined;
   private events: RecordedEvent[] = [];
   private droppedUntil: number | undefined = undefined;
   private readonly kept = new Set<number>();
   /** For each observation in progress, whether the log was open before it. */
   private observers: boolean[] = [];
+  private readonly seenSites = new Set<number>();
   private total = 0;
-  private node: string | undefined = undefined;
   private steps: Step[] = [];
   private dependencies: Dependencies[] = [];
   private omitted = 0;
@@ -55,6 +62,7 @@ export class StepLog {
         // An operation that is pending at the end may have been called long before the first event.
         if (record.kind === 'invocation' && !this.isPaused) this.isOpen = true;
         if (record.kind === 'save' && record.n !== undefined && !this.isPaused) this.onSave?.();
+        if (record.kind === 'crash') this.onCrash?.(record.node!);
         trace.record(record);
       },
       entered: (incarnation) => trace.entered(incarnation),
@@ -77,6 +85,7 @@ export class StepLog {
 
   /** Attributes the following steps to an event and a node. */
   begin(event: number, node: string | undefined): void {
+    this.onEventEnd?.();
     this.flush();
     this.event = event;
     this.outputStep = undefined;
@@ -89,7 +98,7 @@ export class StepLog {
 
   /** @param dependencies must be given for all steps of an event, or for none */
   add(step: Step, dependencies?: Dependencies): void {
-    if (!this.isOpen) return;
+    if (!this.isOpen || !this.isWanted(step, dependencies)) return;
     if (dependencies !== undefined) this.dependencies.push(dependencies);
     if (this.steps.push(step) === 4 * END_STEPS) this.shorten();
   }
@@ -113,12 +122,21 @@ export class StepLog {
     this.total = 0;
     this.droppedUntil = undefined;
     this.pause();
+    this.event = 0;
+    this.onRestart?.();
   }
 
   finish(): { events: readonly RecordedEvent[]; droppedUntil: number | undefined } {
     this.flush();
     this.pause();
     return { events: this.events, droppedUntil: this.droppedUntil };
+  }
+
+  /** The first step of each site is kept too, so that a reader can be told which names exist. */
+  private isWanted([site]: Step, dependencies: Dependencies | undefined): boolean {
+    const { writtenName, seenSites } = this;
+    if (writtenName === undefined || seenSites.size < seenSites.add(site).size) return true;
+    return dependencies?.writes.some(({ name }) => name.includes(writtenName)) === true;
   }
 
   private shorten(): void {

@@ -14,6 +14,7 @@ import type { Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
 import type { Explanation } from '../record/explanation.ts';
 import type { Recording } from '../record/recording.ts';
+import type { StateRequest } from '../record/state-log.ts';
 import type { StepLog } from '../record/step-log.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import type { RunResult } from '../judge/result.ts';
@@ -136,6 +137,8 @@ export interface Job extends Pick<
   readonly recordsSteps?: readonly number[] | undefined;
   /** The names of the packages whose code is recorded too. Default: none. */
   readonly recordsPackages?: readonly string[] | undefined;
+  /** With `isRecorded`, the state of the nodes' objects to record. Default: none. */
+  readonly recordsState?: StateRequest | undefined;
   /** Whether `console.log` writes to the trace instead of the terminal. Default: false. */
   readonly tracesConsole?: boolean | undefined;
   /** Whether to collect metrics. Default: false. */

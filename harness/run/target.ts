@@ -170,7 +170,7 @@ export class ScenarioTarget {
     const recording = withDiagnosis({ ...recorder.finish(), hasLowerLayer }, diagnosis);
     if (job.isExplained !== true) return { ...report, recording };
     const { tryToExplain } = await import('../../explain/code/explain.ts');
-    const explanation = tryToExplain({ ...report, trace, recording });
+    const explanation = tryToExplain({ ...report, trace, recording, focus: this.pack });
     return { ...report, trace: new Trace().toColumns(), explanation };
   }
 

@@ -13,26 +13,32 @@ const records: readonly (Partial<TraceRecord> & Pick<TraceRecord, 'kind'>)[] = [
   { kind: 'state', node: 'a', payload: { role: 'leader' } },
 ];
 
-function eventsMet(words: string): number[] {
+async function eventsMet(words: string): Promise<number[]> {
   const trace = new Trace();
   records.forEach((record, i) => {
     trace.record({ event: i + 1, cause: 0, timeUs: i * 1000, label: '', ...record });
   });
   const run = new RunEvents(trace, ({ kind }) => kind !== 'timer' && kind !== 'start');
-  const { matches } = parseBreakpoint(words.split(' '), run);
+  const { matches } = await parseBreakpoint(words.split(' '), run, async () => undefined);
   return records.flatMap((_, i) => (trace.of(i + 1).some(matches) ? [i + 1] : []));
 }
 
 test.each([
   ['state a', [2, 4, 6]],
   ['state a role', [6]],
-  ['state a none', []],
   // Events that stepping skips are not breakpoints, unless they are named explicitly.
   ['node b', [5]],
   ['topic timer', [1, 3]],
   ['3', [3]],
-])('break %s stops at %j', (words, events) => {
-  expect(eventsMet(words)).toEqual(events);
+])('break %s stops at %j', async (words, events) => {
+  expect(await eventsMet(words)).toEqual(events);
+});
+
+test.each([
+  ['state a rol', 'similar names: role, term'],
+  ['state b term', 'term never changes on b, only on a'],
+])('break %s is rejected, because it could never stop', async (words, message) => {
+  await expect(eventsMet(words)).rejects.toThrow(message);
 });
 
 test.each([

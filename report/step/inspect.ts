@@ -2,6 +2,7 @@ import pc from 'picocolors';
 import type { Trace } from '../../sim/index.ts';
 import { fieldsText, valueText } from '../../harness/value-text.ts';
 import { callText, statusText, operationText } from '../text/state.ts';
+import { heldFieldText, type HeldState } from '../trace/held-state.ts';
 import { statesAfter, type NodeState } from '../trace/state-at.ts';
 import { clean, fold } from '../text/fold.ts';
 
@@ -29,6 +30,7 @@ const MAX_UNCHANGED = 4;
  */
 export function inspectLines(
   trace: Trace,
+  held: HeldState,
   now: number,
   before: number,
   node: string | undefined,
@@ -42,6 +44,14 @@ export function inspectLines(
     .flatMap((state) => [
       pc.bold(clean(state.node)),
       ...markedLines(itemsOf(state), past.get(state.node), width),
+      ...held
+        .groupsAfter(state.node, now)
+        .flatMap(({ title, fields }) => [
+          ...line(' ', title, width).map(pc.cyan),
+          ...fields.flatMap((one) =>
+            line(one.event > before ? '*' : ' ', heldFieldText(one), width, '  '),
+          ),
+        ]),
     ]);
 }
 
@@ -88,9 +98,11 @@ function oldLines(items: readonly Item[], sort: string, width: number): string[]
   return left <= 0 ? lines : [...line(' ', `${left} older ${sort}, and:`, width), ...lines];
 }
 
-function line(mark: string, text: string, width: number): string[] {
+function line(mark: string, text: string, width: number, indent: string = ''): string[] {
   const paint = mark === '*' ? pc.yellow : mark === '-' ? pc.dim : (plain: string) => plain;
-  return fold(text, width - 4).map((part, i) => paint(`${i === 0 ? mark : ' '}   ${part}`));
+  return fold(text, width - 4 - indent.length).map((part, i) =>
+    paint(`${i === 0 ? mark : ' '}   ${indent}${part}`),
+  );
 }
 
 function itemsOf(state: NodeState): Item[] {

@@ -47,20 +47,19 @@ export class RunEvents {
     return this.trace.of(event).length > 0;
   }
 
-  /** Returns the last event at or before a time, or 0 if there is none. */
-  at(timeUs: number): number {
-    const { trace } = this;
-    let [low, high] = [0, trace.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (trace.at(middle).timeUs <= timeUs) low = middle + 1;
-      else high = middle;
-    }
-    return low === 0 ? 0 : trace.at(low - 1).event;
-  }
-
   /** Returns the time of an event in µs, or 0 for the start of the run. */
   timeUs(event: number): number {
     return this.trace.of(event)[0]?.timeUs ?? 0;
   }
+}
+
+/** Returns the last event at or before a time, or 0 if there is none. */
+export function lastEventAt(trace: Trace, timeUs: number): number {
+  let [low, high] = [0, trace.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (trace.at(middle).timeUs <= timeUs) low = middle + 1;
+    else high = middle;
+  }
+  return low === 0 ? 0 : trace.at(low - 1).event;
 }

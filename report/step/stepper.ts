@@ -1,5 +1,8 @@
 import type { MessageOverride, Trace, TraceRecord } from '../../sim/index.ts';
 import type { Plan } from '../../harness/define/plan.ts';
+import type { Recording } from '../../harness/record/recording.ts';
+import type { StateRequest } from '../../harness/record/state-log.ts';
+import { HeldState } from '../trace/held-state.ts';
 import { compareRuns, type ComparedRun } from '../diff/compare-runs.ts';
 import { comparisonLines } from '../diff/text-diff.ts';
 import { milliseconds } from '../text/gutter.ts';
@@ -13,7 +16,7 @@ import { requireKnown, parseBreakpoint, type Breakpoint, StepError } from './bre
 import { forkedPlan, messagesOf, type Change } from './fork.ts';
 import { inspectLines } from './inspect.ts';
 import { parseSpan } from './moment.ts';
-import { RunEvents } from './run-events.ts';
+import { lastEventAt, RunEvents } from './run-events.ts';
 
 /** A run to step through. */
 export interface SteppedRun extends ComparedRun {
@@ -29,6 +32,8 @@ export interface StepperOptions {
   readonly isShown: (record: TraceRecord) => boolean;
   /** Runs another plan with the same code. */
   readonly rerun: (plan: Plan, name: string) => Promise<SteppedRun>;
+  /** Repeats a run, and returns its code with some state. Default: only published state is known. */
+  readonly recordState?: (run: SteppedRun, request: StateRequest) => Promise<Recording | undefined>;
   /** Writes a plan to a file. */
   readonly save: (file: string, plan: Plan) => void;
 }
@@ -37,8 +42,8 @@ export interface StepperOptions {
 const MAX_SHOWN_EVENTS = 20;
 
 /**
- * Steps forwards and backwards through a recorded run. Every command reads from the recording,
- * except `fork`, which runs a modified plan.
+ * Steps forwards and backwards through a recorded run. `fork` runs a modified plan, and the first
+ * question about some state repeats the run to record that state.
  */
 export class Stepper {
   private readonly options: StepperOptions;
@@ -50,6 +55,8 @@ export class Stepper {
   /** The number of the event that was current before the last command moved to another one. */
   private previous = 0;
   private readonly breakpoints: Breakpoint[] = [];
+  /** The recordings of the current run, by the name that each one follows. */
+  private readonly recordings = new Map<string | undefined, Recording | undefined>();
   private forked: SteppedRun | undefined;
 
   constructor(run: SteppedRun, options: StepperOptions) {
@@ -109,7 +116,8 @@ export class Stepper {
       const hit = this.breakpoints.find(({ matches }) => matches(record));
       if (hit === undefined) continue;
       this.moveTo(record.event);
-      return [...this.here(), `stopped by: break ${hit.text}`];
+      const details = hit.describe?.(record.event).flatMap((one) => fold(one, this.options.width));
+      return [...this.here(), `stopped by: break ${hit.text}`, ...(details ?? [])];
     }
     this.moveTo(last);
     return [...this.here(), 'Reached the end of the run without hitting a breakpoint.'];
@@ -119,14 +127,15 @@ export class Stepper {
    * Adds a breakpoint, if one is given, and lists all breakpoints.
    * @throws StepError if it is invalid
    */
-  break(words: readonly string[]): string[] {
-    if (words.length > 0) this.breakpoints.push(parseBreakpoint(words, this.events));
+  async break(words: readonly string[]): Promise<string[]> {
+    if (words.length > 0)
+      this.breakpoints.push(await parseBreakpoint(words, this.events, (one) => this.recorded(one)));
     if (this.breakpoints.length === 0) return ['There are no breakpoints.'];
     return this.breakpoints.map(({ text }, i) => `${i + 1}: break ${text}`);
   }
 
   /** Deletes the breakpoint with this number, or all breakpoints if `number` is undefined. */
-  delete(number: number | undefined): string[] {
+  delete(number: number | undefined): Promise<string[]> {
     if (number === undefined) this.breakpoints.length = 0;
     else if (this.breakpoints.splice(number - 1, 1).length === 0) {
       throw new StepError(`no breakpoint ${number}`);
@@ -135,12 +144,14 @@ export class Stepper {
   }
 
   /** Formats the state of one node, or of all nodes, and marks what the last step changed. */
-  inspect(node: string | undefined): string[] {
+  async inspect(node: string | undefined): Promise<string[]> {
     if (node !== undefined) requireKnown('node', node, this.events.nodes);
     const { current, previous, run, options } = this;
     const since = `since event ${previous}`;
     const title = `After event ${current}, at ${this.momentOf(current)} ms (* changed ${since})`;
-    return [title, ...inspectLines(run.trace, current, previous, node, options.width)];
+    const held = new HeldState(run.trace, await this.recorded({}));
+    const lines = inspectLines(run.trace, held, current, previous, node, options.width);
+    return [title, ...lines, ...held.notesAfter(current)];
   }
 
   why(event: number = this.current, isComplete: boolean = false): string[] {
@@ -174,21 +185,36 @@ export class Stepper {
   }
 
   /** Switches to the last fork, at the event closest to the current time. */
-  take(): string[] {
+  async take(): Promise<string[]> {
     const run = this.theFork();
     const timeUs = this.events.timeUs(this.current);
     this.run = run;
     this.events = new RunEvents(run.trace, this.options.isShown);
     this.form = this.formOf(run.trace);
-    this.current = this.events.at(timeUs);
+    this.current = lastEventAt(run.trace, timeUs);
     this.previous = this.current;
     this.forked = undefined;
-    return [`Now stepping through the run ${run.name}.`, ...this.here()];
+    this.recordings.clear();
+    const notes: string[] = [];
+    // A breakpoint on state knows the events of one run.
+    for (const { text } of this.breakpoints.splice(0)) {
+      await this.break(text.split(' ')).catch((error: unknown) => {
+        if (!(error instanceof StepError)) throw error;
+        notes.push(`Deleted "break ${text}": ${error.message}`);
+      });
+    }
+    return [`Now stepping through the run ${run.name}.`, ...notes, ...this.here()];
   }
 
   save(file: string): string[] {
     this.options.save(file, this.theFork().plan);
     return [`Saved the plan of the fork in ${file}.`];
+  }
+
+  private async recorded(request: StateRequest): Promise<Recording | undefined> {
+    if (!this.recordings.has(request.name))
+      this.recordings.set(request.name, await this.options.recordState?.(this.run, request));
+    return this.recordings.get(request.name);
   }
 
   private theFork(): SteppedRun {
@@ -211,7 +237,7 @@ export class Stepper {
       return run.result.event;
     }
     const us = parseSpan(where);
-    if (us !== undefined) return events.at(us);
+    if (us !== undefined) return lastEventAt(run.trace, us);
     if (!/^\d+$/.test(where)) {
       throw new StepError(
         `expected an event (120), a time (1.2s), start, end or failure, not "${where}"`,

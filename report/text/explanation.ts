@@ -5,10 +5,18 @@ import type {
   Excerpt,
   ExcerptLine,
   Explanation,
+  OldValue,
   StackFrame,
 } from '../../harness/record/explanation.ts';
 import { timeText } from '../../explain/timeline/fact.ts';
-import { valuesText, namedValuesText } from '../trace/code-words.ts';
+import { nodesText } from '../../explain/timeline/lines.ts';
+import {
+  OLD_VALUES_MAX,
+  OLD_VALUES_TITLE,
+  originText,
+  valuesText,
+  namedValuesText,
+} from '../trace/code-words.ts';
 import { clean, ellipsized, splitLine } from './fold.ts';
 import { wrap } from './run.ts';
 
@@ -31,7 +39,7 @@ const INDENT = '   ';
  * @param maxLines the maximum number of lines. With `Infinity`, the whole trail is shown
  */
 export function explanationLines(
-  { findings, stacks, excerpts, trail, limits, trailLimits }: Explanation,
+  { findings, stacks, oldValues, excerpts, trail, limits, trailLimits }: Explanation,
   width: number,
   maxLines: number = EXPLANATION_LINES,
 ): string[] {
@@ -46,16 +54,37 @@ export function explanationLines(
   const notes = [...limits, ...(isWhole ? trailLimits : [])]
     .flatMap((limit) => wrap(`Note: ${limit}.`, INDENT, width))
     .map(pc.yellow);
-  const room = (maxLines - head.length - notes.length) / excerpts.length;
+  const reserved = oldValues.length && Math.min(oldValues.length + 1, OLD_VALUES_MAX, maxLines / 3);
+  const room = (maxLines - head.length - notes.length - reserved) / excerpts.length;
   const code = excerpts.flatMap((excerpt) => fitted(excerpt, width, room));
+  const left = maxLines - head.length - code.length - notes.length - 1;
+  const old = oldValueLines(oldValues, width, isWhole ? Infinity : Math.min(left, OLD_VALUES_MAX));
   const rest = isWhole
     ? trail.flatMap((one) => fitted({ ...one, callers: [] }, width, Infinity))
     : [];
   const title =
     rest.length === 0 ? [] : [`${INDENT}The failure depends on this code, nearest first:`];
   return [
-    ...[...head, ...code, ...title, ...rest].slice(0, Math.max(0, maxLines - notes.length)),
+    ...[...head, ...code, ...old, ...title, ...rest].slice(0, Math.max(0, maxLines - notes.length)),
     ...notes,
+  ];
+}
+
+function oldValueLines(values: readonly OldValue[], width: number, max: number): string[] {
+  const shown = values.slice(0, Math.max(0, max));
+  if (shown.length === 0) return [];
+  const [places, names] = [
+    shown.map(({ reader }) => `${reader.path}:${reader.line}`),
+    shown.map(({ nodes }) => nodesText(nodes)),
+  ].map((cells) => cells.map((one) => one.padEnd(Math.max(...cells.map(({ length }) => length)))));
+  const part = shown.length < values.length ? ` (${shown.length} of ${values.length})` : '';
+  return [
+    `${INDENT}${OLD_VALUES_TITLE}${part}:`,
+    ...shown.map((one, i) => {
+      const [start, end] = [`${INDENT}  ${places![i]}  ${names![i]}  `, `  (${originText(one)})`];
+      const text = namedValuesText([one.value], width - start.length - end.length);
+      return clean(start) + pc.green(clean(text)) + clean(end);
+    }),
   ];
 }
 

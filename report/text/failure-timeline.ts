@@ -41,10 +41,9 @@ export function failureTimelineLines(
   const { maxLines, wholeCommand } = options;
   if (maxLines !== undefined && maxLines <= HEADINGS) return [];
   try {
-    const seconds = timeText(failure.trace.numbers.timeUs.at(-1) ?? 0);
     const timeline = failureTimeline(failure, {
       lines: maxLines === undefined ? undefined : maxLines - HEADINGS,
-      room: width - MARGIN - seconds.length,
+      room: timelineRoom(failure.trace, width),
     });
     const isPart = timeline.omissions.length > 0 || timeline.lines.some(({ isGap }) => isGap);
     const more = isPart && wholeCommand !== undefined;
@@ -58,7 +57,16 @@ export function failureTimelineLines(
   }
 }
 
-function stepLines({ lines, omissions }: FailureTimeline, width: number): string[] {
+/** Returns the number of columns that a line has for its nodes, its text and its cause. */
+export function timelineRoom({ numbers }: TracedFailure['trace'], width: number): number {
+  return width - MARGIN - timeText(numbers.timeUs.at(-1) ?? 0).length;
+}
+
+/** Formats the lines of a timeline below their heading. */
+export function stepLines(
+  { lines, omissions }: Pick<FailureTimeline, 'lines' | 'omissions'>,
+  width: number,
+): string[] {
   if (lines.length === 0) return [];
   const names = lines.map(({ nodes, isGap }) =>
     isGap === true ? '...' : clean(nodesText(nodes)) || 'fault',

@@ -103,7 +103,7 @@ export async function explanationOf(
       ? []
       : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller), '   ', width);
   const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
-  const code = await codeLinesOf(runs, shown, codeLinesWithin(maxLines), options);
+  const code = await explainCode(runs, shown, options);
   const body = withTimeline(traced, code, {
     width,
     maxLines: maxLines && maxLines - 2 * note.length,
@@ -127,45 +127,48 @@ function codeLinesWithin(maxLines: number | undefined): number {
  */
 function withTimeline(
   run: TracedFailure | undefined,
-  code: string[],
+  explanation: Explanation | string | undefined,
   { maxLines, folder, width = textWidth() }: ExplanationOptions,
 ): string[] {
+  const code =
+    explanation === undefined ? [] : formatted(explanation, codeLinesWithin(maxLines), width);
+  const question = typeof explanation === 'object' ? questionLines(explanation, folder) : [];
   if (run === undefined) return code;
   const timeline = failureTimelineLines(run, width, {
-    maxLines: maxLines && maxLines - code.length - 1,
+    maxLines: maxLines && maxLines - code.length - question.length - 1,
     wholeCommand: replayAllCommand(folder),
   });
   const isCodeLast = run.result.class === 'liveness' || maxLines === Infinity;
-  return isCodeLast ? joined(timeline, code) : joined(code, timeline);
+  return [...(isCodeLast ? joined(timeline, code) : joined(code, timeline)), ...question];
+}
+
+function questionLines({ question }: Explanation, folder: string | undefined): string[] {
+  if (question === undefined || folder === undefined) return [];
+  const words = [folder, '--field', question.field, '--node', question.node].map(quoted);
+  return [`   Ask the run: npx faultlab replay ${words.join(' ')}`];
 }
 
 function joined(first: readonly string[], second: readonly string[]): string[] {
   return [...first, ...(first.length > 0 && second.length > 0 ? [''] : []), ...second];
 }
 
-/** Returns the lines about the user's code. They are empty if the failure has no such code. */
-async function codeLinesOf(
+/** Returns the explanation, the reason why there is none, or undefined if no code is concerned. */
+async function explainCode(
   runs: Runs,
   run: Repeatable,
-  maxLines: number,
-  options: ExplanationOptions,
-): Promise<string[]> {
-  const { width = textWidth(), recordsPackages = [], isRequested = false } = options;
-  if (!isExplainable(runs, run.result)) return [];
+  { maxLines, recordsPackages = [], isRequested = false }: ExplanationOptions,
+): Promise<Explanation | string | undefined> {
+  if (!isExplainable(runs, run.result)) return undefined;
   // No single statement exceeds a bound on a resource, so such a failure has only a trail.
-  if (!isRequested && run.result.class === 'performance') return [];
-  if (!isRequested && maxLines !== Infinity && !mayHaveExcerpt(run.result)) return [];
+  if (!isRequested && run.result.class === 'performance') return undefined;
+  if (!isRequested && maxLines !== Infinity && !mayHaveExcerpt(run.result)) return undefined;
   const { events } = run.result;
   const maxEvents =
     MAX_RECORDED_EVENTS[runs.info.runtime === undefined ? 'typescript' : 'go'] *
     (run.result.class === 'liveness' ? STALL_FACTOR : 1);
   // The code that has thrown or panicked is worth the wait.
   if (!isRequested && events > maxEvents && run.result.verdict !== 'crash')
-    return formatted(
-      `the run has ${events} events. To record it, use replay --explain`,
-      maxLines,
-      width,
-    );
+    return `the run has ${events} events. To record it, use replay --explain`;
   const window = isRequested || maxLines === Infinity ? undefined : excerptWindow(run.result);
   const attempt = async (
     recordsSteps: readonly number[],
@@ -183,7 +186,7 @@ async function codeLinesOf(
   if (typeof explanation === 'object' && explanation.missing.length > 0 && window === undefined) {
     explanation = await attempt(explanation.missing);
   }
-  return explanation === undefined ? [] : formatted(explanation, maxLines, width);
+  return explanation;
 }
 
 /** Like {@link explanationOf}, for a run that has been recorded already. Never throws. */
@@ -192,12 +195,7 @@ export function explainedLines(
   options: Pick<ExplanationOptions, 'maxLines' | 'folder' | 'width'> = {},
 ): string[] {
   const explanation = tryToExplain({ ...run, trace: Trace.from(run.trace) });
-  const code = formatted(
-    explanation,
-    codeLinesWithin(options.maxLines),
-    options.width ?? textWidth(),
-  );
-  return withTimeline(run, code, options);
+  return withTimeline(run, explanation, options);
 }
 
 function isFailure(result: RunResult): boolean {

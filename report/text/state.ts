@@ -3,6 +3,7 @@ import type { Trace, TraceRecord } from '../../sim/index.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
 import { milliseconds } from './gutter.ts';
+import { heldFieldText, type HeldGroup } from '../trace/held-state.ts';
 import { statesAt, type NodeState } from '../trace/state-at.ts';
 import { clean, fold, padded, widthOf } from './fold.ts';
 
@@ -10,7 +11,12 @@ const MAX_NAME = 16;
 const VALUE_ROOM = 120;
 
 /** Formats the state of every node at a time given in µs, with one paragraph per node. */
-export function stateLines(trace: Trace, untilUs: number, width: number): string[] {
+export function stateLines(
+  trace: Trace,
+  untilUs: number,
+  width: number,
+  groupsOf: (node: string) => readonly HeldGroup[] = () => [],
+): string[] {
   const states = statesAt(trace, untilUs);
   const lasting = faultSpans(trace).filter(
     (span) => span.fromUs <= untilUs && span.untilUs > untilUs,
@@ -29,6 +35,10 @@ export function stateLines(trace: Trace, untilUs: number, width: number): string
         i === 0 ? `  ${padded(name, nameWidth + 2)}${statusPaint(state)(text)}` : indent + text,
       );
     });
+    for (const { title, fields } of groupsOf(state.node)) {
+      const rows = fields.flatMap((one) => fold(heldFieldText(one), width - indent.length - 2));
+      lines.push(indent + pc.cyan(clean(title)), ...rows.map((row) => `${indent}  ${row}`));
+    }
   }
   return lines;
 }

@@ -80,7 +80,7 @@ export class Why {
       .filter(({ order, site }) => order < step.order && site.kind === 'condition')
       .slice(-MAX_CONDITIONS)
       .toReversed()
-      .map((one) => ({ step: one, text: `${one.site.text} was ${one.raw[1]}` }));
+      .map((one) => ({ step: one, text: `${one.site.text} was ${one.value}` }));
     const [entry] = siblings;
     const caller = entry?.site.kind === 'function' ? graph.step(entry.parent) : undefined;
     const trigger = graph.triggerOf(step.event);

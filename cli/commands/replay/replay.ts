@@ -17,7 +17,10 @@ import { print, printJson } from '../../terminal/output.ts';
 import { pageWidth, textWidth } from '../../../report/text/node-width.ts';
 import { printMetrics } from '../../terminal/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
+import { hasQuestion, printAnswer, type QuestionOptions } from './questions.ts';
+import { recordState } from './record-state.ts';
 import {
+  stateEventOf,
   validateView,
   viewData,
   viewLines,
@@ -32,8 +35,7 @@ import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { driftOf } from '../../running/drift.ts';
 import { passText } from '../../../report/text/pass.ts';
 
-export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions {
-  readonly json?: boolean;
+export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions, QuestionOptions {
   readonly step?: boolean;
   readonly explain?: boolean;
   readonly more?: boolean;
@@ -65,6 +67,7 @@ function maxLinesOf({ more, package: packages }: ReplayOptions): number | undefi
 /** `replay <plan | folder | scenario>`: repeats a run and prints its trace. */
 export async function replayCommand(what: string, options: ReplayOptions): Promise<number> {
   const view = viewOf(options);
+  const isQuestion = hasQuestion(options);
   const ignored = NOT_WITH_LOG.find((name) => options[name] !== undefined);
   if (options.log !== undefined && ignored !== undefined)
     throw new UsageError(`--log prints only your log, so it cannot be used with --${ignored}`);
@@ -82,7 +85,8 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
       );
     }
     const { report } = test;
-    if (options.log !== undefined) printOwnLog(report, view, 'test');
+    if (isQuestion) await printAnswer(report, view, options, async () => report.recording);
+    else if (options.log !== undefined) printOwnLog(report, view, 'test');
     else if (printsOnlyExplanation(options))
       explainedLines(report, { maxLines: maxLinesOf(options) }).forEach((line) => print(line));
     else {
@@ -112,7 +116,9 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (report === undefined) return ExitCode.interrupted;
     const { result } = report;
     if (!isTraced) print(`${runs.info.name} is a single measurement, so it runs without a trace`);
-    if (options.log === undefined) await printRun(runs, report, view, options);
+    if (isQuestion)
+      await printAnswer(report, view, options, (one) => recordState(runs, report, one));
+    else if (options.log === undefined) await printRun(runs, report, view, options);
     else printOwnLog(report, view, runs.info.runtime === undefined ? 'script' : 'go');
     const isLogged = options.log !== undefined && runs.info.runtime !== undefined;
     const plain = isLogged ? await runWithoutLog(report, scenario, choices, job) : report;
@@ -176,9 +182,12 @@ async function printRun(
   }
   const isText = options.json !== true && hasPage(options);
   const hasCode = isText && view.events !== undefined && runs.info.codeHash !== undefined;
-  const recorded = hasCode
-    ? await recordRun(runs, report, { recordsFrom: view.events[0] })
+  const recordsState = view.hasState
+    ? { until: stateEventOf(Trace.from(report.trace), view) }
     : undefined;
+  const recorded = hasCode
+    ? await recordRun(runs, report, { recordsFrom: view.events[0], recordsState })
+    : { recording: recordsState && (await recordState(runs, report, recordsState)) };
   await printReplay(
     typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report,
     view,
@@ -210,7 +219,8 @@ async function printReplay(
   if (trace.level !== 'off') validateView(view, trace, report.result.events);
   const isJson = options.json === true;
   const hasTrace = hasPage(options);
-  if (isJson && hasTrace) for (const item of viewData(trace, view)) printJson(item);
+  if (isJson && hasTrace)
+    for (const item of viewData(trace, view, report.recording)) printJson(item);
   else if (!isJson) {
     printText(report, hasTrace ? viewLines(trace, view, pageWidth(), report.recording) : []);
     await printOutcome();

@@ -23,11 +23,14 @@ import { savedTestRun } from '../../../grade/go/saved-trace.ts';
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject } from '../../options/subject.ts';
+import { recordState } from './record-state.ts';
 import type { ReplayOptions } from './replay.ts';
 import { driftOf } from '../../running/drift.ts';
 
 /** The options of `replay` that cannot be combined with `--step`. */
 const INCOMPATIBLE = [
+  'field',
+  'grep',
   'event',
   'why',
   'state',
@@ -75,6 +78,7 @@ export async function stepCommand(what: string, options: ReplayOptions): Promise
       width: pageWidth(),
       isShown: (record) => matches(record, view.filter),
       rerun: (plan, label) => rerun(runs, plan, label),
+      recordState: (stepped, request) => recordState(runs, stepped, request),
       save: savePlan,
     });
     await readCommands(stepper, interrupted);

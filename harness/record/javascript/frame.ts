@@ -7,49 +7,30 @@
  * records them as its reads. A method that wraps an expression returns that expression's value.
  */
 import { Condition, Mutex } from '../../../sim/node/mutex.ts';
-import { isPlainPromise, propertyValue, UNREADABLE } from '../../introspection.ts';
+import { isPlainPromise, UNREADABLE } from '../../introspection.ts';
 import { captureValue } from '../../value-text.ts';
 import type { Site, Write } from '../recording.ts';
-import { accessOf, entryOf, isPlainArray, keysWritten, type Access } from './collections.ts';
-import {
-  Call,
-  type Binding,
-  type Named,
-  type Operand,
-  type Slot,
-  type Target,
-} from './operands.ts';
+import { prepareChange } from './collection-change.ts';
+import { accessOf, entryOf, type Access } from './collections.ts';
+import { Call, COMPARE, targetOf } from './operands.ts';
+import type { Binding, Named, Operand, PrivateReader, Slot, Target } from './operands.ts';
+import { Scope, type Variable } from './scope.ts';
 import type { StepRecorder } from './step-recorder.ts';
 import { isObject, type LastWrite } from './writers.ts';
-
-const COMPARE: Readonly<Record<string, (a: number, b: number) => boolean>> = {
-  '<': (a, b) => a < b,
-  '<=': (a, b) => a <= b,
-  '>': (a, b) => a > b,
-  '>=': (a, b) => a >= b,
-  '===': (a, b) => a === b,
-  '!==': (a, b) => a !== b,
-  // oxlint-disable-next-line eqeqeq -- this is the user's operator
-  '==': (a, b) => a == b,
-  // oxlint-disable-next-line eqeqeq -- this is the user's operator
-  '!=': (a, b) => a != b,
-};
-
-/** One call of a built-in method lists at most this many writes. */
-const WRITES_MAX = 8;
 
 export class Frame {
   /** The object, key and target of the property access that is about to be evaluated. */
   object: unknown = undefined;
   key: unknown = undefined;
   target: Target | undefined = undefined;
+  readonly scope: Scope;
   private readonly recorder: StepRecorder<Frame>;
   /** The ID of this call's `function` step. */
   private readonly id: number | undefined;
   private readonly operands: Operand[] = [];
   private readonly calls: Call<Frame>[] = [];
-  /** The last write of each variable by identifier, and the last step of some sites by index. */
-  private readonly last = new Map<string | number, LastWrite>();
+  /** The last step of some sites. Most calls need none. */
+  private last: Map<number, LastWrite> | undefined = undefined;
   private returned: LastWrite | undefined = undefined;
   /** In a getter, the frame that reads the property. */
   private getterOf: Frame | undefined = undefined;
@@ -58,7 +39,8 @@ export class Frame {
   /** The last call that blocks on a lock or a condition variable, with its result. */
   private blocking: (Pick<Site, 'awaits' | 'lock'> & { promise: unknown }) | undefined = undefined;
 
-  constructor(recorder: StepRecorder<Frame>, id?: number) {
+  constructor(recorder: StepRecorder<Frame>, id?: number, site?: number) {
+    this.scope = new Scope(site);
     this.recorder = recorder;
     this.id = id;
   }
@@ -86,12 +68,13 @@ export class Frame {
     const parent =
       origin === 'get'
         ? recorder.accessor?.id
-        : (call?.frame.stepOfCall(call) ?? this.last.get(origin)?.step);
+        : (call?.frame.stepOfCall(call) ?? this.last?.get(origin)?.step);
     const step = recorder.nextId(site);
-    const frame = new Frame(recorder, step);
+    const frame = new Frame(recorder, step, site);
     if (call !== undefined) call.callee = frame;
     if (origin === 'get') frame.getterOf = recorder.accessor;
-    for (let i = 0; i < ids.length; i++) frame.last.set(ids[i]!, { step, value: values[i] });
+    for (let i = 0; i < ids.length; i++)
+      frame.store(frame.scope, ids[i]!, { name: names[i]!, step, writer: step, value: values[i] });
     if (recorder.log.isOpen) {
       const writes = values.map((value, i) => recorder.write({ name: names[i]! }, value));
       const texts = writes.map(({ value }) => value);
@@ -112,8 +95,26 @@ export class Frame {
     return this.operands.length;
   }
 
-  variable(owner: Frame, id: string, name: string, value: unknown): unknown {
-    const last = owner.last.get(id);
+  /** Names the variables of this call that inner functions use. */
+  capture(ids: readonly string[]): void {
+    this.scope.captured = ids;
+    this.recorder.state?.useScope(this.scope, this.scope);
+  }
+
+  /** Wraps `this`, and a literal whose methods use `this`. */
+  self(object: unknown): unknown {
+    this.recorder.state?.useInstance(object);
+    return object;
+  }
+
+  /** Declares a variable that has no initializer. */
+  reset(owner: Scope, id: string, name: string): void {
+    this.store(owner, id, { name, step: undefined, writer: undefined, value: undefined });
+  }
+
+  variable(owner: Scope, id: string, name: string, value: unknown): unknown {
+    const last = owner.holderOf(id).variables.get(id);
+    this.recorder.state?.useScope(owner, this.scope);
     return this.push(name, value, Object.is(last?.value, value) ? last?.step : undefined);
   }
 
@@ -140,43 +141,45 @@ export class Frame {
 
   /** Records the value of a `switch`, a loop or a pattern, which {@link Frame.bind} can unpack. */
   value(site: number, mark: number, value: unknown): unknown {
-    this.last.set(site, { step: this.step(site, mark, value), value });
+    this.remember(site, { step: this.step(site, mark, value), value });
     return value;
   }
 
   /** Sets the variables of a pattern or a loop. The result is for an empty pattern to unpack. */
-  bind(site: number, ...bindings: Binding<Frame>[]): 0 {
-    const { step, value: whole } = this.last.get(site) ?? {};
-    for (const [owner, id, , value, key] of bindings) {
-      owner.last.set(id, { step: this.recorder.writers.sourceOf(whole, key, value, step), value });
+  bind(site: number, ...bindings: Binding[]): 0 {
+    const { step, value: whole } = this.last?.get(site) ?? {};
+    for (const [owner, id, name, value, key] of bindings) {
+      const source = this.recorder.writers.sourceOf(whole, key, value, step);
+      this.store(owner, id, { name, step: source, writer: step, value });
     }
     return 0;
   }
 
+  /** Records that a pattern has set a field. */
+  unpack(site: number, object: unknown, key: string, readPrivate?: PrivateReader): void {
+    const target = targetOf({ object, key }, readPrivate);
+    this.recorder.noteWrite(target, target.old, this.last!.get(site)!.step!);
+  }
+
   /** Records a write to a variable. `result` differs from the variable's value for `x++`. */
-  assign(
-    site: number,
-    mark: number,
-    result: unknown,
-    [owner, id, name, value]: Binding<Frame>,
-  ): unknown {
+  assign(site: number, mark: number, result: unknown, [owner, id, name, value]: Binding): unknown {
     const { recorder } = this;
     const step = recorder.nextId(site);
     const operands = this.operands.splice(mark);
     if (recorder.log.isOpen) {
-      const old = owner === this ? undefined : owner.last.get(id);
+      const old = owner.call === this.scope ? undefined : owner.variables.get(id);
       const write = old
         ? recorder.change({ name }, old.value, value)
         : recorder.write({ name }, value);
       recorder.add(site, step, this.id, [write.value], operands, [write]);
     }
-    owner.last.set(id, { step, value });
+    this.store(owner, id, { name, step, writer: step, value });
     this.push(name, value, step);
     return result;
   }
 
-  declare(site: number, id: string, name: string, mark: number, value: unknown): unknown {
-    return this.assign(site, mark, value, [this, id, name, value]);
+  declare(site: number, owner: Scope, id: string, name: string, mark: number, v: unknown): unknown {
+    return this.assign(site, mark, v, [owner, id, name, v]);
   }
 
   /** Records a property of an object literal. */
@@ -186,23 +189,19 @@ export class Frame {
   }
 
   literal(mark: number, object: object): object {
-    for (const operand of this.operands.slice(mark)) {
-      if (operand.isProperty !== true) continue;
-      operand.isProperty = false;
-      this.recorder.writers.initialize(object, operand.name, operand.value, operand.from);
-    }
+    const properties = this.operands.slice(mark).filter(({ isProperty }) => isProperty);
+    for (const operand of properties) operand.isProperty = false;
+    this.recorder.writers.initialize(object, properties);
+    for (const { name } of properties) this.recorder.state?.noteKey(object, name);
     return object;
   }
 
-  /**
-   * Prepares an assignment to a property.
-   * @param readPrivate reads the field if it is private, or returns `none`
-   */
-  aim({ object, key }: Slot, readPrivate?: (object: unknown, none: symbol) => unknown): Target {
-    const read = (): unknown =>
-      readPrivate ? readPrivate(Object(object), UNREADABLE) : propertyValue(object, key);
-    this.target = { object, key, read, old: read() };
-    return this.target;
+  /** Prepares an assignment to a property. */
+  aim(slot: Slot, readPrivate?: PrivateReader): Target {
+    const { state } = this.recorder;
+    state?.noteKey(slot.object, slot.key);
+    if (readPrivate === undefined) state?.compare(slot.object, undefined, [slot.key]);
+    return (this.target = targetOf(slot, readPrivate));
   }
 
   /** Reads the old value again, because other code can change it while an assignment awaits. */
@@ -237,14 +236,16 @@ export class Frame {
       const text = write.isReplaced === true ? `another ${write.value}` : write.value;
       recorder.add(site, step, this.id, [write.old!, text], operands, [write]);
     }
-    this.noteWrite(object, key, value, step);
+    recorder.noteWrite(target, value, step);
     this.push(name, value, step, entry);
     return result;
   }
 
   /** Records the initial value of a class's field. */
   field(site: number, object: unknown, key: string, mark: number, value: unknown): unknown {
-    this.noteWrite(object, key, value, this.step(site, mark, value, `this.${key}`));
+    const step = this.step(site, mark, value, `this.${key}`);
+    this.recorder.writers.write(this.self(object), key, value, step);
+    this.recorder.state?.setField(object, key, value, step);
     return value;
   }
 
@@ -278,6 +279,7 @@ export class Frame {
     const step = this.recorder.nextId(site);
     const operands = this.operands.splice(mark);
     if (this.recorder.log.isOpen) this.recorder.add(site, step, this.id, [], operands);
+    this.recorder.state?.pass(this.scope, site);
     return step;
   }
 
@@ -287,7 +289,7 @@ export class Frame {
       const { awaits, lock } = this.blocking;
       for (const one of [site, resume]) this.recorder.waits.set(one, { awaits, lock });
     }
-    this.last.set(resume, { step: this.pass(site, mark), value: promise });
+    this.remember(resume, { step: this.pass(site, mark), value: promise });
     if (isPlainPromise(promise)) {
       void Promise.prototype.then.call(promise, undefined, () => this.pass(resume, this.mark()));
     }
@@ -295,7 +297,7 @@ export class Frame {
   }
 
   resume(site: number, text: string, value: unknown): unknown {
-    const { step, value: promise } = this.last.get(site)!;
+    const { step, value: promise } = this.last!.get(site)!;
     const callee = isObject(promise) ? this.recorder.promises.get(promise) : undefined;
     const mark = this.mark();
     this.push(text, value, Object.is(promise, value) ? step : callee?.returned?.step);
@@ -329,7 +331,7 @@ export class Frame {
     recorder.call = call;
     if (call.access !== undefined && call.access !== 'lookup')
       this.prepareChange(call, call.access);
-    if (isStep) this.last.set(call.site, { step: this.stepOfCall(call), value: undefined });
+    if (isStep) this.remember(call.site, { step: this.stepOfCall(call), value: undefined });
     return args;
   }
 
@@ -384,44 +386,26 @@ export class Frame {
     const args = call.args!;
     const object = access === 'assign' ? args[0] : call.receiver;
     const operand = this.operands.slice(call.mark).find(({ value }) => value === object);
+    if (!isObject(object)) return;
     // A temporary collection, as in `[...list].sort()`, is not part of the node's state.
-    if (operand === undefined || !isObject(object)) return;
-    if (typeof operand.name === 'string' && operand.name.endsWith(')')) return;
+    const isResult = typeof operand?.name === 'string' && operand.name.endsWith(')');
+    if ((operand === undefined || isResult) && !recorder.writers.isStored(object)) return;
     if (access === 'entry') this.takeOperand(call.mark, object);
     const writes: Write[] = [];
     const step = this.stepOfCall(call, writes);
-    const { isOpen } = recorder.log;
-    const name = recorder.locationOf(operand);
-    if (access === 'rearrange') {
-      const old = isOpen ? captureValue(object).text : '';
-      call.finish = () => {
-        recorder.writers.rearrange(object, step);
-        if (isOpen) writes.push({ ...recorder.write({ name }, object), old });
-      };
-      return;
-    }
-    const before = keysWritten(access, object, args).map((key) => [key, entryOf(object, key)]);
-    call.finish = () => {
-      for (const [key, old] of before) {
-        const value = entryOf(object, key);
-        this.noteWrite(object, key, value, step);
-        if (access === 'append') recorder.writers.store(value, step);
-        if (!isOpen || writes.length === WRITES_MAX) continue;
-        const location =
-          access === 'assign'
-            ? { name: { ...name, name: `${name.name}.${String(key)}`, field: String(key) } }
-            : { name, entry: { object, key } };
-        writes.push(recorder.change(location, old, value));
-      }
-    };
+    const name = recorder.locationOf(operand ?? { name: '(…)' });
+    call.finish = prepareChange(recorder, { access, object, args, name, step, writes });
   }
 
-  private noteWrite(object: unknown, key: unknown, value: unknown, step: number): void {
-    const { writers } = this.recorder;
-    writers.write(object, key, value, step);
-    if (!isPlainArray(value)) return;
-    // The new elements of an array that replaces another are at its end.
-    for (let i = value.length - 1; i >= 0 && writers.store(propertyValue(value, i), step); i--);
+  private store(owner: Scope, id: string, variable: Variable): void {
+    const scope = owner.holderOf(id);
+    scope.variables.set(id, variable);
+    this.recorder.state?.useScope(scope, this.scope);
+    this.recorder.state?.noteVariable(scope, variable);
+  }
+
+  private remember(site: number, last: LastWrite): void {
+    (this.last ??= new Map()).set(site, last);
   }
 
   private condition(

@@ -6,6 +6,8 @@
 import { parse } from 'acorn';
 import type * as Js from 'acorn';
 import type { SiteKind } from '../recording.ts';
+import { Declarations } from './declarations.ts';
+import { COMPARE } from './operands.ts';
 import type { SiteTable } from './site-table.ts';
 import * as syntax from './syntax.ts';
 
@@ -15,12 +17,10 @@ export const RECORDER = '__faultlabSteps';
 /** Matches the names that the bundler adds. */
 const BUNDLER_NAME = /^(__|import_|require_|init_|\w+_exports\b|module\.exports = __)/;
 
-const COMPARISONS: ReadonlySet<string> = new Set(['<', '<=', '>', '>=', '===', '!==', '==', '!=']);
-
 const quote = (value: unknown): string => JSON.stringify(value) ?? 'void 0';
 
 /** A function that is being rewritten, or the top level. */
-interface Scope {
+interface Body {
   /** The variable that holds the function's frame. */
   readonly frame: string;
   /** The name of the innermost named function. */
@@ -48,11 +48,14 @@ export function instrument(code: string, table: SiteTable): string {
 class Rewriter {
   private readonly code: string;
   private readonly table: SiteTable;
-  private readonly scopes: Scope[] = [];
+  private readonly scopes: Body[] = [];
+  private readonly declarations = new Declarations();
   /** Expressions whose truth decides a branch. */
   private readonly tests = new Set<Js.Node>();
   /** Calls whose result is not used. */
   private readonly commands = new Set<Js.Node>();
+  /** Declarators that make their variable undefined. */
+  private readonly unset = new Set<Js.Node>();
   private readonly callSites = new Map<Js.Node | undefined, number>();
 
   constructor(code: string, table: SiteTable) {
@@ -65,19 +68,21 @@ class Rewriter {
     const frame = `${RECORDER}${this.scopes.length}`;
     const variables = new Set([...parameters, ...syntax.declaredNames(node)]);
     this.scopes.push({ frame, within, variables, nesting: 0 });
+    const rewritten = (rewrite: () => string): string =>
+      `const ${frame}=${enter};${this.declarations.inFunction(frame, variables, rewrite)}`;
     let text: string;
     if (node.type === 'Program' || node.type === 'BlockStatement') {
       const start = node.body.find((one) => !('directive' in one))?.start ?? node.end;
       const directives = this.code.slice(node.type === 'Program' ? 0 : node.start, start);
-      text = `${directives};const ${frame}=${enter};${this.spliced(node, start)}`;
+      text = `${directives};${rewritten(() => this.spliced(node, start))}`;
     } else {
-      text = `{const ${frame}=${enter};return ${this.step('return', 'return', node, node)}}`;
+      text = `{${rewritten(() => `return ${this.step('return', 'return', node, node)}`)}}`;
     }
     this.scopes.pop();
     return text;
   }
 
-  private get scope(): Scope {
+  private get scope(): Body {
     return this.scopes.at(-1)!;
   }
 
@@ -137,8 +142,11 @@ class Rewriter {
       return argument.type === 'MemberExpression' ? this.assignment(node, argument) : undefined;
     }
     if (node.type === 'CallExpression' || node.type === 'NewExpression') return this.call(node);
-    if (node.type === 'ObjectExpression')
-      return this.record('literal', [], () => this.spliced(node));
+    if (node.type === 'ThisExpression') return `${this.scope.frame}.self(this)`;
+    if (node.type === 'ObjectExpression') {
+      const literal = this.record('literal', [], () => this.spliced(node));
+      return syntax.usesItself(node) ? `${this.scope.frame}.self(${literal})` : literal;
+    }
     if (node.type === 'Property') return this.property(node);
     // Field initializers share the frame of the code around the class, and must not reset it.
     if (node.type === 'ClassBody') return this.nested(() => this.spliced(node));
@@ -148,6 +156,10 @@ class Rewriter {
 
   private statement(node: Js.AnyNode): string | undefined {
     if (node.type === 'VariableDeclarator') return this.declaration(node);
+    if (node.type === 'VariableDeclaration' && node.kind === 'let')
+      for (const one of node.declarations) if (!one.init) this.unset.add(one);
+    if (node.type === 'BlockStatement')
+      return this.declarations.inBlock(syntax.blockNames(node.body), () => this.spliced(node));
     if (node.type === 'ReturnStatement' || node.type === 'ThrowStatement') {
       const { argument } = node;
       if (!argument) {
@@ -247,11 +259,16 @@ class Rewriter {
     return head + this.body(body, within, ids, `${this.scope.frame}.enter(${args})`);
   }
 
-  /** Returns the code of a variable's frame, identifier, name and value, unless it is a global. */
+  /** Returns the code of a variable's scope, identifier and name, unless it is a global. */
+  private place(id: Js.Identifier): string | undefined {
+    const scope = BUNDLER_NAME.test(id.name) ? undefined : this.declarations.use(id.name);
+    return scope && `${scope},${quote(id.name)},${this.text(id)}`;
+  }
+
+  /** Returns the code of a variable's place and value. */
   private binding(id: Js.Identifier): string | undefined {
-    const owner = this.scopes.findLast(({ variables }) => variables.has(id.name));
-    if (owner === undefined || BUNDLER_NAME.test(id.name)) return undefined;
-    return `${owner.frame},${quote(id.name)},${this.text(id)},${id.name}`;
+    const place = this.place(id);
+    return place && `${place},${id.name}`;
   }
 
   private variable(id: Js.Identifier): string | undefined {
@@ -264,7 +281,7 @@ class Rewriter {
     const name = /^ \/\* (\w+) \*\//.exec(this.code.slice(node.end, node.end + 60))?.[1];
     const { frame, nesting } = this.scope;
     if (name === undefined || nesting === 0) return undefined;
-    return `${frame}.variable(${frame},"",${quote(name)},${this.source(node)})`;
+    return `${frame}.variable(${frame}.scope,"",${quote(name)},${this.source(node)})`;
   }
 
   /** Returns the site that reports an access to a property of undefined, or -1 if there is none. */
@@ -321,7 +338,11 @@ class Rewriter {
     if (target.type !== 'MemberExpression' || target.object.type === 'Super') {
       const site = this.site('variable', node);
       const value = this.record('value', [site], () => this.spliced(node));
-      return `[${value},${this.bind(site, target)}][0]`;
+      const fields = syntax.fieldsInPattern(target).map(({ object, property }) => {
+        const key = quote(syntax.keyName(property)) + this.privateReader(property);
+        return `${frame}.unpack(${site},${this.source(object)},${key})`;
+      });
+      return `[${[value, this.bind(site, target), ...fields].join()}][0]`;
     }
     const { object, computed, property } = target;
     const site = this.site('assignment', node, target);
@@ -363,11 +384,14 @@ class Rewriter {
 
   private declaration(node: Js.VariableDeclarator): string | undefined {
     const { id, init } = node;
-    if (!init || syntax.isDefinition(init) || BUNDLER_NAME.test(this.source(id))) return undefined;
-    if (id.type === 'Identifier') {
-      const value = this.step('declare', 'variable', node, init, quote(id.name), this.text(id));
-      return this.replaced(node, init, value);
-    }
+    const place = id.type === 'Identifier' ? this.place(id) : undefined;
+    if (place !== undefined && this.unset.delete(node))
+      return `${this.source(id)}=${this.scope.frame}.reset(${place})`;
+    if (!init || syntax.isDefinition(init)) return undefined;
+    if (id.type === 'Identifier')
+      return (
+        place && this.replaced(node, init, this.step('declare', 'variable', node, init, place))
+      );
     const site = this.site('variable', node);
     const value = this.record('value', [site], () => this.emit(init));
     // A second declarator with an empty pattern runs when the variables have their values.
@@ -442,7 +466,10 @@ class Rewriter {
       this.record('value', [site], () => this.emit(right)) +
       this.code.slice(right.end, body.start);
     const pattern = left.type === 'VariableDeclaration' ? left.declarations[0]!.id : left;
-    const iteration = `{${this.bind(site, pattern, true)};${this.emit(body)}}`;
+    const iteration = this.declarations.inBlock(
+      syntax.blockNames([left]),
+      () => `{${this.bind(site, pattern, true)};${this.emit(body)}}`,
+    );
     if (!loop.await) return head + iteration;
     const [wait, resume] = (['wait', 'resume'] as const).map(
       (kind) => `${this.scope.frame}.pass(${this.site(kind, right)},${this.mark()})`,
@@ -452,5 +479,5 @@ class Rewriter {
 }
 
 function isComparison(node: Js.AnyNode): node is Js.BinaryExpression {
-  return node.type === 'BinaryExpression' && COMPARISONS.has(node.operator);
+  return node.type === 'BinaryExpression' && node.operator in COMPARE;
 }

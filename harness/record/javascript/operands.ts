@@ -1,6 +1,22 @@
 /** The parts of an expression that a frame keeps while the expression is evaluated. */
+import { propertyValue, UNREADABLE } from '../../introspection.ts';
 import type { Location } from '../recording.ts';
 import type { Access } from './collections.ts';
+import type { Scope } from './scope.ts';
+
+/** The comparison operators. */
+export const COMPARE: Readonly<Record<string, (a: number, b: number) => boolean>> = {
+  '<': (a, b) => a < b,
+  '<=': (a, b) => a <= b,
+  '>': (a, b) => a > b,
+  '>=': (a, b) => a >= b,
+  '===': (a, b) => a === b,
+  '!==': (a, b) => a !== b,
+  // oxlint-disable-next-line eqeqeq -- this is the user's operator
+  '==': (a, b) => a == b,
+  // oxlint-disable-next-line eqeqeq -- this is the user's operator
+  '!=': (a, b) => a != b,
+};
 
 /** A property of an object, or an entry of a collection. */
 export interface Slot {
@@ -27,7 +43,18 @@ export interface Operand extends Named {
 /** The target of an assignment, with the value that it had before. */
 export interface Target extends Slot {
   readonly read: () => unknown;
+  readonly isPrivate: boolean;
   old: unknown;
+}
+
+/** Reads a private field, or returns `none` if that is not possible without running code. */
+export type PrivateReader = (object: unknown, none: symbol) => unknown;
+
+/** @param readPrivate is given if the slot is a private field */
+export function targetOf({ object, key }: Slot, readPrivate: PrivateReader | undefined): Target {
+  const read = (): unknown =>
+    readPrivate ? readPrivate(Object(object), UNREADABLE) : propertyValue(object, key);
+  return { object, key, read, old: read(), isPrivate: readPrivate !== undefined };
 }
 
 /** A call expression that is being evaluated. */
@@ -58,9 +85,9 @@ export class Call<Frame> {
   }
 }
 
-/** A variable that a pattern sets: its frame, identifier, original name, value and property. */
-export type Binding<Frame> = readonly [
-  owner: Frame,
+/** A variable that a pattern sets: its scope, identifier, original name, value and property. */
+export type Binding = readonly [
+  owner: Scope,
   id: string,
   name: string,
   value: unknown,

@@ -1,10 +1,12 @@
 /** The state that all instrumented JavaScript of one replay shares; see instrument.ts. */
-import { isKnownToBePending, isPlainPromise, types } from '../../introspection.ts';
+import { isKnownToBePending, isPlainPromise, types, UNREADABLE } from '../../introspection.ts';
 import { captureValue } from '../../value-text.ts';
 import type { Location, Read, Site, Write, RecordedValue, ValueKind } from '../recording.ts';
 import type { StepLog } from '../step-log.ts';
 import { entryName } from './collections.ts';
-import type { Call, Named, Operand } from './operands.ts';
+import type { Call, Named, Operand, Target } from './operands.ts';
+import type { StateRecorder } from './state-recorder.ts';
+import { StepOrigins } from './step-origins.ts';
 import { isObject, Writers } from './writers.ts';
 
 /** A step keeps this many of its values, reads and writes. */
@@ -26,6 +28,9 @@ const NO_WRITES: readonly Write[] = [];
 
 export class StepRecorder<Frame> {
   readonly writers: Writers = new Writers();
+  readonly origins: StepOrigins = new StepOrigins();
+  /** Undefined unless the replay records the nodes' state. */
+  state: StateRecorder | undefined = undefined;
   /** The calls of async functions, by the promises that they returned. */
   readonly promises: WeakMap<object, Frame> = new WeakMap();
   /** The sites of the waits that have turned out to be for a lock or a condition variable. */
@@ -38,7 +43,6 @@ export class StepRecorder<Frame> {
   private readonly results: (readonly [step: number, promise: object])[] = [];
   /** The ID of the latest step in the log. */
   lastAdded: number | undefined = undefined;
-  private lastId = 0;
   private readonly runs: number[] = [];
   private readonly wanted: number[];
   /** The locations of the expressions that have no key, by their code. */
@@ -52,8 +56,8 @@ export class StepRecorder<Frame> {
 
   /** Returns the ID of a new step. IDs are the same in every replay, whichever steps are kept. */
   nextId(site: number, isTrue: boolean = false): number {
-    const id = ++this.lastId;
     const { log, wanted, runs } = this;
+    const id = this.origins.add(site, log.event);
     if (log.isPaused) return id;
     const outcome = 2 * site + Number(isTrue);
     while (runs.length <= outcome) runs.push(0);
@@ -84,6 +88,13 @@ export class StepRecorder<Frame> {
     }
     this.lastAdded = id;
     this.log.add([site, ...values], { id, parent, reads, writes });
+  }
+
+  /** Notes that a step has assigned or deleted a property. */
+  noteWrite({ object, key, old, isPrivate }: Target, value: unknown, step: number): void {
+    this.writers.write(object, key, value, step);
+    if (!isPrivate) this.state?.compare(object, step, [key]);
+    else if (old !== UNREADABLE) this.state?.setField(object, key, value, step);
   }
 
   /** Remembers a promise that is returned to unrecorded code, where no wait for it is recorded. */

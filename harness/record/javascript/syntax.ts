@@ -62,6 +62,31 @@ export function declaredNames(node: Js.AnyNode): string[] {
   return node.type.endsWith('Expression') ? [] : childrenOf(node).flatMap(declaredNames);
 }
 
+/** Returns the variables that some statements declare for their own block. */
+export function blockNames(statements: readonly Js.AnyNode[]): string[] {
+  return statements
+    .filter((one) => one.type === 'VariableDeclaration' && one.kind !== 'var')
+    .flatMap(declaredNames);
+}
+
+/** Returns the targets of a pattern that are a named field of `this` or of a variable. */
+export function fieldsInPattern(pattern: Js.AnyNode): Js.MemberExpression[] {
+  if (pattern.type === 'MemberExpression')
+    return !pattern.computed && /^(This|Identifier)/.test(pattern.object.type) ? [pattern] : [];
+  if (pattern.type === 'AssignmentPattern') return fieldsInPattern(pattern.left);
+  if (pattern.type === 'Property') return fieldsInPattern(pattern.value);
+  return childrenOf(pattern).flatMap(fieldsInPattern);
+}
+
+/** Returns true if a method of an object literal uses `this`. */
+export function usesItself({ properties }: Js.ObjectExpression): boolean {
+  const hasThis = (node: Js.AnyNode): boolean =>
+    node.type === 'ThisExpression' || childrenOf(node).some(hasThis);
+  return properties.some(
+    (one) => one.type === 'Property' && one.value.type === 'FunctionExpression' && hasThis(one),
+  );
+}
+
 /** Returns the key from which a pattern takes a variable, unless the variable is nested deeper. */
 export function keyInPattern(pattern: Js.AnyNode, id: Js.Identifier): string | number | undefined {
   const isOwn = (part: Js.AnyNode | null): boolean =>

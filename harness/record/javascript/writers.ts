@@ -1,4 +1,6 @@
 /** Remembers which step last wrote each field, element and variable. */
+import { propertyValue } from '../../introspection.ts';
+import { isPlainArray } from './collections.ts';
 
 /** The last write to a location. Code that is not recorded may have replaced the value since. */
 export interface LastWrite {
@@ -12,6 +14,9 @@ interface ObjectWrites {
   changedBy: number | undefined;
   /** The step that first stored the object in an array. */
   storedBy: number | undefined;
+  isLiteral: boolean;
+  /** True if the code has assigned the object to a field or an entry. */
+  isStored: boolean;
 }
 
 export function isObject(value: unknown): value is object {
@@ -24,13 +29,43 @@ export class Writers {
   /** Notes that a step changed a property, or an entry of a Map or Set. */
   write(object: unknown, key: unknown, value: unknown, step: number): void {
     if (!isObject(object)) return;
-    this.initialize(object, key, value, step);
-    this.of(object).changedBy = step;
+    const known = this.of(object);
+    (known.keys ??= new Map()).set(key, { step, value });
+    known.changedBy = step;
+    if (isObject(value)) this.of(value).isStored = true;
+    if (!isPlainArray(value)) return;
+    // The new elements of an array that replaces another are at its end.
+    for (let i = value.length - 1; i >= 0 && this.store(propertyValue(value, i), step); i--);
   }
 
-  /** Notes that a step computed a property of an object literal. */
-  initialize(object: object, key: unknown, value: unknown, step: number | undefined): void {
-    (this.of(object).keys ??= new Map()).set(key, { step, value });
+  /** Notes which steps computed the properties of an object literal. */
+  initialize(
+    object: object,
+    properties: readonly { name: unknown; value: unknown; from: number | undefined }[],
+  ): void {
+    const known = this.of(object);
+    known.isLiteral = true;
+    known.keys = new Map();
+    for (const { name, value, from } of properties) known.keys.set(name, { step: from, value });
+  }
+
+  /** Returns true if a literal in the recorded code has created an object. */
+  isLiteral(object: object): boolean {
+    return this.objects.get(object)?.isLiteral === true;
+  }
+
+  isStored(object: object): boolean {
+    return this.objects.get(object)?.isStored === true;
+  }
+
+  /**
+   * Returns the step that stored a value in a location, or undefined if unrecorded code did.
+   * @param otherwise the result for a location that recorded code has never written
+   */
+  writerOf(object: object, key: unknown, value: unknown, otherwise?: number): number | undefined {
+    const last = this.objects.get(object)?.keys?.get(key);
+    if (last === undefined) return otherwise;
+    return Object.is(last.value, value) ? last.step : undefined;
   }
 
   /** Notes that a step may have moved or removed any element of a collection. */
@@ -70,7 +105,13 @@ export class Writers {
   private of(object: object): ObjectWrites {
     let known = this.objects.get(object);
     if (known === undefined) {
-      known = { keys: undefined, changedBy: undefined, storedBy: undefined };
+      known = {
+        keys: undefined,
+        changedBy: undefined,
+        storedBy: undefined,
+        isLiteral: false,
+        isStored: false,
+      };
       this.objects.set(object, known);
     }
     return known;

@@ -1,0 +1,137 @@
+/** `replay --field` and `replay --grep`, which print only the answer to a question. */
+import pc from 'picocolors';
+import { answerField } from '../../../explain/questions/field-answer.ts';
+import { grepRun } from '../../../explain/questions/grep.ts';
+import { wholePast } from '../../../explain/questions/whole-past.ts';
+import { parsePath } from '../../../explain/state/field-path.ts';
+import { timeText } from '../../../explain/timeline/fact.ts';
+import { linesOf } from '../../../explain/timeline/lines.ts';
+import { foldRepeats } from '../../../explain/timeline/repeats.ts';
+import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { NO_RECORDING, type Recording } from '../../../harness/record/recording.ts';
+import type { StateRequest } from '../../../harness/record/state-log.ts';
+import type { JobReport } from '../../../harness/run/job.ts';
+import { stepLines, timelineRoom } from '../../../report/text/failure-timeline.ts';
+import { textWidth } from '../../../report/text/node-width.ts';
+import { counted } from '../../../report/text/run.ts';
+import { FieldLines } from '../../../report/trace/field-lines.ts';
+import type { TraceFilter } from '../../../report/trace/filter.ts';
+import { unknownStateText } from '../../../report/trace/held-state.ts';
+import { Trace } from '../../../sim/index.ts';
+import { print, printJson } from '../../terminal/output.ts';
+import { validateView, type View } from '../../terminal/trace-view.ts';
+
+export interface QuestionOptions {
+  readonly field?: string;
+  readonly grep?: string;
+  readonly json?: boolean;
+}
+
+/** The options that ask for another output. */
+const OTHER_OUTPUTS =
+  'grep topic event why state lines log explain more package metrics perfetto shiviz';
+
+/**
+ * Returns true if the options ask a question.
+ * @throws UsageError if the question is invalid
+ */
+export function hasQuestion(options: QuestionOptions): boolean {
+  const { field, grep } = options;
+  if (field === undefined && grep === undefined) return false;
+  const own = field === undefined ? 'grep' : 'field';
+  const other = OTHER_OUTPUTS.split(' ').find((name) => name !== own && name in options);
+  if (other !== undefined) throw new UsageError(`--${own} cannot be combined with --${other}`);
+  if (grep?.trim() === '') throw new UsageError('--grep: the text is empty');
+  if (field !== undefined && parsePath(field) === undefined)
+    throw new UsageError(`--field: expected a name or a path such as log[3].term, not "${field}"`);
+  return true;
+}
+
+/** @param record returns the run's code with some state, if that can be recorded */
+export async function printAnswer(
+  report: JobReport,
+  view: View,
+  { field, grep, json = false }: QuestionOptions,
+  record: (request: StateRequest) => Promise<Recording | undefined>,
+): Promise<void> {
+  const trace = Trace.from(report.trace);
+  if (trace.length === 0) {
+    const { verdict, reason = 'it is a single measurement' } = report.result;
+    throw new UsageError(`this run has no trace to search (${verdict}: ${reason})`);
+  }
+  validateView(view, trace, report.result.events);
+  if (field === undefined) return printMatches(report, grep!, view.filter, json);
+  const recording = await record({ name: parsePath(field)![0] });
+  printChanges(trace, recording ?? NO_RECORDING, field, view.filter, json);
+}
+
+function printChanges(
+  trace: Trace,
+  recording: Recording,
+  field: string,
+  filter: TraceFilter,
+  isJson: boolean,
+): void {
+  const past = wholePast(trace);
+  const answer = answerField(past, parsePath(field)!, recording);
+  const { state, droppedUntil } = recording;
+  if (state?.unknownFrom !== undefined) warn(unknownStateText(state.unknownFrom));
+  if (state === undefined && (droppedUntil ?? 0) > 0)
+    warn(`To limit memory, some assignments up to event ${droppedUntil} were not kept.`);
+  if (typeof answer === 'string')
+    throw new UsageError(`--field: ${answer}. To search the messages, use --grep.`);
+  const lines = new FieldLines(past, recording, textWidth());
+  const changes = answer.changes.filter((one) => isSelected(lines.timeUs(one), [one.node], filter));
+  if (isJson) for (const change of changes) printJson(lines.dataOf(change, answer.source));
+  else if (changes.length > 0)
+    print(lines.of(field, { ...answer, changes }, filter.isComplete === true).join('\n'));
+  else {
+    const all = answer.changes.map((one) => ({ nodes: [one.node], timeUs: lines.timeUs(one) }));
+    print(elsewhereText(all, 'change'));
+  }
+}
+
+function printMatches(report: JobReport, text: string, filter: TraceFilter, isJson: boolean): void {
+  const isComplete = filter.isComplete === true;
+  const { facts, matches, omitsLowerLayer } = grepRun(report, text, isComplete);
+  const selected = facts.filter(({ type, timeUs, nodes, sender }) =>
+    isSelected(timeUs, type === 'fault' ? filter.nodes : [...nodes, sender], filter),
+  );
+  const width = textWidth();
+  const rows = isComplete || isJson ? selected : foldRepeats(selected);
+  const lines = linesOf(rows, timelineRoom(report.trace, width));
+  if (isJson) for (const line of lines) printJson({ format: 1, kind: 'line', ...line });
+  else if (matches.size === 0)
+    print(`No line of the timeline contains "${text}". A field is written like key:k1.`);
+  else if (!selected.some((fact) => matches.has(fact)))
+    print(elsewhereText([...matches], 'such line'));
+  else {
+    const omissions = [`the lines with "${text}", and the faults`];
+    if (omitsLowerLayer) omissions.push('--all adds the layer below');
+    print(stepLines({ lines, omissions }, width).join('\n'));
+  }
+}
+
+type Nodes = readonly (string | undefined)[];
+
+function isSelected(timeUs: number, own: Nodes | undefined, filter: TraceFilter): boolean {
+  const { fromMs = 0, untilMs = Infinity, nodes } = filter;
+  // A reader copies these times from a report, which rounds them to milliseconds.
+  const times = [timeUs / 1000, Math.round(Number(timeText(timeUs)) * 1000)];
+  const isInTime = times.some((ms) => fromMs <= ms && ms <= untilMs);
+  return isInTime && (nodes?.some((node) => own?.includes(node)) ?? true);
+}
+
+/** Says where the answers are, if the filters have left none. */
+function elsewhereText(all: readonly { nodes: Nodes; timeUs: number }[], noun: string): string {
+  const nodes = [...new Set(all.flatMap((one) => one.nodes))].filter(Boolean).join(', ');
+  const [first, last] = [all[0]!, all.at(-1)!].map(({ timeUs }) => timeText(timeUs));
+  return (
+    `This part of the run has no ${noun}. The whole run has ${counted(all.length, noun)}, ` +
+    `from ${first} s to ${last} s${nodes === '' ? '' : `, on ${nodes}`}.`
+  );
+}
+
+function warn(text: string): void {
+  process.stderr.write(`${pc.yellow(text)}\n`);
+}

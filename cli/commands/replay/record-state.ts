@@ -1,0 +1,27 @@
+import pc from 'picocolors';
+import { recordRun, type Repeatable } from '../../../harness/record/record-run.ts';
+import type { Recording } from '../../../harness/record/recording.ts';
+import type { StateRequest } from '../../../harness/record/state-log.ts';
+import type { Runs } from '../../runs.ts';
+
+/**
+ * Repeats a run, and records only what a question about its state needs. Returns undefined if none
+ * of the user's code can answer it, and prints the reason if that is unexpected.
+ */
+export async function recordState(
+  runs: Runs,
+  run: Repeatable,
+  request: StateRequest,
+): Promise<Recording | undefined> {
+  const { codeHash, runtime, once } = runs.info;
+  // The objects of Go code cannot be read, but its assignments to one name can be traced.
+  const isGo = runtime !== undefined;
+  if (isGo && request.name === undefined) return undefined;
+  if (codeHash === undefined || once || run.result.digest === '') return undefined;
+  const job = { recordsFrom: isGo ? 0 : Infinity, recordsState: request };
+  const recorded = await recordRun(runs, run, job);
+  const recording = typeof recorded === 'object' ? recorded.recording : undefined;
+  for (const problem of new Set(typeof recorded === 'string' ? [recorded] : recording?.problems))
+    process.stderr.write(`${pc.yellow(`Some state is missing, because ${problem}.`)}\n`);
+  return recording;
+}
