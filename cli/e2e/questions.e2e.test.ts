@@ -1,58 +1,77 @@
-/**
- * Runs the commands that answer the questions in each system's README. A command must end as its
- * scenario expects, unless its comment starts with "fails:". Its output must contain any text that
- * the comment has in double quotes. A run with a known bug in the section "Run it" must fail too.
- */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+/** Tests the questions that a reader can ask a replay. */
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { run } from '../testing/built-command.ts';
 
-const systems = path.resolve(import.meta.dirname, '../../systems');
-const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-questions-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-questions-')));
+afterAll(() => rmSync(cwd, { recursive: true }));
 
-/** Returns the commands in the sections with this heading. */
-function commandsUnder(heading: string): { command: string; exitCode: number; quotes: string[] }[] {
-  return readdirSync(systems).flatMap((system) => {
-    const file = path.join(systems, system, 'README.md');
-    const readme = existsSync(file) ? readFileSync(file, 'utf8') : '';
-    const section = readme.split(/^## /m).find((text) => text.startsWith(heading)) ?? '';
-    const lines = section.replaceAll(/ *\\\n */g, ' ').matchAll(/^ *npx faultlab (.*)$/gm);
-    return [...lines].map(([, line = '']) => {
-      const [command = '', comment = ''] = line.split(/ +# */);
-      const quotes = [...comment.matchAll(/"([^"]+)"/g)].map(([, quote = '']) => quote);
-      return { command, exitCode: comment.startsWith('fails:') ? 1 : 0, quotes };
-    });
-  });
-}
-
-const answers = commandsUnder('Questions');
-const otherBugs = commandsUnder('Run it')
-  .filter(({ command }) => /^run .* --bug /.test(command))
-  .filter(({ command }) => answers.every((answer) => answer.command !== command));
-const commands = [...answers, ...otherBugs.map((one) => ({ ...one, exitCode: 1 }))];
-
-test("the systems' READMEs have commands that are said to fail", () => {
-  expect(commands.filter(({ exitCode }) => exitCode === 1).length).toBeGreaterThan(30);
-});
-
-test.each(commands)('$command', async ({ command, exitCode, quotes }) => {
-  const { code, out, err } = await run(command, { cwd: folder });
-
-  expect(code, `${out}${err}`).toBe(exitCode);
-  if (exitCode === 1) expect(out).toContain('VIOLATION');
-  for (const quote of quotes) expect(out.replaceAll(/\s+/g, ' ')).toContain(quote);
-});
-
-test('each replay in docs/questions.md accepts the run before it', async () => {
-  const page = readFileSync(path.join(systems, '../docs/questions.md'), 'utf8');
-  const pairs = [...page.matchAll(/^npx faultlab (run .*?) +#.*\nnpx faultlab (replay [^#\n]*)/gm)];
-
-  expect(pairs).toHaveLength(page.match(/^npx faultlab replay/gm)!.length);
-  for (const [, first = '', replay = ''] of pairs) {
-    await run(first, { cwd: folder });
-    expect(await run(replay.trim(), { cwd: folder })).toMatchObject({ err: '' });
+writeFileSync(
+  path.join(cwd, 'desk.ts'),
+  `import { defineScenario } from 'faultlab/scenarios';
+class Desk {
+  #seats = [{ isBusy: false }];
+  book(row: number) {
+    const seat = this.#seats[0];
+    const isFree = !seat.isBusy;
+    if (!isFree) return { err: 'ErrBusy' };
+    seat.isBusy = true;
+    if (row === 1) seat.isBusy = false;
+    return { err: 'OK' };
   }
+}
+export default defineScenario({ name: 'desk', description: 'a flag stays set', maxSimMs: 3000, setup(t) {
+  t.addNode('desk', (env) => {
+    const desk = new Desk();
+    env.serve({ book: ({ row }) => desk.book(row) });
+  });
+  t.addClient('client', async (env) => {
+    env.spawn('ticker', async function tick() { for (;;) await env.sleep(500); });
+    for (const row of [1, 11, 12]) {
+      const args = { note: 'long '.repeat(50), seat: JSON.stringify({ row }), row };
+      while ((await env.call('desk', 'book', args)).err !== 'OK') await env.sleep(50);
+    }
+  });
+} });`,
+);
+
+const faultlab = (line: string) => run(line.split(' '), { cwd });
+
+test('a stall names its old value, and ends with a command that lists its changes', async () => {
+  const { out } = await faultlab('run desk.ts --no-shrink');
+  const [, question] = /Ask the run: npx faultlab (.*)/.exec(out) ?? [];
+
+  expect(out).toMatch(/desk\.ts:6 +desk +seat\.isBusy = true +\(set at \S+ by desk\.ts:8\)/);
+  expect(out).not.toContain('tick was called');
+  expect((await faultlab(question!)).out).toMatch(
+    /desk\.ts:8 +seat\.isBusy = true;\n.* desk +#seats\[0\]\.isBusy: false -> true +<- book .*from client, event \d+\n$/,
+  );
+});
+
+test('--field folds a long list by statement', async () => {
+  const { out } = await faultlab('replay desk.ts --field err');
+
+  expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
+  expect(out).toMatch(/desk\.ts:10 .*\n.*err = OK[^]*desk\.ts:7 .*\(\d+ of \d+\)\n.*err = ErrBusy/);
+});
+
+test('--grep finds a whole number, and keeps it in an abbreviated value', async () => {
+  const { out } = await faultlab('replay desk.ts --grep row:1');
+
+  expect(new Set(out.match(/row:\d+/g))).toEqual(new Set(['row:1']));
+  expect(out).toMatch(/book \{.*row:1\b/);
+});
+
+test.each([
+  ['desk.ts --until 1s', /#seats = \[\{isBusy:true\}\] +\(\S+ s, desk\.ts:8\)/],
+  ['desk.ts --field isBuzy', /no node sets a field "isBuzy" in this run; similar names: isBusy/],
+  ['desk.ts --field seats --from 1s', /has no change\. The whole run has 4 changes, .* on desk/],
+  ['desk.ts --field seats[', /expected a name or a path/],
+  ['raft/initial-election --field role', /candidate -> leader[^]*the nodes publish or save/],
+])('replay %s', async (args, expected) => {
+  const { out, err } = await faultlab(`replay ${args}`);
+
+  expect(out + err).toMatch(expected);
 });

@@ -17,7 +17,10 @@ export function nextQuestion(
   const node = cited?.event.node;
   if (cited === undefined || node === undefined) return undefined;
   const isEarlier = (source: GraphStep | undefined): boolean =>
-    source !== undefined && source.event !== cited.event && source.writes.some(isChange);
+    source !== undefined &&
+    source.event !== cited.event &&
+    source.event.record.timeUs > 0 &&
+    source.writes.some(isChange);
   const [field] = graph
     .siblingsOf(cited)
     .filter(({ order }) => order <= cited.order)

@@ -52,17 +52,16 @@ export function oldValues(
     return { path: graph.recording.files[file]!.path, line, within };
   };
   const alike = groupBy(
-    (upper.length > 0 ? upper : all).toSorted(
-      (a, b) => b.written.event - a.written.event || Number(isDirect(b)) - Number(isDirect(a)),
-    ),
-    ({ read, writer }) => `${read.field ?? read.name} ${read.value} ${writer.file} ${writer.line}`,
+    (upper.length > 0 ? upper : all).toSorted((a, b) => b.written.event - a.written.event),
+    ({ read, writer }) => `${read.value} ${writer.file} ${writer.line} ${writer.text}`,
   );
   const values = [...alike.values()]
     .toSorted(
       (a, b) => Number(b.some(isDirect)) - Number(a.some(isDirect)) || nodeCount(a) - nodeCount(b),
     )
     .map((same): OldValue => {
-      const { read, reader, writer, written } = same[0]!;
+      const { name } = (same.find(isDirect) ?? same[0]!).read;
+      const { read, reader, writer, written } = same.find((one) => one.read.name === name)!;
       const own = same.filter((one) => one.read.name === read.name);
       return {
         value: { name: read.name, value: read.value, kind: read.kind },
@@ -141,12 +140,15 @@ function repeatedUses(graph: DependencyGraph, recent: readonly GraphStep[]): Use
         const place = placeOf({ reader, read });
         if (!renewals.has(place)) renewals.set(place, reader.order);
         const next = source.site.kind === 'function' ? graph.step(source.parent) : source;
-        const isLocal = next?.event === source.event && !source.writes.some(isChange);
+        const isLocal =
+          next?.event === source.event &&
+          next.site.kind !== 'wait' &&
+          !source.writes.some(isChange);
         if (isLocal && depth < DEPTH_MAX && !followed.has(next)) follow(next, depth + 1);
         continue;
       }
       // A whole collection is only the place in which a helper has looked for its result.
-      if (depth > 0 && read.kind !== undefined) continue;
+      if (depth > 1 && read.kind !== undefined) continue;
       const key = `${placeOf({ reader, read })} ${read.from} ${read.value}`;
       uses.set(key, { first: uses.get(key)?.first ?? reader, last: { reader, read } });
     }

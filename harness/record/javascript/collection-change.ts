@@ -1,7 +1,7 @@
 /** Records a call of a built-in method that changes a collection. */
 import { captureValue } from '../../value-text.ts';
 import type { Location, Write } from '../recording.ts';
-import { entryOf, keysWritten, type Access } from './collections.ts';
+import { entryOf, isPlainArray, keysWritten, type Access } from './collections.ts';
 import type { StepRecorder } from './step-recorder.ts';
 
 /** A call that is about to change a collection. */
@@ -27,9 +27,12 @@ export function prepareChange<Frame>(
   const { isOpen } = recorder.log;
   if (access === 'rearrange') {
     const old = isOpen ? captureValue(object).text : '';
+    const isEmpty = (): boolean => isPlainArray(object) && object.length === 0;
+    const wasEmpty = isEmpty();
     state?.compare(object, undefined);
     return () => {
-      writers.rearrange(object, step);
+      // Polling an empty queue does not change it.
+      if (!wasEmpty || !isEmpty()) writers.rearrange(object, step);
       state?.compare(object, step);
       if (isOpen) writes.push({ ...recorder.write({ name }, object), old });
     };

@@ -142,6 +142,16 @@ test('a read names the step that wrote that field, key or element', async () => 
   );
 });
 
+test('a read of a collection names the last write to an object that it still holds', async () => {
+  const { flows } = await record(`const tasks = [{}, {}], first = tasks[0], last = tasks[1];
+    tasks.pop();
+    first.done = true;
+    last.done = true;
+    const result = JSON.stringify(tasks);`);
+
+  expect(flows).toContain('5 reads tasks from 3');
+});
+
 test('a write has the field and the keys of its location, and the kind of its value', async () => {
   const { writes } = await record(`const s = { rows: new Map() };
     s.rows.set('a.b[', []);

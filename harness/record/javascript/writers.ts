@@ -1,6 +1,10 @@
 /** Remembers which step last wrote each field, element and variable. */
 import { propertyValue } from '../../introspection.ts';
-import { isPlainArray } from './collections.ts';
+import { entryOf, isPlainArray } from './collections.ts';
+import type { Slot } from './operands.ts';
+
+/** A change also counts for this many of the objects around it. */
+const DEPTH_MAX = 4;
 
 /** The last write to a location. Code that is not recorded may have replaced the value since. */
 export interface LastWrite {
@@ -15,8 +19,10 @@ interface ObjectWrites {
   /** The step that first stored the object in an array. */
   storedBy: number | undefined;
   isLiteral: boolean;
-  /** True if the code has assigned the object to a field or an entry. */
-  isStored: boolean;
+  /** The last step that changed the object, or an object in it. */
+  changedWithinBy: number | undefined;
+  /** The field or entry in which the code has last stored the object. */
+  slot: Slot | undefined;
 }
 
 export function isObject(value: unknown): value is object {
@@ -31,11 +37,12 @@ export class Writers {
     if (!isObject(object)) return;
     const known = this.of(object);
     (known.keys ??= new Map()).set(key, { step, value });
-    known.changedBy = step;
-    if (isObject(value)) this.of(value).isStored = true;
+    this.noteChange(object, step);
+    if (isObject(value)) this.of(value).slot = { object, key };
     if (!isPlainArray(value)) return;
     // The new elements of an array that replaces another are at its end.
-    for (let i = value.length - 1; i >= 0 && this.store(propertyValue(value, i), step); i--);
+    for (let i = value.length - 1; i >= 0 && this.store(propertyValue(value, i), step); i--)
+      this.of(value[i] as object).slot = { object: value, key: i };
   }
 
   /** Notes which steps computed the properties of an object literal. */
@@ -55,7 +62,7 @@ export class Writers {
   }
 
   isStored(object: object): boolean {
-    return this.objects.get(object)?.isStored === true;
+    return this.objects.get(object)?.slot !== undefined;
   }
 
   /**
@@ -70,7 +77,8 @@ export class Writers {
 
   /** Notes that a step may have moved or removed any element of a collection. */
   rearrange(object: object, step: number): void {
-    Object.assign(this.of(object), { keys: undefined, changedBy: step });
+    this.of(object).keys = undefined;
+    this.noteChange(object, step);
   }
 
   /**
@@ -89,17 +97,30 @@ export class Writers {
    */
   sourceOf(object: unknown, key: unknown, value: unknown, container?: number): number | undefined {
     if (!isObject(object)) return container;
+    const inner = isObject(value) ? this.objects.get(value) : undefined;
+    // An element of an array literal has no slot until it is read.
+    if (inner !== undefined && key !== undefined) inner.slot ??= { object, key };
     const known = this.objects.get(object);
     const last = known?.keys?.get(key);
     if (last !== undefined && Object.is(last.value, value)) return last.step;
     if (key === 'length' || key === 'size') return known?.changedBy ?? container;
     if (typeof key !== 'number') return last === undefined ? container : undefined;
-    return (isObject(value) ? this.objects.get(value)?.storedBy : undefined) ?? container;
+    return inner?.storedBy ?? container;
   }
 
-  /** Returns the last step that changed a value in place. */
+  /** Returns the last step that changed a value in place, at any depth. */
   lastChangeOf(value: unknown): number | undefined {
-    return isObject(value) ? this.objects.get(value)?.changedBy : undefined;
+    return isObject(value) ? this.objects.get(value)?.changedWithinBy : undefined;
+  }
+
+  private noteChange(object: object, step: number): void {
+    this.of(object).changedBy = step;
+    for (let at = object, depth = 0; depth < DEPTH_MAX; depth++) {
+      const known = this.of(at);
+      known.changedWithinBy = step;
+      if (known.slot === undefined || entryOf(known.slot.object, known.slot.key) !== at) return;
+      at = known.slot.object as object;
+    }
   }
 
   private of(object: object): ObjectWrites {
@@ -110,7 +131,8 @@ export class Writers {
         changedBy: undefined,
         storedBy: undefined,
         isLiteral: false,
-        isStored: false,
+        changedWithinBy: undefined,
+        slot: undefined,
       };
       this.objects.set(object, known);
     }
