@@ -33,6 +33,20 @@ export function accessOf(receiver: unknown, method: string | undefined): Access 
   return isKeyed ? KEYED.get(method) : undefined;
 }
 
+/** Matches the methods of an array that call their argument with each element, from the first on. */
+const VISITING = /^(every|some|find|findIndex|filter|map|flatMap|forEach)$/;
+
+/** Returns the element with which a method of an array calls its argument after `count` calls. */
+export function visitedElement(
+  receiver: unknown,
+  method: string | undefined,
+  count: number,
+): unknown {
+  return isPlainArray(receiver) && VISITING.test(method ?? '')
+    ? propertyValue(receiver, count)
+    : undefined;
+}
+
 export function isPlainArray(value: unknown): value is unknown[] {
   return typeof value === 'object' && !types.isProxy(value) && Array.isArray(value);
 }

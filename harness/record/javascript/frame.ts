@@ -11,7 +11,7 @@ import { isPlainPromise, UNREADABLE } from '../../introspection.ts';
 import { captureValue } from '../../value-text.ts';
 import type { Site, Write } from '../recording.ts';
 import { prepareChange } from './collection-change.ts';
-import { accessOf, entryOf, type Access } from './collections.ts';
+import { accessOf, entryOf, visitedElement, type Access } from './collections.ts';
 import { Call, COMPARE, targetOf } from './operands.ts';
 import type { Binding, Named, Operand, PrivateReader, Slot, Target } from './operands.ts';
 import { Scope, type Variable } from './scope.ts';
@@ -53,6 +53,7 @@ export class Frame {
   /**
    * Returns the frame for a call of a function that this frame's code has defined.
    * @param origin the site of the call that has the function as an argument, or `get` for a getter
+   * @param keys for each parameter, the field of the first argument from which a pattern takes it
    */
   enter(
     site: number,
@@ -60,6 +61,7 @@ export class Frame {
     ids: string[],
     names: string[],
     values: unknown[],
+    keys?: unknown[],
   ): Frame {
     const { recorder } = this;
     const { event, isPaused } = recorder.log;
@@ -73,8 +75,17 @@ export class Frame {
     const frame = new Frame(recorder, step, site);
     if (call !== undefined) call.callee = frame;
     if (origin === 'get') frame.getterOf = recorder.accessor;
-    for (let i = 0; i < ids.length; i++)
-      frame.store(frame.scope, ids[i]!, { name: names[i]!, step, writer: step, value: values[i] });
+    const element = keys && call && visitedElement(call.receiver, call.method, call.entries++);
+    for (let i = 0; i < ids.length; i++) {
+      const value = values[i];
+      const from = isObject(element) && recorder.writers.writerOf(element, keys![i], value);
+      frame.store(frame.scope, ids[i]!, {
+        name: names[i]!,
+        step: from || step,
+        writer: step,
+        value,
+      });
+    }
     if (recorder.log.isOpen) {
       const writes = values.map((value, i) => recorder.write({ name: names[i]! }, value));
       const texts = writes.map(({ value }) => value);
@@ -315,6 +326,7 @@ export class Frame {
     if (object === undefined || object === null) this.fail(site);
     const call = this.calls.at(-1)!;
     call.receiver = object;
+    call.method = method;
     call.access = accessOf(object, method);
     if (method === 'lock' && object instanceof Mutex) call.awaits = 'lock';
     if (method === 'wait' && object instanceof Condition) call.awaits = 'condition';

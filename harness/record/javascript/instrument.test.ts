@@ -147,9 +147,10 @@ test('a read of a collection names the last write to an object that it still hol
     tasks.pop();
     first.done = true;
     last.done = true;
-    const result = JSON.stringify(tasks);`);
+    const result = [JSON.stringify(tasks), tasks.some(({ done }) => done)];`);
 
   expect(flows).toContain('5 reads tasks from 3');
+  expect(flows).toContain('5 reads done from 3');
 });
 
 test('a write has the field and the keys of its location, and the kind of its value', async () => {

@@ -255,7 +255,9 @@ class Rewriter {
     const site = this.table.add('function', node, within, `${name ?? ''}(${names.join(', ')})`);
     const isGetter = parent !== undefined && 'kind' in parent && parent.kind === 'get';
     const origin = isGetter ? '"get"' : (this.callSites.get(parent) ?? -1);
-    const args = `${site},${origin},${quote(ids)},${quote(names)},[${ids.join(',')}]`;
+    const keys = parameters.map((id) => syntax.keyInPattern(node.params[0]!, id));
+    const more = node.params[0]?.type === 'ObjectPattern' ? `,${quote(keys)}` : '';
+    const args = `${site},${origin},${quote(ids)},${quote(names)},[${ids.join(',')}]${more}`;
     return head + this.body(body, within, ids, `${this.scope.frame}.enter(${args})`);
   }
 
@@ -420,7 +422,9 @@ class Rewriter {
     if (callee.end === node.end) return this.source(node);
     const { frame } = this.scope;
     const site = this.site('call', node);
-    this.callSites.set(node, site);
+    // The bundler may wrap a function in a call that preserves its name.
+    const wrappers = args.filter(({ start }) => this.code.startsWith('__name(', start));
+    for (const parent of [node, ...wrappers]) this.callSites.set(parent, site);
     const isStep = this.commands.has(node) || args.some(syntax.isFunction);
     const start = args[0]?.start ?? node.end - 1;
     const call = this.nested(() => {

@@ -63,6 +63,9 @@ export class Call<Frame> {
   readonly site: number;
   readonly mark: number;
   receiver: unknown = undefined;
+  method: string | undefined = undefined;
+  /** The number of times that the call has entered one of the user's functions. */
+  entries = 0;
   access: Access | undefined = undefined;
   /** Set if the method blocks on a lock or a condition variable. */
   awaits: 'lock' | 'condition' | undefined = undefined;

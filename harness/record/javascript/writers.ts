@@ -1,7 +1,6 @@
 /** Remembers which step last wrote each field, element and variable. */
 import { propertyValue } from '../../introspection.ts';
 import { entryOf, isPlainArray } from './collections.ts';
-import type { Slot } from './operands.ts';
 
 /** A change also counts for this many of the objects around it. */
 const DEPTH_MAX = 4;
@@ -22,7 +21,7 @@ interface ObjectWrites {
   /** The last step that changed the object, or an object in it. */
   changedWithinBy: number | undefined;
   /** The field or entry in which the code has last stored the object. */
-  slot: Slot | undefined;
+  slot: { readonly object: object; readonly key: unknown } | undefined;
 }
 
 export function isObject(value: unknown): value is object {
@@ -119,7 +118,7 @@ export class Writers {
       const known = this.of(at);
       known.changedWithinBy = step;
       if (known.slot === undefined || entryOf(known.slot.object, known.slot.key) !== at) return;
-      at = known.slot.object as object;
+      at = known.slot.object;
     }
   }
 
