@@ -41,9 +41,6 @@ import type { ShardChange } from './cluster-view.ts';
 import { ShardTimeline } from './shard-timeline.ts';
 import { checkedResult } from '../../harness/judge/checked-result.ts';
 
-/** The number of servers per group in the course's tests. */
-const OFFICIAL_GROUP_SIZE = 3;
-
 /** The layers of lab 5, plus those of labs 2 and 4 that store the configurations. */
 export type Lab5Layers = ShardLayers &
   Pick<KvLayers, 'makeKvServer' | 'makeKvClerk'> &
@@ -247,8 +244,7 @@ export class ShardCluster {
 
   /** Creates a clerk of the implementation under test. Its requests are checked and recorded. */
   clerk(env: Env, options: ClerkOptions = {}): KvClerk {
-    const size = Math.max(...[...this.groups.values()].map(({ ids }) => ids.length));
-    const guard = new ClerkGuard(this.t, env, options, size / OFFICIAL_GROUP_SIZE);
+    const guard = new ClerkGuard(this.t, env, options, this.options.servers / GROUP_SIZE);
     const { makeShardClerk: make, makeGroupClerk: makeGroup } = this.t.layers(env);
     const groups = (_gid: Gid, servers: readonly string[]): GroupClerk =>
       makeGroup(
