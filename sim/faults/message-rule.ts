@@ -3,7 +3,7 @@ import type { Random } from '../random/random.ts';
 import type { Fate } from '../network/fate.ts';
 import type { LinkEffect, LinkRule, MessageType } from '../network/link-rules.ts';
 import { percentText, type FaultBase, type FaultSite, type Lift } from './fault-kind.ts';
-import { describeTarget, nodesOf, type Messages, type NodeTarget } from './target.ts';
+import { describeTarget, isConcrete, nodesOf, type Messages, type NodeTarget } from './target.ts';
 
 /** Creates a fault's effect on one link. */
 type EffectOn = (...args: Parameters<LinkRule['effectOn']>) => Omit<LinkEffect, 'types' | 'meets'>;
@@ -113,9 +113,17 @@ export function describeShare(action: Messages, ppm: number = 1_000_000): string
 /** Returns a suffix such as ` from c0 to s0`. It is empty if a fault covers all links. */
 export function describeEnds({ from, to, between }: Messages): string {
   if (between !== undefined) {
-    const [one, other] = between.map(describeTarget);
-    return other === undefined ? ` to or from ${one}` : ` between ${one} and ${other}`;
+    const [one, other] = between;
+    if (other === undefined) return ` to or from ${describeTarget(one)}`;
+    return ` between ${describeTarget(one)} and ${describeTarget(peersOf(one, other))}`;
   }
   const source = from === undefined ? '' : ` from ${describeTarget(from)}`;
   return to === undefined ? source : `${source} to ${describeTarget(to)}`;
+}
+
+/** Leaves a single node out of its peers, which include it if a selector has picked it. */
+function peersOf(node: NodeTarget, peers: NodeTarget): NodeTarget {
+  if (!isConcrete(node) || !isConcrete(peers) || nodesOf(node).length !== 1) return peers;
+  const others = nodesOf(peers).filter((id) => id !== nodesOf(node)[0]);
+  return others.length > 0 ? others : peers;
 }
