@@ -17,6 +17,7 @@ import { PROFILES } from '../lab4-kvraft/chaos/chaos-plan.ts';
 import { STORE_SERVER } from './cluster.ts';
 import type { ExperimentSupport } from '../../harness/define/experiment-support.ts';
 import { spreadOver } from '../../harness/experiment/load.ts';
+import { snapshotsIfLong } from '../lab4-kvraft/chaos/chaos-run.ts';
 
 export interface ChaosParams extends Phases, LoadParams {
   readonly groups: number;
@@ -126,7 +127,7 @@ export const shardExperiment: ExperimentSupport<ChaosParams> = {
   startsOnTime: true,
   rate: 100,
   servers: (params) => serversByGroup(params).flat(),
-  paramsFor: () => ({ ctrlers: 2, store: 'single' }),
+  paramsFor: (timeMs) => ({ ctrlers: 2, store: 'single', ...snapshotsIfLong(timeMs) }),
   adaptClient(client, timeMs, params, random) {
     if (!isCtrler(client)) return endingAt(client, timeMs);
     const changes = drawChanges(random, params, Math.ceil(timeMs / CHANGE_EVERY_MS));

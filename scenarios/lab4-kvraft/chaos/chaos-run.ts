@@ -52,6 +52,12 @@ export function maxRaftStateOf({
   return params.maxRaftState === 0 ? drawn : params.maxRaftState;
 }
 
+/** Returns the parameters with which a long experiment takes snapshots, whatever its seed. */
+export function snapshotsIfLong(timeMs: number): { maxRaftState?: number } {
+  // Without snapshots, the cost of saving a whole log grows with the square of the time.
+  return timeMs > 20_000 ? { maxRaftState: MAX_RAFT_STATE.at(-1)! } : {};
+}
+
 /** Events that must each occur at least once when a chaos scenario is run with many seeds. */
 export const chaosProbes: readonly Probe[] = [
   { name: 'a server crashed', within: oneRunIn(2), when: withFault('crash'), seen: seen.crash },

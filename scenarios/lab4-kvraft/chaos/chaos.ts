@@ -19,6 +19,7 @@ import {
   chaosProbes,
   finishAndAgree,
   leader,
+  snapshotsIfLong,
 } from './chaos-run.ts';
 import { replicatedKvLayers } from '../cluster.ts';
 import { persisterField } from '../../lab3-raft/persister.ts';
@@ -31,6 +32,13 @@ import { endingAt } from '../../../harness/workload/clients.ts';
 
 /** The numbers of keys that a run chooses from: one heavily contended key, a few keys, or many. */
 const KEYS = [1, 3, 30];
+
+const experiment: Scenario['experiment'] = {
+  startsOnTime: true,
+  rate: 100,
+  adaptClient: endingAt,
+  paramsFor: snapshotsIfLong,
+};
 
 /** Defines a scenario with random faults on a key/value service of `servers` servers. */
 export function kvRaftChaos(servers: number): Scenario {
@@ -79,7 +87,7 @@ export function kvRaftChaos(servers: number): Scenario {
       ErrMaybe: 3,
     },
     probes: [...chaosProbes, { name: 'a put answered ErrMaybe', within: oneRunIn(3) }],
-    experiment: { startsOnTime: true, rate: 100, adaptClient: endingAt },
+    experiment,
     sizes: ['servers'],
     selectors: { leader },
     plan(stream, params) {

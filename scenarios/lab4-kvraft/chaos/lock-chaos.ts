@@ -22,6 +22,7 @@ import {
   finishAndAgree,
   isOver,
   leader,
+  snapshotsIfLong,
 } from './chaos-run.ts';
 import { addClerk, replicatedKvLayers } from '../cluster.ts';
 import {
@@ -61,7 +62,12 @@ export const replicatedLockChaos: Scenario = defineScenario({
     { name: 'a lock was acquired', within: 1 },
     { name: 'a put answered ErrMaybe', within: oneRunIn(3) },
   ],
-  experiment: { startsOnTime: true, operationsParam: 'rounds', rate: 20 },
+  experiment: {
+    startsOnTime: true,
+    operationsParam: 'rounds',
+    rate: 20,
+    paramsFor: snapshotsIfLong,
+  },
   sizes: ['servers'],
   selectors: { leader, holder },
   plan(stream, params) {
