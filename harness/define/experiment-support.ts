@@ -1,6 +1,5 @@
 import type { ClientPlan, JsonObject } from './plan.ts';
 import type { Random } from '../../sim/index.ts';
-import type { Span } from './span.ts';
 
 /** The largest sizes that the labs accept in an experiment. */
 export const MAX_SERVERS = 15;
@@ -26,8 +25,4 @@ export interface ExperimentSupport<P = unknown> {
   paramsFor?(timeMs: number, params: P): JsonObject;
   /** Adapts an entry of the plan's clients to a load of `timeMs`. Default: it stays as it is. */
   adaptClient?(client: ClientPlan, timeMs: number, params: P, random: Random): ClientPlan;
-  /** Returns the counter that says why a finished run did not have to recover, if there is one. */
-  excuseOf?(cluster: unknown): string | undefined;
-  /** Returns true for the span of a finished task. If set, tasks are measured, not operations. */
-  isTask?(span: Span): boolean;
 }

@@ -6,6 +6,7 @@ import type { CrashLimits } from './assumptions.ts';
 import type { HandoutRule } from './handout-rule.ts';
 import type { JsonObject, Plan } from './plan.ts';
 import type { ExperimentSupport } from './experiment-support.ts';
+import type { Span } from './span.ts';
 
 /** A scenario's place in the course. */
 export interface CourseFields {
@@ -25,6 +26,10 @@ export interface CourseFields {
    * `unknown`, with exit code 70. {@link defineScenario} clears it, because a user may add checks.
    */
   readonly isBuiltIn?: boolean | undefined;
+  /** Set for a batch job, whose report describes workers and tasks instead of clients. */
+  readonly job?:
+    | { isWorker(node: string): boolean; isFinishedTask(span: Span): boolean }
+    | undefined;
 }
 
 /** The code that a scenario accepts, and how `grade` runs and scores it. */

@@ -14,11 +14,11 @@ export function topologyOf(
   plan: Plan,
   nodes: readonly PlannedNode[] = nodesOf(scenario, plan),
 ): Topology {
-  const { experiment = {}, selectors = {}, isBuiltIn = false } = scenario;
+  const { experiment = {}, selectors = {}, isBuiltIn = false, job } = scenario;
   const entries = new Set(plan.clients.map(({ id }) => id));
   const idsOf = (isMeant: (node: PlannedNode) => boolean): string[] =>
     nodes.filter(isMeant).map(({ id }) => id);
-  const declared = experiment.servers?.(plan.params);
+  const declared = job ? idsOf(({ id }) => job.isWorker(id)) : experiment.servers?.(plan.params);
   const servers = idsOf(
     ({ id, isClient }) => declared?.includes(id) ?? !(isClient || entries.has(id)),
   );

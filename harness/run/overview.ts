@@ -6,6 +6,7 @@ import { topologyOf } from '../experiment/scenario-nodes.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { serviceOf, workOf, type Service } from './service.ts';
+import { SystemCluster } from '../system/cluster.ts';
 
 /** A summary of a run that has passed. */
 export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'hardware'> {
@@ -51,18 +52,18 @@ export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview
     sent: world.network.counters.sentWithReplies,
     ...checksOf(scenario, tester),
     counters: countersOf(scenario, tester),
-    unit: scenario.experiment?.isTask === undefined ? 'operation' : 'task',
+    unit: scenario.job === undefined ? 'operation' : 'task',
     service: serviceIn(scenario, tester, healedMs),
   };
 }
 
-/** The counters of the labs' tests and of built-in chaos only describe the activity of a run. */
+/** The counters of official tests and of built-in chaos only describe the activity of a run. */
 function countersOf(
-  { isBuiltIn, experiment, lab, once }: Scenario,
+  { isBuiltIn, experiment, test, isChaos }: Scenario,
   { activity, cluster }: ScenarioTester,
 ): string[] {
-  const isActivity = isBuiltIn === true && (experiment ?? lab) !== undefined && once !== true;
-  const excuse = experiment?.excuseOf?.(cluster);
+  const isActivity = isBuiltIn === true && ((experiment ?? test) !== undefined || isChaos === true);
+  const excuse = cluster instanceof SystemCluster ? cluster.excuse : undefined;
   return [...activity.keys()].filter((name) =>
     isActivity ? name === excuse : name !== 'under faults',
   );

@@ -18,9 +18,9 @@ export interface Service {
 const PARTS = 20;
 
 /** Returns the tasks of a job, or else the operations of the clients. */
-export function workOf({ experiment }: Scenario, tester: ScenarioTester): readonly Work[] {
-  if (experiment?.isTask === undefined) return tester.history.lines;
-  const tasks = tester.timeline().filter((span) => experiment.isTask!(span));
+export function workOf({ job }: Scenario, tester: ScenarioTester): readonly Work[] {
+  if (job === undefined) return tester.history.lines;
+  const tasks = tester.timeline().filter((span) => job.isFinishedTask(span));
   return tasks.map(({ fromMs, toMs }) => {
     const [invokedUs, completedUs] = [Math.round(1000 * fromMs), Math.round(1000 * toMs)];
     return { status: 'ok', invokedUs, completedUs };
@@ -75,7 +75,7 @@ export function impactOf(scenario: Scenario, tester: ScenarioTester): Impact {
   if (work.length === 0)
     return { isUndisturbed: hasFaults && faultTimes.length === 0, isUnserved: false };
   // A job has tasks that wait for a worker from its start.
-  const waiting = scenario.experiment?.isTask ? [{ ...work.at(-1)!, invokedUs: 0 }] : work;
+  const waiting = scenario.job ? [{ ...work.at(-1)!, invokedUs: 0 }] : work;
   return {
     isUndisturbed: hasFaults && !meetsFaults(waiting, faultTimes),
     isUnserved: !work.some((one) => one.status === 'ok' && one.completedUs! <= 1000 * healedMs),

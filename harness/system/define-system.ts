@@ -279,7 +279,6 @@ function experimentSupportOf(
   if (system.isBuiltIn === true && !name.endsWith('chaos')) return undefined;
   return {
     startsOnTime: system.loadFollowsFaults === true && name.endsWith('/chaos'),
-    excuseOf: (cluster) => (cluster instanceof SystemCluster ? cluster.excuse : undefined),
     servers: (params) =>
       Object.values(system.roles).flatMap((role) => role.nodes(params as Phases)),
   };

@@ -75,7 +75,10 @@ function ranText(
   return `${nodes.join(' and ')} for ${time}; simulated in ${seconds(wallMs)}`.trimStart();
 }
 
-function faultsText({ activity }: RunResult, { faults, healedMs }: Overview): string {
+function faultsText(
+  { activity, simMs }: RunResult,
+  { faults, healedMs = simMs }: Overview,
+): string {
   const kinds = [...groupBy(faults, ({ kind }) => kind)].toSorted(
     ([, a], [, b]) => b.length - a.length,
   );
@@ -105,10 +108,10 @@ function countedFaults(count: number, kind: FaultAction['kind']): string {
   return counted(count, NOUNS.has(kind) ? kind : `${kind} fault`);
 }
 
-function windowText({ atMs, untilMs }: FaultAction, healedMs: number = Infinity): string {
+function windowText({ atMs, untilMs }: FaultAction, healedMs: number): string {
   if (untilMs !== undefined && untilMs < healedMs)
-    return ` from ${duration(atMs)} to ${duration(untilMs)}`;
-  return atMs === 0 ? '' : ` at ${duration(atMs)}`;
+    return ` from ${moment(atMs)} to ${moment(untilMs)}`;
+  return atMs === 0 ? '' : ` at ${moment(atMs)}`;
 }
 
 function networkText({ activity }: RunResult, overview: Overview): string {
@@ -156,6 +159,10 @@ function serviceText({ service, unit }: Overview): string {
     `${bars.join('')}  ${rounded(rate)} ${unit}s/s, p50 ${duration(latency.p50)}, ` +
     `p99 ${duration(latency.p99)}, ${end}`
   );
+}
+
+function moment(ms: number): string {
+  return `${Math.round(ms) / 1000} s`;
 }
 
 function duration(ms: number): string {

@@ -39,6 +39,11 @@ export function workerIds(workers: number): string[] {
   return Array.from({ length: workers }, (_, i) => `w${i}`);
 }
 
+/** Returns true for a worker's name, which may have its job's prefix. */
+export function isWorker(node: string): boolean {
+  return /(^|\.)w\d+$/.test(node);
+}
+
 /** The job and the machines that run it. */
 export interface ClusterOptions {
   /** A prefix for the names of the nodes, in a run with several jobs. Default: none. */

@@ -1,8 +1,7 @@
 /** Makes a MapReduce job last for the time of an experiment. */
 import type { ExperimentSupport } from '../../harness/define/experiment-support.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
-import { COORDINATOR, FILES, workerIds } from './cluster.ts';
-import { isFinishedTask } from './timeline.ts';
+import { COORDINATOR, FILES } from './cluster.ts';
 import { sum } from '../../harness/sum.ts';
 
 /** The maximum number of generated input files. A longer job gets longer tasks instead. */
@@ -27,9 +26,7 @@ interface JobParams {
 }
 
 export const jobExperiment: ExperimentSupport<JobParams> = {
-  servers: ({ workers }) => workerIds(workers),
   neverCrash: [COORDINATOR, FILES],
-  isTask: isFinishedTask,
   paramsFor(timeMs, { workers, expiryMs, input }) {
     const workMs = MAP_SHARE * timeMs * workers;
     const { tasks, params } = splitInput(input, Math.min(MAX_FILES, Math.ceil(workMs / TASK_MS)));

@@ -19,6 +19,14 @@ import { mapReduceViews } from './views.ts';
 import { withRules } from '../handout-rules.ts';
 import { lab1Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
+import type { Scenario } from '../../harness/define/scenario.ts';
+import { isWorker } from './cluster.ts';
+import { isFinishedTask } from './timeline.ts';
+
+const asJob = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  job: { isWorker, isFinishedTask },
+});
 
 /** Lab 1: MapReduce. The course publishes no reference timings for this lab. */
 export const lab1: Pack = definePack({
@@ -50,10 +58,10 @@ export const lab1: Pack = definePack({
       ...variants,
       ...ownJobs,
       clusterSort,
-    ],
+    ].map(asJob),
     lab1Rules,
   ),
-  unlisted: withRules([drivenMapReduce], lab1Rules),
+  unlisted: withRules([asJob(drivenMapReduce)], lab1Rules),
   bugs,
   beyond: [
     { scenario: 'mapreduce/each-rpc', part: '1', weight: 0.2 },

@@ -185,7 +185,7 @@ function pageOf(
   const { scenario, seed, verdict } = report.result;
   const { length } = report.trace.numbers.event;
   if (length > MAX_RECORDS) {
-    const limit = `a page can show at most ${MAX_RECORDS}; shorten the run with --set`;
+    const limit = `a page can show at most ${MAX_RECORDS}; shorten the run with --time or --set`;
     throw new UsageError(`${scenario} seed ${seed}: the trace has ${length} records, but ${limit}`);
   }
   const registry = new Registry(packs);
