@@ -1,8 +1,9 @@
 import { PlanError, Streams } from '../../sim/index.ts';
-import { checkAutoFaults, type AutoFaultKind } from '../define/auto-faults.ts';
+import { checkAutoFaults } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import type { SearchExtent } from '../define/search-extent.ts';
 import { aimedEntries } from '../define/tolerance.ts';
+import { groupBy } from '../group-by.ts';
 import { isAsExpected } from '../judge/result.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
 import { drawKinds, withAimedFault } from './aim-fault.ts';
@@ -50,15 +51,6 @@ const LIVE_STRATEGIES = {
 } satisfies Record<string, Strategy>;
 
 type MixedStrategy = keyof typeof LIVE_STRATEGIES | 'lasting conditions';
-
-/** The kinds of fault and the number of servers that a strategy needs. The others use any. */
-const NEEDS: Partial<Record<MixedStrategy, { anyOf: AutoFaultKind[]; servers: number }>> = {
-  'bare majorities': { anyOf: ['loss', 'delay'], servers: 1 },
-  'scattered broadcasts': { anyOf: ['loss', 'delay'], servers: 2 },
-  'interrupted recoveries': { anyOf: ['partition'], servers: 1 },
-  'interrupted takeovers': { anyOf: ['partition'], servers: 2 },
-  'moving cuts': { anyOf: ['partition'], servers: 2 },
-};
 
 /** The name of a strategy, as failures report it. */
 type StrategyName = MixedStrategy | 'single faults' | 'second faults' | 'aimed faults';
@@ -238,12 +230,30 @@ async function* variantsOf(base: SearchRun, part: number, runner: Runner): Runs 
   }
 }
 
-/** Returns false if a strategy would inject nothing, because it lacks its faults or its nodes. */
-function canInject(name: MixedStrategy, { kinds, tolerance: { servers } }: SearchRun): boolean {
-  const needs = NEEDS[name];
+/** Returns false if a strategy would inject nothing, because it lacks its faults or its messages. */
+function canInject(
+  name: MixedStrategy,
+  { kinds, seen, tolerance: { servers } }: SearchRun,
+): boolean {
+  const { on } = kinds!;
   // Without any kind of fault, the variants still try other schedules.
-  if (needs === undefined || kinds!.on.length === 0) return true;
-  return servers.length >= needs.servers && needs.anyOf.some((kind) => kinds!.on.includes(kind));
+  if (on.length === 0) return true;
+  const canWithhold = on.includes('loss') || on.includes('delay');
+  const canCut = on.includes('partition');
+  const toServers = seen.messages.filter(({ to }) => servers.includes(to));
+  const hasBroadcast = (): boolean =>
+    [...groupBy(toServers, ({ type }) => type).values()].some((alike) =>
+      alike.some(({ to }) => to !== alike[0]!.to),
+    );
+  const needs: Partial<Record<MixedStrategy, () => boolean>> = {
+    'bare majorities': () => canWithhold && toServers.length > 0,
+    'scattered broadcasts': () => canWithhold && hasBroadcast(),
+    'interrupted recoveries': () => canCut && (servers.length > 1 || toServers.length > 0),
+    'interrupted takeovers': () => canCut && servers.length > 1,
+    'moving cuts': () =>
+      canCut && toServers.some(({ from, to }) => from !== to && servers.includes(from)),
+  };
+  return needs[name]?.() ?? true;
 }
 
 async function* aimedRuns(
