@@ -204,3 +204,13 @@ test.for([
 
   expect(result.verdict).toBe('violation');
 });
+
+test('repeated faults name only nodes that their run has', async () => {
+  const { result } = await runExperiment(
+    'shardkv',
+    { time: '10s', servers: 1, rate: 1, params: { ctrlers: 0 } },
+    2,
+  );
+
+  expect(result.verdict).toBe('pass');
+});

@@ -22,6 +22,8 @@ export interface Load {
   readonly operations?: number | undefined;
   /** The parameters that the load needs, with those that the user has set. */
   readonly params: JsonObject;
+  /** The part of `params` that the scenario itself chooses for this time. */
+  readonly adapted?: JsonObject | undefined;
 }
 
 /** Returns the time at which a run heals. Undefined if its scenario has no phase of faults. */
@@ -57,14 +59,15 @@ export function loadOf(
   }
   const warmUpMs = Math.min(Number(own['warmUpMs']), Math.floor(timeMs / 2));
   const work = workOf(scenario, { ...experiment, timeMs }, own, given);
+  const adapted = scenario.experiment?.paramsFor?.(timeMs, own);
   const params = {
     warmUpMs,
     chaosMs: timeMs - warmUpMs,
     ...work.params,
-    ...scenario.experiment?.paramsFor?.(timeMs, own),
+    ...adapted,
     ...given,
   };
-  return { ...work, timeMs, params };
+  return { ...work, timeMs, params, adapted };
 }
 
 function defaultTimeMs({ faults }: Experiment): number {

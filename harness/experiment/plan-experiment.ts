@@ -8,6 +8,8 @@ import { recoveryMsOf, topologyOf } from './scenario-nodes.ts';
 import { isTimed, type Experiment } from './settings.ts';
 import { sizeParams } from './sizes.ts';
 import { withoutGivingUp } from '../workload/clients.ts';
+import type { Topology } from './topology.ts';
+import { isConcrete, nodesOf, targetsOf } from '../../sim/faults/target.ts';
 
 /** By default, a fault on a role starts at this time, when a cluster has elected its leader. */
 const ROLES_FROM_MS = 1000;
@@ -32,9 +34,10 @@ export function planExperiment(
   const drawn = draw(load?.params ?? params, stream);
   const plan = load ? { ...drawn, clients: loadedClients(scenario, drawn, load, stream) } : drawn;
   if (experiment.faults.length > 0) return withNamedFaults(scenario, experiment, plan, stream);
+  const ofRound = { ...load!.adapted, ...params };
   const faults = repeatedFaults(scenario, load!, (round) =>
-    draw(params, (name) => stream(`round ${round}/${name}`)),
-  );
+    draw(ofRound, (name) => stream(`round ${round}/${name}`)),
+  ).filter(namesOnly(topologyOf(scenario, plan)));
   const budget = scenario.budget?.(plan.params);
   return { ...plan, faults: budget === undefined ? faults : withinBudget(faults, budget) };
 }
@@ -67,6 +70,15 @@ function repeatedFaults(
     startMs = endMs + (recoveryMsOf(scenario, plan) ?? 0);
   }
   return faults;
+}
+
+/** Returns a filter for the faults of a later round, which may have drawn further nodes. */
+function namesOnly({ servers, others, clients }: Topology): (fault: FaultAction) => boolean {
+  const known = new Set([...servers, ...others, ...clients]);
+  return (fault) =>
+    targetsOf(fault).every(
+      ({ target }) => !isConcrete(target) || nodesOf(target).every((id) => known.has(id)),
+    );
 }
 
 /** Replaces a plan's faults and its network with what the experiment names. */
