@@ -6,6 +6,9 @@ import * as fs from 'node:fs';
 /** @returns {string[]} */
 export function folders() {
   const config = fs.readFileSync(new URL('../tsconfig.json', import.meta.url), 'utf8');
-  const included = [...config.matchAll(/"([\w-]+)\/\*\*\/\*\.ts"/g)].map(([, name]) => name);
-  return [...included, 'viewer'];
+  // Each comment of that file has its own lines.
+  const lines = config.split('\n').filter((line) => !line.trimStart().startsWith('//'));
+  const { include } = JSON.parse(lines.join('\n'));
+  const trees = include.filter((pattern) => pattern.endsWith('/**/*.ts'));
+  return [...trees.map((pattern) => pattern.split('/')[0]), 'viewer'];
 }
