@@ -35,7 +35,7 @@ export interface DemoOptions {
 const LAB_SEEDS = { short: 2, all: 10 };
 
 /** Matches the scenarios that run without `--all`. The others are variants of them. */
-const MAIN_CHAOS = /\/chaos(-3|-shared)?$/;
+const MAIN_CHAOS = /\/chaos(-3)?$/;
 
 /** Number of seeds per system. The demo runs one chaos scenario of each system. */
 const SYSTEM_SEEDS = 3;
@@ -58,11 +58,15 @@ const PACKS_AT_ONCE = 2;
  */
 const EXAMPLE = { file: 'examples/orders/orders.scenario.ts', seeds: 10 };
 
+const CHECKED =
+  " Every history was linearizable, Raft's invariants held, each job's output equalled that of a\n" +
+  ' sequential run, and every cluster recovered after its faults.\n';
+
 const NEXT_STEPS = `
 Next steps:
-  1. See this failure in a browser   npx faultlab view
-  2. Test your own lab solution      npx faultlab grade ~/6.5840
-  3. Open the playground             npx faultlab play`;
+  1. Ask this failure who set a value   npx faultlab replay .faultlab/latest --field writes
+  2. Run your own experiment            npx faultlab run kvraft --loss 10% --crash leader@2s..4s
+  3. Run a fast-check property          npx vitest run examples/kvraft-property`;
 
 /** `demo` (`npm start`): tests the labs, and then finds, shrinks and explains a bug. */
 export async function demoCommand({ all = false }: DemoOptions): Promise<number> {
@@ -206,12 +210,14 @@ function printTotals(
   const probes = summaries.flatMap((summary) => summary.probes);
   const reached = probes.filter(({ status }) => status === 'hit').length;
   const inconclusive = summaries.filter(({ verdict }) => verdict === 'unknown').length;
+  const hasPassed = !isInterrupted && summaries.every(({ verdict }) => verdict === 'pass');
   const coverage =
     ` ${reached} of ${probes.length} coverage probes reached; ` +
     `${inconclusive} scenarios inconclusive\n`;
   print(
-    `\n ${count('operations')} operations checked, under ${count('crashes')} crashes, ` +
+    `\n ${count('operations')} operations ran under ${count('crashes')} crashes, ` +
       `${count('lost')} lost messages and ${count('late')} late requests\n` +
+      (hasPassed ? CHECKED : '') +
       (isAll ? coverage : '') +
       (isInterrupted
         ? ` Interrupted. The results so far are in ${OUTPUT}/*/*/sweep.jsonl\n`
