@@ -53,7 +53,9 @@ function parsePositiveInteger(text: string): number {
 
 addBenchmark('kernel', 'time timers, messages and RPCs (default)', () => import('./kernel.ts'));
 addBenchmark('peers', 'compare with MadSim, Turmoil and Porcupine', () => import('./peers/run.ts'));
-addBenchmark('growth', 'time simulations of growing size', () => import('./growth.ts'));
+addBenchmark('labs', 'time an experiment on each lab', () => import('./labs.ts'));
+addBenchmark('grade', 'time a grade of each lab', () => import('./grade.ts'));
+addBenchmark('growth', 'time experiments of growing size', () => import('./growth.ts'));
 addBenchmark('checker', 'time the linearizability checker', () => import('./checker.ts'));
 addBenchmark('nodejs', 'time simulated Node.js programs', () => import('./nodejs.ts'));
 addBenchmark('explain', 'time the explanation of a failure', () => import('./explain/cost.ts'));
@@ -64,53 +66,12 @@ addBenchmark(
 )
   .option('--build <folder>', 'measure another built copy of Faultlab, such as an earlier release')
   .option('--only <text>', 'use only the bugs whose group or name contains this text');
-addBenchmark('start', 'time the start of a run or a test', () => import('./start.ts')).argument(
-  '<folder>',
-  'a built checkout of the version to compare with',
-);
-addBenchmark(
-  'course',
-  'time `grade --watch` from a save to the explained failure',
-  () => import('./course.ts'),
-);
-addBenchmark(
-  'course-grade',
-  'measure a whole grade of the five labs',
-  () => import('./course-grade.ts'),
-)
-  .argument('<folder>', 'a built checkout of the version to compare with')
-  .option('--count <n>', 'number of seeds per test', parsePositiveInteger, 10);
-addBenchmark(
-  'course-page',
-  'measure the size and speed of the course page',
-  () => import('./course-page.ts'),
-);
-addBenchmark('edit', 'time `faultlab play` from a save to the new run', () => import('./edit.ts'));
-addBenchmark('sweep', 'measure the overhead of `faultlab sweep`', () => import('./sweep.ts'));
-addBenchmark(
-  'shrink',
-  'measure how well failures of each known bug are minimized',
-  () => import('./shrink.ts'),
-)
-  .argument('[count]', 'number of failing seeds to shrink per bug', parsePositiveInteger, 1)
-  .option('--scenario <name>', 'take only the bugs that this scenario catches')
-  .option('--every <n>', 'take only every nth bug', parsePositiveInteger, 1);
-addBenchmark('property', 'measure property tests and regressions', () => import('./property.ts'));
-addBenchmark('service', 'time a test of a Node.js service', () => import('./service.ts'))
-  .argument('<scenario>', 'a scenario file that passes without faults')
-  .argument('<folder>', 'a built checkout of another version')
-  .argument('[runs]', 'number of runs', parsePositiveInteger, 150);
 addBenchmark('gallery', 'measure the search on published bugs', () => import('./gallery.ts'))
   .argument('[protocols...]', 'names from examples/gallery (default: all)')
   .option('--attempts <n>', 'number of searches per protocol', parsePositiveInteger, 10)
   .option('--fixed', 'search the corrected protocols, which must not fail')
   .option('--without <strategy>', 'leave out one strategy, such as "lasting conditions"')
   .option('--baseline <folder>', 'compare with a built checkout of another version');
-addBenchmark('viewer', 'time the viewer in Chromium', () => import('./viewer.ts')).argument(
-  '[filter]',
-  'measure only the pages whose name contains this word, such as "history" or "live"',
-  '',
-);
 addBenchmark(
   'finds',
   'rank scenarios by known bugs found per CPU time',
