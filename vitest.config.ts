@@ -123,6 +123,16 @@ export default defineConfig({
     projects: [
       {
         extends: true,
+        // A user's tests in the root. The built command explains their failures.
+        test: {
+          name: 'own',
+          include: ['*.test.ts'],
+          ...common,
+          globalSetup: ['./cli/bootstrap.mjs'],
+        },
+      },
+      {
+        extends: true,
         test: {
           name: 'unit',
           include: named('.test.ts'),

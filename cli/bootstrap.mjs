@@ -7,6 +7,7 @@
 //   node cli/bootstrap.mjs start      install, then build if dist/ is missing or stale
 //   node cli/bootstrap.mjs build      install, then build in any case
 //   node cli/bootstrap.mjs prepare    build if stale; nothing where dev dependencies are absent
+//   node cli/bootstrap.mjs status     print whether dist/ is current or stale
 //   node cli/bootstrap.mjs deep ...   install, then the deep tests (arguments go to vitest)
 
 import { spawnSync } from 'node:child_process';
@@ -41,11 +42,16 @@ function main([mode, ...rest]) {
       return build();
     case 'prepare':
       return fs.existsSync(tsc) && fs.existsSync(vite) ? buildIfStale() : undefined;
+    case 'status':
+      return process.stdout.write(isBuilt(fingerprint()) ? 'current\n' : 'stale\n');
     case 'deep':
       installIfNeeded();
       return testDeep(rest);
     default:
-      throw new Stop(`usage: node cli/bootstrap.mjs install | start | build | prepare | deep`, 64);
+      throw new Stop(
+        `usage: node cli/bootstrap.mjs install | start | build | prepare | status | deep`,
+        64,
+      );
   }
 }
 
@@ -106,8 +112,15 @@ function readLock(file) {
 
 function buildIfStale() {
   const current = fingerprint();
+  if (!isBuilt(current)) build(current);
+}
+
+/** Returns true if dist/ has this fingerprint, and then marks dist/ as newer than its sources. */
+function isBuilt(current) {
   const built = fs.existsSync(fingerprintFile) ? fs.readFileSync(fingerprintFile, 'utf8') : '';
-  if (built !== current) build(current);
+  // The mark only saves the next comparison, so it may fail in a read-only clone.
+  if (built === current) fs.utimes(fingerprintFile, new Date(), new Date(), () => {});
+  return built === current;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { bugsOf } from '../harness/define/pack.ts';
 import { worldChoices } from '../harness/define/world-choices.ts';
 import type { KnownBug } from '../harness/define/known-bug.ts';
+import { staleBuildProblem } from '../harness/files/node-stale-build.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { replayLine, reproLine } from '../report/repro.ts';
 import { limitsOfEnvironment, type SlowRun } from '../harness/workers/node-limits.ts';
@@ -70,6 +71,7 @@ export class Runs {
     jobs = 1,
   ): Promise<Runs> {
     const spec = targetSpec(scenario, options);
+    if (before === undefined) printNotes('faultlab', [staleBuildProblem() ?? []].flat());
     const workers = before?.workers ?? newWorkers(interrupted, jobs);
     const info = await workers.open(spec).catch(blamingNames(options.planFile));
     printNotes(options.impl ?? scenario, info.remarks ?? []);

@@ -3,6 +3,7 @@
 
 import type { CheckOptions } from './check-options.ts';
 import type { CheckResult, UnknownReason } from './check-result.ts';
+import type { VersionedKvOperation } from './exact/versioned-kv/operation.ts';
 import { Findings } from './findings.ts';
 import type { Operation } from './history/operation.ts';
 import { partitionHistory, type Part } from './history/partition.ts';
@@ -10,10 +11,18 @@ import { validateHistory } from './history/validate-history.ts';
 import { InputSample } from './input-sample.ts';
 import type { Decision } from './model/decision.ts';
 import type { Model } from './model/model.ts';
+import { openMaybe } from './models/open-maybe.ts';
 import { dovetail } from './search/dovetail.ts';
 import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch } from './search/partition-search.ts';
 import { simplifyPart } from './search/simplify-part.ts';
+
+const MAYBE_ADVICE =
+  'This assumes that a put cannot take effect after it has returned ErrMaybe. If it can, check ' +
+  'openMaybe(history) instead.';
+
+/** Limits the second check, which only decides whether {@link MAYBE_ADVICE} could help. */
+const ADVICE_STEPS = 100_000;
 
 /**
  * A linearizability check in the form of a generator. It pauses regularly, so that its caller can
@@ -30,7 +39,7 @@ export type CheckInTurns<I, O> = Generator<
 export function* checkInTurns<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
-  { maxSteps = Infinity, algorithm = 'auto', verbose = false }: CheckOptions,
+  { maxSteps = Infinity, algorithm = 'auto', verbose = false, closedMaybe = false }: CheckOptions,
 ): CheckInTurns<I, O> {
   const parts = partitionHistory(model, history, validateHistory(history));
   const inputs = new InputSample(history);
@@ -68,7 +77,17 @@ export function* checkInTurns<S, I, O>(
   if (verbose && stopped === undefined) yield* findings.explore();
   inputs.assertUnchanged(model.name);
   const size = { steps, partitions: parts.length, operations: history.length };
-  return findings.result(size, stopped);
+  const result = findings.result(size, stopped);
+  const { violation } = result;
+  if (violation === undefined || closedMaybe || !model.name.startsWith('versioned-kv'))
+    return result;
+  const key = model.partitionKey?.(violation.operation.input);
+  const closed = history.filter(({ input }) => model.partitionKey?.(input) === key);
+  const open = openMaybe(closed as VersionedKvOperation[]) as Operation<I, O>[];
+  if (open.every((operation, i) => operation === closed[i])) return result;
+  const other = yield* checkInTurns(model, open, { maxSteps: ADVICE_STEPS, closedMaybe: true });
+  if (other.verdict === 'illegal') return result;
+  return { ...result, violation: { ...violation, reason: `${violation.reason} ${MAYBE_ADVICE}` } };
 }
 
 /**

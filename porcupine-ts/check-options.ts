@@ -26,6 +26,11 @@ export interface CheckOptions {
    * Only the asynchronous checks can see an abort from the same thread.
    */
   readonly signal?: CancelSignal | undefined;
+  /**
+   * Confirms that a put that returned ErrMaybe cannot take effect after its return. The verdict is
+   * the same either way, but by default a violation that rests on this assumption says so.
+   */
+  readonly closedMaybe?: boolean | undefined;
   /** Called every few thousand search steps, with the number of steps taken so far. */
   readonly onProgress?: ((steps: number) => void) | undefined;
   /**

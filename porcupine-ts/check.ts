@@ -1,7 +1,7 @@
 import { type CheckOptions, interruptionOf } from './check-options.ts';
 import type { CheckResult } from './check-result.ts';
 import { checkInTurns } from './check-in-turns.ts';
-import type { Operation } from './history/operation.ts';
+import { operationsOf, type AnyHistory } from './history/recorded.ts';
 import { nextTurn, now } from './host.ts';
 import type { Model } from './model/model.ts';
 
@@ -19,19 +19,19 @@ const THREAD_MS = 8;
  * the same on every machine. A search that needs more than 1 GiB of memory returns `unknown`.
  *
  * @param model - the sequential specification of the object
- * @param history - operations in any order; see {@link Operation} for timestamps and pending
- * operations
+ * @param history - operations in any order; see `Operation` for timestamps and pending
+ * operations. The `history` of a Faultlab run gets the verdict that it had in the run
  * @throws HistoryError if the history is malformed
  * @throws ModelError if the model breaks its contract
  * @throws RangeError if a limit is negative or NaN
  */
 export function checkOperations<S, I, O>(
   model: Model<S, I, O>,
-  history: readonly Operation<I, O>[],
+  history: AnyHistory<I, O>,
   options: CheckOptions = {},
 ): CheckResult<I, O> {
   const interruption = interruptionOf(options);
-  const check = checkInTurns(model, history, options);
+  const check = checkInTurns(model, operationsOf(history, model.name), options);
   let turn = check.next();
   while (turn.done !== true) turn = check.next(interruption(turn.value));
   return turn.value;
@@ -45,11 +45,11 @@ export function checkOperations<S, I, O>(
  */
 export async function checkOperationsAsync<S, I, O>(
   model: Model<S, I, O>,
-  history: readonly Operation<I, O>[],
+  history: AnyHistory<I, O>,
   options: CheckOptions = {},
 ): Promise<CheckResult<I, O>> {
   const interruption = interruptionOf(options);
-  const check = checkInTurns(model, history, options);
+  const check = checkInTurns(model, operationsOf(history, model.name), options);
   let since = now();
   let turn = check.next();
   while (turn.done !== true) {

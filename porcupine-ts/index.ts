@@ -37,6 +37,7 @@ export { ILLEGAL, type AnyModel, type DeadStates, type Model } from './model/mod
 export { toModel, type NondeterministicModel } from './nondeterministic-model.ts';
 export { ModelError } from './model/model-error.ts';
 export { isPending, type Operation } from './history/operation.ts';
+export type { AnyHistory, RecordedOperation } from './history/recorded.ts';
 export { validateHistory } from './history/validate-history.ts';
 
 export { consistencyLevels, type ConsistencyLevel } from './levels/consistency/anomalies.ts';

@@ -5,6 +5,7 @@ import { type Annotation, validAnnotations } from './annotation.ts';
 import type { CheckResult, CheckVerdict, PartResult, UnknownReason } from './check-result.ts';
 import { describeCall, describeMetadata, describeState } from './explain/describe.ts';
 import type { Operation } from './history/operation.ts';
+import { operationsOf, type AnyHistory } from './history/recorded.ts';
 import { ILLEGAL, type Model } from './model/model.ts';
 import { ModelError } from './model/model-error.ts';
 
@@ -109,11 +110,12 @@ export interface InfoLimits {
  */
 export function linearizationInfo<S, I, O>(
   model: Model<S, I, O>,
-  history: readonly Operation<I, O>[],
+  given: AnyHistory<I, O>,
   result: CheckResult<I, O>,
   annotations: readonly Annotation[] = [],
   limits: InfoLimits = {},
 ): LinearizationInfo {
+  const history = operationsOf(given, model.name);
   const { parts, reason, steps, verdict } = result;
   if (parts === undefined) throw new TypeError('the check must be verbose: pass verbose: true');
   return {

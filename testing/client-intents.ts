@@ -15,7 +15,9 @@ export interface ClientIntentsOptions {
  * Generates clients with their planned operations. They shrink to fewer and simpler operations. A
  * client without operations stays in the list, because a fault may still name it. {@link plans}
  * removes the idle clients that no fault names.
- * @param intent generates a single operation
+ * @param intent generates a single operation. The labs' chaos scenarios take
+ *   `{ op: 'get' | 'put', key, value?, version? }` for a store, `{ op: 'append' }` for Raft, and
+ *   `{ op: 'read', file }` for MapReduce. Each may add a pause in `thinkMs`.
  */
 export function clientIntents(
   intent: fc.Arbitrary<Intent>,

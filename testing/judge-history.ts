@@ -4,7 +4,8 @@ import {
   type Model,
   type Operation,
 } from '../porcupine-ts/index.ts';
-import { MAX_STEPS, toOperation } from '../harness/judge/linearizable.ts';
+import { operationsOf } from '../porcupine-ts/history/recorded.ts';
+import { MAX_STEPS } from '../harness/judge/linearizable.ts';
 import type { HistoryLine } from '../harness/define/history.ts';
 import { wrap } from '../report/text/run.ts';
 
@@ -29,10 +30,7 @@ export function judgeHistory<S, I, O>(
   model: Model<S, I, O>,
   maxSteps: number = MAX_STEPS,
 ): HistoryVerdict {
-  const operations = history.flatMap((item): Operation<I, O>[] => {
-    if (!('status' in item)) return [item];
-    return item.status === 'failed' ? [] : [toOperation<I, O>(item)];
-  });
+  const operations = operationsOf(history, model.name);
   const { verdict, steps, violation } = checkOperations(model, operations, { maxSteps });
   const count = `${operations.length} operations`;
   if (verdict === 'ok') return { isLinearizable: true, text: `${count} are linearizable` };

@@ -12,6 +12,7 @@ import { UserCodeError } from '../harness/user-code/user-code-error.ts';
 import { callerFile } from '../nodejs/runtime/call-sites.ts';
 import { withinLimits } from './node-hang.ts';
 import { findPath } from './node-paths.ts';
+import { withRunnerImports } from './node-runner-imports.ts';
 import { reportingFiles } from './node-vitest-files.ts';
 import { warnOnce } from './node-warning.ts';
 import { isFolder } from '../harness/user-code/node-source-folder.ts';
@@ -37,9 +38,11 @@ async function loadFile(path: string, layers?: readonly string[]): Promise<UserC
   const { userModules } = await import('../scenarios/node-user-modules.ts');
   builtins().retake();
   return await reportingFiles(
-    layers !== undefined && isFolder(path)
-      ? loadUserFolder(path, userModules, layers)
-      : loadUserCode(path, userModules),
+    withRunnerImports(() =>
+      layers !== undefined && isFolder(path)
+        ? loadUserFolder(path, userModules, layers)
+        : loadUserCode(path, userModules),
+    ),
   );
 }
 
@@ -122,7 +125,9 @@ export async function loadCode(
   const { catalogueFor } = await import('../scenarios/node-on-demand.ts');
   const { packs, userModules, loaders = [], packsOfFile } = await catalogueFor(spec);
   builtins().retake();
-  const loaded = await loadTarget(new Registry(packs), spec, userModules, loaders, packsOfFile);
+  const loaded = await withRunnerImports(() =>
+    loadTarget(new Registry(packs), spec, userModules, loaders, packsOfFile),
+  );
   const { scenario, implementation, underTest, code, remarks } = loaded;
   for (const remark of remarks) warnOnce(remark);
   if (scenario !== spec.scenario)

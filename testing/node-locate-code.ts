@@ -12,7 +12,9 @@ import { loadCode, loadedFileOf, specOf } from './node-loader.ts';
 import { framesOf, isOwn, pathOf } from './node-origin.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { partsOf, runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import { ImportMismatch } from './node-runner-imports.ts';
 import { vitestWorker } from './node-vitest.ts';
+import { warnOnce } from './node-warning.ts';
 
 const known = new WeakMap<Scenario, { parts: object[]; code: PlanCode | undefined }>();
 
@@ -82,7 +84,9 @@ async function reproduces(plan: Plan, { result }: Run, options: CodeUnderTest): 
     const code = partsOf(options).length > 0 ? options : { implementation };
     const again = await runInTest(scenario, plan, { ...code, repeat: false });
     return again.result.digest === result.digest && again.result.verdict === result.verdict;
-  } catch {
+  } catch (error) {
+    if (error instanceof ImportMismatch)
+      warnOnce(`The faultlab command cannot replay ${plan.scenario}: ${error.message}`);
     // The file does not export the scenario, or the command cannot bundle it.
     return false;
   }

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import { describeThrown } from '../sim/index.ts';
+import { staleBuildProblem } from '../harness/files/node-stale-build.ts';
 import { adaptAssertions, runningVitest } from '../harness/user-code/node-vitest-module.ts';
 import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import { reportingFiles } from './node-vitest-files.ts';
@@ -96,6 +97,9 @@ const pendingCalls = new WeakMap<VitestTask, Map<TestCall, PendingCall>>();
 /** True until the warning about a sandbox has been printed. */
 let isSandboxUnreported = runInThisContext('globalThis') !== globalThis;
 
+/** Set if the test has imported a clone's dist/, which lacks the latest edits. */
+const staleBuild = import.meta.url.endsWith('.js') ? staleBuildProblem() : undefined;
+
 /** Prints at once. Runners buffer the console, and drop it if the test times out. */
 export function printNow(text: string): void {
   try {
@@ -115,6 +119,7 @@ export async function awaitedInTest<Options extends { signal?: AbortSignal | und
   options: Options,
   work: (options: Options & { readonly call: TestCall }) => Promise<T>,
 ): Promise<T> {
+  if (staleBuild !== undefined) throw new Error(`${name}: ${staleBuild}`);
   reportSandbox();
   const vitest = runningVitest();
   if (vitest !== undefined) adaptAssertions(vitest);

@@ -50,6 +50,7 @@ export interface VitestWorker {
   readonly rpc: {
     /** Makes a change of `file` rerun the test file `importer`. */
     ensureModuleGraphEntry(file: string, importer: string): Promise<void>;
+    resolve(id: string, importer: string, environment: string): Promise<{ file: string } | null>;
     fetch(url: string, importer: undefined, environment: string): Promise<FetchedModule>;
   };
 }

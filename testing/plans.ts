@@ -1,6 +1,11 @@
 import * as fc from 'fast-check';
 import type { FaultAction, Ties } from '../sim/index.ts';
-import type { ClientPlan, JsonObject, Plan } from '../harness/define/plan.ts';
+import {
+  DEPOSITIONS,
+  type ClientPlan,
+  type JsonObject,
+  type Plan,
+} from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
 import { isPremise, simplestProfile } from '../harness/define/premises.ts';
@@ -16,7 +21,11 @@ export interface PlansOptions {
   readonly params?: fc.Arbitrary<JsonObject> | undefined;
   /** Generates faults; see {@link faultActions}. */
   readonly faults?: fc.Arbitrary<readonly FaultAction[]> | undefined;
-  /** Generates clients; see {@link clientIntents}. */
+  /**
+   * Generates clients; see {@link clientIntents}. The clients that drive the scenario stay, such as
+   * the controllers of lab 5, unless you generate some of them too. A client of the scenario that a
+   * fault names stays as an idle node.
+   */
   readonly clients?: fc.Arbitrary<readonly ClientPlan[]> | undefined;
   readonly profile?: fc.Arbitrary<string> | undefined;
   readonly ties?: fc.Arbitrary<Ties> | undefined;
@@ -59,12 +68,39 @@ export function simplifying(
   return fc
     .record({
       faults: options.faults ?? thinned(optional).map(withPremises),
-      clients: options.clients ?? fc.tuple(...plan.clients.map(fewerIntents)),
+      clients:
+        options.clients === undefined
+          ? fc.tuple(...plan.clients.map(fewerIntents))
+          : withDrawnClients(options.clients, scenario, plan),
       ties: options.ties ?? drawn<Ties>(plan.ties, 'fifo'),
       profile: options.profile ?? drawn(plan.profile, simplestProfile(plan, premises)),
       streamSeed: options.streamSeed ?? drawn(plan.streamSeed, ...STREAM_SEEDS),
     })
     .map((made) => ({ ...plan, ...made, clients: withoutIdle(made, plan) }));
+}
+
+/** Adds the plan's drivers to a test's own clients, and its other clients without operations. */
+function withDrawnClients(
+  own: fc.Arbitrary<readonly ClientPlan[]>,
+  scenario: Scenario,
+  plan: Plan,
+): fc.Arbitrary<ClientPlan[]> {
+  const isDriver = (client: ClientPlan): boolean => scenario.isDriver?.(client) === true;
+  const others = plan.clients.map((client) =>
+    isDriver(client) || client.id === DEPOSITIONS
+      ? fewerIntents(client)
+      : fc.constant({ ...client, intents: [] }),
+  );
+  return fc
+    .tuple(own, fc.tuple(...others))
+    .map(([given, rest]) => [
+      ...given,
+      ...rest
+        .filter(({ id }) => !given.some((client) => client.id === id))
+        .map((client) =>
+          isDriver(client) && given.some(isDriver) ? { ...client, intents: [] } : client,
+        ),
+    ]);
 }
 
 function fewerIntents(client: ClientPlan): fc.Arbitrary<ClientPlan> {
@@ -80,7 +116,8 @@ function withoutIdle(
   original: Plan,
 ): readonly ClientPlan[] {
   const isNamed = (id: string): boolean =>
-    faults.some(({ id: _id, ...action }) => mentions(action, id));
+    faults.some(({ id: _id, ...action }) => mentions(action, id)) ||
+    clients.some((one) => one.id === DEPOSITIONS && mentions([one.settings, one.intents], id));
   const wasIdle = (id: string): boolean =>
     original.clients.some((client) => client.id === id && client.intents.length === 0);
   return clients.filter(({ id, intents }) => intents.length > 0 || isNamed(id) || wasIdle(id));

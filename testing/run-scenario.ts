@@ -1,4 +1,4 @@
-import type { TraceSink } from '../sim/index.ts';
+import type { Counters, TraceSink, World } from '../sim/index.ts';
 import type { Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { reproLine } from '../report/repro.ts';
@@ -56,7 +56,12 @@ export async function runUnchecked(
 ): Promise<ScenarioRun> {
   const isFromSeed = typeof from !== 'object';
   const plan = isFromSeed ? await planInTest(scenario, String(from), options) : from;
-  const done = await runInTest(scenario, plan, options, { trace: options.trace });
+  let world: World | undefined;
+  const done = await runInTest(scenario, plan, options, {
+    trace: options.trace,
+    attach: (started) => (world = started),
+  });
+  if (world !== undefined) markAsChecked(scenario, done, world.network.counters);
   // It is normal for a generated fault to have no effect, but not for one that the user wrote.
   const { idleFaults } = done;
   const hasIdleFaults = isFromSeed && options.faults !== undefined && idleFaults.length > 0;
@@ -64,6 +69,29 @@ export async function runUnchecked(
   const run = await withCommand(scenario, { ...done, result }, options, isFromSeed);
   recordOutcome(plan, run);
   return run;
+}
+
+/**
+ * Sets `checkedAs` on each line of the history, so that the checker gives the run's verdict. The
+ * field is not enumerable, and so is neither printed nor compared.
+ */
+function markAsChecked(
+  { checks }: Scenario,
+  { plan, history, result }: Run,
+  counters: Counters,
+): void {
+  const check = checks.find(({ operations }) => operations !== undefined);
+  if (check === undefined) return;
+  const activity = new Map(Object.entries(result.activity));
+  const run = { plan, history, activity, counters };
+  let operations: readonly unknown[] | undefined;
+  for (const [i, line] of history.filter(({ status }) => status !== 'failed').entries()) {
+    const get = (): unknown => ({
+      model: check.model,
+      operation: (operations ??= check.operations!(run))[i],
+    });
+    Object.defineProperty(line, 'checkedAs', { get });
+  }
 }
 
 function checkSource(

@@ -128,3 +128,57 @@ test("the README's property test runs as it is printed", () => {
 
   expect(node(project({ [name]: source }), VITEST, 'run', filter)).toMatch(/Tests {2}1 passed/);
 });
+
+test('a failed property reports one run, which the command replays without the test', () => {
+  const folder = project({
+    'a.test.js': `
+      import * as fc from 'fast-check';
+      import { withCluster } from 'faultlab/testing/labs';
+      import { expect, test } from 'vitest';
+      test('short', () => fc.assert(fc.asyncProperty(fc.nat(), fc.nat(), (seed, n) =>
+        withCluster('kv', { seed }, async (cluster) => {
+          await cluster.client().put('k', String(n), 0);
+          await expect(cluster.client().get('k')).resolves.toHaveProperty('value.length', 1);
+        })), { seed: 1 }));`,
+  });
+  const text = node(folder, VITEST, 'run');
+  fs.rmSync(join(folder, 'a.test.js'));
+  const replay = (): string =>
+    node(folder, join(root, 'cli/faultlab.js'), 'replay', '.faultlab/latest');
+
+  expect(text).toMatch(
+    /Counterexample: \[0,10\][^]*c0.put\("k", "10", 0\)[^]*Timeline[^]*a.test.js:8/,
+  );
+  expect(text.match(/VIOLATION/g)).toHaveLength(1);
+  expect(fs.readdirSync(join(folder, '.faultlab/kv/calls'))).toHaveLength(1);
+  expect(replay()).toMatch(new RegExp(`the test threw[^]*${/digest \w+/.exec(text)![0]}`));
+
+  const plan = join(folder, '.faultlab/latest/plan.json');
+  fs.writeFileSync(plan, fs.readFileSync(plan, 'utf8').replace('10\\",0]', '7\\",0]'));
+  expect(replay()).toMatch(/unknown[^]*c1.get\("k"\) now returns/i);
+});
+
+test('tests get their own code and their own saved runs, and do not wait for a node', () => {
+  const folder = project({
+    'package.json': JSON.stringify({
+      type: 'module',
+      imports: { '#store': { development: './source.js', default: './store.js' } },
+    }),
+    'source.js': STORE,
+    'built.js': SCENARIO.replace('./store.js', '#store'),
+    'plain.js': `await (await import('faultlab/testing')).loadScenario('built.js');`,
+    'a.test.js': `${PRELUDE}
+      import { overSeeds, runScenario } from 'faultlab/testing';
+      test('built', () => loadScenario('built.js'));
+      test.each([1, 2])('same %i', (n) => overSeeds(inline('same', () => expect(n).toBe(0)), { seeds: 1 }));
+      test('pending', () => runScenario(inline('pending', (env) =>
+        env.spawn('waits', () => expect(env.sleep(10)).resolves.toBe(1)) ?? env.sleep(1)), 1), 60_000);`,
+  });
+  const text = node(folder, VITEST, 'run', '--reporter', 'verbose');
+  const refusal = /imports "#store", .* resolves to source.js, but Faultlab would load store.js/;
+
+  expect(text).toMatch(refusal);
+  expect(node(folder, '--conditions=development', 'plain.js')).toMatch(refusal);
+  expect(fs.readdirSync(join(folder, '.faultlab/same'))).toHaveLength(2);
+  expect(text).toMatch(/✓.*pending/);
+});

@@ -21,6 +21,14 @@ assert.deepEqual(received, ['0: one']);
 
 await assert.rejects(first.query('SELECT pg_advisory_lock($1)', [1]), /rejects advisory locks/);
 await assert.rejects(first.query('SET search_path = other'), /use SET LOCAL/);
+await assert.rejects(first.query('SELECT lastval()'), /use RETURNING/);
+await first.query("SELECT set_config('a.b', lower('C'), true)");
+await assert.rejects(first.query("SELECT set_config('a.b', lower('C'), false)"), /use SET LOCAL/);
+const tenant = new pg.Client({ host: 'db', user: 'postgres', options: '-c search_path=other' });
+await assert.rejects(tenant.connect(), /rejects options=/);
+
+const both = [first.query('SELECT 1 / $1::int', [0]), second.query('SELECT $1::int AS v', [7])];
+assert.deepEqual((await Promise.allSettled(both))[1].value.rows, [{ v: 7 }]);
 
 await second.query('BEGIN; UPDATE account SET balance = 7');
 await second.end();

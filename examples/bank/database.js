@@ -8,9 +8,16 @@ import { encode, fieldsOf, requestsOf, split, withOwnName } from './wire.js';
 const UNSUPPORTED = [
   [/\bpg_(try_)?advisory_lock(_shared)?\s*\(/i, 'advisory locks; use pg_advisory_xact_lock'],
   [/(^|;)\s*SET\s+(?!\s|(LOCAL|TRANSACTION|CONSTRAINTS)\b)/i, 'SET; use SET LOCAL'],
-  [/\bset_config\s*\([^()]*,\s*false\s*\)/i, 'settings of a session; use SET LOCAL'],
+  [
+    /\bset_config\s*\((?!([^()]|\([^()]*\))*,\s*true\s*\))/i,
+    'settings of a session; use SET LOCAL',
+  ],
   [/\bTEMP(ORARY)?\s+TABLE\b(?![^;]*ON COMMIT DROP)/i, 'temporary tables without ON COMMIT DROP'],
   [/(^|;)\s*(PREPARE|DEALLOCATE|DISCARD)\b/i, 'PREPARE, DEALLOCATE and DISCARD'],
+  [/\b(lastval|currval)"?\s*\(/i, 'lastval and currval; use RETURNING'],
+  [/\b(setseed|pg_backend_pid)"?\s*\(/i, 'setseed and pg_backend_pid'],
+  [/\bTEMP(ORARY)?\s+(RECURSIVE\s+)?(VIEW|SEQUENCE)\b|\bpg_temp\b/i, 'temporary objects'],
+  [/(?<!\b(INSERT|MERGE)\s+)\bINTO\s+TEMP(ORARY)?\s+(?!FROM\b)\w/i, 'SELECT INTO TEMP'],
   [/\bCURSOR\s+WITH\s+HOLD\b/i, 'cursors WITH HOLD'],
 ];
 
@@ -66,7 +73,9 @@ function withAdaptedSql({ type, body }, own) {
 /** Runs a request and sends its replies. Returns true if it has ended a transaction. */
 async function execute(request, socket) {
   const bytes = await db.execProtocolRaw(encode(request), { syncToFs: false });
-  const { messages } = split(Buffer.from(bytes));
+  // After an error, PGlite reports ReadyForQuery (Z) early. Postgres does so only at the Sync (S).
+  const isLast = 'QSFcf'.includes(request.type);
+  const messages = split(Buffer.from(bytes)).messages.filter(({ type }) => isLast || type !== 'Z');
   for (const reply of messages) {
     if (reply.type === 'A') notify(reply);
     else socket.write(encode(reply.type === 'E' ? reworded(reply) : reply));

@@ -28,6 +28,22 @@ const WELCOME = [
   { type: 'Z', body: Buffer.from('I') },
 ];
 
+/** The settings of a startup message that do not change the results of ordinary queries. */
+const HARMLESS = /^((user|database|(fallback_)?application_name)=|client_encoding='?utf-?8)/i;
+
+/** Replies to a startup message. Its settings would apply to all connections, so they are rejected. */
+function greet(socket, { body }) {
+  const fields = fieldsOf(body.subarray(4));
+  const settings = fields.flatMap((name, i) =>
+    name && i % 2 === 0 ? `${name}=${fields[i + 1]}` : [],
+  );
+  const setting = settings.find((one) => !HARMLESS.test(one));
+  if (setting === undefined) return socket.write(Buffer.concat(WELCOME.map(encode)));
+  const message = `all connections share one session, so this database rejects ${setting}; use SET LOCAL`;
+  console.error(message);
+  return socket.end(encode({ type: 'E', body: Buffer.from(`SFATAL\0C0A000\0M${message}\0\0`) }));
+}
+
 /** Accepts any user, and yields the client's requests until it disconnects. */
 export async function* requestsOf(socket) {
   // The startup message has no type, so it gets one here.
@@ -38,7 +54,7 @@ export async function* requestsOf(socket) {
       unread = rest;
       for (const message of messages) {
         if (message.type === 'X') return;
-        if (message.type === '?') socket.write(Buffer.concat(WELCOME.map(encode)));
+        if (message.type === '?') greet(socket, message);
         else yield message;
       }
     }

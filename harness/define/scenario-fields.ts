@@ -118,6 +118,11 @@ export interface FaultLimitFields<P> {
 /** The parameters that shrinking may change, and those that stored plans lack. */
 export interface PlanFields {
   /**
+   * Returns true for a client of the plan that drives the scenario, such as a controller that moves
+   * shards. `plans` keeps those clients if a test generates the others. Default: none.
+   */
+  isDriver?(client: { readonly id: string }): boolean;
+  /**
    * Names of the integer parameters that set the number of nodes. Shrinking tries smaller values.
    */
   readonly sizes?: readonly string[] | undefined;

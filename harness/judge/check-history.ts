@@ -134,6 +134,7 @@ function checkLevels(request: HistoryRequest, level: ConsistencyLevel): Results 
   };
   const isStrongest = level === 'linearizable';
   const result = checkOperations(model, history, {
+    closedMaybe: true,
     ...(isStrongest ? limits() : smallBudget()),
     algorithm,
   });

@@ -16,7 +16,8 @@ import {
 } from '../../porcupine-ts/index.ts';
 import { type HistoryLine, sessionOf } from '../define/history.ts';
 import type { Check } from './check.ts';
-import { linearizable, type LinearizableOptions, MAX_STEPS, toOperation } from './linearizable.ts';
+import { linearizable, type LinearizableOptions, MAX_STEPS } from './linearizable.ts';
+import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import { subjectOfOperations } from './subject.ts';
 import type { Finding, StoryLine } from './verdict.ts';
 

@@ -10,6 +10,7 @@ import {
   type Operation,
   type Violation,
 } from '../../porcupine-ts/index.ts';
+import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import type { Check, FinishedRun } from './check.ts';
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
 import { explainViolation } from './explain-violation.ts';
@@ -58,7 +59,7 @@ export function linearizable<S, I, O>(
       const [lines, operations] = readLines(run);
       let result: CheckResult<I, O>;
       try {
-        result = checkOperations(model, operations, { maxSteps });
+        result = checkOperations(model, operations, { maxSteps, closedMaybe: true });
       } catch (error) {
         const malformed = malformedResult(model, operations, lines);
         if (malformed === undefined) throw error;
@@ -95,7 +96,7 @@ export function linearizable<S, I, O>(
       const [lines, timed] = readLines(run);
       // The reason quotes the times. The viewer takes those of operations from the history lines.
       const operations = timed.map((operation) => ({ ...operation, metadata: undefined }));
-      const result = checkOperations(model, timed, { maxSteps, verbose: true });
+      const result = checkOperations(model, timed, { maxSteps, verbose: true, closedMaybe: true });
       const info = linearizationInfo(model, operations, result);
       return { info, ids: lines.map(({ id }) => id) };
     },
@@ -210,15 +211,4 @@ function story<S, I, O>(
       const isCulprit = line === lines[index];
       return { timeUs: line.completedUs ?? line.invokedUs, who: line.client, text, isCulprit };
     });
-}
-
-/** Converts a history line to the checker's operation type. */
-export function toOperation<I, O>(line: HistoryLine): Operation<I, O> {
-  const { client: clientId, invoked: call, completed } = line;
-  // The cast relies on the scenario having recorded inputs of the model's type.
-  const input = line.input as I;
-  // The checker quotes the virtual times of the call and the return in its messages.
-  const metadata = { invokedUs: line.invokedUs, completedUs: line.completedUs };
-  if (completed === undefined) return { clientId, input, call, metadata };
-  return { clientId, input, call, output: line.output as O, return: completed, metadata };
 }

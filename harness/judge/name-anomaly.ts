@@ -10,7 +10,7 @@ import {
 import type { HistoryLine } from '../define/history.ts';
 import type { Check } from './check.ts';
 import { storyOf } from './levels.ts';
-import { toOperation } from './linearizable.ts';
+import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import { subjectOfOperations } from './subject.ts';
 
 /**

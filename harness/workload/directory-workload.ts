@@ -32,7 +32,7 @@ const intentSchema = z.strictObject({
   value: z.string().optional(),
   isSynced: z.boolean().optional(),
   server: z.int().min(0).optional(),
-  thinkMs: z.number().min(0).max(3_600_000),
+  thinkMs: z.number().min(0).max(3_600_000).default(0),
   atMs: startField,
 });
 

@@ -61,7 +61,7 @@ const intentSchema = z.strictObject({
   size: z.int().min(1).max(1024).default(1),
   value: z.string().min(1).optional(),
   replica: z.int().min(0).optional(),
-  thinkMs: z.number().min(0).max(3_600_000),
+  thinkMs: z.number().min(0).max(3_600_000).default(0),
   atMs: startField,
 });
 

@@ -68,7 +68,7 @@ export function jobWorkload(programs: JobPrograms): Workload<JobLoad, SubmitJob>
   const intent = z.strictObject({
     op: z.enum(programs.names),
     seed: z.int().min(0).max(1_000_000),
-    thinkMs: z.number().min(0),
+    thinkMs: z.number().min(0).default(0),
     atMs: startField,
   });
   return {

@@ -13,18 +13,24 @@ export interface KeyedIntent<Op extends string> {
   readonly key: string;
   /** The value to write. Default: one that no other operation has. */
   readonly value?: string | undefined;
+  /** The version that a put of a versioned store names. Default: the last one that its client saw. */
+  readonly version?: number | undefined;
   readonly thinkMs: number;
   /** The earliest time of the operation on the client's monotonic clock, in ms. Default: 0. */
   readonly atMs?: number | undefined;
 }
 
 /** Returns the schema of a {@link KeyedIntent} with one of these operation names. */
-export function keyedIntent<Op extends string>(ops: readonly Op[]): z.ZodType<KeyedIntent<Op>> {
+export function keyedIntent<Op extends string>(
+  ops: readonly Op[],
+  isVersioned: boolean = false,
+): z.ZodType<KeyedIntent<Op>> {
   return z.strictObject({
     op: z.enum(ops),
     key: z.string(),
     value: z.string().optional(),
-    thinkMs: z.number().min(0).max(3_600_000),
+    version: (isVersioned ? z.int().min(0) : z.never('expected no version')).optional(),
+    thinkMs: z.number().min(0).max(3_600_000).default(0),
     atMs: startField,
   });
 }
@@ -69,7 +75,7 @@ export function drawKeyed(
  * which a write can store and a read ignores. It is unique unless the plan has chosen it.
  */
 export type KeyedOperations<Op extends string> = Readonly<
-  Record<Op, (key: string, value: string) => Promise<unknown>>
+  Record<Op, (key: string, value: string, version?: number) => Promise<unknown>>
 >;
 
 /**
@@ -82,10 +88,10 @@ export async function runKeyed<Op extends string>(
   intents: readonly KeyedIntent<Op>[],
   isOver: () => boolean = () => false,
 ): Promise<void> {
-  for (const [i, { op, key, value, thinkMs, atMs }] of intents.entries()) {
+  for (const [i, { op, key, value, version, thinkMs, atMs }] of intents.entries()) {
     await sleepUntil(env, atMs);
     if (isOver()) return;
-    await operations[op](key, value ?? `${env.id}.${i}`);
+    await operations[op](key, value ?? `${env.id}.${i}`, version);
     await env.sleep(thinkMs);
   }
 }

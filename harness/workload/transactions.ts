@@ -133,7 +133,7 @@ const intent = z.strictObject({
     .array(z.strictObject({ key: z.string(), add: z.int().optional(), set: z.int().optional() }))
     .min(1)
     .max(MAX_STEPS),
-  thinkMs: z.number().min(0).max(3_600_000),
+  thinkMs: z.number().min(0).max(3_600_000).default(0),
   atMs: startField,
 });
 

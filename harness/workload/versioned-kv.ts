@@ -24,10 +24,10 @@ const OPS = ['get', 'put'] as const;
 type Op = (typeof OPS)[number];
 
 /**
- * The schema of a planned get or put. A put has no fixed version but uses the last one that its
- * client saw, so it stays meaningful when shrinking removes other operations.
+ * The schema of a planned get or put. By default, a put uses the last version that its client
+ * saw, so it stays meaningful when shrinking removes other operations.
  */
-export const kvIntent: z.ZodType<KeyedIntent<Op>> = keyedIntent(OPS);
+export const kvIntent: z.ZodType<KeyedIntent<Op>> = keyedIntent(OPS, true);
 
 /** Draws the operations of one client, with gets and puts equally likely. */
 export function drawGetsAndPuts(random: Random, work: KeyedWork): Intent[] {
@@ -41,8 +41,7 @@ export function getAndPut(clerk: VersionedClerk): KeyedOperations<Op> {
     async get(key) {
       known.set(key, (await clerk.get(key)).version);
     },
-    async put(key, value) {
-      const version = known.get(key) ?? 0;
+    async put(key, value, version = known.get(key) ?? 0) {
       const err = await clerk.put(key, value, version);
       if (err === 'OK') known.set(key, version + 1);
     },

@@ -8,6 +8,22 @@ import type { Message, Metafile } from 'esbuild';
 
 const inputs = channel('faultlab:inputs');
 const edits = channel('faultlab:edits');
+const imports = channel('faultlab:imports');
+
+/** An import in a user's code, with absolute paths. */
+export interface BundledImport {
+  readonly importer: string;
+  readonly specifier: string;
+  /** Undefined if the bundler could not resolve the import. */
+  readonly file: string | undefined;
+}
+
+/** Calls `listener` with each import of each build, until the returned function is called. */
+export function onImports(listener: (found: BundledImport) => void): () => void {
+  const forward = (found: unknown): void => listener(found as BundledImport);
+  subscribe(imports.name, forward);
+  return () => unsubscribe(imports.name, forward);
+}
 
 /** Reports that the results depend on these absolute paths, which need not exist. */
 export function reportInputs(paths: readonly string[]): void {
@@ -45,6 +61,29 @@ export function reportBuildInputs(
     ['tsconfig.json', 'package.json', 'package-lock.json'].map((name) => join(parent, name)),
   );
   reportInputs([...sources.map((file) => resolve(folder, file)), ...settings]);
+  if (imports.hasSubscribers) reportImports(folder, metafile, errors);
+}
+
+function reportImports(
+  folder: string,
+  metafile: Metafile | undefined,
+  errors: readonly Message[],
+): void {
+  const report = (importer: string, specifier: string, file?: string): void =>
+    imports.publish({
+      importer: resolve(folder, importer),
+      specifier,
+      file: file && resolve(folder, file),
+    } satisfies BundledImport);
+  for (const [importer, input] of Object.entries(metafile?.inputs ?? {})) {
+    // Test runners leave `require` to Node.js.
+    for (const { original, path, kind, external } of input.imports)
+      if (original && !external && kind !== 'require-call') report(importer, original, path);
+  }
+  for (const { text, location } of errors) {
+    const [, specifier] = /^Could not resolve "(.*)"$/.exec(text) ?? [];
+    if (specifier !== undefined && location !== null) report(location.file, specifier);
+  }
 }
 
 const ENDINGS = ['', '.ts', '.tsx', '.js', '.jsx', '.json', '/index.ts', '/index.js'];

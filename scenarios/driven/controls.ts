@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { Operation } from '../../porcupine-ts/index.ts';
 import type { Check } from '../../harness/judge/check.ts';
-import { toOperation } from '../../harness/judge/linearizable.ts';
+import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 import { hashString } from '../../sim/index.ts';
 import type { Session } from './session.ts';

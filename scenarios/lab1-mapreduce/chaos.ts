@@ -76,7 +76,7 @@ type Run = Tester<Params, MapReduceLayers>;
 const readIntent = z.strictObject({
   op: z.literal('read'),
   file: z.string(),
-  thinkMs: z.number().min(0).max(3_600_000),
+  thinkMs: z.number().min(0).max(3_600_000).default(0),
 });
 
 const apps: Readonly<Record<Params['app'], Application>> = {

@@ -113,6 +113,7 @@ export function shardChaos(groups: number): Scenario {
     }),
     formerDefaults: { persister: 'files', load: 'steady' },
     layers: shardLayers,
+    isDriver: isCtrler,
     checks: [chaosIsLinearizable],
     atLeast: MIN_ACTIVITY,
     probes: [

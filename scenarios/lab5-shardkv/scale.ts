@@ -72,6 +72,7 @@ export const scale: Scenario = defineScenario({
     'a large cluster with many groups, shards and clients, in which groups join and leave',
   params,
   layers: shardLayers,
+  isDriver: isCtrler,
   checks: [kvIsLinearizable],
   atLeast: { operations: 1000, OK: 300, changes: 10, 'shards moved': 120, 'snapshots taken': 10 },
   probes: [{ name: 'a shard came back', within: oneRunIn(2) }],

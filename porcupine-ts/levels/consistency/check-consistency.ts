@@ -1,6 +1,6 @@
 import { checkOperations } from '../../check.ts';
 import type { CheckResult } from '../../check-result.ts';
-import type { Operation } from '../../history/operation.ts';
+import { operationsOf, type AnyHistory } from '../../history/recorded.ts';
 import { validateHistory } from '../../history/validate-history.ts';
 import type { AnyModel, Model } from '../../model/model.ts';
 import { findCycle } from '../../order/cycles.ts';
@@ -58,7 +58,7 @@ export function hasConsistencyLevels(model: AnyModel): boolean {
  */
 export function checkConsistency<S, I, O>(
   model: Model<S, I, O>,
-  history: readonly Operation<I, O>[],
+  given: AnyHistory<I, O>,
   options: ConsistencyOptions = {},
 ): LevelResult<ConsistencyLevel> {
   const { level = 'linearizable' } = options;
@@ -70,6 +70,7 @@ export function checkConsistency<S, I, O>(
         `they are defined for ${MODELS_WITH_LEVELS}`,
     );
   }
+  const history = operationsOf(given, model.name);
   validateHistory(history);
   const budget = budgetOf(options, history.length);
   const verdicts = new LevelVerdicts(consistencyLevels);

@@ -23,7 +23,11 @@ import { startField } from '../../../harness/workload/follow-faults.ts';
 import { LeaderClient, type AppendResult } from './leader-client.ts';
 import { endingAt, endOf } from '../../../harness/workload/clients.ts';
 
-const intent = z.object({ op: z.literal('append'), thinkMs: z.int().min(0), atMs: startField });
+const intent = z.object({
+  op: z.literal('append'),
+  thinkMs: z.int().min(0).default(0),
+  atMs: startField,
+});
 
 export interface RunParams extends Omit<ChaosParams, 'storage'> {
   readonly snapshotEvery: number;

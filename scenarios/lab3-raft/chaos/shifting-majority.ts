@@ -50,6 +50,7 @@ export function raftHunt(servers: number): Scenario {
       chaosMs: settableMs(1, 20_000, 'duration of the fault phase'),
     }),
     layers: raftLayers,
+    isDriver: ({ id }) => id === ADVERSARY,
     checks: [logIsLinearizable],
     atLeast: { rounds: 10, leaders: 5, truncations: 1, operations: 10 },
     probes: [

@@ -18,7 +18,7 @@ const KEY = 'k';
  */
 const intent: z.ZodType<{ op: 'append-or-get'; thinkMs: number }> = z.strictObject({
   op: z.literal('append-or-get'),
-  thinkMs: z.int().min(0),
+  thinkMs: z.int().min(0).default(0),
 });
 
 /**

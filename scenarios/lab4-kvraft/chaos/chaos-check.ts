@@ -5,6 +5,7 @@ import {
 } from '../../../porcupine-ts/index.ts';
 import { profileByName } from '../../../sim/index.ts';
 import { linearizable } from '../../../harness/judge/linearizable.ts';
+import type { ClientPlan } from '../../../harness/define/plan.ts';
 import type { Check } from '../../../harness/judge/check.ts';
 import { canGiveUp } from '../../../harness/workload/clients.ts';
 
@@ -13,19 +14,21 @@ import { canGiveUp } from '../../../harness/workload/clients.ts';
  *
  * It normally requires that a put which returned ErrMaybe took effect before it returned, or never.
  * This is sound for a clerk that retries until it gets a reply. Such a clerk returns ErrMaybe only
- * after a server has rejected one of its attempts because of the version. Clients never use future
+ * after a server has rejected one of its attempts because of the version. Drawn puts use no future
  * versions, so the key's version was already too high, and no delayed attempt can succeed
  * afterwards.
  *
- * The put may also take effect after it returned in two cases: if the clerk can give up without a
- * reply, and if the network duplicates requests. In the second case, the rejection of a duplicate
- * may reach the clerk before the reply to the original.
+ * The put may also take effect after it returned in three cases: if the clerk can give up without a
+ * reply, if the plan chooses the versions, and if the network duplicates requests. In the last case,
+ * the rejection of a duplicate may reach the clerk before the reply to the original.
  */
 export const chaosIsLinearizable: Check = linearizable(versionedKvModel, {
   name: 'the history is linearizable',
   description: 'the history of gets and puts is linearizable for a versioned key/value store',
   reading({ plan }) {
-    const open = new Set(plan.clients.filter(canGiveUp).map(({ id }) => id));
+    const open = new Set(
+      plan.clients.filter((one) => canGiveUp(one) || hasOwnVersions(one)).map(({ id }) => id),
+    );
     const isRepeating = profileByName(plan.profile).duplicatePpm > 0;
     return (operation) => {
       const read = isRepeating ? withoutRefusal(operation) : operation;
@@ -34,6 +37,18 @@ export const chaosIsLinearizable: Check = linearizable(versionedKvModel, {
     };
   },
 });
+
+/** Caches {@link hasOwnVersions}, which shrinking calls after every operation. */
+const ownVersions = new WeakMap<object, boolean>();
+
+function hasOwnVersions({ intents }: ClientPlan): boolean {
+  if (!ownVersions.has(intents))
+    ownVersions.set(
+      intents,
+      intents.some((one) => 'version' in one),
+    );
+  return ownVersions.get(intents)!;
+}
 
 function withoutRefusal(operation: VersionedKvOperation): VersionedKvOperation {
   const { input, output } = operation;

@@ -50,7 +50,7 @@ const THINK_MS = 30;
 const intent: z.ZodType<{ op: 'put-then-get'; keys: number; thinkMs: number }> = z.strictObject({
   op: z.literal('put-then-get'),
   keys: z.int().min(1),
-  thinkMs: z.int().min(0),
+  thinkMs: z.int().min(0).default(0),
 });
 
 type KvTester = Tester<unknown, ReplicatedKvLayers>;
