@@ -19,7 +19,7 @@ import { simplifyPart } from './search/simplify-part.ts';
 
 const MAYBE_ADVICE =
   'This assumes that a put cannot take effect after it has returned ErrMaybe. If it can, check ' +
-  'openMaybe(history) instead.';
+  'openMaybe(history) instead';
 
 /** Limits the second check, which only decides whether {@link MAYBE_ADVICE} could help. */
 const ADVICE_STEPS = 100_000;
@@ -87,7 +87,7 @@ export function* checkInTurns<S, I, O>(
   if (open.every((operation, i) => operation === closed[i])) return result;
   const other = yield* checkInTurns(model, open, { maxSteps: ADVICE_STEPS, closedMaybe: true });
   if (other.verdict === 'illegal') return result;
-  return { ...result, violation: { ...violation, reason: `${violation.reason} ${MAYBE_ADVICE}` } };
+  return { ...result, violation: { ...violation, reason: `${violation.reason}. ${MAYBE_ADVICE}` } };
 }
 
 /**

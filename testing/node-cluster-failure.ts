@@ -26,6 +26,8 @@ export class ClusterFailed extends Error {
     this.check = result.checkTitle ?? result.check!;
     this.reason = result.reason!;
     const frames = (): string[] => (site.stack ?? '').split('\n').slice(1);
+    // V8 would format the original stack before it redefines it, and that reads the message.
+    delete this.stack;
     Object.defineProperties(this, {
       message: lazyProperty(report),
       stack: lazyProperty(() => [`${this.name}: ${this.message}`, ...frames()].join('\n')),

@@ -36,6 +36,14 @@ test('the history is checked although the body asserts nothing', async () => {
   expect((await failureOf(run)).check).toMatch(/linearizable/);
 });
 
+test('a report is built only when it is read, and only once', () => {
+  let reports = 0;
+  const error = new ClusterFailed({} as never, () => `report ${++reports}`, new Error('site'));
+  expect(reports).toBe(0);
+  expect(error.stack).toMatch(/^ClusterFailed: report 1\n/);
+  expect(error.message).toBe('report 1');
+});
+
 test('fc.pre skips a run', async () => {
   const property = fc.asyncProperty(fc.boolean(), (is) => withCluster('kv', {}, () => fc.pre(is)));
   const { failed, numSkips } = await fc.check(property, { seed: 1, numRuns: 5 });

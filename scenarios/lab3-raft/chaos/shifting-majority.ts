@@ -13,6 +13,8 @@ import { Cluster, leader, raftLayers } from '../cluster.ts';
 import { ADVERSARY, drawRounds, round } from './shifting-majority-plan.ts';
 import { persisterField } from '../persister.ts';
 
+const isMajorityShifter = ({ id }: Pick<ClientPlan, 'id'>): boolean => id === ADVERSARY;
+
 /**
  * Network profiles with little message loss. Each round of this scenario waits for a leader, so
  * elections must succeed quickly.
@@ -50,7 +52,7 @@ export function raftHunt(servers: number): Scenario {
       chaosMs: settableMs(1, 20_000, 'duration of the fault phase'),
     }),
     layers: raftLayers,
-    isDriver: ({ id }) => id === ADVERSARY,
+    isDriver: isMajorityShifter,
     checks: [logIsLinearizable],
     atLeast: { rounds: 10, leaders: 5, truncations: 1, operations: 10 },
     probes: [
@@ -69,7 +71,6 @@ export function raftHunt(servers: number): Scenario {
     setup: (t) => new Cluster(t, t.params),
     async run(t, cluster) {
       const { warmUpMs, chaosMs } = t.params;
-      const isMajorityShifter = ({ id }: ClientPlan): boolean => id === ADVERSARY;
       const rounds = t.clients.filter(isMajorityShifter).flatMap((one) => t.intentsOf(one, round));
       const workers = t.clients.filter((client) => !isMajorityShifter(client));
       const hunt = async (): Promise<void> => {
