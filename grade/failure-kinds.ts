@@ -17,6 +17,8 @@ export function kindKeyOf(failure: GradeFailure): string {
 /** Groups the failures of all tests of one solution by {@link kindKeyOf}. */
 export class FailureKinds {
   private readonly kinds = new Map<string, FailureKind>();
+  /** The kind, test and seed of each failure. A grade may repeat a seed with fewer checks. */
+  private readonly counted = new Set<string>();
   private readonly isEssential: (result: RunResult) => boolean;
 
   /**
@@ -36,10 +38,13 @@ export class FailureKinds {
     const isSmaller = before === undefined || this.replaces(test, result, before);
     const baseline = before?.baseline ?? (test.isBaseline === true ? test.name : undefined);
     const tests = new Set([...(before?.tests ?? []), test.name]);
+    const seed = JSON.stringify([key, test.name, result.seed]);
+    const isNewSeed = !this.counted.has(seed);
+    this.counted.add(seed);
     this.kinds.set(key, {
       ...(isSmaller ? { signature, smallest: result, test, file, where } : before),
       check,
-      count: (before?.count ?? 0) + 1,
+      count: (before?.count ?? 0) + Number(isNewSeed),
       tests: [...tests],
       ...(baseline !== undefined && { baseline }),
     });

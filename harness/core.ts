@@ -8,7 +8,13 @@ export type { AutoFaults } from './define/auto-faults.ts';
 export { addFleet, fleet } from './define/fleet.ts';
 export type { ClientPlan, Intent, Plan } from './define/plan.ts';
 export { defineScenario, type ClusterInvariant, type Scenario } from './define/scenario.ts';
-export type { Description, HealthyNodes, InjectedFault, Tester } from './define/tester.ts';
+export type {
+  Description,
+  HealthyNodes,
+  InjectedFault,
+  ScriptedFaultOptions,
+  Tester,
+} from './define/tester.ts';
 export { linearizable } from './judge/linearizable.ts';
 export { oneRunIn } from './judge/probes.ts';
 export { drawClients } from './workload/clients.ts';

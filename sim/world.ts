@@ -405,6 +405,11 @@ export class World implements FaultWorld {
     return this.faults.prolonged;
   }
 
+  /** The event in which each crash point has crashed its node, by the fault's ID. */
+  get crashEvents(): ReadonlyMap<string, number> {
+    return this.faults.crashEvents;
+  }
+
   /** The active periods, in µs, of the faults that affected something. */
   get faultTimes(): Faults['timesInForce'] {
     return this.faults.timesInForce;

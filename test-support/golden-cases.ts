@@ -18,8 +18,8 @@ function planted(name: string, cause: string, command?: string): GoldenCase {
   const program = PROGRAMS.find(({ bugs }) => bugs.some(([own]) => own === name))!;
   const bug = program.bugs.find(([own]) => own === name)!;
   const [, scenario, seed] = bug;
-  command ??= ['run', scenario, '--seed', seed, ...program.options].join(' ');
-  return { command, cause, planted: { program, bug } };
+  const known = ['run', scenario, '--seed', seed, ...program.options].join(' ');
+  return { command: command ?? known, cause, planted: { program, bug } };
 }
 
 /** Returns a case that runs a saved plan of the gallery. */

@@ -15,8 +15,6 @@ else {
 process.env['FAULTLAB_REPEAT'] = '0';
 // Shrinking would add seconds to each failing command. The tests of that step turn it on.
 process.env['FAULTLAB_NO_SHRINK'] = '1';
-// A test that does shrink must get the same result on every machine.
-process.env['FAULTLAB_SHRINK_MS'] = '3600000';
 // With this variable, Node 20 parses all its certificates at startup, which takes 0.25 s in every
 // child process. No test makes a TLS connection from Node.
 delete process.env['NODE_EXTRA_CA_CERTS'];

@@ -1,12 +1,10 @@
 import { ours } from '../harness/define/implementation.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
-import { aimedEntries, Tolerance } from '../harness/define/tolerance.ts';
-import { brokenPremises } from '../harness/define/premises.ts';
+import { aimedEntries } from '../harness/define/tolerance.ts';
 import { FailureNumbers, isSameFailure } from '../harness/judge/failure-key.ts';
 import { isAsExpected } from '../harness/judge/result.ts';
 import type { Run } from '../harness/run/run-plan.ts';
 import { shrinkPlan, type ShrinkProgress } from '../harness/shrink/shrink-plan.ts';
-import { hasSameWorkload, isSelfEvident } from '../harness/shrink/fairness.ts';
 import { trialRunOf, type RunPlan } from '../harness/shrink/trial-run.ts';
 import { storedCheckName } from '../harness/judge/stored-check-names.ts';
 import { realTimeMs } from '../harness/workers/node-thread-time.ts';
@@ -24,6 +22,13 @@ const SHRINK_EVENTS = 10_000_000;
 
 /** The same limit for a run that never finishes, because no smaller plan makes that run shorter. */
 const ENDLESS_SHRINK_EVENTS = 400_000;
+
+/**
+ * A trial of such a run ends this many times sooner than the run itself, counted from its last
+ * fault. With the default limit of 600 s, that leaves 20 s to recover. A plan that is only slow
+ * cannot become the result, because the smallest plan is repeated with the full limit.
+ */
+const ENDLESS_SPEEDUP = 30;
 
 /** The interval between two lines of progress, in ms. */
 const PROGRESS_MS = 2000;
@@ -89,15 +94,18 @@ export class DistinctFailures {
     const isEndless = check === storedCheckName('the run finishes');
     const tried = isEndless ? withShorterLimit(scenario, failed) : scenario;
     let eventsLeft = isEndless ? ENDLESS_SHRINK_EVENTS : SHRINK_EVENTS;
+    let trial = failed;
     const run: RunPlan = async (candidate, { isReference = false, ...how }) => {
       const chosen = isReference ? { ...code, implementation: ours } : code;
-      const trial = await runInTest(tried, candidate, chosen, how);
+      trial = await runInTest(tried, candidate, chosen, how);
       eventsLeft -= trial.result.events;
-      if (!isReference && tried === scenario && isFairFailure(trial, failed)) this.add(trial);
       return trialRunOf(trial);
     };
+    const metOther = (): void => {
+      if (tried === scenario && !isAsExpected(trial.result)) this.add(trial);
+    };
     const { sizes = [], lighterParams } = scenario;
-    const failure = { plan, failed: trialRunOf(failed), run, sizes, lighterParams };
+    const failure = { plan, failed: trialRunOf(failed), run, sizes, lighterParams, metOther };
     const isStopped = (): boolean => this.mustEnd();
     const isExhausted = (): boolean => eventsLeft < result.events;
     const shrunk = await shrinkPlan(failure, { isStopped, isExhausted, seen: this.progress() });
@@ -122,20 +130,6 @@ export class DistinctFailures {
   }
 }
 
-/** Returns true if a trial of the shrinker has failed in a way that correct code would not. */
-function isFairFailure(trial: Run, original: Run): boolean {
-  const { plan, result, limits } = trial;
-  // A trial that the shrinker has cut short ends with a liveness failure.
-  if (isAsExpected(result) || result.class === 'liveness' || plan.skipped !== undefined)
-    return false;
-  if (brokenPremises(plan, original.plan, original.limits?.premises).length > 0) return false;
-  if (!hasSameWorkload(plan, original.plan) && !isSelfEvident(result)) return false;
-  if (original.limits && !new Tolerance(original.limits, original.plan).allowsRun(trial))
-    return false;
-  // While shrinking names the messages that a fault has hit, a plan can exceed `maxFaults`.
-  return limits === undefined || new Tolerance(limits, original.plan).allows(plan);
-}
-
 /** Prefers the run with fewer added faults, because shrinking cannot remove all that shift time. */
 function isSimpler(run: Run, other: Run): boolean {
   const moreFaults = aimedEntries(run.plan).length - aimedEntries(other.plan).length;
@@ -148,6 +142,6 @@ function isSimpler(run: Run, other: Run): boolean {
  */
 function withShorterLimit(scenario: Scenario, { plan, result: { simMs } }: Run): Scenario {
   const calmMs = Math.max(0, ...plan.faults.map(({ atMs, untilMs = atMs }) => untilMs));
-  const maxSimMs = Math.ceil(calmMs + simMs / 30);
+  const maxSimMs = Math.ceil(calmMs + simMs / ENDLESS_SPEEDUP);
   return simMs >= scenario.maxSimMs && maxSimMs < simMs ? { ...scenario, maxSimMs } : scenario;
 }

@@ -1,5 +1,6 @@
 /** Adds the timeline and the excerpt of a failure to the error of a test. */
 import { spawnSync } from 'node:child_process';
+import type { TracedFailure } from '../explain/timeline/timeline.ts';
 import type { Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { packageFile } from '../harness/files/node-package-file.ts';
@@ -32,15 +33,20 @@ export function explanationOfFile(file: string): string[] {
   return why === '' ? [] : [`   The code is not shown: ${why}`];
 }
 
-/** Repeats a failed run in this process, and returns its timeline. That needs no command. */
-export async function timelineOf(
+/** Repeats a failed run in this process, with a trace. Undefined if it does not repeat. */
+export async function tracedRunOf(
   scenario: Scenario,
   { plan, result }: ScenarioRun,
   options: RunScenarioOptions,
-): Promise<string[]> {
-  if (scenario.once === true || result.verdict === 'pass' || isAbandoned(result)) return [];
+): Promise<TracedFailure | undefined> {
+  if (scenario.once === true || result.verdict === 'pass' || isAbandoned(result)) return undefined;
   const trace = new Trace();
   const again = await runInTest(scenario, plan, options, { trace });
-  if (identityOf(again.result) !== identityOf(result)) return [];
-  return failureTimelineLines({ ...again, trace: trace.toColumns() }, WIDTH);
+  if (identityOf(again.result) !== identityOf(result)) return undefined;
+  return { ...again, trace: trace.toColumns() };
+}
+
+/** Returns the timeline of a result of {@link tracedRunOf}. That needs no command. */
+export function timelineOf(run: TracedFailure | undefined, isShrunk: boolean = false): string[] {
+  return run === undefined ? [] : failureTimelineLines({ ...run, isShrunk }, WIDTH);
 }

@@ -1,12 +1,8 @@
 /** Finds the files in which a test's scenario was defined. */
-import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { originOf } from '../harness/define/origin.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
-import { UNCOUNTED_ASSERTIONS } from '../harness/run/library-assertions.ts';
 import { isInBundle } from '../harness/user-code/user-code.ts';
-import { importCandidates } from '../nodejs/load/inputs.ts';
 import { bundlesOf } from './node-loader.ts';
 
 /** The folders of Faultlab's own scenarios and of the functions that define scenarios. */
@@ -34,38 +30,4 @@ export function originFilesOf(scenario: Scenario): string[] {
 export function framesOf(scenario: Scenario): string[] {
   const frames = originOf(scenario).matchAll(/(?:\(|at (?:async )?)((?:file:|\/|\w:).*?):\d+:\d+/g);
   return Array.from(frames, ([, at = '']) => pathOf(at));
-}
-
-const importsAssertions = new WeakMap<Scenario, boolean>();
-/** Caches {@link mayAssert} by the defining files, because one file may define many scenarios. */
-const resultsByFiles = new Map<string, boolean>();
-
-/** Returns true if a scenario's files, or their helpers, import assertions that are not counted. */
-export function mayAssert(scenario: Scenario): boolean {
-  if (!importsAssertions.has(scenario)) {
-    const files = new Set(originFilesOf(scenario));
-    const key = [...files].join();
-    if (!resultsByFiles.has(key)) resultsByFiles.set(key, reachesAssertions(files));
-    importsAssertions.set(scenario, resultsByFiles.get(key)!);
-  }
-  return importsAssertions.get(scenario)!;
-}
-
-function reachesAssertions(files: Set<string>): boolean {
-  for (const file of files) {
-    const text = textOf(file);
-    if (UNCOUNTED_ASSERTIONS.test(text)) return true;
-    for (const [, path = ''] of text.matchAll(/(?:from |require\()['"](\.[^'"]*)/g))
-      for (const candidate of importCandidates(join(dirname(file), path))) files.add(candidate);
-  }
-  return false;
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // Most candidates for an import do not exist.
-    return '';
-  }
 }

@@ -19,7 +19,7 @@ import { planLines } from '../report/text/shrink.ts';
 import { Coverage, type PropertyReport } from './coverage.ts';
 import { DistinctFailures } from './distinct-failures.ts';
 import { causedBy } from './node-assertion.ts';
-import { timelineOf } from './node-explanation.ts';
+import { timelineOf, tracedRunOf } from './node-explanation.ts';
 import { failureText, plain } from './node-failure-text.ts';
 import { candidatePaths } from './node-paths.ts';
 import { PropertyFailed, replayOwn, type RegressionOptions } from './node-regressions.ts';
@@ -224,10 +224,9 @@ async function describe(
   const { plan, result } = run;
   const isStopped = options.call.stopReason !== undefined;
   const title = isStopped || isAbandoned(result) ? 'The plan:' : 'The shrunk plan:';
-  const shrunk = [title, ...planLines(plan, run.prolongedFaults)].map(
-    (line) => `   ${plain(line)}`,
-  );
-  const timeline = await timelineOf(scenario, run, options);
+  const traced = await tracedRunOf(scenario, run, options);
+  const shrunk = [title, ...planLines(plan, traced ?? run)].map((line) => `   ${plain(line)}`);
+  const timeline = timelineOf(traced, !isStopped);
   const lines = [
     failureText(run, { seed: options.seed, timeline, isUrgent: isStopped }),
     '',

@@ -16,7 +16,6 @@ import { realTimeMs } from '../harness/workers/node-thread-time.ts';
 import { assertionOf, comparisonText } from './node-assertion.ts';
 import { withinLimits } from './node-hang.ts';
 import { bundlesOf, loadedFileOf } from './node-loader.ts';
-import { mayAssert } from './node-origin.ts';
 import { isAbandoned, runRepeatably } from './node-repeat.ts';
 import { printNow, Stopped, type InCall } from './node-test-runner.ts';
 import { warnOnce } from './node-warning.ts';
@@ -79,7 +78,6 @@ export async function runInTest(
           autoFaults: typeof code.autoFaults === 'object' ? code.autoFaults : undefined,
           fixedFaults: code.faults,
           implementation,
-          mayAssert: mayAssert(scenario) || bundles.some((one) => one.mayAssert),
           readInput,
           heapBytes: isObservable && trace === undefined ? () => collectedHeapBytes() : undefined,
           ...(!isRepetition && { trace, recordCalls }),

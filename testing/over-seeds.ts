@@ -6,7 +6,7 @@ import { belowBounds, type SweepSummary } from '../harness/sweep/summary.ts';
 import { summarise } from '../harness/sweep/tally.ts';
 import { counted } from '../report/text/run.ts';
 import { causedBy } from './node-assertion.ts';
-import { timelineOf } from './node-explanation.ts';
+import { timelineOf, tracedRunOf } from './node-explanation.ts';
 import { failureText, sweepText } from './node-failure-text.ts';
 import { runUnchecked, type RunScenarioOptions } from './run-scenario.ts';
 import { checkCall } from './node-check-call.ts';
@@ -62,7 +62,7 @@ async function sweep(
     if (!isAsExpected(run.result)) {
       options.call.isReporting = true;
       const before = counted(results.length - 1, 'seed');
-      const text = failureText(run, { timeline: await timelineOf(scenario, run, options) });
+      const text = failureText(run, { timeline: timelineOf(await tracedRunOf(scenario, run, options)) });
       throw new SeedsFailed(`${text}\n   ${before} passed before this failure`, causedBy([run]));
     }
     // One run is enough, because the result of a `once` scenario does not depend on the seed.

@@ -1,10 +1,12 @@
 /** Describes the faults, crashes and disk errors of a run. */
 import { groupBy } from '../../harness/group-by.ts';
 import type { TraceRecord } from '../../sim/index.ts';
+import { crashPlaceText } from '../trace/crash-place.ts';
 import { faultSpans, type FaultSpan } from '../trace/fault-spans.ts';
 import { timeText, type Fact, type Past } from './fact.ts';
 
-export function faultFacts({ records }: Past): Fact[] {
+/** @param crashEvents the events in which a crash point has fired */
+export function faultFacts({ records }: Past, crashEvents: ReadonlySet<number>): Fact[] {
   const spans = faultSpans(records);
   const starts = records.filter(({ kind }) => kind === 'fault');
   const lasting = spans
@@ -28,7 +30,7 @@ export function faultFacts({ records }: Past): Fact[] {
       ? []
       : [faultAt(record, `${call} of ${file} fails on ${node} with ${label}`)];
   });
-  return [...lasting, ...crashFacts(records), ...errors, ...calls.map(callFact)];
+  return [...lasting, ...crashFacts(records, crashEvents), ...errors, ...calls.map(callFact)];
 }
 
 /** A partition that is shorter than this many µs seems to last no time in a report. */
@@ -95,7 +97,7 @@ function faultAt(record: TraceRecord, text: string): Fact {
 }
 
 /** Returns one fact for the nodes that crash at the same time, and restart at the same time. */
-function crashFacts(records: readonly TraceRecord[]): Fact[] {
+function crashFacts(records: readonly TraceRecord[], crashEvents: ReadonlySet<number>): Fact[] {
   const lives = records.filter(({ kind }) => kind === 'crash' || kind === 'restart');
   const wipes = new Set(records.flatMap((one) => wipedBy(one).map((id) => `${id} ${one.event}`)));
   const crashes = lives.flatMap((crash, i) => {
@@ -103,7 +105,8 @@ function crashFacts(records: readonly TraceRecord[]): Fact[] {
     const restart = lives.find(({ node }, at) => at > i && node === crash.node);
     const wipe = wipes.has(`${crash.node} ${crash.event}`) ? ' and wipe the disk' : '';
     const end = restart === undefined ? '' : `, restart at ${timeText(restart.timeUs)}`;
-    return [{ crash, end: wipe + end }];
+    const place = crashEvents.has(crash.event) ? ` ${crashPlaceText(records, crash)}` : '';
+    return [{ crash, end: place + wipe + end }];
   });
   const groups = groupBy(crashes, ({ crash, end }) => `${crash.timeUs} ${crash.label} ${end}`);
   return [...groups.values()].map((group) => {

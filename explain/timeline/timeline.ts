@@ -52,7 +52,9 @@ export interface FailureTimeline {
 
 /** A failed run with its trace. */
 export type TracedFailure = Pick<JobReport, 'result' | 'trace' | 'focus'> &
-  Partial<Pick<JobReport, 'history' | 'limits' | 'checkedFields'>> & {
+  Partial<Pick<JobReport, 'history' | 'limits' | 'checkedFields' | 'crashEvents' | 'plan'>> & {
+    /** True if the run's plan has been shrunk, so that each fault matters. Default: false. */
+    readonly isShrunk?: boolean;
     /** True if the report shows the printed lines elsewhere. Default: false. */
     readonly omitsOutput?: boolean;
   };
@@ -192,7 +194,7 @@ function factsOf(failure: TracedFailure, past: Past, changes: Changes): Fact[] {
   });
   const changed = changeFacts(past, changes, exchanges, operations.attempts);
   const facts = [
-    ...faultFacts(past),
+    ...faultFacts(past, new Set(failure.crashEvents?.values())),
     ...changed,
     ...operations.facts,
     ...layerCallFacts(past),

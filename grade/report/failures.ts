@@ -19,18 +19,20 @@ export function testNames(names: readonly string[]): string {
  * Lists the later kinds of failure, and then explains the first ones, so that the explanation
  * is still on the screen when the report ends.
  * @param explained the number of kinds to explain
+ * @param printedCommand a command that the report has given already
  */
 export function failureLines(
   kinds: readonly FailureKind[],
   explained: number,
   width: number,
+  printedCommand?: string,
 ): string[] {
   const detailed = kinds.slice(0, explained).flatMap((kind, i) => {
     const firstWithHint = kinds.findIndex(
       ({ hint, smallest }) =>
         smallest.rule === undefined && hint?.guarantee === kind.hint?.guarantee,
     );
-    return [...kindLines(kind, i + 1, firstWithHint + 1, width), ''];
+    return [...kindLines(kind, i + 1, firstWithHint + 1, width, printedCommand), ''];
   });
   const quiet = kinds[0]?.baseline;
   if (quiet !== undefined) {
@@ -59,7 +61,13 @@ export function failureLines(
  * Formats a failure kind: the symptom, the violated guarantee, and the commands to reproduce it.
  * @param hintedAt the number of the first kind that has the same hint
  */
-function kindLines(kind: FailureKind, number: number, hintedAt: number, width: number): string[] {
+function kindLines(
+  kind: FailureKind,
+  number: number,
+  hintedAt: number,
+  width: number,
+  printedCommand: string | undefined,
+): string[] {
   const { count, tests, smallest, test, where, hint } = kind;
   const reason = oneLine(kind.shrunkReason ?? smallest.reason ?? smallest.verdict);
   const what = `${test.name}, seed ${smallest.seed}: ${reason}`;
@@ -67,7 +75,7 @@ function kindLines(kind: FailureKind, number: number, hintedAt: number, width: n
   const lines = [
     ...[` ${number}  ${first.trimStart()}`, ...rest].map((line) => pc.bold(pc.red(line))),
     ...wrap(failureTitle(smallest), '    ', width),
-    ...field('seen in', `${counted(count, 'run')} of ${testNames(tests)}`, width),
+    ...field('seen in', `${counted(count, 'seed')} of ${testNames(tests)}`, width),
   ];
   if (where !== undefined) lines.push(...field('at', where, width));
   const read = kind.handout === undefined ? [] : field('read', kind.handout, width);
@@ -90,7 +98,7 @@ function kindLines(kind: FailureKind, number: number, hintedAt: number, width: n
   if (kind.shrinkError !== undefined) {
     lines.push(...field('not saved', oneLine(kind.shrinkError), width));
   }
-  lines.push(`    rerun      ${smallest.repro}`);
+  if (smallest.repro !== printedCommand) lines.push(`    rerun      ${smallest.repro}`);
   return [
     ...lines,
     ...(kind.explanation ?? []).map((line) => ` ${line}`.trimEnd()),

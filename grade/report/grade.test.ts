@@ -34,7 +34,7 @@ function linesOf(rows: readonly GradeRow[], maxExplained: number): string[] {
 test('a row repeats the run that is explained: the shortest one of its first kind', () => {
   const row = failedRow(['stale read', 90], ['lost write', 5], ['stale read', 20]);
 
-  expect(linesOf([row], 1).at(-1)).toBe('   run --seed 3');
+  expect(linesOf([row], 1).at(-1)).toBe('   rerun      run --seed 3');
 });
 
 test('a short report lists only a few tests that fail in the same way', () => {

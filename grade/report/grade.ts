@@ -2,7 +2,7 @@ import pc from 'picocolors';
 import { seedCount, type SeedRange } from '../../harness/define/seed-range.ts';
 import type { GradedTest } from '../grading.ts';
 import { ExitCode } from '../../harness/judge/exit-code.ts';
-import { failureLine } from '../../report/failed-check.ts';
+import { failureLine, failureName, failureTitle } from '../../report/failed-check.ts';
 import { cleanRunsText } from './clean-runs.ts';
 import { kindKeyOf } from '../failure-kinds.ts';
 import { isOpen, statusOf, type Grade, type GradeRow } from '../grade-rows.ts';
@@ -127,7 +127,7 @@ export class GradeTable {
       ...(stub === undefined ? [] : wrap(note, ' ', width)),
       ...(this.repeatedRows === 0 ? [] : wrap(repeats, ' ', width)),
       '',
-      ...failureLines(kinds, maxExplained - Number(isExplained), width),
+      ...failureLines(kinds, maxExplained - Number(isExplained), width, first?.repro),
       ...gradeLines(grade, partLines(grade, this.failedRows, this.unwrittenRows), width),
       ...(next === undefined ? [] : [` ${pc.bold('Next:')} ${clean(next)}`]),
     ].join('\n');
@@ -169,10 +169,15 @@ export class GradeTable {
     return lines;
   }
 
-  /** A failure with a signature is explained below the table. The first gets its command here. */
+  /** A failure with a signature is explained below the table. The first is named at once. */
   private failureLinesOf(failure: GradeFailure): string[] {
     const { seed, signature, where, details = [], repro } = failure;
-    if (signature !== undefined) return this.failedRows.length === 1 ? [`   ${clean(repro)}`] : [];
+    if (signature !== undefined) {
+      if (this.failedRows.length > 1) return [];
+      const what =
+        failureName(failure) === undefined ? failureTitle(failure) : failureLine(failure);
+      return [...wrap(what, '   ', this.form.width), `   rerun      ${clean(repro)}`];
+    }
     const place = where === undefined ? '' : ` (${where})`;
     const lines = wrap(`seed ${seed}: ${failureLine(failure)}${place}`, '   ', this.form.width);
     const shown = this.failedRows.length <= this.form.maxExplained ? details : [];

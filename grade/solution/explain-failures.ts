@@ -13,6 +13,7 @@ import { unlessClosed } from '../../harness/workers/node-workers.ts';
 import { explanationOf } from '../../report/text/node-explained-failure.ts';
 import { smallerRun, type Shrinking } from '../../report/text/node-smaller-run.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
+import type { Repeatable } from '../../harness/record/record-run.ts';
 import { keptFolder } from '../class/kept.ts';
 import { handoutFor } from './handout.ts';
 import { runOptionsOf, type GradeHost, type GradeJob, type GradeListener } from './job.ts';
@@ -69,12 +70,14 @@ export async function explainFailures(
       job,
       interrupted,
       async (runs) => {
-        const saved = await saveFailure(runs, kind, job).catch(withError(kind));
+        const report = await repeatFailure(runs, kind);
+        const saved = report === undefined ? kind : saveFailure(runs, kind, report, job);
         const runAfterInterrupt = (run: Job): Promise<JobReport | undefined> =>
           runUninterrupted(host, kind, job, run);
         return await explainFailure(
           runs,
           saved,
+          { ...report, result: kind.smallest },
           job,
           job.shrinks === true ? { interrupted, runAfterInterrupt } : undefined,
         );
@@ -87,10 +90,10 @@ export async function explainFailures(
 async function explainFailure(
   runs: OpenTest,
   kind: FailureKind,
+  run: Repeatable | JobReport,
   { isAdvised }: GradeJob,
   shrinking: Shrinking | undefined,
 ): Promise<FailureKind> {
-  const run = { result: kind.smallest };
   const smaller = shrinking && (await smallerRun(runs, run, kind.folder, shrinking));
   // The report of a class goes to a student, who does not have the saved runs.
   const folder = isAdvised === true ? kind.folder : undefined;
@@ -156,26 +159,38 @@ async function withRunsOf(
   try {
     return await extend(await runner.open(test.scenario, runOptionsOf(job, file, test)));
   } catch (error) {
-    return interrupted.aborted ? kind : withError(kind)(error);
+    return interrupted.aborted ? kind : { ...kind, shrinkError: describeThrown(error).message };
   } finally {
     await runner.close();
   }
 }
 
-function withError(kind: FailureKind): (error: unknown) => FailureKind {
-  return (error) => ({ ...kind, shrinkError: describeThrown(error).message });
+/** Repeats a failed run, once for saving, shrinking and its timeline. Undefined if it differs. */
+async function repeatFailure(runs: OpenTest, kind: FailureKind): Promise<JobReport | undefined> {
+  // A scenario that measures the heap has no plan to save.
+  if (runs.info.once) return undefined;
+  const { seed, events } = kind.smallest;
+  const report = await runs.run({
+    from: { seed },
+    isTraced: events <= MAX_TRACED_EVENTS,
+    tracesConsole: true,
+  });
+  return report?.plan !== undefined && report.result.signature === kind.signature
+    ? report
+    : undefined;
 }
 
-async function saveFailure(runs: OpenTest, kind: FailureKind, job: GradeJob): Promise<FailureKind> {
-  // A scenario that measures the heap has no plan to save.
-  if (runs.info.once) return kind;
-  const { seed, events } = kind.smallest;
-  const report = await runs.run({ from: { seed }, isTraced: events <= MAX_TRACED_EVENTS });
-  if (report?.plan === undefined || report.result.signature !== kind.signature) return kind;
+function saveFailure(
+  runs: OpenTest,
+  kind: FailureKind,
+  report: JobReport,
+  job: GradeJob,
+): FailureKind {
+  const { seed } = kind.smallest;
   // Several solutions of a class can fail the same scenario, so each has its own folder.
   const folder = runFolder(runs.info.name, seed + suffixOf(kind.test.set), keptFolder(job.name));
   if (writeRun(folder, report) === undefined) return kind;
-  const { length } = report.plan.faults;
+  const { length } = report.plan!.faults;
   return { ...kind, ...savedRun(folder, report.result), faults: [length, length] };
 }
 

@@ -31,9 +31,10 @@ export interface Worlds {
 export function drawWorld(
   stream: DrawStream,
   { profiles, disks = ['perfect'], clocks = ['perfect'], hardware = ['ideal'] }: Worlds,
-): Pick<Decisions, 'profile' | 'disk' | 'clocks' | 'hardware' | 'ties'> {
+): Pick<Decisions, 'profile' | 'drawnFromProfiles' | 'disk' | 'clocks' | 'hardware' | 'ties'> {
   return {
     profile: stream('network').pick(profiles),
+    drawnFromProfiles: profiles,
     disk: stream('disk').pick(disks),
     clocks: stream('clocks').pick(clocks),
     hardware: stream('hardware').pick(hardware),

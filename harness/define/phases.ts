@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Tester } from './tester.ts';
 import { whileProgressing } from './progress.ts';
+import { withoutValues } from '../judge/verdict.ts';
 
 /** The timing of a chaos run: warm-up, then faults, then healing and convergence. */
 export interface Phases {
@@ -89,7 +90,9 @@ export function expectClientsDone(t: Tester<Phases, unknown>, areDone: boolean):
   t.expectInTime('all clients finish after the faults have ended', areDone, () => {
     const waiting = t.history.lines.filter((line) => line.status === 'pending').length;
     return {
-      kind: `${waiting} operations are still pending ${t.params.convergeMs} ms after healing`,
+      kind: withoutValues(
+        `${waiting} operations are still pending ${t.params.convergeMs} ms after healing`,
+      ),
       message:
         `${waiting} ${waiting === 1 ? 'operation was' : 'operations were'} still pending ` +
         `${t.params.convergeMs} ms after all faults ended`,
@@ -104,7 +107,7 @@ export function expectPrompt(t: Tester<unknown, unknown>, check: string, maxMs: 
     t.expectInTime(check, tookMs <= maxMs, () => {
       return {
         message: `an operation of ${client} took ${tookMs} ms; the limit is ${maxMs} ms`,
-        kind: `an operation of ${client} took ${tookMs} ms, of ${maxMs} at most`,
+        kind: withoutValues(`an operation of ${client} took ${tookMs} ms, of ${maxMs} at most`),
       };
     });
   }

@@ -30,13 +30,18 @@ export interface Decisions extends Omit<WorldPlan, 'streamSeed'> {
    * if no operation can wait for another client, as one for a lock does. Default: false.
    */
   readonly endsAtStall?: boolean | undefined;
+  /**
+   * The network profiles from which `profile` was drawn. A check cannot rely on a slow network if
+   * one of these is fast, so shrinking may then replace it. Default: only `profile`.
+   */
+  readonly drawnFromProfiles?: readonly string[] | undefined;
 }
 
 /**
  * The complete input of a run. Running a plan needs neither the scenario's random generators nor
  * the seed that the plan was drawn from.
  */
-export interface Plan extends Decisions {
+export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
   readonly format: 1;
   readonly kind: 'plan';
   /** Version of Faultlab that wrote the plan. */

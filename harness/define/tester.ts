@@ -65,12 +65,12 @@ export interface Tester<P, L> {
   settingsOf<S extends z.ZodType>(client: ClientPlan, schema: S): z.output<S>;
 
   /** Crashes nodes, and keeps them down until {@link restart} or {@link heal} is called. */
-  crash(nodes: string | readonly string[]): void;
+  crash(nodes: string | readonly string[], options?: ScriptedFaultOptions): void;
   /**
    * Starts new incarnations of nodes. Those that are running are crashed first. A node that one of
    * the plan's faults is keeping down starts when that fault ends.
    */
-  restart(nodes: string | readonly string[]): void;
+  restart(nodes: string | readonly string[], options?: ScriptedFaultOptions): void;
   /**
    * Partitions the network, so that nodes in different groups cannot communicate. A node that is in
    * no group keeps all its links. A single group is separated from all other nodes that exist now.
@@ -78,6 +78,8 @@ export interface Tester<P, L> {
    * @throws PlanError if a node does not exist
    */
   partition(...groups: readonly (readonly string[])[]): string;
+  /** Partitions the network with options, as in `partition(['a'], ['b'], { isOptional: true })`. */
+  partition(...args: readonly [...(readonly string[])[], ScriptedFaultOptions]): string;
   /**
    * Starts a fault of any kind now, such as `{ kind: 'pause', node: 's0' }`.
    * @returns the fault's ID, for {@link heal}
@@ -241,3 +243,9 @@ export interface Tester<P, L> {
 
 /** Says why an assertion has failed. A function is called only then. Default: the check's name. */
 export type Description = string | (() => Problem);
+
+/** Options of a crash or a partition that a script starts. */
+export interface ScriptedFaultOptions {
+  /** True if correct code passes without the fault, so shrinking may remove it. Default: false. */
+  readonly isOptional?: boolean | undefined;
+}

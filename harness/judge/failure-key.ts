@@ -9,16 +9,28 @@ export type FailureIdentity = Pick<
   'verdict' | 'check' | 'failureKind' | 'stack' | 'signature'
 >;
 
-export function identityOfFinding(finding: Finding): FailureIdentity {
+/**
+ * Returns the identity of a finding. A user's `kind` stays as it is. The kinds of a built-in
+ * scenario, and of its copies, may be whole messages, so their values are masked.
+ */
+export function identityOfFinding(
+  finding: Finding,
+  { isBuiltIn }: { readonly isBuiltIn?: boolean | undefined },
+): FailureIdentity {
   const { verdict, check, kind, stack } = finding;
   return {
     verdict,
     check: storedCheckName(check),
     signature: signatureOf(finding),
-    ...(kind !== undefined && { failureKind: withoutValues(kind) }),
+    ...(kind !== undefined && {
+      failureKind: isBuiltIn === undefined ? kind : withoutValues(kind),
+    }),
     stack,
   };
 }
+
+/** Matches a list of values that {@link withoutValues} has masked. Shrinking may shorten it. */
+const MASKED = /[^\p{L}\d]*[#…][^\p{L}\d]*/gu;
 
 /**
  * Returns a string that is equal for two runs of the same code that fail in the same way. A
@@ -26,8 +38,8 @@ export function identityOfFinding(finding: Finding): FailureIdentity {
  */
 export function failureKey(failure: FailureIdentity): string {
   const { verdict, check, failureKind = '', signature } = failure;
-  // Some kinds list values. Only their words count, so that the list may shrink.
-  if (verdict !== 'crash') return JSON.stringify([verdict, check, failureKind.match(/\w+/g)]);
+  if (verdict !== 'crash')
+    return JSON.stringify([verdict, check, failureKind.replaceAll(MASKED, '#')]);
   // A loop is interrupted at an arbitrary line, and a thrown string has no place at all.
   const place = check === 'hang' ? undefined : framesOf(failure).find(isOwn);
   return JSON.stringify([verdict, check, place ?? signature]);

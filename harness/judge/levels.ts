@@ -19,7 +19,7 @@ import type { Check } from './check.ts';
 import { linearizable, type LinearizableOptions, MAX_STEPS } from './linearizable.ts';
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import { subjectOfOperations } from './subject.ts';
-import type { Finding, StoryLine } from './verdict.ts';
+import { withoutValues, type Finding, type StoryLine } from './verdict.ts';
 
 /** Maximum number of operations that a failure report shows. */
 const MAX_STORY_LINES = 12;
@@ -99,7 +99,7 @@ function toFinding(
       reason === 'duplicates'
         ? `the workload wrote ${duplicates[0]?.description} twice; this check needs unique values`
         : `the search for an order gave up after ${steps} steps`;
-    return { verdict, message, kind: `undecided: ${reason}` };
+    return { verdict, message, kind: withoutValues(`undecided: ${reason}`) };
   }
   const anomaly = anomalies[0]!;
   return {

@@ -15,7 +15,7 @@ import type { Check, FinishedRun } from './check.ts';
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
 import { explainViolation } from './explain-violation.ts';
 import { subjectOfOperations } from './subject.ts';
-import type { Finding, StoryLine } from './verdict.ts';
+import { withoutValues, type Finding, type StoryLine } from './verdict.ts';
 import { valueText } from '../value-text.ts';
 
 /**
@@ -67,7 +67,11 @@ export function linearizable<S, I, O>(
       }
       if (result.verdict === 'unknown') {
         const message = `the linearizability search gave up after ${result.steps} steps`;
-        return { verdict: 'unknown', message, kind: `undecided after ${result.steps} steps` };
+        return {
+          verdict: 'unknown',
+          message,
+          kind: withoutValues(`undecided after ${result.steps} steps`),
+        };
       }
       const { violation } = result;
       if (violation === undefined) return undefined;

@@ -12,6 +12,7 @@ import type { Check } from './check.ts';
 import { storyOf } from './levels.ts';
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import { subjectOfOperations } from './subject.ts';
+import { withoutValues } from './verdict.ts';
 
 /**
  * The maximum number of search steps for identifying an anomaly. The limit is low because shrinking
@@ -68,7 +69,7 @@ export function namingAnomalies<C>(check: Check<C>, view: RegisterView): Check<C
       return {
         ...finding,
         message: `${anomaly.kind}, ${anomaly.reason}`,
-        kind: finding.kind ?? finding.message,
+        kind: finding.kind ?? withoutValues(finding.message),
         note: [level, ...(cycle.length === 0 ? [] : ['The dependency cycle is:', ...cycle])].join(
           '\n',
         ),

@@ -29,10 +29,10 @@ export function faultLimitsOf(
 ): FaultLimits {
   const { plan, world } = tester;
   const { params } = plan;
-  const premises = premisesOf(scenario, tester, options);
+  const premises = lazyPremises(scenario, plan, [...world.fixedFaults], options);
   const broken = brokenAssumptions(scenario, withTargets(plan, world.faultsStarted), tester);
   const { undoneFaults, hasOutrunNetwork } = world.network.overrides;
-  const undone = [...undoneFaults].filter((id) => isPremise(id, premises));
+  const undone = [...undoneFaults].filter((id) => isPremise(id, premises()));
   if (hasOutrunNetwork) undone.push('minimum latency');
   return {
     autoFaults: { ...scenario.autoFaults, ...options.autoFaults },
@@ -41,7 +41,9 @@ export function faultLimitsOf(
     crashes: scenario.crashLimits?.(params),
     ownCrashes: tester.faults.ownCrashes,
     broken: [...broken.map(({ id }) => id), ...undone],
-    premises,
+    get premises() {
+      return premises();
+    },
   };
 }
 
@@ -65,18 +67,25 @@ export function brokenAssumptions(
   ];
 }
 
+/** Finding the premises draws the plan again, and most runs of a sweep never need them. */
+function lazyPremises(...args: Parameters<typeof premisesOf>): () => Premises {
+  let premises: Premises | undefined;
+  return () => (premises ??= premisesOf(...args));
+}
+
+/** @param scripted the IDs of the script's faults that are not optional */
 function premisesOf(
   scenario: Scenario,
-  { plan, world }: ScenarioTester,
+  plan: Plan,
+  scripted: readonly string[],
   { implementation = ours, fixedFaults }: LimitOptions,
 ): Premises {
-  const { names, missing, ...network } = plannedPremises(scenario, plan, fixedFaults);
+  const { names, missing, ...rest } = plannedPremises(scenario, plan, fixedFaults);
   const skipped = new Set(plan.skipped);
-  const scripted = [...world.fixedFaults];
   return {
     names: [...names, ...scripted.filter((id) => !skipped.has(id))],
     missing: [...missing, ...scripted.filter((id) => skipped.has(id))],
-    ...network,
+    ...rest,
     hasReference: implementation !== ours,
   };
 }

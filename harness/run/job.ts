@@ -176,6 +176,7 @@ export interface JobReport {
   readonly impact?: Run['impact'];
   /** Set only if the run has passed and the job set `isTraced`. */
   readonly overview?: Run['overview'];
+  readonly crashEvents?: Run['crashEvents'];
   /** The names of all nodes at the end of the run. */
   readonly nodeIds?: readonly string[];
   /** The faults that the protocol tolerates. Undefined if the run was killed. */
@@ -232,10 +233,7 @@ export interface Platform extends Pick<RunOptions, 'host' | 'heapBytes' | 'readI
 }
 
 /** The scenario and code to run, and the callbacks that monitor the run. */
-export interface JobRun extends Pick<
-  RunOptions,
-  'isStrict' | 'hasBudget' | 'monitor' | 'judging' | 'mayAssert'
-> {
+export interface JobRun extends Pick<RunOptions, 'isStrict' | 'hasBudget' | 'monitor' | 'judging'> {
   readonly scenario: Scenario;
   readonly implementation: Implementation;
   /** Receives the steps of instrumented code, and must be told which event is running. */
@@ -280,6 +278,7 @@ export async function runJob(
     prolongedFaults: run.prolongedFaults,
     impact: run.impact,
     overview: run.overview,
+    crashEvents: run.crashEvents,
     nodeIds: run.nodeIds,
     limits: run.limits,
     injected: run.injected,

@@ -6,7 +6,7 @@ import type { Check, FinishedRun } from '../judge/check.ts';
 import { impliedSubject } from '../judge/subject.ts';
 import { subjectOfMessage } from '../judge/subject-of-message.ts';
 import { failureKey, identityOfFinding } from '../judge/failure-key.ts';
-import { verdicts, type Finding, type Verdict } from '../judge/verdict.ts';
+import { withoutValues, verdicts, type Finding, type Verdict } from '../judge/verdict.ts';
 import { TESTER, type ScenarioTester } from './scenario-tester.ts';
 import type { Stall } from './stall-watch.ts';
 import { withStuckOperations } from './stuck-operations.ts';
@@ -114,7 +114,7 @@ function withOwnExit(finding: Finding, tester: ScenarioTester): Finding {
   const id = exitedNode(tester);
   if (id === undefined) return finding;
   const { message: call, stack } = tester.world.machine(id).ownExit!;
-  const { message, kind = message } = finding;
+  const { message, kind = withoutValues(message) } = finding;
   return {
     ...finding,
     kind,
@@ -156,7 +156,7 @@ function findingOf(tester: ScenarioTester): Finding | undefined {
     // A user's own limit may be too low for correct code, so the usual hints do not apply.
     check: isTimeout ? 'the run ends within --timeout' : 'the run finishes',
     message: `${cause}; ${waiting} ${waiting === 1 ? 'operation is' : 'operations are'} pending`,
-    kind: `${kind}; ${waiting} operations are pending`,
+    kind: withoutValues(`${kind}; ${waiting} operations are pending`),
     event: world.events,
   };
 }
@@ -257,7 +257,7 @@ export function stopAt(wanted: string, scenario: Scenario, tester: ScenarioTeste
   const violated = (): void => {
     history.watcher = undefined;
     const finding = judge(scenario, tester);
-    const found = finding && identityOfFinding(finding);
+    const found = finding && identityOfFinding(finding, scenario);
     if (found && [failureKey(found), found.signature].includes(wanted)) tester.finish();
   };
   const run = finished(tester);

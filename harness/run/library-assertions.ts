@@ -5,10 +5,6 @@ import { UserCodeError } from '../user-code/user-code-error.ts';
 /** A counter that grows whenever a run in this thread makes one of Vitest's assertions. */
 export const libraryAssertions: { count: number } = { count: 0 };
 
-/** Matches an import of assertions that cannot be counted, in a source file or a bundle. */
-export const UNCOUNTED_ASSERTIONS: RegExp =
-  /(?:from |require\()['"](?:(?:node:)?assert|chai|expect)['"/]|node_modules\/(?:chai|expect)\//;
-
 /** Ends a run without a verdict, because it uses a feature of a test runner that cannot work. */
 export class RunnerFeatureError extends UserCodeError {}
 

@@ -11,7 +11,7 @@ import {
   type Ties,
 } from '../../sim/index.ts';
 import { parseParams } from '../define/params.ts';
-import type { JsonObject, Plan } from '../define/plan.ts';
+import type { Decisions, JsonObject, Plan } from '../define/plan.ts';
 import { hasDefaultDisk, type DrawStream, type Scenario } from '../define/scenario.ts';
 import { schedules, type WorldChoices } from '../define/world-choices.ts';
 import { VERSION } from '../define/version.ts';
@@ -103,13 +103,20 @@ function ownPlan(scenario: Scenario, seed: string, given: JsonObject, stream: Dr
 /** Returns true if the scenario or the overrides have chosen the disk profile of a seed's plan. */
 export function isDiskChosen(
   scenario: Scenario,
-  { seed, params }: Pick<Plan, 'seed' | 'params'>,
+  plan: Pick<Plan, 'seed' | 'params'>,
   overrides: PlanOverrides,
 ): boolean {
-  if (overrides.disk !== undefined) return true;
+  return overrides.disk !== undefined || !hasDefaultDisk(decisionsOf(scenario, plan));
+}
+
+/** Returns what a scenario itself draws for the seed and the parameters of a plan. */
+export function decisionsOf(
+  scenario: Scenario,
+  { seed, params }: Pick<Plan, 'seed' | 'params'>,
+): Decisions {
   const streams = new Streams(seed);
   const stream: DrawStream = (name) => streams.stream(`plan/${name}`);
-  return !hasDefaultDisk(scenario.plan(stream, params, turnOf(seed, stream)));
+  return guarded('plan()', () => scenario.plan(stream, params, turnOf(seed, stream)));
 }
 
 /** Returns consecutive numbers for consecutive seeds, and a drawn one for a seed that is text. */

@@ -1,6 +1,6 @@
 /** Explains a failure during which tasks were stuck waiting for a mutex. */
 import type { BlockedMutex, World } from '../../sim/index.ts';
-import type { Finding } from '../judge/verdict.ts';
+import { withoutValues, type Finding } from '../judge/verdict.ts';
 
 /** A mutex counts as stuck if it has been held, and waited for, for this long, in µs. */
 const STUCK_US = 1_000_000;
@@ -51,7 +51,13 @@ export function withMutexWaits(finding: Finding, mutexes: readonly BlockedMutex[
   const stuck = tasks === 1 ? `1 task of ${nodes} is` : `${tasks} tasks of ${nodes} are`;
   const message = `${finding.message}. Probable deadlock: ${stuck} stuck waiting for a mutex`;
   const subject = { ...finding.subject, node: ids, stuckMutexes: mutexes.length };
-  return { ...finding, message, kind: finding.kind ?? finding.message, note, subject };
+  return {
+    ...finding,
+    message,
+    kind: finding.kind ?? withoutValues(finding.message),
+    note,
+    subject,
+  };
 }
 
 function describeMutex({ node, holder, waiters }: BlockedMutex): string[] {

@@ -106,7 +106,10 @@ export class PassEvidence {
   private unusedChecks({ invariants = [], checks, once = false }: Scenario): string[] {
     const hasAsserted = this.hasAsserted || libraryAssertions.count > this.earlierAssertions;
     if (invariants.length + checks.length === 0 && !hasAsserted && !once) {
-      return ['anything but errors and hangs, because no t.expect, check or invariant ran'];
+      return [
+        'anything but errors and hangs, because no t.expect, check or invariant ran. ' +
+          'A call of node:assert can throw an error, but is not counted as a check',
+      ];
     }
     return invariants
       .filter(({ name }) => !this.invariants.has(name))

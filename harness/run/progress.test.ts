@@ -105,7 +105,7 @@ test.for([
   const faults: FaultAction[] = [{ id: 'f', kind: 'crash', node: 'c', atMs: 10, untilMs: 60 }];
   const { plan, prolongedFaults } = await runOf(addIdleNodes, run, { faults });
 
-  expect(planLines(plan, prolongedFaults).at(-1)).toBe(`  ${'f'.padEnd(12)}  ${text}`);
+  expect(planLines(plan, { prolongedFaults }).at(-1)).toBe(`  ${'f'.padEnd(12)}  ${text}`);
 });
 
 const addIdleNodes = (t: T): void => t.addNodes([...NODES, 'client'], () => {});

@@ -45,8 +45,6 @@ import { impactOf, type Impact } from './service.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions extends LimitOptions {
-  /** True if the code imports assertions that Faultlab cannot count, such as `node:assert`. */
-  readonly mayAssert?: boolean | undefined;
   readonly host: Host & Partial<Pick<HostPorts, 'retainedBytes'>>;
   readonly trace?: TraceSink | undefined;
   /** Collects the run's metrics, including operation latencies. Default: none are collected. */
@@ -116,6 +114,8 @@ export interface Run {
   readonly unmatchedTargets: readonly string[];
   /** The faults that `t.keepHealthy` has kept past their planned end, with their real end. */
   readonly prolongedFaults?: World['prolongedFaults'] | undefined;
+  /** The event in which each crash point has crashed its node, by the fault's ID. */
+  readonly crashEvents?: World['crashEvents'] | undefined;
   /**
    * Overrides that reproduce the delay, loss or duplication of every message in the run. Empty
    * unless `recordFates` was set.
@@ -193,6 +193,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     idleFaults: tester.world.idleFaults,
     unmatchedTargets: tester.world.unmatchedTargets,
     prolongedFaults: tester.world.prolongedFaults,
+    crashEvents: world.crashEvents,
     fates: tester.world.network.fates ?? [],
     injected: world.injected,
     outputs: [...tester.outputs],
@@ -233,9 +234,8 @@ function withGaps(
   result: RunResult,
   scenario: Scenario,
   tester: ScenarioTester,
-  { implementation = ours, mayAssert = false }: RunOptions,
+  { implementation = ours }: RunOptions,
 ): RunResult {
-  tester.evidence.hasAsserted ||= mayAssert;
   const code = implementation === ours ? undefined : implementation.name;
   const { vacuity, unchecked } = tester.evidence.gaps(scenario, code, isIdle(scenario, tester));
   // The reference implementation exposes all events and state that the checks need.
@@ -256,10 +256,12 @@ function withGaps(
 function asStarted(
   { isBuiltIn }: Scenario,
   { plan, world }: ScenarioTester,
-  { premises }: FaultLimits,
+  limits: FaultLimits,
 ): Plan {
   const resolvesAll = isBuiltIn === true && plan.strategy === undefined;
-  const resolved = world.faultsStarted.filter((one) => resolvesAll || !isPremise(one, premises));
+  const resolved = world.faultsStarted.filter(
+    (one) => resolvesAll || !isPremise(one, limits.premises),
+  );
   return withTargets(plan, resolved);
 }
 
@@ -430,7 +432,7 @@ function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult>
   const rule = scenario.ruleOf?.(finding.check, finding.subject);
   return {
     class: finding.class,
-    ...identityOfFinding(finding),
+    ...identityOfFinding(finding, scenario),
     checkTitle: titleOfCheck(finding.check, scenario.checkTitles),
     ...(rule !== undefined && { rule }),
     reason: finding.message,

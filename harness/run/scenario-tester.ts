@@ -14,7 +14,13 @@ import { eventLimit, type Implementation, ours } from '../define/implementation.
 import { hasCourseRules } from '../define/params.ts';
 import type { ClientPlan, Plan } from '../define/plan.ts';
 import { DEFAULT_LIMIT_MS, timeLimit, type Layers, type Scenario } from '../define/scenario.ts';
-import type { Description, HealthyNodes, InjectedFault, Tester } from '../define/tester.ts';
+import type {
+  Description,
+  HealthyNodes,
+  InjectedFault,
+  ScriptedFaultOptions,
+  Tester,
+} from '../define/tester.ts';
 import { describeStep } from '../define/view.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 import { assignToRun } from '../define/per-run.ts';
@@ -188,16 +194,16 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     this.programs.push(this.world.addNode(id, tracked(program, this), options));
   }
 
-  crash(nodes: string | readonly string[]): void {
-    this.faults.crash(nodes);
+  crash(nodes: string | readonly string[], options?: ScriptedFaultOptions): void {
+    this.faults.crash(nodes, options);
   }
 
-  restart(nodes: string | readonly string[]): void {
-    this.faults.restart(nodes);
+  restart(nodes: string | readonly string[], options?: ScriptedFaultOptions): void {
+    this.faults.restart(nodes, options);
   }
 
-  partition(...groups: readonly (readonly string[])[]): string {
-    return this.faults.partition(...groups);
+  partition(...args: readonly (readonly string[] | ScriptedFaultOptions)[]): string {
+    return this.faults.partition(...args);
   }
 
   inject(fault: InjectedFault): string {

@@ -2,7 +2,6 @@
  * Tracks what a scenario injects while it runs. A plan does not list those faults and steps, so
  * shrinking removes them by adding their names to {@link Plan.skipped}.
  */
-import { isDrawn } from '../../sim/faults/draw/drawn.ts';
 import { World, type FaultAction, type FaultNow, type WorldOptions } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { AIMED } from '../define/tolerance.ts';
@@ -36,7 +35,7 @@ export class ScenarioWorld extends World {
   }
 
   override inject(actions: readonly FaultAction[]): void {
-    super.inject(actions.filter((one) => !this.skipsFault(one.id, one.isOptional ?? isDrawn(one))));
+    super.inject(actions.filter((one) => !this.skipsFault(one.id, one.isOptional)));
   }
 
   /** Returns true if the plan leaves out a fault. A search adds its own faults to the plan. */

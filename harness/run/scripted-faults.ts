@@ -1,5 +1,5 @@
 import { PlanError } from '../../sim/index.ts';
-import type { HealthyNodes, InjectedFault } from '../define/tester.ts';
+import type { HealthyNodes, InjectedFault, ScriptedFaultOptions } from '../define/tester.ts';
 import { faultyNodes } from './healthy-nodes.ts';
 import type { ScenarioWorld } from './scenario-world.ts';
 import type { PassEvidence } from './pass-evidence.ts';
@@ -27,9 +27,12 @@ export class ScriptedFaults {
     this.evidence = evidence;
   }
 
-  crash(nodes: string | readonly string[]): void {
+  crash(nodes: string | readonly string[], options?: ScriptedFaultOptions): void {
     const running = [nodes].flat().filter((id) => !this.crashed.has(id) && !this.spared.has(id));
-    if (running.length > 0 && this.world.skipsFault(`scripted crash ${++this.crashes}`)) {
+    if (
+      running.length > 0 &&
+      this.world.skipsFault(`scripted crash ${++this.crashes}`, options?.isOptional)
+    ) {
       for (const id of running) this.spared.add(id);
       return;
     }
@@ -41,15 +44,21 @@ export class ScriptedFaults {
     if (this.world.healedMs === undefined) this.ownCrashes.push([...this.crashed]);
   }
 
-  restart(nodes: string | readonly string[]): void {
-    this.crash(nodes);
+  restart(nodes: string | readonly string[], options?: ScriptedFaultOptions): void {
+    this.crash(nodes, options);
     for (const id of [nodes].flat()) {
       this.spared.delete(id);
       if (this.crashed.delete(id)) this.world.letUp(id);
     }
   }
 
-  partition(...groups: readonly (readonly string[])[]): string {
+  partition(...args: readonly (readonly string[] | ScriptedFaultOptions)[]): string {
+    const last = args.at(-1);
+    const options =
+      typeof last === 'object' && !(Symbol.iterator in Object(last))
+        ? (last as ScriptedFaultOptions)
+        : undefined;
+    const groups = (options === undefined ? args : args.slice(0, -1)) as (readonly string[])[];
     if (groups.length === 0 || !groups.every((group) => Array.isArray(group))) {
       throw new PlanError("partition: expected lists of nodes, as in partition(['a'], ['b', 'c'])");
     }
@@ -57,6 +66,7 @@ export class ScriptedFaults {
     return this.inject({
       kind: 'partition',
       groups: groups.length > 1 ? groups : [...groups, rest],
+      ...(options?.isOptional === true && { isOptional: true }),
     });
   }
 

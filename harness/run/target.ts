@@ -116,8 +116,7 @@ export class ScenarioTarget {
     const scenario = vary(this.scenario);
     const code = job.isReference === true ? ours : this.implementation;
     const implementation = sharesModules ? evaluatedOnce(code) : code;
-    const mayAssert = this.code.some((one) => one.mayAssert);
-    const run: JobRun = { scenario, implementation, mayAssert, isStrict: spec.isStrict, ...watch };
+    const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
     const report = await (job.isRecorded === true
       ? this.record(run, plan, job, vary)
       : this.runJob(run, plan, job));

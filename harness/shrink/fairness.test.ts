@@ -1,5 +1,8 @@
+import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
+import { planLines } from '../../report/text/shrink.ts';
 import { drawJepsen, type FaultAction } from '../../sim/index.ts';
+import { drawWorld } from '../define/chaos.ts';
 import type { Plan } from '../define/plan.ts';
 import { defineScenario, type DrawStream, type Scenario } from '../define/scenario.ts';
 import { failureKey } from '../judge/failure-key.ts';
@@ -32,7 +35,12 @@ test.for<[string, number, (stream: DrawStream, turn: number) => FaultAction[]]>(
   ['has a drawn time', 1, (_, turn) => [{ ...PAUSE, atMs: turn }]],
   ['has a drawn name', 1, (_, turn) => [{ ...PAUSE, id: `p${turn}` }]],
   ['is optional', 0, () => [{ ...PAUSE, isOptional: true }]],
-  ['only some seeds have', 0, (_, turn) => (turn % 2 === 0 ? [PAUSE] : [])],
+  [
+    'varies in kind',
+    1,
+    (_, turn) => [{ ...PAUSE, id: `${turn}`, kind: turn % 2 === 0 ? 'pause' : 'crash' }],
+  ],
+  ['only some seeds have', 1, (_, turn) => (turn % 2 === 0 ? [PAUSE] : [])],
   [
     'a generator draws',
     0,
@@ -265,4 +273,65 @@ test('shrinking keeps its error if a helper throws for several callers', async (
   });
 
   expect((await shrink(scenario, makePlan(scenario, '1'), { host }))!.after.intents).toBe(2);
+});
+
+test.for([
+  ['error 1', 'error 2'],
+  ['丢失', '重复'],
+  ['a < b', 'a > b'],
+])("a user's kinds %s and %s are two failures", async ([first, second]) => {
+  const scenario = defineScenario({
+    ...base,
+    run: async (t) => t.expect('holds', false, () => ({ kind: t.plan.seed, message: 'no' })),
+  });
+  const keyOf = async (seed: string): Promise<string> =>
+    failureKey((await run(scenario, { seed })).result);
+
+  expect(await keyOf(first!)).not.toBe(await keyOf(second!));
+});
+
+test('optional outages go although the nodes then tick more, and premises are named', async () => {
+  const scenario = defineScenario({
+    ...base,
+    world: { faults: [PAUSE, { ...PAUSE, id: 'q', node: 't', isOptional: true }] },
+    setup: (t) =>
+      t.addNodes(['s', 't', 'u'], async (env) => {
+        for (;;) await env.sleep(5);
+      }),
+    async run(t) {
+      t.crash('u', { isOptional: true });
+      t.partition(['s'], ['t'], { isOptional: true });
+      t.partition(['u']);
+      await t.sleep(400);
+      t.expect('never holds', false);
+    },
+  });
+  const { plan } = (await shrink(scenario, makePlan(scenario, '1'), { host }))!;
+
+  expect(
+    planLines(plan, await run(scenario, plan))
+      .map(stripVTControlCharacters)
+      .join('\n'),
+  ).toMatchInlineSnapshot(`
+    "  network profile: lab-steady
+    Remaining faults:
+      p             1-500 ms  pause s (premise)
+    Skipped steps:
+      partition 1
+      scripted crash 1
+    Shrinking keeps the scenario's premises: "p", "partition 2". If correct code passes without such
+    a fault, give it { isOptional: true }."
+  `);
+});
+
+test('a slow network goes if it was drawn from a list with a fast one', async () => {
+  const scenario = defineScenario({
+    ...base,
+    plan: (stream) => ({ ...drawWorld(stream, { profiles: ['lan', 'vopr'] }), profile: 'vopr' }),
+    run: async (t) => t.expect('never holds', false),
+  });
+
+  expect((await shrink(scenario, makePlan(scenario, '1'), { host }))!.plan.profile).not.toBe(
+    'vopr',
+  );
 });

@@ -67,6 +67,20 @@ export class Fairness {
     return found?.verdict === 'pass' || !(await this.hasReference());
   }
 
+  /** Returns true if a plan's failure counts against the code without any further run. */
+  needsNoControl(plan: Plan, found: TrialRun): boolean {
+    if (this.brokenBy(plan).length > 0 || plan.skipped !== undefined) return false;
+    return this.hasWholeWorkload(plan) || isSelfEvident(found);
+  }
+
+  /** Returns true if a plan has all operations and steps. It may skip faults of the script. */
+  private hasWholeWorkload(plan: Plan): boolean {
+    const faults = this.failed.injected?.faults ?? [];
+    const workloadOf = ({ clients, skipped = [] }: Plan): string =>
+      JSON.stringify([clients, skipped.filter((name) => !faults.includes(name))]);
+    return workloadOf(plan) === workloadOf(this.original);
+  }
+
   private brokenBy(plan: Plan): string[] {
     return brokenPremises(plan, this.original, this.premises);
   }
@@ -88,7 +102,7 @@ export class Fairness {
    */
   private async passesControl(plan: Plan, found: TrialRun): Promise<boolean> {
     const { original, failed } = this;
-    if (hasSameWorkload(plan, original)) return true;
+    if (this.hasWholeWorkload(plan)) return true;
     const isSound = ({ verdict, place }: Outcome): boolean =>
       verdict === 'pass' || (isSelfEvident(failed) && place?.node !== TESTER);
     for (const control of [withoutOptionalFaults, withoutAnyFaults]) {
@@ -122,16 +136,11 @@ export class Fairness {
   }
 }
 
-export function hasSameWorkload(plan: Plan, other: Plan): boolean {
-  const workloadOf = ({ clients, skipped }: Plan): string => JSON.stringify([clients, skipped]);
-  return workloadOf(plan) === workloadOf(other);
-}
-
 /**
  * Returns true if a failure is a bug under any workload, because the check has named conflicting
  * operations, or because a node has thrown an error.
  */
-export function isSelfEvident({
+function isSelfEvident({
   story,
   verdict,
   place,

@@ -21,9 +21,6 @@ const TRIAL_EVENTS_MAX = 2500;
 /** The share of the budget that remains for the other passes. */
 const RESERVE = 0.4;
 
-/** The pass ends when it has spent this share of the budget since its last success. */
-const FRUITLESS = 0.15;
-
 /** Nodes need about this long to start, and to choose a leader, in ms. */
 const START_MS = 500;
 
@@ -34,8 +31,7 @@ export function leaps(lighterParams: readonly JsonObject[]): Pass {
     if (hasAimedFaults(plan) || plan.overrides.length > 0) return plan;
     const random = new Streams(plan.streamSeed).stream('leaps');
     let shortest = plan;
-    const nextEnd = (): number => Math.max(RESERVE, trials.budgetLeft - FRUITLESS);
-    for (let [n, end] = [1, nextEnd()]; trials.budgetLeft > end && !trials.hasGivenUp; n++) {
+    for (let n = 1; trials.budgetLeft > RESERVE && !trials.hasGivenUp; n++) {
       const { events, simMs = 0, injected } = trials.runOf(shortest);
       if (events <= SHORT_EVENTS || n > MAX_LEAPS) break;
       const smaller: Plan = {
@@ -45,7 +41,7 @@ export function leaps(lighterParams: readonly JsonObject[]): Pass {
       };
       const candidate = skipping(smaller, someOf(injected?.steps ?? [], random));
       const maxEvents = Math.min(TRIAL_EVENTS_MAX, Math.floor(SHARE * events));
-      if (await trials.failsWithin(candidate, maxEvents)) [shortest, end] = [candidate, nextEnd()];
+      if (await trials.failsWithin(candidate, maxEvents)) shortest = candidate;
     }
     return shortest;
   };

@@ -35,3 +35,8 @@ export function planSize(
 export function countIntents({ clients }: Plan): number {
   return clients.reduce((sum, client) => sum + client.intents.length, 0);
 }
+
+/** Returns the number of faults and message overrides that a plan lists. */
+export function faultsOf({ faults, overrides }: PlanSize): number {
+  return faults + overrides;
+}

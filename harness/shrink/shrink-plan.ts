@@ -91,15 +91,17 @@ export interface Failure {
   readonly sizes: readonly string[];
   /** Changes of parameters that may save events. Default: none. */
   readonly lighterParams?: readonly JsonObject[] | undefined;
+  /** Called right after the run of a candidate that shows another bug of the code. */
+  readonly metOther?: (() => void) | undefined;
 }
 
 /**
  * Shrinks a plan while it fails in the same way, and stays within what the protocol tolerates. The
- * result has at most as many events, unless it has lost faults of a search, or all faults. IDs in
- * the plan never change.
+ * result has at most as many events, unless it has lost outages, faults of a search, or all faults.
+ * IDs in the plan never change.
  */
 export async function shrinkPlan(
-  { plan, failed, run, sizes, lighterParams = [] }: Failure,
+  { plan, failed, run, sizes, lighterParams = [], metOther }: Failure,
   limits: ShrinkLimits = {},
 ): Promise<Shrunk> {
   const { maxRuns = MAX_RUNS, isStopped = () => false, seen = () => {} } = limits;
@@ -108,6 +110,7 @@ export async function shrinkPlan(
   let size = before;
   const trials = new Trials({
     run,
+    metOther,
     original: plan,
     originalRun: failed,
     // Removing a search's losses and crashes lets the nodes do more, so those runs may grow.

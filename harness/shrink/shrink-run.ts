@@ -1,10 +1,10 @@
 /** Shrinks a failed run of a loaded target, on any platform. */
 import type { Plan } from '../define/plan.ts';
+import { entriesOf, isPremise } from '../define/premises.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Repeatable } from '../record/record-run.ts';
 import type { Job, JobReport, TargetInfo } from '../run/job.ts';
-import { planSize } from './plan-size.ts';
-import { isSmaller, REPORT_EVENTS, ReportBudget, type CpuLimit } from './report-budget.ts';
+import { countIntents, faultsOf } from './plan-size.ts';
 import { MIN_TRIALS, shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
 import { trialRunOf, type RunPlan } from './trial-run.ts';
 
@@ -15,8 +15,16 @@ export interface Runs {
   run(job: Job): Promise<JobReport | undefined>;
 }
 
-/** The reason why a report shows the original run, although that is not small. */
-export type NotShrunk = 'go' | 'long' | 'limit' | 'minimal';
+/** The events that all trials for one report may cost. A count is the same on every machine. */
+const REPORT_EVENTS = 100_000;
+
+/** A safety net for code whose events are very slow. */
+export interface CpuLimit {
+  /** Returns the CPU time that has been used so far, in ms. */
+  readonly usedMs: () => number;
+  /** Default: 120,000, which is about ten times what a lab needs. */
+  readonly maxMs?: number | undefined;
+}
 
 /** A report does not try to shrink a longer run, because repeating it would take too long. */
 const LONG_EVENTS = 50_000;
@@ -40,33 +48,50 @@ export async function shrinkRun(
   return await shrinkPlan(failure, limits);
 }
 
-/** Returns true if a run has failed, can be repeated, and is not small already. */
-export function needsShrinking({ once }: TargetInfo, result: RunResult): boolean {
-  const isFailure = result.signature !== undefined && result.verdict !== 'unknown';
-  return isFailure && !once && result.digest !== '' && result.events > SMALL_EVENTS;
+/** Returns true if a run has failed, is not small already, and can be repeated many times. */
+function isShrinkable({ once, runtime }: TargetInfo, result: RunResult): boolean {
+  const { signature, verdict, digest, events } = result;
+  const isRepeatable = signature !== undefined && verdict !== 'unknown' && !once && digest !== '';
+  // No trial reaches a missed deadline early.
+  const maxEvents = result.class === 'liveness' ? REPORT_EVENTS / MIN_TRIALS : LONG_EVENTS;
+  return isRepeatable && runtime === undefined && events > SMALL_EVENTS && events <= maxEvents;
 }
 
 /**
- * Shrinks a failed run within a {@link ReportBudget}. Returns the reason if that gives no much
- * smaller run, or undefined if the run needs no shrinking or does not repeat.
+ * Returns true if a report shrinks a run. That pays only if the run has faults, operations or steps
+ * that may be removed, which a fixed script does not.
+ */
+export function needsShrinking(info: TargetInfo, report: JobReport): boolean {
+  const { result, plan, injected, limits } = report;
+  if (plan === undefined || !isShrinkable(info, result)) return false;
+  const premises = limits?.premises;
+  return (
+    entriesOf(plan).some(
+      (entry) => premises?.hasReference === true || !isPremise(entry, premises),
+    ) ||
+    (injected?.faults ?? []).some((id) => !isPremise(id, premises)) ||
+    countIntents(plan) + (injected?.steps.length ?? 0) > 0
+  );
+}
+
+/**
+ * Shrinks a failed run within {@link REPORT_EVENTS}. Returns undefined if there is no smaller run.
+ * If the CPU time runs out, the smallest run so far depends on the machine, so it is discarded.
  */
 export async function shrinkForReport(
   runs: Runs,
   run: Repeatable | JobReport,
-  cpu: CpuLimit,
-  progress: Pick<ShrinkLimits, 'isStopped' | 'seen'> = {},
-): Promise<Shrunk | NotShrunk | undefined> {
+  { usedMs, maxMs = 120_000 }: CpuLimit,
+  { isStopped, seen }: Pick<ShrinkLimits, 'isStopped' | 'seen'> = {},
+): Promise<Shrunk | 'out of time' | undefined> {
   const { result, plan } = run;
-  if (!needsShrinking(runs.info, result)) return undefined;
-  if (runs.info.runtime !== undefined) return 'go';
-  // No trial reaches a missed deadline early.
-  const maxEvents = result.class === 'liveness' ? REPORT_EVENTS / MIN_TRIALS : LONG_EVENTS;
-  if (result.events > maxEvents) return 'long';
+  if (!isShrinkable(runs.info, result)) return undefined;
   const from = plan === undefined ? { seed: result.seed } : { plan };
   const report =
     'fates' in run ? run : await runs.run({ from, isTraced: false, tracesConsole: true });
   if (report?.plan === undefined || report.result.signature !== result.signature) return undefined;
-  const budget = new ReportBudget(planSize(report.plan, result), cpu);
+  if (!needsShrinking(runs.info, report)) return undefined;
+  const endMs = usedMs() + maxMs;
   // A trial that hangs or exhausts memory takes seconds but few events, so it ends the shrinking.
   let hasKilledRun = false;
   const watched: Runs = {
@@ -74,20 +99,27 @@ export async function shrinkForReport(
     async run(job) {
       const trial = await runs.run(job);
       hasKilledRun ||= trial?.result.digest === '';
-      budget.spend(trial?.result.events ?? 0);
       return trial;
     },
   };
   const limits: ShrinkLimits = {
     eventBudget: REPORT_EVENTS,
-    isStopped: () => hasKilledRun || progress.isStopped?.() === true,
-    isExhausted: () => budget.isExhausted(),
-    seen(current) {
-      budget.observe(current.size);
-      progress.seen?.(current);
-    },
+    isStopped: () => hasKilledRun || usedMs() > endMs || isStopped?.() === true,
+    seen,
   };
   const shrunk = await shrinkRun(watched, { ...report, plan: report.plan }, limits);
-  if (isSmaller(shrunk.before, shrunk.after)) return shrunk;
-  return shrunk.isMinimal ? 'minimal' : 'limit';
+  if (usedMs() > endMs) return 'out of time';
+  return gainsOf(shrunk).length > 0 ? shrunk : undefined;
+}
+
+/** Returns the counts that shrinking has lowered, among those that a reader of the run notices. */
+export function gainsOf({
+  before,
+  after,
+}: Shrunk): { noun: string; now: number; earlier: number }[] {
+  return [
+    { noun: 'event', now: after.events, earlier: before.events },
+    { noun: 'planned fault', now: faultsOf(after), earlier: faultsOf(before) },
+    { noun: 'scripted fault', now: after.scriptedFaults ?? 0, earlier: before.scriptedFaults ?? 0 },
+  ].filter(({ now, earlier }) => now < earlier);
 }

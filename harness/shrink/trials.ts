@@ -11,8 +11,8 @@ export interface TrialOptions {
   readonly original: Plan;
   readonly originalRun: TrialRun;
   /**
-   * A candidate plan with more events is rejected, even if it fails. The exception is a plan that
-   * shows that the failure needs no fault at all.
+   * A candidate plan with more events is rejected, even if it fails. The exceptions are a plan
+   * with fewer outages, and one that shows that the failure needs no fault at all.
    */
   readonly maxEvents: number;
   /** Maximum total number of runs. */
@@ -22,6 +22,8 @@ export interface TrialOptions {
   /** Called before each run. Return true to stop. */
   readonly isStopped: () => boolean;
   readonly isExhausted?: (() => boolean) | undefined;
+  /** See {@link Failure.metOther}. */
+  readonly metOther?: (() => void) | undefined;
   /** Called after each run. `found` is undefined if the plan did not reproduce the failure. */
   readonly seen: (plan: Plan, found: TrialRun | undefined, runs: number) => void;
 }
@@ -29,6 +31,15 @@ export interface TrialOptions {
 /** With a budget, a trial ends at this multiple of the events or time of the shortest failure. */
 const TRIAL_SLACK = 1.25;
 const SLACK_MS = 500;
+
+/** A run with fewer outages may grow by this factor, because more nodes send heartbeats in it. */
+const OUTAGE_GROWTH = 10;
+
+/** Counts the faults that may stop a node. The faults of a script are known only by their names. */
+function outagesOf({ faults, skipped = [] }: Plan, { injected }: TrialRun): number {
+  const scripted = injected?.faults.filter((id) => !skipped.includes(id)) ?? [];
+  return scripted.length + faults.filter(({ kind }) => /^(crash|pause)/.test(kind)).length;
+}
 
 /**
  * Tests whether candidate plans reproduce a failure. No plan is run twice. Once the runs or
@@ -50,6 +61,8 @@ export class Trials {
   private maxEvents: number;
   /** The run with the fewest events that has reproduced the failure. */
   private shortest: Pick<TrialRun, 'events' | 'simMs'>;
+  /** The number of outages in the latest plan that has reproduced the failure. */
+  private outages: number;
   private eventsLeft: number;
   private readonly fairness: Fairness;
   /** False once a plan without any fault has reproduced the failure. */
@@ -62,6 +75,7 @@ export class Trials {
     this.shortest = options.originalRun;
     this.options = options;
     const { original, originalRun } = options;
+    this.outages = outagesOf(original, originalRun);
     this.tolerance = originalRun.limits && new Tolerance(originalRun.limits, original);
     this.fairness = new Fairness(original, originalRun, this.run, this.eventsLeft / 10);
   }
@@ -147,22 +161,41 @@ export class Trials {
     const { originalRun } = this.options;
     // Faults and latency can shorten a run that fails anyway, by slowing a node that polls.
     const mayGrow = this.needsFaults && plan.faults.length + plan.overrides.length === 0;
-    const maxEvents = Math.min(limit, this.eventLimit(mayGrow));
+    const outages = outagesOf(plan, originalRun);
+    let maxEvents = Math.min(limit, this.eventLimit(mayGrow));
     const maxMs = this.timeLimitMs();
     const stopsAt = this.endsEarly ? failureKey(originalRun) : undefined;
-    const found = await this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs });
-    if (found === undefined || !isSameFailure(found, originalRun)) return undefined;
+    let found = await this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs });
+    const grown = Math.min(limit, this.grownLimit());
+    const isBusier =
+      outages < this.outages && grown > maxEvents && this.isCutEarly(found, maxEvents);
+    if (isBusier) {
+      maxEvents = grown;
+      found = await this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs });
+    }
+    if (found === undefined) return undefined;
+    if (!isSameFailure(found, originalRun)) {
+      if (this.isOtherBug(plan, found)) this.options.metOther?.();
+      return undefined;
+    }
     const { events, simMs = 0 } = found;
     if (events > maxEvents || simMs >= maxMs) return undefined;
     if (this.tolerance?.allowsRun(found) === false) return undefined;
     if (!(await this.fairness.accepts(plan, found))) return undefined;
     if (!this.endsEarly && !(await this.fairness.confirms(plan))) return undefined;
-    if (mayGrow) {
-      this.needsFaults = false;
-      this.maxEvents = Math.max(this.maxEvents, events);
-    }
-    if (events <= this.shortest.events) this.shortest = found;
+    if (mayGrow) this.needsFaults = false;
+    this.maxEvents = Math.max(this.maxEvents, events);
+    this.outages = outages;
+    if (events <= this.shortest.events || isBusier) this.shortest = found;
     return found;
+  }
+
+  /** Returns true if a trial that lacks the wanted failure fails as no correct code would. */
+  private isOtherBug(plan: Plan, found: TrialRun): boolean {
+    // A trial that was cut short ends with a liveness failure.
+    if (found.signature === undefined || found.class === 'liveness') return false;
+    const isTolerated = this.isTolerated(plan) && this.tolerance?.allowsRun(found) !== false;
+    return isTolerated && this.fairness.needsNoControl(plan, found);
   }
 
   /** Returns the number of events beyond which a trial is of no use, and is therefore ended. */
@@ -170,6 +203,18 @@ export class Trials {
     if (this.options.eventBudget === undefined) return mayGrow ? Infinity : this.maxEvents;
     if (!this.endsEarly) return this.maxEvents;
     return Math.min(this.maxEvents, Math.ceil(TRIAL_SLACK * this.shortest.events) + RUN_COST);
+  }
+
+  /** Returns true if a trial has used up its events before the time at which the failure is due. */
+  private isCutEarly(found: TrialRun | undefined, maxEvents: number): boolean {
+    const { events = 0, simMs = Infinity } = found ?? {};
+    return events > maxEvents && simMs <= (this.shortest.simMs ?? 0);
+  }
+
+  /** Returns the limit on events for a plan with fewer outages. A budget must pay for many such. */
+  private grownLimit(): number {
+    const { eventBudget = Infinity } = this.options;
+    return Math.min(OUTAGE_GROWTH * (this.shortest.events + RUN_COST), eventBudget / 20);
   }
 
   private timeLimitMs(): number {

@@ -2,6 +2,7 @@
  * Makes the clients of a drawn plan adverse. Unique values hide code that identifies a request by
  * its content, and requests at random times rarely reach a server before its peers do.
  */
+import { markDrawn } from '../../sim/faults/draw/drawn.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import type { ClientPlan, Decisions } from '../define/plan.ts';
 import type { DrawStream } from '../define/scenario.ts';
@@ -36,7 +37,7 @@ export function withAdverseLoad(
   return {
     ...drawn,
     ...(clients !== undefined && { clients: clients.map(repeating) }),
-    faults: [...faults, ...requestsAtRestarts(stream('restarts'), targets, faults)],
+    faults: [...faults, ...markDrawn(requestsAtRestarts(stream('restarts'), targets, faults))],
   };
 }
 

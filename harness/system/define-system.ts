@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { markDrawn } from '../../sim/faults/draw/drawn.ts';
 import { definePack, PACK_FIELDS, type PackDefinition } from '../define/define-pack.ts';
 import { appliesTo, type Hint, type Pack } from '../define/pack.ts';
 import { PackError } from '../define/check-packs.ts';
@@ -293,6 +294,8 @@ function drawPlan(
 ): Partial<Decisions> {
   const { plan, planFor, widensWindows = false } = spec;
   let drawn = plan?.(stream, params, turn) ?? planFor?.(system, stream, params, turn) ?? {};
+  // The checks of a standard scenario hold under any of its faults, and so rely on none.
+  if (plan === undefined && drawn.faults) drawn = { ...drawn, faults: markDrawn(drawn.faults) };
   // Every third plan stays as it was drawn, because additional faults can also hide a bug.
   const isWidened = widensWindows === 'always' || (widensWindows && turn % 3 !== 0);
   if (isWidened) drawn = widenPlan(system, stream, params, drawn);

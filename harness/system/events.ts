@@ -7,6 +7,7 @@ import { z } from 'zod';
 import type { Env, Problem } from '../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
 import { subjectOfRecords } from '../judge/subject.ts';
+import { withoutValues } from '../judge/verdict.ts';
 
 /** The parameters that turn off some checks. Every system has them. */
 export const checkFields: Record<'checkEvents' | 'essentialOnly', z.ZodOptional<z.ZodBoolean>> = {
@@ -173,6 +174,7 @@ function withSubject(
   { node }: EventSource,
 ): Problem | undefined {
   if (problem === undefined) return undefined;
-  const named = typeof problem === 'string' ? { kind: problem, message: problem } : problem;
+  const named =
+    typeof problem === 'string' ? { kind: withoutValues(problem), message: problem } : problem;
   return { subject: subjectOfRecords([{ node }, event]), ...named };
 }

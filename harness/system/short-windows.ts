@@ -3,6 +3,7 @@
  * milliseconds around an fsync, a crash or a restart, which independent faults almost never hit.
  * The modifiers here add faults to any plan, and know nothing about its protocol.
  */
+import { markDrawn } from '../../sim/faults/draw/drawn.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import type { Decisions } from '../define/plan.ts';
 import { type FaultTargets, lastFaultEndMs, longestMs, serversOf } from './standard-faults.ts';
@@ -117,5 +118,5 @@ export function widenWindows(
   ).filter((modifier) => modifier !== slowFsyncs || losingDisks.length > 0);
   const added = [...chosen, lossesBeforeCrashes].flatMap((modifier) => modifier(random, plan));
   const disk = chosen.includes(slowFsyncs) && { disk: random.pick(losingDisks) };
-  return { ...drawn, ...disk, faults: [...faults, ...added] };
+  return { ...drawn, ...disk, faults: [...faults, ...markDrawn(added)] };
 }

@@ -7,7 +7,6 @@ import type { Site, SourceFile } from '../record/recording.ts';
 import type { StepLog } from '../record/step-log.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { CodeInfo } from '../run/job.ts';
-import { UNCOUNTED_ASSERTIONS } from '../run/library-assertions.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import type { CompiledCode } from './compile.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
@@ -39,8 +38,6 @@ export interface UserCode {
   readonly faultlabImports?: readonly string[] | undefined;
   /** Returns the other files of the bundle, with the paths that messages show. */
   imported?(): readonly string[];
-  /** See {@link RunOptions.mayAssert}. */
-  readonly mayAssert?: boolean;
   /** True if the code's events take a lot of real time. */
   readonly isSlow?: boolean;
   /** Evaluates the code with fresh module state and returns its exports. */
@@ -172,7 +169,6 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
     hash,
     ...(compiled.notes.length > 0 && { remarks: compiled.notes }),
     faultlabImports: compiled.faultlabImports,
-    mayAssert: UNCOUNTED_ASSERTIONS.test(code),
     imported: () => importedFiles(new TraceMap(map), paths),
     evaluate,
     load,

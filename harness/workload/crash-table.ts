@@ -4,6 +4,7 @@ import type { Phases } from '../define/phases.ts';
 import type { DrawStream } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
 import { recordedTransact, type Transact, type Transaction } from './transactions.ts';
+import { withoutValues } from '../judge/verdict.ts';
 
 /**
  * Draws up to `maxCount` crash faults. Each fault picks one of the named crash points at random,
@@ -22,7 +23,15 @@ export function drawCrashes(
     const random = stream(`faults/${id}`);
     const atMs = random.between(fromMs, untilMs);
     const times = { nth: random.between(1, 5), downMs: random.between(1, 600) };
-    return { id, kind: 'crash-point', node, point: random.pick(points), atMs, ...times };
+    return {
+      id,
+      kind: 'crash-point',
+      node,
+      point: random.pick(points),
+      atMs,
+      ...times,
+      isOptional: true,
+    };
   });
 }
 
@@ -75,7 +84,7 @@ export async function expectLocksReleased(
   const keys = look().blocked.join(' ');
   t.expectInTime('all locks are released after the last transaction', keys === '', () => ({
     message: `these keys are still locked ${untilMs} ms after the last transaction: ${keys}`,
-    kind: `${keys}: locked`,
+    kind: withoutValues(`${keys}: locked`),
   }));
 }
 

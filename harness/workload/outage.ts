@@ -1,6 +1,7 @@
 import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
 import type { VersionedClerk } from './versioned-kv.ts';
+import { withoutValues } from '../judge/verdict.ts';
 
 /**
  * The length of the outage, in ms. It is long enough to expose a client that gives up after 100
@@ -35,7 +36,7 @@ export async function outlastOutage(
       const earlyMs = backMs - world.now();
       return {
         message: `the ${id}'s call returned ${earlyMs} ms before it could reach any server`,
-        kind: `the ${id} had an answer ${earlyMs} ms before it could reach anybody`,
+        kind: withoutValues(`the ${id} had an answer ${earlyMs} ms before it could reach anybody`),
       };
     });
   };

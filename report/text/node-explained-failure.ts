@@ -6,14 +6,14 @@ import type { Explanation } from '../../harness/record/explanation.ts';
 import { recordRun, type Repeatable } from '../../harness/record/record-run.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { JobReport } from '../../harness/run/job.ts';
-import { needsShrinking, type NotShrunk, type Runs } from '../../harness/shrink/shrink-run.ts';
+import { needsShrinking, type Runs } from '../../harness/shrink/shrink-run.ts';
 import { quoted } from '../shell-word.ts';
 import { EXPLANATION_LINES, explanationLines } from './explanation.ts';
 import { failureTimelineLines } from './failure-timeline.ts';
 import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.ts';
 import { hasTimeline, outcomeText, replayAllCommand, type OutcomeOptions } from './outcome.ts';
-import { shrinkingText } from './smaller-run.ts';
-import { failureFoot, failureHead, wrap } from './run.ts';
+import { premisesText, shrinkingText } from './smaller-run.ts';
+import { failureFoot, failureHead, failureHeadline, wrap } from './run.ts';
 import type { TracedFailure } from '../../explain/timeline/timeline.ts';
 import { Trace } from '../../sim/index.ts';
 import { textWidth } from './node-width.ts';
@@ -28,7 +28,7 @@ const MAX_RECORDED_EVENTS = { typescript: 50_000, go: 20_000 };
 const STALL_FACTOR = 5;
 
 /**
- * Yields the report of a run's outcome in parts. The verdict and the command that repeats it come
+ * Yields the report of a run's outcome in parts. The failed check and the command come
  * at once. The rest describes one run, which is the shrunk one if there is one.
  */
 export async function* explainedOutcome(
@@ -38,21 +38,27 @@ export async function* explainedOutcome(
 ): AsyncGenerator<string, void, void> {
   const [{ result }, width] = [report, textWidth()];
   const { folder, notes = [], shrinking } = options;
+  const isFound = shrinking !== undefined && isFailure(result) && hasTimeline(report);
   const shrinks =
-    shrinking !== undefined && !isAsExpected(result) && needsShrinking(runs.info, result);
-  if (!shrinks && !(isExplainable(runs, result) && hasTimeline(report))) {
+    shrinking !== undefined && !isAsExpected(result) && needsShrinking(runs.info, report);
+  const rerun = isFound || shrinks ? [`   rerun    ${result.repro}`] : [];
+  if (rerun.length === 0 && !(isExplainable(runs, result) && hasTimeline(report))) {
     yield outcomeText(report, { ...options, width });
     return;
   }
-  if (shrinks) yield `${failureHead(result, width)[0]}\n   rerun    ${result.repro}\n`;
+  // The timeline has the operations that the check has listed.
+  const headOf = (shown: RunResult): string[] =>
+    failureHead({ ...shown, warnings: result.warnings, story: undefined }, width);
+  const first = shrinks ? failureHeadline(result, width) : headOf(result);
+  yield [...first, ...rerun, ''].join('\n');
   const smaller = shrinks ? await smallerRun(runs, report, folder, shrinking) : undefined;
   const shown = typeof smaller === 'object' ? smaller.report.result : result;
-  // The timeline has the operations that the check has listed.
-  const head = failureHead({ ...shown, warnings: result.warnings, story: undefined }, width);
-  yield [...head.slice(Number(shrinks)), ...(smaller === undefined ? [''] : [])].join('\n');
+  const rest = headOf(shown).filter((line) => !first.includes(line));
+  if (rest.length > 0) yield [...rest, ...(smaller === undefined ? [''] : [])].join('\n');
   const body = await explanationOf(runs, report, { smaller, folder, width });
-  const foot = failureFoot(shrinks ? { ...result, repro: '' } : result, folder, width, {
-    notes,
+  const premises = shrinking && premisesText(typeof smaller === 'object' ? smaller.report : report);
+  const foot = failureFoot(rerun.length > 0 ? { ...result, repro: '' } : result, folder, width, {
+    notes: [...notes, ...(premises === undefined ? [] : [premises])],
     isShrunk: shown !== result,
   });
   if (runs.info.runtime !== undefined && folder !== undefined)
@@ -82,7 +88,7 @@ interface ExplanationOptions {
   /** True if the user has asked for the code, so that even a long run is recorded. */
   readonly isRequested?: boolean;
   /** The run to explain instead of the original, or why there is none. Default: neither. */
-  readonly smaller?: SmallerRun | NotShrunk | undefined;
+  readonly smaller?: SmallerRun | 'out of time' | undefined;
   /** The folder of the saved run. Without it, the report names no commands. */
   readonly folder?: string | undefined;
   readonly width?: number;
@@ -104,7 +110,7 @@ export async function explanationOf(
       : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller), '   ', width);
   const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
   const code = await explainCode(runs, shown, options);
-  const body = withTimeline(traced, code, {
+  const body = withTimeline(traced && { ...traced, isShrunk }, code, {
     width,
     maxLines: maxLines && maxLines - 2 * note.length,
     folder: isShrunk ? folder && smaller.file : folder,

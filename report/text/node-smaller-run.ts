@@ -3,7 +3,7 @@ import { failureKey } from '../../harness/judge/failure-key.ts';
 import type { Repeatable } from '../../harness/record/record-run.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
 import type { ShrinkProgress, Shrunk } from '../../harness/shrink/shrink-plan.ts';
-import { shrinkForReport, type NotShrunk, type Runs } from '../../harness/shrink/shrink-run.ts';
+import { shrinkForReport, type Runs } from '../../harness/shrink/shrink-run.ts';
 import { limitOf } from '../../harness/workers/node-limits.ts';
 import { describeThrown } from '../../sim/index.ts';
 import { writeShrunkPlan } from '../store/node-output-folder.ts';
@@ -36,7 +36,7 @@ export async function smallerRun(
   run: Repeatable | JobReport,
   folder: string | undefined,
   { interrupted, runAfterInterrupt, seen }: Shrinking,
-): Promise<SmallerRun | NotShrunk | undefined> {
+): Promise<SmallerRun | 'out of time' | undefined> {
   const isStopped = (): boolean => interrupted.aborted;
   const cpu = { usedMs, maxMs: limitOf('FAULTLAB_SHRINK_MS', 'ms', 100, 3_600_000) };
   const shrunk = await shrinkForReport(runs, run, cpu, { isStopped, seen }).catch(

@@ -203,6 +203,16 @@ export function failureHead(result: RunResult, width: number = WIDTH): string[] 
   return lines.filter((line) => line.trim() !== '');
 }
 
+/** Says what has failed before the run is shrunk: its check, or its error. */
+export function failureHeadline(result: RunResult, width: number): string[] {
+  const label = checkLabel(result);
+  const what =
+    label === undefined
+      ? wrap(result.reason ?? '', '   ', width).map(pc.bold)
+      : wrap(label, '   ', width);
+  return [failureTitle(result), ...what];
+}
+
 /**
  * Returns the last lines of a failure's report: what identifies the run, and the next command.
  * @param more.isShrunk true if the report has shown a shrunk run, which has other times and events

@@ -4,19 +4,26 @@ import {
   type FaultAction,
   type MessageOverride,
   profileByName,
+  Trace,
 } from '../../sim/index.ts';
+import { crashPlaceText } from '../../explain/trace/crash-place.ts';
+import { entryName } from '../../harness/define/premises.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import type { Plan } from '../../harness/define/plan.ts';
-import type { Run } from '../../harness/run/run-plan.ts';
+import type { JobReport } from '../../harness/run/job.ts';
 import type { PlanSize } from '../../harness/shrink/plan-size.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { clean } from './fold.ts';
-import { counted } from './run.ts';
+import { counted, wrap } from './run.ts';
+import { keptPremises, premisesText } from './smaller-run.ts';
 import { alignColumns } from './table.ts';
 
 /** Maximum number of lines about clients. The plan file has the rest. */
 const MAX_CLIENT_LINES = 20;
 const MAX_SKIPPED_LINES = 6;
+
+/** The width of a sentence, which leaves room for a caller's indentation. */
+const NOTE_WIDTH = 96;
 
 const ROWS: readonly (readonly [noun: string, count: keyof PlanSize])[] = [
   ['fault', 'faults'],
@@ -49,7 +56,7 @@ export function sizeText(size: PlanSize): string {
 export function shrunkBlock(
   { plan, before, after, runs }: Shrunk,
   maxRuns: number,
-  prolonged?: Run['prolongedFaults'],
+  run: PlanRun = {},
 ): string {
   const rows = sizeRows(before).map(([noun, count]) => [
     `  ${noun}s`,
@@ -62,22 +69,20 @@ export function shrunkBlock(
     `Shrunk ${plan.scenario} seed ${plan.seed} in ${counted(runs, 'run')} (limit: ${maxRuns})`,
     pc.dim(heading),
     ...sizes,
-    ...planLines(plan, prolonged),
+    ...planLines(plan, run),
   ];
   return lines.join('\n');
 }
 
-/**
- * Lists the network profile, the faults and the operations of a shrunk plan.
- * @param prolonged the faults that lasted longer in the plan's run than the plan says
- */
-export function planLines(plan: Plan, prolonged: Run['prolongedFaults'] = []): string[] {
-  const faults = plan.faults.map((action) => {
-    const real = prolonged.find(({ id }) => id === action.id);
-    if (real === undefined) return faultLine(action, plan);
-    const end = real.untilMs === undefined ? 'until the failure' : 'until then';
-    return `${faultLine({ ...action, untilMs: real.untilMs }, plan)}, kept ${end} by keepHealthy`;
-  });
+/** The facts about a plan's faults that only its run shows. */
+type PlanRun = Partial<Pick<JobReport, 'prolongedFaults' | 'crashEvents' | 'limits' | 'trace'>>;
+
+/** Lists the network profile, the faults and the operations of a shrunk plan. */
+export function planLines(plan: Plan, run: PlanRun = {}): string[] {
+  const mark = (name: string): string => (keptPremises(run).includes(name) ? ' (premise)' : '');
+  const faults = plan.faults.map((action) => realFaultLine(action, plan, run) + mark(action.id));
+  const overrides = plan.overrides.map((one) => overrideLine(one) + mark(entryName(one)));
+  const premises = premisesText(run);
   const clients = plan.clients.flatMap(clientLines);
   const hidden = clients.splice(MAX_CLIENT_LINES).length;
   const skipped = [...(plan.skipped ?? [])];
@@ -86,11 +91,43 @@ export function planLines(plan: Plan, prolonged: Run['prolongedFaults'] = []): s
   return [
     `  network profile: ${plan.profile}`,
     ...section('Remaining faults:', faults),
-    ...section('Remaining message faults:', plan.overrides.map(overrideLine)),
+    ...section('Remaining message faults:', overrides),
     ...section('Skipped steps:', skipped),
     ...section('Remaining operations:', clients),
     ...(hidden > 0 ? [`  and ${hidden} more in plan.json`] : []),
+    ...(premises === undefined ? [] : wrap(premises, '', NOTE_WIDTH)),
   ];
+}
+
+/** Formats a fault as it happened in a run. */
+function realFaultLine(action: FaultAction, plan: Plan, run: PlanRun): string {
+  const real = run.prolongedFaults?.find(({ id }) => id === action.id);
+  const line = crashPointLine(action, plan, run) ?? faultLine({ ...action, ...real }, plan);
+  if (real === undefined) return line;
+  const end = real.untilMs === undefined ? 'the failure' : 'then';
+  return `${line}, kept until ${end} by keepHealthy`;
+}
+
+/** Formats a crash point as the crash that it has caused. Undefined if the trace has none. */
+function crashPointLine(
+  action: FaultAction,
+  plan: Plan,
+  { crashEvents, trace }: PlanRun,
+): string | undefined {
+  if (action.kind !== 'crash-point' || trace === undefined) return undefined;
+  const { id, point } = action;
+  const { records } = Trace.from(trace);
+  const crash = records.find(
+    ({ kind, event }) => kind === 'crash' && event === crashEvents?.get(id),
+  );
+  if (crash?.node === undefined) return undefined;
+  const { node, event, timeUs } = crash;
+  const restart = records.find(
+    (one) => one.kind === 'restart' && one.node === node && one.event > event,
+  );
+  const times = { atMs: timeUs / 1000, untilMs: restart && restart.timeUs / 1000 };
+  const place = point === undefined ? crashPlaceText(records, crash) : `at "${point}"`;
+  return `${faultLine({ id, kind: 'crash', node, ...times }, plan)} ${place}`;
 }
 
 /** Formats a fault, for example `crash1  405-509 ms  crash server`. */

@@ -1,24 +1,38 @@
-/** Says whether the run that a report explains is smaller than the one that has failed. */
-import { faultsOf } from '../../harness/shrink/report-budget.ts';
+/** Says what shrinking has removed from the run that a report explains, and what it had to keep. */
+import type { JobReport } from '../../harness/run/job.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
-import type { NotShrunk } from '../../harness/shrink/shrink-run.ts';
+import { gainsOf } from '../../harness/shrink/shrink-run.ts';
 
-const REASONS: Readonly<Record<NotShrunk, string>> = {
-  go: 'runs of Go code take too long',
-  long: 'it is too long for a quick attempt',
-  limit: 'a quick attempt gained little. `faultlab shrink` tries longer',
-  minimal: 'no much smaller plan was found that fails too',
-};
+/** The maximum number of premises that a sentence names. */
+const MAX_NAMES = 6;
 
-export function shrinkingText(outcome: Shrunk | NotShrunk): string {
-  if (typeof outcome === 'string') return `This run is not shrunk, because ${REASONS[outcome]}.`;
-  const { before, after } = outcome;
-  const counts = [
-    ['event', after.events, before.events],
-    ['planned fault', faultsOf(after), faultsOf(before)],
-  ] as const;
-  const gains = counts
-    .filter(([, now, earlier]) => now < earlier)
-    .map(([noun, now, earlier]) => `${now} ${noun}${now === 1 ? '' : 's'} instead of ${earlier}`);
+export function shrinkingText(outcome: Shrunk | 'out of time'): string {
+  if (outcome === 'out of time')
+    return (
+      'This is the original run, because shrinking reached its limit of CPU time. ' +
+      '`faultlab shrink` has no such limit.'
+    );
+  const gains = gainsOf(outcome).map(
+    ({ noun, now, earlier }) => `${now} ${noun}${now === 1 ? '' : 's'} instead of ${earlier}`,
+  );
   return `This is a shrunk run, with ${gains.join(', and ')}.`;
+}
+
+/** Returns the premises of a user's scenario that shrinking keeps without testing them. */
+export function keptPremises({ limits }: Pick<JobReport, 'limits'>): readonly string[] {
+  const premises = limits?.premises;
+  return premises === undefined || premises.isBuiltIn || premises.hasReference
+    ? []
+    : premises.names;
+}
+
+/** Names the {@link keptPremises}, which the failure may not need. Undefined if there are none. */
+export function premisesText(run: Pick<JobReport, 'limits'>): string | undefined {
+  const names = keptPremises(run).map((name) => `"${name}"`);
+  if (names.length === 0) return undefined;
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+  return (
+    `Shrinking keeps the scenario's premises: ${names.slice(0, MAX_NAMES).join(', ')}${more}. ` +
+    'If correct code passes without such a fault, give it { isOptional: true }.'
+  );
 }

@@ -96,7 +96,14 @@ export function drawPowerCuts(stream: DrawStream, params: ChaosParams): Partial<
   const faults = Array.from({ length: cuts }, (_, i): FaultAction => {
     const atMs = params.warmUpMs + i * spanMs + random.below(Math.ceil(spanMs / 2));
     const untilMs = atMs + random.between(1, Math.max(1, Math.floor(spanMs / 4)));
-    return { id: `cut${i}`, kind: 'crash', node: random.pick(workers), atMs, untilMs };
+    return {
+      id: `cut${i}`,
+      kind: 'crash',
+      node: random.pick(workers),
+      atMs,
+      untilMs,
+      isOptional: true,
+    };
   });
   return {
     profile: 'lan',

@@ -79,6 +79,7 @@ export const crashPoint: FaultKind<CrashPoint> = {
       const { kernel } = site;
       const at = kernel.now + msToUs(downMs, 'downMs');
       kernel.schedule('action', undefined, at, restart, eventLabel(id));
+      site.crashed(id, at);
       site.holdDown(by);
     };
     const traps = nodesOf(node).map((by) =>

@@ -18,8 +18,8 @@ export interface FaultBase {
   /** End time, in ms of virtual time. If absent, the fault lasts until the world is healed. */
   readonly untilMs?: number | undefined;
   /**
-   * True if correct code passes without this fault, so that Faultlab may remove or move it although
-   * the scenario always has it. Default: false.
+   * True if correct code passes without this fault, so that Faultlab may remove or move it.
+   * Faultlab's generators set this field. Default: false.
    */
   readonly isOptional?: boolean | undefined;
 }
@@ -45,6 +45,8 @@ export interface FaultSite {
   letUp(id: string): void;
   /** Reports that the action has affected something, such as a message or a disk operation. */
   matched(actionId: string): void;
+  /** Reports that a crash point crashes its node now, and when the node is due to restart. */
+  crashed(id: string, restartUs: number): void;
 }
 
 /** A validation error in a fault action: the field and the reason. */

@@ -15,7 +15,7 @@ import {
 } from './target.ts';
 
 /** The parts of the world that {@link Faults} needs, including the resolution of targets. */
-export interface FaultWorld extends Omit<FaultSite, 'matched' | 'addRule'> {
+export interface FaultWorld extends Omit<FaultSite, 'matched' | 'crashed' | 'addRule'> {
   /** Returns the names of the scenario's selectors. */
   selections(): string[];
   /** Returns the nodes that a target refers to at the current time. */
@@ -45,6 +45,8 @@ interface Planned {
 export class Faults {
   /** The actions that have started so far, with their targets resolved to node names. */
   readonly started: FaultAction[] = [];
+  /** The event in which each crash point has crashed its node, by the action's id. */
+  readonly crashEvents: Map<string, number> = new Map();
   private readonly kernel: Kernel;
   private readonly world: FaultWorld;
   private readonly site: FaultSite;
@@ -54,6 +56,8 @@ export class Faults {
   private readonly frozen = new Set<string>();
   /** Ids of the frozen actions that were still active at their `untilMs`. */
   private readonly overdue = new Set<string>();
+  /** The time at which the node of each crash point is due to restart, in µs. */
+  private readonly restartsUs = new Map<string, number>();
   private readonly times = new Map<string, TimeInForce>();
   /** Ids of the actions that have not started or have not affected anything yet. */
   private readonly idle = new Set<string>();
@@ -79,6 +83,10 @@ export class Faults {
       holdDown: (id) => world.holdDown(id),
       letUp: (id) => world.letUp(id),
       matched: (id) => void this.idle.delete(id),
+      crashed: (id, restartUs) => {
+        this.crashEvents.set(id, kernel.event);
+        this.restartsUs.set(id, restartUs);
+      },
     };
   }
 
@@ -136,10 +144,15 @@ export class Faults {
    * they did end. That time is undefined for an action that is still active.
    */
   get prolonged(): readonly { readonly id: string; readonly untilMs: number | undefined }[] {
-    return [...this.overdue].map((id) => {
-      const { untilUs } = this.times.get(id)!;
-      return { id, untilMs: untilUs === Infinity ? undefined : untilUs / 1000 };
-    });
+    const isStillDown = (id: string): boolean =>
+      (this.restartsUs.get(id) ?? Infinity) <
+      Math.min(this.kernel.now, this.times.get(id)!.untilUs);
+    return [...this.frozen]
+      .filter((id) => this.overdue.has(id) || isStillDown(id))
+      .map((id) => {
+        const { untilUs } = this.times.get(id)!;
+        return { id, untilMs: untilUs === Infinity ? undefined : untilUs / 1000 };
+      });
   }
 
   /** The active periods of the actions that affected something. */

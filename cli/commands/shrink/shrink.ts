@@ -140,7 +140,7 @@ function printShrunk(shrunk: Shrunk, report: JobReport, end: End, { json }: Shri
     printJson({ ...result, ...counts, folder, saved, plan });
     return;
   }
-  print(shrunkBlock(shrunk, maxRuns, report.prolongedFaults));
+  print(shrunkBlock(shrunk, maxRuns, report));
   if (isInterrupted) print(pc.yellow('  Interrupted. This is the smallest plan so far.'));
   else if (!isMinimal) {
     print(

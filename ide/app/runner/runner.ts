@@ -88,7 +88,7 @@ function hasReachedLimit({ verdict, check }: Repeatable['result']): boolean {
   return verdict === 'unknown' || check === 'time stands still';
 }
 
-/** Explains a smaller run that fails in the same way, or else says why there is none. */
+/** Explains a smaller run that fails in the same way. Returns a note if time runs out. */
 async function explainShrunk(
   code: TargetCode,
   known: Repeatable,
@@ -96,7 +96,7 @@ async function explainShrunk(
   const target = await loadTarget(code);
   const runs = { info: target.info, run: (job: Job) => run(code, job) };
   // A worker cannot read its CPU time, and a busy machine stretches the time that passes.
-  const cpu = { usedMs: () => performance.now(), maxMs: 30_000 };
+  const cpu = { usedMs: () => performance.now(), maxMs: 180_000 };
   const shrunk = await shrinkForReport(runs, known, cpu, { isStopped: () => isCancelled });
   if (typeof shrunk !== 'object') return shrunk && shrinkingText(shrunk);
   const { plan } = shrunk;

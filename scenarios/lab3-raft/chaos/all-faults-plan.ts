@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
 import {
   clockProfiles,
   drawJepsen,
@@ -118,7 +119,7 @@ export function drawEverything(
       clocks: [...clockProfiles.keys()],
       hardware: HARDWARE,
     }),
-    faults: drawFaults(stream, params),
+    faults: markDrawn(drawFaults(stream, params)),
   };
 }
 

@@ -1,3 +1,4 @@
+import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
 import type { AimedFaults, FaultAction, Random } from '../../../sim/index.ts';
 import { drawChaos, drawWorld } from '../../../harness/define/chaos.ts';
 import type { Phases } from '../../../harness/define/phases.ts';
@@ -93,6 +94,8 @@ function slowDisks(
     const crash = { atMs: crashMs, untilMs: crashMs + random.between(1, 600), node };
     const id = `slow disk ${i}`;
     const slow: FaultAction = { id, kind: 'disk-slow', atMs, untilMs, node, extraMs };
-    return random.chance(1, 4) ? [slow] : [slow, { id: `${id} crash`, kind: 'crash', ...crash }];
+    return markDrawn(
+      random.chance(1, 4) ? [slow] : [slow, { id: `${id} crash`, kind: 'crash', ...crash }],
+    );
   }).flat();
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
 import type { RaftLayers } from '../../../raft/index.ts';
 import { seen } from '../../../harness/judge/probes.ts';
 import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
@@ -64,7 +65,7 @@ export const hour: Scenario = defineScenario({
   plan: (stream, { servers, minutes }) => ({
     profile: stream('network').pick(['lan', 'vopr', 'lab-reliable-long-delays']),
     disk: stream('disk').pick(['perfect', 'lossy', 'torn', 'reordered']),
-    faults: drawMildChaos(stream, serverIds(servers), minutes * MINUTE_MS),
+    faults: markDrawn(drawMildChaos(stream, serverIds(servers), minutes * MINUTE_MS)),
   }),
   setup: (t) => new Cluster(t, t.params),
   async run(t, cluster) {

@@ -65,5 +65,7 @@ function drawLag(random: Random, { servers, warmUpMs, chaosMs }: ChaosParams): F
   const untilMs = atMs + Math.ceil(chaosMs / 2);
   if (!random.chance(1, 2) || servers === 1) return [];
   const others = serverIds(servers).filter((_, i) => i !== lagging);
-  return [{ id: 'lag', kind: 'cut', atMs, untilMs, between: [`s${lagging}`, others] }];
+  return [
+    { id: 'lag', kind: 'cut', atMs, untilMs, between: [`s${lagging}`, others], isOptional: true },
+  ];
 }
