@@ -13,7 +13,13 @@ test('the shortest essential failure represents its kind, in any order of the ru
   for (const order of [runs, runs.toReversed()]) {
     const kinds = new FailureKinds(({ scenario }) => scenario === 'essential');
     for (const run of order) {
-      const result = { ...run, seed: run.events, verdict: 'violation', expect: 'pass', signature: 'stale read' };
+      const result = {
+        ...run,
+        seed: run.events,
+        verdict: 'violation',
+        expect: 'pass',
+        signature: 'stale read',
+      };
       kinds.add({ name: run.scenario } as GradedTest, result as unknown as RunResult, 'mine.ts');
     }
 
@@ -33,7 +39,13 @@ test('the first failing test comes first, before shorter and more frequent failu
 test('the failures of one check are one kind, with the signature of its shortest run', () => {
   const kinds = new FailureKinds(() => false);
   ['stale read', 'lost write'].forEach((signature, i) => {
-    const result = { seed: `${i}`, check: 'linearizable', signature, events: 100 - i, verdict: 'violation' };
+    const result = {
+      seed: `${i}`,
+      check: 'linearizable',
+      signature,
+      events: 100 - i,
+      verdict: 'violation',
+    };
     kinds.add({ name: 'chaos' } as GradedTest, result as RunResult, 'mine.ts');
   });
   expect(kinds.sorted()).toMatchObject([{ count: 2, signature: 'lost write' }]);
@@ -43,7 +55,13 @@ test('errors are grouped by the place where they were thrown', () => {
   const kinds = new FailureKinds(() => false);
   for (const [i, signature] of ['no term', 'no index', 'no index'].entries()) {
     const stack = `    at append (mine.ts:${i < 2 ? 10 : 20}:1)`;
-    const result = { seed: `${i}`, signature, stack, verdict: 'crash', expected: 'pass' } as RunResult;
+    const result = {
+      seed: `${i}`,
+      signature,
+      stack,
+      verdict: 'crash',
+      expected: 'pass',
+    } as RunResult;
     kinds.add({ name: 'Test' } as GradedTest, result, 'mine.ts');
   }
   expect(kinds.sorted().map(({ count }) => count)).toEqual([2, 1]);

@@ -49,7 +49,7 @@ test('the search crashes a Node.js program between two of its writes', async () 
   const options = { runs: 70, regressions: false, quiet: true } as const;
 
   await expect(testProperty(scenarioWith(['a', 'b']), options)).rejects.toThrow(
-    /the copies differ[^]*Remaining faults:[^]*crash server \w+ its env call .*\n +If/,
+    /the copies differ[^]*Remaining faults:[^]*crash server after it .*\n +If/,
   );
   await testProperty(scenarioWith(['a', 'a']), options);
 });

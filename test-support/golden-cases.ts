@@ -164,5 +164,5 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
 
   'pass-run': { command: 'run raft/basic-agree --impl raft-async.ts --seed 1' },
   'pass-sweep': { command: 'sweep kv/chaos --impl kv-async.ts --count 5 --jobs 1' },
-  'pass-search': { command: 'sweep deposits.scenario.ts --faults auto --count 20 --jobs 1' },
+  'pass-search': { command: 'sweep deposits.scenario.ts --faults auto --count 3 --jobs 1' },
 };

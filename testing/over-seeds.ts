@@ -62,7 +62,9 @@ async function sweep(
     if (!isAsExpected(run.result)) {
       options.call.isReporting = true;
       const before = counted(results.length - 1, 'seed');
-      const text = failureText(run, { timeline: timelineOf(await tracedRunOf(scenario, run, options)) });
+      const text = failureText(run, {
+        timeline: timelineOf(await tracedRunOf(scenario, run, options)),
+      });
       throw new SeedsFailed(`${text}\n   ${before} passed before this failure`, causedBy([run]));
     }
     // One run is enough, because the result of a `once` scenario does not depend on the seed.

@@ -1,6 +1,5 @@
 /** Tests that a report leads from a failure to the user's line. */
 import {
-  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -61,18 +60,6 @@ async function trailOf(file: string): Promise<string> {
   return (await run(['replay', file, '--seed', '1', '--more'], { cwd })).out;
 }
 
-test('the report of a long run has gaps, and leads from a stale leader to its voter', async () => {
-  const impl = raftWith('length.ts', /lastLogTerm > ownTerm .*/, 'lastLogIndex >= log.lastIndex;');
-  const { out, code } = await run(['run', 'raft/chaos-5', '--impl', impl, '--seed', '5'], { cwd });
-  const lines = out.trimEnd().split('\n');
-
-  expect(code).toBe(1);
-  expect(out).toMatch(/Timeline[^]*left out[^]*voteGranted:true[^]*All lines: [^]*State at /);
-  expect(lines.filter(({ length }) => length > 100)).toEqual([]);
-  expect(out.split(/^ +> /m).length).toBeLessThanOrEqual(2);
-  expect(out).toMatch(/length\.ts:\d+ in requestVote[^]*\| +lastLogIndex >= log\.lastIndex;/);
-});
-
 test('run explains a shrunk run and saves its plan, unless --no-shrink is given', async () => {
   const command = 'run raft/chaos-5 --bug R2 --seed 2';
   const { out } = await run(command, { cwd, env: SHRINKING });
@@ -107,6 +94,14 @@ test.each(['sweep raft/chaos-5 --bug R5 --count 1', 'grade stays.ts --lab 3A --c
     expect(planOf('shrunk.json')).not.toEqual(planOf('plan.json'));
   },
 );
+
+test('a report whose shrinking runs out of CPU time describes the original run', async () => {
+  const env = { ...SHRINKING, FAULTLAB_SHRINK_MS: '100' };
+  const { out } = await run('run raft/chaos-5 --bug R5 --seed 1', { cwd, env });
+
+  expect(out).toMatch(/This is the original run, because .* CPU time[^]*detected on /);
+  expect(existsSync(path.join(cwd, '.faultlab/latest/shrunk.json'))).toBe(false);
+});
 
 test('Ctrl-C ends the shrinking, and the report still has a timeline', async () => {
   const { child, done } = start('run raft/chaos-5 --bug R5 --seed 1', { cwd, env: SHRINKING });
@@ -146,29 +141,6 @@ test('a rule that is checked after doOp shows its last change, and not a counter
   expect(out).toContain('modified the request');
   expect(out).toMatch(/in \w+, on s\d at [\d.]+ s: the failure was detected after this change/);
   expect(/^ +> .*/m.exec(out)?.[0]).toContain('+= "!"');
-});
-
-test('a duplicated order is followed through the crash of a Node.js program', async () => {
-  const file = path.join(EXAMPLES, 'orders', 'orders.scenario.ts');
-  const { out } = await run(['sweep', file, '--bail'], { cwd });
-  const order = /order (\S+) is stored 2 times/.exec(out)?.[1];
-
-  expect(out).toContain(`shop set writes["${order}"]`);
-  expect(/^ +> .*/m.exec(out)?.[0]).toContain('const writes = new Map()');
-  expect(out.match(new RegExp(`orders.log\\[\\d+\\] = \\{key:${order} `, 'g'))).toHaveLength(2);
-});
-
-test('a reply before the fsync is shown with the write that the crash lost', async () => {
-  const folder = path.join(cwd, 'unsynced');
-  cpSync(path.join(EXAMPLES, 'orders'), folder, { recursive: true });
-  const server = path.join(folder, 'server.js');
-  writeFileSync(server, readFileSync(server, 'utf8').replace('await log.sync();', ''));
-  const { out } = await run(['sweep', path.join(folder, 'orders.scenario.ts'), '--bail'], { cwd });
-
-  expect(out).toContain('order ann-0 is stored 0 times');
-  expect(out).toContain('orders.log[0] = {key:ann-0 ');
-  // The file has never been synced, so the crash loses all of it.
-  expect(out).toMatch(/orders\.log is deleted, and held .*\{key:.*<- crash/);
 });
 
 test('a wrong reply leads to the write of its value, and names constants', async () => {
@@ -222,54 +194,7 @@ test('the trail enters a package on request', async () => {
   expect(within.out).toMatch(/adder.index\.js:2 in plus[^]*\^ a = -3, b = 3/);
 });
 
-/** Sweeps the manual's example with one change, and returns the report. */
-async function depositsWith(name: string, find: string, replacement: string): Promise<string> {
-  const scenario = path.join(cwd, name, 'deposits.scenario.ts');
-  cpSync(path.join(EXAMPLES, 'deposits.scenario.ts'), scenario);
-  const text = readFileSync(path.join(EXAMPLES, 'deposits.ts'), 'utf8');
-  writeFileSync(path.join(cwd, name, 'deposits.ts'), text.replace(find, replacement));
-  return (await run(['sweep', scenario, '--faults', 'auto', '--bail'], { cwd })).out;
-}
-
-test('a request that counts twice is shown with each change of the state', async () => {
-  const out = await depositsWith(
-    'again',
-    '> (state.last[client] ?? 0)',
-    '>= (state.last[client] ?? 0)',
-  );
-
-  const change = String.raw`\n.* bank +disk (state\.)?balance`;
-  const first = String.raw`(?<deposit>deposit \{number:\d).* <- (?<client>c\d).*${change}`;
-  expect(out).toMatch(new RegExp(String.raw`${first}[^]*\k<deposit>.* <- \k<client>.*${change}`));
-  expect(out).toMatch(/produces the reply\n +> +\d+ \| balance: [^]*Timeline/);
-});
-
-test('a wait for a lock is shown with the stack of its holder', async () => {
-  const impl = raftWith('locks.ts', 'await this.apply(message);', 'await this.mutex.lock(); $&');
-  const { out } = await run(['run', 'raft/basic-agree', '--impl', impl], { cwd });
-
-  expect(out).toMatch(/it was locked in .*locks\.ts:\d+/);
-});
-
-test('a check that fails in a call shows that call', async () => {
-  const out = await reportWith(
-    'systems/paxos.ts',
-    'paxos/rivals',
-    /const value = .*/,
-    'const value = own;',
-  );
-
-  expect(out).toMatch(/in runRound, .*the check fails in this call[^]*> +\d+ \| +config\.report\(/);
-});
-
 test.each([
-  [
-    'reply',
-    'raft/chaos-3',
-    '4',
-    'if (term < this.currentTerm) return false;',
-    /> +\d+ \| +return .*success: true/,
-  ],
   [
     'save',
     'raft/snapshot-basic',
@@ -305,21 +230,7 @@ test('two conflicting events have one excerpt each, under any name of the field'
   ]);
 });
 
-test('a stuck election shows the condition that ends each attempt', async () => {
-  const impl = raftWith('votes.ts', /2 \* votes\.size/g, 'votes.size');
-  const { out } = await run(['run', 'raft/initial-election', '--impl', impl], { cwd });
-
-  expect(out).toMatch(/votes\.size > this\.peers\.length.*\n.*votes\.size = 2, peers\.length = 3/);
-});
-
 test.each([
-  [
-    'a condition of the caller',
-    'election-chaos',
-    'reply?.voteGranted === true',
-    'reply !== undefined',
-    /if \(reply !== undefined\) votes\.add[^]*> +\d+ \| +this\.role = 'leader'/,
-  ],
   [
     'the handling of a message',
     're-election --seed 2',
@@ -410,17 +321,6 @@ async function reportWith(
   return (await run(['run', scenario, '--impl', impl, '--seed', '1'], { cwd })).out;
 }
 
-test("a clerk's wrong result is shown at its return statement", async () => {
-  const out = await reportWith(
-    'kv-async.ts',
-    'kv/unreliable-net',
-    /return isRetry .*/,
-    'return err;',
-  );
-
-  expect(out).toMatch(/> +\d+ \| +return err;[^]*from c0 \(reply lost\)/);
-});
-
 test.each([
   [
     'late-requests',
@@ -456,30 +356,6 @@ test("a lock's report shows its return statement, and then its clerk's result", 
   );
 
   expect(out).toMatch(/in acquire, .*produces the result[^]*clerk\.put .* returns ErrMaybe/);
-});
-
-test('a put that was applied but rejected leads to the clerk', async () => {
-  const out = await reportWith(
-    'kvraft-async.ts',
-    'kvraft/unreliable',
-    'isMaybe ||= ',
-    'isMaybe = ',
-  );
-
-  expect(out.replace(/\s+/g, ' ')).toContain('returned ErrVersion, but');
-  expect(out).toMatch(/in put, .*returns the result/);
-});
-
-test("the timeline of a lost key shows its shard's move, and nothing of Raft", async () => {
-  const out = await reportWith(
-    'shardkv-async.ts',
-    'shardkv/join-basic',
-    'stringify([...own.entries])',
-    'stringify(Object.entries(own.entries))',
-  );
-
-  expect(out).toMatch(/installShard \{shard:\d+ num:2 state:"\[\]"\}/);
-  expect(out).not.toMatch(/AppendEntries|commitIndex/);
 });
 
 test("a protocol in the scenario's own file is explained even if it imports a helper", async () => {

@@ -154,6 +154,7 @@ export class Excerpts {
           line,
           text,
           within: one.site.within,
+          isOfOtherCall: one.parent !== step.parent,
           values: this.values.of(one),
           timeUs,
           distance,

@@ -5,7 +5,7 @@
 import { groupBy } from '../../harness/group-by.ts';
 import { byTime, type Fact, type Past } from '../timeline/fact.ts';
 import { FAULT_KINDS } from '../timeline/faults.ts';
-import { outlineOf, withoutNumbers } from '../timeline/loops.ts';
+import { outlineOf } from '../timeline/loops.ts';
 
 /** One step of a loop. */
 export interface Repetition {
@@ -104,16 +104,12 @@ function lastTimeOf(
  * repetitions, its other steps belong to the stem. Otherwise the whole group is one repetition.
  */
 function loopOf(steps: readonly Fact[], calm: Period): Repetition[] {
-  const texts = new Map(
-    steps.map((fact) => [
-      fact,
-      contentOf(fact)
-        .map((value) => outlineOf(value, 0))
-        .join(' '),
-    ]),
-  );
+  const texts = new Map(steps.map((fact) => [fact, fullText(contentOf(fact))]));
+  const outlines = new Map<string, string>();
+  for (const [fact, text] of texts)
+    if (!outlines.has(text)) outlines.set(text, outlineOf(contentOf(fact)));
   const shapeOf = (fact: Fact): string =>
-    `${fact.record?.kind === 'lost'} ${fact.name} ${withoutNumbers(texts.get(fact)!)}`;
+    `${fact.record?.kind === 'lost'} ${fact.name} ${outlines.get(texts.get(fact)!)}`;
   const groups = [...groupBy(steps, shapeOf).values()];
   const recurring = new Set(groups.filter((group) => recurs(group, calm)));
   const others = groups.filter((group) => !recurring.has(group)).flat();
@@ -136,6 +132,10 @@ function loopOf(steps: readonly Fact[], calm: Period): Repetition[] {
     return [live.flat().toSorted(byTime)].filter((facts) => recurs(facts, calm));
   });
   return found.map((facts) => ({ facts, unanswered: [] }));
+}
+
+function fullText(value: unknown): string {
+  return JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? `${part}` : part));
 }
 
 function since(facts: readonly Fact[], fromUs: number): Fact[] {

@@ -4,6 +4,7 @@ import { makePlan } from '../../harness/run/make-plan.ts';
 import { nodeHost } from '../../harness/run/node-host.ts';
 import { runPlan } from '../../harness/run/run-plan.ts';
 import { Trace, type Env } from '../../sim/index.ts';
+import { falseLines } from '../testing/false-lines.ts';
 import { failureTimeline } from '../timeline/timeline.ts';
 
 /** Runs a client's round every 100 ms until a deadline, and returns the stem and the loop. */
@@ -34,6 +35,7 @@ async function stallOf(
   });
   const trace = new Trace();
   const { result } = await runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost(), trace });
+  expect(falseLines({ result, trace: trace.toColumns() })).toEqual([]);
   const { lines } = failureTimeline({ result, trace: trace.toColumns() });
   const texts = lines.map(({ nodes, text, cause }) => `${nodes.join()} ${text} <- ${cause}`);
   const heading = texts.findIndex((text) => text.includes('repeat until'));

@@ -16,15 +16,56 @@ const quote = (value: unknown): string => valueText(value, ROOM);
 const seconds = (us: number): string => (us / 1e6).toFixed(3);
 const messageKey = ({ from, to, label, n }: TraceRecord): string => `${from} ${to} ${label} ${n}`;
 
-/** Returns the lines of a whole timeline that the trace does not support, with the reasons. */
+/** The height at which even a short run is folded and selected, as on a small screen. */
+const FEW_LINES = 16;
+
+/**
+ * Returns the lines that the trace does not support, with the reasons. It checks the whole
+ * timeline, the one that a report prints, and a very short one.
+ */
 export function falseLines(run: TracedFailure): string[] {
-  const { lines, endUs } = failureTimeline(run, { lines: Infinity, room: ROOM });
-  const evidence = new Evidence(run, endUs);
-  return lines.flatMap((line) => {
-    const problem = evidence.problemOf(line);
-    const { event, nodes, text, cause } = line;
-    return problem === undefined ? [] : `${problem}: ${event} ${nodes.join()} ${text} <- ${cause}`;
+  const timelines = [Infinity, undefined, FEW_LINES].map((lines) =>
+    failureTimeline(run, { lines, room: ROOM }),
+  );
+  const whole = timelines[0]!.lines;
+  const evidence = new Evidence(run, timelines[0]!.endUs);
+  return timelines.flatMap(({ lines, omissions }) => {
+    const loopAt = lines.findIndex(({ isGap, text }) => isGap && text.includes('repeat until'));
+    // Without quiet messages or a stall's loop, the other steps may share their lines differently.
+    const isComparable = loopAt === -1 && !omissions.some((text) => text.includes('changed no'));
+    const problems = lines.flatMap((line, i) => {
+      const { event, nodes, text, cause, isGap } = line;
+      const problem = isGap ? undefined : evidence.problemOf(line, loopAt !== -1 && i > loopAt);
+      return problem === undefined
+        ? []
+        : `${problem}: ${event} ${nodes.join()} ${text} <- ${cause}`;
+    });
+    return [...problems, ...(isComparable ? falseGaps(stepsIn(lines), stepsIn(whole)) : [])];
   });
+}
+
+function stepsIn(lines: readonly TimelineLine[]): TimelineLine[] {
+  return lines.filter(({ type }) => type !== 'output');
+}
+
+/** Compares what the gaps of a timeline say with the lines of the whole one that they stand for. */
+function falseGaps(lines: readonly TimelineLine[], whole: readonly TimelineLine[]): string[] {
+  const wordsIn = (some: readonly TimelineLine[]): string[] =>
+    some.flatMap(({ text }) => text.match(/\b[a-z]+\b/gi) ?? []);
+  const problems: string[] = [];
+  let [at, faults] = [0, 0];
+  for (const [i, { isGap, type, text }] of lines.entries()) {
+    const hidden = whole.slice(at, (at += isGap ? Number.parseInt(text, 10) : 1));
+    faults += Number(isGap ? (/with (\d+) fault/.exec(text)?.[1] ?? 0) : type === 'fault');
+    if (!isGap || !text.includes('like those above')) continue;
+    const known = new Set(wordsIn(lines.slice(0, i)));
+    const word = wordsIn(hidden).find((one) => !known.has(one));
+    if (word !== undefined) problems.push(`a fold hides "${word}": ${text}`);
+  }
+  if (at !== whole.length) problems.push(`the gaps imply ${at} lines, and not ${whole.length}`);
+  if (faults !== whole.filter(({ type }) => type === 'fault').length)
+    problems.push('the gaps miscount the faults');
+  return problems;
 }
 
 class Evidence {
@@ -42,11 +83,18 @@ class Evidence {
     this.replies = groupBy(this.records, ({ replyTo }) => replyTo);
   }
 
-  problemOf(line: TimelineLine): string | undefined {
-    const { type, event, laterEvents = [], timeUs, nodes, text, cause } = line;
-    const count = /(\d+)(?: times)? until|in (\d+) steps/.exec(cause)?.slice(1).find(Boolean);
+  /** @param isInLoop true for a line that stands for all rounds of a stall's loop */
+  problemOf(line: TimelineLine, isInLoop: boolean): string | undefined {
+    const { type, event, laterEvents = [], timeUs, nodes, cause } = line;
+    const count = (
+      isInLoop ? /(\d+) times|the first of (\d+)/ : /(\d+)(?: times)? until|in (\d+) steps/
+    )
+      .exec(cause)
+      ?.slice(1)
+      .find(Boolean);
     if (count !== undefined && Number(count) !== laterEvents.length + 1) return 'wrong count';
-    if (type === 'operation') return this.isOperation(line) ? undefined : 'no such operation';
+    if (type === 'operation')
+      return this.isOperation(line, isInLoop) ? undefined : 'no such operation';
     const own = this.byEvent.get(event) ?? [];
     if (!own.some((one) => one.timeUs === timeUs)) return 'wrong time';
     const cited = [event, ...laterEvents].flatMap((one) => this.byEvent.get(one) ?? []);
@@ -55,23 +103,40 @@ class Evidence {
     if (type === 'request') {
       const events = cause.includes('the first of') ? [event] : [event, ...laterEvents];
       const isIn = (at: number): boolean =>
-        this.byEvent.get(at)!.some((one) => this.isRequest(line, one));
+        this.byEvent.get(at)!.some((one) => this.isRequest(line, one, isInLoop));
       return events.every(isIn) ? undefined : 'no such request, reply or fate';
     }
-    if (type === 'fault') {
-      const crashed = /^crash (.*?)(?: and wipe|,|$)/.exec(text)?.[1]!.split(' ') ?? [];
-      const crashes = this.records.filter((one) => one.kind === 'crash' && one.timeUs === timeUs);
-      return crashed.every((id) => crashes.some(({ node }) => node === id))
-        ? undefined
-        : 'no crash';
-    }
-    if (type === 'change' && !this.hasValues(line)) return 'wrong value';
+    if (type === 'fault') return this.crashProblem(line);
+    if (type === 'change' && !isInLoop && !this.hasValues(line)) return 'wrong value';
     return this.hasCause(line) ? undefined : 'wrong cause';
   }
 
-  private isRequest({ nodes, text, cause }: TimelineLine, record: TraceRecord): boolean {
+  /** Checks that the nodes of a line have crashed, and that they restart when the line says. */
+  private crashProblem({ text, event, timeUs }: TimelineLine): string | undefined {
+    const crashed =
+      /^crash (.*?)(?: and wipe| after | before |,|$)/.exec(text)?.[1]!.split(' ') ?? [];
+    for (const id of crashed) {
+      const own = this.records.filter((one) => one.node === id && one.event >= event);
+      const at = own.findIndex((one) => one.kind === 'crash' && one.timeUs === timeUs);
+      if (at === -1) return 'no crash';
+      const restart = own.slice(at).find(({ kind }) => kind === 'restart');
+      if (/restart at (.*)/.exec(text)?.[1] !== (restart && seconds(restart.timeUs)))
+        return 'wrong restart';
+    }
+    return undefined;
+  }
+
+  private isRequest(
+    { nodes, text, cause }: TimelineLine,
+    record: TraceRecord,
+    isInLoop: boolean,
+  ): boolean {
     const { kind, from = '', to = '', event } = record;
-    if (!nodes.includes(to) || !cause.startsWith(from)) return false;
+    if (
+      !nodes.includes(to) ||
+      !(isInLoop ? / \+\d/.test(cause) || cause.includes(from) : cause.startsWith(from))
+    )
+      return false;
     const [, call = '', fate = ''] = /^(.*?)(?: \(([a-z\d ,]+)\))?$/s.exec(text)!;
     const steps = this.byMessage.get(messageKey(record))!;
     const isLost = /^(message lost|packet lost|no handler)$/.test(fate);
@@ -83,7 +148,7 @@ class Evidence {
       back.some((one) => one.kind === 'lost') && !back.some((one) => isDelivery(one, back));
     return (
       this.textsOf(isLost ? steps[0]! : record).some((request) => call === request + result) &&
-      (fate === 'reply lost') === isReplyLost &&
+      (isInLoop || (fate === 'reply lost') === isReplyLost) &&
       (!fate.startsWith('no reply') || reply === undefined)
     );
   }
@@ -109,14 +174,18 @@ class Evidence {
       });
   }
 
-  private isOperation({ nodes, timeUs, text, cause }: TimelineLine): boolean {
+  private isOperation({ nodes, timeUs, text, cause }: TimelineLine, isInLoop: boolean): boolean {
     const { history = [], result } = this.run;
     if (result.story?.some((one) => one.text === text && one.timeUs === timeUs)) return true;
     return history.some(({ client, invokedUs, completedUs, status, output }) => {
-      if (client !== nodes[0]) return false;
+      if (!nodes.includes(client)) return false;
       if (text.startsWith('calls ')) return invokedUs === timeUs;
       const end = status === 'failed' ? ' failed' : ` returns ${quote(output)}`;
-      return completedUs === timeUs && text.endsWith(end) && cause.includes(seconds(invokedUs));
+      return (
+        completedUs === timeUs &&
+        text.endsWith(end) &&
+        (isInLoop || cause.includes(seconds(invokedUs)))
+      );
     });
   }
 

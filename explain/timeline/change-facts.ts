@@ -167,8 +167,8 @@ function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: Change
   return {
     ...{ type: 'change', record, event, timeUs, nodes, isAboutSubject, isCited, laterEvents },
     mentions: new Set(parts.flatMap((part) => mentionsInChange(past.dataFor(nodes), part))).size,
-    changesCheckedField: parts.some((part) => isChecked(past, nodes[0]!, part)),
-    values: ordered.slice(0, PUBLISHED_MAX).flatMap(({ path, value }) => [pathText(path), value]),
+    causeValues: [line.cause, trigger?.payload],
+    values: ordered.flatMap(({ path, value }) => [pathText(path), value]),
     isSetback: parts.some((part) => (published === 0 || !part.isOnDisk) && isSetback(part)),
     isAboutOtherKey: parts.every((part) => mentionsInChange(past.otherKeys, part).length > 0),
     places: main.slice(0, PLACES_MAX).map(({ path }) => placeOf(path)),

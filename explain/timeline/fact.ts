@@ -14,10 +14,12 @@ export interface Fact {
   readonly nodes: string[];
   /** The node that has sent a request. */
   readonly sender?: string | undefined;
-  /** The name of a request. */
-  readonly name?: string;
+  /** The name of a request or an operation. */
+  readonly name?: string | undefined;
   /** The values that the text shows. Undefined if the fact is never part of a loop. */
   readonly values?: readonly unknown[];
+  /** The values that the cause shows, such as the sender and the content of a message. */
+  readonly causeValues?: readonly unknown[];
   /** The time at which the reply that a request's text shows was sent, in µs. */
   readonly repliedUs?: number | undefined;
   /** The fields, lists and files that a change has touched, or only those that have the subject. */
@@ -26,8 +28,6 @@ export interface Fact {
   readonly isAboutSubject?: boolean;
   /** How many values of the subject the fact contains. */
   readonly mentions?: number;
-  /** True for a change of a field that the subject names. */
-  readonly changesCheckedField?: boolean;
   /** True for a change that lowers a number or removes a value. */
   readonly isSetback?: boolean;
   /** True if the subject is a key, and the fact contains another one. */
@@ -48,16 +48,24 @@ export interface Fact {
   cause?(room: number): string;
 }
 
-/** Consecutive facts that a timeline leaves out. */
+/** Facts that a timeline leaves out. */
 export interface Gap {
   readonly facts: readonly Fact[];
   /** True if they repeat the lines above them with other numbers. Default: false. */
   readonly isLoop?: boolean;
+  /** True if the facts lie before and between the rows below. Default: false. */
+  readonly isScattered?: boolean;
   /** Replaces the count of the facts, in the row that introduces the loop of a stall. */
   readonly text?: string;
 }
 
 export type Row = Fact | Gap;
+
+/** The rows of a timeline, and the kinds of line that it leaves out without a gap. */
+export interface Selection {
+  readonly rows: readonly Row[];
+  readonly omissions: string[];
+}
 
 export function isFact(row: Row): row is Fact {
   return 'type' in row;
@@ -82,6 +90,10 @@ export interface Past {
   readonly lastEvent: number;
   /** True if the run has failed because it made no progress. */
   readonly isStall: boolean;
+  /** See {@link TracedFailure.isShrunk}. */
+  readonly isShrunk: boolean;
+  /** The events with a message that the plan drops, delays or duplicates, or with its request. */
+  readonly overriddenEvents: ReadonlySet<number>;
   /** Returns true for a message type, file or field of a layer that the timeline leaves out. */
   isHidden(name: string): boolean;
   /**

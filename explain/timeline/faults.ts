@@ -1,6 +1,6 @@
 /** Describes the faults, crashes and disk errors of a run. */
 import { groupBy } from '../../harness/group-by.ts';
-import type { TraceRecord } from '../../sim/index.ts';
+import type { MessageOverride, TraceRecord } from '../../sim/index.ts';
 import { crashPlaceText } from '../trace/crash-place.ts';
 import { faultSpans, type FaultSpan } from '../trace/fault-spans.ts';
 import { timeText, type Fact, type Past } from './fact.ts';
@@ -31,6 +31,20 @@ export function faultFacts({ records }: Past, crashEvents: ReadonlySet<number>):
       : [faultAt(record, `${call} of ${file} fails on ${node} with ${label}`)];
   });
   return [...lasting, ...crashFacts(records, crashEvents), ...errors, ...calls.map(callFact)];
+}
+
+/** See {@link Past.overriddenEvents}. */
+export function overriddenEvents(
+  records: readonly TraceRecord[],
+  overrides: readonly MessageOverride[] = [],
+): Set<number> {
+  const names = new Set(overrides.map(({ link, type, n }) => `${link} ${type} ${n}`));
+  const own = records.filter(
+    ({ from, to, label, n }) => names.size > 0 && names.has(`${from}>${to} ${label} ${n}`),
+  );
+  return new Set(
+    own.flatMap(({ kind, event, replyTo = [] }) => (kind === 'send' ? replyTo : event)),
+  );
 }
 
 /** A partition that is shorter than this many µs seems to last no time in a report. */

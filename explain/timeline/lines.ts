@@ -41,7 +41,8 @@ export function linesOf(rows: readonly Row[], room: number): TimelineLine[] {
   const left = textRoom(facts, room);
   // A mark on nearly every line would say nothing, as in a run that has only one key.
   const steps = facts.filter(({ type }) => type !== 'fault');
-  const isMarkUseful = steps.filter((one) => one.isAboutSubject).length < MARKED_MAX * steps.length;
+  const isMarkUseful =
+    steps.filter((one) => one.isAboutSubject).length < MARKED_MAX * steps.length;
   return rows.map((row, i) => {
     if (!isFact(row)) return gapLine(row);
     const [above, below] = [rows[i - 1], rows[i + 1]];
@@ -103,11 +104,12 @@ function withReplyTime(fact: Fact, next: Fact | undefined): Fact {
   return { ...fact, cause: (room) => `${fact.cause?.(room)}, replied at ${timeText(repliedUs)}` };
 }
 
-function gapLine({ facts, isLoop = false, text: heading }: Gap): TimelineLine {
+function gapLine({ facts, isLoop = false, isScattered = false, text: heading }: Gap): TimelineLine {
   const { event, timeUs } = facts[0]!;
   const faults = facts.filter(({ type }) => type === 'fault').length;
   const among = faults === 0 ? '' : `, with ${faults} ${faults === 1 ? 'fault' : 'faults'}`;
-  const what = isLoop ? 'like those above, with other numbers' : `are left out${among}`;
+  const where = isScattered ? ' before and between those below' : '';
+  const what = isLoop ? 'like those above, with other numbers' : `are left out${where}${among}`;
   const text = `${facts.length} lines ${what}`;
   return { event, timeUs, nodes: [], text: heading ?? text, cause: '', isGap: true };
 }

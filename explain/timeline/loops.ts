@@ -8,9 +8,6 @@ const ROUND_MAX = 6;
 /** A loop is folded only if that hides this many lines, or more if some are marked. */
 const HIDDEN_MIN = { unmarked: 6, marked: 12 };
 
-/** Values are compared only up to this depth, number of items and length of a string. */
-const COMPARED = { depth: 5, items: 12, length: 200 };
-
 /**
  * Replaces the middle of each loop with a gap, so that its first and last round remain.
  * @param facts in the order of time
@@ -42,25 +39,30 @@ export function foldLoops(facts: readonly Fact[]): Row[] {
  * Returns undefined for a fact that always keeps its line.
  */
 function shapeOf(fact: Fact): string | undefined {
-  const { nodes, name, values, isCited, isSetback, mentions, isAboutSubject } = fact;
+  const {
+    nodes,
+    name,
+    values,
+    causeValues = [],
+    isCited,
+    isSetback,
+    mentions,
+    isAboutSubject,
+  } = fact;
   if (values === undefined || isCited === true || isSetback === true) return undefined;
-  const text = [nodes[0], ...values].map((value) => outlineOf(value, 0)).join(' ');
+  const text = [nodes[0], ...values, ...causeValues].map((value) => outlineOf(value)).join(' ');
   // The name of an HTTP response has its status, which is not just another number.
-  return `${isAboutSubject} ${mentions} ${name} ${withoutNumbers(text)}`;
+  return `${isAboutSubject} ${mentions} ${name} ${text}`;
 }
 
-/** Masks the numbers in a text, and the names that contain one. */
-export function withoutNumbers(text: string): string {
-  return text.replaceAll(/\b\w*\d\w*/g, '#');
-}
-
-/** Lists the names and values in a value. A list is represented by its last element. */
-export function outlineOf(value: unknown, depth: number): string {
-  if (!isComposite(value)) return String(value).slice(0, COMPARED.length);
-  if (depth === COMPARED.depth) return '';
-  const entries = Object.entries(Array.isArray(value) ? value.slice(-1) : value);
-  return entries
-    .slice(0, COMPARED.items)
-    .map(([name, item]) => `${name}:${outlineOf(item, depth + 1)}`)
-    .join(' ');
+/**
+ * Describes a whole value, but masks its numbers and the names that contain one. Consecutive items
+ * with the same outline count once, so that a log has the same outline while it grows.
+ */
+export function outlineOf(value: unknown): string {
+  if (!isComposite(value)) return String(value).replaceAll(/\b\w*\d\w*/g, '#');
+  const items = Object.entries(value).map(
+    ([name, item]) => `${outlineOf(name)}:${outlineOf(item)}`,
+  );
+  return `{${items.filter((item, i) => item !== items[i - 1]).join(' ')}}`;
 }

@@ -177,6 +177,9 @@ function hasJsonField(part: unknown, label: string, wanted: number): boolean {
   return typeof part === 'string' && countMentions(part.toLowerCase(), field) > 0;
 }
 
+/** Returns true if a field's last word is the label, as in `commitIndex` but not in `indexes`. */
 function isNamed(field: string, label: string): boolean {
-  return field.toLowerCase().includes(label.toLowerCase());
+  const words = (name: string): string =>
+    `_${name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_')}`.toLowerCase();
+  return ['', '_id'].some((suffix) => words(field).endsWith(words(label) + suffix));
 }

@@ -75,6 +75,7 @@ export function operationsOf(
     return {
       ...{ type: 'operation', nodes: [client], event: hasReturned ? line.event! : called, isCited },
       timeUs: hasReturned ? completedUs! : invokedUs,
+      name: operationName(input),
       values,
       mentions: mentions.length,
       isAboutSubject: mentions.length > 0,

@@ -1,11 +1,13 @@
 /** Describes what the nodes have printed or logged, and the calls between their layers. */
 import { isComposite } from '../../harness/decoded.ts';
+import { groupBy } from '../../harness/group-by.ts';
 import { layerCallOf, layerCallText } from '../../harness/record/layer-call.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { isEqual } from './differences.ts';
-import { fitting, type Fact, type Past } from './fact.ts';
+import { byTime, fitting, isFact, type Fact, type Past, type Row, type Selection } from './fact.ts';
 import { isFaultedCall } from './faults.ts';
 import { mentionsIn } from './mentions.ts';
+import { foldRepeats } from './repeats.ts';
 
 /** Matches the indented details of an error, and lines without words. */
 const NOISE = /^stderr: (\s|\W*$)|^\W*$/;
@@ -57,6 +59,41 @@ export function outputFacts({ records, mentions }: Past): Fact[] {
       },
     ];
   });
+}
+
+/** A program that prints much gets this many lines, and so do the entries of the nodes' logs. */
+const OUTPUT_LINES = 20;
+
+/**
+ * Adds printed lines to the rows of a timeline, which were chosen without them.
+ * @param all the facts of the run, in their order
+ * @param room the number of further lines that still leave the timeline small
+ * @param isStrict true if the timeline must not exceed that room
+ */
+export function withOutput(
+  { rows, omissions }: Selection,
+  all: readonly Fact[],
+  room: number,
+  isStrict: boolean,
+): Selection {
+  const output = foldRepeats(all.filter(({ type }) => type === 'output'));
+  const sources = [...groupBy(output, ({ record }) => record!.label).values()];
+  const count = Math.min(OUTPUT_LINES, isStrict ? Math.floor(room / sources.length) : Infinity);
+  const shown =
+    output.length <= room ? output : sources.flatMap((own) => (count > 0 ? own.slice(-count) : []));
+  const positions = new Map(all.map(({ record }, i) => [record, i])).set(undefined, all.length);
+  const firstOf = (row: Row): Fact => (isFact(row) ? row : row.facts[0]!);
+  const compare = (a: Row, b: Row): number =>
+    byTime(firstOf(a), firstOf(b)) ||
+    positions.get(firstOf(a).record)! - positions.get(firstOf(b).record)!;
+  // A gap that stands for all others remains the first row.
+  const heading = rows.filter((row) => !isFact(row) && row.isScattered === true);
+  const note =
+    shown.length === 0 ? 'without printed lines' : `only the last ${shown.length} printed lines`;
+  return {
+    rows: [...heading, ...[...rows.slice(heading.length), ...shown].toSorted(compare)],
+    omissions: shown.length < output.length ? [...omissions, note] : omissions,
+  };
 }
 
 /** Describes the calls between layers, except those that only pass on a reply that has a line. */

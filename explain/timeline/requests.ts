@@ -58,6 +58,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       ...{ name: own.name, mentions: own.mentions, values: [own.content, reply?.payload, fate] },
       ...{ isAboutSubject, isCited: cited.has(exchange), repliedUs: reply?.timeUs },
       isAboutOtherKey: mentionsIn(past.otherKeys, own.content).length > 0,
+      causeValues: [from, remarks],
       isQuiet: isRoutine && stateful.has(to),
       repeats: {
         series: `${link} ${shownAt.get(link)} ${askedAt} ${isAboutSubject}`,

@@ -9,7 +9,10 @@ import { falseLines } from '../testing/false-lines.ts';
 import { failureTimeline, type TracedFailure } from './timeline.ts';
 
 interface Setting
-  extends Pick<TracedFailure, 'focus'>, Pick<RunResult, 'event' | 'story'>, TimelineOptions {
+  extends
+    Pick<TracedFailure, 'focus' | 'isShrunk'>,
+    Pick<RunResult, 'event' | 'story'>,
+    TimelineOptions {
   readonly reason?: string;
   readonly disk?: string;
   readonly method?: string;
@@ -43,7 +46,7 @@ async function timelineOf(
   }
   await world.run({ untilMs: 10_000 });
   const result = { verdict: 'violation', ...failure } as RunResult;
-  const run = { result, focus, trace: trace.toColumns() };
+  const run = { result, focus, isShrunk: setting.isShrunk === true, trace: trace.toColumns() };
   expect(falseLines(run)).toEqual([]);
   const lines = failureTimelineLines(run, 100, setting);
   return lines.map((line) =>
@@ -105,45 +108,77 @@ test('a check without a subject marks the items that its message names', async (
   ]);
 });
 
-test('a long run shows its subject and the lines next to a fault, and no filler', async () => {
-  const setting = { subject: { key: 'k50' }, crashMs: 1000 };
-  const steps = (await timelineOf(append, worded(200), setting)).slice(1, -2);
-  const whole = await timelineOf(append, worded(200), { ...setting, maxLines: Infinity });
+test('a long run shows its subject, its faults and its last steps', async () => {
+  const lines = await timelineOf(append, worded(200), { subject: { key: 'k50' }, crashMs: 1000 });
 
-  const gaps = steps.flatMap((line) => /^\.\.\. (\d+) lines are left out$/.exec(line)?.[1] ?? []);
-  const around = (lines: string[]): string[] =>
-    lines.slice(lines.findIndex((line) => line.startsWith('fault')) - 6).slice(0, 13);
-  expect(steps[1]).toBe('* s disk log[50] = {key:k50} <- put {key:k50} from c');
-  expect(around(steps)).toEqual(around(whole));
-  expect(steps.length).toBeLessThanOrEqual(24);
-  expect(steps.length - gaps.length + sum(gaps, Number)).toBe(whole.length - 3);
+  expect(lines.slice(1, -2).map((line) => line.split(' = ')[0])).toMatchInlineSnapshot(`
+    [
+      "... 50 lines are left out",
+      "* s disk log[50]",
+      "... 40 lines are left out",
+      "fault crash s, restart at 1.000",
+      "... 101 lines are left out",
+      "s disk log[192]",
+      "s disk log[193]",
+      "s disk log[194]",
+      "s disk log[195]",
+      "s disk log[196]",
+      "s disk log[197]",
+      "s disk log[198]",
+      "s disk log[199]",
+    ]
+  `);
 });
 
-test('a long run shows what happened between the few mentions of its subject', async () => {
-  const requests = worded(200).with(58, { key: 'k50' });
-  const lines = await timelineOf(append, requests, { subject: { key: 'k50' } });
-
-  expect(lines.flatMap((line) => /log\[(\d+)\]/.exec(line)?.[1] ?? []).join()).toBe(
-    '50,51,52,53,54,55,56,57,58',
-  );
-});
-
-test('no gap hides only two lines', async () => {
-  const requests = worded(200).map(({ key }, i) => ({ key, value: i % 3 === 0 ? 'wanted' : '' }));
+test('one row stands for more than three gaps', async () => {
+  const requests = worded(200).map(({ key }, i) => ({ key, value: i % 40 === 0 ? 'wanted' : '' }));
   const lines = await timelineOf(append, requests, { subject: { value: 'wanted' } });
 
-  expect(lines.filter((line) => line.startsWith('...'))).toHaveLength(1);
+  expect(lines.filter((line) => line.startsWith('...'))).toEqual([lines[1]]);
+  expect(lines[1]).toBe('... 187 lines are left out before and between those below');
 });
 
 test.each([
-  [6, 6],
-  [60, 2],
-])('a long run with %i faults shows %i', async (length, shown) => {
+  ['the first item of a list', (verb: string) => [verb, 1]],
+  ['the end of a long string', (verb: string) => `${'a '.repeat(150)}${verb}`],
+  ['a deep field', (verb: string) => [[[[[[[verb]]]]]]]],
+])('a fold ends at a request that differs in %s', async (_, commandOf) => {
+  const requests = keyed(60).map(({ key }, n) => ({
+    key,
+    command: commandOf(n === 30 ? 'reset' : 'add'),
+  }));
+  const lines = await timelineOf(() => 'ok', requests);
+
+  expect(lines.filter((line) => line.includes('like those above'))).toHaveLength(2);
+});
+
+test.each<[number, Setting]>([
+  [70, {}],
+  [200, { subject: { key: 'k50' } }],
+  [200, { maxLines: 20 }],
+  [200, { class: 'liveness' }],
+])('printed lines displace none of the lines of %i requests with %o', async (count, setting) => {
+  const chatty = (env: Env, order: { key: string }): void => {
+    for (const step of 'abc') env.log(`${step} of ${order.key} after k50`);
+    append(env, order);
+  };
+  const stepsWith = async (put: typeof chatty): Promise<string[]> =>
+    (await timelineOf(put, worded(count), setting))
+      .slice(1)
+      .filter((line) => !line.includes('log: '));
+
+  expect(await stepsWith(chatty)).toEqual(await stepsWith(append));
+});
+
+test.each([
+  [60, false, 8],
+  [60, true, 60],
+])('a long run with %i faults (shrunk: %s) shows %i', async (length, isShrunk, shown) => {
   const faults = Array.from({ length }, (_, i): FaultAction => {
     const times = { atMs: 20 * i + 1, untilMs: 20 * i + 2 };
     return { id: `f${i}`, kind: 'disk-slow', node: 's', extraMs: [1, 1], ...times };
   });
-  const lines = await timelineOf(append, worded(200), { faults });
+  const lines = await timelineOf(append, worded(200), { faults, isShrunk });
 
   const inGaps = lines.flatMap((line) => /with (\d+) faults?$/.exec(line)?.[1] ?? []);
   expect(lines.filter((line) => line.startsWith('fault'))).toHaveLength(shown);
@@ -388,7 +423,7 @@ test('a long timeline gives its room to the key of the failure', async () => {
 
   const { lines } = failureTimeline({ result, focus: undefined, trace: trace.toColumns() });
 
-  expect(lines.filter(({ text }) => text.startsWith('a:')).length).toBeGreaterThan(15);
+  expect(lines.filter(({ text }) => text.startsWith('a:'))).toHaveLength(16);
   expect(lines.filter(({ text }) => text.startsWith('b:'))).toEqual([]);
 });
 

@@ -14,8 +14,8 @@ import { isUnpairedReply } from '../trace/messages.ts';
 import { changeFacts } from './change-facts.ts';
 import { Changes } from './changes.ts';
 import { Exchanges } from './exchanges.ts';
-import { byTime, isFact, timeText, type Fact, type Past, type Row } from './fact.ts';
-import { faultFacts } from './faults.ts';
+import { byTime, isFact, timeText, type Fact, type Past, type Selection } from './fact.ts';
+import { faultFacts, overriddenEvents } from './faults.ts';
 import { heightOf, linesOf, type TimelineLine } from './lines.ts';
 import { foldLoops } from './loops.ts';
 import {
@@ -28,7 +28,7 @@ import {
   relatedData,
 } from './mentions.ts';
 import { operationsOf } from './operations.ts';
-import { layerCallFacts, outputFacts } from './output.ts';
+import { layerCallFacts, outputFacts, withOutput } from './output.ts';
 import { foldRepeats } from './repeats.ts';
 import { requestFacts } from './requests.ts';
 import { selectRows } from './selection.ts';
@@ -85,7 +85,6 @@ const LOOP_LINES = 6;
 
 const ROOM = 86;
 const STATE_LINES = 5;
-const OUTPUT_LINES = 20;
 
 /** A check fails in the handling of a message if that arrived at most this long ago, in µs. */
 const HANDLING_US = 50_000;
@@ -97,7 +96,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const all = factsOf(failure, past, changes);
   // A service without clients has no facts of its own, so those of the layer below are shown.
   if (
-    all.every(({ type }) => ['fault', 'failure', 'call'].includes(type)) &&
+    all.every(({ type }) => ['fault', 'failure', 'call', 'output'].includes(type)) &&
     failure.focus !== undefined
   )
     return failureTimeline({ ...failure, focus: undefined }, size);
@@ -105,9 +104,8 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     size.lines === undefined
       ? Math.max(STATE_LINES, past.subject.nodes.length)
       : Math.floor(size.lines / 4);
-  const tell = past.isStall && size.lines !== Infinity ? stallRowsOf : rowsOf;
-  const { rows, omissions } = tell(all, past, size, Math.min(changes.states.size, maxStates));
-  const recentUs = failure.trace.numbers.timeUs.at(-RECENT_RECORDS);
+  const { rows, omissions } = rowsOf(all, past, size, Math.min(changes.states.size, maxStates));
+  const recentUs = failure.trace.numbers.timeUs[recentStart(Trace.from(failure.trace))];
   if (past.isStall && recentUs !== undefined)
     omissions.push(`without most messages before ${timeText(recentUs)}`);
   if (past.records.some((record) => isUnpairedReply(record) && !past.isHidden(record.label)))
@@ -132,36 +130,35 @@ export function stallStartUs(failure: TracedFailure): number | undefined {
   return stallOf(factsOf({ ...failure, omitsOutput: true }, past, new Changes(past)), past).startUs;
 }
 
-/** Tells a stall as the steps that have led into its loop, and then the loop once. */
-function stallRowsOf(
+/** Chooses the rows. A stall has the steps that have led into its loop, and then the loop once. */
+function rowsOf(
   all: readonly Fact[],
   past: Past,
   size: TimelineSize,
   stateLines: number,
-): ReturnType<typeof rowsOf> {
-  const { lines = STALL_LINES } = size;
-  const stall = stallOf(all, past);
-  if (stall.loop.length === 0) return rowsOf(all, past, size, stateLines);
-  const loop = loopRows(stall, past, Math.ceil(Math.min(LOOP_LINES, lines / 4)));
-  const { rows, omissions } = rowsOf(
-    stall.stem,
-    past,
-    { ...size, lines: lines - loop.length },
-    stateLines,
-  );
+): Selection {
+  const evidence = all.filter(({ type }) => type !== 'output');
+  const stall = past.isStall && size.lines !== Infinity ? stallOf(evidence, past) : undefined;
+  const hasLoop = stall !== undefined && stall.loop.length > 0;
+  const { lines = hasLoop ? STALL_LINES : WHOLE_LINES } = size;
+  const loop = hasLoop ? loopRows(stall, past, Math.ceil(Math.min(LOOP_LINES, lines / 4))) : [];
+  const stemSize = hasLoop ? { ...size, lines: lines - loop.length } : size;
+  const stem = evidenceRows(stall?.stem ?? evidence, past, stemSize, stateLines);
+  const room = lines - stateLines - loop.length - stem.rows.length;
+  const { rows, omissions } = withOutput(stem, all, room, size.lines !== undefined);
   return { rows: [...rows, ...loop], omissions };
 }
 
 /**
  * Folds the facts. While they are too many, leaves out the messages that had no visible effect, the
- * middle of each loop, the earlier output of a program that prints much, and at last all but a few.
+ * middle of each loop, and at last all but a few.
  */
-function rowsOf(
+function evidenceRows(
   all: readonly Fact[],
   past: Past,
   { lines, room = ROOM }: TimelineSize,
   stateLines: number,
-): { rows: readonly Row[]; omissions: string[] } {
+): Selection {
   const wholeLines = (lines ?? WHOLE_LINES) - stateLines;
   const plainLines = lines === undefined ? PLAIN_LINES : wholeLines;
   const omissions: string[] = [];
@@ -173,14 +170,9 @@ function rowsOf(
     omissions.push('without messages that changed no shown state');
   }
   if (facts.length <= plainLines) return { rows: facts, omissions };
-  const early = new Set(facts.filter(({ type }) => type === 'output').slice(0, -OUTPUT_LINES));
-  if (facts.length > wholeLines && early.size > 0) {
-    facts = facts.filter((fact) => !early.has(fact));
-    omissions.push(`only the last ${OUTPUT_LINES} printed lines`);
-  }
   const rows = foldLoops(facts);
   if (rows.length <= wholeLines && heightOf(rows, room) <= wholeLines) return { rows, omissions };
-  return { rows: selectRows(rows, past, wholeLines), omissions };
+  return { rows: selectRows(facts, past, wholeLines), omissions };
 }
 
 /** Returns the facts up to the failure, in the order of time. */
@@ -250,6 +242,14 @@ function clientsOf(
   ]);
 }
 
+/** Returns where the recent records before `end` start, or -1. Printed lines do not count. */
+function recentStart(trace: Trace, end: number = trace.length): number {
+  let left = RECENT_RECORDS;
+  for (let i = end - 1; i >= left - 1; i--)
+    if (trace.at(i).kind !== 'log' && --left === 0) return i;
+  return -1;
+}
+
 /** Returns the records up to the failure, with the fields that its check has read. */
 function recordsOf({ result, trace, checkedFields = [] }: TracedFailure): TraceRecord[] {
   const all = Trace.from(trace);
@@ -265,9 +265,10 @@ function recordsOf({ result, trace, checkedFields = [] }: TracedFailure): TraceR
   const citedEvent = Math.max(...events);
   const citedEnd = numbers.findLastIndex((event) => event <= citedEvent) + 1;
   const stuck = result.class === 'liveness' ? [result.subject?.['client'] ?? []].flat() : [];
+  const [citedStart, start] = [recentStart(all, citedEnd), recentStart(all, end)];
   for (let i = 0; i < end; i++) {
     const record = all.at(i);
-    const isRecent = i >= (i < citedEnd ? citedEnd : end) - RECENT_RECORDS;
+    const isRecent = i >= (i < citedEnd ? citedStart : start);
     // The requests with which a stuck client has entered its loop may be much older.
     const isOfStuck =
       records.length < RECENT_RECORDS && stuck.some((id) => id === record.from || id === record.to);
@@ -316,6 +317,8 @@ function pastOf(failure: TracedFailure): Past {
     events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
     subject: { ...subject, data },
     isStall,
+    isShrunk: failure.isShrunk === true,
+    overriddenEvents: overriddenEvents(records, failure.plan?.overrides),
     dataFor,
     mentions: (value, some) => mentionsIn(dataFor(some), value).length,
     otherKeys: otherKeysIn(records, own),

@@ -32,6 +32,8 @@ export interface ExcerptLine {
   readonly text: string;
   /** The function that contains the line. Undefined if the line is shown only as context. */
   readonly within?: string;
+  /** True if the line has run in another call than the statement, even of the same function. */
+  readonly isOfOtherCall?: boolean;
   /** Empty if the line is shown only as context. */
   readonly values: readonly NamedValue[];
   /** The time of the values, in µs. A call that waits spans several events. */

@@ -226,3 +226,31 @@ test.for([
     ['crash', 0],
   ]);
 });
+
+test('a crash point is printed with its last step, and for as long as it was kept', async () => {
+  const scenario = defineScenario({
+    name: 'kept',
+    description: 'a node stays down',
+    world: { faults: [{ id: 'f', kind: 'crash-point', node: 'a', atMs: 0, call: 3, downMs: 50, isOptional: true }] },
+    setup(t) {
+      t.addNode('b', (env) => env.receive({ vote() {} }));
+      t.addNode('a', async (env) => {
+        await env.sleep(5);
+        env.send('b', 'vote', 1);
+        env.disk.save('vote', '1');
+      });
+    },
+    async run(t) {
+      await t.sleep(20);
+      t.keepHealthy(['b']);
+      await t.sleep(100);
+      t.expect('done', false);
+    },
+  });
+  const trace = new Trace();
+  const run = await runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost(), trace });
+
+  expect(planLines(run.plan, { ...run, trace: trace.toColumns() }).at(-1)).toContain(
+    'from 5 ms  crash a after it sent vote to b, kept until the failure by keepHealthy',
+  );
+});

@@ -317,8 +317,8 @@ test('optional outages go although the nodes then tick more, and premises are na
     Remaining faults:
       p             1-500 ms  pause s (premise)
     Skipped steps:
-      partition 1
       scripted crash 1
+      partition 1
     Shrinking keeps the scenario's premises: "p", "partition 2". If correct code passes without such
     a fault, give it { isOptional: true }."
   `);

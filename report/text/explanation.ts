@@ -128,6 +128,13 @@ function fitted(excerpt: Excerpt, width: number, room: number): string[] {
   }
 }
 
+/** Says where a line has run, unless that is in the same call as the excerpt's statement. */
+function labelOf({ within, isOfOtherCall }: ExcerptLine, excerpt: Excerpt): string {
+  if ((within ?? excerpt.within) === excerpt.within)
+    return isOfOtherCall ? '  (in another call)' : '';
+  return `  (${clean(within ? `in ${within}` : `outside ${excerpt.within}`)})`;
+}
+
 function excerptLines(excerpt: Excerpt, width: number): string[] {
   const { lines, event, remark, callers } = excerpt;
   const texts = lines.map(({ text }) => text.replaceAll('\t', '  ').trimEnd());
@@ -138,11 +145,7 @@ function excerptLines(excerpt: Excerpt, width: number): string[] {
   const arrow = excerpt.breaksRule === true ? pc.red('>') : pc.bold('>');
   const rows = lines.flatMap((one, i) => {
     const text = clean(texts[i]!.slice(margin));
-    const { within = excerpt.within } = one;
-    const label =
-      within === excerpt.within
-        ? ''
-        : `  (${clean(within ? `in ${within}` : `outside ${excerpt.within}`)})`;
+    const label = labelOf(one, excerpt);
     const [code, rest] =
       one.line === excerpt.line
         ? splitLine(text, room)

@@ -110,7 +110,7 @@ export async function explanationOf(
       : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller), '   ', width);
   const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
   const code = await explainCode(runs, shown, options);
-  const body = withTimeline(traced && { ...traced, isShrunk }, code, {
+  const body = withTimeline(traced && { ...traced, ...(isShrunk && { isShrunk }) }, code, {
     width,
     maxLines: maxLines && maxLines - 2 * note.length,
     folder: isShrunk ? folder && smaller.file : folder,

@@ -60,7 +60,8 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     if (saved !== undefined) saveRegression(saved, report);
     const end = { folder, saved, maxRuns, isInterrupted: interrupted.aborted };
     printShrunk(shrunk, report, end, options);
-    if (options.json !== true) await printExplainedOutcome(runs, report, { folder });
+    const shown = { ...report, isShrunk: true };
+    if (options.json !== true) await printExplainedOutcome(runs, shown, { folder });
     return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(report.result);
   } finally {
     await runs.close();
