@@ -41,8 +41,7 @@ export function linesOf(rows: readonly Row[], room: number): TimelineLine[] {
   const left = textRoom(facts, room);
   // A mark on nearly every line would say nothing, as in a run that has only one key.
   const steps = facts.filter(({ type }) => type !== 'fault');
-  const isMarkUseful =
-    steps.filter((one) => one.isAboutSubject).length < MARKED_MAX * steps.length;
+  const isMarkUseful = steps.filter((one) => one.isAboutSubject).length < MARKED_MAX * steps.length;
   return rows.map((row, i) => {
     if (!isFact(row)) return gapLine(row);
     const [above, below] = [rows[i - 1], rows[i + 1]];

@@ -1,7 +1,7 @@
 /** Tests `t.keepHealthy`, `t.eventually` and the time limit, which together check progress. */
 import { expect, test } from 'vitest';
 import { planLines } from '../../report/text/shrink.ts';
-import type { Env, FaultAction } from '../../sim/index.ts';
+import { Trace, type Env, type FaultAction } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { defineScenario } from '../define/scenario.ts';
 import type { HealthyNodes, Tester } from '../define/tester.ts';
@@ -231,7 +231,11 @@ test('a crash point is printed with its last step, and for as long as it was kep
   const scenario = defineScenario({
     name: 'kept',
     description: 'a node stays down',
-    world: { faults: [{ id: 'f', kind: 'crash-point', node: 'a', atMs: 0, call: 3, downMs: 50, isOptional: true }] },
+    world: {
+      faults: [
+        { id: 'f', kind: 'crash-point', node: 'a', atMs: 0, call: 3, downMs: 50, isOptional: true },
+      ],
+    },
     setup(t) {
       t.addNode('b', (env) => env.receive({ vote() {} }));
       t.addNode('a', async (env) => {

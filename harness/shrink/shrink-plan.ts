@@ -139,7 +139,7 @@ export async function shrinkPlan(
   if (!(await trials.confirm(smallest))) {
     const start = eventBudget === Infinity ? plan : await trials.confirmEarlier();
     smallest = await repeat(start, trials, passes);
-}
+  }
   const last = trials.runOf(smallest);
   return {
     plan: smallest,
