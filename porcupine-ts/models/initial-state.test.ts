@@ -74,3 +74,7 @@ test.each([
 
   expect(history.slice(0, -1).map(({ input }) => input)).toEqual(setup);
 });
+
+test('a list is rejected as the initial state of a register', () => {
+  expect(() => verdict('register', [1, 2], { op: 'read' }, { value: 2 })).toThrow('got [1,2]');
+});

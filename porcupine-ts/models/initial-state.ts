@@ -12,6 +12,9 @@ type Step = readonly [input: Fields, output: Fields];
 /** Name of the synthetic client that sets up initial states. */
 export const INITIAL_CLIENT = '(initial state)';
 
+const one =
+  (op: string) =>
+  (value: unknown): Step[] => [[{ op, value }, {}]];
 const all =
   (op: string) =>
   (state: unknown): Step[] =>
@@ -28,10 +31,10 @@ const versions = (state: unknown): Step[] => {
  * model's default state to the given state.
  */
 const STEPS: Readonly<Record<string, (state: unknown) => Step[]>> = {
-  register: all('write'),
-  'cas-register': all('write'),
+  register: one('write'),
+  'cas-register': one('write'),
   'write-once-register': (value) => [[{ op: 'write', value }, { ok: true }]],
-  append: all('put'),
+  append: one('put'),
   'append-list': all('append'),
   log: all('append'),
   set: all('add'),
