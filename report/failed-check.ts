@@ -15,7 +15,6 @@ export type FailedCheck = Pick<RunResult, 'verdict' | 'check' | 'checkTitle' | '
  */
 const FAILURE_NAMES: ReadonlySet<string> = new Set([
   'uncaught error',
-  'stray rejection',
   'the scenario throws',
   INTERNAL_ERROR,
   'leak',
@@ -28,6 +27,8 @@ const FAILURE_NAMES: ReadonlySet<string> = new Set([
 
 /** Returns the name of a failure that the simulator detected, such as `hang`, or undefined. */
 export function failureName({ check = '' }: FailedCheck): string | undefined {
+  // Saved regressions contain the check's name, so only the report uses the usual term.
+  if (check === 'stray rejection') return 'unhandled rejection';
   return FAILURE_NAMES.has(check) ? check : undefined;
 }
 

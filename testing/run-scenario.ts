@@ -179,7 +179,9 @@ function lineFor(scenario: Scenario, seed: string, options: RunScenarioOptions):
   if (faults !== undefined && faults.length > 0) return '';
   const choices = {
     scenario: code.scenarioFile ?? scenario.name,
-    set: Object.entries(params).map(([name, value]) => `${name}=${JSON.stringify(value)}`),
+    set: Object.entries(params)
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => `${name}=${JSON.stringify(value)}`),
     ...worldChoicesOf(options),
     faults: faults === undefined ? undefined : 'none',
     pack: code.packs,

@@ -82,7 +82,7 @@ const LEAKS: readonly (readonly [command: string, source: string, said: string])
   [
     'run kv/chaos --impl stray.ts',
     inServer("void env.sleep(1).then(() => Promise.reject(new Error('out of luck')));"),
-    `CRASH kv/chaos seed 1 stray rejection out of luck at stray.ts:5:49 ...
+    `CRASH kv/chaos seed 1 unhandled rejection out of luck at stray.ts:5:49 ...
      detected on server at T`,
   ],
   [

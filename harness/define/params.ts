@@ -74,7 +74,7 @@ export function describeParams(scenario: Parameterized): { name: string; text: s
   const defaults = parseParams(scenario, {});
   return Object.entries(scenario.params.shape).map(([name, field]) => ({
     name,
-    text: `${JSON.stringify(defaults[name])}  ${descriptionOf(field)}`,
+    text: `${JSON.stringify(defaults[name]) ?? '(unset)'}  ${descriptionOf(field)}`,
   }));
 }
 
