@@ -10,20 +10,23 @@ const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readme-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test.each(['README.md', 'docs/experiments.md', 'docs/debugging.md', 'docs/node.md'])(
-  'the seeded run prints the lines that %s shows',
+  'the commands print the lines that %s shows',
   async (page) => {
     const text = readFileSync(path.join(root, page), 'utf8');
-    const [, line, shown = ''] = /^\$ npx faultlab (run .*)\n([^]*?)^```/m.exec(text)!;
-    const words = line!.split(' ').map((word) => word.replace(/^examples\//, `${root}/$&`));
-    const { code, out } = await run(words, { cwd: folder, env: SHRINKING });
-    // The example is outside the working directory, so the report gives a longer path.
-    const relative = out.replaceAll(/\S+\/(?=examples\/)/g, '');
-    // The samples leave out the version, which changes with every build.
-    const printed = relative.replace(/# faultlab \d.*/, '').replaceAll(/\s+/g, ' ');
+    const samples = [...text.matchAll(/^\$ npx faultlab (.*)\n([^]*?)^(?=```|\$ )/gm)];
+    expect(samples).not.toEqual([]);
+    for (const [, line, shown = ''] of samples) {
+      const words = line!.split(' ').map((word) => word.replace(/^examples\//, `${root}/$&`));
+      const { code, out } = await run(words, { cwd: folder, env: SHRINKING });
+      // The example is outside the working directory, so the report gives a longer path.
+      const relative = out.replaceAll(/\S+\/(?=examples\/)/g, '');
+      // The samples leave out the version, which changes with every build.
+      const printed = relative.replace(/# faultlab \d.*/, '').replaceAll(/\s+/g, ' ');
 
-    expect(code).toBe(shown.startsWith('pass') ? 0 : 1);
-    for (const part of shown.split(/ +\.\.\.\n/))
-      expect(printed).toContain(part.replaceAll(/\s+/g, ' ').trim());
+      expect(code).toBe(shown.startsWith('pass') ? 0 : 1);
+      for (const part of shown.split(/ +\.\.\.\n/))
+        expect(printed).toContain(part.replaceAll(/\s+/g, ' ').trim());
+    }
   },
 );
 
