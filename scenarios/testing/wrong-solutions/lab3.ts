@@ -131,7 +131,6 @@ env.spawn('replicator'`,
       shows: ['raft/catch-up', 1],
     },
     {
-      rule: 'rule 3 of lab 3B',
       bug: 'entries are sent once, and the reply to a heartbeat acknowledges nothing',
       changes: [
         [
