@@ -28,6 +28,8 @@ export interface Fact {
   readonly isAboutSubject?: boolean;
   /** How many values of the subject the fact contains. */
   readonly mentions?: number;
+  /** True for a fault that only follows from another, such as a failed write or an exit. */
+  readonly isEffect?: boolean;
   /** True for a change that lowers a number or removes a value. */
   readonly isSetback?: boolean;
   /** True if the subject is a key, and the fact contains another one. */

@@ -107,7 +107,8 @@ export function wipedBy({ kind, payload }: TraceRecord): string[] {
 
 function faultAt(record: TraceRecord, text: string): Fact {
   const { event, timeUs } = record;
-  return { type: 'fault', record, event, timeUs, nodes: [], text: () => text };
+  const isEffect = record.kind !== 'fault' && record.label !== 'crash';
+  return { type: 'fault', record, event, timeUs, isEffect, nodes: [], text: () => text };
 }
 
 /** Returns one fact for the nodes that crash at the same time, and restart at the same time. */

@@ -15,6 +15,7 @@ const GAPS_MAX = 3;
 export function selectRows(facts: readonly Fact[], past: Past, limit: number): Row[] {
   const cited = facts.filter(({ isCited }) => isCited);
   const faults = facts.filter((fact) => fact.type === 'fault' || hasMessageFault(fact, past));
+  const injected = faults.filter(({ isEffect }) => isEffect !== true);
   const steps = facts.filter(({ type, isAboutOtherKey }) => type !== 'fault' && !isAboutOtherKey);
   const marked = steps.filter(({ isAboutSubject }) => isAboutSubject);
   const named = past.isStall ? [] : past.subject.nodes;
@@ -26,10 +27,11 @@ export function selectRows(facts: readonly Fact[], past: Past, limit: number): R
   const shown = new Set([
     // 1. What the check cites.
     ...cited.slice(-count),
-    // 2. The faults.
-    ...(past.isShrunk ? faults : faults.slice(-count)),
+    // 2. The faults. Each one matters if they are few.
+    ...faults.slice(-count),
+    ...(past.isShrunk || injected.length <= Math.min(RULE_LINES, limit / 3) ? injected : []),
     // 3. The lines about the subject.
-    ...lastOfEachKind(marked).slice(0, 2 * count),
+    ...lastOfEachKind(marked, count).slice(0, 2 * count),
     // 4. The steps of the nodes that the check names, or else of all nodes.
     ...(own.length > 1 ? own : steps).slice(-count),
   ]);
@@ -37,9 +39,9 @@ export function selectRows(facts: readonly Fact[], past: Past, limit: number): R
 }
 
 /** Lists the last fact of each kind, then the one before, so that retries cannot fill the room. */
-function lastOfEachKind(facts: readonly Fact[]): Fact[] {
+function lastOfEachKind(facts: readonly Fact[], count: number): Fact[] {
   return [...groupBy(facts.toReversed(), ({ type, name }) => `${type} ${name}`).values()]
-    .flatMap((same) => same.map((fact, turn) => ({ fact, turn })))
+    .flatMap((same) => same.slice(0, count).map((fact, turn) => ({ fact, turn })))
     .toSorted((a, b) => a.turn - b.turn)
     .map(({ fact }) => fact);
 }

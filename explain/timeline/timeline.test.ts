@@ -423,7 +423,7 @@ test('a long timeline gives its room to the key of the failure', async () => {
 
   const { lines } = failureTimeline({ result, focus: undefined, trace: trace.toColumns() });
 
-  expect(lines.filter(({ text }) => text.startsWith('a:'))).toHaveLength(16);
+  expect(lines.filter(({ text }) => text.startsWith('a:'))).toHaveLength(8);
   expect(lines.filter(({ text }) => text.startsWith('b:'))).toEqual([]);
 });
 

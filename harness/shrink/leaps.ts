@@ -18,8 +18,11 @@ const SHORT_EVENTS = 300;
 const SHARE = 0.7;
 const TRIAL_EVENTS_MAX = 2500;
 
-/** The share of the budget that remains for the other passes. */
-const RESERVE = 0.4;
+/**
+ * The share of the budget that remains for the other passes. A script decides when its own faults
+ * start, so a leap cannot skip the time before them and rarely succeeds.
+ */
+const RESERVE = { planned: 0.4, scripted: 0.85 };
 
 /** Nodes need about this long to start, and to choose a leader, in ms. */
 const START_MS = 500;
@@ -31,7 +34,8 @@ export function leaps(lighterParams: readonly JsonObject[]): Pass {
     if (hasAimedFaults(plan) || plan.overrides.length > 0) return plan;
     const random = new Streams(plan.streamSeed).stream('leaps');
     let shortest = plan;
-    for (let n = 1; trials.budgetLeft > RESERVE && !trials.hasGivenUp; n++) {
+    const reserve = RESERVE[plan.faults.length + plan.clients.length > 0 ? 'planned' : 'scripted'];
+    for (let n = 1; trials.budgetLeft > reserve && !trials.hasGivenUp; n++) {
       const { events, simMs = 0, injected } = trials.runOf(shortest);
       if (events <= SHORT_EVENTS || n > MAX_LEAPS) break;
       const smaller: Plan = {

@@ -136,10 +136,7 @@ export async function shrinkPlan(
   for (const pass of first) smallest = await pass(smallest, trials);
   if (trials.runOf(smallest).events * MIN_TRIALS > eventBudget) trials.hasGivenUp = true;
   smallest = await repeat(smallest, trials, passes);
-  if (!(await trials.confirm(smallest))) {
-    const start = eventBudget === Infinity ? plan : await trials.confirmEarlier();
-    smallest = await repeat(start, trials, passes);
-  }
+  if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
   const last = trials.runOf(smallest);
   return {
     plan: smallest,

@@ -58,8 +58,6 @@ export class Trials {
    * plan did not reproduce the failure.
    */
   private readonly known = new Map<string, TrialRun | undefined>();
-  /** The plans that have reproduced the failure, in the order of their trials. */
-  private readonly reproducing: Plan[] = [];
   private maxEvents: number;
   /** The run with the fewest events that has reproduced the failure. */
   private shortest: Pick<TrialRun, 'events' | 'simMs'>;
@@ -103,7 +101,6 @@ export class Trials {
       if (!(await this.fairness.mayTry(plan)) || !this.mayRun()) return false;
       const found = await this.reproduce(plan, maxEvents);
       this.known.set(text, found);
-      if (found !== undefined) this.reproducing.push(plan);
       this.options.seen(plan, found, this.runs);
     }
     return this.known.get(text) !== undefined;
@@ -148,24 +145,6 @@ export class Trials {
     if (found === undefined) this.known.clear();
     else this.known.set(text, found);
     return found !== undefined;
-  }
-
-  /**
-   * Finds a late plan that holds in a complete run, by bisection, or else returns the original.
-   * Call it if {@link confirm} has failed, and the budget does not pay for shrinking from the start.
-   */
-  async confirmEarlier(): Promise<Plan> {
-    const plans = this.reproducing.filter((plan) => this.isTolerated(plan));
-    let [good, bad] = [-1, plans.length - 1];
-    while (bad - good > 1 && !this.options.isStopped()) {
-      const middle = (good + bad) >> 1;
-      this.runs++;
-      const found = await this.reproduce(plans[middle]!);
-      this.known.set(JSON.stringify(plans[middle]), found);
-      if (found === undefined) bad = middle;
-      else good = middle;
-    }
-    return plans[good] ?? this.options.original;
   }
 
   private mayRun(): boolean {
