@@ -1,6 +1,8 @@
 /** Runs the body of `withCluster`, and notices the mistakes that would make it hang or pass. */
+import { stripVTControlCharacters } from 'node:util';
 import { describeThrown } from '../sim/index.ts';
 import { UsageError } from '../harness/judge/usage-error.ts';
+import { shortenMiddle } from '../harness/shorten.ts';
 import {
   describeCall,
   END,
@@ -35,6 +37,12 @@ class CallPromise<T> extends Promise<T> {
 function isSkip(error: unknown): boolean {
   const { footprint, code } = Object(error) as { footprint?: unknown; code?: unknown };
   return footprint === Symbol.for('fast-check/PreconditionFailure') || code === 'VITEST_PENDING';
+}
+
+/** Returns an error's message as one short line. The runner prints the whole error as a cause. */
+function summaryOf(error: unknown): string {
+  const text = stripVTControlCharacters(describeThrown(error).message);
+  return shortenMiddle(text.replaceAll(/\s*\n\s*/g, ' ').trim(), 300);
 }
 
 /** Drives a cluster with the body of a test. */
@@ -95,7 +103,7 @@ export class ClusterBody<T> implements Driver {
       if (session.pending.size === 0) this.reject(FOREIGN_WAIT);
     } else if ('error' in ending) {
       const isFailure = !isSkip(ending.error) && !(ending.error instanceof UsageError);
-      const message = describeThrown(ending.error).message.split('\n')[0];
+      const message = summaryOf(ending.error);
       session.invoke(END, [isFailure ? `the test threw: ${message}` : null]);
     } else {
       // A call that has lost a `Promise.race` may stay pending, but it has had some time to run.

@@ -92,7 +92,7 @@ function paramsOf({ params: { shape } }: Scenario, options: ClusterOptions): Jso
   const names = Object.keys(shape).filter((name) => !INTERNAL_PARAMS.has(name));
   const problem =
     optionProblem(options) ??
-    unknownNameProblem(Object.keys(options), [...names, ...COMMON], "this lab's options") ??
+    unknownNameProblem(Object.keys(options), [...names, ...COMMON], 'this lab') ??
     codeProblem(options);
   if (problem !== undefined) throw new UsageError(`withCluster: ${problem}`);
   const given = Object.entries(options).filter(([name]) => names.includes(name));

@@ -5,7 +5,6 @@
 import type { Pack } from '../harness/define/pack.ts';
 import { Registry } from '../harness/define/registry.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
-import { labPacks } from './lab-packs.ts';
 
 export { loadImplementation } from './node-loader.ts';
 export { overSeeds } from './over-seeds.ts';
@@ -20,6 +19,15 @@ export type { RaftCluster } from '../scenarios/lab3-raft/driven.ts';
 export type { KvRaftCluster } from '../scenarios/lab4-kvraft/driven.ts';
 export type { ShardKvCluster } from '../scenarios/lab5-shardkv/driven.ts';
 
+/** Loads the labs one at a time, in course order. */
+async function* loadLabs(): AsyncGenerator<Pack> {
+  yield (await import('../scenarios/lab1-mapreduce/pack.ts')).lab1;
+  yield (await import('../scenarios/lab2-kv/pack.ts')).lab2;
+  yield (await import('../scenarios/lab3-raft/pack.ts')).lab3;
+  yield (await import('../scenarios/lab4-kvraft/pack.ts')).lab4;
+  yield (await import('../scenarios/lab5-shardkv/pack.ts')).lab5;
+}
+
 /**
  * Returns a scenario of the labs, without loading any later lab.
  * @param name a scenario such as `raft/chaos-3`, or a course test such as `TestBasicAgree3B`
@@ -27,8 +35,7 @@ export type { ShardKvCluster } from '../scenarios/lab5-shardkv/driven.ts';
  */
 export async function labScenario(name: string): Promise<Scenario> {
   const packs: Pack[] = [];
-  for (const load of Object.values(labPacks)) {
-    const pack = await load();
+  for await (const pack of loadLabs()) {
     packs.push(pack);
     if (pack.scenarios.some((scenario) => scenario.name === name || scenario.test === name)) break;
   }

@@ -33,7 +33,7 @@ interface FailureTextOptions {
   readonly isUrgent?: boolean;
   /** The lines that list the calls of a test that drives its own cluster. */
   readonly calls?: readonly string[];
-  /** The name under which the plan is saved. Default: its seed, and the name of the running test. */
+  /** The name under which the plan is saved. Default: its seed and the running test's name. */
   readonly name?: string;
 }
 

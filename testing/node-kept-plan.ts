@@ -12,8 +12,8 @@ import { familyOf } from './failure-keeping.ts';
 import type { VitestTask } from './node-vitest.ts';
 
 /**
- * Returns a short name that no other test has. Only Vitest says which test is running. Under another
- * runner the name stands for the run itself, or for all plans that one generated plan shrinks to.
+ * Returns a short name that no other test has. Only Vitest says which test is running. Elsewhere,
+ * the name stands for the run itself, or for all plans that one generated plan shrinks to.
  */
 export function testName(task: VitestTask | undefined, run: Pick<Run, 'plan' | 'result'>): string {
   const own = familyOf(run)?.id ?? [run.plan, run.result.digest, run.result.reason];

@@ -29,7 +29,7 @@ test.each<[string, fc.Arbitrary<Intent>, string?]>([
   }
 });
 
-test("the checker reads a run's history as the run did, and otherwise names openMaybe", async () => {
+test("the checker reads a run's history as the run did, or names openMaybe", async () => {
   const { history, result } = await runScenario(await labScenario('kv/chaos'), 3);
   const copy = structuredClone(history);
 

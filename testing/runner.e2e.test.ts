@@ -170,9 +170,11 @@ test('tests get their own code and their own saved runs, and do not wait for a n
     'a.test.js': `${PRELUDE}
       import { overSeeds, runScenario } from 'faultlab/testing';
       test('built', () => loadScenario('built.js'));
-      test.each([1, 2])('same %i', (n) => overSeeds(inline('same', () => expect(n).toBe(0)), { seeds: 1 }));
+      test.each([1, 2])('same %i', (n) =>
+        overSeeds(inline('same', () => expect(n).toBe(0)), { seeds: 1 }));
       test('pending', () => runScenario(inline('pending', (env) =>
-        env.spawn('waits', () => expect(env.sleep(10)).resolves.toBe(1)) ?? env.sleep(1)), 1), 60_000);`,
+        env.spawn('waits', () => expect(env.sleep(10)).resolves.toBe(1)) ?? env.sleep(1)), 1),
+        60_000);`,
   });
   const text = node(folder, VITEST, 'run', '--reporter', 'verbose');
   const refusal = /imports "#store", .* resolves to source.js, but Faultlab would load store.js/;

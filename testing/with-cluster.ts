@@ -14,7 +14,6 @@ import type { KvRaftCluster } from '../scenarios/lab4-kvraft/driven.ts';
 import type { ShardKvCluster } from '../scenarios/lab5-shardkv/driven.ts';
 import { ClusterBody } from './cluster-body.ts';
 import { clusterPlan, type ClusterOptions } from './cluster-plan.ts';
-import { labPacks } from './lab-packs.ts';
 import { ClusterFailed, clusterReport } from './node-cluster-failure.ts';
 import { testName } from './node-kept-plan.ts';
 import { loadCode } from './node-loader.ts';
@@ -57,6 +56,15 @@ export interface LabOptions {
   };
 }
 
+/** Loads each lab's scenario without the rest of its pack, which would use up a test's time. */
+const LABS: Readonly<Record<keyof LabClusters, () => Promise<DrivenScenario>>> = {
+  mapreduce: async () => (await import('../scenarios/lab1-mapreduce/driven.ts')).drivenMapReduce,
+  kv: async () => (await import('../scenarios/lab2-kv/driven.ts')).drivenKv,
+  raft: async () => (await import('../scenarios/lab3-raft/driven.ts')).drivenRaft,
+  kvraft: async () => (await import('../scenarios/lab4-kvraft/driven.ts')).drivenKvRaft,
+  shardkv: async () => (await import('../scenarios/lab5-shardkv/driven.ts')).drivenShardKv,
+};
+
 /**
  * Starts a lab's cluster, runs `body` once in virtual time, and resolves with the body's value. The
  * lab's invariants are checked throughout, and its history at the end. The same options and body
@@ -78,8 +86,8 @@ export async function withCluster<Lab extends keyof LabClusters, T>(
   options: ClusterOptions & LabOptions[Lab],
   body: (cluster: LabClusters[Lab]) => T | Promise<T>,
 ): Promise<T> {
-  if (!Object.hasOwn(labPacks, lab)) {
-    const labs = Object.keys(labPacks).join(', ');
+  if (!Object.hasOwn(LABS, lab)) {
+    const labs = Object.keys(LABS).join(', ');
     throw new UsageError(`withCluster: unknown lab "${lab}"; use one of: ${labs}`);
   }
   if (typeof options !== 'object' || options === null || typeof body !== 'function')
@@ -105,15 +113,14 @@ const lastFailures = new WeakMap<VitestTask, ClusterFailed>();
 /** Creates the driver of each running world. */
 const drivers = new WeakMap<World, (stage: Stage) => Driver>();
 
-/** The scenarios and the known bugs. The runner caches its work by the identity of these objects. */
+/** The scenarios and the known bugs. The runner caches its work by their identity. */
 const scenarios = new Map<string, DrivenScenario>();
 const bugs = new Map<string, CodeUnderTest>();
 
 async function scenarioOf(lab: keyof LabClusters): Promise<DrivenScenario> {
   if (!scenarios.has(lab)) {
-    const { unlisted = [] } = await labPacks[lab]();
     scenarios.set(lab, {
-      ...(unlisted.find(({ name }) => name === `${lab}/calls`) as DrivenScenario),
+      ...(await LABS[lab]()),
       run: (t, stage) => drive(stage.session, drivers.get(t.world)!(stage)),
     });
   }

@@ -31,7 +31,7 @@ const WELCOME = [
 /** The settings of a startup message that do not change the results of ordinary queries. */
 const HARMLESS = /^((user|database|(fallback_)?application_name)=|client_encoding='?utf-?8)/i;
 
-/** Replies to a startup message. Its settings would apply to all connections, so they are rejected. */
+/** Replies to a startup message. Rejects settings, which would apply to all connections. */
 function greet(socket, { body }) {
   const fields = fieldsOf(body.subarray(4));
   const settings = fields.flatMap((name, i) =>
@@ -39,7 +39,7 @@ function greet(socket, { body }) {
   );
   const setting = settings.find((one) => !HARMLESS.test(one));
   if (setting === undefined) return socket.write(Buffer.concat(WELCOME.map(encode)));
-  const message = `all connections share one session, so this database rejects ${setting}; use SET LOCAL`;
+  const message = `all connections share one session, so this database rejects ${setting}`;
   console.error(message);
   return socket.end(encode({ type: 'E', body: Buffer.from(`SFATAL\0C0A000\0M${message}\0\0`) }));
 }

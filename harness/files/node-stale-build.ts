@@ -24,5 +24,5 @@ export function staleBuildProblem(root: string = packageFile('.')): string | und
   // A copy or a checkout changes the times of files, so their contents decide.
   const { stdout } = spawnSync(process.execPath, [join(root, 'cli/bootstrap.mjs'), 'status']);
   if (String(stdout).trim() !== 'stale') return undefined;
-  return `dist/ is older than ${edited}, so it has the previous code; run "npm run build" in ${root}`;
+  return `dist/ is older than ${edited}; run "npm run build" in ${root}`;
 }

@@ -13,7 +13,7 @@ export interface KeyedIntent<Op extends string> {
   readonly key: string;
   /** The value to write. Default: one that no other operation has. */
   readonly value?: string | undefined;
-  /** The version that a put of a versioned store names. Default: the last one that its client saw. */
+  /** The version of a put in a versioned store. Default: the last one that its client saw. */
   readonly version?: number | undefined;
   readonly thinkMs: number;
   /** The earliest time of the operation on the client's monotonic clock, in ms. Default: 0. */

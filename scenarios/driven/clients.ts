@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { GetReply, KvClerk, PutOutcome } from '../../kvsrv/index.ts';
 import type { VersionedKvInput, VersionedKvOutput } from '../../porcupine-ts/index.ts';
 import type { Env } from '../../sim/index.ts';
+import { MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
 import { ScriptedNode } from '../../harness/workload/scripted-node.ts';
 import type { ClusterControls, Controls } from './controls.ts';
 import type { Session } from './session.ts';
@@ -35,7 +36,7 @@ export interface KvService extends ClusterControls<VersionedKvInput, VersionedKv
 export const clientsField: z.ZodDefault<z.ZodInt> = z
   .int()
   .min(0)
-  .max(100)
+  .max(MAX_CLIENTS)
   .default(0)
   .describe('number of clients at the start');
 

@@ -31,7 +31,7 @@ export interface ClusterControls<Input = unknown, Output = unknown> {
    */
   partition(...sides: Nodes[]): void;
   /**
-   * Ends all partitions, and restarts the servers that are down. The loss, the latency and the later
+   * Ends all partitions, and restarts the servers that are down. The loss, latency and later
    * faults of the options continue. To end only your partition, call `partition()` without sides.
    */
   heal(): void;

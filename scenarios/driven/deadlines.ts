@@ -26,7 +26,8 @@ export async function enforceDeadlines(
     t.now() >= stuckMs()
       ? [
           'every call of the test returns',
-          `${calls} did not return within ${callTimeoutMs / 1000} s of virtual time (callTimeoutMs)`,
+          `${calls} did not return within ${callTimeoutMs / 1000} s of virtual time ` +
+            `(callTimeoutMs)`,
         ]
       : [
           'the test ends',

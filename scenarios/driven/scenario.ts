@@ -5,6 +5,7 @@ import { defineScenario, type Layers, type Scenario } from '../../harness/define
 import type { Tester } from '../../harness/define/tester.ts';
 import type { Topology } from '../../harness/experiment/topology.ts';
 import type { Check } from '../../harness/judge/check.ts';
+import { withRules, type RuleList } from '../handout-rules.ts';
 import { enforceDeadlines, type Deadlines } from './deadlines.ts';
 import { Replay, type Recording } from './replay.ts';
 import { Session, type Driver } from './session.ts';
@@ -27,7 +28,9 @@ export interface DrivenScenario extends Scenario<unknown, Layers, Stage> {
 }
 
 interface DrivenLab<S extends ParamsSchema, L extends Layers> {
-  readonly lab: string;
+  readonly name: string;
+  readonly lab: number;
+  readonly rules: readonly RuleList[];
   readonly params: S;
   readonly layers: L;
   readonly checks: readonly Check[];
@@ -68,10 +71,11 @@ const recordedCall = z.strictObject({
 export function drivenScenario<S extends ParamsSchema, L extends Layers>(
   definition: DrivenLab<S, L>,
 ): DrivenScenario {
-  const { lab, params, layers, checks, callTimeoutMs = 30_000 } = definition;
+  const { name, lab, rules, params, layers, checks, callTimeoutMs = 30_000 } = definition;
   const limit = z.int().min(1).max(DAY_MS);
   const scenario = defineScenario({
-    name: `${lab}/calls`,
+    name,
+    lab,
     description: 'repeats the calls that a test has made with withCluster',
     params: params.extend({
       callTimeoutMs: limit.default(callTimeoutMs).describe('time within which a call must return'),
@@ -94,11 +98,11 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
     run(t, { session }) {
       const recording = session.t.params as Recording;
       if (recording.calls.length === 0)
-        t.refuse(`${lab}/calls only repeats the calls that withCluster has saved in a plan`);
+        t.refuse(`${name} only repeats the calls that withCluster has saved in a plan`);
       return drive(session, new Replay(session, recording));
     },
   });
-  return { ...scenario, nodes: definition.nodes };
+  return { ...(withRules([scenario], rules)[0] as typeof scenario), nodes: definition.nodes };
 }
 
 /** Lets a driver make its calls, within the deadlines of the run. */

@@ -2,13 +2,13 @@ import { z } from 'zod';
 import { invertedIndex, wordCount, type Application, type Split } from '../../mapreduce/index.ts';
 import { pairsOf } from '../../mapreduce/user-code.ts';
 import type { Env } from '../../sim/index.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 import { Controls, type ClusterControls } from '../driven/controls.ts';
-import { drivenScenario } from '../driven/scenario.ts';
+import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { checkArgument, type Session } from '../driven/session.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, FILES, mapReduceLayers, workerIds } from './cluster.ts';
+import { lab1Rules } from './rules.ts';
 
 /** The input of a job: texts by file name, or a list, whose files are called `0`, `1`, ... */
 export type JobInput = readonly string[] | Readonly<Record<string, string>>;
@@ -129,8 +129,10 @@ async function outputOf(job: Cluster, application: Application): Promise<Record<
   return Object.fromEntries(pairs);
 }
 
-export const drivenMapReduce: Scenario = drivenScenario({
-  lab: 'mapreduce',
+export const drivenMapReduce: DrivenScenario = drivenScenario({
+  name: 'mapreduce/calls',
+  lab: 1,
+  rules: lab1Rules,
   params: z.object({
     servers: z.int().min(1).max(2000).default(3).describe('number of workers'),
     reduces: z.int().min(1).max(10_000).default(3).describe('number of reduce tasks'),

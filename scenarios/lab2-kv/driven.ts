@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import type { Scenario } from '../../harness/define/scenario.ts';
 import { clientsField, kvClients, type KvService } from '../driven/clients.ts';
 import { Controls } from '../driven/controls.ts';
-import { drivenScenario } from '../driven/scenario.ts';
+import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
+import { lab2Rules } from './rules.ts';
 
 /**
  * The cluster of lab 2, whose only server is called `server`. In a partition, the clients that you
@@ -15,8 +15,10 @@ export interface KvCluster extends KvService {
   leader(): Promise<string>;
 }
 
-export const drivenKv: Scenario = drivenScenario({
-  lab: 'kv',
+export const drivenKv: DrivenScenario = drivenScenario({
+  name: 'kv/calls',
+  lab: 2,
+  rules: lab2Rules,
   params: z.object({
     servers: z.literal(1).default(1).describe('number of servers'),
     clients: clientsField,

@@ -59,7 +59,7 @@ export const lab2: Pack = definePack({
   components: labComponents[2],
   labParts: [{ name: '2', title: 'Key/value server and lock', handout: 'handouts/lab2-kv.md' }],
   scenarios: withRules(scenarios, lab2Rules),
-  unlisted: withRules([drivenKv], lab2Rules),
+  unlisted: [drivenKv],
   bugs,
   views: [keysView, kvWords, ...kvClusters],
   courseFigures,

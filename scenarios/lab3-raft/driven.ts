@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import type { Command, ServerState, StartResult } from '../../raft/index.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
+import { MAX_SERVERS } from '../../harness/define/experiment-support.ts';
 import { TESTER } from '../../harness/run/scenario-tester.ts';
 import { Controls, knownNodes, type ClusterControls } from '../driven/controls.ts';
 import { waitForLeader } from '../driven/leader.ts';
-import { drivenScenario } from '../driven/scenario.ts';
+import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { Cluster, raftLayers, serverIds } from './cluster.ts';
+import { lab3Rules } from './rules.ts';
 
 /** The cluster of lab 3, with the servers `s0`, `s1`, ... A command is any JSON value. */
 export interface RaftCluster extends ClusterControls<{ op: 'submit'; command: Command }, number> {
@@ -59,10 +60,12 @@ async function commit(raft: Cluster, command: Command): Promise<number> {
   return applied()!.index;
 }
 
-export const drivenRaft: Scenario = drivenScenario({
-  lab: 'raft',
+export const drivenRaft: DrivenScenario = drivenScenario({
+  name: 'raft/calls',
+  lab: 3,
+  rules: lab3Rules,
   params: z.object({
-    servers: z.int().min(1).max(15).default(3).describe('number of servers'),
+    servers: z.int().min(1).max(MAX_SERVERS).default(3).describe('number of servers'),
     snapshotEvery: z.int().min(0).default(0).describe('entries between snapshots, or 0 for never'),
   }),
   layers: raftLayers,

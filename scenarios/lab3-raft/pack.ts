@@ -165,7 +165,7 @@ export const lab3: Pack = definePack({
   bugs: lab3Bugs,
   figures: [figure16],
   lessons: [splitVote, replication, logRepair, figure8, votesAreKept, snapshots],
-  unlisted: withRules([drivenRaft], lab3Rules),
+  unlisted: [drivenRaft],
   stories: raftStories,
   views: [
     ...raftViews,

@@ -1,13 +1,14 @@
 import { z } from 'zod';
-import type { Scenario } from '../../harness/define/scenario.ts';
+import { MAX_SERVERS } from '../../harness/define/experiment-support.ts';
 import { clientsField, kvClients, type KvService } from '../driven/clients.ts';
 import { Controls } from '../driven/controls.ts';
 import { waitForLeader } from '../driven/leader.ts';
-import { drivenScenario } from '../driven/scenario.ts';
+import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { serverIds } from '../lab3-raft/cluster.ts';
 import { addKvServers, addRecordedClerk, replicatedKvLayers } from './cluster.ts';
 import type { Booted, Replicas } from './replicas.ts';
+import { rulesUpToLab4 } from './rules.ts';
 
 /** The cluster of lab 4, with the servers `s0`, `s1`, ... */
 export interface KvRaftCluster extends KvService {
@@ -19,7 +20,7 @@ export interface KvRaftCluster extends KvService {
 export const replicatedFields: Readonly<
   Record<'servers' | 'clients' | 'maxRaftState', z.ZodDefault<z.ZodInt>>
 > = {
-  servers: z.int().min(1).max(15).default(3).describe('number of servers in a Raft group'),
+  servers: z.int().min(1).max(MAX_SERVERS).default(3).describe('number of servers in a Raft group'),
   clients: clientsField,
   maxRaftState: z
     .int()
@@ -34,8 +35,10 @@ export function leaderOfReplicas<B extends Booted>(replicas: Replicas<B>): Promi
   return waitForLeader(t, ids, (i) => replicas.enter(i, (server) => server.getState()));
 }
 
-export const drivenKvRaft: Scenario = drivenScenario({
-  lab: 'kvraft',
+export const drivenKvRaft: DrivenScenario = drivenScenario({
+  name: 'kvraft/calls',
+  lab: 4,
+  rules: rulesUpToLab4,
   params: z.object(replicatedFields),
   layers: replicatedKvLayers,
   checks: [kvIsLinearizable],

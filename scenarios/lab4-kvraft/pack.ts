@@ -35,9 +35,7 @@ import { bankCluster, bankWords } from '../lab3-raft/bank/view.ts';
 import { raftCluster } from '../lab3-raft/cluster-view.ts';
 import { raftViews } from '../lab3-raft/views.ts';
 import { withRules } from '../handout-rules.ts';
-import { lab2Rules } from '../lab2-kv/rules.ts';
-import { lab3Rules } from '../lab3-raft/rules.ts';
-import { lab4Rules } from './rules.ts';
+import { rulesUpToLab4 } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
 import { kvDeposedPut } from './scripted/deposed-put.ts';
 
@@ -68,8 +66,6 @@ const others: readonly Scenario[] = [
   kvRaftBank,
 ];
 
-const rules = [...lab4Rules, ...lab3Rules, ...lab2Rules];
-
 /** Lab 4: the replicated state machine, and the key/value service on it. */
 export const lab4: Pack = definePack({
   name: 'lab4-kvraft',
@@ -98,8 +94,8 @@ export const lab4: Pack = definePack({
     },
     { name: '4C', title: 'Snapshots', handout: 'handouts/lab4-kvraft.md#4c-snapshots' },
   ],
-  scenarios: withRules([...tests4A, ...tests4B, snapshot4C, ...tests4C, ...others], rules),
-  unlisted: withRules([drivenKvRaft], rules),
+  scenarios: withRules([...tests4A, ...tests4B, snapshot4C, ...tests4C, ...others], rulesUpToLab4),
+  unlisted: [drivenKvRaft],
   bugs,
   views: [
     ...raftViews,

@@ -1,4 +1,6 @@
 import type { RuleList } from '../handout-rules.ts';
+import { lab2Rules } from '../lab2-kv/rules.ts';
+import { lab3Rules } from '../lab3-raft/rules.ts';
 
 const HANDOUT = 'handouts/lab4-kvraft.md';
 
@@ -75,3 +77,6 @@ export const lab4Rules: readonly RuleList[] = [
     ],
   },
 ];
+
+/** The lab's rules, followed by those of the labs on which it builds. */
+export const rulesUpToLab4: readonly RuleList[] = [...lab4Rules, ...lab3Rules, ...lab2Rules];

@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import { gidsOf, joined, left, shardOf, type ShardConfig } from '../../shardkv/index.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 import { kvClients, oneAtATime, type KvService } from '../driven/clients.ts';
 import { Controls } from '../driven/controls.ts';
-import { drivenScenario } from '../driven/scenario.ts';
+import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { checkArgument } from '../driven/session.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { serverIds } from '../lab3-raft/cluster.ts';
 import { leaderOfReplicas, replicatedFields } from '../lab4-kvraft/driven.ts';
 import { ShardCluster, shardLayers } from './cluster.ts';
 import { ScriptedCtrler } from './scripted.ts';
+import { rulesUpToLab5 } from './rules.ts';
 
 /**
  * The cluster of lab 5. The groups 1, 2, ... have the servers `g1.s0`, `g1.s1`, ... All groups run
@@ -41,8 +41,10 @@ function without(config: ShardConfig, gid: number): ShardConfig {
   throw new UsageError(`leave: group ${gid} is the last one; let another group join first`);
 }
 
-export const drivenShardKv: Scenario = drivenScenario({
-  lab: 'shardkv',
+export const drivenShardKv: DrivenScenario = drivenScenario({
+  name: 'shardkv/calls',
+  lab: 5,
+  rules: rulesUpToLab5,
   params: z.object({
     ...replicatedFields,
     groups: z.int().min(1).max(50).default(3).describe('number of groups'),

@@ -18,18 +18,13 @@ import { hints } from './hints.ts';
 import { movingShard } from './lesson.ts';
 import { shardViews } from './views.ts';
 import { withRules } from '../handout-rules.ts';
-import { lab2Rules } from '../lab2-kv/rules.ts';
-import { lab3Rules } from '../lab3-raft/rules.ts';
-import { lab4Rules } from '../lab4-kvraft/rules.ts';
-import { lab5Rules } from './rules.ts';
+import { rulesUpToLab5 } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
 
 const scripted = [...tests5A, ...tests5B, ...tests5C, ...experiments].map(scriptedScenario);
 
 /** The RPCs that a controller sends to a group to move a shard. */
 const MOVES = ['freezeShard', 'installShard', 'deleteShard'];
-
-const rules = [...lab5Rules, ...lab4Rules, ...lab3Rules, ...lab2Rules];
 
 /** Lab 5: shards that move between groups. */
 export const lab5: Pack = definePack({
@@ -63,9 +58,9 @@ export const lab5: Pack = definePack({
   ],
   scenarios: withRules(
     [...scripted, ctrlerCrash, ...[3, 5].map(shardChaos), ...variants, scale],
-    rules,
+    rulesUpToLab5,
   ),
-  unlisted: withRules([drivenShardKv], rules),
+  unlisted: [drivenShardKv],
   bugs,
   views: shardViews,
   courseFigures,

@@ -1,4 +1,5 @@
 import type { RuleList } from '../handout-rules.ts';
+import { rulesUpToLab4 } from '../lab4-kvraft/rules.ts';
 
 const HANDOUT = 'handouts/lab5-shardkv.md';
 
@@ -94,3 +95,6 @@ export const lab5Rules: readonly RuleList[] = [
     limits: ['the cluster converges after the faults have ended'],
   },
 ];
+
+/** The lab's rules, followed by those of the labs on which it builds. */
+export const rulesUpToLab5: readonly RuleList[] = [...lab5Rules, ...rulesUpToLab4];

@@ -19,8 +19,8 @@ import { canGiveUp } from '../../../harness/workload/clients.ts';
  * afterwards.
  *
  * The put may also take effect after it returned in three cases: if the clerk can give up without a
- * reply, if the plan chooses the versions, and if the network duplicates requests. In the last case,
- * the rejection of a duplicate may reach the clerk before the reply to the original.
+ * reply, if the plan chooses the versions, and if the network duplicates requests. In the last
+ * case, the rejection of a duplicate may reach the clerk before the reply to the original.
  */
 export const chaosIsLinearizable: Check = linearizable(versionedKvModel, {
   name: 'the history is linearizable',
