@@ -12,7 +12,7 @@ import type { KvCluster } from '../scenarios/lab2-kv/driven.ts';
 import type { RaftCluster } from '../scenarios/lab3-raft/driven.ts';
 import type { KvRaftCluster } from '../scenarios/lab4-kvraft/driven.ts';
 import type { ShardKvCluster } from '../scenarios/lab5-shardkv/driven.ts';
-import { ClusterBody } from './cluster-body.ts';
+import { ClusterBody } from './node-cluster-body.ts';
 import { clusterPlan, type ClusterOptions } from './cluster-plan.ts';
 import { ClusterFailed, clusterReport } from './node-cluster-failure.ts';
 import { testName } from './node-kept-plan.ts';
