@@ -87,7 +87,8 @@ export async function writeIde(site: string): Promise<void> {
     project: add('project.json', JSON.stringify(project)),
     cluster: add('cluster.html', clusterPage()),
   };
-  const { code: style } = await transform(TOKENS + read(own('app/ui/ide.css')), {
+  const sheets = ['../viewer/parts/code-pane.css', 'app/ui/ide.css'].map((one) => read(own(one)));
+  const { code: style } = await transform(TOKENS + sheets.join(''), {
     loader: 'css',
     minify: true,
   });

@@ -81,6 +81,7 @@ async function styleOf(page) {
   const sheets = [
     'page',
     'parts/playback-bar',
+    'parts/code-pane',
     'run/source',
     'parts/operations',
     'live/live',

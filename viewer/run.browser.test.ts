@@ -61,7 +61,7 @@ describePages('the timeline', (pages) => {
 
     test('follows causes, and highlights the past and the future', async () => {
       const page = await opened(await pageOf('raft/late-votes', '1', 'R9'));
-      expect(await page.locator('header').innerText()).toContain('two leaders in term 3');
+      expect(await page.locator('#violation').innerText()).toContain('two leaders in term 3');
       await showControls(page);
       await tab(page, 'Event');
       await page.getByRole('heading', { name: /RequestVote.reply/ }).waitFor();

@@ -75,8 +75,10 @@ describePages('the source pane', (pages) => {
     await text('.where').toContain('event 4 ');
 
     await page.getByRole('button', { name: 'More controls' }).click();
-    await page.locator('.inspector').getByRole('button', { name: 'State' }).click();
-    await page.locator('.changes').getByRole('button', { name: 'this.count' }).click();
+    await page.locator('#search').fill('#3');
+    await page.getByRole('region', { name: 'Search results' }).getByRole('button').click();
+    await page.getByRole('tab', { name: 'State' }).click();
+    await page.locator('.state-tree').getByTitle('by shop.js:3').click();
     await text('.where').toContain('event 2 ');
     await text('.source-line.is-selected').toContain('0 -> 1');
 

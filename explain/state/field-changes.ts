@@ -1,6 +1,6 @@
 /** Finds the changes of a field, and of everything in it, in the recorded objects. */
 import { lowerBound } from '../../harness/lists.ts';
-import type { Held, StateChange } from '../../harness/record/state-log.ts';
+import { reachableObjects, type Held, type StateChange } from '../../harness/record/state-log.ts';
 import { keysNamed, pathTo } from './field-path.ts';
 import type { Key, ObjectHistory } from './object-history.ts';
 import { placesOf } from './state-tree.ts';
@@ -58,10 +58,20 @@ class FieldSearch {
 
   find(path: readonly string[]): FieldChange[] {
     const names = keysNamed(path[0]!);
-    for (const [id, { changes }] of Object.entries(this.history.log.objects)) {
-      if (changes.some(({ keys }) => keys?.some((key) => names.includes(key))))
-        this.queue.push({ id: Number(id), rest: path, after: -1, before: Infinity });
-    }
+    const { objects, roots } = this.history.log;
+    const starts = Object.keys(objects)
+      .map(Number)
+      .filter((id) =>
+        objects[id]!.changes.some(({ keys }) => keys?.some((key) => names.includes(key))),
+      );
+    const state = reachableObjects(
+      objects,
+      roots.map(({ object }) => object),
+    );
+    // A message or a result that refers to a field has not changed any part of that field.
+    const stored = starts.filter((id) => id in state || objects[id]!.kind === 'scope');
+    for (const id of path.length > 1 && stored.length > 0 ? stored : starts)
+      this.queue.push({ id, rest: path, after: -1, before: Infinity });
     for (const visit of this.queue) this.visit(visit);
     return [...this.found.values()].toSorted((a, b) => a.order - b.order);
   }

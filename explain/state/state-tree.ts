@@ -1,5 +1,10 @@
 /** A node's state after an event, as a tree in which each value has its last change. */
-import type { Held, StateChange, StateRoot } from '../../harness/record/state-log.ts';
+import {
+  knowsEvent,
+  type Held,
+  type StateChange,
+  type StateRoot,
+} from '../../harness/record/state-log.ts';
 import { pathTo } from './field-path.ts';
 import type { Moment, ObjectHistory } from './object-history.ts';
 
@@ -21,7 +26,7 @@ export interface StateEntry {
 
 /** Returns the groups that make up a node's state after an event. A crashed node has none. */
 export function stateGroups(history: ObjectHistory, node: string, event: number): StateGroup[] {
-  if (event >= (history.log.unknownFrom ?? Infinity)) return [];
+  if (!knowsEvent(history.log, event)) return [];
   const moment = { event };
   const places = placesOf(history, history.rootsAfter(node, event), moment);
   // A function, or an object such as `env`, is a part of the program unless it has been replaced.

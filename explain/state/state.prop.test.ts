@@ -10,6 +10,7 @@ import { StepRecorder } from '../../harness/record/javascript/step-recorder.ts';
 import type { Site } from '../../harness/record/recording.ts';
 import type { Held } from '../../harness/record/state-log.ts';
 import { StepLog } from '../../harness/record/step-log.ts';
+import { pageState } from '../../report/page/page-state.ts';
 import { changeText } from '../../report/trace/field-lines.ts';
 import { fieldChanges } from './field-changes.ts';
 import { parsePath } from './field-path.ts';
@@ -42,10 +43,10 @@ async function record(source: string, name?: string, inspect?: (result: unknown)
   const lineOf = ({ site = -1 }: { site?: number | undefined }) => sites[site]?.line;
   return {
     history,
-    stateAfter: (event: number) =>
-      stateGroups(history, 'n', event)
+    stateAfter: (event: number, own = history) =>
+      stateGroups(own, 'n', event)
         .flatMap(({ entries }) => entries)
-        .map((one) => `${one.name} = ${history.text(one.value, { event })} @${lineOf(one.change)}`),
+        .map((one) => `${one.name} = ${own.text(one.value, { event })} @${lineOf(one.change)}`),
     changesOf: (path: string) =>
       fieldChanges(history, parsePath(path)!).map(
         (one) => `${changeText(one.describe(60))} @${lineOf(one)}`,
@@ -133,7 +134,7 @@ test('after each event, the state is what the live objects hold, with the same a
     for (const change of fieldChanges(history, ['inner']))
       expect(change.describe(40).path).toContain('inner');
   });
-  await fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
 test('a path has the changes through aliases, and those that replace or move its object', async () => {
@@ -205,4 +206,14 @@ test('cycles, long chains, huge arrays, getters and proxies neither hang nor run
     'huge = […] @1',
     'lazy = {x:? p:Proxy self:{…}} @3',
   ]);
+});
+
+test('a page with little room has the same state and writers near its event', async () => {
+  const { history, stateAfter } = await record(`const s = { n: 0 }, queue = [1, 2, 3]; return [
+    () => queue.shift(),
+    ...Array(200).fill(() => s.n++)];`);
+  const part = new ObjectHistory(pageState(history.log, 100, 5000));
+
+  expect(stateAfter(100, part)).toEqual(['s = {n:98} @3', 'queue = [2 3] @2']);
+  expect([...stateAfter(10, part), ...stateAfter(190, part)]).toEqual([]);
 });

@@ -18,6 +18,10 @@ export interface TimelineLine {
   readonly isMarked?: boolean;
   /** True if the line stands for those that are left out in its place. */
   readonly isGap?: boolean;
+  /** The lines for which a gap stands, if they were asked for. The first may be another gap. */
+  readonly hidden?: readonly TimelineLine[];
+  /** True for the heading of a stall's loop, in a timeline whose gaps have their lines. */
+  readonly startsLoop?: boolean;
 }
 
 /** Separates the text of a line from its cause. */
@@ -58,6 +62,32 @@ export function linesOf(rows: readonly Row[], room: number): TimelineLine[] {
     const isMarked = row.isCited === true || (isMarkUseful && row.isAboutSubject === true);
     return { ...lineOf(fact, left), isMarked };
   });
+}
+
+/** Like {@link linesOf}, but the gaps have their last lines, up to `max` in total. */
+export function openableLinesOf(rows: readonly Row[], room: number, max: number): TimelineLine[] {
+  const count = Math.ceil(max / rows.filter((row) => !isFact(row)).length);
+  return linesOf(rows, room).map((line, i) => {
+    const row = rows[i]!;
+    if (isFact(row)) return line;
+    if (row.facts[0]!.isInLoop === true) return { ...line, startsLoop: true };
+    const rest = row.facts.length > count ? [{ facts: row.facts.slice(0, -count) }] : [];
+    return { ...line, hidden: linesOf([...rest, ...row.facts.slice(-count)], room) };
+  });
+}
+
+/** Inserts lines into a timeline by their time. They never become part of a stall's loop. */
+export function withLines<T extends TimelineLine>(lines: readonly T[], added: readonly T[]): T[] {
+  const loop = lines.findIndex(({ startsLoop }) => startsLoop);
+  const end = loop === -1 ? lines.length : loop;
+  // A gap at the top may also stand for lines between those that follow it.
+  const top = lines.slice(0, Number(end > 0 && lines[0]!.isGap === true));
+  const stem = [...lines.slice(top.length, end), ...added];
+  return [
+    ...top,
+    ...stem.toSorted((a, b) => a.timeUs - b.timeUs || a.event - b.event),
+    ...lines.slice(end),
+  ];
 }
 
 /** Returns the number of lines that the rows take on a screen, where a long one wraps. */

@@ -16,7 +16,7 @@ import { Changes } from './changes.ts';
 import { Exchanges } from './exchanges.ts';
 import { byTime, isFact, timeText, type Fact, type Past, type Selection } from './fact.ts';
 import { faultFacts, overriddenEvents } from './faults.ts';
-import { heightOf, linesOf, type TimelineLine } from './lines.ts';
+import { heightOf, linesOf, openableLinesOf, type TimelineLine } from './lines.ts';
 import { foldLoops } from './loops.ts';
 import {
   distinctiveData,
@@ -67,6 +67,8 @@ export interface TimelineSize {
   readonly lines?: number | undefined;
   /** The number of characters for the nodes, the text and the cause of a line. Default: 86. */
   readonly room?: number | undefined;
+  /** The number of omitted lines that the gaps carry, so that a page can open them. Default: 0. */
+  readonly hiddenLines?: number | undefined;
 }
 
 /** To limit memory, messages and timers are read only from this many records before the failure. */
@@ -115,7 +117,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     omissions.push(`without the faults after ${timeText(all.at(-1)?.timeUs ?? 0)}`);
   const states = statesOf(past, changes.states, rows.filter(isFact), room);
   return {
-    lines: linesOf(rows, room),
+    lines: size.hiddenLines ? openableLinesOf(rows, room, size.hiddenLines) : linesOf(rows, room),
     omissions,
     endUs: past.records.at(-1)?.timeUs ?? 0,
     states: states.slice(0, maxStates),

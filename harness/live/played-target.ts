@@ -34,7 +34,11 @@ export function playedTarget(
       const report = await run(job);
       const isRecorded = isSeen && report.result.verdict !== 'pass' && !hidesSource;
       const recorded = isRecorded
-        ? await recordRun({ run }, { result: report.result, plan }, { isPictured: true })
+        ? await recordRun(
+            { run },
+            { result: report.result, plan },
+            { isPictured: true, recordsState: {} },
+          )
         : report;
       const shown = typeof recorded === 'string' ? withoutRecording(report, recorded) : recorded;
       // The functions of a user's view run next, and they may hang too.

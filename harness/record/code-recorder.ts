@@ -47,13 +47,17 @@ export class CodeRecorder {
   private readonly skippedPackages = new Set<string>();
 
   constructor(
-    job: Pick<Job, 'recordsFrom' | 'recordsSteps' | 'recordsPackages' | 'recordsState'>,
+    job: Pick<
+      Job,
+      'recordsFrom' | 'recordsSteps' | 'recordsPackages' | 'recordsState' | 'recordsEvents'
+    >,
     sources: SourceFiles,
   ) {
     this.sources = sources;
     this.log = new StepLog(undefined, job.recordsFrom);
     this.recorder = new StepRecorder(this.log, job.recordsSteps);
     this.recordedPackages = job.recordsPackages ?? [];
+    this.log.preferred = job.recordsEvents;
     this.log.writtenName = job.recordsState?.name;
     this.log.onRestart = () => {
       const request = job.recordsState;

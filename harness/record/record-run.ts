@@ -29,6 +29,7 @@ export async function recordRun(
     | 'recordsSteps'
     | 'recordsPackages'
     | 'recordsState'
+    | 'recordsEvents'
   > = {},
 ): Promise<JobReport | string | undefined> {
   try {

@@ -53,6 +53,8 @@ export interface StateLog {
   /** By their IDs. */
   readonly objects: Readonly<Record<number, StateObject>>;
   readonly roots: readonly StateRoot[];
+  /** If set, the state before this event was left out. */
+  readonly knownFrom?: number | undefined;
   /** If set, a limit was reached, and the state is unknown from this event on. */
   readonly unknownFrom?: number | undefined;
 }
@@ -66,6 +68,14 @@ export interface StateRequest {
   readonly name?: string | undefined;
   /** The last event whose state is needed. Default: the run's last. */
   readonly until?: number | undefined;
+}
+
+/** Returns true if a log has the state after an event. */
+export function knowsEvent(
+  { knownFrom = 0, unknownFrom = Infinity }: StateLog,
+  event: number,
+): boolean {
+  return knownFrom <= event && event < unknownFrom;
 }
 
 /** Returns the objects that some objects have ever reached, including themselves. */

@@ -34,6 +34,8 @@ export class StepLog {
   onRestart: (() => void) | undefined = undefined;
   /** If set, only the steps are collected that write to a location with this in its name. */
   writtenName: string | undefined = undefined;
+  /** A range of events that are collected even before the first one, and are dropped late. */
+  preferred: readonly [first: number, last: number] | undefined = undefined;
   private events: RecordedEvent[] = [];
   private droppedUntil: number | undefined = undefined;
   private readonly kept = new Set<number>();
@@ -92,7 +94,7 @@ export class StepLog {
     this.node = node;
     if (this.observers.length > 0) this.observers = [];
     this.isPaused = false;
-    this.isOpen = event >= this.firstEvent;
+    this.isOpen = event >= this.firstEvent || this.isPreferred(event);
     if (!this.isOpen) this.droppedUntil = event;
   }
 
@@ -139,6 +141,11 @@ export class StepLog {
     return dependencies?.writes.some(({ name }) => name.includes(writtenName)) === true;
   }
 
+  private isPreferred(event: number): boolean {
+    const { preferred } = this;
+    return preferred !== undefined && preferred[0] <= event && event <= preferred[1];
+  }
+
   private shorten(): void {
     const [first, last] = [this.steps.slice(0, END_STEPS), this.steps.slice(-END_STEPS)];
     const outcomeOf = ([site, value]: Step): number => 2 * site + Number(value === 'true');
@@ -181,7 +188,9 @@ export class StepLog {
     );
     for (const same of paths.values()) for (const one of same.slice(KEPT, -KEPT)) repeated.add(one);
     const dropped = new Set<RecordedEvent>();
-    for (const event of [...this.events.filter((one) => repeated.has(one)), ...this.events]) {
+    const rankOf = (one: RecordedEvent): number =>
+      repeated.has(one) ? Number(this.isPreferred(one.event)) : 2;
+    for (const event of this.events.toSorted((a, b) => rankOf(a) - rankOf(b))) {
       if (this.total <= this.stepsMax / 2) break;
       if (dropped.has(event) || this.kept.has(event.event)) continue;
       dropped.add(event);

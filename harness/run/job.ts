@@ -133,6 +133,8 @@ export interface Job extends Pick<
   readonly isExplained?: boolean;
   /** The first event whose code is recorded. Default: the run's first. */
   readonly recordsFrom?: number | undefined;
+  /** The first and the last of some earlier events to record too. Default: none. */
+  readonly recordsEvents?: readonly [number, number] | undefined;
   /** The IDs of earlier steps to record too, with the steps that preceded them. Default: none. */
   readonly recordsSteps?: readonly number[] | undefined;
   /** The names of the packages whose code is recorded too. Default: none. */

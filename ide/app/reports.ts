@@ -2,7 +2,7 @@
 import type { Hint } from '../../harness/define/pack.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
-import type { CallStack, Excerpt, StackFrame } from '../../harness/record/explanation.ts';
+import type { CallStack, OldValue, Excerpt, StackFrame } from '../../harness/record/explanation.ts';
 import type { PartProgress, PassedVersions } from '../../grade/course-progress.ts';
 import type { Grade, UnitCap } from '../../grade/grade-rows.ts';
 import type { FailureTimeline } from '../../explain/timeline/timeline.ts';
@@ -118,6 +118,7 @@ export interface RunDetails {
   readonly timeline?: FailureTimeline | undefined;
   readonly findings?: readonly string[];
   readonly stacks?: readonly CallStack[];
+  readonly oldValues?: readonly OldValue[];
   /** The statements at which the failure happened. */
   readonly frames?: readonly CodeFrame[];
   /** The other code on which it depends, the nearest first. */

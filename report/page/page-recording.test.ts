@@ -18,12 +18,19 @@ test('a page has no text of a file in which nothing ran', () => {
 
 test('a large recording keeps the story and the latest events, and says what it dropped', () => {
   const limits = { steps: 2 * JSON.stringify(recording.events[0]).length, source: 15 };
-  const { files, events, problems } = pageRecording(recording, new Set([2]), limits);
+  const { files, events, problems } = pageRecording(recording, new Set([2]), undefined, limits);
 
   expect(events.map(({ event }) => event)).toEqual([2, 4, 5]);
   expect(files.map(({ text }) => text.length)).toEqual([0, 10, 0]);
   expect(problems).toEqual([
-    expect.stringContaining('events 1 to 3 was dropped, except for the story'),
+    expect.stringContaining('lacks the code of some events up to 3'),
     expect.stringContaining('only the lines of a.ts that ran'),
   ]);
+});
+
+test('a stall keeps the events with which its progress has ended', () => {
+  const limits = { steps: 3 * JSON.stringify(recording.events[0]).length, source: 100 };
+  const { events } = pageRecording(recording, new Set(), 2, limits);
+
+  expect(events.map(({ event }) => event)).toEqual([1, 2, 5]);
 });

@@ -1,9 +1,13 @@
 /** Limits the recording of the user's code to a size that a page can hold. */
+import { excerptWindow } from '../../explain/code/explain.ts';
+import type { Job, JobReport } from '../../harness/run/job.ts';
+import { stallEventOf } from './page-explanation.ts';
+import { pageState } from './page-state.ts';
 import type { RecordedEvent, Recording, SourceFile } from '../../harness/record/recording.ts';
 
 /** Limits on a page's recording, in characters. */
 export interface RecordingLimits {
-  /** The steps of all events, as JSON. */
+  /** The steps of all events, as JSON. The nodes' state may take as much again. */
   readonly steps: number;
   /** The text of all source files. */
   readonly source: number;
@@ -13,29 +17,45 @@ const LIMITS: RecordingLimits = { steps: 12_000_000, source: 2_000_000 };
 
 const MAX_SOURCE_EVENTS = 300;
 
+/** The numbers of events that are recorded before and after a run has stopped making progress. */
+const AROUND_STALL = { before: 3000, after: 300 };
+
+/** Returns what a replay must record for the page of a run. */
+export function recordedForPage(
+  report: JobReport,
+): Pick<Job, 'isPictured' | 'recordsState' | 'recordsFrom' | 'recordsEvents'> {
+  const always = { isPictured: true, recordsState: {} };
+  const stall = stallEventOf(report);
+  if (stall === undefined) return always;
+  const recordsEvents = [stall - AROUND_STALL.before, stall + AROUND_STALL.after] as const;
+  return { ...always, recordsFrom: excerptWindow(report.result), recordsEvents };
+}
+
 /**
  * Returns the part of a recording that fits into a page. Its `problems` say what was left out. The
- * steps of the story's events are kept, and then those of the latest events. Files in which nothing
+ * steps of the story's events are kept, then those nearest to the failure. Files in which nothing
  * ran lose their text, so that a page does not reveal more source code than it needs.
  * @param story the numbers of the events that explain the failure
+ * @param stall the event with which a stalled run has stopped making progress
  */
 export function pageRecording(
   recording: Recording,
   story: ReadonlySet<number>,
+  stall?: number,
   limits: RecordingLimits = LIMITS,
 ): Recording {
   const problems = [...new Set(recording.problems)];
-  const lastDropped = lastBeyond(recording.events, limits.steps);
-  const kept = lastDropped === 0 ? story : withSources(recording.events, story);
-  const events = recording.events.filter(({ event }) => event > lastDropped || kept.has(event));
+  const fitting = nearestEvents(recording.events, stall, limits.steps);
+  const isWhole = fitting.size === recording.events.length;
+  const kept = isWhole ? story : withSources(recording.events, story);
+  const isKept = (one: RecordedEvent): boolean => fitting.has(one) || kept.has(one.event);
+  const events = recording.events.filter(isKept);
+  const lastDropped = recording.events.findLast((one) => !isKept(one))?.event ?? 0;
   const droppedUntil = Math.max(lastDropped, recording.droppedUntil ?? 0);
-  if (droppedUntil > 0) {
-    const reason = lastDropped > 0 ? 'the size of this page' : 'memory';
-    const except = lastDropped > 0 && story.size > 0 ? ', except for the story' : '';
+  if (droppedUntil > 0)
     problems.push(
-      `to limit ${reason}, the code of events 1 to ${droppedUntil} was dropped${except}`,
+      `to limit its size, this page lacks the code of some events up to ${droppedUntil}`,
     );
-  }
   const filesOf = (some: readonly RecordedEvent[]): number[] =>
     some.flatMap(({ steps }) => [...new Set(steps.map(([site]) => recording.sites[site]!.file))]);
   const files = recording.files.map(({ path }): SourceFile => ({ path, text: '' }));
@@ -52,7 +72,8 @@ export function pageRecording(
       files[i] = file;
     }
   }
-  return { files, sites: recording.sites, events, droppedUntil, problems };
+  const state = recording.state && pageState(recording.state, stall ?? Infinity, limits.steps);
+  return { files, sites: recording.sites, events, droppedUntil, problems, state };
 }
 
 /** Adds the nearest events that produced the values which the story's events read. */
@@ -69,8 +90,20 @@ function withSources(events: readonly RecordedEvent[], story: ReadonlySet<number
   return new Set([...kept].map(({ event }) => event));
 }
 
-/** Returns the number of the last event that does not fit if later ones go first, or else 0. */
-function lastBeyond(events: readonly RecordedEvent[], room: number): number {
+/** Returns the events that fit, of those nearest to the run's end and to the start of its stall. */
+function nearestEvents(
+  events: readonly RecordedEvent[],
+  stall: number | undefined,
+  room: number,
+): Set<RecordedEvent> {
+  const last = events.at(-1)?.event ?? 0;
+  const start = stall ?? last;
+  // The rounds of a loop are alike, so most of the room goes to what precedes them.
+  const loopWeight = AROUND_STALL.before / AROUND_STALL.after;
+  const distanceOf = ({ event }: RecordedEvent): number =>
+    event <= start ? start - event : loopWeight * Math.min(event - start, last - event);
+  const nearest = events.toSorted((a, b) => distanceOf(a) - distanceOf(b));
   let size = 0;
-  return events.findLast((one) => (size += JSON.stringify(one).length) > room)?.event ?? 0;
+  const end = nearest.findIndex((one) => (size += JSON.stringify(one).length) > room);
+  return new Set(end === -1 ? nearest : nearest.slice(0, end));
 }

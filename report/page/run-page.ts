@@ -57,8 +57,14 @@ export function runPage(
   const cluster = clusterData(report, views);
   const labelled = views.flatMap((view) => (view.kind === 'messages' ? [view.words] : []));
   const explanation = pageExplanation(report);
-  const story = [...explanation.moments, ...explanation.trail].map(({ event }) => event);
-  const recording = pageRecording(report.recording ?? NO_RECORDING, new Set(story));
+  const story = [...explanation.moments, ...explanation.trail, ...explanation.oldValues].map(
+    ({ event }) => event,
+  );
+  const recording = pageRecording(
+    report.recording ?? NO_RECORDING,
+    new Set(story),
+    explanation.stallEvent,
+  );
   const about: RunAbout = {
     result,
     bug: plan?.code?.specimen,

@@ -32,6 +32,9 @@ const METRICS = 'metrics.json';
 /** The plan of the smaller run that a report has shown, in the folder of the original run. */
 export const SHRUNK = 'shrunk.json';
 
+/** The plan from which `shrink` has made the run in a folder. */
+export const UNSHRUNK = 'original.json';
+
 /** A larger trace is not saved with its run, because a stuck run can produce gigabytes. */
 const MAX_TRACE_MB = 256;
 
@@ -138,7 +141,16 @@ export function writeTrace(
  * @returns the file, or undefined if it could not be saved
  */
 export function writeShrunkPlan(folder: string, plan: Plan): string | undefined {
-  const file = `${folder}/${SHRUNK}`;
+  return writeOtherPlan(folder, SHRUNK, plan);
+}
+
+/** Saves the plan of the original run next to a shrunk one, so that its page can link to it. */
+export function writeOriginalPlan(folder: string, plan: Plan): void {
+  writeOtherPlan(folder, UNSHRUNK, plan);
+}
+
+function writeOtherPlan(folder: string, name: string, plan: Plan): string | undefined {
+  const file = `${folder}/${name}`;
   const isSaved = trySaving(folder, () => {
     prepareFolder(folder);
     writeExport(file, [`${JSON.stringify(plan, undefined, 2)}\n`]);

@@ -104,7 +104,9 @@ export abstract class App<R extends PlacedRow = PlacedRow> {
   abstract toViolation(number?: number): void;
   abstract showSelection(): void;
   protected abstract find(query: string): readonly number[];
-  protected abstract showFound(item: number): void;
+  abstract showFound(item: number): void;
+  /** Describes a search result. Without this method, the results are only counted. */
+  describeFound?(item: number): { readonly time: string; readonly text: string };
   /** Advances playback by a number of wall-clock seconds. */
   protected abstract playOn(seconds: number): void;
 

@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { useRef } from 'preact/hooks';
+import { WrappingList } from '../parts/wrapping-list.tsx';
 import type { App } from './app.ts';
 import { useStore } from './hooks.ts';
 
@@ -17,7 +18,7 @@ interface SearchProps {
   readonly words: SearchWords;
 }
 
-/** A search box with the number of results and buttons to move between them. */
+/** A search box with a list of its results, and buttons to move between them. */
 export function Search({ app, words }: SearchProps): VNode {
   const { query, found, selected } = useStore(app.store, 'query', 'found', 'selected');
   const timer = useRef(0);
@@ -51,7 +52,32 @@ export function Search({ app, words }: SearchProps): VNode {
       <button type="button" aria-label="Next result" onClick={() => app.stepFound(1)}>
         ↓
       </button>
+      {app.describeFound !== undefined && found.length > 0 && (
+        <WrappingList
+          label="Search results"
+          count={found.length}
+          current={found.indexOf(selected)}
+          row={(i) => <Result key={i} app={app} item={found[i]!} />}
+        />
+      )}
     </div>
+  );
+}
+
+function Result({ app, item }: { readonly app: App; readonly item: number }): VNode {
+  const { time, text } = app.describeFound!(item);
+  return (
+    <button
+      type="button"
+      class="code-row of-event"
+      aria-current={item === app.state.selected ? 'true' : undefined}
+      // The list is shown while the search has the focus, which Safari gives to no button.
+      onMouseDown={(event) => event.preventDefault()}
+      onClick={() => app.showFound(item)}
+    >
+      <span class="story-time">{time}</span>
+      <span>{app.named(text)}</span>
+    </button>
   );
 }
 

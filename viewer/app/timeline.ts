@@ -136,10 +136,17 @@ export class Timeline<A extends App, F extends Frame, H> implements Painter {
     while (step * 10 <= lengthOf(window) / width) step *= 10;
     const flagAt = (us: number, text: string): Flag => ({ x: toX(us, window, width), width, text });
     const cursor = flagAt(cursorUs, this.app.cursorText());
-    drawAxis(context, window, width, palette, (us, by) => axis.label(us, by), cursor);
+    drawAxis(
+      context,
+      window,
+      width,
+      palette,
+      (us, by) => axis.label(us, by, window.untilUs),
+      cursor,
+    );
     drawFlag(context, cursor, palette.select, palette);
     const us = Math.round(state.pointerUs / step) * step;
-    const label = axis.label(us, step);
+    const label = axis.label(us, step, window.untilUs);
     if (Number.isNaN(us) || label === '') return;
     const sign = us < cursorUs ? '−' : '+';
     const gap = Number.isNaN(cursorUs) ? '' : `  ${sign}${axis.distance(Math.abs(us - cursorUs))}`;

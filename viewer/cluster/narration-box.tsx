@@ -106,10 +106,7 @@ function FailureBox({ player }: { readonly player: Player }): VNode {
         ))}
       </ol>
       {omittedFaults > 0 && (
-        <p class="earlier">
-          The run has {omittedFaults} earlier faults. <code>faultlab shrink</code> finds those that
-          matter.
-        </p>
+        <p class="earlier">The run has {omittedFaults} earlier faults, which the timeline shows.</p>
       )}
     </section>
   );

@@ -37,6 +37,9 @@ const LABEL = { width: 76, height: 20 } as const;
 /** If more links than this are cut, the diagram shows the partition but not each cut link. */
 const MAX_CUT_LINKS = 12;
 
+/** On a phone, a note names this many one-way cuts, because their labels would overlap. */
+const MAX_NAMED_CUTS = 4;
+
 /**
  * Draws the diagram's background: replica groups, a replication chain, partitions and cut links.
  */
@@ -57,6 +60,8 @@ export function NetworkMarks(props: NetworkProps): VNode {
       .filter((id) => !isSplit || side.some((server) => !isCut(id, server)))
       .flatMap((id) => side.map((server) => [id, server] as const)),
   ]);
+  const cut = links.filter(([a, b]) => isCut(a, b)).slice(0, MAX_CUT_LINKS);
+  const oneWay = cut.filter(([a, b]) => blocks(a, b) !== blocks(b, a));
   return (
     <>
       {boxes.map(({ title, ...box }) => (
@@ -76,20 +81,27 @@ export function NetworkMarks(props: NetworkProps): VNode {
             ),
         )}
       {props.partition && <Partition {...props} {...props.partition} />}
-      {links
-        .filter(([a, b]) => isCut(a, b))
-        .slice(0, MAX_CUT_LINKS)
-        .map(([a, b]) => (
-          <g key={`${a} ${b}`} class="cut-link">
-            <path d={lineBetween(place(a), place(b))} />
-            <text
-              x={0.56 * place(a).x + 0.44 * place(b).x}
-              y={0.56 * place(a).y + 0.44 * place(b).y + 4}
-            >
-              ✕ {labelOf(a, b)}
-            </text>
-          </g>
-        ))}
+      {cut.map(([a, b]) => (
+        <g key={`${a} ${b}`} class="cut-link">
+          <path d={lineBetween(place(a), place(b))} />
+          <text
+            x={0.56 * place(a).x + 0.44 * place(b).x}
+            y={0.56 * place(a).y + 0.44 * place(b).y + 4}
+          >
+            ✕<tspan class="cut-label"> {labelOf(a, b)}</tspan>
+          </text>
+        </g>
+      ))}
+      {oneWay.length > 0 && (
+        <text class="wall-note cut-note" x={4} y={arrangement.height + (isSplit ? -4 : 10)}>
+          Cut one way:{' '}
+          {oneWay
+            .slice(0, MAX_NAMED_CUTS)
+            .map(([a, b]) => labelOf(a, b))
+            .join(', ')}
+          {oneWay.length > MAX_NAMED_CUTS && ', …'}
+        </text>
+      )}
     </>
   );
 }

@@ -346,7 +346,7 @@ export class HistoryApp extends App<HistoryRow> {
     return foundIn(this.data, query);
   }
 
-  protected showFound(operation: number): void {
+  showFound(operation: number): void {
     this.select(operation);
   }
 }

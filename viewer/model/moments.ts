@@ -32,11 +32,12 @@ export function placedMoments(data: RunData, moments: readonly PageMoment[]): Pl
   const last = marked.length < LAST_LINES ? latest.slice(0, LAST_LINES) : [];
   const numbered = new Set([...statements, ...marked, ...last].slice(0, NUMBERS_MAX));
   let number = 0;
-  return moments.map((moment): PlacedMoment => {
-    const record = moment.event > 0 ? data.firstOf(moment.event) : data.firstAt(moment.timeUs);
-    const event = data.event[record] ?? moment.event;
-    return { ...moment, event, record, number: numbered.has(moment) ? ++number : undefined };
-  });
+  return moments.map((one) => placedLine(data, one, numbered.has(one) ? ++number : undefined));
+}
+
+export function placedLine(data: RunData, line: PageMoment, number?: number): PlacedMoment {
+  const record = line.event > 0 ? data.firstOf(line.event) : data.firstAt(line.timeUs);
+  return { ...line, event: data.event[record] ?? line.event, record, number };
 }
 
 export function spotlightOn(events: Iterable<number>, data: RunData, all: Flights): Spotlight {

@@ -1,10 +1,12 @@
 /** Indexes the recording of the user's code by event and by line. */
 import { sourceLines } from '../../explain/code/code-lines.ts';
 import { DependencyGraph, type GraphStep } from '../../explain/code/graph.ts';
+import { ObjectHistory } from '../../explain/state/object-history.ts';
 import { fieldOf, isChange, type Recording } from '../../harness/record/recording.ts';
 import type { Site, Step, Write } from '../../harness/record/recording.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { RunData } from './run-data.ts';
+import { colouredLines, type Piece } from './syntax.ts';
 import { Why } from './why.ts';
 
 /** A line of a source file. */
@@ -39,6 +41,11 @@ export function isSamePlace(a: Place | undefined, b: Place | undefined): boolean
 export class RecordedCode {
   readonly recording: Recording;
   readonly events: readonly CodeEvent[];
+  /** The nodes' objects. Undefined if they were not recorded, as in Go. */
+  readonly history: ObjectHistory | undefined;
+  /** The nodes of which the recording may know some state. */
+  readonly nodes: ReadonlySet<string>;
+  private readonly coloured = new Map<number, Piece[][]>();
   private readonly byEvent: ReadonlyMap<number, CodeEvent[]>;
   /** For each file, the events that ran each of its lines. */
   private readonly byLine: Map<number, CodeEvent[]>[];
@@ -51,6 +58,9 @@ export class RecordedCode {
     this.events = data.recording.events.map(({ event, node, steps, omitted = 0 }) => {
       return { event, node: node ?? data.string(data.node[data.firstOf(event)]!), steps, omitted };
     });
+    const { state } = data.recording;
+    this.history = state && new ObjectHistory(state);
+    this.nodes = new Set((state?.roots ?? this.events).map(({ node }) => node));
     this.byEvent = groupBy(this.events, ({ event }) => event);
     this.byLine = data.recording.files.map(() => new Map());
     for (const one of this.events) {
@@ -99,6 +109,13 @@ export class RecordedCode {
       if (site.text.length > (lines[site.line - 1]?.length ?? 0)) lines[site.line - 1] = site.text;
     }
     return Array.from(lines, (text: string | undefined) => text ?? '');
+  }
+
+  /** Returns a line's text in pieces of one colour. */
+  piecesOf({ file, line }: Place): readonly Piece[] {
+    if (!this.coloured.has(file))
+      this.coloured.set(file, colouredLines(this.pathOf(file), this.linesOf(file)));
+    return this.coloured.get(file)![line - 1]!;
   }
 
   /** Returns what ran in an event. It has several parts if the code of several nodes ran. */

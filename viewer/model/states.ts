@@ -1,3 +1,4 @@
+import { isEqual } from '../../explain/timeline/differences.ts';
 import { byName, lowerBound } from '../../harness/lists.ts';
 import { NodeStatuses, type NodeStatus } from '../../report/trace/statuses.ts';
 import type { RunData } from './run-data.ts';
@@ -43,7 +44,10 @@ export class NodeHistory {
 
   show(record: number, fields: Fields): void {
     const before = this.shown[this.shown.length - 1];
-    const changed = Object.keys(fields);
+    const changed = Object.keys(fields).filter(
+      (name) => !isEqual(before?.fields[name], fields[name]),
+    );
+    if (changed.length === 0) return;
     if (before?.record === record) this.shown.pop();
     const all = before?.record === record ? [...before.changed, ...changed] : changed;
     this.shown.push({ record, fields: { ...before?.fields, ...fields }, changed: all });

@@ -4,25 +4,23 @@ import { useStore } from '../app/hooks.ts';
 import type { Place } from '../model/recorded-code.ts';
 import { WrappingList } from '../parts/wrapping-list.tsx';
 import { clockText } from '../time/clock-text.ts';
-import { FieldChanges } from './field-changes.tsx';
 import type { RunApp } from './run-app.ts';
 import type { Inspected } from './run-state.ts';
 import { WhyPanel } from './why-panel.tsx';
 
 const TITLES: Readonly<Record<Inspected, string>> = {
   why: 'Why?',
-  state: 'State',
   steps: 'Steps',
   line: 'Line',
 };
 
-/** The column next to the source: the trail, the event's state or steps, or a line's events. */
+/** The column next to the source: the trail, the event's steps, or a line's events. */
 export function CodeInspector({ app }: { readonly app: RunApp }): VNode {
   const { inspected, place } = useStore(app.store, 'inspected', 'place', 'selected', 'trail');
   return (
     <div class="inspector">
       <div class="chips" role="group" aria-label="Details of the code">
-        {(['why', 'state', 'steps', 'line'] as const).map((name) => (
+        {(['why', 'steps', 'line'] as const).map((name) => (
           <button
             key={name}
             type="button"
@@ -35,11 +33,6 @@ export function CodeInspector({ app }: { readonly app: RunApp }): VNode {
         ))}
       </div>
       {inspected === 'why' && <WhyPanel app={app} />}
-      {inspected === 'state' && (
-        <div class="column scroll" tabIndex={0}>
-          <FieldChanges app={app} />
-        </div>
-      )}
       {inspected === 'steps' && <Steps app={app} />}
       {inspected === 'line' &&
         (place === undefined ? (

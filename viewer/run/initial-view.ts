@@ -1,4 +1,5 @@
 import { lowerBound } from '../../harness/lists.ts';
+import type { PlacedMoment } from '../model/moments.ts';
 import type { RunModel } from '../model/run-model.ts';
 import { SHORTEST_US, toUs, wholeOf, within, type TimeWindow } from '../time/time-window.ts';
 import type { RunState } from './run-state.ts';
@@ -23,17 +24,16 @@ export function initialView(
   const { data, violation, operations } = model;
   const { bounds } = axes.short;
   const isConflict = (model.failure?.operations.size ?? 0) > 1;
-  // If the code was recorded, open on the statement of the excerpt.
-  const first = model.moments.findLast(({ step }) => step !== undefined);
-  const step = first && model.code.stepOf(first);
-  const opening = step && first?.record;
+  const first = openingMoment(model);
+  const step = first && (model.code.stepOf(first) ?? model.code.why.stepsAt(first.event).at(-1));
+  const opening = first?.record;
   const shown = opening ?? violation;
   return {
     model,
     window:
       violation === undefined
         ? beginning(model, bounds)
-        : aroundViolation(model, violation, bounds),
+        : aroundViolation(model, lastShown(model, opening) ?? violation, bounds),
     isShort: true,
     place: step?.site,
     trail: step === undefined ? [] : [{ step }],
@@ -43,6 +43,22 @@ export function initialView(
     selected: opening ?? (isConflict ? -1 : (violation ?? -1)),
     operation: isConflict || opening !== undefined ? -1 : (operations.blames[0]?.culprit ?? -1),
   };
+}
+
+/** Returns the last line before a run has stalled, or else the statement of the excerpt. */
+export function openingMoment({ moments, data }: RunModel): PlacedMoment | undefined {
+  const { stallEvent } = data.about.explanation;
+  if (stallEvent === undefined) return moments.findLast(({ step }) => step !== undefined);
+  const loop = moments.findIndex(({ startsLoop }) => startsLoop);
+  const isProgress = ({ nodes, event }: PlacedMoment): boolean =>
+    nodes.length > 0 && event <= stallEvent;
+  return moments.slice(0, loop).findLast(isProgress) ?? moments[loop + 1];
+}
+
+/** Returns the last record that a page must show if it opens at a line. Its check may be later. */
+function lastShown({ moments, data }: RunModel, opening: number | undefined): number | undefined {
+  if (opening === undefined || data.about.explanation.stallEvent !== undefined) return opening;
+  return Math.max(opening, ...moments.filter(({ number }) => number).map(({ record }) => record));
 }
 
 /** Returns the index of the last trace record that belongs to the same event as `record`. */
@@ -74,11 +90,11 @@ function aroundViolation(model: RunModel, violation: number, bounds: TimeWindow)
     culprit?.fromUs ?? atUs,
     ...(model.failure?.causes ?? []).map(({ timeUs }) => timeUs),
   ];
-  const fromUs = Math.min(
-    near,
-    ...causes.filter((us) => us >= farthest),
-    ...moments.filter(({ number }) => number !== undefined).map(({ timeUs }) => timeUs),
-  );
+  const numbered = moments.filter(({ number }) => number !== undefined).map(({ timeUs }) => timeUs);
+  const story = { ...bounds, fromUs: Math.min(atUs, ...numbered), untilUs: atUs };
+  const context = Math.min(near, story.fromUs, ...causes.filter((us) => us >= farthest));
+  // The numbered events get at least a third of the diagram.
+  const fromUs = story.fromUs < atUs ? Math.max(context, toUs(-2, story, 1)) : context;
   const led = { ...bounds, fromUs, untilUs: Math.max(atUs, fromUs + SHORTEST_US) };
   const untilUs = Math.min(toUs(1.2, led, 1), toUs(1.04, { ...led, untilUs: data.endUs }, 1));
   return within({ fromUs: toUs(-0.06, led, 1), untilUs }, bounds);

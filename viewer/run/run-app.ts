@@ -1,4 +1,5 @@
 import type { GraphStep } from '../../explain/code/graph.ts';
+import { wordsOf } from '../../explain/trace/words.ts';
 import { lowerBound } from '../../harness/lists.ts';
 import type { PageLine } from '../../report/page/page-explanation.ts';
 import { QUIET } from '../model/run-data.ts';
@@ -15,7 +16,7 @@ import { foldStory, type StoryLine } from '../model/folded-story.ts';
 import type { Axis } from '../time/axis.ts';
 import { clockText } from '../time/clock-text.ts';
 import { lengthOf, SHORTEST_US, toUs, toX, within, type TimeWindow } from '../time/time-window.ts';
-import { initialView, lastOfEvent, READABLE_MESSAGES } from './initial-view.ts';
+import { initialView, lastOfEvent, openingMoment, READABLE_MESSAGES } from './initial-view.ts';
 import { initiallyExpanded, initialPins } from './fact-rows.ts';
 import { rowsOf, type Row, type RowChoices } from './rows.ts';
 import type { RunState, Tab } from './run-state.ts';
@@ -78,11 +79,10 @@ export class RunApp extends App<Row> {
       isCalm: isFailure,
       hasCone: false,
       hasGraphs: false,
-      // A failure without an excerpt opens the source pane only when an event is chosen.
+      // A failure that opens at no line shows the source pane only when an event is chosen.
       // The page of the labs, which embeds this one, already shows the code in its editor.
       hasSource:
-        globalThis.parent === globalThis.self &&
-        (!isFailure || model.moments.some(({ step }) => step !== undefined)),
+        globalThis.parent === globalThis.self && (!isFailure || openingMoment(model) !== undefined),
       isDimmed: true,
       inspected: 'why',
       tab: 'Story',
@@ -265,7 +265,7 @@ export class RunApp extends App<Row> {
 
   /** Selects the next or previous event of the failure's explanation. */
   stepMoment(by: 1 | -1): void {
-    const { moments } = this.model;
+    const moments = this.model.moments.filter(({ isGap }) => isGap !== true);
     const here = moments.indexOf(this.currentMoment!);
     const next = here < 0 ? moments.at(by > 0 ? 0 : -1) : moments[here + by];
     if (next !== undefined) this.showCode(next);
@@ -273,7 +273,9 @@ export class RunApp extends App<Row> {
 
   /** The selected part of the failure's explanation. One event may have several. */
   get currentMoment(): PlacedMoment | undefined {
-    const own = this.model.moments.filter(({ event }) => event === this.selectedEvent);
+    const own = this.model.moments.filter(
+      ({ event, isGap }) => event === this.selectedEvent && isGap !== true,
+    );
     const { code } = this.model;
     const isShown = (line: PageLine): boolean => isSamePlace(code.placeOf(line), this.state.place);
     return own.find((moment) => moment.code !== undefined && isShown(moment.code)) ?? own[0];
@@ -296,7 +298,12 @@ export class RunApp extends App<Row> {
   }
 
   cursorText(): string {
-    return clockText(this.cursorUs, lengthOf(this.state.window) < EXACT_CLOCK_US ? 1 : undefined);
+    const { window } = this.state;
+    return clockText(
+      this.cursorUs,
+      lengthOf(window) < EXACT_CLOCK_US ? 1 : undefined,
+      window.untilUs,
+    );
   }
 
   /**
@@ -413,8 +420,13 @@ export class RunApp extends App<Row> {
     return searchRecords(this.model.data, query);
   }
 
-  protected showFound(record: number): void {
+  showFound(record: number): void {
     this.select(record, 'Event');
+  }
+
+  override describeFound(index: number): { time: string; text: string } {
+    const record = this.model.data.record(index);
+    return { time: clockText(record.timeUs), text: `${record.node ?? ''} ${wordsOf(record)}` };
   }
 
   protected playOn(seconds: number): void {

@@ -8,7 +8,7 @@ import type { RowChoices } from './rows.ts';
 export type Tab = 'Story' | 'Event' | 'State' | 'Operations' | 'Run' | 'Test';
 
 /** The contents of the column next to the source code. */
-export type Inspected = 'why' | 'state' | 'steps' | 'line';
+export type Inspected = 'why' | 'steps' | 'line';
 
 /** The state of a run's timeline. */
 export interface RunState extends AppState, RowChoices {

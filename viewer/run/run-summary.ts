@@ -26,7 +26,7 @@ export function summarizeRun(model: RunModel): RunSummary {
     events: timeUs,
     bounds,
     least: 1,
-    label: (us, step) => clockText(Math.max(0, us), step),
+    label: (us, step, last) => clockText(Math.max(0, us), step, last),
     distance: lengthText,
   });
   return {

@@ -4,6 +4,7 @@ import type { GraphStep } from '../../explain/code/graph.ts';
 import { useStore } from '../app/hooks.ts';
 import { isSamePlace, type Place } from '../model/recorded-code.ts';
 import { linesThatRan, rangesOf, type LineRange } from '../model/source-excerpts.ts';
+import { ResizeHandle } from '../parts/resize-handle.tsx';
 import { CodeInspector } from './code-inspector.tsx';
 import type { RunApp } from './run-app.ts';
 import { LineValues } from './why-panel.tsx';
@@ -27,6 +28,7 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
     () => linesThatRan(code.why.stepsAt(event), trail.at(-1)?.step),
     [code, event, trail],
   );
+  const [height, setHeight] = useState<number>();
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => scrollToCode(box.current), [event, place, hasSource]);
   const { viewHeight } = useStore(app.store, 'viewHeight');
@@ -36,7 +38,8 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
   if (!hasSource || code.isEmpty) return null;
   const omitted = code.at(event).reduce((sum, one) => sum + one.omitted, 0);
   return (
-    <section class="source-pane" aria-label="Source">
+    <section class="source-pane" aria-label="Source" style={{ height: height && `${height}vh` }}>
+      <ResizeHandle label="Height of the source" edge="top" onResize={setHeight} />
       <div class="source" ref={box} tabIndex={0} role="region" aria-label="Source code">
         {ran.size === 0 && <p class="source-note">{whyNoCode(app)}</p>}
         {omitted > 0 && (
@@ -158,7 +161,15 @@ function SourceLine({ app, place, text, ran, quote }: LineProps): VNode {
         </button>
       )}
       <span>
-        <code>{text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text}</code>
+        <code>
+          {text.length > MAX_LINE_LENGTH
+            ? `${text.slice(0, MAX_LINE_LENGTH)}…`
+            : app.model.code.piecesOf(place).map((piece, i) => (
+                <span key={i} class={piece.style}>
+                  {piece.text}
+                </span>
+              ))}
+        </code>
         {ran !== undefined && <LineValues app={app} step={ran} />}
       </span>
     </div>

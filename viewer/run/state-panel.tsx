@@ -1,14 +1,16 @@
 import type { VNode } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { LogView, TableView } from '../../harness/define/view.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import { hueOf } from '../model/colors.ts';
 import { useStore } from '../app/hooks.ts';
 import { lastPublished } from '../model/field-changes.ts';
-import type { NodeHistory } from '../model/states.ts';
+import { NodeHistory } from '../model/states.ts';
 import type { LogState, TableRow } from '../model/revealed.ts';
 import { clockText } from '../time/clock-text.ts';
 import { pinOf } from './fact-rows.ts';
 import type { RunApp } from './run-app.ts';
+import { StateTree } from './state-tree.tsx';
 
 /** The maximum number of table rows. A longer table shows the rows that changed last. */
 const MAX_ROWS = 60;
@@ -20,14 +22,14 @@ const MAX_ENTRIES = 24;
  */
 export function StatePanel({ app }: { readonly app: RunApp }): VNode {
   const { at, cursorUs } = useStore(app.store, 'at', 'cursorUs', 'pinned');
-  const { data, histories, lanes, revealed } = app.model;
+  const { data, histories, lanes, revealed, code } = app.model;
   const event = data.event[at] ?? 0;
   const { views } = data.about;
   const logs = views.filter((view) => view.kind === 'log');
   const tables = views.filter((view) => view.kind === 'table');
   const shown = lanes
-    .map(({ id }) => histories.get(id))
-    .filter((history): history is NodeHistory => history?.hasShown === true);
+    .map(({ id }) => histories.get(id) ?? new NodeHistory(id))
+    .filter(({ id, hasShown }) => hasShown || code.nodes.has(id));
   const known = tables.flatMap((view) =>
     [...(revealed.tables.get(view.name) ?? [])].map(([node, table]) => {
       return { view, node, rows: table.after(event) };
@@ -117,7 +119,7 @@ interface NodeCardProps {
 }
 
 function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
-  const { data, fields: view, revealed } = app.model;
+  const { data, fields: view, revealed, code } = app.model;
   const { id } = history;
   const shown = history.after(at);
   const status = history.statusAfter(at);
@@ -142,7 +144,9 @@ function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
         {status !== undefined && status.incarnation > 1 && (
           <span class="dim"> incarnation {status.incarnation}</span>
         )}
-        {there.length === 0 && <span class="dim"> has no visible state</span>}
+        {there.length === 0 && !code.nodes.has(id) && (
+          <span class="dim"> has no visible state</span>
+        )}
       </h2>
       <dl class="fields">
         {there.map((name) => {
@@ -175,7 +179,29 @@ function NodeCard({ app, history, at, event, logs }: NodeCardProps): VNode {
           )
         );
       })}
+      {code.nodes.has(id) && <Objects app={app} node={id} event={event} />}
     </section>
+  );
+}
+
+/** The state of the user's code. It opens and comes into view when its node's event is selected. */
+function Objects({ app, node, event }: { app: RunApp; node: string; event: number }): VNode {
+  const { data } = app.model;
+  const { selected } = useStore(app.store, 'selected');
+  const isSelected = data.string(data.node[selected] ?? 0) === node;
+  const [isOpen, setOpen] = useState(isSelected);
+  const box = useRef<HTMLDetailsElement>(null);
+  useEffect(() => {
+    if (isSelected) setOpen(true);
+  }, [isSelected]);
+  useEffect(() => {
+    if (isSelected && isOpen) box.current!.parentElement!.scrollIntoView({ block: 'nearest' });
+  }, [isSelected, isOpen]);
+  return (
+    <details class="objects" ref={box} open={isOpen} onToggle={() => setOpen(box.current!.open)}>
+      <summary>Your code's fields</summary>
+      {isOpen && <StateTree app={app} node={node} event={event} />}
+    </details>
   );
 }
 

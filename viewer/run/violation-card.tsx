@@ -4,9 +4,19 @@ import { ORIGINAL, type RunAbout } from '../../report/page/run-parts.ts';
 import { failureTitle } from '../../report/failed-check.ts';
 import type { PageMoment } from '../../report/page/page-explanation.ts';
 import { timeText } from '../../explain/timeline/fact.ts';
+import { withLines } from '../../explain/timeline/lines.ts';
+import {
+  namedValuesText,
+  OLD_VALUES_MAX,
+  OLD_VALUES_TITLE,
+  originText,
+} from '../../report/trace/code-words.ts';
 import { useStore } from '../app/hooks.ts';
-import type { PlacedMoment } from '../model/moments.ts';
+import { placedLine, type PlacedMoment } from '../model/moments.ts';
 import type { RunApp } from './run-app.ts';
+
+/** The maximum length of an old value with its name, in characters. */
+const VALUE_ROOM = 60;
 
 /** The violation, its timeline and its excerpt, as the terminal shows them. */
 export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
@@ -33,6 +43,7 @@ export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
           <code>{frames.map(({ path, line }) => `${path}:${line}`).join(', called from ')}</code>
         </p>
       ))}
+      <OldValues app={app} />
       <Moments app={app} />
       {explanation.states.length > 0 && (
         <details>
@@ -82,26 +93,64 @@ function OtherVersion({ about: { version, result } }: { readonly about: RunAbout
   );
 }
 
+/** The values that hold a stall. Each leads to the statement that has set it. */
+function OldValues({ app }: { readonly app: RunApp }): VNode | null {
+  const { data, code } = app.model;
+  const { oldValues } = data.about.explanation;
+  if (oldValues.length === 0) return null;
+  return (
+    <details class="old-values" open={oldValues.length <= OLD_VALUES_MAX}>
+      <summary>{OLD_VALUES_TITLE}</summary>
+      {oldValues.map((one, i) => (
+        <button
+          key={i}
+          type="button"
+          class="link"
+          title={originText(one)}
+          onClick={() => app.showCode({ ...one, place: code.placeOf(one.writer) })}
+        >
+          <b>{app.named(one.nodes.join(' '))}</b>{' '}
+          <code>{namedValuesText([one.value], VALUE_ROOM)}</code>
+        </button>
+      ))}
+    </details>
+  );
+}
+
 /** The timeline, which opens at its end and keeps the selected line in view. */
 function Moments({ app }: { readonly app: RunApp }): VNode {
-  useStore(app.store, 'selected', 'place');
-  const { currentMoment, model } = app;
+  useStore(app.store, 'selected', 'place', 'unfolded');
+  const { model, state, selectedEvent } = app;
+  const opened = model.moments.filter((one) => one.hidden && state.unfolded.has(gapKey(one)));
+  const added = opened.flatMap(({ hidden }) => hidden!.map((one) => placedLine(model.data, one)));
+  const moments = withLines(
+    model.moments.filter((one) => !opened.includes(one)),
+    added,
+  );
+  const currentMoment = moments.includes(app.currentMoment!)
+    ? app.currentMoment
+    : added.find(({ event }) => event === selectedEvent);
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const outer = box.current!.getBoundingClientRect();
     const { top, bottom } =
       box.current!.querySelector('.is-current')?.getBoundingClientRect() ?? outer;
     box.current!.scrollTop += Math.min(top - outer.top, Math.max(0, bottom - outer.bottom));
-  }, [currentMoment]);
+  }, [app.currentMoment, selectedEvent]);
   return (
     <div class="from-end" ref={box}>
       <ol class="moments" aria-label="Timeline of the failure">
-        {model.moments.map((moment, i) => (
+        {moments.map((moment, i) => (
           <Moment key={i} app={app} moment={moment} isCurrent={moment === currentMoment} />
         ))}
       </ol>
     </div>
   );
+}
+
+/** Returns the name of a gap among the parts that the user has unfolded. */
+function gapKey({ event, timeUs }: PageMoment): string {
+  return `gap ${event} ${timeUs}`;
 }
 
 interface MomentProps {
@@ -112,10 +161,14 @@ interface MomentProps {
 
 function Moment({ app, moment, isCurrent }: MomentProps): VNode {
   const { number, nodes, text, cause, timeUs, code, isGap, isMarked } = moment;
+  const choose = (): void => {
+    if (moment.hidden !== undefined) app.toggle('unfolded', gapKey(moment));
+    app.showCode(moment);
+  };
   const sign = nodes.length > 0 ? isMarked && '*' : isGap ? '…' : '⚡';
   return (
     <li class={isCurrent ? 'is-current' : ''}>
-      <button type="button" class="moment" onClick={() => app.showCode(moment)}>
+      <button type="button" class="moment" aria-expanded={moment.hidden && false} onClick={choose}>
         <span class={number === undefined ? 'moment-number is-plain' : 'moment-number'}>
           {number ?? <span aria-hidden="true">{sign}</span>}
         </span>

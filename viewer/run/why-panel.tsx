@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { GraphStep } from '../../explain/code/graph.ts';
+import { capturedText } from '../../harness/value-text.ts';
 import { namedValuesText } from '../../report/trace/code-words.ts';
 import type { TracedValue } from '../model/why.ts';
 import { clockText } from '../time/clock-text.ts';
-import { RecordedChange } from './recorded-value.tsx';
 import type { RunApp } from './run-app.ts';
 
 /** The maximum length of a value next to a line or in a question, in characters. */
@@ -30,6 +30,10 @@ export function WhyPanel({ app }: { readonly app: RunApp }): VNode {
   if (last === undefined) {
     return <p class="empty">{HINT}</p>;
   }
+  const showState = (): void => {
+    app.showTrail(trail);
+    app.store.set({ tab: 'State' });
+  };
   return (
     <div class="column scroll why" tabIndex={0}>
       <ol aria-label="Trail">
@@ -49,6 +53,9 @@ export function WhyPanel({ app }: { readonly app: RunApp }): VNode {
         ))}
       </ol>
       <Questions app={app} step={last.step} />
+      <button type="button" class="link reason" onClick={showState}>
+        What does {app.named(last.step.event.node ?? 'the node')} hold at this point?
+      </button>
       {trail.length === 1 && <p class="dim">{HINT}</p>}
     </div>
   );
@@ -73,7 +80,7 @@ function Questions({ app, step }: StepProps): VNode {
               )}
             </dt>
             <dd>
-              <RecordedChange old={value.old} value={value.value} />
+              {[...new Set([value.old ?? value.value, value.value])].map(capturedText).join(' -> ')}
             </dd>
           </div>
         ))}
@@ -98,9 +105,8 @@ export function LineValues({ app, step }: StepProps): VNode {
   const values = app.model.code.why.valuesOf(step);
   return (
     <span class="line-values">
-      {values.map((value, i) => (
+      {values.map((value) => (
         <span key={value.name}>
-          {i > 0 && ', '}
           <ValueLink
             app={app}
             step={step}

@@ -4,7 +4,12 @@ import type { Plan } from '../../../harness/define/plan.ts';
 import { failureKey } from '../../../harness/judge/failure-key.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
-import { prepareFolder, runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
+import {
+  prepareFolder,
+  runFolder,
+  writeOriginalPlan,
+  writeRun,
+} from '../../../report/store/node-output-folder.ts';
 import { counted, runLine } from '../../../report/text/run.ts';
 import { shrunkBlock } from '../../../report/text/shrink.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
@@ -55,6 +60,7 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     const from = { plan: shrunk.plan, file: join(target, 'plan.json') };
     const report = await Runs.runOnce(found.scenario, found.choices, { from, isTraced: true });
     const folder = writeRun(target, report);
+    if (folder !== undefined) writeOriginalPlan(folder, plan);
     if (failureKey(report.result) !== failureKey(first.result))
       return printNondeterminism(shrunk, report.result);
     if (saved !== undefined) saveRegression(saved, report);

@@ -6,10 +6,16 @@ import { Registry } from '../../../harness/define/registry.ts';
 import { spelled } from '../../../report/text/run.ts';
 import { ExitCode } from '../../../harness/judge/exit-code.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
-import { prepareFolder, runFolder, SHRUNK } from '../../../report/store/node-output-folder.ts';
+import {
+  prepareFolder,
+  runFolder,
+  SHRUNK,
+  UNSHRUNK,
+} from '../../../report/store/node-output-folder.ts';
 import { specOfPlan } from '../../../harness/live/spec-of-plan.ts';
 import { htmlPage } from '../../../report/page/node-html-page.ts';
 import { failureKey } from '../../../harness/judge/failure-key.ts';
+import { recordedForPage } from '../../../report/page/page-recording.ts';
 import { MAX_RECORDS, runPage } from '../../../report/page/run-page.ts';
 import type { JobReport } from '../../../harness/run/job.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
@@ -54,8 +60,7 @@ const NEEDS_SERVER =
 const COURSE_TEST =
   "The course's tests do not use the simulated network. To inject faults into your code, use " +
   '"faultlab play --impl FOLDER".';
-const ONLY_SHRUNK =
-  'To inject faults into the original run, open its plan.json with "faultlab view".';
+const ONLY_SHRUNK = 'To inject faults into the original run, open its plan with "faultlab view".';
 
 const SERVE_NOTE = 'To inject faults into this run, or to repeat it after each edit, add --serve.';
 const SOURCE_NOTE = 'The page contains your source code. To share it without, use --no-source.';
@@ -86,9 +91,12 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const shown = options.source === false ? report : await withRecording(runs, report);
     if (shown === undefined) return ExitCode.interrupted;
     const isAsSaved = drift === undefined && !isOtherCode && file !== undefined;
-    const shrunk = isAsSaved ? await shrunkRunIn(what, runs, report, options) : undefined;
+    const other = async (name: string): Promise<JobReport | undefined> =>
+      isAsSaved ? await otherRun(join(what, name), runs, report, options) : undefined;
+    const [shrunk, original] = [await other(SHRUNK), await other(UNSHRUNK)];
     if (interrupted.aborted) return ExitCode.interrupted;
     if (shrunk !== undefined) page = pageOf(shrunk, [], { original: shown });
+    else if (original !== undefined) page = pageOf(shown, [], { original });
     else page = drift === undefined ? pageOf(shown) : driftedPage(shown, file, drift.text);
   } finally {
     await runs.close();
@@ -97,21 +105,20 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
   return await showPage(page, outOf, options, interrupted);
 }
 
-/** Repeats the shrunk run that a saved run's report has shown. Undefined if there is none. */
-async function shrunkRunIn(
-  folder: string,
+/** Repeats the shrunk or the original version of a saved run. Undefined if there is none. */
+async function otherRun(
+  file: string,
   runs: Runs,
-  original: JobReport,
+  saved: JobReport,
   options: ViewCommandOptions,
 ): Promise<JobReport | undefined> {
-  const file = join(folder, SHRUNK);
   if (!existsSync(file)) return undefined;
   const job = { ...subject(file, options).job, isPictured: true };
   const report = await runs.run(job).catch(blaming(file));
-  if (report === undefined) return undefined;
-  if (failureKey(report.result) === failureKey(original.result))
+  if (report === undefined || report.trace.numbers.event.length > MAX_RECORDS) return undefined;
+  if (failureKey(report.result) === failureKey(saved.result))
     return options.source === false ? report : await withRecording(runs, report);
-  process.stderr.write(`${file} no longer fails in the same way. Showing the original run.\n`);
+  process.stderr.write(`${file} no longer fails in the same way. The page leaves it out.\n`);
   return undefined;
 }
 
@@ -122,7 +129,7 @@ async function shrunkRunIn(
 async function withRecording(runs: Runs, report: JobReport): Promise<JobReport | undefined> {
   // A run without a digest has hung or killed its worker, and would do so again.
   if (runs.info.codeHash === undefined || report.result.digest === '') return report;
-  const recorded = await recordRun(runs, report, { isPictured: true });
+  const recorded = await recordRun(runs, report, recordedForPage(report));
   if (typeof recorded !== 'string') return recorded;
   process.stderr.write(`${pc.yellow(`The page has no source code: ${recorded}.`)}\n`);
   return withoutRecording(report, recorded);

@@ -6,7 +6,7 @@ import type { Ide } from './ide.ts';
 import { lookOf } from './part-state.ts';
 import { PlaceLink, RunCard } from './run-card.tsx';
 import { ScoreCard } from './score-card.tsx';
-import { failureOf, isFullLab, isOutdated } from './state.ts';
+import { failureOf, isFullLab, isOutdated, outdatedPart } from './state.ts';
 import { StoppedRun } from './stopped-run.tsx';
 
 interface Props {
@@ -39,7 +39,8 @@ export function Result({ ide }: Props): VNode {
       <div role="status">
         {isOutdated(ide.data, state, unit) && (
           <p class="note">
-            This result is for an earlier version of your code. Press <b>Test</b> again.
+            This result is for an earlier version of {outdatedPart(ide.data, state, unit)}. Press{' '}
+            <b>Test</b> again.
           </p>
         )}
         <StoppedRun ide={ide} />

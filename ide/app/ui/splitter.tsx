@@ -1,58 +1,16 @@
-/** The handle at the edge of a pane that changes the pane's size. */
 import type { VNode } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { useStore } from '../../../viewer/app/hooks.ts';
+import { ResizeHandle, type HandleProps } from '../../../viewer/parts/resize-handle.tsx';
 import type { Ide } from './ide.ts';
 
-/** The limits of a size, and the change for one press of an arrow key, in percent of the window. */
-const [MIN, MAX, STEP] = [10, 80, 2];
-
-interface Props {
+interface Props extends Pick<HandleProps, 'label' | 'edge'> {
   readonly ide: Ide;
   /** The CSS variable that holds the size of the handle's parent. */
   readonly name: string;
-  readonly label: string;
-  readonly edge: 'left' | 'right' | 'top' | 'bottom';
 }
 
-export function Splitter({ ide, name, label, edge }: Props): VNode {
-  const { layout } = useStore(ide.store, 'layout');
-  const handle = useRef<HTMLDivElement>(null);
-  const [percent, setPercent] = useState(MIN);
-  const isWidth = edge === 'left' || edge === 'right';
-  const sign = edge === 'right' || edge === 'bottom' ? 1 : -1;
-  const box = (): DOMRect => handle.current!.parentElement!.getBoundingClientRect();
-  const percentOf = (px: number): number => (100 * px) / (isWidth ? innerWidth : innerHeight);
-  const measure = (): number => percentOf(isWidth ? box().width : box().height);
-  // The page applies a new size in the same render, so measure after it.
-  useLayoutEffect(() => setPercent(Math.round(measure())), [layout, name]);
-  const resize = (size: number): void => ide.resize(name, Math.min(MAX, Math.max(MIN, size)));
-  const onPointerMove = ({ pointerId, clientX, clientY }: PointerEvent): void => {
-    if (!handle.current!.hasPointerCapture(pointerId)) return;
-    resize(measure() + sign * percentOf((isWidth ? clientX : clientY) - box()[edge]));
-  };
-  const onKeyDown = (event: KeyboardEvent): void => {
-    const keys = isWidth ? ['ArrowLeft', 'ArrowRight'] : ['ArrowUp', 'ArrowDown'];
-    if (event.key === 'Enter') ide.resize(name, undefined);
-    else if (keys.includes(event.key))
-      resize(measure() + sign * STEP * (event.key === keys[0] ? -1 : 1));
-    else return;
-    event.preventDefault();
-  };
-  return (
-    <div
-      ref={handle}
-      class={`splitter ${edge}`}
-      role="separator"
-      tabIndex={0}
-      aria-label={label}
-      aria-orientation={isWidth ? 'vertical' : 'horizontal'}
-      aria-valuenow={percent}
-      title="Drag or use the arrow keys to resize. Double-click or press Enter to reset."
-      onPointerDown={({ pointerId }) => handle.current!.setPointerCapture(pointerId)}
-      onPointerMove={onPointerMove}
-      onKeyDown={onKeyDown}
-      onDblClick={() => ide.resize(name, undefined)}
-    />
-  );
+/** Resizes a pane, and saves its size with the student's work. */
+export function Splitter({ ide, name, ...handle }: Props): VNode {
+  useStore(ide.store, 'layout');
+  return <ResizeHandle {...handle} onResize={(size) => ide.resize(name, size)} />;
 }

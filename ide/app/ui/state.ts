@@ -138,8 +138,13 @@ export function inputsOf(data: PageData, unit: Unit, files: Files): Files {
   return Object.fromEntries([...paths].toSorted().map((path) => [path, files[path]!]));
 }
 
-export function hashOfInputs(data: PageData, state: IdeState, unit: Unit): number {
-  const inputs = [VERSION, referenceOf(state, unit), inputsOf(data, unit, state.files)];
+export function hashOfInputs(
+  data: PageData,
+  state: IdeState,
+  unit: Unit,
+  version: string = VERSION,
+): number {
+  const inputs = [version, referenceOf(state, unit), inputsOf(data, unit, state.files)];
   return fnv1a(JSON.stringify(inputs));
 }
 
@@ -150,6 +155,16 @@ export function isOutdated(data: PageData, state: IdeState, unit: Unit): boolean
   const { obstacle, parts } = result.report;
   const isEmpty = !obstacle && Object.values(parts).every((part) => part.state === 'untested');
   return !isEmpty && result.inputs !== hashOfInputs(data, state, unit);
+}
+
+/** Names what has changed since an outdated result: the student's code, or only Faultlab. */
+export function outdatedPart(data: PageData, state: IdeState, unit: Unit): string {
+  const { inputs } = state.results[unit.id]!;
+  // A saved result has its version only in its hash.
+  const [major, minor] = VERSION.split('.').map(Number);
+  const earlier = Array.from({ length: minor! + 1 }, (_, i) => `${major}.${i}.0`);
+  const isSameCode = earlier.some((version) => inputs === hashOfInputs(data, state, unit, version));
+  return inputs === undefined || isSameCode ? 'Faultlab' : 'your code';
 }
 
 /** Returns the failure at which the open unit's tests have stopped. */

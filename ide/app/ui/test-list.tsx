@@ -6,7 +6,7 @@ import type { TestState } from '../reports.ts';
 import type { Ide } from './ide.ts';
 import type { PartLook } from './part-state.ts';
 import { RunCard } from './run-card.tsx';
-import { isOutdated, shownRunOf } from './state.ts';
+import { isOutdated, outdatedPart, shownRunOf } from './state.ts';
 import { StoppedRun } from './stopped-run.tsx';
 
 interface Props {
@@ -44,7 +44,9 @@ export function TestList({ ide }: Props): VNode {
         {unit.lab === undefined ? 'the first exercise' : title}
       </h2>
       {isOutdated(ide.data, state, unit) && (
-        <p class="note">These results are for an earlier version of your code.</p>
+        <p class="note">
+          These results are for an earlier version of {outdatedPart(ide.data, state, unit)}.
+        </p>
       )}
       <ul class="tests">
         {tests.map((test) => {
