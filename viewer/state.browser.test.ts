@@ -53,8 +53,6 @@ describePages('node state over time', (pages) => {
 
   test('a key/value store shows the versions of pinned keys', async () => {
     const page = await opened(await pageOf('kv/chaos', '1'));
-    // Show the whole run with idle time to scale.
-    for (const key of ['i', '0']) await page.keyboard.press(key);
     expect(await names(page)).toEqual(['k0', 'k1', 'k2']);
     expect(await told(page, 'k1', 0.9)).toMatch(/^k1: version 17, value c\d+\.\d+\s+from /);
     await page.locator('.story-row:not(.rest)').last().click();

@@ -11,7 +11,10 @@ export function wholePast(trace: Iterable<TraceRecord>): Past {
     events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
     subject: partsOfSubject(undefined, new Set()),
     lastEvent: Infinity,
+    // Only then does a request that is still open at the end say so.
     isStall: true,
+    isShrunk: false,
+    overriddenEvents: new Set(),
     isHidden: () => false,
     dataFor: () => [],
     mentions: () => 0,

@@ -102,7 +102,7 @@ const statement = fc
     ),
   );
 
-test('after each event, the state is what the live objects hold, with the same aliases', async () => {
+test('the state is always what the live objects hold, with the same aliases', async () => {
   const programs = fc.array(fc.array(statement, { maxLength: 4 }), { minLength: 4, maxLength: 10 });
   const names = ['a', '#b', 'list', 'map', 'set', 'alias', 'count'];
   const property = fc.asyncProperty(programs, async (events) => {
@@ -110,7 +110,7 @@ test('after each event, the state is what the live objects hold, with the same a
     const source = `let alias = {}, count = 0;
       class Node { a = {}; #b = alias; list = []; map = new Map(); set = new Set();
         all() { return [this.a, this.#b, this.list, this.map, this.set, alias, count]; }
-        events = [${events.map((one) => `() => { ${one.join(';')}; return this.all(); }`).join()}]; }
+        events = [${events.map((one) => `() => { ${one.join(';')}; return this.all(); }`).join()}] }
       return new Node().events;`;
     const { history } = await record(source, undefined, (all) => {
       live.push(graphOf(all as unknown[], liveMembers));
@@ -137,7 +137,7 @@ test('after each event, the state is what the live objects hold, with the same a
   await fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
-test('a path has the changes through aliases, and those that replace or move its object', async () => {
+test('a path has the changes through aliases, replacements and moves', async () => {
   const { changesOf } = await record(
     `const tasks = [{ done: false }, { done: 0 }]; let first; return [
       () => { first = tasks[0]; first.done = true; first.done = true; },

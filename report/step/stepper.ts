@@ -32,7 +32,7 @@ export interface StepperOptions {
   readonly isShown: (record: TraceRecord) => boolean;
   /** Runs another plan with the same code. */
   readonly rerun: (plan: Plan, name: string) => Promise<SteppedRun>;
-  /** Repeats a run, and returns its code with some state. Default: only published state is known. */
+  /** Repeats a run, and returns its code with some state. Default: nothing is recorded. */
   readonly recordState?: (run: SteppedRun, request: StateRequest) => Promise<Recording | undefined>;
   /** Writes a plan to a file. */
   readonly save: (file: string, plan: Plan) => void;

@@ -17,6 +17,9 @@ const LINES_MAX = 23;
 /** The room for each value, in characters. */
 const VALUE_ROOM = 48;
 
+/** A longer path takes no further room from its statement. */
+const PLACE_ROOM = 30;
+
 /** Says where an answer comes from, unless that is the objects themselves. */
 export const SOURCE_NOTES: Readonly<Record<FieldAnswer['source'], readonly string[]>> = {
   objects: [],
@@ -92,7 +95,7 @@ export class FieldLines {
     const { file, line, text } = this.recording.sites[site]!;
     const source = this.recording.files[file]!;
     const place = clean(`${source.path}:${line}`);
-    const room = Math.max(this.width - place.length - count.length - 2, this.width >> 1);
+    const room = this.width - Math.min(place.length, PLACE_ROOM) - count.length - 2;
     // Of a long line, the expression itself says more than the line's start.
     const whole = sourceLines(source)[line - 1]?.trim() || text;
     const code = ellipsized(clean(whole.length <= room ? whole : text), room);

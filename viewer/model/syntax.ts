@@ -14,7 +14,8 @@ const KEYWORDS = {
   javascript: new Set(
     [
       `${COMMON} as async await catch class delete do export extends finally function implements`,
-      'in instanceof let new null of private readonly static this throw try typeof void while yield',
+      'in instanceof let new null of private readonly static this throw try typeof void',
+      'while yield',
     ].flatMap((words) => words.split(' ')),
   ),
 };

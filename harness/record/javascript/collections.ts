@@ -33,7 +33,7 @@ export function accessOf(receiver: unknown, method: string | undefined): Access 
   return isKeyed ? KEYED.get(method) : undefined;
 }
 
-/** Matches the methods of an array that call their argument with each element, from the first on. */
+/** Matches the methods of an array that call their argument with each element in order. */
 const VISITING = /^(every|some|find|findIndex|filter|map|flatMap|forEach)$/;
 
 /** Returns the element with which a method of an array calls its argument after `count` calls. */

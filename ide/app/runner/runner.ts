@@ -98,7 +98,8 @@ async function explainShrunk(
   // A worker cannot read its CPU time, and a busy machine stretches the time that passes.
   const cpu = { usedMs: () => performance.now(), maxMs: 180_000 };
   const shrunk = await shrinkForReport(runs, known, cpu, { isStopped: () => isCancelled });
-  if (typeof shrunk !== 'object') return shrunk && shrinkingText(shrunk);
+  if (typeof shrunk !== 'object')
+    return shrunk && 'This is the original run, because shrinking it took too long.';
   const { plan } = shrunk;
   const { result } = await run(code, { from: { plan }, isTraced: false });
   const again = await record(code, { plan, result });

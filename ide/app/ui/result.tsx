@@ -39,8 +39,8 @@ export function Result({ ide }: Props): VNode {
       <div role="status">
         {isOutdated(ide.data, state, unit) && (
           <p class="note">
-            This result is for an earlier version of {outdatedPart(ide.data, state, unit)}. Press{' '}
-            <b>Test</b> again.
+            This result is for an earlier version of {outdatedPart(ide, unit)}. Press <b>Test</b>{' '}
+            again.
           </p>
         )}
         <StoppedRun ide={ide} />

@@ -158,7 +158,10 @@ export function isOutdated(data: PageData, state: IdeState, unit: Unit): boolean
 }
 
 /** Names what has changed since an outdated result: the student's code, or only Faultlab. */
-export function outdatedPart(data: PageData, state: IdeState, unit: Unit): string {
+export function outdatedPart(
+  { data, state }: { readonly data: PageData; readonly state: IdeState },
+  unit: Unit,
+): string {
   const { inputs } = state.results[unit.id]!;
   // A saved result has its version only in its hash.
   const [major, minor] = VERSION.split('.').map(Number);

@@ -44,9 +44,7 @@ export function TestList({ ide }: Props): VNode {
         {unit.lab === undefined ? 'the first exercise' : title}
       </h2>
       {isOutdated(ide.data, state, unit) && (
-        <p class="note">
-          These results are for an earlier version of {outdatedPart(ide.data, state, unit)}.
-        </p>
+        <p class="note">These results are for an earlier version of {outdatedPart(ide, unit)}.</p>
       )}
       <ul class="tests">
         {tests.map((test) => {
