@@ -98,7 +98,7 @@ test.for<[string, Options, string]>([
   ['kv', { crash: 'server@5s', time: '5s' }, '--crash server@5s does not fit into --time 5s'],
   ['kv', { crash: 'c0' }, 'c0 is assumed not to crash'],
   ['kv', { servers: 3 }, 'kv/chaos has no parameter for its number of servers'],
-  ['kv', { time: '1h', rate: 1000 }, 'at most 1000000 operations, not 3600000'],
+  ['kv', { time: '1h', rate: 1000 }, 'at most 400000 operations, not 3600000'],
   ['raft', { crash: 's5' }, 'unknown node "s5"; choose from s0, s1, s2, s3, s4, leader, all'],
   ['raft', { servers: 16 }, 'runs with at most 15 servers, not 16'],
   ['raft', { servers: 3, params: { servers: 5 } }, '--servers already sets the parameter'],

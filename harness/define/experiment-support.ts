@@ -4,7 +4,9 @@ import type { Random } from '../../sim/index.ts';
 /** The largest sizes that the labs accept in an experiment. */
 export const MAX_SERVERS = 15;
 export const MAX_CLIENTS = 100;
-export const MAX_OPERATIONS = 1_000_000;
+
+/** The plan and the history of this many operations fit into a worker's default memory. */
+export const MAX_OPERATIONS = 400_000;
 
 /**
  * Tells an experiment how to apply options such as `--time` and `--crash` to a scenario. A built-in
