@@ -14,7 +14,7 @@ import { requestFacts } from '../timeline/requests.ts';
 import { searchableText, textMatcher } from './text-search.ts';
 import { wholePast } from './whole-past.ts';
 
-type SearchedRun = Pick<JobReport, 'result' | 'trace' | 'history' | 'focus'>;
+type SearchedRun = Pick<JobReport, 'result' | 'trace' | 'history' | 'focus' | 'crashEvents'>;
 
 export interface GrepAnswer {
   /** The facts that contain the text, and all faults, in the order of time. */
@@ -55,13 +55,13 @@ export function grepRun(run: SearchedRun, query: string, isComplete: boolean): G
 }
 
 /** Unlike in a report, every request has a line, even if a change or an operation stands for it. */
-function factsOf({ history, result }: SearchedRun, past: Past): Fact[] {
+function factsOf({ history, result, crashEvents }: SearchedRun, past: Past): Fact[] {
   const exchanges = new Exchanges(past);
   const [none, attempts] = [new Set<never>(), new Map<never, never>()];
   const clients = new Set(past.records.map(({ node }) => node));
   const roles = { attempts, clients, covered: none, cited: none, changing: none, stateful: none };
   return [
-    ...faultFacts(past, none),
+    ...faultFacts(past, new Set(crashEvents?.values())),
     ...requestFacts(past, exchanges, roles),
     ...changeFacts(past, new Changes(past), exchanges, attempts),
     ...layerCallFacts(past),
