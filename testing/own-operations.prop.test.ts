@@ -19,7 +19,7 @@ test.each<[string, fc.Arbitrary<Intent>, string?]>([
   ['kvraft/chaos-3', getOrPut],
   ['kvraft/deposed-server', getOrPut, 'depositions'],
   ['shardkv/chaos-3', getOrPut, 'ctrl0'],
-])("%s passes with a test's own operations", async (name, intent, driver = undefined) => {
+])("%s passes with a test's own operations", async (name, intent, driver?: string) => {
   const scenario = await labScenario(name);
   const generated = plans(scenario, { clients: clientIntents(intent, { clients: 2 }) });
   for (const plan of fc.sample(generated, { seed: 1, numRuns })) {

@@ -202,7 +202,7 @@ export class Session {
       const args = JSON.stringify(values);
       return start({ name, args, atMs: this.t.now(), after: this.after }, JSON.parse(args) as A);
     };
-    this.methods.set(name, method as (...args: unknown[]) => R);
+    this.methods.set(name, method);
     return method;
   }
 }

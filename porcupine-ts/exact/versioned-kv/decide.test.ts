@@ -39,13 +39,17 @@ const versions = (count: number): VersionedKvOperation[] =>
  * Returns the verdict instead if the history is legal or needed the general search.
  */
 function strict(...history: readonly VersionedKvOperation[]): string {
-  const { verdict, steps, violation } = checkOperations(versionedKvModel, history);
+  const { verdict, steps, violation } = checkOperations(versionedKvModel, history, {
+    closedMaybe: true,
+  });
   expect(steps).toBe(0);
   return violation?.reason ?? verdict;
 }
 
 function lab(...history: readonly VersionedKvOperation[]): string {
-  const { verdict, steps, violation } = checkOperations(versionedKvLabModel, history);
+  const { verdict, steps, violation } = checkOperations(versionedKvLabModel, history, {
+    closedMaybe: true,
+  });
   return steps > 0 ? `searched: ${verdict}` : (violation?.reason ?? verdict);
 }
 
@@ -119,7 +123,9 @@ describe('gets', () => {
     'names a rejected put of its value',
     (model) => {
       const history = [...versions(1), put([2, 6, 7], 1, 'ErrVersion'), get([1, 8, 9], 2)];
-      const { reason, operations } = checkOperations(model, history).violation!;
+      const { reason, operations } = checkOperations(model, history, {
+        closedMaybe: true,
+      }).violation!;
       expect(reason).toContain(
         'client 1 read "v2" of key "x", but client 2\'s put of that value at version 1 ' +
           'returned ErrVersion',
@@ -250,7 +256,7 @@ describe('puts of unknown effect', () => {
       put([3, 20, 21], 2, 'ErrVersion'),
       put([4, 22, 50], 2),
     ];
-    const { violation } = checkOperations(versionedKvModel, history);
+    const { violation } = checkOperations(versionedKvModel, history, { closedMaybe: true });
     expect(violation?.kind).toBe('no place for a transition');
     expect(violation?.operations).toEqual([3, 4, 1, 2]);
     expect(violation?.reason).toBe(
@@ -290,6 +296,6 @@ describe("the lab's gets, which only report the value,", () => {
 
 test('pending puts are only in the linearization if they are needed', () => {
   const history = [open(1, 0, 0), open(2, 0, 0), get([3, 2, 3], 1), put([3, 4, 5], 1, 'ErrMaybe')];
-  const { linearization } = checkOperations(versionedKvModel, history);
+  const { linearization } = checkOperations(versionedKvModel, history, { closedMaybe: true });
   expect(linearization).toEqual([[expect.any(Number), 2, 3]]);
 });
