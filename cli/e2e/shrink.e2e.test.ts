@@ -55,6 +55,7 @@ describe('shrink', () => {
     expect(out).toContain('npx faultlab view .faultlab/lock/chaos/1-shrunk\n');
     expect(readdirSync(shrunk).toSorted()).toEqual([
       'history.jsonl',
+      'original.json',
       'plan.json',
       'result.json',
       'trace.ndjson',
