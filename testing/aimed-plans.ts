@@ -10,7 +10,8 @@ import type { SearchRun } from '../harness/search/runner.ts';
 import { searchRuns } from '../harness/search/search.ts';
 import { keepingFailure } from './failure-keeping.ts';
 import { isAbandoned } from './node-repeat.ts';
-import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import type { CodeUnderTest } from './node-code-under-test.ts';
+import { runInTest } from './node-run-plan.ts';
 import { simplifying } from './plans.ts';
 import { checkCall } from './node-check-call.ts';
 

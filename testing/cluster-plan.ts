@@ -12,7 +12,7 @@ import { CHECK_RULES } from '../harness/run/run-checks.ts';
 import type { DrivenScenario } from '../scenarios/driven/scenario.ts';
 import { checkArgument } from '../scenarios/driven/session.ts';
 import { codeProblem } from './node-check-call.ts';
-import type { CodeUnderTest } from './node-run-plan.ts';
+import type { CodeUnderTest } from './node-code-under-test.ts';
 
 /**
  * The options that all labs have. The faults are written as on the command line, as in `loss: 0.1`,

@@ -12,7 +12,8 @@ import { visible } from '../report/text/fold.ts';
 import { counted } from '../report/text/run.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { printNow, type InCall } from './node-test-runner.ts';
-import { runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import type { CodeUnderTest } from './node-code-under-test.ts';
+import { runInTest } from './node-run-plan.ts';
 
 /** The maximum number of failures that are shrunk and reported. */
 const MAX_FAILURES = 5;

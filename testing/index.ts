@@ -42,7 +42,7 @@ export {
   type RegressionOptions,
   type RegressionReport,
 } from './node-regressions.ts';
-export type { CodeUnderTest } from './node-run-plan.ts';
+export type { CodeUnderTest } from './node-code-under-test.ts';
 export { testProperty, type PropertyOptions } from './node-property.ts';
 export {
   /** @deprecated Use fast-check's `subarray`, or let `testProperty` shrink the plan. */

@@ -5,7 +5,7 @@ import { partProblem } from '../harness/define/needed.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { worldChoices } from '../harness/define/world-choices.ts';
 import { isScenario } from '../harness/user-code/exported-scenario.ts';
-import type { CodeUnderTest } from './node-run-plan.ts';
+import type { CodeUnderTest } from './node-code-under-test.ts';
 import { warnOnce } from './node-warning.ts';
 
 const CODE = ['layers', 'implementation', 'code', 'repeat', 'signal'];

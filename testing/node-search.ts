@@ -13,7 +13,8 @@ import { Origin } from '../harness/search/origin.ts';
 import type { Runner } from '../harness/search/runner.ts';
 import { extentOf, ROUND_PARTS, startRound, type Round } from '../harness/search/search.ts';
 import { sampleOne } from './fast-check-versions.ts';
-import { planInTest, runInTest, type CodeUnderTest } from './node-run-plan.ts';
+import type { CodeUnderTest } from './node-code-under-test.ts';
+import { planInTest, runInTest } from './node-run-plan.ts';
 
 export interface SearchOptions extends CodeUnderTest, PlanOverrides {
   readonly seed: string;

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import type { Plan } from '../harness/define/plan.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
-import type { CodeUnderTest } from './node-run-plan.ts';
+import type { CodeUnderTest } from './node-code-under-test.ts';
 import { runScenario } from './run-scenario.ts';
 
 /** Totals the activity of a property's runs, so that a test can assert that enough happened. */
