@@ -59,8 +59,8 @@ const PACKS_AT_ONCE = 2;
 const EXAMPLE = { file: 'examples/orders/orders.scenario.ts', seeds: 10 };
 
 const CHECKED =
-  " Every history was linearizable, Raft's invariants held, each job's output equalled that of a\n" +
-  ' sequential run, and every cluster recovered after its faults.\n';
+  " Every history was linearizable, Raft's invariants held, each job's output equalled that\n" +
+  ' of a sequential run, and every cluster recovered after its faults.\n';
 
 const NEXT_STEPS = `
 Next steps:

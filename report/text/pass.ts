@@ -76,7 +76,7 @@ function ranText(
 }
 
 function faultsText(
-  { activity, simMs }: RunResult,
+  { activity, simMs, programsHash }: RunResult,
   { faults, healedMs = simMs }: Overview,
 ): string {
   const kinds = [...groupBy(faults, ({ kind }) => kind)].toSorted(
@@ -87,9 +87,11 @@ function faultsText(
     if (isListed) return same.map((fault) => describeFault(fault) + windowText(fault, healedMs));
     return countedFaults(same.length, kind);
   });
-  // A script can also crash a node directly, without a fault action.
+  // A script can also crash a node directly, without a fault action. A Node.js program that exits
+  // by itself adds to the same counter.
   const { crashes = 0 } = activity;
-  if (crashes > 0 && !faults.some(isCrash)) texts.push(countedFaults(crashes, 'crash'));
+  const exits = programsHash === undefined ? '' : ` or exit${crashes === 1 ? '' : 's'}`;
+  if (crashes > 0 && !faults.some(isCrash)) texts.push(countedFaults(crashes, 'crash') + exits);
   return texts.join(', ') || 'none';
 }
 
