@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { Pack, Plan } from '../harness/index.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
 import { runScenario } from '../testing/index.ts';
+import { blockstack } from './blockstack/system.ts';
 import type { RegisterConfig } from './consistency/contract.ts';
 import { LogReplica } from './consistency/log-replica.ts';
 import { gfs } from './gfs/system.ts';
@@ -38,6 +39,10 @@ test("an abandoned request that commits late does not replace its client's store
   }
 
   expect(outcomes.state.last['c0']!.number).toBe(7);
+});
+
+test('a Blockstack update may take effect after its user has crashed', async () => {
+  expect(await outcomeOf(blockstack, 'blockstack/dense-faults', 68)).toBe('pass');
 });
 
 test('timer interrupts do not pile up behind a slow logging channel', async () => {

@@ -29,6 +29,8 @@ export class BlockstackObserver {
   readonly stopped: Set<string> = new Set();
   /** The expected final record of each name, according to its owner's confirmed operations. */
   readonly expected: Map<string, NameRecord> = new Map();
+  /** The record that a name has instead if its owner's unconfirmed operation takes effect. */
+  readonly unconfirmed: Map<string, NameRecord> = new Map();
   /**
    * True once a fork has replaced a block that had ten confirmations. After that, name nodes are no
    * longer required to agree or to make progress.
@@ -152,9 +154,10 @@ export class BlockstackObserver {
     for (const [id, node] of this.nodes) {
       for (const [name, expected] of this.expected) {
         const actual = describeRecord(name, node.namesAt(node.height()).get(name));
+        const allowed = [expected, this.unconfirmed.get(name) ?? expected];
         t.expect(
           "only the owner's unexpired operations change a name",
-          actual === describeRecord(name, expected),
+          allowed.some((record) => actual === describeRecord(name, record)),
           () => {
             return (
               `on the name node ${id}, the record is "${actual}", but the owner's operations ` +

@@ -103,17 +103,23 @@ export class User {
 
   /**
    * Performs an action on a name, and records `effect` as the expected change to the name's record.
-   * Does nothing if this user does not own the name or has revoked it.
+   * Does nothing if this user does not own the name, has revoked it, or has crashed during an
+   * earlier action, whose outcome it does not know.
    */
   async change(
     action: Action & { name: string },
     effect: Partial<NameRecord>,
     route: Route,
   ): Promise<void> {
-    const record = this.observer.expected.get(action.name);
-    if (record?.owner !== this.env.id || record.isRevoked) return;
-    await this.perform(action, action.name, route);
-    this.observer.expected.set(action.name, { ...record, ...effect });
+    const { expected, unconfirmed } = this.observer;
+    const { name } = action;
+    const record = expected.get(name);
+    if (record?.owner !== this.env.id || record.isRevoked || unconfirmed.has(name)) return;
+    const changed = { ...record, ...effect };
+    unconfirmed.set(name, changed);
+    await this.perform(action, name, route);
+    unconfirmed.delete(name);
+    expected.set(name, changed);
   }
 
   /**
