@@ -52,7 +52,7 @@ export class World implements FaultWorld {
   crashes = 0;
   /** The time of the first {@link heal} in ms, after which no fault of the plan starts. */
   healedMs: number | undefined = undefined;
-  /** Equal to {@link healedMs} if {@link confineFaults} has ended the faults, and else undefined. */
+  /** Equal to {@link healedMs} if {@link confineFaults} has ended the faults. */
   confinedMs: number | undefined = undefined;
   private readonly host: Host;
   private readonly watch: Watch;

@@ -230,7 +230,7 @@ async function* variantsOf(base: SearchRun, part: number, runner: Runner): Runs 
   }
 }
 
-/** Returns false if a strategy would inject nothing, because it lacks its faults or its messages. */
+/** Returns false if a strategy would inject nothing, because it lacks its faults or messages. */
 function canInject(
   name: MixedStrategy,
   { kinds, seen, tolerance: { servers } }: SearchRun,

@@ -20,7 +20,7 @@ const TIMERS_PER_FAULT = 4;
 /** The shortest timer that is assumed, because code can also poll a clock for a deadline. */
 const MIN_TIMER_MS = 100;
 
-/** The runs of the single faults are recorded if they have at most about this many events in all. */
+/** The runs of the single faults are recorded if they have about this many events or fewer. */
 const MAX_RECORDED_EVENTS = 50_000;
 
 /** One fault at one site of a run. */
@@ -124,7 +124,7 @@ export class SingleFaults {
   readonly count: SingleFaultCount;
   /** The faults in the order in which they are tried. */
   readonly list: readonly Single[];
-  /** True if all faults are cheap enough to record their runs, and to repeat them in each thread. */
+  /** True if all faults are cheap enough to record their runs, and to repeat in each thread. */
   readonly isSmall: boolean;
   /** The last run of each fault that has been tried, if {@link isSmall}. */
   readonly recorded: Map<Single, SearchRun> = new Map();
