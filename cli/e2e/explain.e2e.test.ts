@@ -79,10 +79,11 @@ test('run explains a shrunk run and saves its plan, unless --no-shrink is given'
   expect(shrunk).toMatchObject({ verdict: 'violation', events: Number(events) });
 });
 
-test.each(['sweep raft/chaos-5 --bug R5 --count 1', 'grade stays.ts --lab 3A --count 1 --bail'])(
+test.each(['sweep raft/chaos-5 --bug R5 --count 1', 'grade ticket.ts --lab 2 --count 1 --bail'])(
   '%s explains a shrunk run, and leaves the original as the latest',
   async (line) => {
-    raftWith('stays.ts', 'reply?.voteGranted === true', 'reply !== undefined');
+    const solution = readFileSync(path.join(EXAMPLES, 'kv-async.ts'), 'utf8');
+    writeFileSync(path.join(cwd, 'ticket.ts'), solution.replace(/`.*token\(\)\}`/, "'locked'"));
     const { out } = await run(line, { cwd, env: SHRINKING });
     const planOf = (name: string): { seed: string } =>
       JSON.parse(readFileSync(path.join(cwd, '.faultlab/latest', name), 'utf8')) as {
