@@ -34,7 +34,7 @@ export function leaps(lighterParams: readonly JsonObject[]): Pass {
     if (hasAimedFaults(plan) || plan.overrides.length > 0) return plan;
     const random = new Streams(plan.streamSeed).stream('leaps');
     let shortest = plan;
-    const reserve = RESERVE[plan.faults.length + plan.clients.length > 0 ? 'planned' : 'scripted'];
+    const reserve = RESERVE[plan.faults.length > 0 ? 'planned' : 'scripted'];
     for (let n = 1; trials.budgetLeft > reserve && !trials.hasGivenUp; n++) {
       const { events, simMs = 0, injected } = trials.runOf(shortest);
       if (events <= SHORT_EVENTS || n > MAX_LEAPS) break;
