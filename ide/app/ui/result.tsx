@@ -32,15 +32,15 @@ export function Result({ ide }: Props): VNode {
   if (received?.isAllowed === false) return <Permission ide={ide} />;
   const { obstacle, fixed, score, notes = [] } = results[unit.id]?.report ?? {};
   const failure = failureOf(state);
+  const outdated = isOutdated(ide.data, state, unit) && outdatedPart(ide, unit);
   const unsupported = unit.parts.flatMap(({ tests }) => tests).filter((one) => one.isUnsupported);
   return (
     <>
       {isFullLab(unit) && <Parts ide={ide} />}
       <div role="status">
-        {isOutdated(ide.data, state, unit) && (
+        {outdated && (
           <p class="note">
-            This result is for an earlier version of {outdatedPart(ide, unit)}. Press <b>Test</b>{' '}
-            again.
+            This result is for an earlier version of {outdated}. Press <b>Test</b> again.
           </p>
         )}
         <StoppedRun ide={ide} />
