@@ -1,15 +1,17 @@
 import { expect, test } from 'vitest';
 import { Waiters } from './waiters.ts';
 
-test('a long chain of callbacks that release each other does not overflow the stack', () => {
+test('callbacks that release each other do not nest, so a backlog cannot grow the stack', () => {
   const waiters = new Waiters();
-  let released = 0;
+  const returned: number[] = [];
+  let next = 0;
   const release = (): void => {
-    released++;
+    const own = next++;
     waiters.recheck();
+    returned.push(own);
   };
-  for (let n = 1; n < 15_000; n++) waiters.when(() => released === n, release);
+  for (const n of [3, 2, 1]) waiters.when(() => next === n, release);
   release();
 
-  expect(released).toBe(15_000);
+  expect(returned).toEqual([1, 2, 3, 0]);
 });
