@@ -32,8 +32,11 @@ export interface TrialOptions {
 const TRIAL_SLACK = 1.25;
 const SLACK_MS = 500;
 
-/** A run with fewer outages may grow by this factor, because more nodes send heartbeats in it. */
-const OUTAGE_GROWTH = 10;
+/**
+ * The factors by which a run with fewer outages may grow. More nodes send heartbeats in it, but a
+ * much later failure would only make the report longer.
+ */
+const OUTAGE_GROWTH = { events: 10, time: 1.1 };
 
 /** Counts the faults that may stop a node. The faults of a script are known only by their names. */
 function outagesOf({ faults, skipped = [] }: Plan, { injected }: TrialRun): number {
@@ -163,7 +166,7 @@ export class Trials {
     const mayGrow = this.needsFaults && plan.faults.length + plan.overrides.length === 0;
     const outages = outagesOf(plan, originalRun);
     let maxEvents = Math.min(limit, this.eventLimit(mayGrow));
-    const maxMs = this.timeLimitMs();
+    let maxMs = this.timeLimitMs();
     const stopsAt = this.endsEarly ? failureKey(originalRun) : undefined;
     let found = await this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs });
     const grown = Math.min(limit, this.grownLimit());
@@ -171,6 +174,7 @@ export class Trials {
       outages < this.outages && grown > maxEvents && this.isCutEarly(found, maxEvents);
     if (isBusier) {
       maxEvents = grown;
+      maxMs = Math.min(maxMs, Math.ceil(OUTAGE_GROWTH.time * this.shortest.simMs!) + 1);
       found = await this.run(plan, { stopsAt, maxEvents: maxEvents + 1, maxMs });
     }
     if (found === undefined) return undefined;
@@ -214,7 +218,7 @@ export class Trials {
   /** Returns the limit on events for a plan with fewer outages. A budget must pay for many such. */
   private grownLimit(): number {
     const { eventBudget = Infinity } = this.options;
-    return Math.min(OUTAGE_GROWTH * (this.shortest.events + RUN_COST), eventBudget / 20);
+    return Math.min(OUTAGE_GROWTH.events * (this.shortest.events + RUN_COST), eventBudget / 20);
   }
 
   private timeLimitMs(): number {
