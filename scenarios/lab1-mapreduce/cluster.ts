@@ -33,6 +33,9 @@ export const FILES = 'files';
 /** The name of the disk that all nodes use if they share one. */
 const SHARED = 'shared';
 
+/** How often a worker that starts late checks whether its predecessor has exited, in ms. */
+const SUCCESSOR_POLL_MS = 100;
+
 const NO_EARLY_EXIT = 'no process exits before the job has finished';
 
 export function workerIds(workers: number): string[] {
@@ -72,6 +75,10 @@ export interface ClusterOptions {
   readonly hostOf?: (env: Env, host: WorkerHost) => WorkerHost;
   /** Delays each node's program. Until it resolves, `splits` may still grow. */
   readonly untilSubmitted?: (env: Env) => Promise<void>;
+  /** For each worker that starts late, the worker whose exit it waits for. Default: none. */
+  readonly startsAfter?: Readonly<Record<string, string>> | undefined;
+  /** Called at the moment when the coordinator or a worker exits on its own. */
+  readonly onExit?: (node: string) => void;
   /** Called and awaited after a worker has exited on its own. */
   readonly afterWorkerExit?: ((env: Env) => Promise<void>) | undefined;
   /**
@@ -171,6 +178,16 @@ export class Cluster {
     ) {
       await t.sleep(options.pollMs);
     }
+  }
+
+  /** Stops waiting for a worker that will not start or restart. */
+  abandon(worker: string): void {
+    this.exited.add(worker);
+  }
+
+  /** Resolves when the coordinator and all workers have exited or were abandoned. */
+  async untilExited(): Promise<void> {
+    while (this.exited.size <= this.workers.length) await this.t.sleep(this.options.pollMs);
   }
 
   /** Waits for {@link untilDone}, and fails the run if that takes more than `ms`. */
@@ -348,6 +365,11 @@ export class Cluster {
   private async runWorker(env: Env): Promise<void> {
     const { makeApplication, hostOf, onBadRecord, afterWorkerExit } = this.options;
     const { t, timeline } = this;
+    const predecessor = this.options.startsAfter?.[env.id];
+    if (predecessor !== undefined) {
+      while (!this.exited.has(predecessor)) await env.sleep(SUCCESSOR_POLL_MS);
+      if (this.doneMs !== undefined) return this.abandon(env.id);
+    }
     timeline.workerStarted(env);
     if (this.direct !== undefined) this.exited.delete(env.id);
     const host = this.createWorkerHost(env);
@@ -446,6 +468,7 @@ export class Cluster {
 
   private recordExit(id: string): void {
     this.exited.add(id);
+    this.options.onExit?.(id);
     if (this.direct !== undefined) return this.direct.recordExit(id);
     this.atFirstExit ??= this.outputs();
     const { files } = this.outputDisk();

@@ -26,7 +26,10 @@ export const hints: readonly Hint[] = labHints([
     tests: ['TestCrashWorker', 'TestEarlyExit'],
   },
   {
-    checks: ['no process exits before the job has finished'],
+    checks: [
+      'no process exits before the job has finished',
+      "the output exists when the course's script reads it",
+    ],
     guarantee: 'the workers and the coordinator keep running until every task is complete',
     source: 'lab 1: TestEarlyExit',
     part: '1',

@@ -12,7 +12,7 @@ import { defineScenario, type Scenario } from '../../harness/define/scenario.ts'
 import type { Tester } from '../../harness/define/tester.ts';
 import { hasCourseRules, rulesField } from '../../harness/define/params.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
-import { Cluster, mapReduceLayers } from './cluster.ts';
+import { Cluster, COORDINATOR, mapReduceLayers } from './cluster.ts';
 import { drawInputs } from './inputs.ts';
 import {
   anyPairs,
@@ -82,7 +82,22 @@ interface OfficialTest {
   readonly limitMs: number;
   /** True if the Go test of 2026 waits for the workers as well as for the coordinator. */
   readonly waitsForWorkers?: boolean;
-  start(t: Run): TestRun;
+  /** The workers that test-mr.sh starts only after another one has exited. Default: none. */
+  readonly startsAfter?: Readonly<Record<string, string>>;
+  /** Default: test-mr.sh reads the output after all processes have exited. */
+  readonly scriptRead?: ScriptRead;
+  /** @param abandon reports a worker that has crashed permanently */
+  start(t: Run, abandon: (worker: string) => void): TestRun;
+}
+
+/** The moment at which test-mr.sh reads the output, while other processes may still be running. */
+interface ScriptRead {
+  /** The process whose exit the script waits for. */
+  readonly after: string;
+  /** The number of lines without which the test fails. Default: all lines of the final output. */
+  readonly lines?: number;
+  /** The first edition whose test fails without those lines. Default: 2020. */
+  readonly since?: number;
 }
 
 function official(test: OfficialTest): Scenario {
@@ -98,7 +113,8 @@ function official(test: OfficialTest): Scenario {
     checks: [outputsAreWrittenOnce],
     setup(t) {
       const { edition, words } = t.params;
-      const { makeApplication, check, respawn } = test.start(t);
+      const { makeApplication, check, respawn } = test.start(t, (id) => cluster.abandon(id));
+      const read: { lines?: number } = {};
       const size = { files: maps, words, vocabulary: VOCABULARY };
       const respawnUnlessDone = async (env: Env): Promise<void> => {
         if (cluster.direct === undefined) return;
@@ -121,22 +137,46 @@ function official(test: OfficialTest): Scenario {
         lingerMs: POLL_MS,
         afterWorkerExit: respawn && respawnUnlessDone,
         readsAllOutputs: true,
+        startsAfter: edition < 2026 ? test.startsAfter : undefined,
+        onExit(node) {
+          if (edition < 2026 && node === test.scriptRead?.after && cluster.direct !== undefined)
+            read.lines = cluster.direct.lines().length;
+        },
       });
-      return { cluster, check };
+      return { cluster, check, read, hasCrashes: respawn !== undefined };
     },
-    async run(t, { cluster, check }) {
+    async run(t, { cluster, check, read, hasCrashes }) {
       // With `rules=course`, the test passes trivially if the selected year did not have it yet.
       if (hasCourseRules(t.params) && t.params.edition < since) return;
-      await waitForExits(t, cluster, test);
+      await waitForExits(t, cluster, test, hasCrashes);
       cluster.recordCounts();
       cluster.checkNoEarlyExit();
       await check(cluster);
+      if (read.lines !== undefined) checkScriptRead(t, cluster, test.scriptRead!, read.lines);
     },
   });
 }
 
+/** @param found the number of lines that the output had when the script read it */
+function checkScriptRead(t: Run, cluster: Cluster, read: ScriptRead, found: number): void {
+  const { after, since = 2020, lines = cluster.direct!.lines().length } = read;
+  if (t.params.edition < since) return;
+  t.expect("the output exists when the course's script reads it", found >= lines, () => ({
+    kind: 'the script read an incomplete output',
+    subject: { node: after },
+    message:
+      `the course's script reads the output as soon as ${after} has exited. At that moment, the ` +
+      `output had ${found} lines, and the test needs ${lines}`,
+  }));
+}
+
 /** Waits for the nodes to exit, and fails the run if they take longer than the test allows. */
-async function waitForExits(t: Run, cluster: Cluster, test: OfficialTest): Promise<void> {
+async function waitForExits(
+  t: Run,
+  cluster: Cluster,
+  test: OfficialTest,
+  hasCrashes: boolean,
+): Promise<void> {
   const { edition } = t.params;
   const { direct } = cluster;
   const expectExit = async (limitMs: number, exit: Promise<void>): Promise<void> => {
@@ -150,7 +190,8 @@ async function waitForExits(t: Run, cluster: Cluster, test: OfficialTest): Promi
     }));
   };
   if (edition < 2026) {
-    await expectExit(edition < 2023 ? OLD_SCRIPT_LIMIT_MS : test.limitMs, t.clientsDone());
+    const exits = hasCrashes ? cluster.untilExited() : t.clientsDone();
+    await expectExit(edition < 2023 ? OLD_SCRIPT_LIMIT_MS : test.limitMs, exits);
   } else if (direct === undefined || test.waitsForWorkers === true) {
     await expectExit(GO_TEST_LIMIT_MS, t.clientsDone());
   } else {
@@ -207,6 +248,7 @@ const tests: readonly OfficialTest[] = [
     description: 'word count with three workers; the output must match a sequential run',
     workers: [3, 3],
     limitMs: 45_000,
+    scriptRead: { after: COORDINATOR, since: 2021 },
     start: () => compareOutput(wordCount),
   },
   {
@@ -215,6 +257,7 @@ const tests: readonly OfficialTest[] = [
     description: 'inverted index with two workers; the output must match a sequential run',
     workers: [2, 2],
     limitMs: 45_000,
+    scriptRead: { after: 'w1' },
     start: () => compareOutput(invertedIndex),
   },
   {
@@ -223,6 +266,7 @@ const tests: readonly OfficialTest[] = [
     description: 'two workers must run map tasks at the same time',
     workers: [2, 2],
     limitMs: 45_000,
+    scriptRead: { after: 'w1', lines: 3 },
     start(t) {
       const { workers, counts, record } = new Parallelism();
       return {
@@ -249,6 +293,7 @@ const tests: readonly OfficialTest[] = [
     description: 'two workers must run reduce tasks at the same time',
     workers: [2, 2],
     limitMs: 45_000,
+    scriptRead: { after: 'w1', lines: 2 },
     start(t) {
       const { counts, record } = new Parallelism();
       return {
@@ -268,9 +313,10 @@ const tests: readonly OfficialTest[] = [
     test: 'TestJobCount',
     since: 2021,
     description: 'map tasks take 2 to 5 s, and each must run exactly once',
-    // test-mr.sh starts four workers, but it starts the last two only after the second one has
-    // exited. In effect, the tests until 2025 therefore have two workers.
-    workers: [2, 4],
+    workers: [4, 4],
+    startsAfter: { w2: 'w1', w3: 'w1' },
+    // The script of 2021 accepts an empty output.
+    scriptRead: { after: 'w3', lines: 1, since: 2022 },
     limitMs: 45_000,
     start: (t) => countMaps(t, MAPS),
   },
@@ -293,6 +339,8 @@ const tests: readonly OfficialTest[] = [
             message: `${changed.length} output files changed after the first node had exited`,
           }));
         } else cluster.checkNoEarlyExit(check);
+        // test-mr.sh only compares the output with itself.
+        if (t.params.edition < 2026 && hasCourseRules(t.params)) return;
         await cluster.checkOutput(wordCount);
       },
     }),
@@ -303,12 +351,16 @@ const tests: readonly OfficialTest[] = [
     description: 'a third of all map and reduce calls crash the worker, and another third are slow',
     workers: [4, 3],
     limitMs: 120_000,
-    start(t) {
+    start(t, abandon) {
       let exits = 0;
       const respawn = (worker: string): void => {
         const atMs = t.now();
         const untilMs = atMs + (t.params.edition < 2026 ? RESPAWN_MS.script : RESPAWN_MS.goTest);
-        t.world.inject([{ id: `exit ${exits++}`, kind: 'crash', atMs, untilMs, node: worker }]);
+        const crash = { id: `exit ${exits++}`, kind: 'crash', atMs, node: worker } as const;
+        // test-mr.sh runs three workers in loops, but starts the first one only once.
+        const isPermanent = t.params.edition < 2026 && worker === 'w0';
+        if (isPermanent) abandon(worker);
+        t.world.inject([isPermanent ? crash : { ...crash, untilMs }]);
       };
       return {
         makeApplication: crashing((worker) => {

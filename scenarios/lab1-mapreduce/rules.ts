@@ -21,7 +21,10 @@ export const lab1Rules: readonly RuleList[] = [
       ],
       6: ['each map task is run once'],
       7: ['a task is reassigned only after its timeout'],
-      8: ['no process exits before the job has finished'],
+      8: [
+        'no process exits before the job has finished',
+        "the output exists when the course's script reads it",
+      ],
       9: [],
       10: ['intermediate data passes only between workers'],
     },
