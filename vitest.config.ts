@@ -16,6 +16,7 @@ const special = ['prop', 'e2e', 'deep', 'browser'].map((kind) => `**/*.${kind}.t
 /** The suites that compile Go code. `npm run test:slow` runs them too. */
 const go = [
   'go/**/*.test.ts',
+  'grade/go/failure-log.test.ts',
   'cli/e2e/{course-tests,course-processes,course-tools,edit-loop,go,shared-options}.e2e.test.ts',
 ];
 /**

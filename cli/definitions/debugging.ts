@@ -40,15 +40,15 @@ export function addReplay(root: Command): void {
     )
     .option(
       '--grep <text>',
-      'print only the lines of the timeline that contain this text, such as shard:11, and ' +
-        'the faults',
+      'print only the lines of the timeline, or of --log, that contain this text, such as ' +
+        'shard:11, and the faults',
     )
     .option('--topic <name,...>', `show only these topics: ${topics.join(', ')}`, collect)
     .option('--event <n|n..m>', 'show only these events, with their full payloads and code')
     .option(
       '--log [name]',
-      'print only what your code prints, with the faults; in Go, first turn on its usual ' +
-        'switches for logging, or this NAME or NAME=VALUE',
+      'print only what your code prints, with the faults; in Go, first turn on its logging, as ' +
+        '"test --log" does',
     )
     .option('--explain', 'print only the explanation of the failure')
     .option('--more', 'explain the failure in more detail, with more of your functions')

@@ -83,8 +83,9 @@ export function addTest(root: Command): void {
     .option('--no-vet', 'run the tests even if "go vet" finds a problem')
     .option(
       '--log [name]',
-      "show your code's own log before a failure, after turning on its usual switches such as " +
-        'Debug and VERBOSE, or this NAME or NAME=VALUE',
+      "save your code's whole log of a failure, with the tested lab's switches such as Debug " +
+        'and VERBOSE on; name a lower package to add it, or another switch as NAME or ' +
+        'NAME=VALUE, or both as in raft,Level=2',
     )
     .option('--debug', 'run one test with one seed in the debugger Delve')
     .option(

@@ -136,11 +136,31 @@ describe.skipIf(!hasGo || process.platform === 'win32')('tests that start proces
     expect([unknown.code, unknown.err]).toEqual([64, expect.stringContaining('--log Chatty: no')]);
   });
 
-  test('--log says why a test that passes has no log', async () => {
+  test('a pass says how little one seed shows, and why it has no log', async () => {
     const module = edited(tracedModule(), 'raft1/raft_test.go', 'applied > 0', 'applied < 0');
-    const { code, err } = await faultlab('test', module, '--lab', '3', '--log');
+    const { code, err, out } = await faultlab('test', module, '--lab', '3', '--log');
 
+    expect(out).toMatch(/with one seed.*\nMore seeds: npx faultlab test \S+ --lab 3 --count 20\n/);
     expect([code, err]).toEqual([0, expect.stringContaining('--log had no effect')]);
+  });
+
+  test('--log saves a log that is larger than a trace, and reads any part of it', async () => {
+    const line = String.raw`fmt.Sprintf("ping %d.%d %90000s\n", rf.heard[0], i, "end")`;
+    const module = [
+      ['"os"', '"fmt"; "os"'],
+      [String.raw`DPrintf("pinged\n")`, `for i := 0; i < 200; i++ { DPrintf(${line}) }`],
+    ].reduce((folder, [from, to]) => edited(folder, 'raft1/raft.go', from!, to!), tracedModule());
+    const { out } = await faultlab('test', module, '--lab', '3', '--log');
+    const file = path.join(cwd, /Log file: (.*)/.exec(out)![1]!);
+    const replay = async (...args: string[]): Promise<string> =>
+      (await faultlab('replay', '.faultlab/latest', '--log', ...args)).out;
+
+    expect(out).toContain('Wrong step');
+    expect(readFileSync(file, 'utf8').match(/^\d\.\d{6} s1 ping .*end$/gm)).toHaveLength(600);
+    expect(readFileSync(path.join(file, '../trace.ndjson'), 'utf8')).not.toContain('ping 1');
+    const found = await replay('--from', '0.9s', '--grep', '.150 ');
+    expect(found.match(/ping \S+/g)).toEqual(['ping 2.150', 'ping 3.150']);
+    expect(await replay('--grep', 'pong')).toMatch(/No line matches.* has 60\d printed lines/);
   });
 
   test('--log also shows a log in a file, for a test that has no trace', async () => {

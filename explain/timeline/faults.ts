@@ -30,7 +30,11 @@ export function faultFacts({ records }: Past, crashEvents: ReadonlySet<number>):
       ? []
       : [faultAt(record, `${call} of ${file} fails on ${node} with ${label}`)];
   });
-  return [...lasting, ...crashFacts(records, crashEvents), ...errors, ...calls.map(callFact)];
+  const exits = records
+    .filter(isExit)
+    .map((record) => ({ ...faultAt(record, record.text!), nodes: [record.node!] }));
+  const crashes = crashFacts(records, crashEvents);
+  return [...lasting, ...crashes, ...exits, ...errors, ...calls.map(callFact)];
 }
 
 /** See {@link Past.overriddenEvents}. */
@@ -74,6 +78,11 @@ export function isWithoutEffect(
 /** Returns true for the record of a Node.js program's call that a fault has hit. */
 export function isFaultedCall({ kind, label }: TraceRecord): boolean {
   return kind === 'log' && label === 'faulted call';
+}
+
+/** Returns true for the record of a process that has ended itself while its node stays up. */
+export function isExit({ kind, label }: TraceRecord): boolean {
+  return kind === 'log' && label === 'exit';
 }
 
 function callFact(record: TraceRecord): Fact {

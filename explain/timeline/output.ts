@@ -5,7 +5,7 @@ import { layerCallOf, layerCallText } from '../../harness/record/layer-call.ts';
 import type { TraceRecord } from '../../sim/index.ts';
 import { isEqual } from './differences.ts';
 import { byTime, fitting, isFact, type Fact, type Past, type Row, type Selection } from './fact.ts';
-import { isFaultedCall } from './faults.ts';
+import { isExit, isFaultedCall } from './faults.ts';
 import { mentionsIn } from './mentions.ts';
 import { foldRepeats } from './repeats.ts';
 
@@ -15,16 +15,27 @@ const NOISE = /^stderr: (\s|\W*$)|^\W*$/;
 /** Returns true for a printed or logged line, but not for a note that a tracer has added. */
 export function isOwnLine(record: TraceRecord): boolean {
   const isAdded =
-    record.label === 'note' || isFaultedCall(record) || layerCallOf(record) !== undefined;
+    record.label === 'note' ||
+    isFaultedCall(record) ||
+    isExit(record) ||
+    layerCallOf(record) !== undefined;
   return record.kind === 'log' && !isAdded;
 }
 
 /** Matches a terminal's code for a color, which follows an escape character. */
 const COLOR = /\p{Cc}\[[\d;]*m/gu;
 
-/** Removes the colors of a printed line, because a report would show their codes. */
-export function withoutColors(text: string = ''): string {
-  return text.replaceAll(COLOR, '');
+/**
+ * Matches the date and time that a logger puts at the start of a line, or after a short prefix.
+ * They are wide, and only repeat the row's time.
+ */
+const TIMESTAMP =
+  /^(|\S{1,12}\s)(?:time=)?["[]?(?:\d{4}[/-]\d\d[/-]\d\d[ T])?\d\d:\d\d:\d\d(?:\.\d+)?Z?["\]]?\s+/;
+
+/** Removes a printed line's timestamp, and the colors and tabs that would be shown as codes. */
+export function readableLine(text: string = ''): string {
+  const plain = text.includes('\u001B') ? text.replaceAll(COLOR, '') : text;
+  return plain.replace(TIMESTAMP, '$1').replaceAll('\t', '  ');
 }
 
 export function outputFacts({ records, mentions }: Past): Fact[] {
@@ -33,7 +44,7 @@ export function outputFacts({ records, mentions }: Past): Fact[] {
   return records.flatMap((record, i): Fact[] => {
     const { kind, label, event, timeUs, node = '' } = record;
     if (kind === 'state' || kind === 'invocation') lastSteps.set(node, i);
-    const text = withoutColors(record.text);
+    const text = readableLine(record.text);
     if (!isOwnLine(record) || NOISE.test(text)) return [];
     const shortened = (room: number): string => {
       const part = text.length + 9 > room ? `${text.slice(0, room - 10)}…` : text;

@@ -3,7 +3,7 @@
  * WebAssembly, so a busy loop would block the simulator forever. See shims/host/loop.go.
  */
 import { beforeEachJump, loopsIn, withInsertions, type Insertion } from '../build/loops.ts';
-import { maskCommentsAndLiterals } from '../build/source-text.ts';
+import { functionsIn, maskCommentsAndLiterals } from '../build/source-text.ts';
 
 const PACKAGE_CLAUSE = /\bpackage\s+\w+/;
 
@@ -19,6 +19,7 @@ export function instrument(source: string, hostPackage: string): string {
   const calls = [
     ...loopsIn(code).map(({ bodyStart }): Insertion => [bodyStart, ' faultlab.Loop();']),
     ...beforeEachJump(code, 'faultlab.Loop();'),
+    ...(/\smr$/.test(clause[0]) ? workerHooks(source) : []),
   ];
   const imports = [
     calls.length > 0 ? `; import faultlab "${hostPackage}"` : '',
@@ -26,4 +27,11 @@ export function instrument(source: string, hostPackage: string): string {
     code.includes('time.LoadLocation(') ? '; import _ "time/tzdata"' : '',
   ];
   return withInsertions(source, [[clause.index + clause[0].length, imports.join('')], ...calls]);
+}
+
+/** Makes lab 1's function `Worker` record the line at which it returns. */
+function workerHooks(source: string): Insertion[] {
+  return functionsIn(source)
+    .filter(({ name, isMethod }) => name === 'Worker' && !isMethod)
+    .map(({ start }) => [start + 1, ' defer faultlab.WorkerReturns();']);
 }

@@ -11,6 +11,7 @@ import {
   type WorkerHost,
 } from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
+import { traceLine } from '../../sim/machine/incarnation-env.ts';
 import type { Edition } from '../build/edition.ts';
 import { FileSystem } from './file-system.ts';
 import { GoProcess, type Start, type Target } from './go-process.ts';
@@ -153,7 +154,8 @@ function workerLayer(lab: Lab1): MakeWorker {
       env.serve(socketHandlers(env, process));
       process.provide('socket', socketService(env, sockets, host.coordinator));
       process.provide('application', applicationService(lab, env, host, app, reject));
-      process.invoke('work', 0, [lab.address], () => {
+      process.invoke('work', 0, [lab.address], ({ parts: [place] }) => {
+        traceLine(env, 'exit', `exits: Worker returns${place ? ` at ${place}` : ''}`);
         process.end();
         resolve();
       });
@@ -172,7 +174,12 @@ function startProcess(
   return new GoProcess(env, lab.start, undefined, {
     files: new ProcessFiles(env, fileSystem, hooks),
     bind: (network, address) => sockets.bind(env, network, address),
-    onExit,
+    onExit(exit) {
+      const place = exit.place === undefined ? '' : ` at ${exit.place}`;
+      const action = exit.isPanic ? 'panics' : `exits with status ${exit.exitCode}`;
+      traceLine(env, 'exit', action + place);
+      onExit(exit);
+    },
     onError,
   });
 }

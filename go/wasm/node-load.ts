@@ -17,7 +17,7 @@ import {
 import { describeRuntime } from './node-environment.ts';
 import { aboutOf, findModule, type Lab, type LabModule } from '../build/node-module.ts';
 import { NO_FILES } from './no-file-system.ts';
-import { withLogging } from '../build/node-logging.ts';
+import { LogChoice } from '../build/node-logging.ts';
 import { lab2Notes, unusableLab2Parts } from './node-lab2-parts.ts';
 import { findPersisterEdits } from './node-persister-edits.ts';
 import { loadProgram, reusingLastProgram, type LoadedProgram } from './node-program.ts';
@@ -210,17 +210,20 @@ export async function loadGo(
   wanted?: readonly string[],
   log?: string | true,
 ): Promise<UserCode> {
-  const module = log === undefined ? findModule(path) : withLogging(findModule(path), log);
+  const module = findModule(path);
+  const logChoice = log === undefined ? undefined : new LogChoice(module, log);
   const renamed = wanted && whyRenamed(module);
   if (renamed !== undefined) throw new UserCodeError(`${path} is not supported: ${renamed}`);
   const config = readConfig(module);
   const { version } = await findToolchain(module.root);
   const hash = hashWithConfig(module, config);
   const runtime = describeRuntime(module, version);
-  const load = (lab: Lab): Promise<LoadedProgram> =>
-    reusingLastProgram(module, JSON.stringify([lab, module, hash, runtime]), () =>
-      loadProgram(module, lab, config, watch),
+  const load = (lab: Lab): Promise<LoadedProgram> => {
+    const built = logChoice?.moduleFor(Number(/\d/.exec(lab)![0])) ?? module;
+    return reusingLastProgram(built, JSON.stringify([lab, built, hash, runtime]), () =>
+      loadProgram(built, lab, config, watch),
     );
+  };
   const { layers, ...details } =
     wanted === undefined ? listLayers(module) : await buildLayers(module, wanted, load);
   if (wanted !== undefined && Object.keys(layers).length === 0) {

@@ -75,6 +75,8 @@ export class GoExitError extends Error {
   readonly isPanic: boolean;
   /** The message and the innermost frame, on one line. */
   readonly summary: string;
+  /** The file and line of the innermost frame, if the student's code has one. */
+  readonly place: string | undefined;
 
   /** @param module the import path of the student's module, which prefixes its file names */
   constructor(exitCode: number, printed: readonly string[], module: string) {
@@ -96,6 +98,7 @@ export class GoExitError extends Error {
     this.stack = [this.message, ...where].join('\n');
     this.exitCode = exitCode;
     this.isPanic = !isExit;
+    this.place = failed?.frames[0]?.place.replace(`${module}/`, '');
     this.summary = [this.message, ...(failed?.frames.slice(0, 1).map(frameLine) ?? [])]
       .map((line) => line.trim())
       .join(' ');

@@ -26,7 +26,7 @@ import { watchRaft } from '../../scenarios/lab3-raft/node-go-watch.ts';
 import { isUsage } from '../../harness/judge/usage-error.ts';
 import { explainedLines, plainLines } from '../../report/text/node-explained-failure.ts';
 import { DETAIL_WIDTH, wrapDetail, wrapStack } from './detail-lines.ts';
-import { FailureLog } from './failure-log.ts';
+import { FailureLog, type LoggedFailure } from './failure-log.ts';
 import { saveTrace } from './saved-trace.ts';
 
 /** The arguments of `faultlab test` that a failure depends on, apart from the test and the seed. */
@@ -38,7 +38,7 @@ export interface TestInvocation {
   readonly isRaced?: boolean | undefined;
   /** False if `go vet` was turned off. */
   readonly isVetted?: boolean | undefined;
-  /** The value of `--log`, with which a failure is traced. Default: the logging stays as it is. */
+  /** The value of `--log`, with which a failure is repeated. Default: no log is saved. */
   readonly log?: string | true | undefined;
 }
 
@@ -86,10 +86,17 @@ function saveOutput(source: string, target: string): void {
 
 /** Returns the command that repeats one run. */
 export function repeatCommand(from: TestInvocation, test: CourseTest, seed: string): string {
+  return testCommandLine(from, [
+    `--lab ${test.folder} --run '^${test.name}$' --seed ${quoted(seed)}`,
+  ]);
+}
+
+/** Returns a command with the same settings, and with options that select tests and seeds. */
+export function testCommandLine(from: TestInvocation, selection: readonly string[]): string {
   const { tests, timeoutMs = DEFAULT_TIMEOUT_MS } = from;
   return [
-    `npx faultlab test ${quoted(from.path)} --lab ${test.folder}`,
-    `--run '^${test.name}$' --seed ${quoted(seed)}`,
+    `npx faultlab test ${quoted(from.path)}`,
+    ...selection,
     ...(from.isStress === true ? ['--stress'] : []),
     ...(from.isRaced === true ? ['--race'] : []),
     ...(from.isVetted === false ? ['--no-vet'] : []),
@@ -208,7 +215,7 @@ export class FailureRecorder {
 
   close(): void {
     this.tracer.close();
-    this.log?.tracer.close();
+    this.log?.close();
   }
 
   /** Returns the explanation of a failure, and its log or the command that shows it. */
@@ -225,24 +232,23 @@ export class FailureRecorder {
     const isRaced = outcome.races !== undefined;
     const repro = repeatCommand({ ...invocation, isRaced }, test, seed);
     const failure = { test, outcome, reason: shortReason(outcome), repro };
-    const separateLog = async (): Promise<string[]> => {
-      if (log !== undefined) return await log.repeat(settings, failure, folder, signal);
+    const logLines = async (traced?: LoggedFailure['traced'], rule?: string): Promise<string[]> => {
+      if (log !== undefined)
+        return await log.save({ settings, outcome, folder, traced, rule }, signal);
       return [`Your log: ${repro} --log`];
     };
     // Of endless goroutines, only the first are known.
     const blocked = (all = outcome.blocked): string[] =>
       describeBlocked(outcome.stop === 'goroutines' ? [] : all).flatMap(wrapStack);
-    if (!isTraceable(test, outcome)) return [...blocked(), ...(await separateLog())];
-    // If the run cannot be traced with the logging, a trace without it still explains the failure.
-    const logged = await log?.tracer.trace(settings, outcome, signal).catch(() => undefined);
-    let traced = logged;
+    if (!isTraceable(test, outcome)) return [...blocked(), ...(await logLines())];
+    let traced;
     try {
-      if (!signal.aborted) traced ??= await this.tracer.trace(settings, outcome, signal);
+      traced = await this.tracer.trace(settings, outcome, signal);
     } catch (error) {
       // The verdict stands, even if Faultlab fails to explain it.
       const prefix = isUsage(error) ? '' : 'internal error: ';
       const note = `No trace: ${prefix}${describeThrown(error).message}`;
-      return [...blocked(), ...wrapDetail(note), ...(await separateLog())];
+      return [...blocked(), ...wrapDetail(note), ...(await logLines())];
     }
     if (traced === undefined) return [];
     const { isSaved, ...run } = saveTrace(folder, { ...failure, traced });
@@ -257,16 +263,14 @@ export class FailureRecorder {
     const recording = { ...traced.recording, files, findings: findings.slice(stuck.length) };
     const maxLines = test.lab === 1 ? JOB_LINES : undefined;
     const options = { maxLines, width: DETAIL_WIDTH + 3, folder: saved };
-    const omitsOutput = logged !== undefined;
+    const omitsOutput = log !== undefined;
     return [
       ...stuck.flatMap(wrapDetail),
       ...plainLines(adviceLines(run.result, options.width)),
       ...plainLines(explainedLines({ ...run, recording, omitsOutput }, options)),
       ...blocked(traced.waiting),
       ...invariantNotes(traced).flatMap(wrapDetail),
-      ...(logged?.isTruncated === false
-        ? log!.linesIn(test, logged.trace, run, saved)
-        : await separateLog()),
+      ...(await logLines(run, traced.facts.broken?.rule)),
       ...(isSaved ? [`View: npx faultlab view ${quoted(folder)}`] : []),
     ];
   }

@@ -14,6 +14,7 @@ import { parseTrace } from '../../harness/files/trace-file.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { withKinds } from './earlier-recording.ts';
+import { LOG_FILE } from './log-file.ts';
 import { RAFT_NAMES } from '../../raft/rpc-names.ts';
 import { writeExport } from '../../report/store/node-export-file.ts';
 import { trySaving } from '../../report/store/node-file-errors.ts';
@@ -34,8 +35,8 @@ const TEST_FILE = 'test.json';
 /** The file with the recorded code. Runs that were saved before version 0.5.0 have none. */
 const RECORDING_FILE = 'recording.json';
 
-/** The subfolder with the outline of a run that was repeated only for its log. */
-export const LOG_FOLDER = 'log';
+/** The subfolder in which versions up to 0.10.0 saved a second trace with the log. */
+const LOG_FOLDER = 'log';
 
 const count = z.int().min(0);
 const testFile = z.object({
@@ -88,7 +89,7 @@ const recordingFile = z.object({
 });
 
 /** The inputs of {@link saveTrace}. */
-export interface TracedFailure {
+interface TracedFailure {
   readonly test: CourseTest;
   readonly outcome: SeedOutcome;
   readonly traced: TracedRun;
@@ -150,10 +151,7 @@ export function savedTestRun(folder: string, options: object): SavedTestRun | un
         'failed like an earlier one, run its "Repeat" command to trace it.',
     );
   }
-  const given = (['seed', 'impl', 'set', 'faults'] as const).find((name) => name in options);
-  if (given !== undefined) {
-    throw new UsageError(`--${given} cannot change a saved run of the course's tests`);
-  }
+  rejectChanges(options);
   const saved = validate(testFile, parseJson(readText(file), file), file);
   const trace = new Trace();
   const { records } = parseTrace(readText(traceFile), traceFile);
@@ -178,6 +176,24 @@ export function savedTestRun(folder: string, options: object): SavedTestRun | un
       (await viewsOf(saved.folder)).map((view) => withFittingLabels(view, trace)),
     remarks: saved.remarks,
   };
+}
+
+/**
+ * Returns the file with the whole log of a saved test, or undefined if there is none.
+ * @throws UsageError if an option asks for another run
+ */
+export function savedLogFile(folder: string, options: object): string | undefined {
+  const file = path.join(folder, LOG_FILE);
+  if (!existsSync(file) || !existsSync(path.join(folder, 'output.txt'))) return undefined;
+  rejectChanges(options);
+  return file;
+}
+
+function rejectChanges(options: object): void {
+  const given = (['seed', 'impl', 'set', 'faults'] as const).find((name) => name in options);
+  if (given !== undefined) {
+    throw new UsageError(`--${given} cannot change a saved run of the course's tests`);
+  }
 }
 
 /** Returns JSON with one line per event, because `readText` limits the length of a line. */

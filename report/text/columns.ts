@@ -30,6 +30,7 @@ export class ColumnForm implements TraceForm {
   private readonly statuses = new NodeStatuses();
   /** The event of the previous row. Its number and time are not repeated. */
   private event = -1;
+  private timeUs = 0;
 
   /** @param nodes the nodes that get a column */
   constructor(
@@ -88,8 +89,8 @@ export class ColumnForm implements TraceForm {
   }
 
   private left(record: TraceRecord): string {
-    if (record.event === this.event) return this.gutter.blank;
-    this.event = record.event;
+    if (record.event === this.event && record.timeUs === this.timeUs) return this.gutter.blank;
+    [this.event, this.timeUs] = [record.event, record.timeUs];
     return this.gutter.of(record);
   }
 }

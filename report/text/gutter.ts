@@ -1,6 +1,9 @@
 import pc from 'picocolors';
 import type { TraceRecord } from '../../sim/index.ts';
 
+/** The event number of a line that is from a log, and belongs to no trace. */
+export const NO_EVENT = -2;
+
 /** The left margin of a trace line, with the event number and the time in ms. */
 export class Gutter {
   private readonly numberWidth: number;
@@ -9,11 +12,13 @@ export class Gutter {
   /** Sizes the margin to fit all of these records. */
   constructor(records: Iterable<TraceRecord>) {
     let [event, timeUs] = [0, 0];
+    let hasEvents = true;
     for (const record of records) {
+      hasEvents &&= record.event !== NO_EVENT;
       event = Math.max(event, record.event);
       timeUs = Math.max(timeUs, record.timeUs);
     }
-    this.numberWidth = Math.max('event'.length, String(event).length);
+    this.numberWidth = hasEvents ? Math.max('event'.length, String(event).length) : 0;
     this.timeWidth = Math.max(8, milliseconds(timeUs).length);
   }
 
@@ -22,7 +27,7 @@ export class Gutter {
   }
 
   get header(): string {
-    return `${'event'.padStart(this.numberWidth)} ${'ms'.padStart(this.timeWidth)}  `;
+    return `${this.numberCell('event')} ${'ms'.padStart(this.timeWidth)}  `;
   }
 
   get blank(): string {
@@ -30,8 +35,12 @@ export class Gutter {
   }
 
   of({ event, timeUs }: Pick<TraceRecord, 'event' | 'timeUs'>): string {
-    const number = pc.dim(String(event).padStart(this.numberWidth));
+    const number = pc.dim(this.numberCell(String(event)));
     return `${number} ${milliseconds(timeUs).padStart(this.timeWidth)}  `;
+  }
+
+  private numberCell(text: string): string {
+    return this.numberWidth === 0 ? '' : text.padStart(this.numberWidth);
   }
 }
 

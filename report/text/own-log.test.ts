@@ -47,26 +47,12 @@ test('the log has a column per node, the faults and the moment of the failure', 
   expect(columnOf('b says 1')).toBeGreaterThan(columnOf('a says 1'));
 });
 
-test('a report gets only the last lines before the failure', async () => {
-  expect((await logOf({ excerpt: { lines: 2 } })).match(/. says \d/g)).toEqual([
-    'b says 2',
-    'a says 3',
-  ]);
-});
-
-test('a stall shows every node from its start, without repetitions and dates', () => {
-  const trace = new Trace();
-  const lines = [
-    ['a', 'long ago'],
-    ['b', '[kv] 00:00:01.5 gives up'],
-    ...Array.from({ length: 50 }, () => ['a', '2031/01/02 00:00:02 retries']),
-  ];
-  for (const [i, [node, text]] of lines.entries())
-    trace.record({ kind: 'log', label: 'output', event: i, cause: i, timeUs: i * 1e6, node, text });
-  const log = ownLogLines(trace, undefined, { width: 120, excerpt: { lines: 5, stallUs: 1e6 } });
-
-  expect(log.slice(1).map(stripVTControlCharacters)).toEqual([
-    expect.stringContaining('| [kv] gives up'),
-    expect.stringContaining('| retries (50 times)'),
-  ]);
+test('a search selects lines, and keeps the faults', async () => {
+  const log = await logOf({ grep: 'says 2' });
+  expect(
+    log
+      .match(/. says \d|crash/gi)!
+      .join()
+      .toLowerCase(),
+  ).toBe('a says 2,b says 2,crash');
 });

@@ -37,11 +37,12 @@ const OTHER_OUTPUTS =
  */
 export function hasQuestion(options: QuestionOptions): boolean {
   const { field, grep } = options;
-  if (field === undefined && grep === undefined) return false;
+  if (grep?.trim() === '') throw new UsageError('--grep: the text is empty');
+  // With --log, the text only selects lines of the log.
+  if (field === undefined && (grep === undefined || 'log' in options)) return false;
   const own = field === undefined ? 'grep' : 'field';
   const other = OTHER_OUTPUTS.split(' ').find((name) => name !== own && name in options);
   if (other !== undefined) throw new UsageError(`--${own} cannot be combined with --${other}`);
-  if (grep?.trim() === '') throw new UsageError('--grep: the text is empty');
   if (field !== undefined && parsePath(field) === undefined)
     throw new UsageError(`--field: expected a name or a path such as log[3].term, not "${field}"`);
   return true;

@@ -18,6 +18,7 @@ import { pageWidth, textWidth } from '../../../report/text/node-width.ts';
 import { printMetrics } from '../../terminal/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
 import { hasQuestion, printAnswer, type QuestionOptions } from './questions.ts';
+import { printSavedLog } from './saved-log.ts';
 import { recordState } from './record-state.ts';
 import {
   stateEventOf,
@@ -28,7 +29,7 @@ import {
   type View,
   type ViewOptions,
 } from '../../terminal/trace-view.ts';
-import { savedTestRun } from '../../../grade/go/saved-trace.ts';
+import { savedLogFile, savedTestRun } from '../../../grade/go/saved-trace.ts';
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
@@ -75,18 +76,19 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   const filter = TRACE_FILTERS.find((name) => options[name] !== undefined);
   if (filter !== undefined && printsOnlyExplanation(options))
     process.stderr.write(`Note: --${filter} has no effect, because it filters only the trace.\n`);
+  const logFile = options.log === undefined ? undefined : savedLogFile(what, options);
+  if (logFile !== undefined) {
+    await printSavedLog(logFile, view, options);
+    return ExitCode.violation;
+  }
   const test = savedTestRun(what, options);
   if (test !== undefined) {
     if (options.metrics === true) throw new UsageError("the course's tests have no --metrics");
     if (options.package !== undefined) throw new UsageError('--package is only for JavaScript');
-    if (typeof options.log === 'string') {
-      process.stderr.write(
-        `Note: this log was saved. To set a switch, repeat the test with --log ${options.log}.\n`,
-      );
-    }
+    if (options.log !== undefined) process.stderr.write(`${ONLY_TRACED_LINES}\n`);
     const { report } = test;
     if (isQuestion) await printAnswer(report, view, options, async () => report.recording);
-    else if (options.log !== undefined) printOwnLog(report, view, 'test');
+    else if (options.log !== undefined) printOwnLog(report, view, 'test', options.grep);
     else if (printsOnlyExplanation(options))
       explainedLines(report, { maxLines: maxLinesOf(options) }).forEach((line) => print(line));
     else {
@@ -119,7 +121,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (isQuestion)
       await printAnswer(report, view, options, (one) => recordState(runs, report, one));
     else if (options.log === undefined) await printRun(runs, report, view, options);
-    else printOwnLog(report, view, runs.info.runtime === undefined ? 'script' : 'go');
+    else printOwnLog(report, view, runs.info.runtime === undefined ? 'script' : 'go', options.grep);
     const isLogged = options.log !== undefined && runs.info.runtime !== undefined;
     const plain = isLogged ? await runWithoutLog(report, scenario, choices, job) : report;
     const drift = isOtherCode ? undefined : driftOf(recorded, plain);
@@ -131,19 +133,28 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   }
 }
 
+const ONLY_TRACED_LINES =
+  'Note: a trace may lack printed lines. To save the whole log, repeat the test with --log.';
+
 const NO_LOG = 'Your code printed nothing in this part of the run.';
 
 /** The message that replaces an empty log, for each kind of run. */
 const EMPTY_LOG = {
   script: NO_LOG,
-  go: `${NO_LOG} To name your own switch, use --log NAME or --log NAME=VALUE.`,
-  test: `${NO_LOG} If its logging was off, repeat the test with --log.`,
+  go: `${NO_LOG} To turn on more logging, use --log PACKAGE, NAME or NAME=VALUE.`,
+  test: 'The trace has no printed line in this part of the run.',
 };
 
-function printOwnLog({ trace, result }: JobReport, view: View, kind: keyof typeof EMPTY_LOG): void {
-  const options = { ...view, width: pageWidth(), isPrintedOnly: kind === 'go' };
+function printOwnLog(
+  { trace, result }: JobReport,
+  view: View,
+  kind: keyof typeof EMPTY_LOG,
+  grep: string | undefined,
+): void {
+  const options = { ...view, grep, width: pageWidth(), isPrintedOnly: kind === 'go' };
   const lines = ownLogLines(Trace.from(trace), result, options);
-  for (const line of lines.length > 0 ? lines : [EMPTY_LOG[kind]]) print(line);
+  const empty = grep === undefined ? EMPTY_LOG[kind] : `No line of this part contains "${grep}".`;
+  for (const line of lines.length > 0 ? lines : [empty]) print(line);
 }
 
 /** Repeats a run of Go code without its logging, and says so if the logging has changed the run. */

@@ -12,6 +12,7 @@ import { findToolchain, whyNoRaceDetector } from '../../../go/build/node-toolcha
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import { availableCores } from '../../../harness/workers/node-cores.ts';
 import { ExitCode } from '../../../harness/judge/exit-code.ts';
+import { quoted } from '../../../report/shell-word.ts';
 import { clean, visible } from '../../../report/text/fold.ts';
 import { seconds } from '../../../report/text/run.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
@@ -35,6 +36,7 @@ import {
   FailureRecorder,
   ONLY_IF_PACED,
   repeatCommand,
+  testCommandLine,
   type TestInvocation,
 } from '../../../grade/go/failure-report.ts';
 import { selectTests, type Selection, type TestFilter } from './select-tests.ts';
@@ -170,6 +172,9 @@ async function testOnce(
       : '';
   if (options.log !== undefined && !results.some(({ runs }) => runs.some(failedRun)))
     process.stderr.write('Note: --log had no effect, because it repeats only a failed run.\n');
+  const isOneSeed = results.every(({ runs }) => runs.length === 1);
+  const isPass = exitCodeOf(results.map(statusOf)) === ExitCode.asExpected && !ended.aborted;
+  if (printsText(options) && isOneSeed && isPass) print(oneSeedNote(invocation, options));
   if (printsText(options)) print(summary(results, performance.now() - startedMs, ending));
   return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(results.map(statusOf));
 }
@@ -347,6 +352,19 @@ function describeResult(result: TestResult): string[] {
   const more = failed.length > MAX_LISTED_SEEDS ? ', ...' : '';
   const found = statusOf(result) === 'passed' ? pc.magenta('with a bug found in ') : '';
   return [`${titleOf(result)}  ${found}${failed.length} of ${runs.length} seeds: ${listed}${more}`];
+}
+
+/** Says how little a pass with one seed shows, with the command that tries more. */
+function oneSeedNote(invocation: TestInvocation, { lab, run }: TestOptions): string {
+  const command = testCommandLine(invocation, [
+    ...[lab ?? []].flat().map((name) => `--lab ${quoted(name)}`),
+    ...(run === undefined ? [] : [`--run ${quoted(run)}`]),
+    '--count 20',
+  ]);
+  return (
+    'Each test ran with one seed, which can miss even a bug that fails most runs.\n' +
+    `More seeds: ${command}`
+  );
 }
 
 function summary(results: readonly TestResult[], elapsedMs: number, ending: string): string {

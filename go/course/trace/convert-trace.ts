@@ -168,8 +168,7 @@ class Converter {
       this.paused.add(Math.max(0, -record.owner));
     } else if (record.kind === 'code' && this.paused.delete(record.process))
       this.gapEnd = this.builder.event;
-    if (record.kind === 'create' || record.kind === 'caller' || record.kind === 'code-limit')
-      return;
+    if (['create', 'caller', 'code-limit', 'print-limit'].includes(record.kind)) return;
     const { builder, network } = this;
     if (record.kind === 'test-step') return builder.addTestStep(record);
     const actor = builder.actorOf(record);
@@ -245,7 +244,7 @@ class Converter {
       builder.resume(actor, label, rpcs.causeOf(actor, record.call));
     if (record.kind === 'fields') this.changeFields(record, actor);
     else if (record.kind === 'gap') this.noteGap();
-    else if (record.kind === 'exit') this.crash(actor.node, `exits with status ${record.code}`);
+    else if (record.kind === 'exit') this.exit(record, actor);
     else if (record.kind === 'code') this.addSteps(record, actor);
     else if (record.kind === 'invoke' || record.kind === 'result') this.noteCall(record, actor);
     else if (record.kind === 'operation') {
@@ -297,6 +296,12 @@ class Converter {
     this.started.set(actor.node, actor);
     builder.startEvent(actor, { kind: 'start', label: 'start' });
     if (actor.incarnation > 1) builder.note({ kind: 'restart', label: 'restart' });
+  }
+
+  private exit({ code, stack }: RawRecord<'exit'>, { node }: Actor): void {
+    const [frame] = studentFrames(stack, this.context.module);
+    const place = frame === undefined ? '' : ` at ${describeFrame(frame)}`;
+    this.crash(node, `exits with status ${code}${place}`);
   }
 
   private crash(node: string, label: string = 'crash'): void {

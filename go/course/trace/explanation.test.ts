@@ -122,6 +122,12 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
     expect(explanations.get('TestPanic5A')).toMatch(shown('panics', 'Value\\) = 8'));
   });
 
+  test('marks no call or statement if the message is unknown', () => {
+    const text = explanations.get('TestUnknownMessage5A');
+    expect(text).toContain('Get');
+    expect(text).not.toMatch(/called Clerk|\d \* |\.go:\d+ in /);
+  });
+
   test('keeps a 64-bit number exact', () => {
     expect(explanations.get('TestLargeNumber5A')).toMatch(/args\.Num = 4611686018427387905/);
   });

@@ -16,6 +16,8 @@ export interface FailureFacts extends Pick<RunResult, 'event' | 'subject'> {
   readonly starts?: readonly Start[];
   /** True if the solution has panicked or exited. */
   readonly isCrash?: boolean;
+  /** True if the tester's message is unknown, so that no step may be blamed. */
+  readonly isUnrecognized?: boolean;
   /** The violation of one of Raft's invariants that explains the failure. */
   readonly broken?: BrokenRule;
   /** The stage at which Raft was stuck. */

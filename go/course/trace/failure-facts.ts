@@ -12,23 +12,7 @@ import { errOf, fieldOf, type Rpc } from './rpcs.ts';
 import { movedShard, shardOfRpc } from './shards.ts';
 import { describeSlowCalls } from './slow-calls.ts';
 import { returnOf, suspectCall } from './suspect-calls.ts';
-
-/** Matches the failures of the checks that the tester makes once all of its clients have ended. */
-const WRONG_HISTORY = /not linearizable|Wrong number of puts|puts on server/;
-
-/** Matches the tester's complaints that nothing happens. */
-const NO_PROGRESS = new RegExp(
-  'took longer than|failed to reach agreement|expected one leader, got none|decided for index|' +
-    "did(n't| not) (complete|return|finish|stop|find a leader)|timed? ?out|only [0-9]+ srvs|" +
-    'few gets finished',
-  'i',
-);
-
-/** Matches the tester's complaints about sizes or speed. */
-const TOO_COSTLY = /too (slow|large|much|many|high)|not trimmed|snapshots? should/i;
-
-/** Matches the tester's complaints about the size of Raft's saved state. */
-const LARGE_LOG = /not trimmed|log size too large/i;
+import { complaintOf } from './tester-messages.ts';
 
 /** Matches the tester's complaint that a group has not deleted a shard. */
 const UNDELETED = /too much space/;
@@ -38,7 +22,7 @@ const TOO_SLOW = /took longer than|too slow/i;
 
 /** Returns true if a test has failed because something did not happen in time. */
 export function isMissedDeadline({ stop, reason = '', stack }: TestOutcome): boolean {
-  return stop !== undefined || (NO_PROGRESS.test(reason) && !stack.some(isStudentFrame));
+  return stop !== undefined || (complaintOf(reason) === 'progress' && !stack.some(isStudentFrame));
 }
 
 export function failureFacts(traced: ConvertedTrace, context: FailureContext): FailureFacts {
@@ -57,7 +41,7 @@ export function failureFacts(traced: ConvertedTrace, context: FailureContext): F
 /** Describes the result, or the lack of one, that the tester has rejected. */
 function rejectionFacts(
   traced: ConvertedTrace,
-  { outcome, shardCount, isTruncated }: FailureContext,
+  { outcome, shardCount, isTruncated, isRaftTest }: FailureContext,
 ): FailureFacts {
   const { calls, trace, operations } = traced;
   const { reason = '', stop } = outcome;
@@ -85,13 +69,18 @@ function rejectionFacts(
   if (isTruncated || isMissedDeadline(outcome)) {
     return { ...about(stuck, stuck?.rpcs.findLast(isRefusal)), class: 'liveness' };
   }
-  if (TOO_COSTLY.test(reason)) {
+  const complaint = complaintOf(reason);
+  if (complaint === 'log' || complaint === 'snapshot' || complaint === 'cost') {
     const isMove = (rpc: Rpc): boolean => UNDELETED.test(reason) && movedShard(rpc) !== undefined;
-    const findings =
-      LARGE_LOG.test(reason) && traced.gap === undefined ? traced.saves.describeLargest() : [];
+    // After a gap, the last recorded save of a server may be outdated.
+    const hasSizes = complaint !== 'cost' && traced.gap === undefined;
+    const findings = hasSizes ? traced.saves.describeSizes() : [];
+    if (hasSizes && complaint === 'log') findings.unshift(...traced.saves.describeLargest());
     return { ...about(undefined, traced.rpcs.findLast(isMove)), findings, class: 'performance' };
   }
-  const history = WRONG_HISTORY.test(reason) ? explainHistory(operations) : undefined;
+  if (complaint === undefined && !isRaftTest && !outcome.stack.some(isStudentFrame))
+    return { findings: [], related: [], isUnrecognized: true };
+  const history = complaint === 'history' ? explainHistory(operations) : undefined;
   if (history !== undefined) {
     const facts = {
       ...about(history.call),

@@ -1,8 +1,10 @@
 /** Follows the size of each server's saved Raft state, and when it last saved a new snapshot. */
+import { byName } from '../../../harness/lists.ts';
 import type { RawRecord } from './raw-trace.ts';
 
 interface LastSave {
   readonly bytes: number;
+  readonly snapshotBytes: number;
   readonly checksum: number | undefined;
   /** The time of the last save with a new snapshot. Undefined if there was none. */
   readonly snapshotNs: number | undefined;
@@ -16,9 +18,18 @@ export class LastSaves {
     const isNew = snapshot !== null && snapshot.size > 0 && snapshot.checksum !== before?.checksum;
     this.byServer.set(server, {
       bytes,
+      snapshotBytes: snapshot?.size ?? before?.snapshotBytes ?? 0,
       checksum: isNew ? snapshot.checksum : before?.checksum,
       snapshotNs: isNew ? ns : before?.snapshotNs,
     });
+  }
+
+  /** Lists the size of each server's saved data. Returns no sentence if none has saved any. */
+  describeSizes(): string[] {
+    const sizes = [...this.byServer]
+      .toSorted(([a], [b]) => byName(a, b))
+      .map(([server, { bytes, snapshotBytes }]) => `${server} ${bytes}+${snapshotBytes}`);
+    return sizes.length === 0 ? [] : [`Saved bytes (Raft state+snapshot): ${sizes.join(', ')}.`];
   }
 
   /** Describes the server with the largest state. Returns no sentence if none has saved any. */

@@ -29,6 +29,7 @@ import {
 import { convertTrace, type ConvertedTrace } from './convert-trace.ts';
 import type { FailureFacts } from './facts.ts';
 import { failureFacts, isMissedDeadline } from './failure-facts.ts';
+import { readOutline, type Outline } from './node-outline.ts';
 import { parseRawTrace, type RawRecord, type RawTrace } from './raw-trace.ts';
 import { describeRejected } from './rejected.ts';
 import { shardCountIn } from './shards.ts';
@@ -38,7 +39,7 @@ import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 
 /** The trace of a run. */
 export interface TracedRun extends ConvertedTrace {
-  /** True if the trace ends before the run does, or is only an outline of it. */
+  /** True if the trace ends before the run does. */
   readonly isTruncated: boolean;
   readonly facts: FailureFacts;
   /** The goroutines that wait at the end of a stall. Undefined for other failures. */
@@ -71,6 +72,11 @@ const MAX_CPU_MS = 60_000;
 /** A trace covers this many ms of a stall. */
 const TRACED_STALL_MS = 10_000;
 
+/** A log ends once the output of its run has this size. */
+const LOG_BYTES = 600e6;
+
+const FEWER_PRINTS = 'The trace has only some of the printed lines. --log saves all of them.';
+
 class CpuLimitError extends UserCodeError {}
 
 interface TracingSettings extends RunSettings {
@@ -78,8 +84,6 @@ interface TracingSettings extends RunSettings {
   readonly window: CodeWindow;
   /** The time at which a gap in the trace ends. Default: some seconds before the failure. */
   readonly endFromNs?: number | undefined;
-  /** True to record only the servers, the faults and the output. */
-  readonly isOutlined?: boolean;
 }
 
 interface RawRun extends RawTrace {
@@ -96,6 +100,8 @@ export class RunTracer {
   traceBytes: number = TRACE_BYTES;
   /** Tests lower this limit. */
   maxCpuMs: number = MAX_CPU_MS;
+  /** Tests lower this limit. */
+  logBytes: number = LOG_BYTES;
   private readonly suite: TestSuite;
   private readonly diagnoseStall: Pack['diagnoseStall'];
   private readonly watch: WatchInvariants;
@@ -198,38 +204,31 @@ export class RunTracer {
   /**
    * Repeats a run, and records only its servers, faults and output. This also works for the runs
    * that {@link isTraceable} rejects. Returns undefined if it was interrupted.
-   * @param failureMs the time of the failure, at which the outline gets a last event
+   * @param use reads the outline, whose file is deleted afterwards
    * @throws UserCodeError whose message is a clause that says why there is no outline
    */
-  async outline(
+  async outline<T>(
     settings: RunSettings,
-    failureMs: number | undefined,
     interrupted: AbortSignal,
-  ): Promise<{ readonly traced: TracedRun; readonly outcome: TestOutcome } | undefined> {
-    const outlined = {
-      ...settings,
-      variant: 'trace',
-      window: endingOf(),
-      isOutlined: true,
-    } as const;
-    const run = await this.runToEnd(outlined, undefined, interrupted, failureMs);
-    if (run === undefined) return undefined;
-    const traced = await this.interpretOutline(run, interrupted);
-    const { trace } = traced;
-    const last = trace.length === 0 ? { event: 0, timeUs: 0 } : trace.at(trace.length - 1);
-    const timeUs = Math.max(last.timeUs, run.isTruncated ? 0 : (failureMs ?? 0) * 1000);
-    const event = last.event + 1;
-    trace.record({ event, cause: event, timeUs, node: 'tester', kind: 'wake', label: 'end' });
-    return { traced, outcome: run.outcome };
-  }
-
-  private async interpretOutline(run: RawRun, interrupted: AbortSignal): Promise<TracedRun> {
+    use: (outline: Outline, outcome: TestOutcome) => T,
+  ): Promise<T | undefined> {
     const { suite, watch } = this;
-    const context = { module: suite.module.name, fields: undefined, watch, code: run.code };
-    const converted = await convertTrace(run.records, context, interrupted);
-    const remarks = describeOmissions(converted, run.isTruncated);
-    const facts = { findings: [], related: [] };
-    return { ...converted, facts, isTruncated: true, remarks, briefRemarks: remarks };
+    const built = await this.buildWithHooks(settings.test, 'trace', interrupted);
+    if (built === undefined) return undefined;
+    const folder = mkdtempSync(path.join(this.workFolder!, 'run-'));
+    const variables = {
+      FAULTLAB_LOG_BYTES: String(this.logBytes),
+      FAULTLAB_MAX_CPU_MS: String(this.maxCpuMs),
+    };
+    try {
+      const run = { ...settings, ...built, suite, folder, variables, isTraced: true };
+      const outcome = await runTest(run, interrupted);
+      if (outcome === undefined) return undefined;
+      const context = { module: suite.module.name, fields: undefined, watch, code: NO_CODE };
+      return use(await readOutline(path.join(folder, OUTPUT_FILE), context), outcome);
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
   }
 
   /** The trace alone says when a run went wrong, which is where its code is needed. */
@@ -267,11 +266,13 @@ export class RunTracer {
     const isRaftTest = isOfRaft(settings.test);
     const context = { outcome, diagnoseStall, isRaftTest, shardCount, isTruncated };
     const facts = failureFacts(converted, context);
+    if (facts.isUnrecognized === true) addTesterEvent(converted, outcome);
     const rejected = describeRejected(records, outcome.reason ?? '', suite.module.name);
     const isLocked = hasRaft && stuckHolders(outcome).length > 0;
     // The report of a stall or of Raft needs only the code that was recorded for it.
     const limits = isRaftTest || facts.class === 'liveness' ? [] : (recording.problems ?? []);
     const truncation = interrupted.aborted ? [] : describeOmissions(converted, isTruncated);
+    if (records.some(({ kind }) => kind === 'print-limit')) truncation.unshift(FEWER_PRINTS);
     return {
       ...converted,
       recording: withDiagnosis(
@@ -303,10 +304,10 @@ export class RunTracer {
     settings: TracingSettings,
     untraced: TestOutcome | undefined,
     interrupted: AbortSignal,
-    endMs: number | undefined = untraced?.virtualMs,
   ): Promise<RawRun | undefined> {
+    const endMs = untraced?.virtualMs;
     if (endMs === undefined) return await this.run(settings, untraced, interrupted);
-    let { endFromNs = endingOf({ ...untraced, virtualMs: endMs }).fromNs, window } = settings;
+    let { endFromNs = endingOf(untraced).fromNs, window } = settings;
     for (let retries = 0; ; retries++) {
       const run = await this.run({ ...settings, window, endFromNs }, untraced, interrupted);
       // A flood is costly to repeat, and any of its last rounds explains a stall.
@@ -321,17 +322,12 @@ export class RunTracer {
   }
 
   private async run(
-    { variant, window, endFromNs = Infinity, isOutlined, ...settings }: TracingSettings,
+    { variant, window, endFromNs = Infinity, ...settings }: TracingSettings,
     untraced: TestOutcome | undefined,
     interrupted: AbortSignal,
   ): Promise<RawRun | undefined> {
-    const built = await this.build(settings.test, variant, interrupted);
-    if (interrupted.aborted) return undefined;
-    if ('compileErrors' in built) {
-      throw new UserCodeError(
-        `Faultlab's hooks do not compile: ${built.compileErrors.split('\n')[0]}`,
-      );
-    }
+    const built = await this.buildWithHooks(settings.test, variant, interrupted);
+    if (built === undefined) return undefined;
     const folder = mkdtempSync(path.join(this.workFolder!, 'run-'));
     const isStall = untraced !== undefined && isMissedDeadline(untraced);
     const variables = {
@@ -344,7 +340,6 @@ export class RunTracer {
       // A leader's process writes about half of the records.
       FAULTLAB_TRACE_BYTES: String(this.traceBytes / (built.programs === undefined ? 1 : 2)),
       FAULTLAB_MAX_CPU_MS: String(this.maxCpuMs),
-      FAULTLAB_OUTLINE: isOutlined === true ? '1' : '',
     };
     const run = { ...settings, ...built, suite: this.suite, folder, variables, isTraced: true };
     const outcome = await runTest(run, interrupted);
@@ -364,6 +359,20 @@ export class RunTracer {
     // A gap may have swallowed the message of the failure.
     const merged = { ...outcome, ...untraced, blocked: outcome.blocked };
     return { ...raw, endFromNs, outcome: merged, code: built.code ?? NO_CODE };
+  }
+
+  /** Returns undefined if the build was interrupted. */
+  private async buildWithHooks(
+    test: CourseTest,
+    variant: Variant,
+    interrupted: AbortSignal,
+  ): Promise<Exclude<BuildResult, { compileErrors: string }> | undefined> {
+    const built = await this.build(test, variant, interrupted);
+    if (interrupted.aborted) return undefined;
+    if (!('compileErrors' in built)) return built;
+    throw new UserCodeError(
+      `Faultlab's hooks do not compile: ${built.compileErrors.split('\n')[0]}`,
+    );
   }
 
   private async build(
@@ -413,6 +422,13 @@ export class RunTracer {
     });
     return this.inference;
   }
+}
+
+/** Ends a trace with an event of the tester, because a failure is placed at the last event. */
+function addTesterEvent({ trace }: ConvertedTrace, { virtualMs = 0 }: TestOutcome): void {
+  const last = trace.length === 0 ? { event: 0, timeUs: 0 } : trace.at(trace.length - 1);
+  const [event, timeUs] = [last.event + 1, Math.max(last.timeUs, virtualMs * 1000)];
+  trace.record({ event, cause: event, timeUs, node: 'tester', kind: 'wake', label: 'end' });
 }
 
 function isOfRaft({ folder }: CourseTest): boolean {

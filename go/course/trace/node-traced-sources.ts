@@ -184,10 +184,10 @@ function solutionHooks(file: string, source: string, isRaft: boolean): Insertion
       owner ?? [],
       isClient && /^[A-Z]/.test(name) && name !== 'Leader' ? 'Invoke()' : [],
     ].flat();
-    return [
-      start + 1,
-      deferred.map((call) => `defer faultlabTracer.${call}();`).join('') + step([]),
-    ];
+    const hooks = deferred.map((call) => `defer faultlabTracer.${call}();`);
+    if (file.startsWith('mr/') && name === 'Worker' && !isMethod)
+      hooks.push('defer faultlabTracer.WorkerReturns();');
+    return [start + 1, hooks.join('') + step([])];
   });
   if (!isRaft) return entries;
   return [

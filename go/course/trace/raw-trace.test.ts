@@ -45,13 +45,13 @@ test('the trace of lab 1 says which worker got a task, and that it exited', asyn
     { kind: 'handle', owner: -1 },
     { kind: 'reply', owner: -1, value: { Task: 3 } },
     { kind: 'return', owner: -2, ok: true },
-    { kind: 'exit', owner: -2, code: 1 },
+    { kind: 'exit', owner: -2, code: 1, stack: ['6.5840/mr.Worker 6.5840/mr/worker.go:7'] },
   ].map((one) => ({ ...one, ns: 0, call: 1 }) as RawRecord);
   const context = { module: '6.5840', fields: undefined, watch: watchRaft, code: NO_CODE };
   const { trace } = await convertTrace(records, context);
 
   expect(trace.records.filter(({ kind }) => kind === 'answer' || kind === 'crash')).toMatchObject([
     { from: 'coordinator', to: 'worker2', payload: { task: 3 } },
-    { node: 'worker2', label: 'exits with status 1' },
+    { node: 'worker2', label: 'exits with status 1 at mr/worker.go:7 (Worker)' },
   ]);
 });

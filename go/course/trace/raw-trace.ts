@@ -52,9 +52,10 @@ type Body =
   | ({ kind: 'invoke' | 'result' } & InInvocation)
   | { kind: 'code'; process: number; steps: string }
   | { kind: 'code-limit' }
+  | { kind: 'print-limit' }
   | { kind: 'caller' }
   | { kind: 'gap'; untilNs: number }
-  | { kind: 'exit'; code: number }
+  | { kind: 'exit'; code: number; stack: string[] }
   | { kind: 'test-step'; name: string; values: unknown[] }
   | { kind: 'create'; stack: string[] }
   | { kind: 'route'; server: ServerName | null; ok: boolean }
@@ -94,7 +95,9 @@ export interface RawTrace {
 
 const RECORD_START = '\u001E{"kind":"';
 const TRUNCATED = `${RECORD_START}truncated"`;
-const FAILURE = /\nfaultlab: (failed after|stopped) /;
+
+/** Matches the runtime's line at the failure of a test. */
+export const FAILURE: RegExp = /\nfaultlab: (failed after|stopped) /;
 
 /** Each process has a budget of its own, so this limits the records of all before the run's end. */
 const MAX_RECORDS = 400_000;
@@ -120,6 +123,7 @@ export function parseRawTrace(
   const records: RawRecord[] = [];
   const stacks = new Map<string, unknown>();
   let hasGap = false;
+  let prints = 0;
   for (let start = bytes.indexOf(RECORD_START), next; start !== -1 && start < end; start = next) {
     next = bytes.indexOf(RECORD_START, start + 1);
     const [lineEnd, stop] = [bytes.indexOf('\n', start), next === -1 ? end : Math.min(next, end)];
@@ -128,7 +132,7 @@ export function parseRawTrace(
     const record = JSON.parse(output.toString('utf8', start + 1, lineEnd)) as RawRecord;
     const { kind, ns } = record;
     if (ns >= endFromNs && kind === 'gap') return { records, isTruncated: true };
-    if (ns < endFromNs && !hasGap && (kind === 'gap' || records.length === MAX_RECORDS)) {
+    if (ns < endFromNs && !hasGap && (kind === 'gap' || records.length - prints === MAX_RECORDS)) {
       if (endFromNs === Infinity) return { records, isTruncated: true };
       records.push({ kind: 'gap', ns, owner: 0, untilNs: endFromNs });
       hasGap = true;
@@ -138,6 +142,7 @@ export function parseRawTrace(
       output.toString('utf8', lineEnd + 1, Math.min(stop, lineEnd + 1 + size));
     if (record.kind === 'print') Object.assign(record, { text: rest(record.size) });
     if (record.kind === 'code') Object.assign(record, { steps: rest(Infinity) });
+    if (kind === 'print') prints++;
     shareStacks(record, stacks);
     records.push(record);
   }

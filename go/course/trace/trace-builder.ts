@@ -16,7 +16,7 @@ export interface Actor {
 export type RecordDetails = Omit<TraceRecord, 'event' | 'cause' | 'timeUs' | 'incarnation'>;
 
 /** Consecutive records of one node belong to one event if they are at most this many µs apart. */
-const SAME_EVENT_US = 500;
+export const SAME_EVENT_US = 500;
 
 /** A goroutine that ends its wait at most this many µs after an event was woken by that event. */
 export const WAKE_US = 3000;

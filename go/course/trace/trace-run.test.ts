@@ -24,8 +24,9 @@ async function traceFirstTest(
     tracer.close();
   });
   const settings = { test: suite.tests[0]!, seed: '1', timeoutMs: 120_000, isStress: false };
-  const earlier = isRepeated ? await tracer.outline(settings, undefined, ended.signal) : undefined;
-  const outcome = earlier?.outcome;
+  const outcome = isRepeated
+    ? await tracer.outline(settings, ended.signal, (_, own) => own)
+    : undefined;
   return { ...(await tracer.trace(settings, outcome, ended.signal))!, outcome };
 }
 
@@ -68,9 +69,11 @@ func (ck *Clerk) Get() { os.Stdout.WriteString(ck.name + "\\n") }`;
     const tracer = new RunTracer(suite, watchRaft);
     onTestFinished(() => tracer.close());
     const settings = { test: suite.tests[0]!, seed: '1', timeoutMs: 120_000, isStress: false };
-    const { traced } = (await tracer.outline(settings, undefined, new AbortController().signal))!;
+    const all = await tracer.outline(settings, new AbortController().signal, (one) => [
+      ...one.lines,
+    ]);
 
-    const lines = traced.trace.records.filter(({ text }) => text === 'first' || text === 'second');
+    const lines = all!.filter(({ text }) => text === 'first' || text === 'second');
     expect(lines.map(({ node }) => node)).toEqual(['c0', 'c1']);
   });
 
@@ -89,6 +92,16 @@ func (ck *Clerk) Get() { os.Stdout.WriteString(ck.name + "\\n") }`;
     expect(rpcs.length).toBeLessThan(600);
     expect(remarks.at(-1)).toMatch(/leaves out 0\.\d+ s to 2\.\d+ s/);
     expect(violations).toEqual([]);
+  });
+
+  test('loses no RPC or wrong step to printed lines', async () => {
+    const flood = String.raw`for i := 0; i < 5000; i++ { os.Stdout.WriteString("pinged\n") }`;
+    const module = edited(tracedModule(), RAFT, String.raw`DPrintf("pinged\n")`, flood);
+    const { gap, facts, remarks } = await traceFirstTest(module);
+
+    expect(gap).toBeUndefined();
+    expect(facts.starts).toMatchObject([{ remark: 'the wrong step' }]);
+    expect(remarks.at(-1)).toContain('only some of the printed lines');
   });
 
   test('gives up at its limit of CPU time, even if the goroutines keep switching', async () => {

@@ -31,6 +31,7 @@ func isFull() bool {
 	if !isAtEnd && elapsedNs() >= endFromNs {
 		hasGap := leftBytes <= 0
 		isAtEnd, leftBytes = true, max(leftBytes, 0)+budgetBytes/4
+		leftPrintBytes = max(leftPrintBytes, 0) + budgetBytes/4
 		for i := 0; hasGap && i < len(rafts); i++ {
 			rafts[i].sample(nil)
 		}

@@ -12,13 +12,16 @@ func init() {
 		return
 	}
 	hooks := &runtime.FaultlabTracer
-	hooks.Print = printing
+	hooks.Print = tracePrint
+	if isOutlined {
+		hooks.Print = logPrint
+	}
 	// The processes of lab 1 are not servers of labrpc, which would name them.
 	if name != "coordinator" && !strings.HasPrefix(name, "worker") {
 		return
 	}
 	emit("start", "server", name)
-	hooks.Exit = func(code int) { emit("exit", "code", code) }
+	hooks.Exit = exiting
 	hooks.Call = func(method string, args any) func(bool) {
 		Call("", method, args, nil, nil)
 		return func(ok bool) { emit("return", "ok", ok) }
@@ -36,17 +39,18 @@ func init() {
 	}
 }
 
-// printing announces a write to the output. In a gap, only the tester may write.
-func printing(size int) bool {
-	if isFull() {
-		return owner() == 0 && !isSpinning()
-	}
-	// The text must follow its record directly, so nothing may be recorded after that record.
-	if spend(size + printBytes); leftBytes > 0 {
-		write("print", "size", size)
-	}
-	return true
+// The stack with which lab 1's function Worker has returned, or nil.
+var workerReturn encodedJSON
+
+// WorkerReturns is deferred by Worker, so its caller's line is that of the return statement.
+func WorkerReturns() {
+	workerReturn = callers()
 }
 
-// The approximate size of the record of a print.
-const printBytes = 100
+func exiting(code int) {
+	stack := workerReturn
+	if stack == nil {
+		stack = callers()
+	}
+	emit("exit", "code", code, "stack", stack)
+}

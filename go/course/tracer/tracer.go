@@ -25,7 +25,7 @@ var (
 	writtenBytes     int
 	record           []byte
 	// An outline has only the servers, the faults and the output.
-	isOutlined = os.Getenv("FAULTLAB_OUTLINE") != ""
+	isOutlined = maxLogBytes > 0
 	isDebugged = os.Getenv("FAULTLAB_DEBUG") != ""
 	isTraced   = !isDebugged && !isOutlined
 )
@@ -45,7 +45,7 @@ func elapsedNs() int64 {
 
 func isInOutline(kind string) bool {
 	switch kind {
-	case "create", "caller", "start", "crash", "peer", "end", "link", "mode", "exit", "gap":
+	case "create", "caller", "start", "crash", "peer", "end", "link", "mode", "exit":
 		return isOutlined
 	}
 	return false

@@ -80,3 +80,11 @@ func isSolutionFile(file string) bool {
 	}
 	return strings.HasPrefix(file, modulePrefix)
 }
+
+// WorkerReturn is the place at which lab 1's function Worker has returned.
+var WorkerReturn string
+
+// WorkerReturns is deferred by Worker, so its caller's line is that of the return statement.
+func WorkerReturns() {
+	WorkerReturn = Place()
+}

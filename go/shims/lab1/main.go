@@ -17,7 +17,7 @@ func main() {
 	program.Questions["call"] = rpc.Handle
 	program.Questions["work"] = func(f host.Frame) {
 		program.Fill(mr.Worker, f, mapf, reducef)
-		host.Send(host.Result, f.Id, 0)
+		host.Send(host.Result, f.Id, 0, []byte(host.WorkerReturn))
 	}
 	program.Run()
 }

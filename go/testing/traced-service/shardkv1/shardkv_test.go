@@ -72,7 +72,14 @@ func TestRecovery5B(t *testing.T) {
 func TestLargeNumber5A(t *testing.T) {
 	_, _, sck := start()
 	sck.Step("InstallShard", 1<<62+1)
-	t.Fatal("the number is too big")
+	t.Fatal("wrong num")
+}
+
+func TestUnknownMessage5A(t *testing.T) {
+	_, ck, _ := start()
+	ck.Put("k0", "a")
+	checkGet(t, ck)
+	t.Fatal("the servers are untidy")
 }
 
 func TestSlow5A(t *testing.T) {
