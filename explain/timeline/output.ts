@@ -35,7 +35,10 @@ const TIMESTAMP =
 /** Removes a printed line's timestamp, and the colors and tabs that would be shown as codes. */
 export function readableLine(text: string = ''): string {
   const plain = text.includes('\u001B') ? text.replaceAll(COLOR, '') : text;
-  return plain.replace(TIMESTAMP, '$1').replaceAll('\t', '  ');
+  // A log has millions of lines, for which this is faster than `replace`.
+  const time = TIMESTAMP.exec(plain);
+  const rest = time === null ? plain : time[1]! + plain.slice(time[0].length);
+  return rest.includes('\t') ? rest.replaceAll('\t', '  ') : rest;
 }
 
 export function outputFacts({ records, mentions }: Past): Fact[] {

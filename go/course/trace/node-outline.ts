@@ -50,7 +50,7 @@ export async function readOutline(file: string, context: TraceContext): Promise<
   const addPrint = (ns: number, owner: number): void =>
     void records.push({ kind: 'print', ns, owner, size: 0, text: '' });
   let lastNs = 0;
-  for (const part of partsOf(file)) {
+  for (const part of partsOf(file, false)) {
     if (part.kind !== 'write') {
       if (part.ns - lastNs > PARTITION_NS) addPrint(part.ns, 0);
       records.push(part);
@@ -86,7 +86,7 @@ function* linesOf(file: string, { trace, actorOf }: ConvertedTrace): Generator<L
 /** Joins the writes with which a program prints one line piece by piece. */
 function* joinedWrites(file: string): Generator<Write> {
   let open: Write | undefined;
-  for (const part of partsOf(file)) {
+  for (const part of partsOf(file, true)) {
     if (part.kind !== 'write') continue;
     if (open !== undefined && (open.owner !== part.owner || open.ns !== part.ns)) {
       yield open;
@@ -101,8 +101,11 @@ function* joinedWrites(file: string): Generator<Write> {
   if (open !== undefined) yield open;
 }
 
-/** Yields the records and writes up to the failure or the limit, without Faultlab's reports. */
-function* partsOf(file: string): Generator<RawRecord | Write> {
+/**
+ * Yields the records and writes up to the failure or the limit, without Faultlab's reports.
+ * @param needsText false to save the time of decoding the writes
+ */
+function* partsOf(file: string, needsText: boolean): Generator<RawRecord | Write> {
   const reader = new ChunkReader(file);
   try {
     for (let ns = 0; reader.hasMore();) {
@@ -112,7 +115,8 @@ function* partsOf(file: string): Generator<RawRecord | Write> {
       const print = isWhole ? PRINT_RECORD.exec(text) : null;
       if (print !== null) {
         ns = Number(print[1]);
-        yield { kind: 'write', ns, owner: Number(print[2]), text: reader.read(Number(print[3])) };
+        const printed = reader.read(Number(print[3]), needsText);
+        yield { kind: 'write', ns, owner: Number(print[2]), text: printed };
       } else if (isWhole && text.startsWith('{"kind":') && text.endsWith('}')) {
         const record = { ns, ...(JSON.parse(text) as object) } as RawRecord;
         ns = record.ns;
@@ -150,11 +154,11 @@ class ChunkReader {
     return isNext;
   }
 
-  read(size: number): string {
+  read(size: number, isDecoded: boolean = true): string {
     this.fill(size);
     const start = this.at;
     this.at = Math.min(start + size, this.bytes.length);
-    return this.bytes.toString('utf8', start, this.at);
+    return isDecoded ? this.bytes.toString('utf8', start, this.at) : '';
   }
 
   /** Reads up to a byte. If that is more than a chunk away, it stops at the end of a line. */
