@@ -78,6 +78,16 @@ test('a learner that caught up after its request was abandoned can be added late
   expect(result).toMatchObject({ verdict: 'pass', activity: { additions: 1 } });
 });
 
+test('a client gets its reply on a slow network that the election timeout allows', async () => {
+  const params = { groups: 1, clients: 1, operations: 4, changes: 0, electionMs: 1000 };
+  const faults = [{ id: 'slow', kind: 'delay', extraMs: [170, 170], atMs: 0 }] as const;
+  const run = (t: Tester<unknown, object>): Promise<void> => t.sleep(20_000);
+
+  const { history } = await runScenario({ ...quiet, run }, 1, { params, faults });
+
+  expect(history.filter(({ completedUs }) => completedUs !== undefined)).toHaveLength(4);
+});
+
 const episodes = raftBeyond.scenarios.find(({ name }) => name.endsWith('/interrupted-changes'))!;
 
 test('a leader in a minority may serve a read through the target of its transfer', async () => {

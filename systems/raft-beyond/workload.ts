@@ -32,7 +32,7 @@ export interface RaftSettings {
 
 export type RaftParams = SystemParams<RaftSettings, ClientLoad>;
 
-/** The bounds of a client's RPC timeout, which is twice the duration of its previous call. */
+/** The default bounds of a client's RPC timeout, which is twice the duration of its last call. */
 const TIMEOUT_MS = { min: 50, max: 600 };
 const RETRY_MS = 5;
 
@@ -48,10 +48,16 @@ class Router {
    */
   private readonly positions = new Map<string, number>();
   private readonly pinnedNode: PinnedNode | undefined;
+  /**
+   * Exceeds the default bound if the election timeout is long. A request needs two round trips,
+   * and a leader stays in office as long as each is shorter than an election timeout.
+   */
+  private readonly maxTimeoutMs: number;
   private timeoutMs = TIMEOUT_MS.min;
 
-  constructor(env: Env, { nodes }: RaftSettings, pinnedNode?: PinnedNode) {
+  constructor(env: Env, { nodes, electionMs }: RaftSettings, pinnedNode?: PinnedNode) {
     this.env = env;
+    this.maxTimeoutMs = Math.max(TIMEOUT_MS.max, 2 * electionMs);
     this.pinnedNode = pinnedNode;
     this.nodes = fleet('s', nodes);
   }
@@ -81,7 +87,7 @@ class Router {
     // Do not adapt the timeout to a `retry` reply, which is much faster than a served request.
     if (outcome?.status === 'retry') return outcome;
     const nextMs = Math.ceil(2 * (env.monotonic() - startedMs));
-    this.timeoutMs = Math.min(TIMEOUT_MS.max, Math.max(TIMEOUT_MS.min, nextMs));
+    this.timeoutMs = Math.min(this.maxTimeoutMs, Math.max(TIMEOUT_MS.min, nextMs));
     return outcome;
   }
 }
