@@ -103,7 +103,7 @@ export function describeLogging(
   const off = switches.filter((one) => !isOn(one)).map(({ file }) => path.posix.dirname(file));
   return [
     settings.length === 0
-      ? 'This lab has no switch such as "const Debug = false".'
+      ? 'No switch such as "const Debug = false" was found in this lab.'
       : `This run has ${[...new Set(settings)].join(', ')}.`,
     // The skeleton declares Debug in several labs, so that switch may not control the user's log.
     'To set another switch, use --log NAME or --log NAME=VALUE.',

@@ -172,8 +172,9 @@ function faultLines({ records }: Trace): LogLine[] {
   const spans = faultSpans(records).filter((span) => !isWithoutEffect(span, records));
   const texts = new Map(spans.map(({ id, text }) => [id, text]));
   return records.flatMap(({ kind, label, node, timeUs }) => {
-    if (kind === 'crash' || kind === 'restart')
-      return noteAt(timeUs, label === kind ? `${kind} ${node}` : `${node} ${label}`);
+    // An exit follows the lines that its process has printed in the same µs.
+    if (kind === 'crash' && label !== kind) return noteAt(timeUs + 1, `${node} ${label}`);
+    if (kind === 'crash' || kind === 'restart') return noteAt(timeUs, `${kind} ${node}`);
     const text = texts.get(label);
     return text === undefined ? [] : noteAt(timeUs, kind === 'heal' ? `end of: ${text}` : text);
   });

@@ -183,6 +183,7 @@ export class Cluster {
   /** Stops waiting for a worker that will not start or restart. */
   abandon(worker: string): void {
     this.exited.add(worker);
+    this.timeline.loseTask(worker);
   }
 
   /** Resolves when the coordinator and all workers have exited or were abandoned. */
@@ -370,7 +371,7 @@ export class Cluster {
       while (!this.exited.has(predecessor)) await env.sleep(SUCCESSOR_POLL_MS);
       if (this.doneMs !== undefined) return this.abandon(env.id);
     }
-    timeline.workerStarted(env);
+    timeline.loseTask(env.id);
     if (this.direct !== undefined) this.exited.delete(env.id);
     const host = this.createWorkerHost(env);
     const app = this.countCalls(env, timeline.observe(env, makeApplication(env)));

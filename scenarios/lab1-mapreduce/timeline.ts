@@ -41,11 +41,8 @@ export class Timeline {
     this.t = t;
   }
 
-  /**
-   * Records that a worker has started. Any task that it was running when it crashed is marked as
-   * lost.
-   */
-  workerStarted({ id }: Env): void {
+  /** Marks the task that a worker was running when it crashed as lost, if there is one. */
+  loseTask(id: string): void {
     const before = this.close(id);
     if (before === undefined) return;
     if (before.split !== undefined) {
