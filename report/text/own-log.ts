@@ -1,9 +1,10 @@
 /** Formats what a program has printed, in one column per node. */
 import type { RunResult } from '../../harness/judge/result.ts';
+import { readableLine } from '../../harness/record/printed-line.ts';
 import type { Trace, TraceRecord } from '../../sim/index.ts';
 import { FAULT_KINDS, isExit, isWithoutEffect } from '../../explain/timeline/faults.ts';
 import { faultSpans } from '../../explain/trace/fault-spans.ts';
-import { isOwnLine, readableLine } from '../../explain/timeline/output.ts';
+import { isOwnLine } from '../../explain/timeline/output.ts';
 import { matches, type TraceFilter } from '../trace/filter.ts';
 import { tracePage } from './trace.ts';
 
