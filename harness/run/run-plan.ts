@@ -45,6 +45,8 @@ import { impactOf, type Impact } from './service.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions extends LimitOptions {
+  /** @deprecated Has no effect, because an import of assertions does not show that one ran. */
+  readonly mayAssert?: boolean | undefined;
   readonly host: Host & Partial<Pick<HostPorts, 'retainedBytes'>>;
   readonly trace?: TraceSink | undefined;
   /** Collects the run's metrics, including operation latencies. Default: none are collected. */
