@@ -123,11 +123,11 @@ export default defineConfig({
     },
     projects: [
       {
-        extends: true,
-        // A user's tests in the root. The built command explains their failures.
+        // A user's tests in the root run on the built package, without the fixed seeds of ours.
         test: {
           name: 'own',
           include: ['*.test.ts'],
+          server: { deps: { external: [/\/dist\//] } },
           ...common,
           globalSetup: ['./cli/bootstrap.mjs'],
         },
