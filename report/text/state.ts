@@ -56,7 +56,7 @@ function detailsOf(state: NodeState): string[] {
     ...(Object.keys(fields).length === 0 ? [] : [`shows ${fieldsText(fields, VALUE_ROOM)}`]),
     ...operations.map((record) => operationText(record, VALUE_ROOM)),
     ...calls.map(callText),
-    ...(files.length === 0 ? [] : [`files ${files.map(clean).join(', ')}`]),
+    ...(files.length === 0 ? [] : [filesText(files)]),
   ];
 }
 
@@ -77,4 +77,12 @@ export function callText(call: TraceRecord): string {
 
 function since({ timeUs, event }: TraceRecord): string {
   return `since ${milliseconds(timeUs)} ms (event ${event})`;
+}
+
+/** A journal can have hundreds of files, which would push a node's objects off the screen. */
+const MAX_FILES = 12;
+
+function filesText(files: readonly string[]): string {
+  const more = files.length > MAX_FILES ? ` and ${files.length - MAX_FILES} more` : '';
+  return `files ${files.slice(0, MAX_FILES).map(clean).join(', ')}${more}`;
 }
