@@ -11,6 +11,8 @@ export interface Service {
   readonly completed: readonly number[];
   /** The latency of the operations that started within the span, however late they completed. */
   readonly latency: Latency;
+  /** The number of operations that completed after the span. */
+  readonly afterwards: number;
   /** The longest time in which a client was waiting and no operation completed, in ms. */
   readonly longestOutageMs: number;
 }
@@ -39,6 +41,7 @@ export function serviceOf(all: readonly Work[], spanUs: number): Service {
     spanMs: spanUs / 1000,
     completed,
     latency: summarizeLatency(done.map((one) => one.completedUs! - one.invokedUs)),
+    afterwards: all.filter((one) => one.status === 'ok' && one.completedUs! > spanUs).length,
     longestOutageMs: longestOutageUs(work, spanUs) / 1000,
   };
 }

@@ -125,7 +125,10 @@ function networkText({ activity }: RunResult, overview: Overview): string {
   return others.length === 0 ? lost : `${lost}; ${others.join(', ')}`;
 }
 
-function checkedText({ operations }: RunResult, { checks, invariants, unit }: Overview): string {
+function checkedText(
+  { operations }: RunResult,
+  { checks, invariants, unit, service }: Overview,
+): string {
   const fits = checks.length + invariants.length <= MAX_NAMED_CHECKS;
   const named = fits ? checks : checks.slice(0, MAX_NAMED_CHECKS - 1);
   const rest = [
@@ -135,7 +138,11 @@ function checkedText({ operations }: RunResult, { checks, invariants, unit }: Ov
       : [counted(checks.length - named.length, 'other check')]),
   ];
   const texts = [...named, ...(fits ? invariants : [`${rest.join(' and ')} held`])];
-  const prefix = operations === 0 || unit === 'task' ? '' : `${counted(operations, 'operation')}: `;
+  // A few operations always read the final state, but a large backlog says less about the faults.
+  const { afterwards = 0 } = service ?? {};
+  const late = 10 * afterwards > operations ? `, ${afterwards} of them after healing` : '';
+  const prefix =
+    operations === 0 || unit === 'task' ? '' : `${counted(operations, 'operation')}${late}: `;
   return texts.length === 0 ? 'no error was thrown, and the run ended' : prefix + texts.join('; ');
 }
 
