@@ -214,3 +214,22 @@ test('repeated faults name only nodes that their run has', async () => {
 
   expect(result.verdict).toBe('pass');
 });
+
+test('a partition of all servers also separates them from the clients', async () => {
+  const { result } = await runExperiment('shardkv', { time: '2s', rate: 9, partition: 'all' });
+
+  expect(result.isUnserved).toBe(true);
+});
+
+test("Raft's clients leave a leader that is cut off", async () => {
+  const { history } = await runExperiment('raft', { time: '5s', partition: 'leader@2s' });
+
+  expect(history.filter(({ status }) => status !== 'ok').length).toBeLessThanOrEqual(4);
+});
+
+test("a failure under duplicated puts names the lab's assumption", async () => {
+  const faults = [{ id: 'copies', kind: 'duplicate', atMs: 0, ppm: 1_000_000 }] as const;
+  const { result } = await runExperiment('kv', { time: '2s', latency: '0..20ms', faults });
+
+  expect(result.note).toContain("does not duplicate a clerk's requests");
+});

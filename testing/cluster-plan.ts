@@ -4,7 +4,12 @@ import { unknownNameProblem } from '../harness/define/needed.ts';
 import type { JsonObject, Plan } from '../harness/define/plan.ts';
 import type { Scenario } from '../harness/define/scenario.ts';
 import { namedFaults } from '../harness/experiment/named-faults.ts';
-import { faultSettings, parseExperiment, type Settings } from '../harness/experiment/settings.ts';
+import {
+  faultSettings,
+  parseExperiment,
+  type Experiment,
+  type Settings,
+} from '../harness/experiment/settings.ts';
 import type { Topology } from '../harness/experiment/topology.ts';
 import { UsageError } from '../harness/judge/usage-error.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
@@ -25,11 +30,18 @@ export interface ClusterOptions
   readonly seed?: number | string | undefined;
   /** The number of servers, of workers in lab 1, or per group in lab 5. Default: 3; 1 in lab 2. */
   readonly servers?: number | undefined;
-  /** The virtual time at which the faults of these options end, such as `'5s'`. Default: never. */
+  /**
+   * The virtual time at which the faults of these options end, such as `'5s'`. Default: never, so
+   * a high loss or latency can keep even correct code from answering a call.
+   */
   readonly time?: number | string | undefined;
   /** A known bug to enable, such as `R2`, which shows that a property can fail. */
   readonly bug?: string | undefined;
-  /** The virtual time after which a call fails as stuck. Default: 30 s, and 120 s for a job. */
+  /**
+   * The virtual time after which a call fails as stuck. Default: 30 s, and 120 s for a job. Like
+   * `timeoutMs`, it counts only once the faults of these options have stopped changing, which
+   * `random` ones do at `time`, or else after 10 minutes.
+   */
   readonly callTimeoutMs?: number | undefined;
   /** The virtual time after which the body fails as endless. Default: 10 minutes. */
   readonly timeoutMs?: number | undefined;
@@ -47,15 +59,12 @@ const COMMON = [
 ];
 const INTERNAL_PARAMS = new Set(['calls', 'callbacks', CHECK_RULES]);
 
-/** The default start of a fault that is aimed at the leader, who must first be elected. */
-const ROLES_FROM_MS = 1000;
-
 /** @throws UsageError, PlanError that names the invalid option */
 export function clusterPlan(scenario: DrivenScenario, options: ClusterOptions): Plan {
   const plan = makePlan(scenario, String(options.seed ?? 1), {
     params: paramsOf(scenario, options),
   });
-  const experiment = parseExperiment({ ...options, clients: undefined });
+  const experiment = experimentOf(options);
   if (experiment === undefined) return plan;
   const { servers, others = [], roles = ['leader'] } = scenario.nodes(plan.params);
   const isSingle = servers.length + others.length === 1;
@@ -69,14 +78,29 @@ export function clusterPlan(scenario: DrivenScenario, options: ClusterOptions): 
     neverCrash: [...others, ...clients],
   };
   const streams = new Streams(plan.seed);
-  const window = { rolesFromMs: ROLES_FROM_MS, untilMs: experiment.timeMs };
   const faults = namedFaults(
     experiment,
     topology,
     (name) => streams.stream(`plan/${name}`),
-    window,
+    experiment.timeMs,
   );
-  return { ...plan, faults: isSingle ? faults.map((one) => forAllClients(one, servers)) : faults };
+  if (isSingle) return { ...plan, faults: faults.map((one) => forAllClients(one, servers)) };
+  const isOfAll = (one: FaultAction): boolean =>
+    one.kind === 'partition' &&
+    servers.length > 1 &&
+    servers.every((id) => one.groups[0]!.includes(id));
+  if ('clients' in scenario.params.shape && faults.some(isOfAll)) {
+    throw new UsageError(
+      'withCluster: a partition of all servers would miss the clients that the body adds; ' +
+        "use loss: '100%@2s..4s' instead",
+    );
+  }
+  return { ...plan, faults };
+}
+
+/** Parses the faults among the options. A cluster, unlike an experiment, may have no clients. */
+export function experimentOf(options: ClusterOptions): Experiment | undefined {
+  return parseExperiment({ ...options, clients: undefined });
 }
 
 /** Extends the partition of the only server to the clients that the body adds later. */

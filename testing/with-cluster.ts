@@ -13,7 +13,7 @@ import type { RaftCluster } from '../scenarios/lab3-raft/driven.ts';
 import type { KvRaftCluster } from '../scenarios/lab4-kvraft/driven.ts';
 import type { ShardKvCluster } from '../scenarios/lab5-shardkv/driven.ts';
 import { ClusterBody } from './node-cluster-body.ts';
-import { clusterPlan, type ClusterOptions } from './cluster-plan.ts';
+import { clusterPlan, experimentOf, type ClusterOptions } from './cluster-plan.ts';
 import { ClusterFailed, clusterReport } from './node-cluster-failure.ts';
 import { testName } from './node-kept-plan.ts';
 import { loadCode } from './node-loader.ts';
@@ -21,8 +21,9 @@ import type { CodeUnderTest } from './node-code-under-test.ts';
 import { runInTest } from './node-run-plan.ts';
 import { awaitedInTest, Stopped, type InCall } from './node-test-runner.ts';
 import { callingTask, type VitestTask } from './node-vitest.ts';
-import { warnOfGaps } from './node-warning.ts';
+import { warnOfGaps, warnOnce } from './node-warning.ts';
 import { withCommand } from './run-scenario.ts';
+import { idleNamedFaults } from '../harness/experiment/named-faults.ts';
 
 /** The cluster of each lab, by the name that {@link withCluster} takes. */
 export interface LabClusters {
@@ -163,6 +164,11 @@ async function runBody<T>(
   const { ending, unawaited = [] } = body ?? {};
   if (run.result.verdict === 'pass') {
     warnOfGaps({ scenario: lab, unchecked: run.result.unchecked ?? [] });
+    for (const fault of idleNamedFaults(experimentOf(options), plan.faults, run.idleFaults))
+      warnOnce(
+        `withCluster: in a run of ${lab}, "${fault}" had no effect before the body ended`,
+        `${lab} ${fault.split(' ')[0]}`,
+      );
     if ('error' in ending!) throw ending.error;
     return ending!.value;
   }

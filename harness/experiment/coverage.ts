@@ -1,10 +1,9 @@
 /** Adjusts what a run claims and demands if the user has chosen its settings. */
-import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { CommandOverrides } from '../run/make-plan.ts';
 import type { Run } from '../run/run-plan.ts';
-import { isActionOf, isZero } from './named-faults.ts';
+import { idleNamedFaults } from './named-faults.ts';
 import { isTimed } from './settings.ts';
 
 type Outcome = Pick<Run, 'plan' | 'idleFaults' | 'impact'>;
@@ -20,7 +19,10 @@ export function coverageOf(
   const isChanged =
     (experiment ?? faults ?? profile) !== undefined || Object.keys(params).length > 0;
   const isChangedLab = isChanged && scenario.lab !== undefined && scenario.experiment !== undefined;
-  const idleFaults = idleFaultsOf(overrides, run.plan, run.idleFaults);
+  const idleFaults = [
+    ...run.idleFaults.filter((id) => faults?.some((one) => one.id === id)),
+    ...idleNamedFaults(experiment, run.plan.faults, run.idleFaults),
+  ];
   const isUndisturbed = run.impact?.isUndisturbed === true && (isOwnLoad || isChangedLab);
   return {
     // A probe is calibrated for its scenario's own sizes and faults. Others may never reach it.
@@ -30,20 +32,4 @@ export function coverageOf(
     ...(isOwnLoad && run.impact?.isUnserved === true && { isUnserved: true }),
     ...(isOwnLoad && isUndisturbed && { vacuity: 'the faults met no operation' }),
   };
-}
-
-/** Lists the user's faults that had no effect. For one random fault among many, that is normal. */
-function idleFaultsOf(
-  { faults = [], experiment }: CommandOverrides,
-  plan: Plan,
-  idle: readonly string[],
-): string[] {
-  const effective = plan.faults.filter(({ id }) => !idle.includes(id));
-  const named = (experiment?.faults ?? []).filter(
-    (fault) => !isZero(fault) && !effective.some(({ id }) => isActionOf(fault, id)),
-  );
-  return [
-    ...idle.filter((id) => faults.some((one) => one.id === id)),
-    ...named.map(({ text }) => text),
-  ];
 }

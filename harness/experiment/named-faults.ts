@@ -5,29 +5,25 @@ import { drawCrashes, drawPartitions } from './random-faults.ts';
 import type { Experiment, NamedFault } from './settings.ts';
 import { partitionOf, type Topology } from './topology.ts';
 
-/** The times that apply to a fault that has no window of its own, in ms. */
-export interface DefaultWindow {
-  /** The start of a crash or partition of a role, which no node holds when the run starts. */
-  readonly rolesFromMs: number;
-  /** The time at which the run heals. Undefined if the scenario does not say. */
-  readonly untilMs: number | undefined;
-}
+/** By default, a fault on a role starts at this time, when a cluster has elected its leader. */
+const ROLES_FROM_MS = 1000;
 
 /**
  * Returns the actions of an experiment's faults. Their IDs start with the fault's `text`.
+ * @param endMs the time at which the run heals, if it is known
  * @throws PlanError if a fault names an unknown node, or crashes a node that must stay up
  */
 export function namedFaults(
   { faults, prefix }: Experiment,
   topology: Topology,
   stream: DrawStream,
-  window: DefaultWindow,
+  endMs: number | undefined,
 ): FaultAction[] {
   return faults.flatMap((fault) => {
     const reject: Reject = (problem) => {
       throw new PlanError(`${prefix}${fault.text}: ${problem}`);
     };
-    return actionsOf(fault, { topology, stream, window, reject }).map((action, i, all) => ({
+    return actionsOf(fault, { topology, stream, endMs, reject }).map((action, i, all) => ({
       ...action,
       id: all.length === 1 ? fault.text : `${fault.text} #${i + 1}`,
       isOptional: true,
@@ -35,13 +31,25 @@ export function namedFaults(
   });
 }
 
+/** Returns the named faults of which no action had an effect. `idle` lists the IDs of actions. */
+export function idleNamedFaults(
+  experiment: Experiment | undefined,
+  actions: readonly FaultAction[],
+  idle: readonly string[],
+): string[] {
+  const effective = actions.filter(({ id }) => !idle.includes(id));
+  return (experiment?.faults ?? [])
+    .filter((fault) => !isZero(fault) && !effective.some(({ id }) => isActionOf(fault, id)))
+    .map(({ text }) => text);
+}
+
 /** Returns true if an action of a plan comes from a named fault. */
-export function isActionOf({ text }: NamedFault, id: string): boolean {
+function isActionOf({ text }: NamedFault, id: string): boolean {
   return id === text || id.startsWith(`${text} #`);
 }
 
 /** Returns true for a loss or a latency of zero, which only asks for a reliable network. */
-export function isZero(fault: NamedFault): boolean {
+function isZero(fault: NamedFault): boolean {
   return fault.kind === 'loss'
     ? fault.ppm === 0
     : fault.kind === 'latency' && fault.rangeMs[1] === 0;
@@ -52,13 +60,13 @@ type Reject = (problem: string) => never;
 interface Context {
   readonly topology: Topology;
   readonly stream: DrawStream;
-  readonly window: DefaultWindow;
+  readonly endMs: number | undefined;
   readonly reject: Reject;
 }
 
 function actionsOf(fault: NamedFault, context: Context): FaultAction[] {
-  const { topology, stream, window, reject } = context;
-  const { text: id, fromMs = 0, untilMs = window.untilMs } = fault;
+  const { topology, stream, endMs, reject } = context;
+  const { text: id, fromMs = 0, untilMs = endMs } = fault;
   const base = { id, atMs: fromMs, ...(untilMs !== undefined && { untilMs }) };
   if (isZero(fault)) return [];
   if (fault.kind === 'loss') return [{ ...base, kind: 'loss', ppm: fault.ppm }];
@@ -70,7 +78,8 @@ function actionsOf(fault: NamedFault, context: Context): FaultAction[] {
   }
   const roles = fault.who.filter((name) => topology.roles.includes(name));
   const nodes = fault.who.flatMap((name) => (roles.includes(name) ? [] : nodesOf(name, context)));
-  if (roles.length > 0) base.atMs = fault.fromMs ?? window.rolesFromMs;
+  const rolesFromMs = Math.min(ROLES_FROM_MS, Math.floor((untilMs ?? Infinity) / 2));
+  if (roles.length > 0) base.atMs = fault.fromMs ?? rolesFromMs;
   const targets: NodeTarget[] = roles.map((select) => ({ select }));
   if (nodes.length > 0) targets.push([...new Set(nodes)]);
   if (fault.kind === 'crash') {

@@ -11,9 +11,6 @@ import { withoutGivingUp } from '../workload/clients.ts';
 import type { Topology } from './topology.ts';
 import { isConcrete, nodesOf, targetsOf } from '../../sim/faults/target.ts';
 
-/** By default, a fault on a role starts at this time, when a cluster has elected its leader. */
-const ROLES_FROM_MS = 1000;
-
 /** Draws a scenario's own plan with some parameters and random streams. */
 type DrawPlan = (params: JsonObject, stream: DrawStream) => Plan;
 
@@ -89,9 +86,7 @@ function withNamedFaults(
   stream: DrawStream,
 ): Plan {
   const topology = topologyOf(scenario, plan);
-  const untilMs = healingMs(plan.params);
-  const rolesFromMs = Math.min(ROLES_FROM_MS, Math.floor((untilMs ?? Infinity) / 2));
-  const faults = namedFaults(experiment, topology, stream, { rolesFromMs, untilMs });
+  const faults = namedFaults(experiment, topology, stream, healingMs(plan.params));
   // A server's planned misbehavior, and a clerk that gives up, are faults that were not named.
   const clients = plan.clients
     .filter(({ id }) => !topology.servers.includes(id))

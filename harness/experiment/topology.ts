@@ -20,8 +20,8 @@ export interface Topology {
 export type Timed = Pick<FaultAction, 'id' | 'atMs' | 'untilMs'>;
 
 /**
- * Returns a fault that separates some nodes from the rest of the service, or from the clients if
- * they are the whole service. Returns undefined if no node is left on the other side.
+ * Returns a fault that separates some nodes from the rest of the service, and from the clients if
+ * they are all servers. Returns undefined if no node is left on the other side.
  */
 export function partitionOf(
   target: NodeTarget,
@@ -34,8 +34,9 @@ export function partitionOf(
     return peers.length > 0 ? { ...timed, kind: 'cut', between: [target, peers] } : undefined;
   }
   const inside = nodesOf(target);
-  const outside = [service, clients]
-    .map((nodes) => nodes.filter((id) => !inside.includes(id)))
-    .find((nodes) => nodes.length > 0);
-  return outside && { ...timed, kind: 'partition', groups: [inside, outside] };
+  const isAll = servers.every((id) => inside.includes(id));
+  const outside = [...service, ...(isAll ? clients : [])].filter((id) => !inside.includes(id));
+  return outside.length > 0
+    ? { ...timed, kind: 'partition', groups: [inside, outside] }
+    : undefined;
 }

@@ -10,6 +10,7 @@ import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
 import { MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
 import { endingAt } from '../../harness/workload/clients.ts';
+import { duplicatedPuts } from './assumptions.ts';
 
 const params = z.object({
   clients: z.int().min(1).max(MAX_CLIENTS).default(5).describe('number of clients'),
@@ -35,6 +36,7 @@ function kvScenario({ draw, ...own }: Own): Scenario {
       adaptClient: endingAt,
       neverCrash: draw === drawWithoutCrashes ? [SERVER] : [],
     },
+    brokenAssumptions: duplicatedPuts,
     checks: [kvIsLinearizable],
     plan: (stream, drawn) => draw(stream, drawn, (random) => drawGetsAndPuts(random, drawn)),
     setup(t) {

@@ -28,6 +28,7 @@ import {
   MAX_OPERATIONS,
   MAX_SERVERS,
 } from '../../harness/define/experiment-support.ts';
+import { duplicatedPuts } from '../lab2-kv/assumptions.ts';
 
 /** Id of the node that stores the first configuration. */
 const ADMIN = 'admin';
@@ -114,6 +115,7 @@ export function shardChaos(groups: number): Scenario {
     formerDefaults: { persister: 'files', load: 'steady' },
     layers: shardLayers,
     isDriver: isCtrler,
+    brokenAssumptions: duplicatedPuts,
     checks: [chaosIsLinearizable],
     atLeast: MIN_ACTIVITY,
     probes: [

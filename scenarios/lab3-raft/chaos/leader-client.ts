@@ -49,7 +49,10 @@ export class LeaderClient {
       await this.findLeader();
       if (this.leader?.term !== term) return NO_ANSWER;
     }
-    return commands[index] === JSON.stringify(value) ? { index } : NO_EFFECT;
+    if (commands[index] === JSON.stringify(value)) return { index };
+    // Another leader has filled this index.
+    this.leader = undefined;
+    return NO_EFFECT;
   }
 
   private async findLeader(): Promise<void> {

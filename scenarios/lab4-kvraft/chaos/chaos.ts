@@ -29,6 +29,7 @@ import {
   MAX_SERVERS,
 } from '../../../harness/define/experiment-support.ts';
 import { endingAt } from '../../../harness/workload/clients.ts';
+import { duplicatedPuts } from '../../lab2-kv/assumptions.ts';
 
 /** The numbers of keys that a run chooses from: one heavily contended key, a few keys, or many. */
 const KEYS = [1, 3, 30];
@@ -76,6 +77,7 @@ export function kvRaftChaos(servers: number): Scenario {
     }),
     formerDefaults: { persister: 'files', load: 'steady' },
     layers: replicatedKvLayers,
+    brokenAssumptions: duplicatedPuts,
     checks: [chaosIsLinearizable],
     atLeast: {
       operations: 300,
