@@ -124,7 +124,7 @@ function writeLog(
   limit: string | undefined,
 ): string[] {
   // A run that was ended at a limit has no digest to compare.
-  const isComparable = limit === undefined || logged.digest !== undefined;
+  const isComparable = limit === undefined || ![logged.digest, outcome.digest].includes(undefined);
   const isChanged = isComparable && logged.digest !== outcome.digest;
   const run = isChanged ? undefined : traced;
   const endUs = logged.virtualMs === undefined ? undefined : logged.virtualMs * 1000;
