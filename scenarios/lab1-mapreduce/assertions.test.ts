@@ -241,6 +241,7 @@ const cases: BrokenCase[] = [
     class: 'liveness' as const,
     seeds: 10,
   })),
+  { broken: 'workers that exit early', scenario: 'mapreduce/chaos', layers: lazy, check: LEAVES },
   ...['chaos-shared', 'chaos-local', 'power-cuts', 'moved-outputs'].flatMap(
     (name): BrokenCase[] => {
       const scenario = `mapreduce/${name}`;
