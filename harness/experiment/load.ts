@@ -22,8 +22,8 @@ export interface Load {
   readonly operations?: number | undefined;
   /** The parameters that the load needs, with those that the user has set. */
   readonly params: JsonObject;
-  /** The part of `params` that the scenario itself chooses for this time. */
-  readonly adapted?: JsonObject | undefined;
+  /** The parameters for drawing only the scenario's faults, over its usual time. */
+  readonly ofFaults: JsonObject;
 }
 
 /** Returns the time at which a run heals. Undefined if its scenario has no phase of faults. */
@@ -67,7 +67,10 @@ export function loadOf(
     ...adapted,
     ...given,
   };
-  return { ...work, timeMs, params, adapted };
+  // Operations with fixed times do not decide the faults, and are slow to draw.
+  const { startsOnTime = false, operationsParam = 'operations' } = scenario.experiment ?? {};
+  const fewest = startsOnTime && work.operations !== undefined && { [operationsParam]: 1 };
+  return { ...work, timeMs, params, ofFaults: { ...adapted, ...given, ...fewest } };
 }
 
 function defaultTimeMs({ faults }: Experiment): number {
@@ -81,7 +84,7 @@ function workOf(
   { prefix, rate, timeMs }: Experiment & { readonly timeMs: number },
   own: JsonObject,
   given: JsonObject,
-): Omit<Load, 'timeMs'> {
+): Pick<Load, 'operations' | 'params'> {
   const { operationsParam = 'operations', startsOnTime = false } = support;
   const { clients = 1, [operationsParam]: each } = own;
   if (

@@ -37,8 +37,10 @@ export function idleNamedFaults(
   actions: readonly FaultAction[],
   idle: readonly string[],
 ): string[] {
-  const effective = actions.filter(({ id }) => !idle.includes(id));
-  return (experiment?.faults ?? [])
+  if (experiment === undefined) return [];
+  const idleIds = new Set(idle);
+  const effective = actions.filter(({ id }) => !idleIds.has(id));
+  return experiment.faults
     .filter((fault) => !isZero(fault) && !effective.some(({ id }) => isActionOf(fault, id)))
     .map(({ text }) => text);
 }

@@ -31,9 +31,8 @@ export function planExperiment(
   const drawn = draw(load?.params ?? params, stream);
   const plan = load ? { ...drawn, clients: loadedClients(scenario, drawn, load, stream) } : drawn;
   if (experiment.faults.length > 0) return withNamedFaults(scenario, experiment, plan, stream);
-  const ofRound = { ...load!.adapted, ...params };
   const faults = repeatedFaults(scenario, load!, (round) =>
-    draw(ofRound, (name) => stream(`round ${round}/${name}`)),
+    draw(load!.ofFaults, (name) => stream(`round ${round}/${name}`)),
   ).filter(namesOnly(topologyOf(scenario, plan)));
   const budget = scenario.budget?.(plan.params);
   return { ...plan, faults: budget === undefined ? faults : withinBudget(faults, budget) };
@@ -62,7 +61,10 @@ function repeatedFaults(
     for (const fault of plan.faults) {
       const atMs = startMs + fault.atMs;
       const untilMs = Math.min(endMs, startMs + (fault.untilMs ?? Infinity));
-      if (atMs < endMs) faults.push({ ...fault, id: `${fault.id} #${round}`, atMs, untilMs });
+      // The incarnation that a crash point names is long over in a later round.
+      const anyLife = fault.kind === 'crash-point' && round > 1 && { life: undefined };
+      if (atMs < endMs)
+        faults.push({ ...fault, ...anyLife, id: `${fault.id} #${round}`, atMs, untilMs });
     }
     startMs = endMs + (recoveryMsOf(scenario, plan) ?? 0);
   }

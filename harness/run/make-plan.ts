@@ -29,6 +29,8 @@ export interface PlanOverrides extends WorldChoices {
 /** The overrides of the command line, which can include an experiment. */
 export interface CommandOverrides extends PlanOverrides {
   readonly experiment?: Experiment | undefined;
+  /** Called before each call of a scenario's `plan`, so that many do not look like a hang. */
+  readonly onDraw?: (() => void) | undefined;
 }
 
 /**
@@ -46,8 +48,10 @@ export function makePlan(scenario: Scenario, seed: string, overrides: CommandOve
   if (hardware !== undefined) hardwareByName(hardware);
   const streams = new Streams(seed);
   const stream: DrawStream = (name) => streams.stream(`plan/${name}`);
-  const draw = (params: JsonObject, from: DrawStream): Plan =>
-    ownPlan(scenario, seed, params, from);
+  const draw = (params: JsonObject, from: DrawStream): Plan => {
+    overrides.onDraw?.();
+    return ownPlan(scenario, seed, params, from);
+  };
   const { network, machines, endsAtStall, ...drawn } =
     experiment === undefined
       ? draw(given, stream)

@@ -20,7 +20,7 @@ import { builtins } from '../user-code/builtins.ts';
 import type { Runner } from '../search/runner.ts';
 import { SeedSearch, type SearchedSeed } from '../search/seed-search.ts';
 import { runPlan } from './run-plan.ts';
-import { isDiskChosen, makePlan, type PlanOverrides } from './make-plan.ts';
+import { isDiskChosen, makePlan, type CommandOverrides } from './make-plan.ts';
 import type { Recording } from '../record/recording.ts';
 import type { LoadedTarget } from '../user-code/bind-target.ts';
 import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
@@ -47,6 +47,9 @@ export interface TargetPlatform extends Omit<Platform, 'host'> {
   readonly host: () => Platform['host'];
   readonly newRecorder: (job: Job) => Promise<Recorder>;
 }
+
+/** The name under which the watchdog sees a scenario's `plan` function. */
+const PLANNER = { id: 'the plan of the scenario', incarnation: 0 };
 
 type Variation = (scenario: Scenario) => Scenario;
 
@@ -106,7 +109,7 @@ export class ScenarioTarget {
     vary: Variation = (scenario) => scenario,
   ): Promise<JobReport & { readonly plan: Plan }> {
     const { from, sharesModules = false, seeksGlobals = false } = job;
-    watch?.monitor({ id: 'the plan of the scenario', incarnation: 0 }, 0, 0);
+    watch?.monitor(PLANNER, 0, 0);
     const warnings: string[] = [];
     const warn = (text: string): void => void warnings.push(text);
     const { plan, ...searched } =
@@ -191,7 +194,8 @@ export class ScenarioTarget {
     warn: Runner['warn'],
   ): Promise<SearchedSeed | { readonly plan: Plan }> {
     const { scenario, implementation, spec } = this;
-    if (spec.hasAutoFaults !== true) return { plan: this.draw(seed) };
+    const onDraw = (): void => watch?.monitor(PLANNER, 0, 0);
+    if (spec.hasAutoFaults !== true) return { plan: this.draw(seed, { onDraw }) };
     const options = { ...watch, implementation, isStrict: spec.isStrict };
     const planned = (plan: Plan): void => watch?.planned(plan);
     const run: Runner['run'] = (plan, how) => {
@@ -203,7 +207,7 @@ export class ScenarioTarget {
   }
 
   /** Draws the plan of a seed. The fields of `more` replace those of the target's overrides. */
-  draw(seed: string, more: PlanOverrides = {}): Plan {
+  draw(seed: string, more: CommandOverrides = {}): Plan {
     const { overrides } = this.spec;
     const params = { ...overrides.params, ...more.params };
     try {

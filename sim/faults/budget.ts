@@ -87,6 +87,7 @@ class Ledger {
         `${this.budget.damaged}`;
       return { field: 'node', why };
     }
+    if (hit.length === 0 || nodes.length <= most) return undefined;
     const { fromMs, untilMs } = activePeriod(action);
     const overlapping = this.harms.filter((h) => h.fromMs < untilMs && h.untilMs > fromMs);
     // The number of impaired nodes peaks when a fault starts, so only check those times.
@@ -95,8 +96,8 @@ class Ledger {
       const others = overlapping.filter((h) => h.fromMs <= at && h.untilMs > at).map((h) => h.node);
       const down = new Set([...hit, ...others]);
       // `down` may contain placeholders for targets that are only chosen at run time. Each counts
-      // as one more node, up to the total number of nodes.
-      if (hit.length === 0 || Math.min(down.size, nodes.length) <= most) continue;
+      // as one more node.
+      if (down.size <= most) continue;
       const named = nodes.filter((node) => down.has(node));
       const impairedNodes = [...named, ...[...down].filter((node) => !nodes.includes(node))].join(
         ' ',
