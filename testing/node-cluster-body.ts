@@ -1,4 +1,4 @@
-/** Runs the body of `withCluster`, and notices the mistakes that would make it hang or pass. */
+/** Runs the body of `withCluster`, and notices the misuses that would make it hang or pass. */
 import { stripVTControlCharacters } from 'node:util';
 import { describeThrown } from '../sim/index.ts';
 import { UsageError } from '../harness/judge/usage-error.ts';

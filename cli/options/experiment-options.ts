@@ -45,7 +45,9 @@ export function withExperimentOptions(command: Command): Command {
   for (const [name, [value, help]] of Object.entries(HELP)) {
     const option = new Option(`--${name} <${value}>`, help);
     const isFault = faultSettings.some((fault) => fault === name);
-    add(isFault ? option.argParser((text, before: string[] = []) => [...before, text]) : option);
+    add(
+      isFault ? option.argParser((text, before?: string[]) => [...(before ?? []), text]) : option,
+    );
   }
   for (const [name, instead] of Object.entries(OTHER_NAMES)) {
     const reject = (): never => {
