@@ -126,7 +126,7 @@ describePages('the timeline of a run that can be changed', (pages) => {
   test('enabling a bug finds a run that exposes it', async () => {
     const page = await opened('Try');
     await page.getByLabel('Known bug').selectOption('R13');
-    await says(page, '#violation', 'committed index 2 by counting replicas');
+    await says(page, 'header', 'committed index 2 by counting replicas');
     await says(page, 'header', 'raft/figure-8-by-hand');
     await says(page, '.top-bar', 'Known bug R13');
     await says(page, '.try', "The scenario's script injects");

@@ -88,7 +88,8 @@ export function NetworkMarks(props: NetworkProps): VNode {
             x={0.56 * place(a).x + 0.44 * place(b).x}
             y={0.56 * place(a).y + 0.44 * place(b).y + 4}
           >
-            ✕<tspan class="cut-label"> {labelOf(a, b)}</tspan>
+            <tspan>✕</tspan>
+            <tspan class="cut-label"> {labelOf(a, b)}</tspan>
           </text>
         </g>
       ))}
