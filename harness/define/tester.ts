@@ -201,6 +201,8 @@ export interface Tester<P, L> {
    * @param reason a phrase without parentheses, such as `the servers expose no view`
    */
   skipCheck(check: string, reason: string): void;
+  /** Adds a warning to the run's report, without changing its verdict. */
+  warn?(text: string): void;
   /**
    * Names the invariants of an observer that calls {@link expect} only if one is violated, so that
    * a pass can list them. `evaluated` is called after the run.

@@ -302,7 +302,10 @@ export class Cluster {
     t.count('backups', counts.backups);
     t.count('late completions', counts.refused);
     if (options.intermediate === 'local') t.count('map outputs lost', counts.lost);
-    if (options.skipBadRecords === true) t.count('records skipped', counts.skipped);
+    if (options.skipBadRecords !== true) return;
+    const { skipped } = counts;
+    t.count('records skipped', skipped);
+    if (skipped > 0) t.warn?.(`${skipped} record${skipped === 1 ? '' : 's'} skipped after errors`);
   }
 
   private failureNote(): string {
