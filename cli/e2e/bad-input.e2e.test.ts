@@ -48,7 +48,7 @@ describe('unknown names and options', () => {
     ['run kv/chaos lock/chaos', /too many arguments/],
     ['list --lab 9', /9/],
     ['list nothing', /no scenario matches "nothing"/],
-    ['run raft', /"raft"\. That is a system; "faultlab list raft" shows its scenarios/],
+    ['run rsm', /"rsm"\. That is a system; "faultlab list rsm" shows its scenarios/],
     ['sweep my-store/chaos', /If "my-store" is your own system, add --pack FILE/],
     ['suite --lab 9', /--lab: there is no lab 9; there are 1, 2, 3, 3A, 3B, 3C, 3D/],
     ['suite --lab 3E', /--lab: there is no lab 3E; there are 1, 2, 3, 3A/],

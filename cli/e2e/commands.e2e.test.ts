@@ -95,11 +95,14 @@ describe('metrics and exports', () => {
 
     const { code, out } = await faultlab('run kv/chaos --seed 3', { cwd });
     expect([code, existsSync(kept)]).toEqual([0, false]);
-    expect(out).toMatch(/^ {2}latency p50\/p99\/max in ms: get [\d./]+, put [\d./]+$/m);
+    expect(out).toMatch(/^ {2}service .* p50 [\d.]+ ms/m);
     expect(out).not.toContain('Metrics');
     const again = await faultlab('replay .faultlab/latest --metrics', { cwd });
+    expect(again.out).toMatch(/^ {2}latency p50\/p99\/max in ms: get [\d./]+, put [\d./]+$/m);
     expect(again.out).toMatch(/^Metrics over [^]*^operation, ms +count +p50/m);
-    for (const line of again.out.split('\n').slice(9)) expect(line.length).toBeLessThanOrEqual(80);
+    const tables = again.out.slice(again.out.indexOf('\ncounters\n'));
+    expect(tables).toContain('the history is linearizable');
+    for (const line of tables.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   });
 
   test('replay exports files for other tools and prints their names', async () => {

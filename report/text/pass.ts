@@ -47,7 +47,7 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
 }
 
 /** Lists the counters and checks that {@link passText} leaves to `--metrics`. */
-export function passDetails({ result, overview }: Outcome, width?: number): string[] {
+export function passDetails({ result, overview }: Outcome, width: number = 80): string[] {
   if (overview === undefined) return [];
   const checks = [...overview.checks, ...overview.invariants];
   return [
