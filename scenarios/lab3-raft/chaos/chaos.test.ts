@@ -70,14 +70,14 @@ describe('clients of a chaos scenario', () => {
 
   test('a convergence timeout names the clients that have not finished', async () => {
     const { result } = await runScenario(scenario, 1, {
-      params: { chaosMs: 1000, convergeMs: 10 },
+      params: { chaosMs: 1000, convergeMs: 1, thinkMs: 0, operations: 500 },
     });
 
     expect(result).toMatchObject({
       checkTitle: 'all servers apply the same log after the faults have ended',
     });
     expect(result.reason).toMatch(
-      /^10 ms after healing .* different indexes: s0 \d+, s1 \d+, s2 \d+; not finished: c\d/,
+      /^1 ms after healing .* different indexes: s0 \d+, s1 \d+, s2 \d+; not finished: c\d/,
     );
   });
 });

@@ -175,7 +175,9 @@ export async function throughChaos(
     await agreeOnAll(waiter, remaining);
   });
   t.expectInTime('all servers apply the same log after the faults have ended', isDone, () => {
-    const afterHealing = `${t.params.convergeMs} ms after healing`;
+    const { convergeMs } = t.params;
+    const periods = Math.round((t.now() - t.world.healedMs!) / convergeMs);
+    const afterHealing = `${periods * convergeMs} ms after healing`;
     const busyClients = busy.size === 0 ? '' : `; not finished: ${[...busy].join(', ')}`;
     return {
       kind: `${afterHealing} they have applied: ${appliedText(cluster)}${busyClients}`,
