@@ -38,9 +38,9 @@ function settingsOf(lab: Lab, time: number): fc.Arbitrary<Settings> {
     maybe(fc.oneof(fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max })));
   return fc.record({
     time: fc.constant(time),
-    ...(lab !== 'kv' && { servers: size(MAX_SERVERS) }),
+    ...(lab !== 'kv' && { servers: size(isDeep ? MAX_SERVERS : 5) }),
     ...(lab !== 'mapreduce' && {
-      clients: size(MAX_CLIENTS),
+      clients: size(isDeep ? MAX_CLIENTS : 8),
       rate: fc.constantFrom(0.1, 5, 30, 150),
     }),
     loss: faults('0', '5%', '40%', '100%'),
@@ -72,3 +72,14 @@ test.for(Object.keys(TARGETS) as Lab[])(
     await fc.assert(property, { seed: 1, numRuns: isDeep ? 60 : 6, endOnFailure: true });
   },
 );
+
+test.for(['kvraft', 'shardkv'])('a clerk of %s may try many servers', async (lab) => {
+  const { result } = await runExperiment(lab, {
+    servers: MAX_SERVERS,
+    clients: 1,
+    time: '300ms',
+    loss: 0,
+  });
+
+  expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
+});

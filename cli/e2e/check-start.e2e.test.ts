@@ -55,6 +55,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'harness/define/seed-range.ts',
     'harness/define/version.ts',
     'harness/define/world-choices.ts',
+    'harness/experiment/settings.ts',
     'harness/files/file-error.ts',
     'harness/files/node-package-file.ts',
     'harness/files/node-read-text.ts',
@@ -78,6 +79,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'report/text/table.ts',
     'scenarios/lab-components.ts',
     'scenarios/node-system-names.ts',
+    'sim/plan/plan-error.ts',
     'sim/trace/level.ts',
     'sim/trace/topic.ts',
   ]);
