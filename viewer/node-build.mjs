@@ -42,7 +42,7 @@ async function bundle(input, output) {
         },
       },
     },
-    plugins: [rejectNodeImports],
+    plugins: [rejectNodeImports, withoutUnlisted],
   });
   return [result].flat().flatMap(({ output: chunks }) => chunks);
 }
@@ -62,6 +62,16 @@ const rejectNodeImports = {
   enforce: 'pre',
   resolveId(source, importer) {
     if (source.startsWith('node:')) throw new Error(`${importer}: a browser cannot load ${source}`);
+  },
+};
+
+/** Leaves out the labs' unlisted scenarios, which only `withCluster` and the command run. */
+const withoutUnlisted = {
+  name: 'without-unlisted',
+  enforce: 'pre',
+  transform: {
+    filter: { id: /scenarios\/lab[^/]+\/pack\.ts$/ },
+    handler: (code) => code.replaceAll(/^(import .* '\.\/driven\.ts';| {2}unlisted: .*,)$/gm, ''),
   },
 };
 
