@@ -21,9 +21,10 @@ export type Change = {
   readonly atMs?: number | undefined;
 } & ({ readonly op: 'toggle' } | { readonly op: 'move'; readonly shard: number });
 
-const thinkMs = z.number().min(0).max(3_600_000).default(0);
+const time = z.number().min(0).max(3_600_000);
+const thinkMs = time.default(0);
 /** The earliest time of a change, in ms. Default: immediately. */
-const atMs = thinkMs.optional();
+const atMs = time.optional();
 export const changeIntent: z.ZodType<Change> = z.discriminatedUnion('op', [
   z.strictObject({ op: z.literal('toggle'), gid: z.int().min(1), thinkMs, atMs }),
   z.strictObject({
