@@ -1,3 +1,6 @@
+import { hashString } from '../kernel/digest.ts';
+import { avalanche } from '../random/bits.ts';
+
 /**
  * Encodes a value as JSON in which the fields of every object are sorted, so that equal values get
  * equal strings. Like `JSON.stringify`, it leaves out undefined fields. A bigint, which messages
@@ -14,6 +17,38 @@ export function canonicalJson(value: unknown): string {
     fields += `${fields === '' ? '' : ','}${JSON.stringify(name)}:${canonicalJson(record[name])}`;
   }
   return `{${fields}}`;
+}
+
+/** Arbitrary initial hashes, which separate values such as `1` and `'1'`, or `[]` and `{}`. */
+const HASH_OF = { literal: 0x2545f491, array: 0x4f6cdd1d, object: 0x1b873593 } as const;
+
+/**
+ * Returns a 32-bit hash that is equal for values with the same {@link canonicalJson}. It is several
+ * times faster than hashing that string.
+ */
+export function canonicalHash(value: unknown): number {
+  if (typeof value === 'string') return hashString(value);
+  if (typeof value === 'bigint') return hashString(`${value}n`);
+  if (typeof value !== 'object' || value === null) {
+    const text = Number.isFinite(value) ? `${value as number}` : canonicalJson(value);
+    return hashString(text) ^ HASH_OF.literal;
+  }
+  if (Array.isArray(value)) {
+    let hash: number = HASH_OF.array;
+    for (const one of value) hash = combine(hash, canonicalHash(one ?? null));
+    return hash;
+  }
+  // A sum does not depend on the order of the fields.
+  let sum: number = HASH_OF.object;
+  for (const name of Object.keys(value)) {
+    const field: unknown = value[name as never];
+    if (field !== undefined) sum = (sum + combine(hashString(name), canonicalHash(field))) | 0;
+  }
+  return sum;
+}
+
+function combine(first: number, second: number): number {
+  return avalanche(avalanche(first) ^ second);
 }
 
 /**

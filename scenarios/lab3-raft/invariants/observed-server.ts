@@ -1,7 +1,6 @@
 import type { Command, LogView, RaftView } from '../../../raft/index.ts';
-import { hashString } from '../../../sim/index.ts';
 import type { ObservedMessage } from './observed-message.ts';
-import { canonicalJson } from '../../../sim/network/canonical-json.ts';
+import { canonicalHash } from '../../../sim/network/canonical-json.ts';
 
 /** A copy of a server's state at its last inspection. */
 export type ServerSnapshot = Readonly<
@@ -143,7 +142,7 @@ export class ObservedServer {
 
 /** Extends the log hash `before` with one more entry. */
 function chained(before: number, term: number, command: Command): number {
-  let hash = Math.imul(before ^ hashString(canonicalJson(command)), 0x9e3779b1);
+  let hash = Math.imul(before ^ canonicalHash(command), 0x9e3779b1);
   hash = Math.imul(hash ^ (hash >>> 15) ^ term, 0x85ebca6b);
   return hash ^ (hash >>> 13);
 }

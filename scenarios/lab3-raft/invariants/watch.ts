@@ -333,8 +333,9 @@ export class Watch {
     const commitIndex = view instanceof PolledView ? view.actualCommitIndex : actual.commitIndex;
     const { lastApplied } = actual;
     const lastIndex = view.inspection?.isLogUncertain === true ? 'unknown' : log.lastIndex;
-    const fields = { role, term, lastIndex, commitIndex };
-    this.t.world.show(id, lastApplied === undefined ? fields : { ...fields, lastApplied });
+    const fields: Record<string, unknown> = { role, term, lastIndex, commitIndex };
+    if (lastApplied !== undefined) fields['lastApplied'] = lastApplied;
+    this.t.world.show(id, fields);
   }
 
   /** Publishes a server's state for replays and the viewer. */
