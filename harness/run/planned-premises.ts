@@ -1,5 +1,6 @@
 /** Finds the premises in a plan: the entries that its scenario supplies for its seed. */
 import { profileByName } from '../../sim/index.ts';
+import { plainJson } from '../../sim/network/canonical-json.ts';
 import type { Decisions, Plan } from '../define/plan.ts';
 import { entriesOf, entryName, type Premises } from '../define/premises.ts';
 import type { Scenario } from '../define/scenario.ts';
@@ -34,9 +35,20 @@ export function plannedPremises(
   };
 }
 
-function ownDecisions(scenario: Scenario, plan: Plan): Decisions {
+/** The parts of a scenario's decisions that can be premises. */
+type OwnDecisions = Pick<Decisions, 'faults' | 'overrides' | 'profile' | 'drawnFromProfiles'>;
+
+/** The latest decisions of each scenario. A search or a shrinker derives many plans from a seed. */
+const latest = new WeakMap<Scenario, { readonly key: string; readonly own: OwnDecisions }>();
+
+function ownDecisions(scenario: Scenario, plan: Plan): OwnDecisions {
+  const key = plainJson([plan.seed, plan.params]);
+  const known = latest.get(scenario);
+  if (known?.key === key) return known.own;
   try {
-    return decisionsOf(scenario, plan);
+    const { clients: _, ...own } = decisionsOf(scenario, plan);
+    latest.set(scenario, { key, own });
+    return own;
   } catch {
     // A stored plan is complete, so it must run even if the generator no longer works.
     return plan;
