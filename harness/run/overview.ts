@@ -16,6 +16,8 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
   readonly healedMs?: number | undefined;
   /** The faults that affected a node or a message, with the nodes that they picked. */
   readonly faults: readonly FaultAction[];
+  /** The number of the plan's overrides that have applied to a message. */
+  readonly messageFaults: number;
   /** The number of requests, replies and one-way messages. */
   readonly sent: number;
   /** The checks of the history, and then the scenario's assertions, the latest first. */
@@ -49,6 +51,7 @@ export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview
     clocks,
     hardware,
     faults: world.faultsStarted.filter(({ id }) => !idle.has(id)),
+    messageFaults: world.network.overrides.total - world.network.overrides.unmatched,
     sent: world.network.counters.sentWithReplies,
     ...checksOf(scenario, tester),
     counters: countersOf(scenario, tester),

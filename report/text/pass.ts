@@ -77,7 +77,7 @@ function ranText(
 
 function faultsText(
   { activity, simMs, programsHash }: RunResult,
-  { faults, healedMs = simMs }: Overview,
+  { faults, messageFaults, healedMs = simMs }: Overview,
 ): string {
   const kinds = [...groupBy(faults, ({ kind }) => kind)].toSorted(
     ([, a], [, b]) => b.length - a.length,
@@ -92,6 +92,7 @@ function faultsText(
   const { crashes = 0 } = activity;
   const exits = programsHash === undefined ? '' : ` or exit${crashes === 1 ? '' : 's'}`;
   if (crashes > 0 && !faults.some(isCrash)) texts.push(countedFaults(crashes, 'crash') + exits);
+  if (messageFaults > 0) texts.push(counted(messageFaults, 'message fault'));
   return texts.join(', ') || 'none';
 }
 
