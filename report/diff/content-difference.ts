@@ -33,12 +33,17 @@ export function isSame(a: TraceRecord, b: TraceRecord): boolean {
     a.from === b.from &&
     a.to === b.to &&
     a.incarnation === b.incarnation &&
-    a.text === b.text &&
+    comparableText(a) === comparableText(b) &&
     // A fault's text describes its payload, which traces before version 0.5.0 lack.
     ((a.kind === 'fault' && a.text !== undefined) ||
       a.payload === b.payload ||
       toJson(a.payload) === toJson(b.payload))
   );
+}
+
+/** Traces before version 0.11.0 have another wording for a crash point. */
+function comparableText({ kind, text }: TraceRecord): string | undefined {
+  return kind === 'fault' ? text?.replace(/(\d+)[a-z]{2} call to env$/, 'env call $1') : text;
 }
 
 /**

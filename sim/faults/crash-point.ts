@@ -55,7 +55,8 @@ export const crashPoint: FaultKind<CrashPoint> = {
     };
   },
   describe({ node, call, when = 'before', point }) {
-    const place = point === undefined ? `${when} its env call ${call}` : `at "${point}"`;
+    const place =
+      point === undefined ? `${when} its ${ordinal(call!)} call to env` : `at "${point}"`;
     return `crash ${describeTarget(node)} ${place}`;
   },
   start(site, action) {
@@ -91,3 +92,9 @@ export const crashPoint: FaultKind<CrashPoint> = {
     };
   },
 };
+
+/** Formats a positive integer as in `1st`, `12th` or `23rd`. */
+function ordinal(n: number): string {
+  const isTeen = Math.floor(n / 10) % 10 === 1;
+  return `${n}${(isTeen ? undefined : ['st', 'nd', 'rd'][(n % 10) - 1]) ?? 'th'}`;
+}
