@@ -2,7 +2,7 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageFile } from '../harness/files/node-package-file.ts';
-import { measureCommand } from './checker-command.ts';
+import { measureCommand } from './command.ts';
 import { LABS } from './labs.ts';
 import { withTempFolder } from './measure.ts';
 import type { Table } from './table.ts';
@@ -15,7 +15,7 @@ export function run(): Promise<Table[]> {
       const { cpuS, peakMb } = measureCommand(
         ['grade', '.', '--lab', lab, '--jobs', '1'],
         folder,
-        [0],
+        1,
       );
       return [lab, cpuS, peakMb];
     });

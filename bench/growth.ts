@@ -1,5 +1,5 @@
 /** Measures how the cost of an experiment grows with its size. */
-import { measureCommand, type CommandCost } from './checker-command.ts';
+import { measureCommand, type CommandCost } from './command.ts';
 import { FAULTS } from './labs.ts';
 import { withTempFolder } from './measure.ts';
 import type { Table } from './table.ts';
@@ -18,7 +18,7 @@ const CHANGES = [
 
 export function run(): Promise<Table[]> {
   return withTempFolder((folder) => {
-    const measure = (line: string): CommandCost => measureCommand(line.split(' '), folder, [0]);
+    const measure = (line: string): CommandCost => measureCommand(line.split(' '), folder);
     const base = measure(BASE);
     const rows = CHANGES.map((change) => {
       const { cpuS, peakMb } = measure(`${BASE} ${change}`);

@@ -1,5 +1,5 @@
 /** Measures how much faster than real time an experiment on each lab runs. */
-import { measureCommand } from './checker-command.ts';
+import { measureCommand } from './command.ts';
 import { withTempFolder } from './measure.ts';
 import type { Table } from './table.ts';
 
@@ -14,7 +14,7 @@ export function run(): Promise<Table[]> {
   const options = `--time ${TIME_S}s ${FAULTS}`;
   return withTempFolder((folder) => {
     const rows = LABS.map((lab) => {
-      const { cpuS, peakMb } = measureCommand(`run ${lab} ${options}`.split(' '), folder, [0]);
+      const { cpuS, peakMb } = measureCommand(`run ${lab} ${options}`.split(' '), folder);
       return [lab, TIME_S / cpuS, peakMb];
     });
     const title = `"faultlab run LAB ${options}", as a whole process`;
