@@ -26,7 +26,8 @@ export async function problemsIn(page: Page, { rules, part }: Scope = {}): Promi
   // Inject axe with `evaluate`, because the content security policy would block a script element.
   if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source);
   const where = part === undefined ? 'document' : JSON.stringify(part);
-  const options = JSON.stringify(rules === undefined ? {} : { runOnly: rules });
+  // By default, axe also computes a selector for each element that passes a rule.
+  const options = JSON.stringify({ runOnly: rules, resultTypes: ['violations'] });
   const { violations } = await page.evaluate<Found>(`axe.run(${where}, ${options})`);
   return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html.slice(0, 200)}`);
 }
