@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { defineScenario, type Scenario } from '../harness/define/scenario.ts';
+import type { Tester } from '../harness/define/tester.ts';
 import { nodeProgram } from '../nodejs/index.ts';
 import { Snapshot } from '../nodejs/isolation/snapshot.ts';
 import { compiledFile } from '../nodejs/load/compiled-bundle.ts';
@@ -37,6 +38,11 @@ const CLIENT = `
   const send = senders[process.argv[2]];
   setInterval(() => send('http://s' + (n++ % 3) + '/orders', '{"item":"book"}'), ${PERIOD_MS});`;
 
+/** An uncaught error only crashes its node, so a broken program would look fast. */
+function expectCrashes(t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>, count: number): void {
+  t.expect('no program crashes by itself', t.world.crashes === count);
+}
+
 function cluster(server: Program, client: (replied: () => void) => Program): Scenario {
   return defineScenario({
     name: 'requests',
@@ -49,7 +55,10 @@ function cluster(server: Program, client: (replied: () => void) => Program): Sce
         client(() => t.count('replies')),
       );
     },
-    run: (t) => t.sleep(SECONDS * 1000),
+    async run(t) {
+      await t.sleep(SECONDS * 1000);
+      expectCrashes(t, 0);
+    },
   });
 }
 
@@ -142,6 +151,7 @@ async function restarts(write: (name: string, text: string) => string): Promise<
           t.world.crash('server');
           t.world.restart('server');
         }
+        expectCrashes(t, RESTARTS);
       },
     });
     const { cpuMs } = await measure(scenario);
@@ -177,6 +187,10 @@ async function pages(write: (name: string, text: string) => string): Promise<Tab
       description: 'a program writes and reads pages of one file',
       world: { disk },
       setup: (t) => t.addClient('host', program),
+      async run(t) {
+        await t.clientsDone();
+        expectCrashes(t, 0);
+      },
     });
     return (await measure(scenario)).cpuMs;
   };
