@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
 import { ClusterFailed, withCluster } from '../testing/labs.ts';
-import { median, userCpuNs } from './measure.ts';
+import { median, cpuNs } from './measure.ts';
 import type { Table } from './table.ts';
 
 const inputs = fc.sample(fc.tuple(fc.nat(), fc.string()), { seed: 1, numRuns: 100 });
 
 /** Returns the CPU time of all attempts, in seconds. */
 async function timeAttempts(fails: boolean): Promise<number> {
-  const startNs = userCpuNs();
+  const startNs = cpuNs();
   for (const [seed, value] of inputs) {
     const attempt = withCluster('kvraft', { seed, servers: 3, loss: 0.1 }, async (cluster) => {
       const client = cluster.client();
@@ -19,7 +19,7 @@ async function timeAttempts(fails: boolean): Promise<number> {
     });
     await (fails ? assert.rejects(attempt, ClusterFailed) : attempt);
   }
-  return (userCpuNs() - startNs) / 1e9;
+  return (cpuNs() - startNs) / 1e9;
 }
 
 export async function run(): Promise<Table[]> {

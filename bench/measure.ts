@@ -80,8 +80,11 @@ export async function compare(
   };
 }
 
-/** Returns the user CPU time that this process has used so far, in ns. */
-export const userCpuNs = (): number => process.cpuUsage().user * 1000;
+/** Returns the user and system CPU time that this process has used so far, in ns. */
+export function cpuNs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) * 1000;
+}
 
 /** Returns the median, which is the mean of the two middle values for an even count. */
 export function median(values: readonly number[]): number {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { checkOperations, models } from '../../porcupine-ts/index.ts';
 import type { WorkloadOptions } from '../checker-workloads.ts';
 import { calls, messages, timers } from '../kernel.ts';
-import { userCpuNs, type Workload } from '../measure.ts';
+import { cpuNs, type Workload } from '../measure.ts';
 import { generatedHistory, type History, publicHistories } from './histories.ts';
 import { buildChecker, buildHeap, buildSimulators, built, MissingPeer } from './toolchains.ts';
 import { sum } from '../../harness/sum.ts';
@@ -84,9 +84,9 @@ function simulated(
       // the previous workload are not measured. The other tools need no such run, because each
       // starts in a fresh process.
       await workload();
-      const startNs = userCpuNs();
+      const startNs = cpuNs();
       const operations = await workload();
-      return (userCpuNs() - startNs) / operations;
+      return (cpuNs() - startNs) / operations;
     },
     timePeer: () => Number(runProgram(program, args)) / Number(args.at(-1)),
   };
@@ -134,10 +134,10 @@ function checked(program: string, work: string, all: readonly History[]): Row {
 const MIN_MEASURED_NS = 20_000_000;
 
 function timeCheckNs({ model, operations }: History): number {
-  const start = userCpuNs();
+  const start = cpuNs();
   for (let checks = 1; ; checks++) {
     checkOperations(models[model]!, operations);
-    const ns = userCpuNs() - start;
+    const ns = cpuNs() - start;
     if (ns >= MIN_MEASURED_NS) return ns / checks;
   }
 }
