@@ -6,7 +6,7 @@ import { median, medianBy, repeat } from '../measure.ts';
 import type { Table } from '../table.ts';
 import { allRows } from './rows.ts';
 
-const ROUNDS = 5;
+const ROUNDS = 15;
 const WARM_UP_ROUNDS = 2;
 
 function formatTime(ns: number): string {
