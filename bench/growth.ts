@@ -7,14 +7,7 @@ import type { Table } from './table.ts';
 const BASE = `run kvraft --servers 3 --clients 10 --time 60s --rate 50 ${FAULTS}`;
 
 /** Each option replaces that of {@link BASE}. */
-const CHANGES = [
-  '--time 600s',
-  '--rate 500',
-  '--clients 100',
-  '--servers 15',
-  '--trace off',
-  '--trace full',
-];
+const CHANGES = ['--time 600s', '--rate 500', '--clients 100', '--servers 15', '--trace full'];
 
 export function run(): Promise<Table[]> {
   return withTempFolder((folder) => {
