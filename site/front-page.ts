@@ -20,7 +20,7 @@ const TASKS = [
 
 /**
  * Returns the home page: a running cluster, the main uses, and the way to get Faultlab.
- * @param samples the README's section that runs, tests and replays a lab
+ * @param samples the README's sections with the three uses and the measurements
  */
 export function frontPage(samples: string, options: SiteOptions): string {
   const { tarball, repository, hasCourse } = options;

@@ -4,6 +4,7 @@ import type { SiteOptions } from './page.ts';
 
 /** The files whose pages are not named after them. */
 const RENAMED: Readonly<Record<string, string>> = {
+  'README.md': 'index.md',
   'docs/README.md': 'docs/index.md',
   'docs/api.md': 'api/index.md',
   'bench/README.md': 'docs/benchmarks.md',

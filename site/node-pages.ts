@@ -50,9 +50,9 @@ export async function pages(options: SiteOptions): Promise<ReadonlyMap<string, s
     files.set(`systems/${pack.name}.md`, systemPage(pack, readmeOf(pack, context), own));
   }
   // Tests compare the README's samples with the commands' output and with the examples.
-  const [samples] = /^## Run, test and replay\n[^]*?(?=^## )/m.exec(read('README.md'))!;
+  const [samples] = /^## Run, test and replay\n[^]*?(?=^## More ways)/m.exec(read('README.md'))!;
   return files
-    .set('index.md', frontPage(samples, options))
+    .set('index.md', frontPage(withSiteLinks('README.md', samples, context), options))
     .set('systems/index.md', systemsPage(sketches))
     .set('figures.md', figuresPage(figures));
 }
