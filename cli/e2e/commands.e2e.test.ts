@@ -182,7 +182,9 @@ describe('list', () => {
   });
 
   test('with params and their defaults; with profiles', async () => {
-    expect((await faultlab('list --params')).out).toMatch(/--set clients=5 +number of clients/);
+    expect((await faultlab('list --lab 2 --params')).out).toMatch(
+      /--set clients=5 +number of clients/,
+    );
     expect((await faultlab('list --profiles')).out).toMatch(
       /^network +lab-unreliable +\S[^]*^disk +torn +\S[^]*^hardware +server +\S/m,
     );
