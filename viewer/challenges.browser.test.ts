@@ -1,6 +1,4 @@
-/**
- * Solves every system's find-the-bug challenges in a browser, through the playground's controls.
- */
+/** Solves find-the-bug challenges in a browser, through the playground's controls. */
 /* oxlint-disable no-await-in-loop -- a user makes one move after the other */
 import type { Page } from 'playwright-core';
 import { beforeAll, expect, test } from 'vitest';
@@ -23,12 +21,24 @@ import { Trace } from '../sim/index.ts';
 import { decodeRun, parseAddress } from './play/address.ts';
 import { describePages } from './testing/node-pages.ts';
 import { clickButton, sharedFragment, usePlayground } from './testing/node-playground.ts';
+import { isPlayedInFull } from './testing/sampled-packs.ts';
 
 const registry = new Registry(packs);
 const platform = { host: nodeHost(), clockMs: () => 0 };
 
-const challenges = packs.flatMap(({ lessons = [] }) =>
-  lessons.flatMap(({ name, challenge }) => (challenge === undefined ? [] : [{ name, challenge }])),
+const all = packs.flatMap((pack) =>
+  (pack.lessons ?? []).flatMap(({ name, challenge }) =>
+    challenge === undefined ? [] : [{ pack, name, challenge }],
+  ),
+);
+
+const firstWith = (kind: Move['do']): unknown =>
+  all.find(({ challenge }) => challenge.solution.some((move) => move.do === kind));
+
+/** The challenges to solve, which together use every kind of move that a solution needs. */
+const challenges = all.filter(
+  (one) =>
+    isPlayedInFull(one.pack) || one.challenge.solution.some((move) => firstWith(move.do) === one),
 );
 
 /** Returns the time at which a message is sent in the run that a URL names, in ms. */

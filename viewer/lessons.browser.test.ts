@@ -14,6 +14,7 @@ import {
   usePlayground,
   waitForText,
 } from './testing/node-playground.ts';
+import { isPlayedInFull } from './testing/sampled-packs.ts';
 
 const lessons = packs.flatMap((pack) => pack.lessons ?? []);
 const lessonOf = (name: string): Lesson => lessons.find((lesson) => lesson.name === name)!;
@@ -63,11 +64,12 @@ async function playStep({ place, title, head, answer }: StepToPlay): Promise<voi
 describePages('a lesson', (pages) => {
   const open = usePlayground(pages);
 
-  test('is legible on a projector at the end of every step', async () => {
+  test('is legible on a projector at the end of a step', async () => {
     const page = await open('', PROJECTOR);
+    const inFull = new Set(packs.filter(isPlayedInFull).flatMap((pack) => pack.lessons ?? []));
     const problems: string[] = [];
     for (const lesson of lessons) {
-      for (const step of lesson.steps) {
+      for (const step of inFull.has(lesson) ? lesson.steps : lesson.steps.slice(-1)) {
         const place = `lesson=${lesson.name}&step=${step.name}`;
         const answer = step.ask?.options.indexOf(step.ask.answer);
         await page.evaluate(playStep, {

@@ -31,6 +31,21 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - run: npm run test:deep -- --shard ${{ matrix.shard }}/4
 
+  lessons:
+    name: every lesson and challenge in a browser
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      - run: >-
+          FAULTLAB_DEEP=1 FAULTLAB_CHROMIUM=$(command -v google-chrome)
+          npm run test:browser -- viewer/lessons viewer/challenges
+
   # Fails when a new release of a peer is outside the range in package.json, or breaks a test.
   newest-peers:
     name: the newest Node, fast-check and Vitest with ${{ matrix.manager }}
