@@ -50,6 +50,7 @@ const scaled = [
   ...named('.prop.test.ts'),
   'bench/explain/harmless.e2e.test.ts',
   'cli/e2e/demo.e2e.test.ts',
+  'examples/gallery/gallery.test.ts',
   'scenarios/regressions/regressions.test.ts',
   'go/{record/library,wasm/observers}.test.ts',
   'harness/search/twins.test.ts',
@@ -86,6 +87,8 @@ const register = `import { register } from 'node:module'; register('${hooks}');`
 
 // Simulations create many short-lived objects, so a larger young generation (in MB) saves GC time.
 setFlagsFromString('--min-semi-space-size=16');
+// A test runs its Go program too briefly to repay the early optimization of its WebAssembly.
+setFlagsFromString('--wasm-tiering-budget=100000000');
 
 export default defineConfig({
   // The examples import the package by name. Resolve that name to the sources.

@@ -25,6 +25,8 @@ async function runBoth(name: string, seed: string, profile: string, faults: Faul
   return { buggy: (await run(false)).result.check, fixed: (await run(true)).result.verdict };
 }
 
+const FIXED_RUNS = process.env['FAULTLAB_DEEP'] === '1' ? 1500 : 50;
+
 const LOSES_ENTRY = { buggy: 'committed entries never change', fixed: 'pass' };
 
 test.for(failures)(
@@ -40,7 +42,7 @@ test.for(failures)(
     const report = await testProperty(copy, saved).then(() => 'passed', String);
 
     for (const line of lines) expect(report).toContain(line);
-    await testProperty(scenario, { ...options, runs: 200, params: { fixed: true } });
+    await testProperty(scenario, { ...options, runs: FIXED_RUNS, params: { fixed: true } });
   },
 );
 

@@ -6,6 +6,7 @@ import { Trace } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { addExtents, type SearchExtent } from '../define/search-extent.ts';
+import { groupBy } from '../group-by.ts';
 import { checkFixed } from '../regression/check-fixed.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
@@ -16,7 +17,12 @@ import { Origin } from './origin.ts';
 import type { Runner } from './runner.ts';
 import { extentOf, ROUND_PARTS, startRound } from './search.ts';
 
-const PROGRAMS = process.env['FAULTLAB_DEEP'] === '1' ? 1000 : 40;
+const PROGRAMS_PER_WEAKNESS = process.env['FAULTLAB_DEEP'] === '1' ? Infinity : 2;
+
+const generated = [...fc.sample(twinSpecs, { seed: 1, numRuns: 1000 }).entries()];
+const programs = [
+  ...groupBy(generated, ([, { weakness }]) => JSON.stringify(weakness)).values(),
+].flatMap((same) => same.slice(0, PROGRAMS_PER_WEAKNESS));
 
 const run = (scenario: Scenario, plan: Plan, how: Partial<RunOptions> = {}): Promise<Run> =>
   runPlan(scenario, plan, { ...how, host: nodeHost() });
@@ -74,25 +80,22 @@ async function checkTimeline(spec: TwinSpec, { plan }: Run): Promise<void> {
   expect(falseLines({ ...traced, trace: trace.toColumns() })).toEqual([]);
 }
 
-test.for(fc.sample(twinSpecs, { seed: 1, numRuns: PROGRAMS }).map((spec, i) => [i, spec] as const))(
-  'program %i gets no false claim: %j',
-  async ([seed, spec]) => {
-    const correct = await search(twinOf(spec, 'correct'), seed);
-    const weak = await search(twinOf(spec, 'weak'), seed);
-    // A lossy network can expose the bug in the very first run, which then has no single faults.
-    const failsAnyway =
-      weak.singles.total === 0 &&
-      weak.failed.length > 0 &&
-      weak.failed[0]!.plan.strategy === undefined;
-    const isExcused = isOutOfReach(spec) && String(weak.singles.excluded).includes('t.call');
+test.for(programs)('program %i gets no false claim: %j', async ([seed, spec]) => {
+  const correct = await search(twinOf(spec, 'correct'), seed);
+  const weak = await search(twinOf(spec, 'weak'), seed);
+  // A lossy network can expose the bug in the very first run, which then has no single faults.
+  const failsAnyway =
+    weak.singles.total === 0 &&
+    weak.failed.length > 0 &&
+    weak.failed[0]!.plan.strategy === undefined;
+  const isExcused = isOutOfReach(spec) && String(weak.singles.excluded).includes('t.call');
 
-    expect(correct.failed[0]?.plan, 'a plan that fails the correct twin').toBeUndefined();
-    expect(
-      weak.failed.some(isSingle) || isExcused || failsAnyway,
-      'a single fault finds the bug',
-    ).toBe(true);
-    for (const failed of weak.failed.slice(0, 4)) await checkTimeline(spec, failed);
-    for (const failed of new Set([weak.failed[0], weak.failed.at(-1)]))
-      if (failed !== undefined) await checkRegression(spec, failed);
-  },
-);
+  expect(correct.failed[0]?.plan, 'a plan that fails the correct twin').toBeUndefined();
+  expect(
+    weak.failed.some(isSingle) || isExcused || failsAnyway,
+    'a single fault finds the bug',
+  ).toBe(true);
+  for (const failed of weak.failed.slice(0, 4)) await checkTimeline(spec, failed);
+  for (const failed of new Set([weak.failed[0], weak.failed.at(-1)]))
+    if (failed !== undefined) await checkRegression(spec, failed);
+});
