@@ -12,7 +12,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import type { Plan } from '../../harness/define/plan.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { EXAMPLES, run, SHRINKING, start } from '../testing/built-command.ts';
 
@@ -80,17 +79,22 @@ test('run explains a shrunk run and saves its plan, unless --no-shrink is given'
   expect(shrunk).toMatchObject({ verdict: 'violation', events: Number(events) });
 });
 
-test('grade explains a shrunk run, and leaves the original as the latest', async () => {
-  const solution = readFileSync(path.join(EXAMPLES, 'kv-async.ts'), 'utf8');
-  writeFileSync(path.join(cwd, 'ticket.ts'), solution.replace(/`.*token\(\)\}`/, "'locked'"));
-  const { out } = await run('grade ticket.ts --lab 2 --count 1 --bail', { cwd, env: SHRINKING });
-  const planOf = (name: string): Plan =>
-    JSON.parse(readFileSync(path.join(cwd, '.faultlab/latest', name), 'utf8')) as Plan;
+test.each(['sweep raft/chaos-5 --bug R5 --count 1', 'grade ticket.ts --lab 2 --count 1 --bail'])(
+  '%s explains a shrunk run, and leaves the original as the latest',
+  async (line) => {
+    const solution = readFileSync(path.join(EXAMPLES, 'kv-async.ts'), 'utf8');
+    writeFileSync(path.join(cwd, 'ticket.ts'), solution.replace(/`.*token\(\)\}`/, "'locked'"));
+    const { out } = await run(line, { cwd, env: SHRINKING });
+    const planOf = (name: string): { seed: string } =>
+      JSON.parse(readFileSync(path.join(cwd, '.faultlab/latest', name), 'utf8')) as {
+        seed: string;
+      };
 
-  expect(out).toMatch(/npx faultlab run .*--seed 1[^]*This is a shrunk run[^]*Timeline/);
-  expect(planOf('shrunk.json').seed).toBe(planOf('plan.json').seed);
-  expect(planOf('shrunk.json')).not.toEqual(planOf('plan.json'));
-});
+    expect(out).toMatch(/npx faultlab run .*--seed 1[^]*This is a shrunk run[^]*Timeline/);
+    expect(planOf('shrunk.json').seed).toBe(planOf('plan.json').seed);
+    expect(planOf('shrunk.json')).not.toEqual(planOf('plan.json'));
+  },
+);
 
 test('a report whose shrinking runs out of CPU time describes the original run', async () => {
   const env = { ...SHRINKING, FAULTLAB_SHRINK_MS: '100' };

@@ -149,17 +149,29 @@ test('an interrupted class resumes, and each solution gets a report', async () =
   expect(alone.out).toContain('makeRaft must return');
 });
 
-test('a failing grade has a score, and names a run that can be replayed', async () => {
+test('grading one file prints a table, a score, the violation and the next command', async () => {
   const source = readFileSync(join(EXAMPLES, 'raft-async.ts'), 'utf8');
   const wrong = source.replace('const isFree = votedFor === undefined', 'const isFree = true');
   expect(wrong).not.toBe(source);
   writeFileSync(join(folder, 'votes.mts'), wrong);
-  const { code, out } = await grade('grade --impl votes.mts --lab 3A --count 1'.split(' '));
+  const { code, out } = await grade([
+    'grade',
+    '--impl',
+    'votes.mts',
+    '--lab',
+    '3A',
+    '--count',
+    '4',
+  ]);
 
   expect(code).toBe(1);
+  expect(out).toMatch(/^ raft\/\S+ {2}.*FAIL \d+\/\d+ seeds: /m);
   expect(out).toMatch(
     /^ score \d\d?: \d+ of 14 tests pass \(\d of 3 official, [0-8] of 11 extra\)$/m,
   );
+  expect(out).not.toContain('clean runs');
+  expect(out).toMatch(/rule\s+\d\s+of\s+lab\s+3A/);
+  expect(out).not.toMatch(/must hold|consider|^ +source /m);
   const replay = /^ Next: npx faultlab view (\S+)/m.exec(out)![1]!;
   expect((await grade(['replay', replay])).out).toContain('VIOLATION');
 });
