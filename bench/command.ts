@@ -1,7 +1,7 @@
 /** Measures a whole process of the `faultlab` command, including its start. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { median } from './measure.ts';
+import { cpuNs, median } from './measure.ts';
 import { peakMb } from './peak.ts';
 
 /** The resource usage of a whole process. */
@@ -44,8 +44,7 @@ function measureOnce(args: readonly string[], cwd: string): CommandCost {
 // In the child process, run the command and report the resource usage on stderr when it exits.
 if (process.argv[2] === CHILD_FLAG) {
   process.on('exit', () => {
-    const { user, system } = process.cpuUsage();
-    const cost: CommandCost = { cpuS: (user + system) / 1e6, peakMb: peakMb() };
+    const cost: CommandCost = { cpuS: cpuNs() / 1e9, peakMb: peakMb() };
     process.stderr.write(JSON.stringify(cost));
   });
   process.argv.splice(2, 1);
