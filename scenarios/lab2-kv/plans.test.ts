@@ -19,7 +19,7 @@ const digestOf = async (name: string, seed: string): Promise<string> => {
 };
 
 describe('a plan is complete', () => {
-  // The systems share the code that reads their plans, so a sample of their scenarios is enough.
+  // The systems share most of the code that reads a plan, so their scenarios are only sampled.
   const sample = planned.filter(
     (name, i) => registry.scenario(name).lab !== undefined || i % 5 === 0,
   );

@@ -23,8 +23,8 @@ export function canonicalJson(value: unknown): string {
 const HASH_OF = { literal: 0x2545f491, array: 0x4f6cdd1d, object: 0x1b873593 } as const;
 
 /**
- * Returns a 32-bit hash that is equal for values with the same {@link canonicalJson}. It is several
- * times faster than hashing that string.
+ * Returns a 32-bit hash that is equal for values with the same {@link canonicalJson}. It avoids the
+ * cost of building that string.
  */
 export function canonicalHash(value: unknown): number {
   if (typeof value === 'string') return hashString(value);
