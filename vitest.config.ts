@@ -12,7 +12,8 @@ const named = (ending: string): string[] => [
   `test-support/*${ending}`,
   `{${folders().join(',')}}/**/*${ending}`,
 ];
-const special = ['prop', 'e2e', 'deep', 'browser'].map((kind) => `**/*.${kind}.test.ts`);
+/** The suites that have their own commands. */
+const special = '**/*.{deep,browser}.test.ts';
 /** The suites that compile Go code. `npm run test:slow` runs them too. */
 const go = [
   'go/**/*.test.ts',
@@ -20,41 +21,25 @@ const go = [
   'cli/e2e/{course-tests,course-processes,course-tools,edit-loop,go,shared-options}.e2e.test.ts',
 ];
 /**
- * The other suites that `npm run test:slow` runs, so that `npm test` stays short. They start many
- * processes, generate many cases or simulate long runs. In their place, smoke.e2e.test.ts runs
- * every command once.
+ * The other suites that `npm run test:slow` runs, so that `npm test` stays short. Users copy the
+ * examples, so their names have no suffix, and only the property tests among them are quick.
  */
 const slow = [
-  ...named('.prop.test.ts'),
-  'cli/e2e/!(smoke).e2e.test.ts',
-  '{bench/explain,site,test-support,testing}/*.e2e.test.ts',
-  'examples/gallery/*.test.ts',
-  'scenarios/{lab*,regressions}/**/*.test.ts',
-  'scenarios/{lessons,questions,system-examples,wrong-solutions}.test.ts',
-  'scenarios/{check-classes,designs,standard-variants}.test.ts',
-  'scenarios/{bugs,grading,hints,provided-nodes}.test.ts',
-  'harness/search/{search,gallery}.test.ts',
-  'harness/{shrink/shrink,user-code/source-files,files/plan-file}.test.ts',
-  'cli/commands/init/{skeletons,grown-raft}.test.ts',
-  'raft/{on-disk,storage/disk-storage}.test.ts',
-  'examples/{api-tour,orders,primary-backup}.test.ts',
-  'testing/{property,broken-code}.test.ts',
-  'systems/!(parts)/*.test.ts',
-  '{sim,sim/node,porcupine-ts/online}/memory.test.ts',
-  'nodejs/{behavior,search}.test.ts',
-  'porcupine-ts/exact/collections/collections.test.ts',
-  'viewer/{play/spec-changes,model/message-labels}.test.ts',
+  ...named('.{slow,prop,e2e}.test.ts'),
+  'examples/{!(property|*-property),gallery/*}.test.ts',
 ];
+/** The only end-to-end suite in `npm test`. It runs every command once. */
+const smoke = 'cli/e2e/smoke.e2e.test.ts';
 /** The suites that run in every CI run, and with more cases or larger sizes as deep tests. */
 const scaled = [
   ...named('.prop.test.ts'),
   'bench/explain/harmless.e2e.test.ts',
   'cli/e2e/demo.e2e.test.ts',
   'examples/gallery/gallery.test.ts',
-  'scenarios/regressions/regressions.test.ts',
+  'scenarios/regressions/regressions.slow.test.ts',
   'go/{record/library,wasm/observers}.test.ts',
-  'harness/search/twins.test.ts',
-  '{sim,porcupine-ts/online}/memory.test.ts',
+  'harness/search/twins.slow.test.ts',
+  '{sim,porcupine-ts/online}/memory.slow.test.ts',
 ];
 /** Builds dist/ before the first test, and removes the copies of Go modules after the last. */
 const buildAndCleanUp = ['./cli/bootstrap.mjs', './go/testing/node-temporary.ts'];
@@ -141,7 +126,7 @@ export default defineConfig({
           name: 'unit',
           include: named('.test.ts'),
           // Skeletons fail until a user completes them.
-          exclude: [...special, ...slow, ...go, 'examples/*/**/*'],
+          exclude: [special, ...slow, ...go, 'examples/*/**/*'],
           isolate,
           ...common,
         },
@@ -150,8 +135,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'e2e',
-          include: named('.e2e.test.ts'),
-          exclude: [...slow, ...go],
+          include: [smoke],
           isolate,
           ...common,
           // These tests run the built command: dist/ is brought up to date once, before the first.
@@ -163,7 +147,7 @@ export default defineConfig({
         test: {
           name,
           include,
-          exclude: ['**/*.{deep,browser}.test.ts', ...(name === 'slow' ? go : [])],
+          exclude: [special, smoke, ...(name === 'slow' ? go : [])],
           isolate,
           ...common,
           globalSetup: buildAndCleanUp,

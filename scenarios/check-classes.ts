@@ -1,7 +1,7 @@
 /**
  * The classes of the labs' checks. A check that is not listed here is a promise: it judges what the
  * user of a layer can see, a safety property of the paper, or a limit that a handout gives as a
- * number. check-classes.test.ts shows the run in which each broken commitment does harm.
+ * number. check-classes.slow.test.ts shows the run in which each broken commitment does harm.
  */
 import type { CheckClasses } from '../harness/judge/check-class.ts';
 import { RAFT_CHECKS } from '../raft/check-names.ts';

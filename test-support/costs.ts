@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { threadId } from 'node:worker_threads';
-import { afterAll, afterEach, beforeEach, type TaskMeta } from 'vitest';
+import { afterAll, afterEach, beforeEach, type RunnerTask, type TaskMeta } from 'vitest';
 
 export interface Cost {
   readonly cpuMs: number;
@@ -22,7 +22,8 @@ declare module 'vitest' {
   }
 }
 
-const DEFAULT_BUDGET = 1_000_000;
+/** The default budgets of a test in `npm test`, and of any other test. */
+const BUDGETS = { quick: 250_000, slow: 1_000_000 };
 
 /** Linux reports CPU time in ticks of this length. */
 const TICK_MS = 10;
@@ -80,12 +81,19 @@ function charge(meta: TaskMeta): void {
 const withSeparators = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, '_');
 
 /** Throws if a cost exceeds its budget. The deep tests have no budget, since they add seeds. */
-function enforceBudget({ cost, budget }: TaskMeta, subject: string, remedy: string): void {
-  const [limit] = budget ?? [DEFAULT_BUDGET];
+function enforceBudget(
+  { meta, file }: Readonly<RunnerTask>,
+  subject: string,
+  remedy: string,
+): void {
+  const { cost, budget } = meta;
+  const isQuick = file.projectName === 'unit';
+  const [limit] = isQuick ? [BUDGETS.quick] : (budget ?? [BUDGETS.slow]);
   if (cost!.events <= limit || process.env['FAULTLAB_DEEP'] === '1') return;
   throw new Error(
     `${subject} simulated ${withSeparators(cost!.events)} events, but the budget is ` +
-      `${withSeparators(limit)}. Use fewer seeds or a shorter run, or ${remedy}`,
+      `${withSeparators(limit)}. Use fewer seeds or a shorter run, or ` +
+      (isQuick ? 'move it to a file named *.slow.test.ts.' : remedy),
   );
 }
 
@@ -95,12 +103,12 @@ afterEach(({ task }) => {
   charge(task.meta);
   const enough = withSeparators(Math.ceil((task.meta.cost!.events * 1.25) / 50_000) * 50_000);
   const option = `{ meta: { budget: [${enough}, 'REASON'] } }`;
-  enforceBudget(task.meta, 'The test', `pass ${option} after the title of the test or its suite.`);
+  enforceBudget(task, 'The test', `pass ${option} after the title of the test or its suite.`);
 });
 
 // Vitest requires a hook's first parameter to be a pattern.
 // oxlint-disable-next-line no-empty-pattern
-afterAll(({}, { meta }) => {
-  charge(meta);
-  enforceBudget(meta, 'The code outside the tests', 'move the runs into tests.');
+afterAll(({}, file) => {
+  charge(file.meta);
+  enforceBudget(file, 'The code outside the tests', 'move the runs into tests.');
 });

@@ -106,7 +106,7 @@ describe('files that cannot be used', () => {
     return JSON.stringify({ ...(JSON.parse(text) as object), ...change });
   };
 
-  // scenarios/lab2-kv/plans.test.ts covers more kinds of invalid plan.
+  // scenarios/lab2-kv/plans.slow.test.ts covers more kinds of invalid plan.
   test.each<[string, object, RegExp]>([
     ['of a newer format', { format: 2 }, /p\.json: has format 2, but this Faultlab reads/],
     ['without clients', { clients: undefined }, /p\.json: clients: .*expected array/],

@@ -66,7 +66,7 @@ describe('what `list --profiles` prints', () => {
   });
 
   test('lists only disk profiles that have a test', () => {
-    const tests = readFileSync(path.join(root, 'sim/disk/disk.test.ts'), 'utf8');
+    const tests = readFileSync(path.join(root, 'sim/disk/disk.slow.test.ts'), 'utf8');
     for (const name of diskProfiles.keys()) expect(tests).toContain(`test('${name}: `);
   });
 

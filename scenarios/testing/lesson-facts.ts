@@ -1,7 +1,7 @@
 /** Words of a step's text, and the words of the state at the step's end that confirm them. */
 type Fact = readonly [claim: string, state: string];
 
-/** The outcomes that captions and answers state, by lesson and step. See `lessons.test.ts`. */
+/** The outcomes that captions and answers state, by lesson and step. See lessons.slow.test.ts. */
 export const lessonFacts: Readonly<Record<string, Readonly<Record<string, Fact>>>> = {
   'last-task': {
     'first-map': ['It waits', 'W1 idle'],

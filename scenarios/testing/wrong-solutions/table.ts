@@ -1,4 +1,4 @@
-/** The wrong solutions. scenarios/wrong-solutions.test.ts runs every row. */
+/** The wrong solutions. scenarios/wrong-solutions.slow.test.ts runs every row. */
 import { gradedTests, type GradedTest } from '../../../grade/grading.ts';
 import { ours, type Implementation } from '../../../harness/define/implementation.ts';
 import { registry } from '../caught.ts';

@@ -95,7 +95,7 @@ describe('an error in node code is a crash with a location', () => {
       expect(result.check).toBe('leak');
       expect(result.where).toBe('n1#1 at 0.001000 s');
     }
-    if (!name.includes('no error')) expect(result.stack).toContain('verdicts.test.ts');
+    if (!name.includes('no error')) expect(result.stack).toContain('verdicts.slow.test.ts');
   });
 
   test('names the incarnation of a node that fails after a restart', async () => {

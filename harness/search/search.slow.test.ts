@@ -558,7 +558,7 @@ test('"all" adds every kind of fault that can affect nodes on env', async () => 
     ([kind, how]) => !used.has(kind) && !('coveredBy' in how),
   );
 
-  // These two need a Node.js program; see nodejs/search.test.ts.
+  // These two need a Node.js program; see nodejs/search.slow.test.ts.
   expect(unused.map(([kind]) => kind)).toEqual(['terminate', 'reset']);
 });
 
