@@ -18,8 +18,10 @@ export interface SweepPart {
 export function sweepHeader(runs: Runs, { range, whole, shard }: SweepPart): SweepHeader {
   const { info, scenario, options } = runs;
   const { overrides, isStrict = false, hasAutoFaults } = targetSpec(scenario, options);
+  const { experiment } = overrides;
   const meant = JSON.stringify([
-    overrides,
+    // The spelling of a setting does not change the runs.
+    { ...overrides, experiment: experiment && { ...experiment, settings: undefined } },
     isStrict,
     options.bug,
     ...(hasAutoFaults ? ['auto'] : []),

@@ -21,6 +21,10 @@ export interface HistoryLine {
   output?: unknown;
   /** The virtual time of the call, in µs. */
   readonly invokedUs: number;
+  /** The virtual time at which the operation was due, in µs. Set only in an experiment. */
+  dueUs?: number;
+  /** The virtual time at which the client gave up, and left the operation pending, in µs. */
+  abandonedUs?: number;
   /** The virtual time of the return, in µs. */
   completedUs?: number;
   /** The number of the simulator event in which the operation returned. */
@@ -51,10 +55,15 @@ export interface HistoryWatcher {
 export class History {
   readonly lines: HistoryLine[] = [];
   watcher: HistoryWatcher | undefined = undefined;
+  /** The number of messages that the run had sent when each operation returned, by its ID. */
+  readonly sentAtReturn: number[] = [];
   private readonly kernel: Kernel;
+  private readonly sent: () => number;
   private sequence = 0;
 
-  constructor(kernel: Kernel) {
+  /** @param sent returns the number of messages so far. By default they are not counted */
+  constructor(kernel: Kernel, sent: () => number = () => 0) {
+    this.sent = sent;
     this.kernel = kernel;
   }
 
@@ -71,6 +80,7 @@ export class History {
    * @param incarnation the client's incarnation. Default: 1
    * @param label replaces the input in timelines, captions and the messages of checks, but not in
    *   the digest. By default they show the input's `op` and its other fields, as in `put {key:x}`
+   * @param dueUs the time at which the operation was due, if it has one
    */
   async record<T>(
     client: string,
@@ -79,6 +89,7 @@ export class History {
     toOutput: (result: T) => unknown = (result) => result,
     incarnation: number = 1,
     label?: string,
+    dueUs?: number,
   ): Promise<T> {
     const id = this.lines.length;
     const invoked = this.sequence++;
@@ -90,12 +101,14 @@ export class History {
         ? { id, client, incarnation, invoked, status: 'pending', input: value, invokedUs }
         : { id, client, invoked, status: 'pending', input: value, invokedUs };
     if (label !== undefined) line.label = label;
+    if (dueUs !== undefined) line.dueUs = dueUs;
     this.lines.push(line);
     this.kernel.tell({ kind: 'invocation', node: client, label: 'invoke', payload: line.input });
     this.watcher?.called(line);
     const result = await work();
     const output = toOutput(result);
-    if (output !== NO_ANSWER) this.complete(line, output);
+    if (output === NO_ANSWER) line.abandonedUs = this.kernel.now;
+    else this.complete(line, output);
     this.watcher?.settled(line);
     return result;
   }
@@ -103,6 +116,7 @@ export class History {
   private complete(line: HistoryLine, output: unknown): void {
     line.completed = this.sequence++;
     line.completedUs = this.kernel.now;
+    this.sentAtReturn[line.id] = this.sent();
     line.event = this.kernel.event;
     if (output === NO_EFFECT) {
       line.status = 'failed';

@@ -1,6 +1,7 @@
 import type { HistoryLine } from './history.ts';
+import { percentile } from '../percentile.ts';
 
-/** Latency statistics of one kind of operation, in ms of virtual time. */
+/** Statistics of the times from call to result of one kind of operation, in ms of virtual time. */
 export interface Latency {
   readonly count: number;
   readonly p50: number;
@@ -39,11 +40,6 @@ export function summarizeLatency(timesUs: readonly number[]): Latency {
   const sorted = timesUs.toSorted((a, b) => a - b);
   const ms = (percent: number): number => percentile(sorted, percent) / 1000;
   return { count: sorted.length, p50: ms(50), p90: ms(90), p99: ms(99), max: ms(100) };
-}
-
-/** Returns the nearest-rank percentile of sorted numbers. */
-function percentile(sorted: readonly number[], percent: number): number {
-  return sorted[Math.max(0, Math.ceil((sorted.length * percent) / 100) - 1)] ?? 0;
 }
 
 function sortedByName(rows: readonly (readonly [string, Latency])[]): Latencies {

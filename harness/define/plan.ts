@@ -1,5 +1,6 @@
 import type { WorldPlan } from '../../sim/index.ts';
 import type { CodeRuntime } from './code-runtime.ts';
+import type { WorldChoices } from './world-choices.ts';
 
 /** A JSON value. A plan may contain nothing else. */
 export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
@@ -65,8 +66,23 @@ export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
   readonly strategy?: string | undefined;
   /** True if a search has replaced the default disk profile with `disk`. */
   readonly isDiskSearched?: boolean | undefined;
+  /** The experiment that the plan was drawn for. It labels the run, and does not change it. */
+  readonly experiment?: ExperimentIdentity | undefined;
   /** The code that the plan was run with. A replay uses it unless other code is given. */
   readonly code?: PlanCode | undefined;
+}
+
+/** The choices of the user who asked for an experiment. They give a plan for any other seed. */
+export interface ExperimentIdentity {
+  /** The lab, system or scenario, as the user named it. */
+  readonly name: string;
+  /** The values of each option, such as `{ loss: ['10%'] }`. */
+  readonly settings: Readonly<Record<string, readonly string[]>>;
+  /** The parameters that the user has set by name. */
+  readonly params: JsonObject;
+  readonly world: WorldChoices;
+  /** The faults of `--faults`, if it was given. */
+  readonly faults?: WorldPlan['faults'] | undefined;
 }
 
 /** Identifies the code of a run. All fields are unset for the reference implementation. */

@@ -53,6 +53,8 @@ export type NamedFault = {
 export interface Experiment {
   /** Precedes the name of a setting in messages: `--` on the command line. */
   readonly prefix: string;
+  /** The values of each setting, as the command line spells them. */
+  readonly settings: Readonly<Record<string, readonly string[]>>;
   readonly servers?: number | undefined;
   readonly clients?: number | undefined;
   readonly timeMs?: number | undefined;
@@ -68,13 +70,18 @@ export function isTimed({ timeMs, rate, faults }: Experiment): boolean {
 /** The maximum of every time in the settings, in ms. */
 export const MAX_TIME_MS = 3_600_000;
 
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+const UNITS_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
-/** Converts a duration such as `500ms`, `60s`, `5m` or `1h` to ms. Undefined for other text. */
+const AMOUNTS = Object.keys(UNITS_MS).map((unit) => String.raw`(?:(\d+(?:\.\d+)?)${unit})?`);
+const DURATION = new RegExp(`^${AMOUNTS.join('')}$`);
+
+/** Converts a duration such as `500ms`, `60s`, `1m30s` or `1h` to ms. Undefined for other text. */
 export function durationMs(text: string): number | undefined {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text);
+  const amounts = DURATION.exec(text)?.slice(1);
+  if (amounts === undefined || text === '') return undefined;
+  const ms = Object.values(UNITS_MS).reduce((all, unit, i) => all + unit * +(amounts[i] ?? 0), 0);
   // Rounding to ns removes the binary error of a product such as 1.1 * 1000.
-  return match ? Math.round(Number(match[1]) * UNITS_MS[match[2]!]! * 1e6) / 1e6 : undefined;
+  return Math.round(ms * 1e6) / 1e6;
 }
 
 /** Throws an error that says which form a setting's value must have. */
@@ -109,7 +116,9 @@ export function parseExperiment(options: Settings, prefix: string = ''): Experim
       `${prefix}${text} does not fit into ${time}; choose an earlier window or a longer time`,
     );
   }
-  return { prefix, servers, clients, timeMs, rate, faults };
+  const given = settingNames.filter((name) => options[name] !== undefined);
+  const settings = Object.fromEntries(given.map((name) => [name, textsOf(options, name)]));
+  return { prefix, settings, servers, clients, timeMs, rate, faults };
 }
 
 /** Converts the settings among `options` to command-line arguments. */
@@ -163,9 +172,12 @@ function readWindow(text: string, reject: Reject): Pick<NamedFault, 'fromMs' | '
   return reject('a start and an optional later end within 1h, such as @2s or @2s..4s');
 }
 
-/** Parses `T` or `T..T`. Returns no times if the text has another form. */
+/** Parses `T`, `T..T` or a range with one unit, as in `5..50ms`. Other text gives no times. */
 function timesOf(text: string): number[] {
-  const times = text.split('..').map(wholeMs);
+  const times = text
+    .replace(/^([\d.]+)(\.\.[\d.]+([a-z]+))$/, '$1$3$2')
+    .split('..')
+    .map(wholeMs);
   return times.length <= 2 && times.every((ms) => ms !== undefined) ? times : [];
 }
 

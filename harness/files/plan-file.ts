@@ -10,7 +10,7 @@ import {
   validate,
   type JsonFormat,
 } from './json-file.ts';
-import type { Intent, Json, Plan } from '../define/plan.ts';
+import type { ExperimentIdentity, Intent, Json, Plan } from '../define/plan.ts';
 
 /** The version of plan files that this Faultlab reads and writes. */
 export const PLAN_FORMAT = 1;
@@ -38,6 +38,14 @@ const json: z.ZodType<Json> = z.json();
  * that was not type-checked may omit that field.
  */
 const intent = z.record(z.string(), json) as unknown as z.ZodType<Intent>;
+
+export const experimentIdentity: z.ZodType<ExperimentIdentity> = z.strictObject({
+  name: z.string(),
+  settings: z.record(z.string(), z.array(z.string())),
+  params: z.record(z.string(), json),
+  world: z.record(z.string(), z.string()),
+  faults: z.array(faultAction).optional(),
+});
 
 const plan = z.strictObject({
   format: z.literal(PLAN_FORMAT),
@@ -71,6 +79,7 @@ const plan = z.strictObject({
   skipped: z.array(z.string()).optional(),
   strategy: z.string().optional(),
   isDiskSearched: z.boolean().optional(),
+  experiment: experimentIdentity.optional(),
   code: z
     .strictObject({
       scenarioFile: z.string().optional(),

@@ -6,6 +6,7 @@ import type { HandoutRule } from '../define/handout-rule.ts';
 import type { Latencies } from '../define/latency.ts';
 import type { Place, StoryLine, Verdict, ViolationClass } from './verdict.ts';
 import type { IgnoredAdvice } from './check-class.ts';
+import type { Measurements } from '../measure/measurements.ts';
 
 /**
  * The activity counter that is set if many replies arrived after the network profile's default
@@ -20,6 +21,8 @@ export type TableRow = Readonly<Record<string, string>>;
 export interface RunResult {
   readonly format: 1;
   readonly scenario: string;
+  /** The name and the settings of the run's experiment, such as `kvraft --loss 10%`. */
+  readonly experiment?: string | undefined;
   readonly seed: string;
   readonly verdict: Verdict;
   readonly expected: Verdict;
@@ -69,12 +72,19 @@ export interface RunResult {
   readonly operations: number;
   /** Number of RPCs and one-way messages sent, including lost ones. */
   readonly messages: number;
+  /** The number of `messages` and replies, which reports print. Absent before 0.12.0. */
+  readonly sent?: number | undefined;
   /** Number of RPCs among `messages`. Replies are not counted. */
   readonly calls: number;
   /** Total size of RPC arguments, one-way messages and delivered replies. */
   readonly bytes: number;
-  /** Latency of the client operations that returned, by operation name. */
+  /**
+   * The call times of the operations that returned, by operation name. With `measured`, they cover
+   * the calls that started in the measured time.
+   */
   readonly latency: Latencies;
+  /** How the service fared. Set only for an experiment that has passed. */
+  readonly measured?: Measurements | undefined;
   /** Counters of crashes, lost messages and whatever the scenario counts. */
   readonly activity: Readonly<Record<string, number>>;
   /** The rows that the scenario added with {@link Tester.row}. */

@@ -17,6 +17,7 @@ import { schedules, type WorldChoices } from '../define/world-choices.ts';
 import { VERSION } from '../define/version.ts';
 import { planExperiment } from '../experiment/plan-experiment.ts';
 import type { Experiment } from '../experiment/settings.ts';
+import { identityField } from '../experiment/identity.ts';
 
 /** Settings that the user fixes instead of leaving them to the seed. */
 export interface PlanOverrides extends WorldChoices {
@@ -29,6 +30,8 @@ export interface PlanOverrides extends WorldChoices {
 /** The overrides of the command line, which can include an experiment. */
 export interface CommandOverrides extends PlanOverrides {
   readonly experiment?: Experiment | undefined;
+  /** The name of the experiment, such as that of a lab. Default: the scenario's name. */
+  readonly name?: string | undefined;
   /** Called before each call of a scenario's `plan`, so that many do not look like a hang. */
   readonly onDraw?: (() => void) | undefined;
 }
@@ -73,6 +76,7 @@ export function makePlan(scenario: Scenario, seed: string, overrides: CommandOve
     faults,
     ...(endsAtStall === true && faults.length === 0 && { endsAtStall }),
     ...(overrides.timeoutMs !== undefined && { timeoutMs: overrides.timeoutMs }),
+    ...identityField(scenario.name, overrides),
   };
 }
 

@@ -7,6 +7,8 @@ import { titleOfCheck } from '../judge/check-titles.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { serviceOf, workOf, type Service } from './service.ts';
 import { SystemCluster } from '../system/cluster.ts';
+import { measureRun } from '../measure/measure-run.ts';
+import type { Measurements } from '../measure/measurements.ts';
 
 /** A summary of a run that has passed. */
 export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'hardware'> {
@@ -29,6 +31,8 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
   /** The kind of work that `service` counts. */
   readonly unit: 'operation' | 'task';
   /** Undefined if the run recorded no work. */
+  readonly measured?: Measurements | undefined;
+  /** Undefined if the run recorded no work. */
   readonly service?: Service | undefined;
 }
 
@@ -42,6 +46,7 @@ export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview
   const planned = new Set(plan.clients.map(({ id }) => id));
   // Raft's clients are part of the tester, so only the history knows them.
   const recorded = tester.history.lines.map(({ client }) => client).filter((id) => planned.has(id));
+  const measured = measureRun(scenario, tester);
   return {
     servers: servers.length,
     clients: new Set([...clients, ...recorded]).size,
@@ -56,7 +61,8 @@ export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview
     ...checksOf(scenario, tester),
     counters: countersOf(scenario, tester),
     unit: scenario.job === undefined ? 'operation' : 'task',
-    service: serviceIn(scenario, tester, healedMs),
+    measured,
+    service: measured && serviceOf(workOf(scenario, tester), Math.round(1000 * measured.untilMs)),
   };
 }
 
@@ -87,19 +93,4 @@ function checksOf(
     checks: titlesOf([...judged.map(({ name }) => name), ...asserted.toReversed()]),
     invariants: titlesOf(invariants),
   };
-}
-
-function serviceIn(
-  scenario: Scenario,
-  tester: ScenarioTester,
-  healedMs: number | undefined,
-): Service | undefined {
-  const work = workOf(scenario, tester);
-  if (work.length === 0) return undefined;
-  const timesUs = work.flatMap(({ status, completedUs }) => (status === 'ok' ? completedUs! : []));
-  // A load with fixed times ends with the faults. The work that follows is only its backlog.
-  const isTimed = tester.plan.clients.some(({ intents }) => intents[0]?.['atMs'] !== undefined);
-  if (healedMs !== undefined && (isTimed || timesUs.every((us) => us > 1000 * healedMs)))
-    return serviceOf(work, Math.round(1000 * healedMs));
-  return serviceOf(work, timesUs.reduce((a, b) => Math.max(a, b), 0) || tester.world.kernel.now);
 }

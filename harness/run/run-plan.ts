@@ -42,6 +42,7 @@ import { runToLimit } from './time-limit.ts';
 import { rejectRunnerError } from './library-assertions.ts';
 import { overviewOf, type Overview } from './overview.ts';
 import { impactOf, type Impact } from './service.ts';
+import { experimentFields } from '../measure/measure-run.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions extends LimitOptions {
@@ -356,9 +357,11 @@ function resultOf(
     wallMs: 0,
     operations: history.completed,
     messages: counters.messages,
+    sent: counters.sentWithReplies,
     calls: counters.calls,
     bytes: counters.bytes,
     latency: latencyOf(history.lines),
+    ...experimentFields(scenario, tester, finding === undefined),
     activity: {
       lost: counters.lost,
       late: counters.late,

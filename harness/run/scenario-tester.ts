@@ -32,6 +32,8 @@ import { RunOutput } from './run-output.ts';
 import { ScriptedFaults } from './scripted-faults.ts';
 import { StallWatch } from './stall-watch.ts';
 import { workFactor } from '../define/progress.ts';
+import { takeDueUs } from '../define/lateness.ts';
+import { isTimedPlan } from '../experiment/identity.ts';
 
 /** Name of the node that runs the scenario itself. Faults never affect it. */
 export const TESTER = 'tester';
@@ -62,6 +64,8 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   /** True once the scenario has finished. */
   hasFinished = false;
   readonly hasReplacedLayers: boolean;
+  /** True if an experiment has set the load, so that an operation's `atMs` is its due time. */
+  readonly isTimed: boolean;
   readonly checks: RunChecks;
   readonly faults: ScriptedFaults;
   declare readonly world: ScenarioWorld;
@@ -102,9 +106,10 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     this.scenario = scenario;
     this.plan = plan;
     this.params = plan.params;
+    this.isTimed = isTimedPlan(plan);
     this.checks = new RunChecks(scenario, plan, implementation, this);
     this.faults = new ScriptedFaults(world, this.evidence);
-    this.history = new History(world.kernel);
+    this.history = new History(world.kernel, () => world.network.counters.sentWithReplies);
     this.implementation = implementation;
     this.hasReplacedLayers = implementation !== ours;
     this.stallWatch = new StallWatch(world, this.history);
@@ -286,7 +291,8 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     toOutput?: (result: T) => unknown,
     label?: string,
   ): Promise<T> {
-    return this.history.record(client.id, input, work, toOutput, client.incarnation, label);
+    const dueUs = this.isTimed ? takeDueUs(client, this.world.kernel.now) : undefined;
+    return this.history.record(client.id, input, work, toOutput, client.incarnation, label, dueUs);
   }
 
   expect(check: string, holds: boolean, problem?: Description): void {

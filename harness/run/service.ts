@@ -1,4 +1,4 @@
-/** Measures how a service fared in a run, as its clients saw it. */
+/** Describes all calls of a run, including its start-up. `harness/measure/` measures its load. */
 import { summarizeLatency, type Latency } from '../define/latency.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
@@ -9,11 +9,11 @@ export interface Service {
   readonly spanMs: number;
   /** The number of operations that completed in each of the equal parts of the span. */
   readonly completed: readonly number[];
-  /** The latency of the operations that started within the span, however late they completed. */
+  /** The times of the calls that started within the span. Only the JSON has it. */
   readonly latency: Latency;
   /** The number of operations that completed after the span. */
   readonly afterwards: number;
-  /** The longest time in which a client was waiting and no operation completed, in ms. */
+  /** The longest time in which a call was in progress and none completed. Only the JSON has it. */
   readonly longestOutageMs: number;
 }
 

@@ -210,8 +210,10 @@ export class ScenarioTarget {
   draw(seed: string, more: CommandOverrides = {}): Plan {
     const { overrides } = this.spec;
     const params = { ...overrides.params, ...more.params };
+    // The name of a lab or system says more than that of its scenario, but a file's path does not.
+    const name = /^[\w-]+$/.test(this.spec.scenario) ? this.spec.scenario : undefined;
     try {
-      return makePlan(this.scenario, seed, { ...overrides, ...more, params });
+      return makePlan(this.scenario, seed, { name, ...overrides, ...more, params });
     } catch (error) {
       if (error instanceof ParamsError || error instanceof PlanError) throw error;
       const { stack, message } = describeThrown(error);

@@ -6,6 +6,8 @@ import type { Verdict } from '../judge/verdict.ts';
 import { ExitCode, worstExitCode } from '../judge/exit-code.ts';
 import type { SweepHeader } from '../files/sweep-file.ts';
 import type { Distribution } from './distribution.ts';
+import { percentile } from '../percentile.ts';
+import type { MeasuredSweep } from '../measure/quantities.ts';
 
 /** The runs of a sweep that fail in the same way. The signature is that of the shortest. */
 export interface FailureGroup {
@@ -34,6 +36,8 @@ export interface ActivityRow {
 export interface SweepSummary {
   readonly format: 1;
   readonly scenario: string;
+  /** The name and the settings of the experiment, if the sweep is one. */
+  readonly experiment?: string | undefined;
   /** ID of the known bug that was enabled with `--bug`. */
   readonly bug?: string | undefined;
   readonly seeds: number;
@@ -41,7 +45,11 @@ export interface SweepSummary {
   readonly failures: number;
   readonly groups: readonly FailureGroup[];
   readonly activity: readonly ActivityRow[];
-  /** The latency of client operations. Each statistic is the median over the seeds. */
+  /** The median number of messages with replies, which the `messages` of `activity` lack. */
+  readonly sent?: number | undefined;
+  /** Set only for an experiment with a run that passed. */
+  readonly measured?: MeasuredSweep | undefined;
+  /** The call times of client operations. Each statistic is the median over the seeds. */
   readonly latency: Latencies;
   readonly probes: readonly ProbeRow[];
   /** Describes each median below the scenario's minimum, or why no run proves anything. */
@@ -111,7 +119,7 @@ export function mixHex(digest: Digest, hex: string): void {
 /** Returns the lower middle value, so that the median of counts is an integer. 0 if empty. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
-  return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+  return percentile(sorted, 50);
 }
 
 /** A finished sweep, as reporters receive it. */

@@ -17,6 +17,7 @@ import {
   type ProbeRow,
   type SweepSummary,
 } from './summary.ts';
+import { MeasurementTally } from '../measure/quantities.ts';
 
 /** A sweep with fewer runs than this is not checked for a minimum median of activity. */
 const MIN_RUNS_FOR_MEDIANS = 20;
@@ -68,6 +69,9 @@ export class SweepTally {
   private warning: SweepSummary['warning'] = undefined;
   /** The reason why the latest run proves nothing, while that is true of all runs. */
   private vacuity: string | undefined = undefined;
+  private experiment: string | undefined = undefined;
+  private readonly measured = new MeasurementTally();
+  private readonly sent = new Distribution();
   private seeds = 0;
   private failures = 0;
   private faultless = 0;
@@ -99,6 +103,7 @@ export class SweepTally {
     this.addActivity(result);
     this.addWarning(result);
     this.addLatency(result.latency);
+    this.addMeasurements(result);
     // A run that killed its worker has no digest and no information about faults.
     if (result.digest !== '') {
       const { idleFaults: idle = [] } = result;
@@ -141,6 +146,7 @@ export class SweepTally {
       groups: this.sortedGroups(),
       activity,
       latency: this.medianLatencies(),
+      ...this.measuredFields(),
       probes,
       tooLow,
       ...(idleFaults.length > 0 && { idleFaults }),
@@ -158,10 +164,26 @@ export class SweepTally {
     };
   }
 
-  /** The distribution of each activity counter over the seeds. */
+  /** The distribution of each activity counter over the seeds. The messages include replies. */
   get distributions(): ReadonlyMap<string, Distribution> {
+    const { counters, sent } = this;
+    return sent.size === 0 ? counters : new Map(counters).set('messages', sent);
+  }
+
+  private get counters(): ReadonlyMap<string, Distribution> {
     for (const distribution of this.activity.values()) this.fillUp(distribution);
     return this.activity;
+  }
+
+  private addMeasurements({ experiment, sent, measured }: RunResult): void {
+    this.experiment ??= experiment;
+    if (sent !== undefined) this.sent.add(sent);
+    if (measured !== undefined) this.measured.add(measured);
+  }
+
+  private measuredFields(): Pick<SweepSummary, 'experiment' | 'sent' | 'measured'> {
+    const sent = this.sent.size === 0 ? undefined : this.sent.median();
+    return { experiment: this.experiment, sent, measured: this.measured.summary() };
   }
 
   private addWarning({ warnings: [text] = [], seed }: RunResult): void {
@@ -205,15 +227,15 @@ export class SweepTally {
 
   /** Describes the counters whose medians are lower than chance can explain. */
   private describeLowActivity(activity: readonly ActivityRow[]): string[] {
-    const { seeds, distributions } = this;
+    const { seeds, counters } = this;
     return Object.entries(this.demands.atLeast).flatMap(([name, least]) => {
-      const reached = distributions.get(name)?.countAtLeast(least) ?? 0;
+      const reached = counters.get(name)?.countAtLeast(least) ?? 0;
       return isTooRare(reached, seeds) ? belowBounds(activity, { [name]: least }) : [];
     });
   }
 
   private activityRows(): ActivityRow[] {
-    return [...this.distributions].map(([name, seen]) => {
+    return [...this.counters].map(([name, seen]) => {
       return { name, median: seen.median(), total: seen.total };
     });
   }

@@ -275,11 +275,14 @@ function buildScenario(
 /** Of a built-in system's scenarios, only those of random faults accept an experiment's faults. */
 function experimentSupportOf(
   system: ResolvedSystem,
-  { name }: ScenarioSpec,
+  { name, clientSide }: ScenarioSpec,
 ): Scenario['experiment'] {
   if (system.isBuiltIn === true && !name.endsWith('chaos')) return undefined;
   return {
-    startsOnTime: system.loadFollowsFaults === true && name.endsWith('/chaos'),
+    // A scenario's own workload may also use `thinkMs` within an operation.
+    startsOnTime:
+      (system.isBuiltIn === true && (clientSide === undefined || name.endsWith('/chaos'))) ||
+      (system.loadFollowsFaults === true && name.endsWith('/chaos')),
     servers: (params) =>
       Object.values(system.roles).flatMap((role) => role.nodes(params as Phases)),
   };

@@ -19,6 +19,7 @@ import { drawClients, remainingIntents } from './clients.ts';
 import { workFields } from './keyed.ts';
 import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
 import { checkedResult } from '../judge/checked-result.ts';
+import { noteLateness } from '../define/lateness.ts';
 
 /**
  * A client session of a store in which every key starts as null. Each method's `site` argument is
@@ -193,7 +194,9 @@ function addSession(
   const run = async (env: Env): Promise<void> => {
     const clerk = connect(env);
     for (const [i, { site, atMs, thinkMs, ...intent }] of remainingIntents(intents)) {
-      if (atMs > env.monotonic()) await env.sleep(atMs - env.monotonic());
+      const lateMs = env.monotonic() - atMs;
+      if (atMs > 0) noteLateness(env, lateMs);
+      if (lateMs < 0) await env.sleep(atMs - env.monotonic());
       const input =
         intent.op === 'write' ? { ...intent, value: intent.value ?? `${env.id}.${i}` } : intent;
       await t.record(env, input, () => execute(clerk, input, site));

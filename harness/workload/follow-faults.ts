@@ -7,6 +7,7 @@ import type { Env, FaultAction, Random } from '../../sim/index.ts';
 import type { Phases } from '../define/phases.ts';
 import type { ClientPlan } from '../define/plan.ts';
 import type { DrawStream } from '../define/scenario.ts';
+import { noteLateness } from '../define/lateness.ts';
 
 /** The parameters of a scenario whose load can follow its faults. */
 export interface LoadParams {
@@ -39,10 +40,16 @@ const MAX_BURST = 3;
 /** The schema of an operation's `atMs`, which {@link busyAround} sets. */
 export const startField: z.ZodOptional<z.ZodNumber> = z.number().min(0).optional();
 
-/** Waits until the client's monotonic clock has reached an operation's `atMs`, if it has one. */
-export async function sleepUntil(env: Env, atMs: number = 0): Promise<void> {
+/**
+ * Waits until the client's monotonic clock has reached an operation's `atMs`, if it has one. In an
+ * experiment, the latency of the client's next recorded operation counts from that time.
+ */
+export async function sleepUntil(env: Env, atMs?: number): Promise<void> {
+  if (atMs === undefined) return;
   // Reading the clock is a step at which a crash point can fire, so avoid it if possible.
-  if (atMs > 0 && atMs > env.monotonic()) await env.sleep(atMs - env.monotonic());
+  const lateMs = atMs > 0 ? env.monotonic() - atMs : 0;
+  noteLateness(env, lateMs);
+  if (lateMs < 0) await env.sleep(atMs - env.monotonic());
 }
 
 /** Returns true for the clients whose operations `loadFollowsFaults` may move. */

@@ -25,12 +25,14 @@ export interface MetricsFile {
   readonly simMs: number;
   readonly counters: readonly CounterRow[];
   readonly measures: readonly MeasureFigures[];
+  /** The exact measurements of an experiment. The histograms above cover the whole run. */
+  readonly measured?: RunResult['measured'];
 }
 
 /** Converts a run's metrics to the exported format. */
 export function metricsFile(
   { counters, measures }: MetricsData,
-  { scenario, seed, digest, simMs }: RunResult,
+  { scenario, seed, digest, simMs, measured }: RunResult,
 ): MetricsFile {
   return {
     format: 1,
@@ -39,6 +41,7 @@ export function metricsFile(
     seed,
     digest,
     simMs,
+    ...(measured && { measured }),
     counters,
     measures: measures.map(({ histogram, ...rest }) => ({
       ...rest,

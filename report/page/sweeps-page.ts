@@ -6,11 +6,12 @@ import {
   type FailureGroup,
   type SweepSummary,
 } from '../../harness/sweep/summary.ts';
-import { seconds, shortMs, spelled } from '../text/run.ts';
+import { seconds, shortMs, spelled, titleOf } from '../text/run.ts';
 import { html, htmlDocument, type Markup } from './document.ts';
 import { histogram } from './histogram.ts';
 import { failureTitle } from '../failed-check.ts';
 import { sum } from '../../harness/sum.ts';
+import { measuredSweepText } from '../text/measurements.ts';
 
 /** One of the slowest runs of a sweep. */
 export interface SlowRun {
@@ -54,10 +55,10 @@ function overview(sweeps: readonly SweepOnPage[]): Markup {
         <th>digest</th>
       </tr>
       ${sweeps.map(({ summary }, i) => {
-        const { scenario, verdict, seeds, failures, probes, simMs, wallMs, digest } = summary;
+        const { verdict, seeds, failures, probes, simMs, wallMs, digest } = summary;
         const hit = probes.filter(({ status }) => status === 'hit').length;
         return html`<tr>
-          <td><a href="#s${i}">${scenario}</a></td>
+          <td><a href="#s${i}">${titleOf(summary)}</a></td>
           <td>${verdictMark(verdict)}</td>
           <td class="n">${seeds}</td>
           <td class="n">${failures}</td>
@@ -76,9 +77,14 @@ function section(sweep: SweepOnPage, i: number): Markup {
   const options =
     header.options.length === 0 ? undefined : html` <code>${header.options.join(' ')}</code>`;
   return html`<section id="s${i}">
-    <h2>${verdictMark(summary.verdict)} ${summary.scenario}</h2>
+    <h2>${verdictMark(summary.verdict)} ${titleOf(summary)}</h2>
     <p class="dim">seeds ${header.seeds}${options}</p>
     ${remarks(summary)} ${summary.groups.map((group) => failure(group, sweep))}
+    ${
+      summary.measured &&
+      html`<h3>Service: median (range) of the runs that passed</h3>
+        <p>${measuredSweepText(summary.measured)}</p>`
+    }
     ${probeTable(summary)}
     <h3>Activity per seed</h3>
     <div class="charts">${[...distributions].map(([name, seen]) => histogram(name, seen))}</div>
@@ -161,7 +167,7 @@ function latencyTable({ latency }: SweepSummary): Markup | undefined {
   const rows = Object.entries(latency);
   if (rows.length === 0) return undefined;
   const figures = ['p50', 'p90', 'p99', 'max'] as const;
-  return html`<h3>Latency of operations, in ms: medians over the seeds</h3>
+  return html`<h3>Call times, in ms: medians over the seeds</h3>
     <div class="scroll">
       <table>
         <tr>

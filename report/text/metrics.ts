@@ -4,6 +4,12 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import { MetricsTables, thinned } from './metrics-tables.ts';
 import { clean, cut, padded, widthOf } from './fold.ts';
 import { seconds, shortMs } from './run.ts';
+import {
+  PERCENTILES,
+  type Measurements,
+  type PercentileName,
+  type Percentiles,
+} from '../../harness/measure/measurements.ts';
 
 /** A table whose first column holds names and whose other columns hold numbers. */
 interface Table {
@@ -30,10 +36,16 @@ const BARS = '▁▂▃▄▅▆▇█';
 const SPARKLINE_BUCKETS = 44;
 
 /** Formats a run's metrics as tables that fit into 80 columns. */
-export function metricsLines(data: MetricsData, { simMs }: RunResult): string[] {
+export function metricsLines(
+  data: MetricsData,
+  { simMs }: RunResult,
+  measured?: Measurements,
+): string[] {
   const tables = new MetricsTables(data);
   const all: readonly Table[] = [
-    operationTable(tables, 'operation', 'operation, ms'),
+    measured === undefined
+      ? operationTable(tables, 'operation', 'operation, ms')
+      : measuredTable(measured),
     operationTable(tables, 'operation under faults', 'under faults, ms'),
     rpcTable(tables),
     typeTable(tables),
@@ -49,6 +61,22 @@ export function metricsLines(data: MetricsData, { simMs }: RunResult): string[] 
   const courses = sparklines(tables);
   if (courses.length > 0) lines.push('', ...courses);
   return lines;
+}
+
+/** Returns the exact percentiles of the measured time. `≥` marks a lower bound. */
+function measuredTable({ unit, callTime, callTimeByOperation, latency }: Measurements): Table {
+  const rows: [string, Percentiles][] = Object.entries(callTimeByOperation);
+  if (rows.length > 1) rows.push(['all calls', callTime]);
+  if (latency !== undefined && latency.count > 0) rows.push(['latency from due time', latency]);
+  const names = Object.keys(PERCENTILES) as PercentileName[];
+  return {
+    headings: [`${unit}, ms`, 'count', 'p50', 'p90', 'p99', 'p99.9', 'max'],
+    rows: rows.map(([label, { count, atLeast = [], ...ms }]) => [
+      label,
+      String(count),
+      ...names.map((name) => (atLeast.includes(name) ? '≥' : '') + shortMs(ms[name])),
+    ]),
+  };
 }
 
 function operationTable(tables: MetricsTables, name: string, heading: string): Table {

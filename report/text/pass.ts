@@ -2,11 +2,11 @@
 import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Overview } from '../../harness/run/overview.ts';
-import { sum } from '../../harness/sum.ts';
 import { describeFault, type FaultAction } from '../../sim/index.ts';
 import { quoted } from '../shell-word.ts';
 import { activityText, AFTER_COMMA, counted, detailLines, runLine, seconds, wrap } from './run.ts';
 import { isCrash } from '../../harness/define/assumptions.ts';
+import { duration, measuredText, recoveryTexts, rounded } from './measurements.ts';
 
 /** A result with the overview that a traced run has if it passes. */
 interface Outcome {
@@ -82,14 +82,15 @@ function faultsText(
   const kinds = [...groupBy(faults, ({ kind }) => kind)].toSorted(
     ([, a], [, b]) => b.length - a.length,
   );
+  const { crashes = 0 } = activity;
   const texts = kinds.flatMap(([kind, same]) => {
     const isListed = (same.length === 1 ? kinds : faults).length <= MAX_LISTED_FAULTS;
     if (isListed) return same.map((fault) => describeFault(fault) + windowText(fault, healedMs));
-    return countedFaults(same.length, kind);
+    // One fault can crash several nodes, and every report counts the nodes that crashed.
+    return countedFaults(kind === 'crash' ? crashes : same.length, kind);
   });
   // A script can also crash a node directly, without a fault action. A Node.js program that exits
   // by itself adds to the same counter.
-  const { crashes = 0 } = activity;
   const exits = programsHash === undefined ? '' : ` or exit${crashes === 1 ? '' : 's'}`;
   if (crashes > 0 && !faults.some(isCrash)) texts.push(countedFaults(crashes, 'crash') + exits);
   if (messageFaults > 0) texts.push(counted(messageFaults, 'message fault'));
@@ -122,7 +123,9 @@ function networkText({ activity }: RunResult, overview: Overview): string {
   const others = Object.entries({ disk, clocks, hardware })
     .filter(([, name]) => name !== 'perfect' && name !== 'ideal')
     .map(([what, name]) => `${what} ${name}`);
-  const lost = `${profile}, ${activity['lost'] ?? 0} of ${counted(sent, 'message')} lost`;
+  const each = overview.measured?.messagesPerOperation;
+  const cost = each === undefined ? '' : `, ${rounded(each)} sent per ${overview.unit}`;
+  const lost = `${profile}, ${activity['lost'] ?? 0} of ${counted(sent, 'message')} lost${cost}`;
   return others.length === 0 ? lost : `${lost}; ${others.join(', ')}`;
 }
 
@@ -153,32 +156,16 @@ function countedText({ activity }: RunResult, { counters }: Overview): string {
   return activityText(Object.entries(activity).filter(([name]) => shown.includes(name)));
 }
 
-function serviceText({ service, unit }: Overview): string {
-  if (service === undefined || service.spanMs === 0) return '';
-  const { completed, spanMs, latency, longestOutageMs } = service;
-  const peak = Math.max(...completed);
-  if (peak === 0)
-    return `nothing was served: no ${unit} completed in the first ${duration(spanMs)}`;
-  const bars = completed.map((count) => BARS[Math.ceil(((BARS.length - 1) * count) / peak)]);
-  const rate = (1000 * sum(completed, (count) => count)) / spanMs;
-  const end =
-    unit === 'task'
-      ? `the last one done at ${duration(spanMs)}`
-      : `longest outage ${duration(longestOutageMs)}`;
-  return (
-    `${bars.join('')}  ${rounded(rate)} ${unit}s/s, p50 ${duration(latency.p50)}, ` +
-    `p99 ${duration(latency.p99)}, ${end}`
+function serviceText({ service, measured }: Overview): string {
+  if (service === undefined || measured === undefined || service.spanMs === 0) return '';
+  if (measured.startUpMs === undefined) return measuredText(measured);
+  const peak = Math.max(...service.completed);
+  const bars = service.completed.map(
+    (count) => BARS[Math.ceil(((BARS.length - 1) * count) / peak)],
   );
+  return [`${bars.join('')}  ${measuredText(measured)}`, ...recoveryTexts(measured)].join('\n');
 }
 
 function moment(ms: number): string {
   return `${Math.round(ms) / 1000} s`;
-}
-
-function duration(ms: number): string {
-  return ms > 0 && ms < 1000 ? `${rounded(ms)} ms` : `${Number((ms / 1000).toFixed(2))} s`;
-}
-
-function rounded(value: number): number {
-  return value < 10 ? Number(value.toPrecision(2)) : Math.round(value);
 }

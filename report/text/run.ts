@@ -8,6 +8,7 @@ import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { clean, padded, visible, widthOf } from './fold.ts';
 import { extentText, FEW_RUNS, smallSearchText, untriedText } from './search.ts';
 import { alignColumns } from './table.ts';
+import { measuredSweepText } from './measurements.ts';
 
 /** The default line width, in columns. */
 const WIDTH = 100;
@@ -21,7 +22,8 @@ export function runLine(
   width: number = WIDTH,
   body: readonly string[] = detailLines(result, width),
 ): string {
-  const { scenario, seed, verdict, digest } = result;
+  const { seed, verdict, digest } = result;
+  const scenario = titleOf(result);
   const heading =
     verdict === 'pass'
       ? [`${verdictText(verdict)}  ${scenario}  seed ${seed}  ${pc.dim(`digest ${digest}`)}`]
@@ -41,16 +43,24 @@ export function runLine(
   ].join('\n');
 }
 
+/** Returns the name and the settings of an experiment, or else the name of the scenario. */
+export function titleOf({
+  scenario,
+  experiment,
+}: Pick<RunResult, 'scenario' | 'experiment'>): string {
+  return experiment === undefined ? scenario : clean(experiment);
+}
+
 /** Lists a run's counters and latencies. */
 export function detailLines(result: RunResult, width: number = WIDTH): string[] {
-  const { operations, messages, events, simMs, wallMs } = result;
+  const { operations, messages, sent = messages, events, simMs, wallMs } = result;
   // Clients need not record their operations, so a count of 0 does not mean that they were idle.
   const recorded = operations === 0 ? '' : `${counted(operations, 'operation')}, `;
-  const counts = `${recorded}${messages} messages, ${events} events`;
+  const counts = `${recorded}${sent} messages, ${events} events`;
   return [
     `  ${counts}; ${seconds(simMs)} simulated in ${seconds(wallMs)}`,
     ...wrap(activityText(Object.entries(result.activity)), '  ', width, AFTER_COMMA),
-    ...latencyLines(result.latency, 'latency'),
+    ...latencyLines(result.latency, 'call'),
   ];
 }
 
@@ -242,7 +252,8 @@ export function failureFoot(
 }
 
 function failureTitle(result: RunResult): string {
-  const { scenario, seed, verdict, expected } = result;
+  const { seed, verdict, expected } = result;
+  const scenario = titleOf(result);
   const wanted = expected === 'pass' ? '' : ` (expected: ${expected})`;
   return verdict === 'pass'
     ? `${verdictText(verdict)}${wanted}  ${scenario}  seed ${seed}`
@@ -258,7 +269,7 @@ export function sweepBlock(
   folders: ReadonlyMap<string, string> = new Map(),
   width: number = WIDTH,
 ): string {
-  const { scenario, seeds, failures, verdict, simMs, wallMs, digest } = summary;
+  const { seeds, failures, verdict, simMs, wallMs, digest } = summary;
   const total = counted(seeds, 'seed');
   // A seed of a search has many runs, but its result describes only one of them.
   const isSearch = summary.search !== undefined;
@@ -268,15 +279,18 @@ export function sweepBlock(
   const medians = summary.activity
     .filter(({ name, median }) => median > 0 || !RARE_COUNTERS.has(name))
     .filter(({ name, total }) => total > 0 || name !== 'operations')
-    .map(({ name, median }) => [name, median] as const);
+    .map(
+      ({ name, median }) =>
+        [name, name === 'messages' ? (summary.sent ?? median) : median] as const,
+    );
   const lines = [
-    `${isOpen ? pc.yellow('interrupted') : verdictText(verdict)}  ${scenario}  ` +
+    `${isOpen ? pc.yellow('interrupted') : verdictText(verdict)}  ${titleOf(summary)}  ` +
       `${failures === 0 ? total : `${failures} of ${total} failed`}; ` +
       `${isSearch ? 'took' : `${seconds(simMs)} simulated in`} ${seconds(wallMs)}`,
     ...bugLines(summary.bug, '  '),
     ...extentLines(summary, width),
     ...(seeds === 0 ? [] : wrap(`${median}: ${activityText(medians)}`, '  ', width, AFTER_COMMA)),
-    ...latencyLines(summary.latency, 'median latency', width),
+    ...serviceLines(summary, width),
     ...probeLines(summary, width),
     ...(summary.isFaultless === true
       ? [pc.yellow('  no fault was injected in any seed; try --faults auto')]
@@ -369,7 +383,13 @@ export function activityText(counts: readonly (readonly [string, number])[]): st
     .join(', ');
 }
 
-/** Formats latencies, such as `latency p50/p99/max in ms: get 1.20/3.40/5.60`. */
+function serviceLines({ measured, latency, failures }: SweepSummary, width: number): string[] {
+  if (measured === undefined) return latencyLines(latency, 'median call', width);
+  const what = `service${failures > 0 ? ' in the runs that passed' : ''}, median (range)`;
+  return wrap(`${what}: ${measuredSweepText(measured)}`, '  ', width, AFTER_COMMA);
+}
+
+/** Formats call times, such as `call p50/p99/max in ms: get 1.20/3.40/5.60`. */
 function latencyLines(latency: Latencies, what: string, width: number = WIDTH): string[] {
   const rows = Object.entries(latency).map(
     ([op, { p50, p99, max }]) => `${op} ${[p50, p99, max].map(shortMs).join('/')}`,

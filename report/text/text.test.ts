@@ -96,7 +96,7 @@ describe('the printed result of a run', () => {
         'pass  kv/chaos  seed 7  digest 0123456789abcdef',
         '  200 operations, 230 messages, 500 events; 2.345 s simulated in 0.012 s',
         '  3 lost messages, 1 crash',
-        '  latency p50/p99/max in ms: get 1.50/2.00/2.00',
+        '  call p50/p99/max in ms: get 1.50/2.00/2.00',
       ].join('\n'),
     );
   });

@@ -3,6 +3,7 @@ import { lowerBound } from '../../harness/lists.ts';
 import { fates, type Flights } from './flights.ts';
 import { QUIET, type RunData } from './run-data.ts';
 import { unionOf } from './spans.ts';
+import { percentile } from '../../harness/percentile.ts';
 
 /**
  * The time axis compresses an idle period that lasts longer than `LONG` times the typical message
@@ -46,5 +47,5 @@ function usualUs(data: RunData, flights: Flights): number {
     .map((untilUs, i) => untilUs - (flights.fromUs[i] as number))
     .filter((us, i) => us > 0 && flights.fate[i] !== lost)
     .sort();
-  return Math.max(50, took[Math.floor(took.length * 0.9)] ?? data.endUs * SHARE);
+  return Math.max(50, percentile(took, 90) || data.endUs * SHARE);
 }

@@ -22,6 +22,7 @@ import {
 import { startField } from '../../../harness/workload/follow-faults.ts';
 import { LeaderClient, type AppendResult } from './leader-client.ts';
 import { endingAt, endOf } from '../../../harness/workload/clients.ts';
+import { noteLateness } from '../../../harness/define/lateness.ts';
 
 const intent = z.object({
   op: z.literal('append'),
@@ -206,6 +207,7 @@ async function runClient(t: Run, waiter: Waiter, client: ClientPlan): Promise<vo
   const endMs = Math.min(endOf(client), warmUpMs + chaosMs + convergeMs / 2);
   const own = client.settings['followsLeader'] === true ? new LeaderClient(waiter) : undefined;
   for (const [i, { thinkMs, atMs = 0 }] of t.intentsOf(client, intent).entries()) {
+    noteLateness(client, t.now() - atMs);
     if (atMs > t.now()) await t.sleep(atMs - t.now());
     if (t.now() >= endMs) return;
     const value = `${client.id}.${i}`;

@@ -1,0 +1,52 @@
+/** Records in a plan which experiment it belongs to, for headings and for other seeds. */
+import type { ExperimentIdentity, Plan } from '../define/plan.ts';
+import { worldChoices, type WorldChoices } from '../define/world-choices.ts';
+import { isTimed, parseExperiment, type Experiment } from './settings.ts';
+
+/** The overrides of `makePlan` that belong to an experiment. */
+interface Choices extends WorldChoices, Partial<Pick<ExperimentIdentity, 'params' | 'faults'>> {
+  readonly name?: string | undefined;
+  readonly experiment?: Experiment | undefined;
+}
+
+/** Returns the field of a plan that identifies its experiment, or no field if it has none. */
+export function identityField(scenario: string, overrides: Choices): Pick<Plan, 'experiment'> {
+  const { experiment, name = scenario, params = {}, faults } = overrides;
+  if (experiment === undefined) return {};
+  const chosen = worldChoices.filter((choice) => overrides[choice] !== undefined);
+  const world = Object.fromEntries(chosen.map((choice) => [choice, overrides[choice]]));
+  const { settings } = experiment;
+  return { experiment: { name, settings, params, world, ...(faults && { faults }) } };
+}
+
+/** Returns the overrides that draw the plans of an experiment. */
+export function overridesOf({ settings, world, ...rest }: ExperimentIdentity): Choices {
+  return { ...rest, ...world, experiment: parseExperiment(settings, '--') };
+}
+
+/** Returns true if an experiment has set a plan's load or faults, and not only its size. */
+export function isTimedPlan({ experiment }: Plan): boolean {
+  const parsed = experiment && overridesOf(experiment).experiment;
+  return parsed !== undefined && isTimed(parsed);
+}
+
+/** Returns the heading of an experiment, such as `kvraft --servers 7 --loss 10%`. */
+export function experimentTitle({ name, settings, params, world }: ExperimentIdentity): string {
+  const { input: _files, ...set } = params;
+  return [
+    name,
+    ...Object.entries(settings).flatMap(([option, values]) =>
+      values.map((value) => `--${option} ${shownValue(option, value)}`),
+    ),
+    ...Object.entries(set).map(
+      ([key, value]) => `--set ${key}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
+    ),
+    ...Object.entries(world).map(([option, value]) => `--${option} ${value}`),
+  ].join(' ');
+}
+
+/** Shows a loss as a percentage, because other tools read `1` as 1%. Other values stay as typed. */
+export function shownValue(option: string, value: string): string {
+  if (option !== 'loss') return value;
+  return value.replace(/^[\d.e-]+(?=@|$)/, (share) => `${Math.round(1e6 * Number(share)) / 1e4}%`);
+}

@@ -1,0 +1,154 @@
+/** Defines every measurement of a service, for the terminal, the JSON and the pages. */
+import { groupBy } from '../group-by.ts';
+import { percentile } from '../percentile.ts';
+import { sum } from '../sum.ts';
+import { lengthMs, longestIn, outagesOf, type Interval } from './outages.ts';
+import { isCompleted, latencyUs, type WorkItem, type WorkRecord } from './work-record.ts';
+
+export const PERCENTILES = { p50: 50, p90: 90, p99: 99, p999: 99.9, max: 100 } as const;
+export type PercentileName = keyof typeof PERCENTILES;
+
+/** The percentiles of some durations, in ms. They are 0 if `count` is. */
+export interface Percentiles extends Readonly<Record<PercentileName, number>> {
+  readonly count: number;
+  /** The percentiles that are only lower bounds, because operations were unfinished. */
+  readonly atLeast?: readonly PercentileName[];
+}
+
+/** The time in which a fault that the user has named was in force. */
+export interface FaultWindow extends Interval {
+  readonly fault: string;
+}
+
+/** Describes the longest outage that overlaps the window of a named fault. */
+export interface Recovery {
+  readonly fault: string;
+  readonly outageMs: number;
+  /** The time from the fault's start to the end of that outage. Undefined if it did not end. */
+  readonly answeredAfterMs?: number | undefined;
+}
+
+/** How a service fared in the measured time, as its clients saw it. */
+export interface Measurements {
+  readonly unit: WorkRecord['unit'];
+  /** The start of the measured time: the service's first answer, or 0 for a job. */
+  readonly fromMs: number;
+  /** The end of the measured time. For a job, that is its duration. */
+  readonly untilMs: number;
+  /** The time from the first call to the first answer. Undefined if there was no answer. */
+  readonly startUpMs?: number | undefined;
+  /** Completed operations per second, without the backlog of the start-up. */
+  readonly throughput: number;
+  /** The planned operations per second. Undefined if operations have no due times. */
+  readonly requestedRate?: number | undefined;
+  /** The number of operations that ended without an effect, or on which their client gave up. */
+  readonly unsuccessful: number;
+  /** True if a client missed the requested rate because it has only one call in flight. */
+  readonly isClientBound: boolean;
+  /** From the start of a call to its result, for the calls that started in the measured time. */
+  readonly callTime: Percentiles;
+  readonly callTimeByOperation: Readonly<Record<string, Percentiles>>;
+  /** From an operation's due time to its result. Undefined if operations have no due times. */
+  readonly latency?: Percentiles | undefined;
+  /** The longest time in which an operation was due and none completed. */
+  readonly outageMs: number;
+  readonly recoveries: readonly Recovery[];
+  /** The messages with replies from the first answer to the last, per completed operation. */
+  readonly messagesPerOperation?: number | undefined;
+}
+
+/**
+ * Two measurements that are closer than this share count as equal. A healthy run also has a few
+ * operations in flight at its end.
+ */
+export const TOLERANCE = 0.05;
+
+export function measure(record: WorkRecord, windows: readonly FaultWindow[] = []): Measurements {
+  const { unit, items, fromUs, untilUs, requestedRate } = record;
+  const due = items.filter(({ dueUs }) => dueUs >= fromUs);
+  const calls = items.filter(({ status, startUs }) => status === 'ok' && startUs >= fromUs);
+  const byName = [...groupBy(calls, ({ name }) => name)].toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const clients = [...groupBy(items, ({ client }) => client).values()];
+  const completed = sum(clients, (own) => completedBy(own, record));
+  const firstUs = items.reduce((us, { startUs }) => Math.min(us, startUs), fromUs);
+  const outages = outagesOf(record);
+  const withStartUp = [{ fromUs: firstUs, untilUs: fromUs }, ...outages];
+  const isPaced = requestedRate !== undefined;
+  return {
+    unit,
+    fromMs: fromUs / 1000,
+    untilMs: untilUs / 1000,
+    startUpMs: items.some((one) => isCompleted(one, record))
+      ? (fromUs - firstUs) / 1000
+      : undefined,
+    throughput: completed === 0 ? 0 : (1e6 * completed) / (untilUs - fromUs),
+    requestedRate,
+    unsuccessful: due.filter(({ status, endUs }) => status !== 'ok' && endUs <= untilUs).length,
+    isClientBound: isPaced && clients.some((own) => isSaturated(own, record)),
+    callTime: percentilesOf(calls.map(callUs)),
+    callTimeByOperation: Object.fromEntries(
+      byName.map(([name, same]) => [name, percentilesOf(same.map(callUs))]),
+    ),
+    latency: isPaced ? latencyOf(due, record) : undefined,
+    outageMs: lengthMs(longestIn(outages, record)),
+    recoveries: windows.flatMap((window) => recoveryOf(window, withStartUp, record) ?? []),
+  };
+}
+
+function callUs({ startUs, endUs }: WorkItem): number {
+  return endUs - startUs;
+}
+
+/**
+ * Counts a client's completions in the measured time, up to the number of its operations that were
+ * due in it. The start-up's backlog thus neither adds to the rate nor hides an overloaded service.
+ */
+function completedBy(ofClient: readonly WorkItem[], record: WorkRecord): number {
+  const { fromUs, untilUs } = record;
+  const done = ofClient.filter((one) => isCompleted(one, record) && one.endUs > fromUs);
+  const due = ofClient.filter(
+    ({ dueUs, status, endUs }) => dueUs >= fromUs && (status === 'ok' || endUs > untilUs),
+  );
+  return Math.min(done.length, due.length);
+}
+
+/** Returns true if a client's mean call, without its slowest, is too long for its schedule. */
+function isSaturated(ofClient: readonly WorkItem[], { fromUs, untilUs }: WorkRecord): boolean {
+  const timesUs = ofClient
+    .filter(({ startUs, endUs }) => startUs >= fromUs && endUs <= untilUs)
+    .map(callUs)
+    .toSorted((a, b) => a - b)
+    .slice(0, -1);
+  return sum(timesUs, (us) => us) * ofClient.length > untilUs * timesUs.length;
+}
+
+function latencyOf(items: readonly WorkItem[], record: WorkRecord): Percentiles {
+  const isOpen = ({ status, endUs }: WorkItem): boolean =>
+    status === 'pending' || endUs > record.untilUs;
+  const lower = percentilesOf(items.map((one) => latencyUs(one, record)));
+  const upper = percentilesOf(
+    items.map((one) => (isOpen(one) ? Infinity : latencyUs(one, record))),
+  );
+  const names = Object.keys(PERCENTILES) as PercentileName[];
+  return { ...lower, atLeast: names.filter((name) => upper[name] > (1 + TOLERANCE) * lower[name]) };
+}
+
+function percentilesOf(timesUs: readonly number[]): Percentiles {
+  const sorted = Float64Array.from(timesUs).sort();
+  const ms = Object.entries(PERCENTILES).map(([name, at]) => [name, percentile(sorted, at) / 1000]);
+  return { count: sorted.length, ...(Object.fromEntries(ms) as Record<PercentileName, number>) };
+}
+
+function recoveryOf(
+  window: FaultWindow,
+  outages: readonly Interval[],
+  record: WorkRecord,
+): Recovery | undefined {
+  const outage = longestIn(outages, window);
+  if (outage === undefined) return undefined;
+  const answeredUs = record.items
+    .filter((one) => isCompleted(one, record) && one.endUs >= outage.untilUs)
+    .reduce((us, { endUs }) => Math.min(us, endUs), Infinity);
+  const answeredAfterMs = answeredUs === Infinity ? undefined : (answeredUs - window.fromUs) / 1000;
+  return { fault: window.fault, outageMs: lengthMs(outage), answeredAfterMs };
+}

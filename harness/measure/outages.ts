@@ -1,0 +1,48 @@
+/** Finds the intervals in which an operation was due and none completed. */
+import { isCompleted, type WorkRecord } from './work-record.ts';
+
+/** An interval of virtual time, in µs. */
+export interface Interval {
+  readonly fromUs: number;
+  readonly untilUs: number;
+}
+
+/** Returns the outages of the measured time in order, however short they are. */
+export function outagesOf(record: WorkRecord): Interval[] {
+  const items = record.items
+    .filter(({ endUs }) => endUs > record.fromUs)
+    .map((item) => ({
+      dueUs: item.dueUs,
+      endUs: Math.min(item.endUs, record.untilUs),
+      isDone: isCompleted(item, record),
+    }))
+    .toSorted((a, b) => a.endUs - b.endUs);
+  // After this loop, `dueUs` is the time since which this or a later item has been awaited.
+  for (let i = items.length - 2; i >= 0; i--) {
+    items[i]!.dueUs = Math.min(items[i]!.dueUs, items[i + 1]!.dueUs);
+  }
+  const outages: Interval[] = [];
+  let previous = { endUs: record.fromUs, isDone: true };
+  for (const item of items) {
+    // An outage continues while calls fail, but not through an idle time before a success.
+    const continues = !previous.isDone && (!item.isDone || item.dueUs <= previous.endUs);
+    const fromUs = continues ? outages.pop()!.fromUs : Math.max(previous.endUs, item.dueUs);
+    outages.push({ fromUs, untilUs: item.endUs });
+    previous = item;
+  }
+  return outages;
+}
+
+/** Returns the longest of the outages that overlap a window, or undefined if none does. */
+export function longestIn(outages: readonly Interval[], window: Interval): Interval | undefined {
+  let longest: Interval | undefined;
+  for (const one of outages) {
+    const overlaps = one.untilUs > window.fromUs && one.fromUs < window.untilUs;
+    if (overlaps && lengthMs(one) > lengthMs(longest)) longest = one;
+  }
+  return longest;
+}
+
+export function lengthMs(interval: Interval | undefined): number {
+  return interval === undefined ? 0 : (interval.untilUs - interval.fromUs) / 1000;
+}

@@ -1,0 +1,95 @@
+/** The measurements that sweeps summarize, and that tables, CSV files and charts compare. */
+import { Distribution } from '../sweep/distribution.ts';
+import { TOLERANCE, type Measurements } from './measurements.ts';
+
+/** One number of a run. */
+export interface Quantity {
+  /** The name in JSON and CSV. */
+  readonly key: string;
+  readonly label: string;
+  /** Empty for a ratio. */
+  readonly unit: 'ms' | '';
+  readonly value: number;
+  /** True if the value is only a lower bound. */
+  readonly isAtLeast: boolean;
+}
+
+/** The median and the range of a quantity over the runs that have it. */
+export interface Spread extends Pick<Quantity, 'key' | 'label' | 'unit' | 'isAtLeast'> {
+  readonly runs: number;
+  readonly median: number;
+  readonly min: number;
+  readonly max: number;
+}
+
+/** Lists the quantities that a run has, in the order in which they are shown. */
+export function quantitiesOf(measured: Measurements): Quantity[] {
+  const { unit, throughput, callTime, latency, messagesPerOperation, startUpMs } = measured;
+  const messages = quantity('messagesPerOperation', `messages/${unit}`, messagesPerOperation);
+  const callMs = callTime.count > 0 ? callTime.p50 : undefined;
+  if (unit === 'task') {
+    return [
+      ...quantity('durationMs', 'duration', measured.untilMs),
+      ...quantity('tasks', 'finished tasks', callTime.count),
+      ...quantity('taskP50Ms', 'task p50', callMs),
+      ...messages,
+    ];
+  }
+  const byOperation = Object.entries(measured.callTimeByOperation);
+  const latencyMs = latency?.count === 0 ? undefined : latency?.p99;
+  return [
+    ...quantity('throughput', 'operations/s', throughput),
+    ...quantity('callP50Ms', 'call p50', callMs),
+    ...quantity('latencyP99Ms', 'latency p99', latencyMs, latency?.atLeast?.includes('p99')),
+    ...quantity('outageMs', 'outage', startUpMs === undefined ? undefined : measured.outageMs),
+    ...messages,
+    ...quantity('startUpMs', 'start-up', startUpMs),
+    ...byOperation.flatMap(([name, { p50 }]) => quantity(`${name}.callP50Ms`, `${name} p50`, p50)),
+  ];
+}
+
+function quantity(key: string, label: string, value?: number, isAtLeast = false): Quantity[] {
+  const unit = key.endsWith('Ms') ? 'ms' : '';
+  return value === undefined ? [] : [{ key, label, unit, value, isAtLeast }];
+}
+
+/** The measurements of the runs of a sweep that passed. */
+export interface MeasuredSweep extends Pick<Measurements, 'requestedRate'> {
+  readonly spreads: readonly Spread[];
+  /** True if the clients were the limit in most runs. */
+  readonly isClientBound: boolean;
+}
+
+/** Summarizes the measurements of a sweep's runs. */
+export class MeasurementTally {
+  /** For each quantity, its values, and the same values with Infinity for each lower bound. */
+  private readonly seen = new Map<string, [Quantity, Distribution, Distribution]>();
+  private readonly rates = new Distribution();
+  private clientBound = 0;
+
+  add(measured: Measurements): void {
+    if (measured.requestedRate !== undefined) this.rates.add(measured.requestedRate);
+    if (measured.isClientBound) this.clientBound++;
+    for (const one of quantitiesOf(measured)) {
+      if (!this.seen.has(one.key))
+        this.seen.set(one.key, [one, new Distribution(), new Distribution()]);
+      const [, values, upper] = this.seen.get(one.key)!;
+      values.add(one.value);
+      upper.add(one.isAtLeast ? Infinity : one.value);
+    }
+  }
+
+  /** Returns undefined if no run was measured. */
+  summary(): MeasuredSweep | undefined {
+    if (this.seen.size === 0) return undefined;
+    const spreads = [...this.seen.values()].map(([{ key, label, unit }, values, upper]): Spread => {
+      const [sorted, median] = [values.sorted(), values.median()];
+      const range = { min: sorted[0]![0], max: sorted.at(-1)![0] };
+      const isAtLeast = upper.median() > (1 + TOLERANCE) * median;
+      return { key, label, unit, runs: values.size, median, ...range, isAtLeast };
+    });
+    const { rates } = this;
+    const requestedRate = rates.size === 0 ? undefined : rates.median();
+    return { spreads, requestedRate, isClientBound: 2 * this.clientBound > rates.size };
+  }
+}

@@ -1,0 +1,129 @@
+/** The record of a run's operations or tasks, from which all measurements and graphs derive. */
+import type { HistoryLine } from '../define/history.ts';
+import { operationName } from '../define/latency.ts';
+import type { ClientPlan } from '../define/plan.ts';
+import { groupBy } from '../group-by.ts';
+
+/** An operation of a client, or a task of a job. Its times are in µs. */
+export interface WorkItem {
+  readonly client: string;
+  /** The kind of operation, such as `get`. */
+  readonly name: string;
+  /** The time at which it should have started. Without a schedule, that is `startUs`. */
+  readonly dueUs: number;
+  /** Infinity if it never started. */
+  readonly startUs: number;
+  /** The time of its result, or at which its client gave up. Infinity if neither happened. */
+  readonly endUs: number;
+  readonly status: HistoryLine['status'];
+  /** The result's error code, such as `ErrMaybe`. Undefined for `OK` or a result without one. */
+  readonly error?: string | undefined;
+}
+
+/** The work of a run, and the time in which it is measured. */
+export interface WorkRecord {
+  readonly unit: 'operation' | 'task';
+  readonly items: readonly WorkItem[];
+  /** The start of the measured time, in µs. It is `untilUs` if the service never answered. */
+  readonly fromUs: number;
+  readonly untilUs: number;
+  /** The planned operations per second. Undefined if operations have no due times. */
+  readonly requestedRate?: number | undefined;
+}
+
+/** Returns the record of the operations that were due by `untilUs`, even if they never started. */
+export function recordOfOperations(
+  history: readonly HistoryLine[],
+  clients: readonly ClientPlan[],
+  untilUs: number,
+): WorkRecord {
+  const lines = history.filter(({ invokedUs }) => invokedUs <= untilUs);
+  let fromUs = untilUs;
+  for (const { status, completedUs } of lines) {
+    if (status === 'ok') fromUs = Math.min(fromUs, completedUs!);
+  }
+  const startUpUs = fromUs - (lines[0]?.invokedUs ?? 0);
+  const isPaced = lines.some(({ dueUs }) => dueUs !== undefined);
+  const byClient = groupBy(lines, ({ client }) => client);
+  const schedules = new Map(isPaced ? clients.map((one) => [one.id, scheduleOf(one)]) : []);
+  const items = [...byClient]
+    .map(([id, own]) => [...own.map(itemOf), ...unstarted(schedules.get(id) ?? [], own, untilUs)])
+    .flatMap((own) => withoutStartUpLag(own, fromUs, startUpUs))
+    .filter(({ dueUs }) => dueUs <= untilUs);
+  const planned = [...schedules.values()].flat().filter(({ dueUs }) => dueUs <= untilUs).length;
+  const requestedRate = isPaced ? (1e6 * planned) / untilUs : undefined;
+  return { unit: 'operation', items, fromUs, untilUs, requestedRate };
+}
+
+function itemOf(line: HistoryLine, index: number, ofClient: readonly HistoryLine[]): WorkItem {
+  const { client, status, invokedUs: startUs, dueUs = startUs } = line;
+  const next = ofClient[index + 1];
+  // A client that has restarted no longer waits for the call that its crash interrupted.
+  const restartUs = next?.incarnation === line.incarnation ? undefined : next?.invokedUs;
+  const endUs = line.completedUs ?? line.abandonedUs ?? restartUs ?? Infinity;
+  const { err } = (line.output ?? {}) as { readonly err?: unknown };
+  const error = typeof err === 'string' && err !== 'OK' ? err : undefined;
+  return { client, name: operationName(line.input), dueUs, startUs, endUs, status, error };
+}
+
+function scheduleOf({ id: client, intents }: ClientPlan): WorkItem[] {
+  return intents.flatMap(({ op: name, atMs }): WorkItem[] =>
+    typeof atMs === 'number'
+      ? [
+          {
+            client,
+            name,
+            dueUs: 1000 * atMs,
+            startUs: Infinity,
+            endUs: Infinity,
+            status: 'pending',
+          },
+        ]
+      : [],
+  );
+}
+
+/** Returns the planned operations that wait behind a call which is in progress at `untilUs`. */
+function unstarted(
+  schedule: readonly WorkItem[],
+  lines: readonly HistoryLine[],
+  untilUs: number,
+): WorkItem[] {
+  const last = lines.at(-1)!;
+  if ((last.completedUs ?? last.abandonedUs ?? Infinity) < untilUs) return [];
+  const duesMs = lines.flatMap(({ dueUs }) =>
+    dueUs === undefined ? [] : Math.round(dueUs / 1000),
+  );
+  const lastMs = duesMs.at(-1) ?? 0;
+  // At a high rate, several operations are due in the same ms.
+  const started = duesMs.filter((ms) => ms === lastMs).length;
+  return schedule.filter(({ dueUs }) => dueUs >= 1000 * lastMs).slice(started);
+}
+
+/**
+ * A client falls behind its schedule while the service starts, and may need long to catch up. This
+ * postpones the client's due times by what is left of that lag, so that the first election does
+ * not appear as latency. Any further lag counts.
+ */
+function withoutStartUpLag(
+  ofClient: readonly WorkItem[],
+  fromUs: number,
+  startUpUs: number,
+): WorkItem[] {
+  let lagUs = startUpUs;
+  return ofClient.map((item) => {
+    if (item.dueUs < fromUs) return item;
+    lagUs = Math.min(lagUs, item.startUs - item.dueUs);
+    return lagUs === 0 ? item : { ...item, dueUs: item.dueUs + lagUs };
+  });
+}
+
+/** Returns true if an item has completed by the end of the measured time. */
+export function isCompleted({ status, endUs }: WorkItem, { untilUs }: WorkRecord): boolean {
+  return status === 'ok' && endUs <= untilUs;
+}
+
+/** Returns an item's latency in µs, or its wait so far if it is unfinished at the end. */
+export function latencyUs({ dueUs, endUs }: WorkItem, { untilUs }: WorkRecord): number {
+  return Math.min(endUs, untilUs) - dueUs;
+}

@@ -1,0 +1,91 @@
+/** Puts the measurements of a service into words, for the terminal and the pages. */
+import { TOLERANCE, type Measurements, type Recovery } from '../../harness/measure/measurements.ts';
+import type { MeasuredSweep, Spread } from '../../harness/measure/quantities.ts';
+
+/** A gap between two answers is an interruption if it is this many times the median call. */
+const INTERRUPTION = 3;
+
+export const CLIENT_BOUND = 'each client has one call in flight, so the rate needs more --clients';
+
+/** Describes the throughput, the times and the longest outage of a run, separated by commas. */
+export function measuredText(measured: Measurements): string {
+  const { unit, fromMs, untilMs, startUpMs, throughput, callTime, unsuccessful } = measured;
+  if (startUpMs === undefined)
+    return `nothing was served: no ${unit} completed in the first ${duration(untilMs)}`;
+  if (unit === 'task') {
+    return (
+      `the job took ${duration(untilMs)}, ${rounded(throughput)} tasks/s, ` +
+      `task p50 ${duration(callTime.p50)}`
+    );
+  }
+  if (callTime.count + (measured.latency?.count ?? 0) === 0)
+    return `the first answer took ${duration(startUpMs)}, and no later call was measured`;
+  const requested = shortfallText(throughput, measured.requestedRate);
+  return (
+    [
+      `${rounded(throughput)} operations/s${requested}`,
+      ...(unsuccessful > 0 ? [`${unsuccessful} failed or given up`] : []),
+      ...timeTexts(measured),
+      `longest outage ${duration(measured.outageMs)}`,
+      `measured from the first answer at ${duration(fromMs)}`,
+    ].join(', ') + (requested !== '' && measured.isClientBound ? `;\n${CLIENT_BOUND}` : '')
+  );
+}
+
+function timeTexts({ callTime, latency }: Measurements): string[] {
+  const call = callTime.count === 0 ? [] : [`call p50 ${duration(callTime.p50)}`];
+  if (latency === undefined || latency.count === 0)
+    return [...call, `call p99 ${duration(callTime.p99)}`];
+  const bound = latency.atLeast?.includes('p99') === true ? 'at least ' : '';
+  return [...call, `latency p99 ${bound}${duration(latency.p99)}`];
+}
+
+/** Names the requested rate if the throughput is lower. Otherwise it returns ''. */
+export function shortfallText(throughput: number, requestedRate: number = 0): string {
+  const isShort = throughput < (1 - TOLERANCE) * requestedRate;
+  return isShort ? ` of ${rounded(requestedRate)} requested` : '';
+}
+
+/** Says for each window of a named fault how soon the service answered again. */
+export function recoveryTexts({ recoveries, callTime, untilMs }: Measurements): string[] {
+  const outcome = ({ outageMs, answeredAfterMs }: Recovery): string => {
+    if (outageMs <= INTERRUPTION * callTime.p50)
+      return `kept answering, with waits of up to ${duration(outageMs)} for the next answer`;
+    return answeredAfterMs === undefined
+      ? `no answer in the last ${duration(outageMs)} of the ${duration(untilMs)}`
+      : `answered again after ${duration(answeredAfterMs)} (outage ${duration(outageMs)})`;
+  };
+  return recoveries.map((one) => `${one.fault}: ${outcome(one)}`);
+}
+
+/** Describes the medians and ranges of a sweep, separated by commas. */
+export function measuredSweepText({
+  spreads,
+  requestedRate,
+  isClientBound,
+}: MeasuredSweep): string {
+  const rate = spreads.find(({ key }) => key === 'throughput');
+  const requested = rate === undefined ? '' : shortfallText(rate.median, requestedRate);
+  const texts = spreads.map((one) =>
+    one.unit === ''
+      ? `${spreadText(one)} ${one.label}${one === rate ? requested : ''}`
+      : `${one.label} ${spreadText(one, 'at least ')} ${one.unit}`,
+  );
+  return texts.join(', ') + (requested !== '' && isClientBound ? `;\n${CLIENT_BOUND}` : '');
+}
+
+/** Formats a median with its range, as in `3.4 (3.2..3.9)`. `bound` precedes a lower bound. */
+export function spreadText({ median, min, max, isAtLeast }: Spread, bound: string = '≥'): string {
+  const range = rounded(min) === rounded(max) ? '' : ` (${rounded(min)}..${rounded(max)})`;
+  return `${isAtLeast ? bound : ''}${rounded(median)}${range}`;
+}
+
+/** Formats a duration in ms or s, such as `2.4 ms` or `1.25 s`. */
+export function duration(ms: number): string {
+  return ms > 0 && ms < 1000 ? `${rounded(ms)} ms` : `${Number((ms / 1000).toFixed(2))} s`;
+}
+
+/** Rounds to an integer, or to two significant digits below 10. */
+export function rounded(value: number): number {
+  return value < 10 ? Number(value.toPrecision(2)) : Math.round(value);
+}
