@@ -31,6 +31,13 @@ const found = (...patterns: string[]): string[] =>
     relative(folder, file),
   );
 
+test('a file that is named in several ways is listed once', () => {
+  const file = join(folder, 'x/y/d.md');
+  const names = [file, relative('.', file), `${folder}/x/y/../y/d.md`, `${folder}/x/y`];
+
+  expect(inputFiles(names).filter((one) => one.file.endsWith('d.md'))).toHaveLength(1);
+});
+
 describe('the files that a pattern matches', () => {
   test.each([
     ['a.md', ['a.md']],

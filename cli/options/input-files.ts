@@ -1,4 +1,12 @@
-import { closeSync, openSync, existsSync, readdirSync, readSync, statSync } from 'node:fs';
+import {
+  closeSync,
+  openSync,
+  existsSync,
+  readdirSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { basename, join } from 'node:path';
 import picomatch from 'picomatch';
 import { FileError } from '../../harness/files/file-error.ts';
@@ -19,13 +27,19 @@ const LOOK_BYTES = 8192;
 
 /**
  * Expands the values of `--input` to a sorted list of text files. Patterns may use `*`, `?`,
- * `[ab]`, `{a,b}` and `**`. Links to files are followed, but links to folders are not.
+ * `[ab]`, `{a,b}` and `**`. Links to files are followed, but links to folders are not. A file
+ * with several names is listed once, under the first of them.
  * @throws UsageError if a pattern matches nothing
  * @throws FileError if a file or folder cannot be read, or a file is not text
  */
 export function inputFiles(patterns: readonly string[]): InputFile[] {
-  const files = new Set(filesLike(patterns, '--input').flatMap(filesAt));
-  return [...files].toSorted().map((file) => ({ file, bytes: textBytes(file) }));
+  const byRealPath = new Map<string, InputFile>();
+  for (const file of filesLike(patterns, '--input').flatMap(filesAt).toSorted()) {
+    const bytes = textBytes(file);
+    const realPath = orFileError(file, () => realpathSync.native(file));
+    if (!byRealPath.has(realPath)) byRealPath.set(realPath, { file, bytes });
+  }
+  return [...byRealPath.values()];
 }
 
 /** Returns a file itself, or the files below a folder without hidden ones such as `.DS_Store`. */

@@ -25,6 +25,16 @@ test.each([
   expect(found.toSorted()).toEqual(lines.map((line) => `${line}\n`).toSorted());
 });
 
+test.each(['b\n\na\n', 'b\r\n\r\na\r\n', '\uFEFFb\n\na'])(
+  'grep and sort read %j alike',
+  async (text) => {
+    const one = splits.slice(0, 1);
+
+    expect(await sequential(grep(/^.?$/u), one, () => text)).toEqual([' 1\n', 'a 1\n', 'b 1\n']);
+    expect(await sequential(sort([]), one, () => text)).toEqual(['a 1\n', 'b 1\n']);
+  },
+);
+
 test('sort partitions lines in order and into similar-sized ranges', () => {
   const lines = fc.uniqueArray(fc.string(), { minLength: 40, maxLength: 200 });
   fc.assert(

@@ -1,11 +1,11 @@
 import type { Application } from '../contract.ts';
+import { textLinesOf } from './lines.ts';
 
 /** Distributed grep (§2.3): outputs each line that matches the pattern, with its count. */
 export function grep(pattern: RegExp): Application {
   return {
     map: (_file, content) =>
-      content
-        .split('\n')
+      textLinesOf(content)
         .filter((line) => pattern.test(line))
         .map((key) => ({ key, value: '1' })),
     reduce: (_key, values) => String(values.length),

@@ -1,4 +1,5 @@
 import type { Application } from '../contract.ts';
+import { textLinesOf } from './lines.ts';
 
 /**
  * The sorted keys that divide the key space among the reduce tasks (§5.3). A key that sorts before
@@ -25,8 +26,7 @@ export function sort(sample: readonly string[]): Application {
   };
   return {
     map: (_file, content) =>
-      content
-        .split('\n')
+      textLinesOf(content)
         .filter((line) => line !== '')
         .map((key) => ({ key, value: '' })),
     // Output each distinct line once, with its count.

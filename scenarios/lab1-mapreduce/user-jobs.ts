@@ -15,6 +15,7 @@ import {
   type RecordError,
   type Split,
 } from '../../mapreduce/index.ts';
+import { textLinesOf } from '../../mapreduce/apps/lines.ts';
 import { PlanError, type Env } from '../../sim/index.ts';
 import { phaseFields, settableMs } from '../../harness/define/phases.ts';
 import { withDefaults, type ParamsSchema } from '../../harness/define/params.ts';
@@ -294,8 +295,7 @@ function sampleOf({ splits, read }: Inputs): string[] {
     if (i % step !== 0) return [];
     const { from = 0, to = Infinity } = split;
     const piece = read({ ...split, from, to: Math.min(to, from + SAMPLED.bytes) });
-    return piece
-      .split('\n')
+    return textLinesOf(piece)
       .filter((line) => line !== '')
       .slice(0, SAMPLED.lines);
   });
