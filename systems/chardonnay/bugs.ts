@@ -6,7 +6,7 @@ import type { RangeRecord } from './range.ts';
 import { RangeServer } from './server.ts';
 
 /** The client with the known bug CD1: it reads the epoch before it holds its locks. */
-export class EarlyEpochClient extends ChardonnayClient {
+class EarlyEpochClient extends ChardonnayClient {
   protected override lockAndReadEpoch(
     attempt: Attempt,
     keys: readonly string[],
@@ -55,7 +55,8 @@ export const bugs: readonly Bug<ChardonnayLayers>[] = [
       'that epoch may be over when it commits, and other clients may already have read the ' +
       "epoch's snapshot without its writes.",
     scenarios: ['chardonnay/contention'],
-    layers: { rules: { readsEpochFirst: () => true } },
+    seam: 'contract',
+    layers: { makeChardonnayClient: (...args) => new EarlyEpochClient(...args) },
   },
   {
     id: 'CD2',

@@ -15,14 +15,9 @@ export interface ChardonnayLayers {
   readonly makeChardonnayClient: (
     env: Env,
     layout: Layout,
-    rules: ChardonnayLayers['rules'],
+    rules: ChardonnayRules,
   ) => DatabaseClient;
-  readonly rules: ChardonnayRules & {
-    /**
-     * Returns true to enable the known bug CD1, in which a client reads the epoch before locking.
-     */
-    readsEpochFirst(): boolean;
-  };
+  readonly rules: ChardonnayRules;
   /** True if the implementation has the part `dry-run`. */
   readonly hasDryRun: boolean;
   /** True if the implementation has the part `general-transactions`. */

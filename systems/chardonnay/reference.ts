@@ -1,4 +1,3 @@
-import { EarlyEpochClient } from './bugs.ts';
 import { ChardonnayClient } from './client.ts';
 import type { ChardonnayLayers } from './layers.ts';
 import { chardonnayRules } from './rules.ts';
@@ -6,9 +5,8 @@ import { RangeServer } from './server.ts';
 
 export const chardonnayLayers: ChardonnayLayers = {
   makeRangeServer: (env, config, rules) => new RangeServer(env, config, rules),
-  makeChardonnayClient: (env, layout, rules) =>
-    new (rules.readsEpochFirst() ? EarlyEpochClient : ChardonnayClient)(env, layout, rules),
-  rules: { ...chardonnayRules, readsEpochFirst: () => false },
+  makeChardonnayClient: (env, layout, rules) => new ChardonnayClient(env, layout, rules),
+  rules: chardonnayRules,
   hasDryRun: true,
   hasGeneralTransactions: true,
 };

@@ -3,10 +3,11 @@ import { LaterReply } from '../../sim/index.ts';
 import type { Step } from '../parts/transaction.ts';
 import type { DoReply } from './messages.ts';
 import type { CommitLayers } from './layers.ts';
+import { PaxosCommitWorker } from './paxos-commit.ts';
 import { type Subtransaction, Worker } from './worker.ts';
 
 /** Returns a subclass of a worker that releases a read lock as soon as the read is done. */
-export function releasingAfterRead(Base: typeof Worker): typeof Worker {
+function releasingAfterRead(Base: typeof Worker): typeof Worker {
   return class extends Base {
     protected override execute(sub: Subtransaction, step: Step): DoReply {
       const reply = super.execute(sub, step);
@@ -80,7 +81,11 @@ export const bugs: readonly Bug<CommitLayers>[] = [
       'A transaction must not release a lock until it has acquired all of them. Otherwise two ' +
       'withdrawals can each read the balance that the other one changes (write skew).',
     scenarios: ['2pc/chaos'],
-    layers: { worker: { releasesAfterRead: () => true } },
+    seam: 'contract',
+    layers: {
+      makeCommitWorker: (env, config, { rules, isPaxosCommit }) =>
+        new (releasingAfterRead(isPaxosCommit ? PaxosCommitWorker : Worker))(env, config, rules),
+    },
   },
   {
     id: 'TP6',

@@ -17,16 +17,13 @@ export interface CommitLayers {
   readonly makeCommitWorker: (
     env: Env,
     config: CommitWorkerConfig,
-    options: ReferenceOptions<CommitLayers['worker']>,
+    options: ReferenceOptions<WorkerRules>,
   ) => CommitWorker;
   readonly makeCommitCoordinator: (
     env: Env,
     config: CommitCoordinatorConfig,
     options: ReferenceOptions<CoordinatorRules>,
   ) => object;
-  readonly worker: WorkerRules & {
-    /** Returns true if the worker releases each read lock right after the read (known bug TP5). */
-    releasesAfterRead(): boolean;
-  };
+  readonly worker: WorkerRules;
   readonly coordinator: CoordinatorRules;
 }
