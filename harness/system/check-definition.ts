@@ -19,6 +19,7 @@ const OPTIONAL: Needed = {
   prefix: 'string',
   params: 'object',
   defaults: 'object',
+  formerDefaults: 'object',
   sizes: 'object',
   observer: 'function',
   recoveryMs: 'function',

@@ -47,7 +47,8 @@ type AnyDefinition = SystemDefinition<object, object, unknown, Layers, unknown, 
  * to it.
  */
 type ScenarioSpec = SystemScenario<Phases, Layers, unknown> &
-  Partial<Pick<StandardScenario, 'planFor'>>;
+  Partial<Pick<StandardScenario, 'planFor'>> &
+  Pick<Scenario, 'formerDefaults'>;
 
 const livenessHint: Hint = {
   checks: ['all clients finish after the faults have ended', 'the run finishes'],
@@ -106,7 +107,10 @@ export function defineSystem<
     name: system.name,
     scenarios: [
       ...scenarioSpecsOf(system, defaults).map((spec) =>
-        buildScenario({ ...system, hints }, params, defaults, spec),
+        buildScenario({ ...system, hints }, params, defaults, {
+          formerDefaults: system.formerDefaults,
+          ...spec,
+        }),
       ),
       ...(system.measurements ?? []).map((scenario) => ({ ...scenario, isGraded: false })),
     ],

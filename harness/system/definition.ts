@@ -267,6 +267,8 @@ export interface SystemDefinition<Own, W, C, L extends Layers, O, E extends Syst
   readonly params?: ParamFields<Own>;
   /** Overrides the defaults of the workload's and the phases' parameters. */
   readonly defaults?: Partial<NoInfer<W> & Phases>;
+  /** The values of newer parameters for stored plans; see {@link Scenario.formerDefaults}. */
+  readonly formerDefaults?: Scenario['formerDefaults'];
   /** The parameters that set the number of nodes. Shrinking tries smaller values. */
   readonly sizes?: readonly (keyof NoInfer<Own> & string)[];
   /**

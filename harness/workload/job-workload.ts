@@ -146,7 +146,7 @@ function sequentialResults(programs: JobPrograms): Check {
 export function jobClient(env: Env, driver: string): SubmitJob {
   return async (job) => {
     for (;;) {
-      const outcome = await env.call(driver, 'submit', job, { timeoutMs: 500 });
+      const outcome = await env.call(driver, 'submit', job, { timeoutMs: 500, backsOff: true });
       if (outcome !== undefined) return outcome as JobOutcome;
       await env.sleep(20);
     }

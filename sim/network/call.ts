@@ -1,5 +1,6 @@
 import type { SimEvent } from '../kernel/event.ts';
 import type { Incarnation } from '../node/incarnation.ts';
+import type { TimedCall } from './backoff.ts';
 import type { CallHandler } from './endpoint.ts';
 import type { Fate } from './fate.ts';
 import { Flight } from './flight.ts';
@@ -24,6 +25,8 @@ export class Call {
   hasFailed = false;
   /** True if the call hit the network profile's default timeout, as opposed to the caller's own. */
   hasTimedOut = false;
+  /** Set until the reply arrives if the call's timeout backs off. */
+  timed: TimedCall | undefined = undefined;
   /** The server incarnation that was running when the request was sent. */
   readonly target: Incarnation | undefined;
   /**

@@ -212,3 +212,40 @@ describe('a one-way message', () => {
     expect(world.network.counters).toMatchObject({ messages: 4, calls: 0, lost: 2, unknown: 1 });
   });
 });
+
+describe('a call that backs off', () => {
+  /** Returns how long each of 30 calls with a timeout of 100 ms took, negated if it failed. */
+  async function durationsUnder(...faults: FaultAction[]): Promise<number[]> {
+    const world = makeWorld(faults);
+    const durations: number[] = [];
+    world.addNode('server', (env) => env.serve({ m: () => 'reply' }));
+    world.addNode('client', async (env) => {
+      for (let i = 0; i < 30; i++) {
+        const from = env.now();
+        const reply = await env.call('server', 'm', {}, { timeoutMs: 100, backsOff: true });
+        durations.push((reply === undefined ? -10 : 10) * Math.round((env.now() - from) / 10));
+        await env.sleep(100);
+      }
+    });
+    await world.run();
+    return durations;
+  }
+
+  test('succeeds on a network that stays slow', async () => {
+    const durations = await durationsUnder(slow(150));
+
+    expect(durations.slice(0, 6)).toEqual([-100, -100, -100, -100, 300, 300]);
+  });
+
+  test('keeps its timeout after a link was blocked once', async () => {
+    const clog = { id: 'clog', kind: 'clog', to: 'client', atMs: 0, untilMs: 950 } as const;
+
+    expect(new Set(await durationsUnder(clog, cut(990)))).toEqual(new Set([-100]));
+  });
+
+  test('returns to its timeout once replies are fast again', async () => {
+    const durations = await durationsUnder({ ...slow(150), untilMs: 1600 }, cut(3000));
+
+    expect([durations[4], durations.at(-1)]).toEqual([300, -100]);
+  });
+});

@@ -34,6 +34,12 @@ export interface CallOptions extends SendOptions {
    * reachable, as with the course's `labrpc`. Default: false.
    */
   readonly waitsForHandler?: boolean;
+  /**
+   * If true, the timeout grows while the replies to this node's calls of the method keep arriving
+   * too late, so that a retry succeeds on a slow network. It shrinks back to `timeoutMs` when
+   * replies are fast again. Lost messages do not change it. Default: false.
+   */
+  readonly backsOff?: boolean;
 }
 
 /** One node as the network sees it. */

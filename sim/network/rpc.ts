@@ -2,6 +2,7 @@ import { sizeOf } from '../hardware/size.ts';
 import { eventLabel } from '../kernel/event.ts';
 import { msToUs } from '../kernel/time.ts';
 import { isPromise, type Incarnation } from '../node/incarnation.ts';
+import { Backoff } from './backoff.ts';
 import { BulkReply } from './bulk.ts';
 import { Call, Refusal, Reply, Request, type Landing } from './call.ts';
 import type { CallHandler, CallOptions, Endpoint, ReplyToken } from './endpoint.ts';
@@ -31,6 +32,8 @@ export class Rpc implements Landing {
   private tokens = 0;
   /** The send time of each call in µs. Only recorded while metrics are on. */
   private readonly sentUs = new WeakMap<Call, number>();
+  /** The learned timeouts of each caller, by method. */
+  private readonly backoffs = new WeakMap<Incarnation, Map<string, Backoff>>();
 
   constructor(network: Network) {
     this.network = network;
@@ -77,7 +80,10 @@ export class Rpc implements Landing {
     call.resolve = resolve;
     const fate = network.decideFate(link, lane, call.n, packed, undefined, caller);
     if (timeoutUs !== undefined) {
-      const at = kernel.stepNow + caller.clock.rate().toTrueUs(timeoutUs);
+      const trueUs = caller.clock.rate().toTrueUs(timeoutUs);
+      if (options?.backsOff === true)
+        call.timed = this.backoffOf(call).start(kernel.stepNow, trueUs);
+      const at = kernel.stepNow + (call.timed?.timeoutUs ?? trueUs);
       const usual = options?.timeoutMs === undefined ? this.expireDefault : this.expireOwn;
       const expire = options?.waitsForHandler === true ? this.expireUnlessServed(timeoutUs) : usual;
       call.timeOut = kernel.schedule('timer', caller, at, expire, TIME_OUT, 0, undefined, call);
@@ -185,6 +191,9 @@ export class Rpc implements Landing {
       counters.answeredLate++;
       call.hasTimedOut = false;
     }
+    call.timed?.backoff.onReply(call.timed, this.network.kernel.now);
+    // A duplicate of the reply says nothing about the round trip.
+    call.timed = undefined;
     if (call.token >= 0) this.passedOn.delete(call.token);
     if (this.network.kernel.meter !== undefined) this.measure(call);
     this.settle(call, reply.value);
@@ -205,6 +214,13 @@ export class Rpc implements Landing {
   private timeoutUs(timeoutMs: number | undefined): number | undefined {
     if (timeoutMs !== undefined) return msToUs(timeoutMs, 'call time-out');
     return this.isLabrpc ? undefined : this.network.profile.callTimeoutMs * 1000;
+  }
+
+  private backoffOf({ caller, method }: Call): Backoff {
+    if (!this.backoffs.has(caller)) this.backoffs.set(caller, new Map());
+    const byMethod = this.backoffs.get(caller)!;
+    if (!byMethod.has(method)) byMethod.set(method, new Backoff());
+    return byMethod.get(method)!;
   }
 
   /** Fails a call at the timeout that its caller chose. */

@@ -82,7 +82,7 @@ export class ReadReplica {
       if (stream !== undefined) this.apply(stream as LogStream);
     };
     // Accept a reply after the next poll too. Otherwise a slow link would stop the replica.
-    const options = { timeoutMs: 10 * config.retryMs };
+    const options = { timeoutMs: 10 * config.retryMs, backsOff: true };
     for (const writer of config.writers) {
       env.request(writer, 'log', { after: this.applied }, onReply, options);
     }

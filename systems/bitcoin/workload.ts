@@ -129,7 +129,7 @@ export class Wallet {
   /** Calls a node until it replies. */
   async call(node: string, method: string, request: object): Promise<boolean> {
     for (;;) {
-      const reply = await this.env.call(node, method, request, { timeoutMs: 300 });
+      const reply = await this.env.call(node, method, request, { timeoutMs: 300, backsOff: true });
       if (reply !== undefined) return reply as boolean;
       await this.env.sleep(20);
     }

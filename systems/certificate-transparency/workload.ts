@@ -31,7 +31,7 @@ export type Call = <Reply>(node: string, method: string, request: object) => Pro
 export function makeCaller(env: Env): Call {
   return async <Reply>(node: string, method: string, request: object): Promise<Reply> => {
     for (;;) {
-      const reply = await env.call(node, method, request, { timeoutMs: 300 });
+      const reply = await env.call(node, method, request, { timeoutMs: 300, backsOff: true });
       if (reply !== undefined) return reply as Reply;
       await env.sleep(20);
     }

@@ -127,7 +127,7 @@ export class LookAsideWebServer implements WebServer {
     method: string,
     request: object,
   ): Promise<Reply | undefined> {
-    const options = { timeoutMs: this.config.repeatMs };
+    const options = { timeoutMs: this.config.repeatMs, backsOff: true };
     return (await this.env.call(node, method, request, options)) as Reply | undefined;
   }
 

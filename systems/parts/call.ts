@@ -31,7 +31,7 @@ export function callWithRetries<Reply>(
     const send = (left: number): void => {
       if (left === 0) return resolve(undefined);
       timer = env.setTimer(retryMs, () => send(left - 1));
-      env.request(to, method, request, onReply, { timeoutMs: 10 * retryMs, bytes });
+      env.request(to, method, request, onReply, { timeoutMs: 10 * retryMs, backsOff: true, bytes });
     };
     send(attempts);
   });

@@ -70,7 +70,7 @@ export class GroupClient {
 
   constructor(env: Env, { masters, repeatMs }: Group) {
     this.env = env;
-    this.master = new ServiceClient(env, masters, TIMEOUT_FACTOR * repeatMs);
+    this.master = new ServiceClient(env, masters, TIMEOUT_FACTOR * repeatMs, true);
     this.repeatMs = TIMEOUT_FACTOR * repeatMs;
     this.number = firstRequestNumber(env);
     env.receive({

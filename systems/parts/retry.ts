@@ -43,7 +43,7 @@ export function retryUntilReply<Reply>(
       done(reply as Reply, node);
     };
     const retry = env.setTimer(repeatMs, () => send(attempt + 1));
-    env.request(node, method, request, onReply, { timeoutMs: 10 * repeatMs });
+    env.request(node, method, request, onReply, { timeoutMs: 10 * repeatMs, backsOff: true });
   };
   send(0);
 }

@@ -1,5 +1,5 @@
 import { diskPersister, makeRaft, makeRsm, type StateMachine } from '../../raft/index.ts';
-import { type Env, LaterReply } from '../../sim/index.ts';
+import { type CallOptions, type Env, LaterReply } from '../../sim/index.ts';
 
 /** Raft takes a snapshot when its log reaches this many bytes. */
 const MAX_RAFT_STATE = 20_000;
@@ -99,14 +99,17 @@ function serveOnRaft(
 export class ServiceClient {
   private readonly env: Env;
   private readonly nodes: readonly string[];
-  private readonly timeoutMs: number;
+  private readonly options: CallOptions;
   private asked = 0;
 
-  /** @param timeoutMs the timeout of each call */
-  constructor(env: Env, nodes: readonly string[], timeoutMs: number) {
+  /**
+   * @param timeoutMs the timeout of each call
+   * @param backsOff true if a late reply is still useful, which the grant of a lease is not
+   */
+  constructor(env: Env, nodes: readonly string[], timeoutMs: number, backsOff: boolean = false) {
     this.env = env;
     this.nodes = nodes;
-    this.timeoutMs = timeoutMs;
+    this.options = { timeoutMs, backsOff };
   }
 
   /**
@@ -114,11 +117,11 @@ export class ServiceClient {
    * node.
    */
   ask<Result>(request: unknown, done: (result: Result) => void): void {
-    const { env, nodes, asked, timeoutMs } = this;
+    const { env, nodes, asked, options } = this;
     const onReply = (result: unknown): void => {
       if (result !== undefined) done(result as Result);
       else if (asked === this.asked) this.asked = (asked + 1) % nodes.length;
     };
-    env.request(nodes[asked]!, 'ask', request, onReply, { timeoutMs });
+    env.request(nodes[asked]!, 'ask', request, onReply, options);
   }
 }

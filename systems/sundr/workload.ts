@@ -48,7 +48,7 @@ export function makeApplication(env: Env): Application {
   let number = firstRequestNumber(env);
   const call = async <Reply>(node: string, method: string, request: object): Promise<Reply> => {
     for (;;) {
-      const reply = await env.call(node, method, request, { timeoutMs: 400 });
+      const reply = await env.call(node, method, request, { timeoutMs: 400, backsOff: true });
       if (reply !== undefined) return reply as Reply;
       await env.sleep(20);
     }

@@ -193,7 +193,10 @@ export class Worker implements CommitWorker {
       if (sub.isPrepared) this.show(sub, 'BLOCKED');
       const node = this.env.random.pick(coordinator);
       const onReply = (outcome: unknown): void => this.onOutcome(tid, outcome as Outcome);
-      this.env.request(node, 'outcome', { tid }, onReply, { timeoutMs: 10 * repeatMs });
+      this.env.request(node, 'outcome', { tid }, onReply, {
+        timeoutMs: 10 * repeatMs,
+        backsOff: true,
+      });
       this.pollOutcome(sub);
     });
   }
