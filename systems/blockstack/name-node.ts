@@ -57,6 +57,7 @@ export class FollowingNode implements NameNode {
     };
     env.request(config.miner, 'chain', { from: Math.max(1, height) }, onReply, {
       timeoutMs: 5 * config.blockMs,
+      backsOff: true,
     });
     env.setTimer(config.blockMs, () => this.poll());
   }

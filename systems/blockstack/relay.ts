@@ -51,7 +51,10 @@ export function serveRelay(env: Env, observer: BlockstackObserver): void {
   let isCopying = false;
   let isOutrunning = false;
   const submit = async (transaction: Transaction): Promise<true> => {
-    while ((await env.call('m0', 'submit', transaction, { timeoutMs: 300 })) === undefined)
+    while (
+      (await env.call('m0', 'submit', transaction, { timeoutMs: 300, backsOff: true })) ===
+      undefined
+    )
       await env.sleep(20);
     return true;
   };
@@ -132,9 +135,12 @@ function serveReads(env: Env, observer: BlockstackObserver): void {
       lie: LevelLie;
       node: string;
     }) {
-      const level = (await env.call(node, 'level', { height }, { timeoutMs: 300 })) as
-        | Level
-        | undefined;
+      const level = (await env.call(
+        node,
+        'level',
+        { height },
+        { timeoutMs: 300, backsOff: true },
+      )) as Level | undefined;
       if (level === undefined || lie === 'none') return level;
       const { hash } = observer.cryptography;
       falseOperations ??= [

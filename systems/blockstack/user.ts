@@ -9,6 +9,7 @@ import {
   CONSENSUS_BLOCKS,
   type Level,
   type NameRecord,
+  PREORDER_BLOCKS,
   type Resolver,
   type ThinClient,
 } from './contract.ts';
@@ -56,14 +57,18 @@ export class User {
 
   /**
    * Preorders a name, and registers it once the preorder is confirmed. Only the registration
-   * reveals the name.
+   * reveals the name. If the preorder expires first, the user starts again.
    */
   async register(name: string, route: Route): Promise<void> {
     const { env, observer } = this;
-    const salt = env.random.token();
-    const commitment = observer.cryptography.commitmentOf(name, salt, env.id);
-    await this.perform({ op: 'preorder', commitment }, name, route);
-    const owner = await this.perform({ op: 'register', name, salt }, name, route);
+    let owner: string | undefined;
+    while (owner === undefined) {
+      const salt = env.random.token();
+      const commitment = observer.cryptography.commitmentOf(name, salt, env.id);
+      await this.perform({ op: 'preorder', commitment }, name, route);
+      const expiry = this.lastHeight + PREORDER_BLOCKS;
+      owner = await this.perform({ op: 'register', name, salt }, name, route, expiry);
+    }
     this.t.expect('the first user to preorder a name gets it', owner !== 'x0', () => {
       return (
         `${env.id} preordered ${name}, but the relay x0 ` +
@@ -191,9 +196,15 @@ export class User {
   /**
    * Submits an action until it has taken effect or another user owns the name. It resubmits only
    * after the previous attempt has expired, so the action cannot take effect twice.
-   * @returns the name's owner
+   * @param expiry the height of the last block in which the action can take effect
+   * @returns the name's owner, or undefined if it has none
    */
-  private async perform(action: Action, name: string, route: Route): Promise<string | undefined> {
+  private async perform(
+    action: Action,
+    name: string,
+    route: Route,
+    expiry: number = Infinity,
+  ): Promise<string | undefined> {
     const { env, observer } = this;
     for (;;) {
       const start = await this.progress(route);
@@ -208,6 +219,7 @@ export class User {
         });
         this.lastHeight = now.effectiveAt ?? this.lastHeight;
         if (now.effectiveAt !== undefined || (now.owner ?? env.id) !== env.id) return now.owner;
+        if (now.height >= expiry) return now.owner;
       }
     }
   }
@@ -219,7 +231,7 @@ export class User {
   /** Calls a node until it replies. */
   async call<Reply>(node: string, method: string, request: object): Promise<Reply> {
     for (;;) {
-      const reply = await this.env.call(node, method, request, { timeoutMs: 700 });
+      const reply = await this.env.call(node, method, request, { timeoutMs: 700, backsOff: true });
       if (reply !== undefined) return reply as Reply;
       await this.env.sleep(20);
     }
