@@ -55,9 +55,9 @@ export interface OriginService {
   getChunk(request: { root: number; name: string }): { sealed?: string | undefined };
   /**
    * Deletes a published image. `isDeleted` is false if the image is not published. Only scenarios
-   * call this method.
+   * call this method. Requests with the same `id` are executed only once.
    */
-  deleteImage(request: { image: string }): { isDeleted: boolean };
+  deleteImage(request: { image: string; id?: string }): { isDeleted: boolean };
 }
 
 /** A piece of an erasure-coded chunk. Each element is a byte: an integer from 0 to 255. */

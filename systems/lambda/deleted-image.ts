@@ -27,14 +27,17 @@ export const deletedImage: SystemScenario<Params, LambdaLayers, LambdaObserver, 
     const config = configOf(t.params, crypto);
     const deleted = imageOf(1);
     t.addClient('owner', async (env) => {
-      const early = await callOrigin(env, config, 'deleteImage', { image: deleted.name });
+      const early = await callOrigin(env, config, 'deleteImage', {
+        image: deleted.name,
+        id: 'early',
+      });
       t.expect('only a published image can be deleted', !early.isDeleted, () => {
         return `the origin confirmed the deletion of ${deleted.name} before it was published`;
       });
       await t.layers(env).makeLambdaPublisher(env, config).publish(deleted);
       // Wait for a rotation, so that the image is in two roots.
       await env.sleep(t.params.rotateMs * 1.5);
-      await callOrigin(env, config, 'deleteImage', { image: deleted.name });
+      await callOrigin(env, config, 'deleteImage', { image: deleted.name, id: 'final' });
     });
     await cluster.audit();
 

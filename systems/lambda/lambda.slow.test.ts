@@ -1,14 +1,18 @@
 import { expect, test } from 'vitest';
+import type { Tester } from '../../harness/index.ts';
 import { runScenario } from '../../testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
+import { callOrigin } from './call-origin.ts';
+import { IdealCrypto } from './crypto.ts';
 import { fifthStripe } from './figure.ts';
 import type { Manifest } from './contract.ts';
 import { Origin, type Root } from './origin.ts';
-import { type LambdaLayers, lambdaLayers } from './reference.ts';
+import { configOf, type LambdaLayers, lambdaLayers } from './reference.ts';
 import { lambda } from './system.ts';
 import { lazyLayers } from './testing/lazy.ts';
 import * as plainCopies from './testing/plain-copies.ts';
+import { imageOf } from './workload.ts';
 import { decode, encode, FOUR_OF_FIVE } from './zone.ts';
 
 // The figure's first points need about 100,000 reads.
@@ -106,4 +110,28 @@ test.each([0, 1, 2, 3, 4])('a chunk is restored without stripe %i', (lost) => {
   const received = stripes.map((stripe, i) => (i === lost ? undefined : stripe));
 
   expect(decode(received, FOUR_OF_FIVE)).toBe('0123456789abcdef');
+});
+
+test('late copies of requests neither restore a deleted image nor delete a new one', async () => {
+  const found: boolean[] = [];
+  const run = async (t: Tester<unknown, object>): Promise<void> => {
+    t.addClient('owner', async (env) => {
+      const [image, config] = [imageOf(9), configOf({ caches: 6 }, new IdealCrypto())];
+      const request = { image: image.name, id: 'once' };
+      const look = () => callOrigin(env, config, 'getManifest', request);
+      const publisher = lambdaLayers.makeLambdaPublisher(env, config);
+      await publisher.publish(image);
+      const saved = await look();
+      await env.call('origin', 'deleteImage', request);
+      await env.call('origin', 'saveManifest', { ...saved, image: image.name });
+      found.push((await look()).manifest !== undefined);
+      await publisher.publish(image);
+      await env.call('origin', 'deleteImage', request);
+      found.push((await look()).manifest !== undefined);
+    });
+    await t.sleep(300);
+  };
+  await runScenario({ ...scenarioOf('lambda/deleted-image'), run }, 1, { repeat: false });
+
+  expect(found).toEqual([false, true]);
 });

@@ -17,6 +17,8 @@ export interface Root {
   /** True if the root was read after it had expired. Such a root is never deleted automatically. */
   hasAlarm: boolean;
   manifests: Record<string, Manifest>;
+  /** The images that were deleted while this root was active. It accepts no manifest for them. */
+  deleted?: string[];
 }
 
 /** The events that the origin reports to the invariants. */
@@ -47,6 +49,9 @@ type Request<Method extends keyof OriginService> = Parameters<OriginService[Meth
 /** The crash point after each step of copying an image to the active root. */
 export const AFTER_COPY = 'collector:copied';
 
+/** The file with the result of each request to delete an image, by the request's ID. */
+const DELETIONS = 'deletions';
+
 const READ_MS = 10;
 const COPY_MS = 5;
 /** The number of root rotations without a read after which an expired root is deleted. */
@@ -63,6 +68,10 @@ export class Origin {
    */
   private readonly reads = new Map<string, LaterReply>();
   private readonly queue: string[] = [];
+  /** For each unsaved chunk or image, the roots that were retired before a write of it arrived. */
+  private readonly missedRoots = new Map<string, Set<number>>();
+  /** The number of rotations to skip, so that a slow publisher can finish. */
+  private postponed = 0;
 
   constructor(env: Env, config: OriginConfig) {
     this.env = env;
@@ -80,7 +89,7 @@ export class Origin {
         return { root: root?.id, manifest: root?.manifests[image] };
       },
       getChunk: (request: Request<'getChunk'>) => this.getChunk(request),
-      deleteImage: ({ image }: Request<'deleteImage'>) => ({ isDeleted: this.deleteImage(image) }),
+      deleteImage: (request: Request<'deleteImage'>) => ({ isDeleted: this.deleteOnce(request) }),
     });
     this.save();
     env.setTimer(config.rotateMs, () => this.rotate());
@@ -110,20 +119,55 @@ export class Origin {
     return names.filter((name) => !this.env.disk.exists(`${root}/${name}`));
   }
 
+  /**
+   * Returns true if `root` still accepts the write of a chunk or image. A publisher starts again
+   * after each rejection, and would never finish if it needed longer than `rotateMs`. The origin
+   * therefore postpones its rotation when it rejects an item again, for twice as long each time.
+   */
+  private admit(root: number, item: string): boolean {
+    if (root === this.active.id) {
+      this.missedRoots.delete(item);
+      return true;
+    }
+    const missed = this.missedRoots.get(item) ?? new Set<number>();
+    if (missed.size > 0 && !missed.has(root)) {
+      this.postponed = Math.max(this.postponed, (this.active.id - root) * 2 ** (missed.size + 1));
+    }
+    this.missedRoots.set(item, missed.add(root));
+    return false;
+  }
+
   private upload({ root, name, sealed }: Request<'upload'>): boolean {
-    if (root !== this.active.id) return false;
+    if (!this.admit(root, name)) return false;
     this.env.disk.save(`${root}/${name}`, sealed);
     this.config.report({ type: 'uploaded', root });
     return true;
   }
 
   protected saveManifest({ root, image, manifest }: Request<'saveManifest'>): boolean {
-    if (root !== this.active.id) return false;
+    if (!this.admit(root, image)) return false;
+    if (this.active.deleted?.includes(image) === true) {
+      // The request may be a late copy from before the deletion. A publisher that is still waiting
+      // starts again, and needs a new root for that.
+      this.startRoot();
+      return false;
+    }
     this.active.manifests = { ...this.active.manifests, [image]: manifest };
     this.save();
     const missing = this.missingIn(root, manifest.names).length;
     this.config.report({ type: 'published', root, image, manifest, missing });
     return true;
+  }
+
+  /** Executes a deletion once, so that a late copy spares an image that was published again. */
+  private deleteOnce({ image, id }: Request<'deleteImage'>): boolean {
+    if (id === undefined) return this.deleteImage(image);
+    const results = new Map(this.env.disk.load<[string, boolean][]>(DELETIONS, []));
+    if (!results.has(id)) {
+      results.set(id, this.deleteImage(image));
+      this.env.disk.save(DELETIONS, JSON.stringify([...results]));
+    }
+    return results.get(id)!;
   }
 
   /**
@@ -135,6 +179,7 @@ export class Origin {
     const roots = this.roots.filter(({ manifests }) => Object.hasOwn(manifests, image));
     if (roots.length === 0) return false;
     for (const { manifests } of roots) delete manifests[image];
+    (this.active.deleted ??= []).push(image);
     this.save();
     return true;
   }
@@ -166,14 +211,19 @@ export class Origin {
     });
   }
 
+  private rotate(): void {
+    this.env.setTimer(this.config.rotateMs, () => this.rotate());
+    if (this.postponed > 0) this.postponed--;
+    else this.startRoot();
+  }
+
   /**
    * Starts a new active root, and moves each older root one stage further. The active root is
    * retired, the retired root expires, and roots that expired long enough ago are deleted. Does
    * nothing while images are still being copied.
    */
-  private rotate(): void {
+  private startRoot(): void {
     const { env, config } = this;
-    env.setTimer(config.rotateMs, () => this.rotate());
     if (this.nextImage() !== undefined) return;
     const next = newRoot(this.active.id + 1);
     const isQuiet = ({ id }: Root): boolean => next.id - id >= 2 + QUIET_ROTATIONS;
@@ -188,7 +238,8 @@ export class Origin {
     }
     const prefixes = this.roots.map(({ id }) => `${id}/`);
     for (const file of env.disk.list()) {
-      if (file !== 'roots' && !prefixes.some((one) => file.startsWith(one))) env.disk.remove(file);
+      if (file !== 'roots' && file !== DELETIONS && !prefixes.some((one) => file.startsWith(one)))
+        env.disk.remove(file);
     }
     this.copySoon();
   }
