@@ -20,7 +20,10 @@ export function connectToStore(env: Env, servers: readonly string[]): StoreClien
     const command: Command = { client: env.id, number: number++, key, text };
     for (;;) {
       const server = env.peer<StoreService>(env.random.pick(servers));
-      const reply = await server.call('ask', command, { timeoutMs: CLIENT_TIMEOUT_MS });
+      const reply = await server.call('ask', command, {
+        timeoutMs: CLIENT_TIMEOUT_MS,
+        backsOff: true,
+      });
       if (reply !== undefined) return reply.value;
     }
   };

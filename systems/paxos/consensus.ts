@@ -9,6 +9,7 @@ import {
   type Proposal,
   type ProposalNumber,
 } from './contract.ts';
+import type { RoundTrip } from './round-trip.ts';
 
 /** The state that an acceptor keeps on disk (§2.5). */
 export interface AcceptorState {
@@ -58,8 +59,9 @@ export type ConsensusRules = typeof consensusRules;
  * type.
  */
 export interface Messages {
-  prepare: { readonly n: ProposalNumber };
-  promise: { readonly n: ProposalNumber; readonly accepted?: Proposal | undefined };
+  /** A promise repeats `sentAt`, from which the proposer learns the time of a round trip. */
+  prepare: { readonly n: ProposalNumber; readonly sentAt?: number };
+  promise: Messages['prepare'] & { readonly accepted?: Proposal | undefined };
   accept: Proposal;
   accepted: Proposal;
   refused: { readonly promised: ProposalNumber };
@@ -73,6 +75,7 @@ export interface InstanceHost {
   readonly config: PaxosConfig;
   /** The position of this Paxos instance in the sequence of instances, from 0. */
   readonly seq: number;
+  readonly roundTrip: RoundTrip;
   send<T extends MessageType>(to: string, type: T, content: Messages[T]): void;
   save(state: AcceptorState): void;
 }
@@ -86,11 +89,15 @@ export interface Round {
   readonly promises: Map<string, Proposal | undefined>;
   /** The acceptors that have accepted this round's proposal. */
   readonly acceptors: Set<string>;
-  phase: 1 | 2;
+  /** The proposal of phase 2. Undefined during phase 1. */
+  proposal?: Proposal;
 }
 
 /** The limit of a proposer's exponential backoff: how many times its retry delay can double. */
 const MAX_DOUBLINGS = 6;
+
+/** The least mean retry delay, in round trips. Half of it still covers the two of a round. */
+const MIN_ROUND_TRIPS = 5;
 
 /** One server's proposer, acceptor and learner for a single Paxos instance. */
 export class Instance {
@@ -101,8 +108,8 @@ export class Instance {
   private state: AcceptorState;
   private round: Round | undefined;
   private retry: Timer | undefined;
-  /** The highest round number (the first part of a proposal number) in any rejection so far. */
-  private highestRound = 0;
+  /** The highest proposal number in any rejection so far. */
+  private highestRefusal = INITIAL_STATE.promised;
 
   /** @param state the acceptor's state from disk, or {@link INITIAL_STATE} for a new instance */
   constructor(host: InstanceHost, rules: ConsensusRules, state: AcceptorState) {
@@ -118,31 +125,60 @@ export class Instance {
     if (this.round === undefined && this.chosen === undefined) this.startRound(value, 0);
   }
 
-  private startRound(own: unknown, failedRounds: number): void {
+  private startRound(own: unknown, timeouts: number): void {
     const { env, config } = this.host;
-    const highest = Math.max(this.highestRound, this.state.promised[0]!);
+    const highest = Math.max(this.highestRefusal[0]!, this.state.promised[0]!);
     // A proposal number includes the server's index and its incarnation (start count), so that it
     // is unique even across restarts (§2.5).
     const n = [highest + 1, config.servers.indexOf(env.id), env.incarnation];
-    this.round = { n, own, promises: new Map(), acceptors: new Set(), phase: 1 };
-    // Two proposers can preempt each other forever (§2.4). A random wait lets one of them finish.
-    const meanMs = config.waitMs * 2 ** Math.min(failedRounds, MAX_DOUBLINGS);
-    const ms = env.random.between(Math.ceil(meanMs / 2), Math.floor(1.5 * meanMs));
-    this.retry = env.setTimer(ms, () => this.startRound(own, failedRounds + 1));
+    this.round = { n, own, promises: new Map(), acceptors: new Set() };
+    this.retryLater(this.round, timeouts);
     this.sendPrepares(this.round);
   }
 
-  /** Phase 1(a): asks all acceptors for a promise. */
-  protected sendPrepares({ n }: Round): void {
+  /** Two proposers can preempt each other forever (§2.4). A random wait lets one of them finish. */
+  private retryLater(round: Round, timeouts: number): void {
+    const { env, config, roundTrip } = this.host;
+    const backoffMs = config.waitMs * 2 ** Math.min(timeouts, MAX_DOUBLINGS);
+    const meanMs = Math.max(backoffMs, MIN_ROUND_TRIPS * roundTrip.ms);
+    const ms = env.random.between(Math.ceil(meanMs / 2), Math.floor(1.5 * meanMs));
+    this.retry = env.setTimer(ms, () => this.onTimeout(round, timeouts + 1));
+  }
+
+  /**
+   * Starts a higher round if a rival has preempted this one. Otherwise repeats the round's
+   * requests, because a higher number would discard the replies that are still in flight.
+   */
+  private onTimeout(round: Round, timeouts: number): void {
     const { host } = this;
-    host.env.show({ proposer: 'phase 1' });
-    for (const server of host.config.servers) host.send(server, 'prepare', { n });
+    const { n, own, proposal, acceptors } = round;
+    const isPreempted = compare(this.highestRefusal, n) > 0 || compare(this.state.promised, n) > 0;
+    if (isPreempted || !host.config.adaptsRetries) return this.startRound(own, timeouts);
+    this.retryLater(round, timeouts);
+    if (proposal === undefined) return this.sendPrepares(round);
+    for (const server of host.config.servers) {
+      if (!acceptors.has(server)) host.send(server, 'accept', proposal);
+    }
+  }
+
+  /** Phase 1(a): asks for a promise from all acceptors that have not given one. */
+  protected sendPrepares({ n, promises }: Round): void {
+    const { env, config } = this.host;
+    env.show({ proposer: 'phase 1' });
+    const request = config.adaptsRetries ? { n, sentAt: Math.floor(env.monotonic()) } : { n };
+    for (const server of config.servers) {
+      if (!promises.has(server)) this.host.send(server, 'prepare', request);
+    }
   }
 
   /** Counts a promise, and starts phase 2 once a majority has promised. */
-  promise({ n, accepted }: Messages['promise'], from: string): void {
+  promise({ n, accepted, sentAt }: Messages['promise'], from: string): void {
     const { round } = this;
-    if (round?.phase !== 1 || !this.rules.countsPromise(n, round.n)) return;
+    const { env, roundTrip } = this.host;
+    const isOwnClock = sentAt !== undefined && n[2] === env.incarnation;
+    if (isOwnClock && from !== env.id) roundTrip.record(env.monotonic() - sentAt);
+    if (round === undefined || round.proposal !== undefined) return;
+    if (!this.rules.countsPromise(n, round.n)) return;
     round.promises.set(from, accepted);
     if (isMajority(round.promises.size, this.host.config.servers.length)) this.sendAccepts(round);
   }
@@ -150,10 +186,10 @@ export class Instance {
   /** Phase 2(a): asks all acceptors to accept a value that the promises show to be safe. */
   protected sendAccepts(round: Round): void {
     const { env, config, seq } = this.host;
-    round.phase = 2;
     env.show({ proposer: 'phase 2' });
     const earlier = [...round.promises.values()].filter((proposal) => proposal !== undefined);
     const proposal = { n: round.n, value: this.rules.choose(earlier, round.own) };
+    round.proposal = proposal;
     env.point('proposer:before-accept');
     config.report({ type: 'proposed', seq, ...proposal });
     for (const [i, server] of config.servers.entries()) {
@@ -181,7 +217,7 @@ export class Instance {
    * next round uses a higher one.
    */
   refused({ promised }: Messages['refused']): void {
-    this.highestRound = Math.max(this.highestRound, promised[0]!);
+    if (compare(promised, this.highestRefusal) > 0) this.highestRefusal = promised;
   }
 
   /** Cancels the timer that would start the proposer's next round. */
@@ -192,13 +228,16 @@ export class Instance {
   // --- the acceptor -----------------------------------------------------------------------------
 
   /** Phase 1(b): promises to accept no proposal below `n`. */
-  prepare({ n }: Messages['prepare'], from: string): void {
-    if (!this.rules.promises(n, this.state)) return this.reject(from);
+  prepare(request: Messages['prepare'], from: string): void {
     const { host } = this;
+    const { n } = request;
+    // If the proposer asks again, the first promise may have been lost.
+    const isRepeated = host.config.adaptsRetries === true && compare(n, this.state.promised) === 0;
+    if (!isRepeated && !this.rules.promises(n, this.state)) return this.reject(from);
     const { accepted } = this.state;
     this.respond({ promised: n, accepted }, () => {
       host.config.report({ type: 'promised', seq: host.seq, n, accepted });
-      host.send(from, 'promise', { n, accepted });
+      host.send(from, 'promise', { ...request, accepted });
     });
   }
 

@@ -60,6 +60,11 @@ export interface PaxosConfig {
   /** The suggested mean delay before a proposer first retries with a higher number, in ms. */
   readonly waitMs: number;
   /**
+   * True to suggest that a proposer keeps its number until it is preempted, and that it waits
+   * longer on a slow network. Default: false.
+   */
+  readonly adaptsRetries?: boolean | undefined;
+  /**
    * The peer must call this function whenever an instance becomes `decided`. The function may call
    * the peer's methods before it returns.
    */

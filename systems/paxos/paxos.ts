@@ -13,6 +13,7 @@ import {
   type MessageType,
 } from './consensus.ts';
 import type { PaxosConfig, PaxosPeer, Status } from './contract.ts';
+import { RoundTrip } from './round-trip.ts';
 
 export interface PaxosRules extends ConsensusRules {
   /**
@@ -53,6 +54,7 @@ export class Paxos implements PaxosPeer {
   private readonly instances = new Map<number, Instance>();
   /** For each server, the highest instance for which it is known to have called `done`. */
   private readonly doneBy = new Map<string, number>();
+  private readonly roundTrip = new RoundTrip();
   /** The first instance that has not been forgotten. */
   private min = 0;
 
@@ -137,6 +139,7 @@ export class Paxos implements PaxosPeer {
       env,
       config,
       seq,
+      roundTrip: this.roundTrip,
       save: (state) => env.disk.save(fileOf(seq), JSON.stringify(state)),
       send: (to, type, content) => {
         const message = { seq, done: this.doneBy.get(env.id), content };

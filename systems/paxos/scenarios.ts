@@ -21,7 +21,10 @@ import { BEFORE_DONE } from './store.ts';
 import { connectProposer, proposalWorkload, propose, readAtEveryServer } from './workload.ts';
 import { drawAttempts, runAttempts } from './handovers.ts';
 
-type PaxosParams = SystemParams<{ readonly servers: number; readonly waitMs: number }, ClientLoad>;
+type PaxosParams = SystemParams<
+  { readonly servers: number; readonly waitMs: number; readonly adaptsRetries: boolean },
+  ClientLoad
+>;
 type PaxosScenario = SystemScenario<PaxosParams, PaxosLayers, PaxosObserver, ServerEvent>;
 
 /** The named places in the Paxos and key/value store code at which a server can be crashed. */
@@ -107,6 +110,8 @@ export const scenarios: readonly PaxosScenario[] = [
   {
     name: 'paxos/crash-points',
     description: 'every server crashes at every named crash point, and restarts quickly',
+    // More rounds give a forgotten promise more chances to matter.
+    defaults: { adaptsRetries: false },
     atLeast: { crashes: 3 },
     plan(stream, params) {
       const faults = serverCrashPoints.flatMap((point) =>

@@ -46,7 +46,14 @@ export const paxos: Pack = defineSystem({
         'mean delay before a proposer first retries, in ms; it doubles with each retry, up to ' +
           'six times',
       ),
+    adaptsRetries: z
+      .boolean()
+      .default(true)
+      .describe(
+        'let a proposer keep its number until it is preempted, and wait longer on a slow network',
+      ),
   },
+  formerDefaults: { adaptsRetries: false },
   defaults: { operations: 30 },
   sizes: ['servers'],
   layers: paxosLayers,
@@ -59,9 +66,10 @@ export const paxos: Pack = defineSystem({
   roles: {
     server: {
       nodes: ({ servers }) => fleet('s', servers),
-      start(env, { observer: { servers, peers }, params: { waitMs }, layers, report }) {
+      start(env, { observer: { servers, peers }, params, layers, report }) {
+        const { waitMs, adaptsRetries } = params;
         const createPeer = (onLearned: () => void = () => {}): PaxosPeer => {
-          const config = { servers, waitMs, onLearned, report };
+          const config = { servers, waitMs, adaptsRetries, onLearned, report };
           const peer = layers.makePaxosPeer(env, config, layers.rules);
           peers.set(env.id, peer);
           return peer;
