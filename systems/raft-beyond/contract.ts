@@ -15,6 +15,8 @@ export interface Configuration {
    * decision needs a majority of each list.
    */
   readonly oldVoters?: readonly string[] | undefined;
+  /** The number of each administrator's last executed request, as in the sessions of §6.3. */
+  readonly sessions?: Readonly<Record<string, number>> | undefined;
 }
 
 /**
@@ -41,17 +43,28 @@ export interface AppendRequest {
   readonly text: string;
 }
 
+/**
+ * Identifies an administrative request. An administrator's numbers increase, and a retry keeps its
+ * number, so that a node can recognize a late copy.
+ */
+export interface RequestId {
+  readonly client: string;
+  readonly number: number;
+}
+
 /** The arguments of the RPC `admin`, which adds or removes a voter or transfers the leadership. */
 export interface AdminRequest {
   readonly group: number;
   readonly op: 'add' | 'remove' | 'transfer';
   readonly server: string;
+  readonly id?: RequestId | undefined;
 }
 
 /** The arguments of the RPC `reconfigure`, which replaces the voters by joint consensus. */
 export interface ReconfigureRequest {
   readonly group: number;
   readonly voters: readonly string[];
+  readonly id?: RequestId | undefined;
 }
 
 /** The reply to the RPCs `read`, `append`, `admin` and `reconfigure`. */

@@ -3,7 +3,7 @@
  * consensus (§4.3, and §6 of the Raft paper).
  */
 import { formatServers, isMajority, membersOf } from './configuration.ts';
-import type { Configuration, Outcome } from './contract.ts';
+import type { Configuration, Outcome, RequestId } from './contract.ts';
 import { rejected, type ReplicaContext } from './context.ts';
 
 /** The maximum number of replication rounds in which a new server must catch up (§4.2.1). */
@@ -17,6 +17,7 @@ interface Change {
   readonly joiners: readonly string[];
   /** The configuration to append once the joiners have caught up. */
   readonly next: Configuration;
+  readonly id: RequestId | undefined;
   readonly done: (outcome: Outcome) => void;
   /**
    * The current replication round, which is set only while the joiners are catching up. A round
@@ -47,33 +48,36 @@ export class MembershipChanges {
   }
 
   /** Adds a voter. The server first catches up as a learner, so that it cannot delay commits. */
-  add(server: string, done: Change['done']): void {
+  add(server: string, done: Change['done'], id?: RequestId): void {
     const { voters, learners } = this.replica.configuration;
     const description = `add or remove ${server}`;
     const obstacle = this.unknownNodeIn([server]) ?? this.obstacleTo(description);
     if (obstacle !== undefined) return done(obstacle);
-    if (voters.includes(server)) return this.confirmUnchanged(done);
+    if (this.wasExecuted(id)) return this.confirmUnchanged(done);
+    if (voters.includes(server)) return this.keepMembers({ description, id, done });
     const next = { voters: [...voters, server], learners: without(learners, [server]) };
-    this.start({ description, joiners: [server], next, done });
+    this.start({ description, joiners: [server], next, id, done });
   }
 
   /** Removes a voter or a learner, which may be the leader itself. */
-  remove(server: string, done: Change['done']): void {
+  remove(server: string, done: Change['done'], id?: RequestId): void {
     const { configuration } = this.replica;
     const description = `add or remove ${server}`;
     const obstacle = this.obstacleTo(description);
     if (obstacle !== undefined) return done(obstacle);
-    if (!membersOf(configuration).includes(server)) return this.confirmUnchanged(done);
+    if (this.wasExecuted(id)) return this.confirmUnchanged(done);
+    if (!membersOf(configuration).includes(server))
+      return this.keepMembers({ description, id, done });
     const voters = without(configuration.voters, [server]);
     if (!this.hasReachableMajority(voters, [])) {
       return done(rejected(`removing ${server} would leave no reachable majority of voters`));
     }
     const next = { voters, learners: without(configuration.learners, [server]) };
-    this.start({ description, joiners: [], next, done });
+    this.start({ description, joiners: [], next, id, done });
   }
 
   /** Replaces the voters by joint consensus. The old and the new voters need not overlap. */
-  reconfigure(voters: readonly string[], done: Change['done']): void {
+  reconfigure(voters: readonly string[], done: Change['done'], id?: RequestId): void {
     const { configuration, node } = this.replica;
     if (!Array.isArray(voters) || voters.length === 0 || new Set(voters).size < voters.length) {
       const found = JSON.stringify(voters);
@@ -82,15 +86,16 @@ export class MembershipChanges {
     const description = `change the voters to ${formatServers(voters)}`;
     const obstacle = this.unknownNodeIn(voters) ?? this.obstacleTo(description);
     if (obstacle !== undefined) return done(obstacle);
+    if (this.wasExecuted(id)) return this.confirmUnchanged(done);
     const joiners = without(voters, configuration.voters);
     const isUnchanged = joiners.length === 0 && voters.length === configuration.voters.length;
-    if (isUnchanged) return this.confirmUnchanged(done);
+    if (isUnchanged) return this.keepMembers({ description, id, done });
     if (!this.hasReachableMajority(voters, joiners)) {
       return done(rejected(`no majority of ${voters.join(', ')} is reachable`));
     }
     const target = { voters, learners: without(configuration.learners, voters) };
     const next = node.rules.firstStep(configuration.voters, target);
-    this.start({ description, joiners, next, done });
+    this.start({ description, joiners, next, id, done });
   }
 
   /**
@@ -156,9 +161,26 @@ export class MembershipChanges {
     return isMajority(voters, (id) => joiners.includes(id) || this.leader.isReachable(id, nowMs));
   }
 
+  /** Returns true for a copy of an executed request, which must not undo a later change. */
+  private wasExecuted(id: RequestId | undefined): boolean {
+    return (
+      id !== undefined && id.number <= (this.replica.configuration.sessions?.[id.client] ?? -1)
+    );
+  }
+
   /**
-   * Acknowledges a request that the configuration already satisfies. This is a read of the
-   * configuration, so the leader must first confirm that no newer leader has changed it.
+   * Executes a request that the configuration already satisfies. Its ID is logged all the same,
+   * because a late copy could meet other members.
+   */
+  private keepMembers(request: Pick<Change, 'description' | 'id' | 'done'>): void {
+    const { voters, learners } = this.replica.configuration;
+    if (request.id === undefined) this.confirmUnchanged(request.done);
+    else this.start({ ...request, joiners: [], next: { voters, learners } });
+  }
+
+  /**
+   * Acknowledges a request that needs no log entry. This is a read of the configuration, so the
+   * leader must first confirm that no newer leader has changed it.
    */
   private confirmUnchanged(done: Change['done']): void {
     this.leader.readIndex(false, (index) => done(index === undefined ? RETRY : OK));
@@ -168,7 +190,8 @@ export class MembershipChanges {
     const { configuration, node } = this.replica;
     const { voters, learners } = configuration;
     this.change = change;
-    if (change.joiners.length === 0 || !node.config.usesLearners) return this.append(change.next);
+    if (change.joiners.length === 0 || !node.config.usesLearners)
+      return this.append(change.next, change.id);
     this.startRound(change, 1);
     const newLearners = without(change.joiners, learners);
     if (newLearners.length > 0) this.append({ voters, learners: [...learners, ...newLearners] });
@@ -191,7 +214,7 @@ export class MembershipChanges {
     if (joiners.some((server) => this.replica.matchIndexOf(server) < round!.lastIndex)) return;
     if (env.monotonic() - round!.startedAt < config.electionMs) {
       delete change.round;
-      this.append(change.next);
+      this.append(change.next, change.id);
     } else if (round!.number < MAX_ROUNDS) {
       this.startRound(change, round!.number + 1);
       this.continueCatchUp(change);
@@ -201,7 +224,11 @@ export class MembershipChanges {
     }
   }
 
-  private append(configuration: Configuration): void {
+  /** @param id the request that this entry executes */
+  private append(members: Configuration, id?: RequestId): void {
+    const before = this.replica.configuration.sessions;
+    const sessions = id === undefined ? before : { ...before, [id.client]: id.number };
+    const configuration = sessions === undefined ? members : { ...members, sessions };
     this.replica.append({ kind: 'configuration', configuration });
     this.replica.node.env.point('leader:configuration-appended');
   }

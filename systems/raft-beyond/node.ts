@@ -50,8 +50,8 @@ export class StoreNode implements RaftNode {
       read: replyingLater((request: ReadRequest, reply) => this.onRead(request, reply)),
       append: replyingLater((request: AppendRequest, reply) => this.onAppend(request, reply)),
       admin: replyingLater((request: AdminRequest, reply) => this.onAdmin(request, reply)),
-      reconfigure: replyingLater(({ group, voters }: ReconfigureRequest, reply) => {
-        this.leadershipFor(group, reply)?.changes.reconfigure(voters, reply);
+      reconfigure: replyingLater(({ group, voters, id }: ReconfigureRequest, reply) => {
+        this.leadershipFor(group, reply)?.changes.reconfigure(voters, reply, id);
       }),
     });
   }
@@ -92,10 +92,10 @@ export class StoreNode implements RaftNode {
     replica.append({ kind: 'command', command: request });
   }
 
-  protected onAdmin({ group, op, server }: AdminRequest, reply: Reply): void {
+  protected onAdmin({ group, op, server, id }: AdminRequest, reply: Reply): void {
     const leadership = this.leadershipFor(group, reply);
     if (op === 'transfer') leadership?.transfer.start(server, reply);
-    else leadership?.changes[op](server, reply);
+    else leadership?.changes[op](server, reply, id);
   }
 
   /** Returns this node's leadership of a group. If it has none, replies and returns undefined. */

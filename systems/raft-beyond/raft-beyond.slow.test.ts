@@ -138,3 +138,23 @@ test('deposed-server is graded in place of delay-then-cut', () => {
   expect(graded).toContain('raft-beyond/deposed-server');
   expect(graded).not.toContain('raft-beyond/delay-then-cut');
 });
+
+test.each([
+  ['adds a server', { op: 'add', server: 's3' }, 's3'],
+  ['changes nothing', { op: 'add', server: 's2' }, 's2'],
+  ['replaces the voters', { op: 'reconfigure', voters: ['s0', 's1', 's3'] }, 's3'],
+])('a late copy of a request that %s does not undo a removal', async (_, first, server) => {
+  const intents = [first, { op: 'remove', server }, { op: 'transfer', server }];
+  const { plan } = await runScenario(quiet, 1, { params: { groups: 1, operations: 1 } });
+  const copies = { kind: 'duplicate', from: 'a0', ppm: 1_000_000, laterMs: [750, 750] } as const;
+  const { result } = await runScenario(quiet, {
+    ...plan,
+    clients: [
+      { id: 'a0', settings: {}, intents: intents.map((one) => ({ ...one, thinkMs: 500 })) },
+    ],
+    faults: [{ id: 'copy', ...copies, atMs: 400, untilMs: 700 }],
+  });
+
+  // Only a voter can become the leader.
+  expect(result.activity).toMatchObject({ removals: 1, 'rejected changes': 1 });
+});

@@ -99,11 +99,14 @@ export class Replica implements ReplicaContext {
   /** Replaces the log up to `index` with the service's snapshot. */
   compact(index: number, service: string): void {
     if (index <= this.state.log.snapshotIndex) return;
-    const { voters, learners, oldVoters } = this.node.rules.snapshotConfiguration(
+    const { voters, learners, oldVoters, sessions } = this.node.rules.snapshotConfiguration(
       this.configurationAt(index),
       this.configuration,
     );
-    const snapshot: Snapshot = { configuration: { voters, learners, oldVoters }, service };
+    const snapshot: Snapshot = {
+      configuration: { voters, learners, oldVoters, ...(sessions && { sessions }) },
+      service,
+    };
     this.step({ type: 'Snapshot', index, snapshot: JSON.stringify(snapshot) });
   }
 

@@ -79,7 +79,12 @@ export const raftBeyond: Pack = defineSystem({
       .boolean()
       .default(true)
       .describe('let a new server catch up as a non-voting learner before it becomes a voter'),
+    numbersChanges: z
+      .boolean()
+      .default(true)
+      .describe('number the administrative requests, so that a late copy of one has no effect'),
   },
+  formerDefaults: { numbersChanges: false },
   defaults: { operations: 25, thinkMs: 120 },
   sizes: ['groups'],
   layers: raftNodeLayers,

@@ -28,6 +28,7 @@ export interface RaftSettings {
   readonly changes: number;
   readonly sharesHeartbeats: boolean;
   readonly usesLearners: boolean;
+  readonly numbersChanges: boolean;
 }
 
 export type RaftParams = SystemParams<RaftSettings, ClientLoad>;
@@ -147,8 +148,11 @@ export function makeAdministrator(
   env: Env,
 ): (request: ChangeRequest) => Promise<Outcome> {
   const router = new Router(env, t.params);
+  let number = firstRequestNumber(env);
   return async (request) => {
-    const outcome = await router.call(methodOf(request), request, ADMIN_ATTEMPTS);
+    const id = { client: env.id, number: ++number };
+    const args = t.params.numbersChanges ? { ...request, id } : request;
+    const outcome = await router.call(methodOf(request), args, ADMIN_ATTEMPTS);
     if (outcome.status === 'ok') t.count(COUNTERS[request.op]);
     if (outcome.status === 'rejected') t.count('rejected changes');
     return outcome;
