@@ -2,7 +2,7 @@ import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
 import { checkSteps, type Step } from '../parts/transaction.ts';
 import type { Layout } from './manager.ts';
-import { REMOVED } from './server.ts';
+import { REMOVED, type Session } from './server.ts';
 
 /**
  * A client of FaRM. It runs one transaction at a time, and the machine on which it runs acts as the
@@ -14,9 +14,12 @@ export class Application {
   /** The machine on which the application runs, followed by its fallback machines in order. */
   private machines: readonly string[];
   private number: number;
+  /** The session at the application's machine. Undefined after a failure, until one accepts it. */
+  private session: Session | undefined;
 
   /** @param machine the index of the machine on which the application starts */
-  constructor(env: Env, layout: Layout, machine: number) {
+  constructor(env: Env, layout: Layout, machine: number, session: Session = {}) {
+    this.session = session;
     this.env = env;
     this.number = firstRequestNumber(env);
     this.layout = layout;
@@ -40,13 +43,28 @@ export class Application {
       if (isOver) return;
       isOver = true;
       giveUp.cancel();
-      if (values === undefined) this.machines = [...this.machines.slice(1), this.machines[0]!];
+      if (values === undefined) this.moveTo(1, layout.rejoins ? undefined : {});
       done(values);
     };
     const giveUp = env.setTimer(giveUpMs, () => end());
     const onReply = (reply: readonly number[] | typeof REMOVED): void =>
       end(reply === REMOVED ? undefined : reply);
     const options = { repeatMs, isOver: () => isOver };
-    retryUntilReply(env, this.machines.slice(0, 1), 'transact', request, onReply, options);
+    const send = (): void => {
+      const args = { ...request, ...this.session };
+      retryUntilReply(env, this.machines.slice(0, 1), 'transact', args, onReply, options);
+    };
+    const onAttached = (session: Session, machine: string): void => {
+      this.moveTo(this.machines.indexOf(machine), session);
+      send();
+    };
+    if (this.session === undefined)
+      retryUntilReply(env, this.machines, 'attach', {}, onAttached, options);
+    else send();
+  }
+
+  private moveTo(position: number, session: Session | undefined): void {
+    this.machines = [...this.machines.slice(position), ...this.machines.slice(0, position)];
+    this.session = session;
   }
 }

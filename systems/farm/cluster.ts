@@ -8,23 +8,25 @@ import {
   type Transact,
 } from '../../harness/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { type Membership, serveMembership } from '../parts/membership.ts';
+import { type Membership, nameOf, serveMembership } from '../parts/membership.ts';
 import { sumOf } from '../parts/transaction.ts';
 import { coordinatorServices } from './coordinator-services.ts';
 import { Application } from './client.ts';
-import type { FarmEvent } from './contract.ts';
+import type { FarmEvent, MakeFarmCoordinator } from './contract.ts';
 import type { Machine } from './machine.ts';
 import type { RevealedMemory } from './machines-panel.ts';
-import { type Layout, Manager } from './manager.ts';
+import { isFounder, type Layout, Manager } from './manager.ts';
 import type { FarmObserver } from './observer.ts';
 import type { FarmLayers } from './reference.ts';
-import { REMOVED, Server } from './server.ts';
+import { REMOVED, Server, type Session } from './server.ts';
+import { withUniqueIds } from './unique-ids.ts';
 
 export interface ClusterParams {
   readonly machines: number;
   readonly regions: number;
   readonly backups: number;
   readonly leaseMs: number;
+  readonly rejoins: boolean;
 }
 
 type Context = Pick<
@@ -34,7 +36,7 @@ type Context = Pick<
 
 export const REPEAT_MS = 20;
 
-export function layoutOf({ machines, regions, backups, leaseMs }: ClusterParams): Layout {
+export function layoutOf({ machines, regions, backups, leaseMs, rejoins }: ClusterParams): Layout {
   const names = fleet('r', regions);
   return {
     machines: fleet('s', machines),
@@ -45,6 +47,7 @@ export function layoutOf({ machines, regions, backups, leaseMs }: ClusterParams)
     leaseMs,
     repeatMs: REPEAT_MS,
     giveUpMs: 2 * leaseMs + 1000,
+    rejoins,
   };
 }
 
@@ -66,11 +69,13 @@ export function startManager(env: Env, { observer }: Pick<Context, 'observer'>):
 }
 
 /**
- * Starts a FaRM machine. A machine that restarts after a crash has lost its in-memory data and
- * never rejoins. It replies to every transaction request with `REMOVED`.
+ * Starts a FaRM machine. After a crash or a removal, it joins as a new member without any data.
+ * @param removals the number of times that the machine has been removed since it started
  */
-export function startMachine(env: Env, { layers, observer, report, t }: Context): void {
-  if (env.incarnation > 1) return env.serve({ transact: () => REMOVED });
+export function startMachine(env: Env, context: Context, removals: number = 0): void {
+  const { layers, observer, report, t } = context;
+  const member = nameOf(env.id, env.incarnation, removals);
+  if (!isFounder(member) && !observer.layout.rejoins) return env.serve({ transact: () => REMOVED });
   const { rules, makeFarmCoordinator } = layers;
   const onProcessed = (machine: Machine): void =>
     t.reveal('memory', env.id, () => memoryOf(machine));
@@ -80,10 +85,12 @@ export function startMachine(env: Env, { layers, observer, report, t }: Context)
     rules,
     report,
     onProcessed,
+    member,
+    onRemoved: () => startMachine(env, context, removals + 1),
   };
-  const server = new Server(env, config, (machine) =>
-    makeFarmCoordinator(coordinatorServices(machine), rules),
-  );
+  const plain: MakeFarmCoordinator = (machine) => makeFarmCoordinator(machine, rules);
+  const make = isFounder(member) ? plain : withUniqueIds(plain, member);
+  const server = new Server(env, config, (machine) => make(coordinatorServices(machine)));
   observer.servers.set(env.id, server);
 }
 
@@ -92,14 +99,14 @@ function memoryOf(machine: Machine): RevealedMemory {
   return Object.fromEntries(
     fleet('k', 2).flatMap((key) => {
       const region = machine.regions.get(machine.regionOf(key));
-      return region === undefined ? [] : [[key, region.read(key)]];
+      return region === undefined || region.isEmpty ? [] : [[key, region.read(key)]];
     }),
   );
 }
 
 /** Creates an application that runs on the machine with this index. */
-export function connect(env: Env, layout: Layout, index: number): Transact {
-  const application = new Application(env, layout, index % layout.machines.length);
+export function connect(env: Env, layout: Layout, index: number, session?: Session): Transact {
+  const application = new Application(env, layout, index % layout.machines.length, session);
   return (steps) => new Promise((resolve) => application.transact(steps, resolve));
 }
 
@@ -107,7 +114,12 @@ export function connect(env: Env, layout: Layout, index: number): Transact {
 export function connectToSurvivor(env: Env, observer: FarmObserver): Transact {
   const { layout } = observer;
   const index = layout.machines.findLastIndex((machine) => observer.isLiveMember(machine));
-  return connect(env, layout, Math.max(0, index));
+  return connect(
+    env,
+    layout,
+    Math.max(0, index),
+    observer.servers.get(layout.machines[index]!)?.session,
+  );
 }
 
 /**

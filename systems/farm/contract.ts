@@ -154,7 +154,10 @@ export interface FarmCoordinator {
   unfinished(): readonly string[];
 }
 
-/** Creates the coordinator of a machine. A machine that crashes never rejoins. */
+/**
+ * Creates the coordinator of a machine. A machine that rejoins gets a new one, which sees neither
+ * the requests nor the transaction IDs of its predecessor.
+ */
 export type MakeFarmCoordinator = (machine: FarmMachine) => FarmCoordinator;
 
 /** The names that a coordinator may pass to `env.point`, so that scenarios can crash it there. */

@@ -16,6 +16,7 @@ import { bugsOf } from '../../harness/define/pack.ts';
 
 const { scenarios, figures = [] } = farm;
 const quiet = scenarios.find(({ name }) => name === 'farm/quiet')!;
+const withoutRejoining = { params: { rejoins: false } };
 
 testSystem(farm, {
   seeds: 1,
@@ -52,7 +53,7 @@ test('a transaction that starts before recovery (FA8) is both committed and abor
   const { layers } = bugsOf(farm).find(({ id }) => id === 'FA8')!;
 
   // The loss that the scenario adds before the crash would hide this rare failure.
-  const plan = makePlan(chaos, '5');
+  const plan = makePlan(chaos, '5', withoutRejoining);
   const faults = plan.faults.filter(({ id }) => !id.includes(' before '));
   const buggy = await runScenario(chaos, { ...plan, faults }, { layers });
   expect(buggy.result.checkTitle).toBe('all nodes agree on the outcome of a transaction');
@@ -66,7 +67,7 @@ test('a removed machine does not count acknowledgements once its lease has expir
 
   // With this seed, a removed machine that counted acknowledgements would complete a transaction
   // that one region applies and another region ignores.
-  expect((await runScenario(chaos, 1893)).result.verdict).toBe('pass');
+  expect((await runScenario(chaos, 1893, withoutRejoining)).result.verdict).toBe('pass');
 });
 
 test('if all replicas of a region time out, the manager keeps the last one to renew', async () => {
@@ -75,7 +76,7 @@ test('if all replicas of a region time out, the manager keeps the last one to re
 
   // With this seed, one replica of a region is removed, a second one crashes, and then the last one
   // is temporarily cut off from the manager.
-  const { result, plan } = await runScenario(chaos, 3011);
+  const { result, plan } = await runScenario(chaos, 3011, withoutRejoining);
   expect(result.verdict).toBe('pass');
   expect(result.activity[lost]).toBeUndefined();
 
@@ -93,7 +94,7 @@ test('a CPU processes the records of all logs in their order of arrival', async 
 
   // With this seed, reading the logs in another order would let a backup process a transaction's
   // abort before its COMMIT-BACKUP record. The backup would then apply the aborted writes.
-  expect((await runScenario(failures, 30)).result.verdict).toBe('pass');
+  expect((await runScenario(failures, 30, withoutRejoining)).result.verdict).toBe('pass');
 });
 
 test.each(['farm/half-known', 'farm/one-by-one'])(

@@ -1,10 +1,17 @@
 import type { Env } from '../../sim/index.ts';
 import type { Lease } from '../parts/lease.ts';
+import { nameOf, nodeOf } from '../parts/membership.ts';
 import { Stream, StreamReceiver } from '../parts/stream.ts';
-import type { Layout } from './manager.ts';
+import { isFounder, type Layout } from './manager.ts';
+
+/** Distinguishes the messages of a link from those of earlier links between the same machines. */
+interface LinkId {
+  /** The names of the two members. It is left out if both are in the first configuration. */
+  readonly between?: string;
+}
 
 /** A log record, which the sender writes into the receiver's memory. */
-export interface Entry {
+export interface Entry extends LinkId {
   readonly sn: number;
   readonly type: string;
   /** The number of the configuration in which the record was written. */
@@ -14,6 +21,7 @@ export interface Entry {
 
 /** The connection to one other machine, with one log in each direction. */
 interface Link {
+  readonly id: LinkId;
   readonly outgoing: Stream<Entry>;
   readonly incoming: StreamReceiver<Entry>;
   /** The function to call when each outstanding record is acknowledged, oldest record first. */
@@ -28,6 +36,9 @@ interface Link {
  * later.
  */
 export class Logs {
+  private readonly env: Env;
+  private readonly member: string;
+  private readonly repeatMs: number;
   private readonly links = new Map<string, Link>();
   /**
    * The records that the CPU has not processed, in their order of arrival across all logs. The
@@ -44,31 +55,43 @@ export class Logs {
    */
   constructor(
     env: Env,
-    { machines, repeatMs }: Layout,
+    { layout, member }: { readonly layout: Layout; readonly member: string },
     types: readonly string[],
     lease: Lease,
     onStored: () => void,
   ) {
-    for (const peer of machines) {
-      const outgoing = new Stream<Entry>(env, repeatMs, (entry) =>
-        env.send(peer, entry.type, entry),
-      );
-      const incoming = new StreamReceiver<Entry>((entry) => this.unprocessed.push([entry, peer]));
-      outgoing.open(0);
-      this.links.set(peer, { outgoing, incoming, callbacks: [], sent: 0, acknowledged: 0 });
-    }
+    this.env = env;
+    this.member = member;
+    this.repeatMs = layout.repeatMs;
+    for (const peer of layout.machines) this.connect(nameOf(peer, 1, 0));
     const store = (entry: Entry, from: string): void => {
-      const { incoming } = this.links.get(from)!;
+      const { id, incoming } = this.links.get(from)!;
+      if (entry.between !== id.between) return;
       incoming.receive(entry);
-      env.send(from, 'ack', { sn: incoming.delivered });
+      env.send(from, 'ack', { sn: incoming.delivered, ...id });
       onStored();
     };
     env.receive({
       ...Object.fromEntries(types.map((type) => [type, store])),
-      ack: ({ sn }: { readonly sn: number }, from) => {
-        if (lease.isHeld) this.onAck(this.links.get(from)!, sn);
+      ack: ({ sn, between }: LinkId & { readonly sn: number }, from) => {
+        const link = this.links.get(from)!;
+        if (lease.isHeld && between === link.id.between) this.onAck(link, sn);
       },
     });
+  }
+
+  /** Connects to a member. This replaces the link to an earlier member on the same machine. */
+  connect(other: string): void {
+    const { env, member, repeatMs } = this;
+    const [peer, ends] = [nodeOf(other), [member, other].toSorted()];
+    const id: LinkId = ends.every(isFounder) ? {} : { between: ends.join(' ') };
+    const earlier = this.links.get(peer);
+    if (earlier !== undefined && earlier.id.between === id.between) return;
+    earlier?.outgoing.close();
+    const outgoing = new Stream<Entry>(env, repeatMs, (entry) => env.send(peer, entry.type, entry));
+    const incoming = new StreamReceiver<Entry>((entry) => this.unprocessed.push([entry, peer]));
+    outgoing.open(0);
+    this.links.set(peer, { id, outgoing, incoming, callbacks: [], sent: 0, acknowledged: 0 });
   }
 
   /**
@@ -79,7 +102,7 @@ export class Logs {
   write(to: string, c: number, type: string, content: object, done = (): void => {}): void {
     const link = this.links.get(to)!;
     link.callbacks.push(done);
-    link.outgoing.send({ sn: ++link.sent, type, c, content: content as never });
+    link.outgoing.send({ sn: ++link.sent, type, c, content: content as never, ...link.id });
   }
 
   /** Removes and returns the next record that was written in configuration `c` or earlier. */

@@ -10,13 +10,23 @@ import {
   type SelectReplicas,
 } from './contract.ts';
 import type { Logs } from './logs.ts';
-import { type Configuration, initialReplicasOf, type Layout, replicasOf } from './manager.ts';
+import {
+  type Configuration,
+  initialReplicasOf,
+  isFounder,
+  type Layout,
+  replicasOf,
+} from './manager.ts';
 import { Region } from './region.ts';
 import type { FarmRules } from './rules.ts';
 
 /** The settings of a machine. */
 export interface MachineConfig {
   readonly layout: Layout;
+  /** The machine's name in configurations. It gets a new one each time that it joins. */
+  readonly member: string;
+  /** Called when the machine learns that it has been removed from the configuration. */
+  readonly onRemoved: () => void;
   /** The value of an object that has never been written. */
   readonly initialValue: number;
   readonly rules: FarmRules;
@@ -50,6 +60,7 @@ export class Machine implements FarmMachine {
     this.lease = lease;
     const own = layout.regions.filter((name) => initialReplicasOf(layout, name).includes(env.id));
     this.regions = new Map(own.map((name) => [name, new Region(name, initialValue, rules)]));
+    for (const region of this.regions.values()) region.isEmpty = !isFounder(config.member);
   }
 
   /** The number of the current configuration (c in §5.2). */

@@ -1,10 +1,16 @@
 /**
- * The configuration manager (§3, §5.2). It grants leases, and removes machines whose leases have
- * expired. The paper stores the configuration in ZooKeeper. This implementation keeps it in the
- * manager's own state machine.
+ * The configuration manager (§3, §5.2). It grants leases, removes machines whose leases have
+ * expired, and admits them again. The paper stores the configuration in ZooKeeper. This
+ * implementation keeps it in the manager's own state machine.
  */
 import type { StateMachine } from '../../raft/index.ts';
-import { type Membership, type MembershipRequest, nodeOf, type View } from '../parts/membership.ts';
+import {
+  type Membership,
+  type MembershipRequest,
+  nameOf,
+  nodeOf,
+  type View,
+} from '../parts/membership.ts';
 
 /** The layout and the timeouts of the cluster, which all nodes know. */
 export interface Layout {
@@ -20,11 +26,20 @@ export interface Layout {
   readonly repeatMs: number;
   /** The time after which an application without a reply moves to another machine. */
   readonly giveUpMs: number;
+  /** True if a machine that has restarted or was removed joins again. */
+  readonly rejoins: boolean;
 }
 
 export interface Configuration extends View {
   /** True once all members have stopped serving the previous configuration (§5.2, step 7). */
   readonly isCommitted: boolean;
+  /** True in the reply to a request to join if that member has already joined and been removed. */
+  readonly wasRemoved?: boolean;
+}
+
+/** Returns true for a member of the first configuration, as opposed to one that has rejoined. */
+export function isFounder(member: string): boolean {
+  return member === nameOf(nodeOf(member), 1, 0);
 }
 
 /** Returns the replicas of a region in the first configuration. */
@@ -36,10 +51,19 @@ export function initialReplicasOf(
   return Array.from({ length: backups + 1 }, (_, i) => machines[(first + i) % machines.length]!);
 }
 
-/** Returns the replicas of a region that are still members. The first is the primary. */
-export function replicasOf(layout: Layout, { members }: View, region: string): string[] {
-  const left = members.map(nodeOf);
-  return initialReplicasOf(layout, region).filter((machine) => left.includes(machine));
+/**
+ * Returns the replicas of a region that are members. The first is the primary. Machines that have
+ * rejoined come last, so that a replica without data is never the primary.
+ */
+export function replicasOf(
+  layout: Layout,
+  { members }: Pick<View, 'members'>,
+  region: string,
+): string[] {
+  const initial = initialReplicasOf(layout, region);
+  const founders = initial.filter((machine) => members.includes(nameOf(machine, 1, 0)));
+  const others = initial.filter((machine) => !founders.includes(machine));
+  return [...founders, ...members.map(nodeOf).filter((machine) => others.includes(machine))];
 }
 
 export class Manager implements StateMachine {
@@ -54,22 +78,35 @@ export class Manager implements StateMachine {
   }
 
   doOp(request: MembershipRequest): Configuration {
+    if (request.op === 'join' && this.mayAdmit(request.member))
+      this.membership.admit(request.member);
     const view = this.membership.doOp(this.isRejected(request) ? { op: 'look' } : request);
     if (request.op === 'renew') {
       this.confirmed = { ...this.confirmed, [request.member]: request.epoch };
     }
     const isCommitted = view.members.every((member) => this.confirmed[member] === view.epoch);
-    return { ...view, isCommitted };
+    const wasRemoved = request.op === 'join' && this.membership.wasRemoved(request.member);
+    return { ...view, isCommitted, ...(wasRemoved && { wasRemoved }) };
+  }
+
+  /** Admits one machine at a time, and only after the machine's earlier member has been removed. */
+  private mayAdmit(member: string): boolean {
+    const { membership, layout } = this;
+    if (!layout.rejoins || membership.wasRemoved(member)) return false;
+    return membership.view.members.every(
+      (other) => nodeOf(other) !== nodeOf(member) && membership.ready.includes(other),
+    );
   }
 
   /**
-   * Returns true if the manager must ignore the request, because it would add a machine or remove a
-   * region's last replica. Neither restriction is in the paper.
+   * Returns true if the manager must ignore the request, because its sender has not been admitted,
+   * or because it would remove a region's last copy. The paper has no such restriction.
    */
   private isRejected(request: MembershipRequest): boolean {
-    if (request.op !== 'remove') return request.op === 'join';
-    const { epoch, members } = this.membership.view;
-    const left = { epoch, members: members.filter((member) => member !== request.member) };
+    const { view, ready } = this.membership;
+    if (request.op === 'join') return !view.members.includes(request.member);
+    if (request.op !== 'remove') return false;
+    const left = { members: ready.filter((member) => member !== request.member) };
     return this.layout.regions.some((region) => replicasOf(this.layout, left, region).length === 0);
   }
 

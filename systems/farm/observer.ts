@@ -1,6 +1,6 @@
 import type { EventInvariant, Tester, TransactionState } from '../../harness/index.ts';
 import type { World } from '../../sim/index.ts';
-import { type Membership, nodeOf } from '../parts/membership.ts';
+import { lifeOf, type Membership, nodeOf } from '../parts/membership.ts';
 import type { FarmEvent, Outcome } from './contract.ts';
 import { type Layout, replicasOf } from './manager.ts';
 import type { Region } from './region.ts';
@@ -30,10 +30,10 @@ export class FarmObserver {
     if (!this.outcomes.has(tx)) this.outcomes.set(tx, outcome);
   }
 
-  /** Returns true if a machine is in the current configuration, and has never crashed. */
+  /** Returns true if a machine is a member that has its data, and has not crashed since. */
   isLiveMember(machine: string): boolean {
-    const isMember = this.membership?.view.members.map(nodeOf).includes(machine) === true;
-    return isMember && this.world.machine(machine).life?.incarnation === 1;
+    const member = this.membership?.ready.find((name) => nodeOf(name) === machine);
+    return member !== undefined && this.world.machine(machine).life?.incarnation === lifeOf(member);
   }
 
   /**

@@ -75,7 +75,9 @@ export class Recovery {
     // Replicate the merged state before voting, so that the region's vote stays the same if this
     // primary fails (§5.3, step 5).
     const { known } = region.state;
-    machine.write('REPLICATE-TX-STATE', [region.state], backups, (count, all) => {
+    const hasNewReplica = [...states.values()].some(({ isEmpty }) => isEmpty);
+    const merged = { ...region.state, ...(hasNewReplica && { objects: [...region.objects] }) };
+    machine.write('REPLICATE-TX-STATE', [merged], backups, (count, all) => {
       if (count < all) return;
       this.replicated.add(region.name);
       for (const { record } of known) this.vote(record, this.counterOf(record));

@@ -16,16 +16,24 @@ export interface RegionState {
   readonly region: string;
   readonly known: readonly KnownTransaction[];
   readonly truncated: readonly string[];
+  /** True if the sender is a new replica, which needs the region's objects. */
+  readonly isEmpty?: boolean;
+  /** The primary's objects, by key. They are sent only if a replica needs them (§5.4). */
+  readonly objects?: readonly (readonly [key: string, object: StoredObject])[];
 }
+
+type StoredObject = Pick<ObjectRead, 'version' | 'value'>;
 
 export class Region {
   readonly name: string;
-  readonly objects: Map<string, { readonly version: number; readonly value: number }> = new Map();
+  readonly objects: Map<string, StoredObject> = new Map();
   /**
    * True if this replica serves reads, which requires that it is the primary and has restored its
    * locks after the last configuration change.
    */
   isOpen = false;
+  /** True while this is a new replica that has not received the region's objects. */
+  isEmpty = false;
   /** The transactions that have not been truncated, by ID. */
   readonly known: Map<string, KnownTransaction> = new Map();
   readonly truncated: Set<string> = new Set();
@@ -138,15 +146,24 @@ export class Region {
   }
 
   get state(): RegionState {
-    const { name: region, known, truncated } = this;
-    return { region, known: [...known.values()], truncated: [...truncated] };
+    const { name: region, known, truncated, isEmpty } = this;
+    return {
+      region,
+      known: [...known.values()],
+      truncated: [...truncated],
+      ...(isEmpty && { isEmpty }),
+    };
   }
 
   /**
    * Merges another replica's recovery state into this replica. Transactions that the other replica
    * has truncated are already decided, so this replica truncates them too.
    */
-  adopt({ known, truncated }: RegionState): void {
+  adopt({ known, truncated, objects }: RegionState): void {
+    if (this.isEmpty && objects !== undefined) {
+      for (const [key, object] of objects) this.objects.set(key, object);
+      this.isEmpty = false;
+    }
     for (const tx of truncated) this.truncate(tx);
     for (const one of known) this.learn(one);
   }

@@ -182,8 +182,8 @@ function planCutOff(stream: DrawStream, params: Params, driftPpm = 0): Plan {
 }
 
 /**
- * Plans the loss of f machines, each at its own time. The standard plan may take other machines
- * away before, which would be more than f failures here, because a removed machine never rejoins.
+ * Plans the loss of f machines, each at its own time, so that one loss can interrupt the recovery
+ * from another.
  */
 function planOutage(stream: DrawStream, params: Params, turn = 0): Plan {
   const random = stream('outage');
@@ -215,6 +215,8 @@ export const scenarios: readonly FarmScenario[] = [
       atLeast: { operations: 100 },
     }),
   ),
+  // Rejoining is not the coordinator's job.
+  { name: 'farm/replace-servers', isGraded: false, atLeast: { operations: 80, recoveries: 5 } },
   // With one region, the reader's machine is the primary of everything that it reads.
   { name: 'farm/deposed-server', defaults: { regions: 1, keys: 2, leaseMs: 400 } },
   {
@@ -327,8 +329,8 @@ export const scenarios: readonly FarmScenario[] = [
   {
     name: 'farm/crash-points',
     description: 'a machine crashes at each step of a commit, and a table shows the outcomes',
-    // Use many machines and backups, because a crashed machine never rejoins.
-    defaults: { machines: 13, regions: 2, backups: 3 },
+    // Crashed machines stay away, so that each row shows the recovery from one crash.
+    defaults: { machines: 13, regions: 2, backups: 3, rejoins: false },
     plan(_, params) {
       const faults = crashAtEach(fleet('s', params.machines), crashPoints);
       // A primary reaches `primary:opened` only during a recovery, so crash s8 to trigger one.

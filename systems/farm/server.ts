@@ -4,7 +4,7 @@
  */
 import type { Env } from '../../sim/index.ts';
 import { Lease } from '../parts/lease.ts';
-import { nameOf, renewIfReachable } from '../parts/membership.ts';
+import { renewIfReachable } from '../parts/membership.ts';
 import { ServiceClient } from '../parts/service.ts';
 import type {
   FarmCoordinator,
@@ -14,14 +14,23 @@ import type {
   TransactRequest,
   WriteRecord,
 } from './contract.ts';
-import { Logs } from './logs.ts';
+import { type Entry, Logs } from './logs.ts';
 import { Machine, type MachineConfig } from './machine.ts';
-import type { Configuration } from './manager.ts';
+import { type Configuration, isFounder } from './manager.ts';
 import { Recovery, type RecoveryVote, type VoteRequest } from './recovery.ts';
 import type { Region, RegionState } from './region.ts';
 
 /** The reply that an application gets from a machine that was removed from the configuration. */
 export const REMOVED = 'out';
+
+/**
+ * Ties an application's requests to one membership of its machine. A machine that has rejoined has
+ * forgotten which requests it executed, so it must reject their retransmissions.
+ */
+export interface Session {
+  /** The machine's name as a member. It is left out for a member of the first configuration. */
+  readonly member?: string;
+}
 
 /** The name of the fault injection point (`env.buggify`) that delays a CPU's poll of its logs. */
 export const SLOW_CPU = 'the processor comes late';
@@ -31,12 +40,15 @@ type Handlers = Readonly<Record<string, (content: never, from: string) => void>>
 
 export class Server {
   readonly machine: Machine;
+  readonly name: string;
+  readonly session: Session;
   private readonly env: Env;
-  private readonly name: string;
   private readonly manager: ServiceClient;
   private readonly logs: Logs;
   private readonly coordinator: FarmCoordinator;
-  private readonly onProcessed: MachineConfig['onProcessed'];
+  private readonly config: MachineConfig;
+  /** The records for empty replicas. They apply on top of the objects that the primary sends. */
+  private deferred: (readonly [entry: Entry, from: string])[] = [];
   private recovery: Recovery;
   /**
    * The number of the configuration whose log records this machine processes. Records of earlier
@@ -49,24 +61,29 @@ export class Server {
   constructor(env: Env, config: MachineConfig, makeCoordinator: MakeFarmCoordinator) {
     const { layout } = config;
     this.env = env;
-    this.onProcessed = config.onProcessed;
-    this.name = nameOf(env.id, env.incarnation, 0);
+    this.config = config;
+    this.name = config.member;
+    this.session = isFounder(this.name) ? {} : { member: this.name };
     this.manager = new ServiceClient(env, layout.managers, layout.leaseMs);
     const types = Object.keys({ ...this.regionHandlers, ...this.controlHandlers });
     const lease = new Lease(env, layout.leaseMs);
-    this.logs = new Logs(env, layout, types, lease, () => this.schedulePoll());
+    this.logs = new Logs(env, config, types, lease, () => this.schedulePoll());
     this.machine = new Machine(env, config, lease, this.logs);
     this.coordinator = makeCoordinator(this.machine);
     this.recovery = new Recovery(this.machine, this.coordinator);
     env.serve({
-      transact: (request: TransactRequest, client) =>
-        this.isRemoved ? REMOVED : this.coordinator.transact(request, client),
+      attach: () => (lease.isHeld ? this.session : undefined),
+      transact: ({ member, ...request }: TransactRequest & Session, client) =>
+        this.isRemoved || member !== this.session.member
+          ? REMOVED
+          : this.coordinator.transact(request, client),
       read: ({ key }: { readonly key: string }) => {
         const region = this.machine.regions.get(layout.regionOf(key));
         return region?.isOpen === true ? region.read(key) : undefined;
       },
     });
-    this.maintainLease();
+    if (isFounder(this.name)) this.maintainLease();
+    else this.join();
   }
 
   /**
@@ -80,6 +97,22 @@ export class Server {
   }
 
   // --- Configurations (§5.2) --------------------------------------------------------------------
+
+  /**
+   * Asks the manager for admission until this machine is a member. It first tests that replies
+   * arrive in time, because a member that cannot confirm a configuration stops all the others.
+   */
+  private join(): void {
+    const { env, machine, manager, name } = this;
+    if (this.isRemoved) return;
+    if (machine.c > 0) return this.maintainLease();
+    manager.ask({ op: 'look' }, () =>
+      manager.ask<Configuration>({ op: 'join', member: name }, ({ members, wasRemoved }) => {
+        if (members.includes(name) || wasRemoved === true) this.renew();
+      }),
+    );
+    env.setTimer(machine.layout.leaseMs / 4, () => this.join());
+  }
 
   private maintainLease(): void {
     if (this.isRemoved) return;
@@ -97,10 +130,11 @@ export class Server {
   private renew(): void {
     const { env, machine, name: member } = this;
     const sentAt = env.monotonic();
-    const request = { op: 'renew', member, epoch: machine.c, isReady: true };
+    const isReady = [...machine.regions.values()].every(({ isEmpty }) => !isEmpty);
+    const request = { op: 'renew', member, epoch: machine.c, isReady };
     this.manager.ask<Configuration>(request, (next) => {
       if (this.isRemoved || next.epoch < machine.c) return;
-      if (!next.members.includes(member)) return this.leave();
+      if (!next.members.includes(member)) return this.leave(next);
       machine.lease.granted(sentAt);
       if (next.epoch > machine.c) this.onNewConfig(next);
       else if (next.isCommitted && !machine.configuration.isCommitted) this.onNewConfigCommit(next);
@@ -118,6 +152,7 @@ export class Server {
     for (const other of machine.layout.machines) {
       if (!machine.isMember(other)) this.logs.close(other);
     }
+    for (const member of next.members) this.logs.connect(member);
     this.env.show({ configuration: next.epoch, is: 'recovering' });
     coordinator.onNewConfiguration();
     this.recovery = new Recovery(machine, coordinator);
@@ -131,18 +166,24 @@ export class Server {
   private onNewConfigCommit(next: Configuration): void {
     this.machine.configuration = next;
     for (; this.drained < next.epoch; this.drained++) this.processLogs();
+    // An empty replica gets the effects of earlier records from its primary.
+    this.deferred = [];
     this.env.show({ is: 'member' });
     this.recovery.start();
     this.processLogs();
     this.coordinator.onConfigurationCommitted();
   }
 
-  /** Stops serving permanently, because this machine has been removed from the configuration. */
-  private leave(): void {
+  /** Stops serving permanently, because this member has been removed from the configuration. */
+  private leave(next: Configuration): void {
     this.isRemoved = true;
     for (const other of this.machine.layout.machines) this.logs.close(other);
     for (const region of this.machine.regions.values()) region.isOpen = false;
     this.env.show({ is: 'out' });
+    if (!this.machine.layout.rejoins) return;
+    // A configuration that is never committed ends the coordinator's attempts, and starts no more.
+    this.machine.configuration = { ...next, isCommitted: false };
+    this.config.onRemoved();
   }
 
   // --- The logs ---------------------------------------------------------------------------------
@@ -165,11 +206,22 @@ export class Server {
     for (let next; (next = this.logs.take(this.drained)) !== undefined;) {
       const [{ c, type, content }, from] = next;
       if (c < this.drained) continue;
-      this.regionHandlers[type]?.(content, from);
+      if (type in this.regionHandlers) this.applyToRegion(...next);
       // Skip lock replies and recovery messages once this machine knows a newer configuration.
       if (c === this.machine.c) this.controlHandlers[type]?.(content, from);
     }
-    this.onProcessed?.(this.machine);
+    this.config.onProcessed?.(this.machine);
+  }
+
+  private applyToRegion(entry: Entry, from: string): void {
+    const { type, content } = entry;
+    const wasEmpty = this.machine.regions.get((content as RegionState).region)?.isEmpty === true;
+    if (wasEmpty && type !== 'REPLICATE-TX-STATE') {
+      this.deferred.push([entry, from]);
+      return;
+    }
+    this.regionHandlers[type]!(content, from);
+    if (wasEmpty) for (const record of this.deferred.splice(0)) this.applyToRegion(...record);
   }
 
   /**

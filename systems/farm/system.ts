@@ -48,7 +48,12 @@ export const farm: Pack = defineSystem({
       .describe('number of memory regions across which the accounts are spread'),
     backups: z.int().min(1).max(5).default(2).describe('backups per region (f in the paper)'),
     leaseMs: settableMs(20, 100, "length of a machine's lease"),
+    rejoins: z
+      .boolean()
+      .default(true)
+      .describe('let a machine join again after a restart or a removal, and copy its regions'),
   },
+  formerDefaults: { rejoins: false },
   sizes: ['machines', 'regions', 'backups'],
   layers: farmLayers,
   contract: {
@@ -116,9 +121,6 @@ export const farm: Pack = defineSystem({
       },
     ],
   }),
-  without: {
-    'replace-servers': 'a machine that restarts never rejoins, because §5.4 is not implemented',
-  },
   unrecoverable: (_, { observer }) => (observer.hasLostRegion() ? 'a region was lost' : undefined),
   afterHealing: (t, { observer }) => expectRecovered(t, observer),
   count(t, { observer }) {

@@ -207,6 +207,7 @@ const messageLabels: MessagesView = {
     ABORT: () => 'abort',
     TRUNCATE: () => 'truncate',
     ack: () => 'stored',
+    attach: () => 'may I run here?',
     ask: () => 'renew lease',
     'ask.reply': ({ epoch, isCommitted }: Configuration) =>
       `config ${epoch}${isCommitted ? '' : ': stop'}`,

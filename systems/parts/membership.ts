@@ -167,6 +167,21 @@ export class Membership extends JsonMachine<State> {
     return this.state.ready.filter((member) => !isOver(leaseMs, this.heard(member), now));
   }
 
+  /** Adds a member at once. It counts as a copy of the data once it reports that it is ready. */
+  admit(member: string): void {
+    const { members, newcomer } = this.state.view;
+    this.change({ members: [...members, member], newcomer });
+  }
+
+  /** The members that have a full copy of their data. */
+  get ready(): readonly string[] {
+    return this.state.ready;
+  }
+
+  wasRemoved(member: string): boolean {
+    return this.state.removed.includes(member);
+  }
+
   private heard(member: string): number {
     return this.heardAt.get(member) ?? -Infinity;
   }
