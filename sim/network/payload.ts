@@ -203,7 +203,7 @@ function copyObject(value: object, depth: number): unknown {
 }
 
 function copyRecord(value: object, depth: number): Record<string, unknown> {
-  const shape = shapes.of(value);
+  const shape = shapes.of(value, depth);
   fold(shape.hash);
   // One extra byte marks the end of the record.
   bytes += shape.bytes + 1;

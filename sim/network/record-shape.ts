@@ -30,20 +30,19 @@ export class RecordShapes {
   private readonly bytesOf: (key: string) => number;
   private readonly byFirstKey = new Map<string, RecordShape[]>();
   private known = 0;
-  /** The most recently used shape, which the next object often shares. */
-  private last: RecordShape | undefined = undefined;
+  /** The most recently used shape at each depth, which the next element of a list often shares. */
+  private readonly last: (RecordShape | undefined)[] = [];
 
   constructor(copy: Copy, bytesOf: (key: string) => number) {
     this.copy = copy;
     this.bytesOf = bytesOf;
   }
 
-  /** Returns the shape of an object. */
-  of(record: object): RecordShape {
-    const keys = Object.keys(record);
-    const { last } = this;
-    if (last !== undefined && isSame(last.keys, keys)) return last;
-    return (this.last = this.find(keys));
+  /** Returns the shape of an object at nesting level `depth` within a message. */
+  of(record: object, depth: number): RecordShape {
+    const last = this.last[depth];
+    if (last !== undefined && hasKeys(record, last.keys)) return last;
+    return (this.last[depth] = this.find(Object.keys(record)));
   }
 
   private find(keys: readonly string[]): RecordShape {
@@ -94,4 +93,14 @@ function isSame(a: readonly string[], b: readonly string[]): boolean {
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;
+}
+
+/** Compares an object's keys without `Object.keys`, which would allocate a list for each entry. */
+function hasKeys(record: object, keys: readonly string[]): boolean {
+  let count = 0;
+  for (const key in record) {
+    // V8 removes this form of the test from a loop over own keys, but not `Object.hasOwn`.
+    if (key !== keys[count++] || !Object.prototype.hasOwnProperty.call(record, key)) return false;
+  }
+  return count === keys.length;
 }
