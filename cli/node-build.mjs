@@ -4,7 +4,7 @@
 //
 //   node cli/node-build.mjs OUT    writes OUT/cli/
 
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { build } from 'esbuild';
@@ -65,6 +65,11 @@ await build({
   sourcesContent: false,
   logLevel: 'warning',
 });
+// esbuild escapes other characters than ASCII, except in regular expressions. A single one would
+// double the script's memory in each thread, and make it five times as slow to read.
+const script = path.join(folder, 'script.js');
+const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+writeFileSync(script, readFileSync(script, 'utf8').replaceAll(/[\u0080-\uffff]/g, escaped));
 writeFileSync(path.join(folder, 'package.json'), '{ "type": "commonjs" }\n');
 copyFileSync(path.join(root, 'cli', 'node-load.cjs'), path.join(folder, 'load.js'));
 for (const name of Object.keys(parts)) {

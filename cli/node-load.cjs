@@ -18,7 +18,8 @@ function compiledBefore() {
   }
 }
 
-const script = new Script(readFileSync(file, 'utf8'), {
+// The script has only ASCII, so it needs no decoding.
+const script = new Script(readFileSync(file, 'latin1'), {
   // The file name is stored in the code cache, so it must not depend on the install location.
   filename: 'file:///faultlab/dist/cli/script.js',
   cachedData: compiledBefore(),
