@@ -12,8 +12,8 @@ export class Sized {
   }
 }
 
-/** Matches the checksums that may start a record on a disk, after a -1 for "no attachment". */
-const CHECKSUM = /^(-1 )?([\da-f]{8} )+(?=[[{]|$)/;
+/** Matches the checksums that may start a record on a disk, after a -1 for "no snapshot". */
+const CHECKSUM = /^(-1 )?([\da-f]{8} )*(?=[[{]|$)/;
 
 /** Matches binary data, also if its bytes have been moved to the range from U+0100 for the disk. */
 const BINARY = /\0|[\u0100-\u01ff]{8}/;
@@ -32,11 +32,16 @@ export function decoded(text: string): unknown {
   try {
     return JSON.parse(content, revived);
   } catch {
-    // A file may start with an attachment, such as a snapshot, and the length of that attachment.
-    const [prefix, length] = /^(\d+) /.exec(text) ?? [];
-    const end = (prefix?.length ?? 0) + Number(length);
-    const rest = text[end] === '{' ? decoded(text.slice(end)) : undefined;
-    if (isComposite(rest)) return { ...rest, attachment: decoded(text.slice(prefix!.length, end)) };
+    // The persister's file may start with the length of a snapshot, and that snapshot.
+    const [prefix = '', length] = /^(\d+) /.exec(text) ?? [];
+    const end = prefix.length + Number(length);
+    const state = CHECKSUM.test(text.slice(end)) && end > 0 ? decoded(text.slice(end)) : undefined;
+    if (isComposite(state)) {
+      const snapshot = decoded(text.slice(prefix.length, end));
+      return Array.isArray(state) || 'snapshot' in state
+        ? { state, snapshot }
+        : { ...state, snapshot };
+    }
     if (BINARY.test(text)) return new Sized(text.length, text);
     return text.includes('\n') ? text.split('\n').map(decoded) : text;
   }

@@ -10,7 +10,7 @@ import { open, registry } from './testing/caught.ts';
 
 const bugs = registry.bugs.filter(({ lab }) => lab !== undefined);
 
-// The observers are off for known bugs, so wrong-solutions.slow.test makes those invariants fail.
+// The observers are off for known bugs, so the wrong solutions make those invariants fail.
 const INVARIANTS = Object.values(RAFT_CHECKS).filter((name) => !observers.includes(name));
 
 /**

@@ -2,6 +2,7 @@ import { clockProfile, clockProfileByName, type ClockProfile } from './clocks/cl
 import { Clock } from './clocks/clock.ts';
 import { diskProfile, diskProfileByName, type DiskProfile } from './disk/disk-profile.ts';
 import { DiskStore } from './disk/disk-store.ts';
+import { UnreadSaves } from './disk/unread-saves.ts';
 import { hardwareOf, type HardwareProfile } from './hardware/hardware-profile.ts';
 import type { RunMetrics } from './metrics/run-metrics.ts';
 import type { Streams } from './random/streams.ts';
@@ -15,6 +16,7 @@ export class MachineParts {
   private readonly diskProfile: DiskProfile;
   private readonly clockProfile: ClockProfile;
   private readonly hardware: HardwareProfile | undefined;
+  private readonly fastSaves: boolean;
   private readonly disks = new Map<string, DiskStore>();
 
   /** @throws PlanError if the plan names an unknown profile */
@@ -24,6 +26,7 @@ export class MachineParts {
     this.diskProfile = diskProfileByName(plan.disk);
     this.clockProfile = clockProfileByName(plan.clocks);
     this.hardware = hardwareOf(plan.hardware, plan.machines);
+    this.fastSaves = plan.fastSaves === true;
   }
 
   /** Creates the parts of one node. Throws a PlanError if one of its profiles is invalid. */
@@ -57,6 +60,7 @@ export class MachineParts {
     if (disk === undefined) {
       const profile = own === undefined ? this.diskProfile : diskProfile(own);
       disk = new DiskStore(name, profile, this.streams, hardware, this.metrics);
+      if (this.fastSaves) disk.unreadSaves = new UnreadSaves();
       this.disks.set(name, disk);
     }
     return disk;

@@ -177,11 +177,11 @@ function bugOf(registry: Registry, { bug: id }: RunSpec, remarks: string[]): Kno
 }
 
 function planOf(code: LoadedCode, spec: RunSpec): Plan {
-  const { plan, seed, world = {}, hasFormerDefaults = false } = spec;
+  const { plan, seed, world = {}, hasFormerDefaults = false, fastSaves } = spec;
   if (plan !== undefined) return plan;
   const params = { ...(hasFormerDefaults && code.scenario.formerDefaults), ...spec.params };
   try {
-    return code.draw(seed, { ...world, params });
+    return { ...code.draw(seed, { ...world, params }), ...(fastSaves === false && { fastSaves }) };
   } catch (error) {
     throw new RunSpecError(error instanceof Error ? error.message : String(error));
   }

@@ -16,6 +16,8 @@ export interface RunSpec {
   readonly params?: JsonObject | undefined;
   /** True for a link of a version before 0.5.0. The scenario's `formerDefaults` then apply. */
   readonly hasFormerDefaults?: boolean | undefined;
+  /** False for a link of a version before 0.12.0; see {@link Plan.fastSaves}. Default: true. */
+  readonly fastSaves?: boolean | undefined;
   readonly world?: WorldChoices | undefined;
   readonly edits?: Edits | undefined;
   /** The user's actions, in either view. They are applied after `edits`. */

@@ -105,6 +105,7 @@ function ownPlan(scenario: Scenario, seed: string, given: JsonObject, stream: Dr
     endsAtStall: drawn.endsAtStall,
     ...(drawn.flushOnHeal === true && { flushOnHeal: true }),
     ...(drawn.endsOnTime === true && { endsOnTime: true }),
+    fastSaves: drawn.fastSaves ?? true,
   };
 }
 

@@ -369,7 +369,7 @@ export class Cluster {
     const { supervisor, storage, t } = this;
     const ownsDisk = storage === 'disk' && t.layers(env).makeRaft.onDisk !== undefined;
     if (supervisor !== undefined && ownsDisk) return untoldPersister(env);
-    const persister = plannedPersister(t, env);
+    const persister = plannedPersister(t, env, storage);
     return this.savePoint === undefined ? persister : pointed(env, persister, this.savePoint);
   }
 

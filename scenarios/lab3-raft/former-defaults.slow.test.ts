@@ -15,7 +15,8 @@ test.each([
   const scenario = registry.scenario(name);
   const plan = makePlan(scenario, '2', { clocks: 'ntp', params: scenario.formerDefaults ?? {} });
   const { polls: _polls, persister: _persister, ...params } = plan.params;
-  const { result } = await runPlan(scenario, { ...plan, params }, { host: nodeHost() });
+  const stored = { ...plan, params, fastSaves: undefined };
+  const { result } = await runPlan(scenario, stored, { host: nodeHost() });
 
   expect(result).toMatchObject({ verdict: 'pass', digest });
 });

@@ -13,13 +13,19 @@ export const persisterField: z.ZodDefault<z.ZodEnum<{ journal: 'journal'; files:
       'change: slower, needed for misdirected writes, and always used with storage=disk)',
   );
 
-/** Returns the persister that the plan asks for. Scenarios without the parameter use `files`. */
+/**
+ * Returns the persister that the plan asks for.
+ * @param storage a Raft that writes to the `disk` itself uses the layout of `files`, which the
+ *   service then reads
+ */
 export function plannedPersister(
-  { plan: { params }, world }: Pick<Tester<unknown, unknown>, 'plan' | 'world'>,
+  { plan, world }: Pick<Tester<unknown, unknown>, 'plan' | 'world'>,
   env: Env,
+  storage: 'persister' | 'disk' = 'persister',
 ): Persister {
-  // A Raft that writes to the disk itself uses the layout of `files`, which the service then reads.
-  const isJournal = params['persister'] === 'journal' && params['storage'] !== 'disk';
+  // A scenario with a choice of storage but not of persister tests the checksums of the files.
+  const usual = plan.fastSaves === true && !('storage' in plan.params) ? 'journal' : 'files';
+  const isJournal = (plan.params['persister'] ?? usual) === 'journal' && storage !== 'disk';
   return isJournal ? journalPersister(world, env) : diskPersister(env);
 }
 

@@ -277,7 +277,7 @@ export class Replicas<B extends Booted> {
     const { makeRsm } = t.layers(env);
     const { makeRaft = t.layers(env).makeRaft } = options;
     const onDisk = options.storage === 'disk' ? makeRaft.onDisk : undefined;
-    const planned = plannedPersister(t, env);
+    const planned = plannedPersister(t, env, options.storage);
     const persister = onDisk === undefined ? planned : this.withLogFileSize(env.id, planned);
     const booted = options.boot(env, {
       peers: ids.map((id) => env.peer(id)),

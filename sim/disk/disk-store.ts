@@ -12,6 +12,7 @@ import type { DiskErrorCode } from './disk-error.ts';
 import type { DiskProfile } from './disk-profile.ts';
 import { apply, Operation, type Files, type FileState } from './operation.ts';
 import { survivorsOf } from './survivors.ts';
+import type { UnreadSaves } from './unread-saves.ts';
 import { Unsynced } from './unsynced.ts';
 
 const SETTLE = eventLabel('settle');
@@ -38,6 +39,8 @@ export class DiskStore implements CrashListener {
   private readonly streams: Streams;
   private readonly durableFiles: Files;
   private readonly unsynced = new Unsynced();
+  /** Undefined if all content enters the digest when it is written. */
+  unreadSaves: UnreadSaves | undefined = undefined;
   /** If set, is called for each use of the disk at which a fault could make it fail. */
   recordUse: ((use: DiskUse) => void) | undefined = undefined;
   /** Writes and fsyncs from nodes with a lower fencing epoch than this fail. See `Disk.fence`. */

@@ -112,6 +112,7 @@ export class Disk {
       kernel.tell({ kind: 'save', node, incarnation, label: 'first read', payload: file, to });
     }
     if (seen === undefined) return undefined;
+    this.store.unreadSaves?.addToDigest(file, kernel.digest);
     if (seen.isDamaged) this.note(DAMAGED, hashContent(seen.content), file);
     return seen.content;
   }
@@ -324,7 +325,8 @@ export class Disk {
     const detail = kernel.isTraced
       ? store.detailOf(id, file, to, kind === 'write' || kind === 'append' ? content : undefined)
       : undefined;
-    kernel.note('save', id, incarnation, CHANGES[call], op.hash(), detail);
+    const hash = store.unreadSaves?.hashOf(op, call === 'save', kernel.digest) ?? op.hash();
+    kernel.note('save', id, incarnation, CHANGES[call], hash, detail);
   }
 
   /**

@@ -70,13 +70,15 @@ export class Operation {
 
   /**
    * Hashes the operation for the run's digest. Swapping the name and the content changes the hash.
+   * @param contentHash replaces the hash of the content
    */
-  hash(): number {
+  hash(contentHash?: number): number {
     const { kind, file, content, to } = this;
     const name = hashString(file);
     if (kind === 'remove') return name;
     return (
-      Math.imul(name, 0x9e3779b1) ^ (kind === 'rename' ? hashString(to) : hashContent(content))
+      Math.imul(name, 0x9e3779b1) ^
+      (kind === 'rename' ? hashString(to) : (contentHash ?? hashContent(content)))
     );
   }
 }

@@ -73,7 +73,9 @@ export function isSameSpec(a: RunSpec, b: RunSpec): boolean {
   return canonical(a) === canonical(b);
 }
 
-function canonical({ moves = [], hasFormerDefaults: _isOldLink, ...rest }: RunSpec): string {
+function canonical(spec: RunSpec): string {
+  // The version that has made a link does not count.
+  const { moves = [], hasFormerDefaults: _defaults, fastSaves: _saves, ...rest } = spec;
   return JSON.stringify({ ...rest, moves }, (_key, value: unknown) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));

@@ -95,8 +95,13 @@ export async function decodeRun(encoded: string): Promise<SharedRun> {
   ) {
     throw new Error('This link does not describe a run. Ask for a new link.');
   }
-  // A link omits the parameters that have their default, and version 0.5.0 changed some defaults.
-  const spec = /^0\.[1-4]\./.test(faultlab) ? { ...wish, hasFormerDefaults: true } : wish;
+  const minor = Number(/^0\.(\d+)\./.exec(faultlab)?.[1] ?? Infinity);
+  // A link omits the settings that have their default, and these versions changed some defaults.
+  const spec = {
+    ...wish,
+    ...(minor < 5 && { hasFormerDefaults: true }),
+    ...(minor < 12 && { fastSaves: false }),
+  };
   return { faultlab, wish: withCurrentNames(spec), digest };
 }
 
