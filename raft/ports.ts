@@ -42,7 +42,7 @@ export interface Ports {
  * harmless. The range is wide enough that one server usually times out well before the others
  * (§5.2, §9.3).
  */
-const ELECTION_TIMEOUT_MS = [400, 800] as const;
+export const ELECTION_TIMEOUT_MS = [400, 800] as const;
 
 /** The reference Raft's side effects and timing: storage, RPCs, applying entries and timeouts. */
 export const ports: Ports = {

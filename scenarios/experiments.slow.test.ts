@@ -31,10 +31,11 @@ describe('the plan of an experiment', () => {
       partition: 's0,c1@1.1s..20s',
     });
 
-    expect(plan).toMatchObject({ profile: 'lab-reliable', overrides: [] });
+    expect(plan).toMatchObject({ profile: 'lab-reliable', overrides: [], checksProgress: true });
+    expect(plan.faults.map(({ untilMs }) => untilMs)).toEqual([undefined, undefined, 20_000]);
     expect(plan.faults).toMatchObject([
-      { kind: 'loss', ppm: 25_000, atMs: 1000, untilMs: 22_000 },
-      { kind: 'crash', node: { select: 'leader' }, atMs: 1000, untilMs: 22_000 },
+      { kind: 'loss', ppm: 25_000, atMs: 1000 },
+      { kind: 'crash', node: { select: 'leader' }, atMs: 1000 },
       {
         kind: 'partition',
         groups: [
@@ -48,7 +49,7 @@ describe('the plan of an experiment', () => {
   });
 
   test("keeps the scenario's faults if only a size is given", () => {
-    expect(planOf('raft', { servers: 7 })).toEqual(
+    expect(planOf('raft', { servers: 7 })).toMatchObject(
       planOf('raft/chaos-5', { params: { servers: 7 } }),
     );
   });
@@ -71,7 +72,7 @@ describe('the plan of an experiment', () => {
 
       expect(Math.min(...counts)).toBeGreaterThan(Math.max(30, ...counts) / 2);
       expect(perQuarter(intentsOf(/^c\d/))).toEqual([100, 100, 100, 100]);
-      expect(perQuarter(intentsOf(/^ctrl/))).toEqual([100, 100, 100, 100]);
+      expect(perQuarter(intentsOf(/^ctrl/))).toEqual([50, 50, 50, 50]);
     },
   );
 
@@ -99,11 +100,18 @@ test.for<[string, Options, string]>([
   ['kv', { crash: 'c0' }, 'c0 is assumed not to crash'],
   ['kv', { servers: 3 }, 'kv/chaos has no parameter for its number of servers'],
   ['kv', { time: '1h', rate: 1000 }, 'at most 400000 operations, not 3600000'],
-  ['raft', { crash: 's5' }, 'unknown node "s5"; choose from s0, s1, s2, s3, s4, leader, all'],
+  ['raft', { crash: 's5' }, 'choose from s0, s1, s2, s3, s4, or the roles leader, follower'],
   ['raft', { servers: 16 }, 'runs with at most 15 servers, not 16'],
   ['raft', { servers: 3, params: { servers: 5 } }, '--servers already sets the parameter'],
   ['raft', { partition: 'all' }, 'no node is left on the other side'],
-  ['mapreduce', { crash: 'coordinator' }, 'coordinator is assumed not to crash'],
+  ['mapreduce', { crash: 'leader' }, 'or the roles minority, majority, all'],
+  ['raft', { params: { electionMs: '300..150' } }, 'expected a rising range'],
+  ['kv', { params: { reads: 90 } }, 'expected a share of at most 100%'],
+  ['kvraft', { join: 'g2@1s' }, 'has no groups that join and leave'],
+  ['shardkv', { join: 'g2' }, 'expected a group and a time'],
+  ['shardkv', { join: 'g4@1s' }, 'unknown group; choose from g1 to g3'],
+  ['shardkv', { join: ['g2@1s', 'g2@2s'] }, 'g2 has already joined'],
+  ['shardkv', { leave: 'g1,g2,g3@1s' }, 'the last group cannot leave'],
   ['mapreduce', { rate: 5 }, 'has no clients with a rate'],
   ['TestBasicAgree3B', { loss: 0.1 }, 'relies on its own faults and load'],
 ])('%s rejects %j', ([name, options, message]) => {

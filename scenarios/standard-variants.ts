@@ -15,6 +15,7 @@ import {
 } from '../harness/system/standard-faults.ts';
 import type { LoadParams } from '../harness/workload/follow-faults.ts';
 import type { FaultAction } from '../sim/index.ts';
+import { withOnlyGets } from '../harness/workload/versioned-kv.ts';
 
 /** Describes a lab's cluster to the generators. */
 export interface LabCluster<P extends Phases> {
@@ -103,10 +104,6 @@ export function deposedServer<P extends Phases>(
       await Promise.all([deposeServers(t, { untilMs }), lab.chaos.run(t, cluster)]);
     },
   };
-}
-
-function withOnlyGets(client: ClientPlan): ClientPlan {
-  return { ...client, intents: client.intents.map((intent) => ({ ...intent, op: 'get' })) };
 }
 
 function variantOf<P>(chaos: Scenario<P>, name: string, defaults: JsonObject): Scenario<P> {

@@ -2,7 +2,7 @@
 import { Streams, type FaultAction } from '../sim/index.ts';
 import { unknownNameProblem } from '../harness/define/needed.ts';
 import type { JsonObject, Plan } from '../harness/define/plan.ts';
-import type { Scenario } from '../harness/define/scenario.ts';
+import type { DrawStream, Scenario } from '../harness/define/scenario.ts';
 import { namedFaults } from '../harness/experiment/named-faults.ts';
 import {
   faultSettings,
@@ -10,7 +10,7 @@ import {
   type Experiment,
   type Settings,
 } from '../harness/experiment/settings.ts';
-import type { Topology } from '../harness/experiment/topology.ts';
+import { plannedTopology } from '../harness/experiment/scenario-nodes.ts';
 import { UsageError } from '../harness/judge/usage-error.ts';
 import { makePlan } from '../harness/run/make-plan.ts';
 import { CHECK_RULES } from '../harness/run/run-checks.ts';
@@ -25,7 +25,7 @@ import type { CodeUnderTest } from './node-code-under-test.ts';
  * reference implementation runs on a reliable network.
  */
 export interface ClusterOptions
-  extends Omit<Settings, 'clients' | 'rate'>, Omit<CodeUnderTest, 'code'> {
+  extends Omit<Settings, 'clients' | 'rate' | 'join' | 'leave'>, Omit<CodeUnderTest, 'code'> {
   /** Decides all timeouts, delays and losses. Generate it with `fc.nat()`. Default: 1. */
   readonly seed?: number | string | undefined;
   /** The number of servers, of workers in lab 1, or per group in lab 5. Default: 3; 1 in lab 2. */
@@ -66,24 +66,15 @@ export function clusterPlan(scenario: DrivenScenario, options: ClusterOptions): 
   });
   const experiment = experimentOf(options);
   if (experiment === undefined) return plan;
-  const { servers, others = [], roles = ['leader'] } = scenario.nodes(plan.params);
+  const planned = plannedTopology(scenario, plan);
+  const { servers, others } = planned;
   const isSingle = servers.length + others.length === 1;
   const count = Math.max(Number(plan.params['clients'] ?? 0), isSingle ? 1 : 0);
   const clients = Array.from({ length: count }, (_, i) => `c${i}`);
-  const topology: Topology = {
-    servers,
-    others,
-    roles,
-    clients,
-    neverCrash: [...others, ...clients],
-  };
+  const topology = { ...planned, clients, cannotRestart: [...others, ...clients] };
   const streams = new Streams(plan.seed);
-  const faults = namedFaults(
-    experiment,
-    topology,
-    (name) => streams.stream(`plan/${name}`),
-    experiment.timeMs,
-  );
+  const stream: DrawStream = (name) => streams.stream(`plan/${name}`);
+  const faults = namedFaults(experiment, { topology, stream, endMs: experiment.timeMs });
   if (isSingle) return { ...plan, faults: faults.map((one) => forAllClients(one, servers)) };
   const isOfAll = (one: FaultAction): boolean =>
     one.kind === 'partition' &&
@@ -99,7 +90,7 @@ export function clusterPlan(scenario: DrivenScenario, options: ClusterOptions): 
 }
 
 /** Parses the faults among the options. A cluster, unlike an experiment, may have no clients. */
-export function experimentOf(options: ClusterOptions): Experiment | undefined {
+function experimentOf(options: ClusterOptions): Experiment | undefined {
   return parseExperiment({ ...options, clients: undefined });
 }
 

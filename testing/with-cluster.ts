@@ -13,7 +13,7 @@ import type { RaftCluster } from '../scenarios/lab3-raft/driven.ts';
 import type { KvRaftCluster } from '../scenarios/lab4-kvraft/driven.ts';
 import type { ShardKvCluster } from '../scenarios/lab5-shardkv/driven.ts';
 import { ClusterBody } from './node-cluster-body.ts';
-import { clusterPlan, experimentOf, type ClusterOptions } from './cluster-plan.ts';
+import { clusterPlan, type ClusterOptions } from './cluster-plan.ts';
 import { ClusterFailed, clusterReport } from './node-cluster-failure.ts';
 import { testName } from './node-kept-plan.ts';
 import { loadCode } from './node-loader.ts';
@@ -164,7 +164,7 @@ async function runBody<T>(
   const { ending, unawaited = [] } = body ?? {};
   if (run.result.verdict === 'pass') {
     warnOfGaps({ scenario: lab, unchecked: run.result.unchecked ?? [] });
-    for (const fault of idleNamedFaults(experimentOf(options), plan.faults, run.idleFaults))
+    for (const fault of idleNamedFaults(plan.faults, run.idleFaults))
       warnOnce(
         `withCluster: in a run of ${lab}, "${fault}" had no effect before the body ended`,
         `${lab} ${fault.split(' ')[0]}`,

@@ -1,7 +1,7 @@
 /** The options with which a user sets up an experiment; see `harness/experiment/`. */
 import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
-import { faultSettings, type Settings } from '../../harness/experiment/settings.ts';
+import { changeSettings, faultSettings, type Settings } from '../../harness/experiment/settings.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 
 const HELP: Readonly<Record<keyof Settings, readonly [value: string, help: string]>> = {
@@ -17,10 +17,12 @@ const HELP: Readonly<Record<keyof Settings, readonly [value: string, help: strin
   latency: ['time', 'delay each message: 20ms or 5ms..50ms'],
   crash: [
     'who',
-    'crash nodes, and restart them when the fault ends: s0,s1, a role such as leader, all, or ' +
-      'random for repeated faults',
+    'crash nodes, and restart them when the fault ends: a list of nodes and roles, such as ' +
+      's0,s1, leader,follower, minority or all, or random for repeated faults',
   ],
   partition: ['who', 'separate these nodes from the other servers; takes the values of --crash'],
+  join: ['group@time', 'let a group of shardkv join, as in g2@3s, in place of the random changes'],
+  leave: ['group@time', 'let a group of shardkv leave, as in g1@6s'],
 };
 
 const HEADING = 'Experiment (a fault can be repeated, and can end in @2s or @2s..4s):';
@@ -44,7 +46,7 @@ export function withExperimentOptions(command: Command): Command {
   command.optionsGroup(HEADING);
   for (const [name, [value, help]] of Object.entries(HELP)) {
     const option = new Option(`--${name} <${value}>`, help);
-    const isFault = faultSettings.some((fault) => fault === name);
+    const isFault = [...faultSettings, ...changeSettings].some((fault) => fault === name);
     add(
       isFault ? option.argParser((text, before?: string[]) => [...(before ?? []), text]) : option,
     );

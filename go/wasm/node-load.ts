@@ -70,7 +70,7 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
       makeRaft: embeddedRaft,
       makeRsm: rsmOf(program),
       makeReplicatedKvServer: replicatedKvServerOf(program),
-      makeReplicatedKvClerk: clerk,
+      makeReplicatedKvClerk: Object.assign(clerk, COURSE_CLERK),
       makeLock: lock,
     };
   },
@@ -80,6 +80,7 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
     // Clerks up to 2024 have no versioned put. Faultlab emulates each put with an Append and a Get,
     // plus two more Gets per 20 versions, which makes 2.1 requests on average.
     makeReplicatedKvClerk: Object.assign(clientsOf(program.start, edition).clerk, {
+      ...COURSE_CLERK,
       requestsPerPut: 2.1,
     }),
   }),
@@ -92,7 +93,7 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
       makeKvClerk: store,
       makeShardGroup: Object.assign(shardGroupOf(program), { shards: shardCount(module) }),
       makeShardCtrler: Object.assign(ctrler, { needsFirstConfig: true }),
-      makeShardClerk: shardClerk,
+      makeShardClerk: Object.assign(shardClerk, COURSE_CLERK),
     };
   },
   'lab5-2024': (program, module) => {
@@ -104,10 +105,13 @@ const LAYERS: Readonly<Record<Lab, (program: ServerProgram, module: LabModule) =
       makeShardGroup: Object.assign(fetchingGroupOf(program), { shards: shardCount(module) }),
       makeGroupClerk: silentClerk,
       makeShardCtrler: Object.assign(ctrler, { choosesOwners: true }),
-      makeShardClerk: shardClerk,
+      makeShardClerk: Object.assign(shardClerk, COURSE_CLERK),
     };
   },
 };
+
+/** The course lets a clerk wait for as long as its leader is cut off. */
+const COURSE_CLERK = { mayWaitForLeader: true };
 
 /**
  * The coverage probes that need an ErrMaybe. Solutions up to 2024 never reach them, because their

@@ -57,6 +57,8 @@ export class History {
   watcher: HistoryWatcher | undefined = undefined;
   /** The number of messages that the run had sent when each operation returned, by its ID. */
   readonly sentAtReturn: number[] = [];
+  /** Follows the clients' waits, independently of `watcher`. */
+  observer?: HistoryWatcher | undefined = undefined;
   private readonly kernel: Kernel;
   private readonly sent: () => number;
   private sequence = 0;
@@ -104,11 +106,13 @@ export class History {
     if (dueUs !== undefined) line.dueUs = dueUs;
     this.lines.push(line);
     this.kernel.tell({ kind: 'invocation', node: client, label: 'invoke', payload: line.input });
+    this.observer?.called(line);
     this.watcher?.called(line);
     const result = await work();
     const output = toOutput(result);
     if (output === NO_ANSWER) line.abandonedUs = this.kernel.now;
     else this.complete(line, output);
+    this.observer?.settled(line);
     this.watcher?.settled(line);
     return result;
   }

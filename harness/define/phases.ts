@@ -7,7 +7,7 @@ import { withoutValues } from '../judge/verdict.ts';
 export interface Phases {
   /** Time before the first fault, in ms. */
   readonly warmUpMs: number;
-  /** Length of the phase with faults, in ms. Only safety is checked during this phase. */
+  /** Length of the phase with faults, in ms. Only an experiment demands progress during it. */
   readonly chaosMs: number;
   /** Virtual time that the system gets to finish its work after healing, in ms. */
   readonly convergeMs: number;
@@ -59,6 +59,16 @@ export function refuseLong<Name extends string>(
   );
 }
 
+/** Waits until the faults may end; see {@link FaultPhase.waitUntil}. */
+export function waitForFaults(
+  t: Tester<Phases, unknown>,
+  endMs: number,
+  excuse?: () => string | undefined,
+): Promise<void> {
+  if (t.params.safetyOnly) t.faultPhase?.skipRecovery('safetyOnly is set');
+  return t.faultPhase?.waitUntil(endMs, excuse) ?? t.sleep(Math.max(0, endMs - t.now()));
+}
+
 /**
  * Sleeps through the warm-up and fault phases, then ends all faults and waits for `work`.
  * @param core the nodes that recover; all other nodes are paused permanently. Default: all nodes
@@ -70,11 +80,13 @@ export async function throughPhases<P extends Phases, L>(
   core?: readonly string[],
 ): Promise<boolean> {
   const { warmUpMs, chaosMs, convergeMs, safetyOnly } = t.params;
-  await t.sleep(warmUpMs + chaosMs);
+  await waitForFaults(t, t.now() + warmUpMs + chaosMs);
   if (safetyOnly) return true;
   if (core === undefined) t.heal();
   else t.world.heal(core);
-  return await whileProgressing(t, convergeMs, work());
+  if (await whileProgressing(t, convergeMs, work())) return true;
+  await t.faultPhase?.endIfExcused();
+  return false;
 }
 
 /**

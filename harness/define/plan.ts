@@ -62,6 +62,11 @@ export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
    * runs. Shrinking adds them. A fault is named by its ID; see also {@link Tester.skips}.
    */
   readonly skipped?: readonly string[] | undefined;
+  /**
+   * If true, clients must be served while the faults are within the cluster's tolerance. They then
+   * outlast their phase until each waiting client has been answered. Default: false.
+   */
+  readonly checksProgress?: boolean | undefined;
   /** The strategy with which a search has added faults to the plan, if it has. */
   readonly strategy?: string | undefined;
   /** True if a search has replaced the default disk profile with `disk`. */

@@ -12,9 +12,10 @@ import type {
   GradingFields,
   PlanFields,
 } from './scenario-fields.ts';
-import type { RunState, Tester } from './tester.ts';
+import type { Tester } from './tester.ts';
 import type { Verdict } from '../judge/verdict.ts';
 import { rejectMisspelled } from './misspelled.ts';
+import type { ClusterDeclaration, Selector } from './cluster.ts';
 
 /** The replaceable components of an implementation, by the names that a user's file exports. */
 export type Layers = object;
@@ -25,19 +26,7 @@ export type Layers = object;
  */
 export type DrawStream = (name: string) => Random;
 
-/**
- * Returns the nodes that currently hold a given role, such as leader, so that a fault can target
- * them. Returns undefined if no node holds the role.
- */
-export type Selector<C = unknown> = Selecting<C>['select'];
-
-/**
- * Exists only to declare {@link Selector} as a method. TypeScript checks method parameters
- * bivariantly, so a selector for a specific cluster type is assignable to `Selector<unknown>`.
- */
-interface Selecting<C> {
-  select(t: RunState, cluster: C): string | readonly string[] | undefined;
-}
+export type { Selector };
 
 /** A simulator {@link Invariant} that also receives the scenario's cluster. */
 export interface ClusterInvariant<C = unknown> extends Omit<Invariant, 'check'> {
@@ -93,6 +82,8 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown>
   readonly autoFaults?: AutoFaults | undefined;
   /** Roles that a fault can target with `{select: name}`. Resolved when the fault starts. */
   readonly selectors?: Readonly<Record<string, Selector<C>>> | undefined;
+  /** The nodes and roles that options such as `--crash` can name, and the tolerated faults. */
+  readonly cluster?: ClusterDeclaration<P, C> | undefined;
   /** Virtual time after which the run fails for not finishing, in ms. Default: 600,000. */
   readonly maxSimMs: number;
   /** The verdict with which every run must end. Default: `pass`. */

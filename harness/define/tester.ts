@@ -203,6 +203,8 @@ export interface Tester<P, L> {
   skipCheck(check: string, reason: string): void;
   /** Adds a warning to the run's report, without changing its verdict. */
   warn?(text: string): void;
+  /** Lets the helpers for runs in phases check progress during faults. Scripts do not use it. */
+  readonly faultPhase?: FaultPhase | undefined;
   /**
    * Names the invariants of an observer that calls {@link expect} only if one is violated, so that
    * a pass can list them. `evaluated` is called after the run.
@@ -250,4 +252,20 @@ export type Description = string | (() => Problem);
 export interface ScriptedFaultOptions {
   /** True if correct code passes without the fault, so shrinking may remove it. Default: false. */
   readonly isOptional?: boolean | undefined;
+}
+
+/** The phase of a run in which its plan's faults occur. */
+export interface FaultPhase {
+  /**
+   * Waits until the faults may end, which is at `endMs` unless the plan has `checksProgress`.
+   * @param excuse returns why the service need not work any more, such as lost data
+   */
+  waitUntil(endMs: number, excuse?: () => string | undefined): Promise<void>;
+  /**
+   * Call this if the service has not recovered. If an experiment has broken an assumption of the
+   * protocol, the run ends with its checks of safety, and the promise never resolves.
+   */
+  endIfExcused(): Promise<never> | undefined;
+  /** Records that recovery was not checked, so that a pass says so. */
+  skipRecovery(reason: string): void;
 }

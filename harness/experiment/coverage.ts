@@ -19,9 +19,10 @@ export function coverageOf(
   const isChanged =
     (experiment ?? faults ?? profile) !== undefined || Object.keys(params).length > 0;
   const isChangedLab = isChanged && scenario.lab !== undefined && scenario.experiment !== undefined;
+  const named = run.plan.faults.filter(({ id }) => !faults?.some((one) => one.id === id));
   const idleFaults = [
     ...run.idleFaults.filter((id) => faults?.some((one) => one.id === id)),
-    ...idleNamedFaults(experiment, run.plan.faults, run.idleFaults),
+    ...(experiment?.faults[0] === undefined ? [] : idleNamedFaults(named, run.idleFaults)),
   ];
   const isUndisturbed = run.impact?.isUndisturbed === true && (isOwnLoad || isChangedLab);
   return {

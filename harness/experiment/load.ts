@@ -73,8 +73,9 @@ export function loadOf(
   return { ...work, timeMs, params, ofFaults: { ...adapted, ...given, ...fewest } };
 }
 
-function defaultTimeMs({ faults }: Experiment): number {
+function defaultTimeMs({ faults, changes = [] }: Experiment): number {
   const endsMs = faults.map(({ fromMs = 0, untilMs = fromMs }) => untilMs + AFTER_WINDOWS_MS);
+  endsMs.push(...changes.map(({ atMs }) => atMs + AFTER_WINDOWS_MS));
   return Math.min(MAX_TIME_MS, Math.max(DEFAULT_TIME_MS, ...endsMs));
 }
 

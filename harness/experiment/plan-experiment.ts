@@ -4,15 +4,15 @@ import type { JsonObject, Plan } from '../define/plan.ts';
 import type { DrawStream, Scenario } from '../define/scenario.ts';
 import { healingMs, loadedClients, loadOf, type Load } from './load.ts';
 import { namedFaults } from './named-faults.ts';
-import { recoveryMsOf, topologyOf } from './scenario-nodes.ts';
-import { isTimed, type Experiment } from './settings.ts';
+import { plannedTopology } from './scenario-nodes.ts';
+import { isTimed, type Experiment, type NamedChange } from './settings.ts';
 import { sizeParams } from './sizes.ts';
 import { withoutGivingUp } from '../workload/clients.ts';
-import type { Topology } from './topology.ts';
+import { recoveryMsOf, type Topology } from './topology.ts';
 import { isConcrete, nodesOf, targetsOf } from '../../sim/faults/target.ts';
 
 /** Draws a scenario's own plan with some parameters and random streams. */
-type DrawPlan = (params: JsonObject, stream: DrawStream) => Plan;
+type DrawPlan = (params: JsonObject, stream: DrawStream, turn?: number) => Plan;
 
 /**
  * Returns the plan of an experiment.
@@ -28,19 +28,40 @@ export function planExperiment(
   if (!isTimed(experiment)) return draw(params, stream);
   rejectScripted(scenario, experiment);
   const load = loadOf(scenario, experiment, params);
-  const drawn = draw(load?.params ?? params, stream);
-  const plan = load ? { ...drawn, clients: loadedClients(scenario, drawn, load, stream) } : drawn;
-  if (experiment.faults.length > 0) return withNamedFaults(scenario, experiment, plan, stream);
+  const hasNamedFaults = experiment.faults.length > 0 || experiment.changes !== undefined;
+  // The turns of a scenario would give some seeds another kind of load.
+  const drawn = draw(load?.params ?? params, stream, hasNamedFaults ? 0 : undefined);
+  const loaded = load ? loadedClients(scenario, drawn, load, stream) : drawn.clients;
+  const { profile = drawn.profile, ...world } = scenario.experiment?.world?.(drawn.params) ?? {};
+  const plan = { ...drawn, ...world, clients: reconfigured(scenario, experiment, drawn, loaded) };
+  if (hasNamedFaults) return withNamedFaults(scenario, experiment, { ...plan, profile }, stream);
   const faults = repeatedFaults(scenario, load!, (round) =>
     draw(load!.ofFaults, (name) => stream(`round ${round}/${name}`)),
-  ).filter(namesOnly(topologyOf(scenario, plan)));
+  ).filter(namesOnly(plannedTopology(scenario, plan)));
   const budget = scenario.budget?.(plan.params);
   return { ...plan, faults: budget === undefined ? faults : withinBudget(faults, budget) };
 }
 
-function rejectScripted(scenario: Scenario, { prefix, faults, timeMs }: Experiment): void {
+/** Replaces the random changes of membership among a plan's entries with the named ones. */
+function reconfigured(
+  { name, experiment: support }: Scenario,
+  { prefix, changes }: Experiment,
+  { params }: Plan,
+  clients: Plan['clients'],
+): Plan['clients'] {
+  if (changes === undefined) return clients;
+  const reject = ({ text }: NamedChange, problem: string): never => {
+    throw new PlanError(`${prefix}${text}: ${problem}`);
+  };
+  return (
+    support?.reconfigure?.(clients, changes, params, reject) ??
+    reject(changes[0]!, `${name} has no groups that join and leave; try shardkv`)
+  );
+}
+
+function rejectScripted(scenario: Scenario, { prefix, faults, changes, timeMs }: Experiment): void {
   if (scenario.isBuiltIn !== true || scenario.experiment !== undefined) return;
-  const setting = faults[0]?.kind ?? (timeMs === undefined ? 'rate' : 'time');
+  const setting = (faults[0] ?? changes?.[0])?.kind ?? (timeMs === undefined ? 'rate' : 'time');
   throw new PlanError(
     `${prefix}${setting}: ${scenario.name} relies on its own faults and load; ` +
       'name a lab or a system instead, such as raft or paxos',
@@ -87,8 +108,11 @@ function withNamedFaults(
   plan: Plan,
   stream: DrawStream,
 ): Plan {
-  const topology = topologyOf(scenario, plan);
-  const faults = namedFaults(experiment, topology, stream, healingMs(plan.params));
+  const topology = plannedTopology(scenario, plan);
+  const endMs = healingMs(plan.params);
+  const keepsFaults = topology.tolerance !== undefined && endMs !== undefined;
+  const { crashPoints } = scenario.experiment ?? {};
+  const faults = namedFaults(experiment, { topology, stream, endMs, keepsFaults, crashPoints });
   // A server's planned misbehavior, and a clerk that gives up, are faults that were not named.
   const clients = plan.clients
     .filter(({ id }) => !topology.servers.includes(id))
@@ -99,6 +123,7 @@ function withNamedFaults(
     ...rest,
     ...reliableNetwork(scenario, plan, delayMs),
     ...(delayMs > 0 && { flushOnHeal: true }),
+    ...(keepsFaults && { checksProgress: true }),
     faults,
     clients,
     overrides: [],

@@ -22,19 +22,27 @@ export interface Settings {
   readonly loss?: OneOrMore<number | string> | undefined;
   /** The delay of each message, such as `'20ms'` or `'5ms..50ms'`. */
   readonly latency?: OneOrMore<number | string> | undefined;
-  /** The nodes to crash: `'s0,s1'`, a role such as `'leader'`, `'all'` or `'random'`. */
+  /** The nodes and roles to crash, such as `'s0,s1'` or `'leader,follower'`, or `'random'`. */
   readonly crash?: OneOrMore<string> | undefined;
   /** The nodes to separate from the other servers, in the same form as for `crash`. */
   readonly partition?: OneOrMore<string> | undefined;
+  /** A group of lab 5 and the time at which it joins, such as `'g2@3s'`. */
+  readonly join?: OneOrMore<string> | undefined;
+  /** A group of lab 5 and the time at which it leaves, such as `'g1@6s'`. */
+  readonly leave?: OneOrMore<string> | undefined;
 }
 
 /** The settings that name a fault. */
 export const faultSettings = ['loss', 'latency', 'crash', 'partition'] as const;
 
+/** The settings that name a change of membership. */
+export const changeSettings = ['join', 'leave'] as const;
+
 /** The names of all {@link Settings}, which are also those of the command's options. */
 export const settingNames: readonly (keyof Settings)[] = [
   ...(['servers', 'clients', 'time', 'rate'] as const),
   ...faultSettings,
+  ...changeSettings,
 ];
 
 /** One value of a setting that names a fault. */
@@ -49,6 +57,15 @@ export type NamedFault = {
   | { readonly kind: 'crash' | 'partition'; readonly who: readonly string[] }
 );
 
+/** One value of a setting that names a change of membership. */
+export interface NamedChange {
+  /** The setting and its value, such as `join g2@3s`. */
+  readonly text: string;
+  readonly kind: (typeof changeSettings)[number];
+  readonly group: string;
+  readonly atMs: number;
+}
+
 /** Parsed {@link Settings}, as plain data. */
 export interface Experiment {
   /** Precedes the name of a setting in messages: `--` on the command line. */
@@ -60,11 +77,13 @@ export interface Experiment {
   readonly timeMs?: number | undefined;
   readonly rate?: number | undefined;
   readonly faults: readonly NamedFault[];
+  /** The changes in the order of their times. Undefined if there are none. */
+  readonly changes?: readonly NamedChange[] | undefined;
 }
 
 /** Returns true if an experiment sets a run's load or faults, and not only its size. */
-export function isTimed({ timeMs, rate, faults }: Experiment): boolean {
-  return (timeMs ?? rate ?? faults[0]) !== undefined;
+export function isTimed({ timeMs, rate, faults, changes }: Experiment): boolean {
+  return (timeMs ?? rate ?? faults[0] ?? changes) !== undefined;
 }
 
 /** The maximum of every time in the settings, in ms. */
@@ -82,6 +101,12 @@ export function durationMs(text: string): number | undefined {
   const ms = Object.values(UNITS_MS).reduce((all, unit, i) => all + unit * +(amounts[i] ?? 0), 0);
   // Rounding to ns removes the binary error of a product such as 1.1 * 1000.
   return Math.round(ms * 1e6) / 1e6;
+}
+
+/** Converts a share such as `10%` or `0.1` to parts per million. Undefined for other text. */
+export function sharePpm(text: string): number | undefined {
+  const share = text.endsWith('%') ? decimal(text.slice(0, -1)) / 100 : decimal(text);
+  return share <= 1 ? Math.round(share * 1e6) : undefined;
 }
 
 /** Throws an error that says which form a setting's value must have. */
@@ -109,7 +134,11 @@ export function parseExperiment(options: Settings, prefix: string = ''): Experim
   const faults = faultSettings.flatMap((kind) =>
     parse(kind, (text, reject) => readFault(kind, text, reject)),
   );
-  for (const { text, fromMs = 0, untilMs = fromMs + 1 } of faults) {
+  const changes = changeSettings
+    .flatMap((kind) => parse(kind, (text, reject) => readChanges(kind, text, reject)).flat())
+    .toSorted((a, b) => a.atMs - b.atMs);
+  const starts = changes.map(({ text, atMs }) => ({ text, fromMs: atMs, untilMs: undefined }));
+  for (const { text, fromMs = 0, untilMs = fromMs + 1 } of [...faults, ...starts]) {
     if (timeMs === undefined || untilMs <= timeMs) continue;
     const time = `${prefix}time ${textsOf(options, 'time').join()}`;
     throw new PlanError(
@@ -118,7 +147,16 @@ export function parseExperiment(options: Settings, prefix: string = ''): Experim
   }
   const given = settingNames.filter((name) => options[name] !== undefined);
   const settings = Object.fromEntries(given.map((name) => [name, textsOf(options, name)]));
-  return { prefix, settings, servers, clients, timeMs, rate, faults };
+  return {
+    prefix,
+    settings,
+    servers,
+    clients,
+    timeMs,
+    rate,
+    faults,
+    ...(changes.length > 0 && { changes }),
+  };
 }
 
 /** Converts the settings among `options` to command-line arguments. */
@@ -152,8 +190,8 @@ function readFault(kind: NamedFault['kind'], value: string, reject: Reject): Nam
     ...(at >= 0 && readWindow(value.slice(at + 1), reject)),
   };
   if (kind === 'loss') {
-    const share = what.endsWith('%') ? decimal(what.slice(0, -1)) / 100 : decimal(what);
-    if (share <= 1) return { ...timed, kind, ppm: Math.round(share * 1e6) };
+    const ppm = sharePpm(what);
+    if (ppm !== undefined) return { ...timed, kind, ppm };
     return reject('a share of at most 100%, such as 20% or 0.2');
   }
   if (kind === 'latency') {
@@ -164,6 +202,14 @@ function readFault(kind: NamedFault['kind'], value: string, reject: Reject): Nam
   const who = what.split(',').map((name) => name.trim());
   if (!who.includes('')) return { ...timed, kind, who };
   return reject('nodes such as s0,s1, a role such as leader, or random');
+}
+
+function readChanges(kind: NamedChange['kind'], value: string, reject: Reject): NamedChange[] {
+  const [, groups = '', time = ''] = /^([^@]+)@(.+)$/.exec(value) ?? [];
+  const atMs = wholeMs(time) ?? reject('a group and a time, such as g2@3s');
+  return groups
+    .split(',')
+    .map((name) => ({ text: `${kind} ${value}`, kind, group: name.trim(), atMs }));
 }
 
 function readWindow(text: string, reject: Reject): Pick<NamedFault, 'fromMs' | 'untilMs'> {

@@ -1,42 +1,102 @@
-import type { FaultAction, NodeTarget } from '../../sim/index.ts';
-import { isConcrete, nodesOf } from '../../sim/faults/target.ts';
+import type { NodeSets, Tolerance } from '../define/cluster.ts';
+import type { PlannedNode } from '../define/auto-faults.ts';
+import type { Plan } from '../define/plan.ts';
+import type { Scenario } from '../define/scenario.ts';
+import type { Tester } from '../define/tester.ts';
 
-/** The nodes that the faults of an experiment can name. */
+/** The nodes of one plan, classified by the declaration of its cluster. */
 export interface Topology {
-  /** The nodes that random faults choose from. */
   readonly servers: readonly string[];
   /** The remaining nodes of the service, such as MapReduce's coordinator. */
   readonly others: readonly string[];
   readonly clients: readonly string[];
-  /** The names of the scenario's selectors, such as `leader`. */
+  /** The declared groups. It is empty if all servers form one group. */
+  readonly groups: NodeSets;
+  readonly fixedRoles: NodeSets;
+  /** The names of the roles that move, such as `leader`. */
   readonly roles: readonly string[];
-  /** The nodes whose crash the protocol or the workload is not designed for. */
+  /** The nodes that the protocol assumes not to crash. */
   readonly neverCrash: readonly string[];
-  /** If set, servers crash one at a time, and need this many ms to recover after a restart. */
+  /** The nodes whose programs cannot be restarted, such as the clients of most workloads. */
+  readonly cannotRestart: readonly string[];
+  /** The nodes that lose their state in a crash. */
+  readonly fragile: readonly string[];
+  /** The time that must separate two crashes, in ms. Undefined if no node is fragile. */
   readonly recoveryMs?: number | undefined;
+  readonly tolerance?: Tolerance | undefined;
 }
 
-/** The ID and the times of a fault action. */
-export type Timed = Pick<FaultAction, 'id' | 'atMs' | 'untilMs'>;
+/** A run whose scenario has set up its cluster. */
+export interface ClusterRun extends Tester<unknown, object> {
+  /** The value that the scenario's `setup` returned. */
+  readonly cluster: unknown;
+  readonly plannedNodes: readonly PlannedNode[];
+  readonly topology: Topology;
+  /** Stops the simulation, so that the checks can run. */
+  finish(): void;
+}
 
 /**
- * Returns a fault that separates some nodes from the rest of the service, and from the clients if
- * they are all servers. Returns undefined if no node is left on the other side.
+ * Classifies the nodes that a scenario's `setup` adds for a plan. If the scenario declares no
+ * cluster, its servers are the nodes that are neither clients nor entries of the plan.
  */
-export function partitionOf(
-  target: NodeTarget,
+export function topologyOf(
+  scenario: Scenario,
+  plan: Plan,
+  nodes: readonly PlannedNode[],
+): Topology {
+  const { cluster, experiment = {}, selectors, isBuiltIn = false, job } = scenario;
+  const { params } = plan;
+  const entries = new Set(plan.clients.map(({ id }) => id));
+  const idsOf = (isMeant: (node: PlannedNode) => boolean): string[] =>
+    nodes.filter(isMeant).map(({ id }) => id);
+  const declared =
+    experiment.servers?.(params) ??
+    cluster?.servers(params) ??
+    (job && idsOf(({ id }) => job.isWorker(id)));
+  const servers = idsOf(
+    ({ id, isClient }) => declared?.includes(id) ?? !(isClient || entries.has(id)),
+  );
+  const clients = idsOf(
+    ({ id, isClient }) => cluster?.isClient?.(id) ?? (isClient && (!declared || entries.has(id))),
+  );
+  const limits = scenario.crashLimits?.(params);
+  const clientsRestart = limits?.clientsRestart ?? !isBuiltIn;
+  return {
+    servers,
+    others: idsOf(({ id }) => !servers.includes(id) && !clients.includes(id)),
+    clients,
+    groups: cluster?.groups?.(params) ?? {},
+    fixedRoles: cluster?.fixedRoles?.(params) ?? {},
+    roles: Object.keys({ ...cluster?.roles, ...selectors }),
+    neverCrash: limits?.never ?? [],
+    cannotRestart: [...(experiment.neverCrash ?? []), ...(clientsRestart ? [] : clients)],
+    fragile: limits?.fragile ?? [],
+    recoveryMs: recoveryMsOf(scenario, plan),
+    tolerance: cluster?.tolerance?.(params),
+  };
+}
+
+/** Returns the time that must separate two crashes. Undefined if servers keep their state. */
+export function recoveryMsOf(scenario: Scenario, { params }: Plan): number | undefined {
+  const limits = scenario.crashLimits?.(params);
+  return limits !== undefined && limits.fragile.length > 0 ? limits.recoveryMs : undefined;
+}
+
+/** Returns the servers of each group. */
+export function groupsOf({ groups, servers }: Topology): (readonly string[])[] {
+  const declared = Object.values(groups);
+  return declared.length > 0 ? declared : [servers];
+}
+
+/**
+ * Returns the nodes from which a partition separates some others: the rest of the service, and
+ * also the clients if no server remains.
+ */
+export function otherSide(
+  inside: readonly string[],
   { servers, others, clients }: Topology,
-  timed: Timed,
-): FaultAction | undefined {
-  const service = [...servers, ...others];
-  if (!isConcrete(target)) {
-    const peers = service.length > 1 ? service : clients;
-    return peers.length > 0 ? { ...timed, kind: 'cut', between: [target, peers] } : undefined;
-  }
-  const inside = nodesOf(target);
+): string[] {
   const isAll = servers.every((id) => inside.includes(id));
-  const outside = [...service, ...(isAll ? clients : [])].filter((id) => !inside.includes(id));
-  return outside.length > 0
-    ? { ...timed, kind: 'partition', groups: [inside, outside] }
-    : undefined;
+  return [...servers, ...others, ...(isAll ? clients : [])].filter((id) => !inside.includes(id));
 }

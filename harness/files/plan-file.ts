@@ -78,6 +78,7 @@ const plan = z.strictObject({
   fastSaves: z.boolean().optional(),
   endsAtStall: z.boolean().optional(),
   skipped: z.array(z.string()).optional(),
+  checksProgress: z.boolean().optional(),
   strategy: z.string().optional(),
   isDiskSearched: z.boolean().optional(),
   experiment: experimentIdentity.optional(),

@@ -7,6 +7,7 @@ import type { Latencies } from '../define/latency.ts';
 import type { Place, StoryLine, Verdict, ViolationClass } from './verdict.ts';
 import type { IgnoredAdvice } from './check-class.ts';
 import type { Measurements } from '../measure/measurements.ts';
+import type { Availability } from './availability.ts';
 
 /**
  * The activity counter that is set if many replies arrived after the network profile's default
@@ -104,6 +105,16 @@ export interface RunResult {
   readonly isUndisturbed?: true | undefined;
   /** True for an experiment in which no operation completed before the run healed. */
   readonly isUnserved?: true | undefined;
+  /** The parameters that have shaped the figures of a passing experiment. */
+  readonly settings?: Readonly<Record<string, string | number>> | undefined;
+  /** The main checks of a passing experiment, and the number of all its checks and invariants. */
+  readonly checked?: { readonly main: readonly string[]; readonly count: number } | undefined;
+  /** How the service fared during its faults. Set only for a pass that has checked that. */
+  readonly availability?: Availability | undefined;
+  /** The reason why a passing run did not have to recover from its faults. */
+  readonly unrecovered?: string | undefined;
+  /** The assumptions of the protocol that a passing experiment has broken. */
+  readonly brokenAssumptions?: readonly string[] | undefined;
   /** The reason why a pass proves nothing. A sweep in which every run has one is `vacuous`. */
   readonly vacuity?: string | undefined;
   /** The checks and layers that a passing run did not use, each with its reason. */

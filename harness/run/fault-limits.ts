@@ -1,5 +1,4 @@
 /** Collects everything that limits the faults of the plans that are derived from a run. */
-import { assumptionsBrokenBy, type BrokenAssumption } from '../define/assumptions.ts';
 import type { AutoFaults } from '../define/auto-faults.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
@@ -30,7 +29,7 @@ export function faultLimitsOf(
   const { plan, world } = tester;
   const { params } = plan;
   const premises = lazyPremises(scenario, plan, [...world.fixedFaults], options);
-  const broken = brokenAssumptions(scenario, withTargets(plan, world.faultsStarted), tester);
+  const broken = tester.faultPhase.brokenBy(withTargets(plan, world.faultsStarted));
   const { undoneFaults, hasOutrunNetwork } = world.network.overrides;
   const undone = [...undoneFaults].filter((id) => isPremise(id, premises()));
   if (hasOutrunNetwork) undone.push('minimum latency');
@@ -51,20 +50,6 @@ export function faultLimitsOf(
 export function withTargets(plan: Plan, started: Plan['faults']): Plan {
   const byId = new Map(started.map((action) => [action.id, action]));
   return { ...plan, faults: plan.faults.map((action) => byId.get(action.id) ?? action) };
-}
-
-/** Returns the assumptions of a scenario's protocol that a plan breaks. */
-export function brokenAssumptions(
-  scenario: Scenario,
-  plan: Plan,
-  { plannedNodes }: ScenarioTester,
-): BrokenAssumption[] {
-  const crashes = scenario.crashLimits?.(plan.params);
-  const clients = plannedNodes.filter(({ isClient }) => isClient).map(({ id }) => id);
-  return [
-    ...(crashes === undefined ? [] : assumptionsBrokenBy(plan.faults, crashes, clients)),
-    ...(scenario.brokenAssumptions?.(plan) ?? []),
-  ];
 }
 
 /** Finding the premises draws the plan again, and most runs of a sweep never need them. */

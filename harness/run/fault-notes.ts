@@ -3,7 +3,6 @@ import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { aimedEntries } from '../define/tolerance.ts';
 import type { Finding } from '../judge/verdict.ts';
-import { brokenAssumptions } from './fault-limits.ts';
 import { makePlan } from './make-plan.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 
@@ -49,9 +48,10 @@ function assumptionsNote(
   plan: Plan,
   tester: ScenarioTester,
 ): string | undefined {
-  const broken = brokenAssumptions(scenario, plan, tester);
+  const broken = tester.faultPhase.brokenBy(plan);
   if (broken.length === 0) return undefined;
-  const own = brokenByScenario(scenario, tester);
+  // An experiment with named faults has none of the scenario's own.
+  const own = plan.checksProgress === true ? [] : brokenByScenario(scenario, tester);
   const added = broken.filter(({ id }) => !own.includes(id));
   if (added.length === 0) return undefined;
   const assumptions = added.map(({ message }) => message).join(', and that ');
@@ -71,5 +71,5 @@ function brokenByScenario(scenario: Scenario, tester: ScenarioTester): string[] 
     // A stored plan is complete, so it keeps its verdict even if the generator no longer works.
     return [];
   }
-  return brokenAssumptions(scenario, own, tester).map(({ id }) => id);
+  return tester.faultPhase.brokenBy(own).map(({ id }) => id);
 }

@@ -51,9 +51,9 @@ export function makePlan(scenario: Scenario, seed: string, overrides: CommandOve
   if (hardware !== undefined) hardwareByName(hardware);
   const streams = new Streams(seed);
   const stream: DrawStream = (name) => streams.stream(`plan/${name}`);
-  const draw = (params: JsonObject, from: DrawStream): Plan => {
+  const draw = (params: JsonObject, from: DrawStream, turn?: number): Plan => {
     overrides.onDraw?.();
-    return ownPlan(scenario, seed, params, from);
+    return ownPlan(scenario, seed, params, from, turn);
   };
   const { network, machines, endsAtStall, ...drawn } =
     experiment === undefined
@@ -81,9 +81,17 @@ export function makePlan(scenario: Scenario, seed: string, overrides: CommandOve
 }
 
 /** Returns the plan as the scenario draws it. */
-function ownPlan(scenario: Scenario, seed: string, given: JsonObject, stream: DrawStream): Plan {
+function ownPlan(
+  scenario: Scenario,
+  seed: string,
+  given: JsonObject,
+  stream: DrawStream,
+  turn?: number,
+): Plan {
   const params = parseParams(scenario, given);
-  const drawn = guarded('plan()', () => scenario.plan(stream, params, turnOf(seed, stream)));
+  const drawn = guarded('plan()', () =>
+    scenario.plan(stream, params, turn ?? turnOf(seed, stream)),
+  );
   return {
     format: 1,
     kind: 'plan',

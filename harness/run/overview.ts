@@ -2,11 +2,10 @@
 import type { FaultAction } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
-import { topologyOf } from '../experiment/scenario-nodes.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { serviceOf, workOf, type Service } from './service.ts';
-import { SystemCluster } from '../system/cluster.ts';
+import type { RunResult } from '../judge/result.ts';
 import { measureRun } from '../measure/measure-run.ts';
 import type { Measurements } from '../measure/measurements.ts';
 
@@ -18,6 +17,8 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
   readonly healedMs?: number | undefined;
   /** The faults that affected a node or a message, with the nodes that they picked. */
   readonly faults: readonly FaultAction[];
+  /** True if the scenario can demand progress during the faults that an experiment names. */
+  readonly hasTolerance?: boolean | undefined;
   /** The number of the plan's overrides that have applied to a message. */
   readonly messageFaults: number;
   /** The number of requests, replies and one-way messages. */
@@ -38,9 +39,9 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
 
 /** Summarizes a run that has passed. */
 export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview {
-  const { plan, world, plannedNodes } = tester;
+  const { plan, world } = tester;
   const { profile, disk, clocks, hardware, params } = plan;
-  const { servers, clients } = topologyOf(scenario, plan, plannedNodes);
+  const { servers, clients } = tester.topology;
   const idle = new Set(world.idleFaults);
   const healedMs = 'chaosMs' in params ? world.healedMs : undefined;
   const planned = new Set(plan.clients.map(({ id }) => id));
@@ -56,6 +57,7 @@ export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview
     clocks,
     hardware,
     faults: world.faultsStarted.filter(({ id }) => !idle.has(id)),
+    hasTolerance: scenario.experiment !== undefined && tester.topology.tolerance !== undefined,
     messageFaults: world.network.overrides.total - world.network.overrides.unmatched,
     sent: world.network.counters.sentWithReplies,
     ...checksOf(scenario, tester),
@@ -66,15 +68,26 @@ export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview
   };
 }
 
+/** Returns the fields with which the result of an experiment states its settings and checks. */
+export function experimentOverview(
+  scenario: Scenario,
+  tester: ScenarioTester,
+): Pick<RunResult, 'settings' | 'checked'> {
+  if (!tester.isTimed) return {};
+  const settings = scenario.experiment?.settings?.(tester);
+  const { checks, invariants } = checksOf(scenario, tester);
+  const all = [...checks, ...invariants];
+  return { ...(settings && { settings }), checked: { main: all.slice(0, 2), count: all.length } };
+}
+
 /** The counters of official tests and of built-in chaos only describe the activity of a run. */
 function countersOf(
   { isBuiltIn, experiment, test, isChaos }: Scenario,
-  { activity, cluster }: ScenarioTester,
+  { activity }: ScenarioTester,
 ): string[] {
   const isActivity = isBuiltIn === true && ((experiment ?? test) !== undefined || isChaos === true);
-  const excuse = cluster instanceof SystemCluster ? cluster.excuse : undefined;
   return [...activity.keys()].filter((name) =>
-    isActivity ? name === excuse : name !== 'under faults',
+    isActivity ? experiment?.counters?.includes(name) : name !== 'under faults',
   );
 }
 

@@ -25,7 +25,7 @@ import type { Plan } from '../define/plan.ts';
 import { isPremise } from '../define/premises.ts';
 import { ANSWERED_LATE, type RunResult } from '../judge/result.ts';
 import type { Span } from '../define/span.ts';
-import type { Scenario, Selector } from '../define/scenario.ts';
+import type { Scenario } from '../define/scenario.ts';
 import type { FaultLimits } from '../define/tolerance.ts';
 import type { Revealed } from '../define/view.ts';
 import { identityOfFinding } from '../judge/failure-key.ts';
@@ -40,7 +40,7 @@ import { isIdle } from './idle-run.ts';
 import { ScenarioWorld, type Injected } from './scenario-world.ts';
 import { runToLimit } from './time-limit.ts';
 import { rejectRunnerError } from './library-assertions.ts';
-import { overviewOf, type Overview } from './overview.ts';
+import { experimentOverview, overviewOf, type Overview } from './overview.ts';
 import { impactOf, type Impact } from './service.ts';
 import { experimentFields } from '../measure/measure-run.ts';
 
@@ -246,6 +246,8 @@ function withGaps(
     unchecked.push(...tester.skippedChecks, ...(scenario.unchecked?.(tester.cluster) ?? []));
   return {
     ...result,
+    ...experimentOverview(scenario, tester),
+    ...tester.faultPhase.passFields(),
     ...(vacuity !== undefined && { vacuity }),
     ...(unchecked.length > 0 && { unchecked }),
   };
@@ -277,11 +279,8 @@ async function execute(
 ): Promise<ScenarioTester> {
   const { host, trace, metrics, monitor, recordFates, recordCalls, isStrict } = options;
   const { implementation = ours, heapBytes = unknownHeap, readInput = noInput } = options;
-  // Selectors can refer to `tester`, which is defined below, because they run only when a fault
-  // starts.
-  const selectors = Object.entries(scenario.selectors ?? {}).map(
-    ([name, select]) => [name, (): ReturnType<Selector> => select(tester, tester.cluster)] as const,
-  );
+  // The selectors need the tester, and those of the plan also need the cluster, so both come later.
+  const selectors = {};
   const world: ScenarioWorld = new ScenarioWorld(plan, {
     host,
     trace,
@@ -290,7 +289,7 @@ async function execute(
     recordFates,
     isStrict,
     recordCalls,
-    selectors: Object.fromEntries(selectors),
+    selectors,
   });
   world.kernel.recordsLockStacks = recordsLockStacks;
   options.attach?.(world);
@@ -314,11 +313,13 @@ async function execute(
     maxEvents: options.maxEvents ?? Infinity,
     maxMs: options.maxMs ?? Infinity,
   });
-  if (options.hasOverview === true) tester.checks.asserted = new Set();
+  Object.assign(selectors, tester.selectors.ofScenario());
+  if (options.hasOverview === true || tester.isTimed) tester.checks.asserted = new Set();
   if (options.stopsAt !== undefined) stopAt(options.stopsAt, scenario, tester);
   monitor?.({ id: 'the set-up of the scenario', incarnation: 0 }, 0, 0);
   try {
     tester.begin();
+    Object.assign(selectors, tester.selectors.ofPlan());
   } catch (error) {
     if (error instanceof PlanError) throw error;
     world.kernel.fail('crash', 'the scenario throws', error);

@@ -34,6 +34,9 @@ import { StallWatch } from './stall-watch.ts';
 import { workFactor } from '../define/progress.ts';
 import { takeDueUs } from '../define/lateness.ts';
 import { isTimedPlan } from '../experiment/identity.ts';
+import { RunSelectors } from '../experiment/selectors.ts';
+import { topologyOf, type Topology } from '../experiment/topology.ts';
+import { RunFaultPhase } from './fault-phase.ts';
 
 /** Name of the node that runs the scenario itself. Faults never affect it. */
 export const TESTER = 'tester';
@@ -68,6 +71,8 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   readonly isTimed: boolean;
   readonly checks: RunChecks;
   readonly faults: ScriptedFaults;
+  readonly faultPhase: RunFaultPhase;
+  readonly selectors: RunSelectors;
   declare readonly world: ScenarioWorld;
   readonly stallWatch: StallWatch;
   /** True if the run ends as soon as {@link stallWatch} has found a stall. */
@@ -92,6 +97,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   private env: Env | undefined = undefined;
   /** The nodes that the plan's faults can name. */
   plannedNodes: readonly PlannedNode[] = [];
+  private classified: Topology | undefined = undefined;
   /** The latest {@link call}, and the event in which the scenario made it. */
   private lastCall: { readonly method: string; readonly event: number } | undefined = undefined;
 
@@ -110,6 +116,8 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     this.checks = new RunChecks(scenario, plan, implementation, this);
     this.faults = new ScriptedFaults(world, this.evidence);
     this.history = new History(world.kernel, () => world.network.counters.sentWithReplies);
+    this.faultPhase = new RunFaultPhase(scenario, this);
+    this.selectors = new RunSelectors(scenario, this);
     this.implementation = implementation;
     this.hasReplacedLayers = implementation !== ours;
     this.stallWatch = new StallWatch(world, this.history);
@@ -130,6 +138,12 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     this.readInput = readInput;
   }
 
+  /** The servers, clients and roles among {@link plannedNodes}. */
+  get topology(): Topology {
+    this.classified ??= topologyOf(this.scenario, this.plan, this.plannedNodes);
+    return this.classified;
+  }
+
   /** Builds the cluster and starts the scenario on its own node. */
   begin(): void {
     this.cluster = this.scenario.setup(this);
@@ -137,6 +151,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
     if (this.cluster instanceof Promise) throw new Error('setup() must not return a promise');
     const clients = new Set(this.programs.map(({ id }) => id));
     this.plannedNodes = this.world.targets().map((id) => ({ id, isClient: clients.has(id) }));
+    this.faultPhase.begin();
     const program: Program = async (env) => {
       this.env = env;
       await this.scenario.run(this, this.cluster);

@@ -8,6 +8,7 @@ import type { SweepHeader } from '../files/sweep-file.ts';
 import type { Distribution } from './distribution.ts';
 import { percentile } from '../percentile.ts';
 import type { MeasuredSweep } from '../measure/quantities.ts';
+import type { Survival } from './survival.ts';
 
 /** The runs of a sweep that fail in the same way. The signature is that of the shortest. */
 export interface FailureGroup {
@@ -60,6 +61,8 @@ export interface SweepSummary {
   readonly isFaultless?: true;
   /** The number of an experiment's runs that served nothing before they healed, if any did. */
   readonly unserved?: number;
+  /** What the passing runs have shown about the service during and after their faults. */
+  readonly survival?: Survival | undefined;
   /** The invariants that no seed checked, because the code did not report their events. */
   readonly unchecked?: readonly string[];
   /** The faults that the search has left out. Set only with `--faults auto`. */

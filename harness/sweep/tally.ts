@@ -18,6 +18,7 @@ import {
   type SweepSummary,
 } from './summary.ts';
 import { MeasurementTally } from '../measure/quantities.ts';
+import { addSurvival } from './survival.ts';
 
 /** A sweep with fewer runs than this is not checked for a minimum median of activity. */
 const MIN_RUNS_FOR_MEDIANS = 20;
@@ -72,6 +73,7 @@ export class SweepTally {
   private experiment: string | undefined = undefined;
   private readonly measured = new MeasurementTally();
   private readonly sent = new Distribution();
+  private survival: SweepSummary['survival'] = undefined;
   private seeds = 0;
   private failures = 0;
   private faultless = 0;
@@ -95,6 +97,7 @@ export class SweepTally {
     if (result.isFaultless === true) this.faultless++;
     if (result.isUndisturbed === true) this.undisturbed++;
     if (result.isUnserved === true) this.unserved++;
+    this.survival = addSurvival(this.survival, result);
     mixHex(this.digest, result.digest);
     this.simUs += Math.round(result.simMs * 1000);
     this.wallMs += result.wallMs;
@@ -152,6 +155,7 @@ export class SweepTally {
       ...(idleFaults.length > 0 && { idleFaults }),
       ...(this.seeds > 0 && this.faultless === this.seeds && { isFaultless: true }),
       ...(this.unserved > 0 && { unserved: this.unserved }),
+      ...(this.survival && { survival: this.survival }),
       ...(unchecked.length > 0 && { unchecked }),
       ...(this.untried && { untried: this.untried }),
       ...(this.search && { search: this.search }),

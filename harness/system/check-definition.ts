@@ -34,6 +34,7 @@ const OPTIONAL: Needed = {
   checks: 'object',
   advice: 'object',
   selectors: 'object',
+  cluster: 'object',
   world: 'object',
   chaos: 'function',
   serverPlans: 'function',

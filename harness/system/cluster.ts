@@ -1,6 +1,6 @@
 import type { Env } from '../../sim/index.ts';
 import { runsReference } from '../define/fleet.ts';
-import { expectClientsDone, type Phases } from '../define/phases.ts';
+import { expectClientsDone, waitForFaults, type Phases } from '../define/phases.ts';
 import { DEPOSITIONS } from '../define/plan.ts';
 import type { Layers } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';
@@ -38,8 +38,6 @@ export interface ResolvedSystem
  */
 export class SystemCluster implements Cluster {
   readonly observer: unknown;
-  /** The reason why the system did not have to recover from the run's faults, if there is one. */
-  excuse: string | undefined = undefined;
   private readonly t: Tester<Phases, Layers>;
   private readonly system: ResolvedSystem;
   private readonly events: EventDispatcher<SystemEvent, unknown, Phases>;
@@ -75,12 +73,12 @@ export class SystemCluster implements Cluster {
   async healAndFinish(atMs?: number): Promise<void> {
     const { t, system } = this;
     const { warmUpMs, chaosMs, convergeMs, safetyOnly } = t.params;
-    await t.sleep(Math.max(0, (atMs ?? warmUpMs + chaosMs) - t.world.now()));
+    await waitForFaults(t, atMs ?? warmUpMs + chaosMs, () => system.unrecoverable?.(t, this));
     if (safetyOnly) return;
     t.heal();
     const areDone = this.isAudited || (await whileProgressing(t, convergeMs, this.audit()));
-    this.excuse = system.unrecoverable?.(t, this);
-    if (this.excuse !== undefined) return t.count(this.excuse);
+    if (this.isExcused()) return;
+    if (!areDone) await t.faultPhase?.endIfExcused();
     expectClientsDone(t, areDone);
     await system.afterHealing?.(t, this);
   }
@@ -97,12 +95,20 @@ export class SystemCluster implements Cluster {
       const canAudit = remaining.length === this.clients.length;
       const work = canAudit ? this.audit() : Promise.all(remaining.map((id) => this.exitOf(id)));
       const areDone = await whileProgressing(t, t.params.convergeMs, work);
-      this.excuse = system.unrecoverable?.(t, this);
-      if (this.excuse !== undefined) return t.count(this.excuse);
+      if (this.isExcused()) return;
       expectServed(t, lost, areDone);
       this.isAudited = canAudit;
     }
     await this.healAndFinish(t.world.now());
+  }
+
+  /** Returns true if the system does not have to recover from the run's faults, and records why. */
+  private isExcused(): boolean {
+    const excuse = this.system.unrecoverable?.(this.t, this);
+    if (excuse === undefined) return false;
+    this.t.count(excuse);
+    this.t.faultPhase?.skipRecovery(excuse);
+    return true;
   }
 
   /** Resolves on the tester's node when a client's program has returned. */
@@ -147,7 +153,7 @@ export class SystemCluster implements Cluster {
  */
 export async function healToLan(t: Tester<Phases, unknown>, cluster: Cluster): Promise<void> {
   const { warmUpMs, chaosMs, safetyOnly } = t.params;
-  await t.sleep(warmUpMs + chaosMs);
+  await waitForFaults(t, t.now() + warmUpMs + chaosMs);
   if (!safetyOnly) t.world.network.setProfile('lan');
   await cluster.healAndFinish();
 }

@@ -34,6 +34,7 @@ import {
 } from './standard-scenarios.ts';
 import { unknownNameProblem } from '../define/needed.ts';
 import { loadField, type LoadParams } from '../workload/follow-faults.ts';
+import { declaredCluster } from './declared-cluster.ts';
 
 /**
  * The definition of any system, with its type parameters widened. The parameters need no static
@@ -220,11 +221,7 @@ function buildScenario(
   const system: ResolvedSystem = {
     ...shared,
     ...clientSide,
-    layers: {
-      ...shared.layers,
-      ...(marker !== undefined && { [marker]: true }),
-      ...layers,
-    },
+    layers: { ...shared.layers, ...(marker !== undefined && { [marker]: true }), ...layers },
     contract: { ...shared.contract, ...optional },
     invariants: invariants ?? shared.invariants ?? [],
   };
@@ -258,6 +255,7 @@ function buildScenario(
     essentialChecks: essentialChecksOf(shared, spec.name),
     crashLimits: (values) => crashLimitsOf(system, values as unknown as Phases),
     experiment: experimentSupportOf(system, spec),
+    cluster: declaredCluster(system, params.shape) as Scenario['cluster'],
     selectors: system.selectors,
     sizes: shared.sizes,
     world: { profile: 'lan', ...system.world },
@@ -287,8 +285,19 @@ function experimentSupportOf(
     startsOnTime:
       (system.isBuiltIn === true && (clientSide === undefined || name.endsWith('/chaos'))) ||
       (system.loadFollowsFaults === true && name.endsWith('/chaos')),
-    servers: (params) =>
-      Object.values(system.roles).flatMap((role) => role.nodes(params as Phases)),
+    world(params) {
+      // A user's scenario keeps the profiles that it has chosen.
+      if (!name.endsWith('chaos')) return {};
+      const { profile = 'lan', disk, clocks, hardware } = system.world ?? {};
+      const streams = new Streams('1');
+      const chaos = system.chaos?.((stream) => streams.stream(stream), params as Phases) ?? {};
+      return {
+        profile,
+        disk: chaos.disks?.at(-1) ?? disk ?? 'torn',
+        clocks: clocks ?? chaos.clocks?.[0] ?? 'perfect',
+        hardware: hardware ?? chaos.hardware?.[0] ?? 'ideal',
+      };
+    },
   };
 }
 

@@ -13,6 +13,7 @@ import type { Adversary } from './adversary.ts';
 import type { Outage } from './outages.ts';
 import type { Restrictions } from './restrictions.ts';
 import type { EventInvariant, Report, SystemEvent } from './events.ts';
+import type { ClusterDeclaration } from '../define/cluster.ts';
 
 /** The context that is passed to the code that starts a server or a client. */
 export interface NodeContext<P, L, O, E> {
@@ -227,6 +228,17 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   readonly checks?: readonly Check<Cluster<O>>[];
   /** Roles that a fault can target with `{select: name}`, such as the current leader. */
   readonly selectors?: Readonly<Record<string, Selector<Cluster<O>>>>;
+  /**
+   * Describes the cluster to options such as `--servers` and `--crash`. The names of `roles` are
+   * always targets. Default: all nodes of the roles form one group, and a parameter with a name
+   * such as `servers` or `workers` is its size.
+   */
+  readonly cluster?: Partial<
+    Pick<
+      ClusterDeclaration<P, Cluster<O>>,
+      'size' | 'resize' | 'servers' | 'groups' | 'fixedRoles' | 'roles' | 'canLose'
+    >
+  >;
   /** The default profiles. Default: the `lan` network, with perfect disks and clocks. */
   readonly world?: Partial<Omit<Decisions, 'clients' | 'faults'>>;
   /**
@@ -245,7 +257,7 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   afterHealing?(t: Tester<P, L>, cluster: Cluster<O>): Promise<void>;
   /**
    * Returns why the faults of this run exceeded what the protocol promises to survive, or undefined
-   * if they did not. Liveness is then not checked, and the reason appears as an activity counter.
+   * if they did not. Liveness is then not checked, and the result gives the reason.
    */
   unrecoverable?(t: Tester<P, L>, cluster: Cluster<O>): string | undefined;
   /** Records activity counters with `t.count` at the end of a run. */

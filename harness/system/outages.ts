@@ -8,6 +8,7 @@ import type { Hint } from '../define/pack.ts';
 import type { Tester } from '../define/tester.ts';
 import { unknownNameProblem } from '../define/needed.ts';
 import { type FaultTargets, longestMs as longestTimeoutMs, slowerThan } from './standard-faults.ts';
+import type { NodeLoss } from '../define/cluster.ts';
 
 /** The ways in which nodes can be lost: they crash, or they keep running without a network. */
 export type OutageKind = 'down' | 'cut-off';
@@ -174,13 +175,25 @@ export function toleratedLoss(
 ): readonly string[] | undefined {
   const lasting = faults.filter(({ untilMs }) => untilMs === undefined);
   const losses = lasting.map(lossOf);
-  const isCoveredBy = ({ nodes, kinds = KINDS, afterMs = 0 }: Outage): boolean =>
-    lasting.every(({ atMs }) => atMs >= afterMs) &&
-    losses.every((loss) => loss !== undefined && kinds.includes(loss.kind)) &&
-    losses.every((loss) => loss!.nodes.every((node) => nodes.includes(node)));
-  if (lasting.length === 0) return [];
+  if (losses.includes(undefined)) return undefined;
+  const nodesBy = (kind: OutageKind): string[] =>
+    losses.flatMap((loss) => (loss?.kind === kind ? loss.nodes : []));
+  const sinceMs = Math.min(...lasting.map(({ atMs }) => atMs));
+  return excusedBy(outages, { down: nodesBy('down'), cutOff: nodesBy('cut-off'), sinceMs });
+}
+
+/** Returns the nodes of the first outage that covers a loss, or undefined if none does. */
+export function excusedBy(
+  outages: readonly Outage[],
+  { down, cutOff, sinceMs }: NodeLoss,
+): readonly string[] | undefined {
+  if (down.length + cutOff.length === 0) return [];
+  const covers = ({ nodes, kinds = KINDS, afterMs = 0 }: Outage): boolean =>
+    sinceMs >= afterMs &&
+    down.every((node) => kinds.includes('down') && nodes.includes(node)) &&
+    cutOff.every((node) => kinds.includes('cut-off') && nodes.includes(node));
   // The whole outage is excused, because its clients may depend on any one of its servers.
-  return outages.find(isCoveredBy)?.nodes;
+  return outages.find(covers)?.nodes;
 }
 
 function lossOf(fault: FaultAction): { kind: OutageKind; nodes: readonly string[] } | undefined {

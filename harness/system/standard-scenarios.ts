@@ -216,9 +216,7 @@ function canCrash({ roles }: ResolvedSystem): boolean {
 function planOutage(isSlow: boolean): StandardScenario['planFor'] {
   return (system, stream, params, turn) => {
     const targets = targetsOf(system, stream, params);
-    const needsRecovery =
-      system.recoveryMs !== undefined || targets.roles.some(({ crashes }) => crashes !== 'any');
-    const timing = { turn, gapMs: needsRecovery ? targets.recoveryMs : 0 };
+    const timing = { turn, gapMs: outageGapMs(system, params) };
     const [random, outages] = [stream('faults'), system.tolerates!(params)];
     const faults = isSlow
       ? drawSlowOutage(random, targets, outages, turn)
@@ -486,4 +484,10 @@ export function crashLimitsOf(system: ResolvedSystem, params: Phases): CrashLimi
     recoveryMs: system.recoveryMs?.(params) ?? 5 * longestMs,
     clientsRestart: system.clientsRestart === true,
   };
+}
+
+/** Returns the time that a system needs between the end of one outage and the next one, in ms. */
+export function outageGapMs(system: ResolvedSystem, params: Phases): number {
+  const { never, fragile, recoveryMs } = crashLimitsOf(system, params);
+  return system.recoveryMs !== undefined || never.length + fragile.length > 0 ? recoveryMs : 0;
 }

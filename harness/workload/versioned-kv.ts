@@ -1,10 +1,10 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import type { VersionedGetOutput, VersionedPutOutput } from '../../porcupine-ts/index.ts';
 import type { Env, Random } from '../../sim/index.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 import { AWKWARD_KEYS, AWKWARD_VALUES, labInput } from './awkward-inputs.ts';
-import { endOf, patienceSettings } from './clients.ts';
+import { endingAt, endOf, patienceSettings } from './clients.ts';
 import {
   drawKeyed,
   keyedIntent,
@@ -13,6 +13,8 @@ import {
   type KeyedOperations,
   type KeyedWork,
 } from './keyed.ts';
+import { labWorld, type ExperimentSupport } from '../define/experiment-support.ts';
+import { sharePpm } from '../experiment/settings.ts';
 
 /** A client of a versioned store, in which each put names the version that it replaces. */
 export interface VersionedClerk {
@@ -29,10 +31,63 @@ type Op = (typeof OPS)[number];
  */
 export const kvIntent: z.ZodType<KeyedIntent<Op>> = keyedIntent(OPS, true);
 
-/** Draws the operations of one client, with gets and puts equally likely. */
-export function drawGetsAndPuts(random: Random, work: KeyedWork): Intent[] {
-  return drawKeyed(random, OPS, work);
+/** The parameters that decide which operations are gets. */
+export interface ReadParams {
+  readonly clients: number;
+  /** The share of gets, such as `90%` or `0.9`. Default: half. */
+  readonly reads?: string | number | undefined;
 }
+
+const SHARE = 'expected a share of at most 100%, such as 90% or 0.9';
+
+/** The schema of {@link ReadParams.reads}. */
+export const readsField: z.ZodOptional<z.ZodType<string | number>> = z
+  .union([z.string(), z.number()], SHARE)
+  .refine((reads) => sharePpm(String(reads)) !== undefined, SHARE)
+  .optional()
+  .describe(
+    "share of gets among a client's operations, by default 50%; in an experiment, the last of " +
+      'several clients only reads, unless this is 0',
+  );
+
+/** Draws the operations of one client. By default, gets and puts are equally likely. */
+export function drawGetsAndPuts(
+  random: Random,
+  work: KeyedWork & Pick<ReadParams, 'reads'>,
+): Intent[] {
+  const intents = drawKeyed(random, OPS, work);
+  const ppm = sharePpm(String(work.reads));
+  if (ppm === undefined) return intents;
+  return intents.map((intent) => ({ ...intent, op: random.chance(ppm, 1e6) ? 'get' : 'put' }));
+}
+
+/**
+ * Returns true for the client of an experiment that only reads. A client that writes blocks at a
+ * deposed leader and then leaves it, so it would never get a stale reply.
+ */
+export function isReader({ id }: ClientPlan, { clients, reads }: ReadParams): boolean {
+  return clients > 1 && id === `c${clients - 1}` && sharePpm(String(reads)) !== 0;
+}
+
+/** Turns all operations of a client into gets. */
+export function withOnlyGets(client: ClientPlan): ClientPlan {
+  return { ...client, intents: client.intents.map((intent) => ({ ...intent, op: 'get' })) };
+}
+
+/** The load of an experiment on a versioned store. */
+export const kvExperiment: ExperimentSupport<ReadParams & { readonly keys: number }> = {
+  startsOnTime: true,
+  rate: 100,
+  world: labWorld,
+  paramsFor: () => ({ keys: 3, reads: '50%' }),
+  settings: ({ params, plan }) => {
+    const reader = plan.clients.find((client) => isReader(client, params));
+    const exception = reader === undefined ? '' : ` (${reader.id} only reads)`;
+    return { keys: params.keys, reads: `${params.reads}${exception}` };
+  },
+  adaptClient: (client, timeMs, params) =>
+    endingAt(isReader(client, params) ? withOnlyGets(client) : client, timeMs),
+};
 
 /** Returns get and put operations in which each put uses the last version that this client saw. */
 export function getAndPut(clerk: VersionedClerk): KeyedOperations<Op> {

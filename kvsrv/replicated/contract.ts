@@ -72,6 +72,11 @@ export interface MakeReplicatedKvClerk {
    * multiply their time limits by this number. Default: 1.
    */
   readonly requestsPerPut?: number;
+  /**
+   * True if the clerk may wait for as long as its leader is cut off, as the course allows in Go. An
+   * experiment then reports the wait instead of failing. Default: false.
+   */
+  readonly mayWaitForLeader?: boolean;
 }
 
 /** The RPC reply to a `get`. */

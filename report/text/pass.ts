@@ -7,6 +7,7 @@ import { quoted } from '../shell-word.ts';
 import { activityText, AFTER_COMMA, counted, detailLines, runLine, seconds, wrap } from './run.ts';
 import { isCrash } from '../../harness/define/assumptions.ts';
 import { duration, measuredText, recoveryTexts, rounded } from './measurements.ts';
+import { progressText, settingsText } from './survival.ts';
 
 /** A result with the overview that a traced run has if it passes. */
 interface Outcome {
@@ -35,11 +36,15 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
       ? []
       : [`  ${label}`.padEnd(INDENT.length) + first.slice(INDENT.length), ...rest];
   };
+  const { hasTolerance = false, faults, healedMs } = overview;
+  const hasOwnFaults = hasTolerance && faults.length > 0 && healedMs !== undefined;
   const rows = [
     ...row('ran', ranText(result, overview), / /),
+    ...row('settings', settingsText(result), AFTER_COMMA),
     ...row('faults', faultsText(result, overview), AFTER_COMMA),
     ...row('network', networkText(result, overview), AFTER_COMMA),
     ...row('checked', checkedText(result, overview), / /),
+    ...row('progress', progressText(result, hasOwnFaults), / /),
     ...row('service', serviceText(overview), AFTER_COMMA),
     ...row('counted', countedText(result, overview), AFTER_COMMA),
   ];

@@ -9,6 +9,7 @@ import { clean, padded, visible, widthOf } from './fold.ts';
 import { extentText, FEW_RUNS, smallSearchText, untriedText } from './search.ts';
 import { alignColumns } from './table.ts';
 import { measuredSweepText } from './measurements.ts';
+import { assumptionTexts, runCaveats, sweepCaveats, sweepSurvivalTexts } from './survival.ts';
 
 /** The default line width, in columns. */
 const WIDTH = 100;
@@ -26,7 +27,10 @@ export function runLine(
   const scenario = titleOf(result);
   const heading =
     verdict === 'pass'
-      ? [`${verdictText(verdict)}  ${scenario}  seed ${seed}  ${pc.dim(`digest ${digest}`)}`]
+      ? [
+          `${verdictText(verdict)}  ${scenario}  seed ${seed}  ${pc.dim(`digest ${digest}`)}` +
+            caveatSuffix(runCaveats(result)),
+        ]
       : [
           `${verdictText(verdict)} (expected)  ${scenario}  seed ${seed}${nameSuffix(result)}`,
           ...reasonLines(result, width),
@@ -67,6 +71,7 @@ export function detailLines(result: RunResult, width: number = WIDTH): string[] 
 /** Lists the warnings of a run that passed, and what it did not test. */
 export function gapLines(result: RunResult, width: number = WIDTH): string[] {
   return [
+    ...assumptionTexts(result).flatMap((text) => wrap(text, '  ', width).map(pc.yellow)),
     ...uncheckedLines(result.unchecked),
     ...extentLines(result, width),
     ...untriedLines(result, width),
@@ -103,9 +108,8 @@ function untriedLines({ untried }: Pick<RunResult, 'untried'>, width: number): s
   return text === undefined ? [] : wrap(text, '  ', width).map((line) => pc.yellow(line));
 }
 
-function unservedLines({ unserved }: SweepSummary): string[] {
-  if (unserved === undefined) return [];
-  return [pc.yellow(`  in ${counted(unserved, 'run')}, nothing was served before healing`)];
+function caveatSuffix(caveats: readonly string[]): string {
+  return caveats.length === 0 ? '' : `  ${pc.yellow(`(${caveats.join(', and ')})`)}`;
 }
 
 function uncheckedLines(invariants: readonly string[] = []): string[] {
@@ -286,7 +290,8 @@ export function sweepBlock(
   const lines = [
     `${isOpen ? pc.yellow('interrupted') : verdictText(verdict)}  ${titleOf(summary)}  ` +
       `${failures === 0 ? total : `${failures} of ${total} failed`}; ` +
-      `${isSearch ? 'took' : `${seconds(simMs)} simulated in`} ${seconds(wallMs)}`,
+      `${isSearch ? 'took' : `${seconds(simMs)} simulated in`} ${seconds(wallMs)}` +
+      caveatSuffix(sweepCaveats(summary)),
     ...bugLines(summary.bug, '  '),
     ...extentLines(summary, width),
     ...(seeds === 0 ? [] : wrap(`${median}: ${activityText(medians)}`, '  ', width, AFTER_COMMA)),
@@ -295,7 +300,7 @@ export function sweepBlock(
     ...(summary.isFaultless === true
       ? [pc.yellow('  no fault was injected in any seed; try --faults auto')]
       : []),
-    ...unservedLines(summary),
+    ...sweepSurvivalTexts(summary).flatMap((text) => wrap(text, '  ', width)),
     ...uncheckedLines(summary.unchecked),
     ...(failures === 0
       ? [...untriedLines(summary, width), ...smallSearchLines(summary, width)]

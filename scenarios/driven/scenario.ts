@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { ParamsSchema } from '../../harness/define/params.ts';
 import { defineScenario, type Layers, type Scenario } from '../../harness/define/scenario.ts';
 import type { Tester } from '../../harness/define/tester.ts';
-import type { Topology } from '../../harness/experiment/topology.ts';
+import type { ClusterDeclaration } from '../../harness/define/cluster.ts';
 import type { Check } from '../../harness/judge/check.ts';
 import { withRules, type RuleList } from '../handout-rules.ts';
 import { enforceDeadlines, type Deadlines } from './deadlines.ts';
@@ -19,13 +19,8 @@ export interface Stage {
   leaders?(): readonly string[];
 }
 
-/** The nodes that a plan's faults can name. By default, the only role is `leader`. */
-type ServiceNodes = Pick<Topology, 'servers'> & Partial<Pick<Topology, 'others' | 'roles'>>;
-
 /** A scenario that `withCluster` can run. */
-export interface DrivenScenario extends Scenario<unknown, Layers, Stage> {
-  nodes(params: unknown): ServiceNodes;
-}
+export type DrivenScenario = Scenario<unknown, Layers, Stage>;
 
 interface DrivenLab<S extends ParamsSchema, L extends Layers> {
   readonly name: string;
@@ -36,7 +31,7 @@ interface DrivenLab<S extends ParamsSchema, L extends Layers> {
   readonly checks: readonly Check[];
   /** The default of the parameter of this name. */
   readonly callTimeoutMs?: number;
-  nodes(params: z.output<S>): ServiceNodes;
+  readonly cluster: ClusterDeclaration<z.output<S>>;
   setup(t: Tester<z.output<S>, L>, session: Session): Omit<Stage, 'session'>;
 }
 
@@ -94,7 +89,8 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
       return { session, ...definition.setup(t as unknown as Tester<z.output<S>, L>, session) };
     },
     checks: [...checks, testPasses],
-    selectors: { leader: (_t, stage) => stage.leaders?.() },
+    cluster: definition.cluster as ClusterDeclaration,
+    selectors: lab === 1 ? {} : { leader: (_t, stage) => stage.leaders?.() },
     run(t, { session }) {
       const recording = session.t.params as Recording;
       if (recording.calls.length === 0)
@@ -102,7 +98,7 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
       return drive(session, new Replay(session, recording));
     },
   });
-  return { ...(withRules([scenario], rules)[0] as typeof scenario), nodes: definition.nodes };
+  return withRules([scenario], rules)[0] as typeof scenario;
 }
 
 /** Lets a driver make its calls, within the deadlines of the run. */

@@ -7,8 +7,9 @@ import { Controls, type ClusterControls } from '../driven/controls.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { checkArgument, type Session } from '../driven/session.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
-import { Cluster, COORDINATOR, FILES, mapReduceLayers, workerIds } from './cluster.ts';
+import { Cluster, mapReduceLayers, workerIds } from './cluster.ts';
 import { lab1Rules } from './rules.ts';
+import { jobCluster } from '../clusters.ts';
 
 /** The input of a job: texts by file name, or a list, whose files are called `0`, `1`, ... */
 export type JobInput = readonly string[] | Readonly<Record<string, string>>;
@@ -140,11 +141,7 @@ export const drivenMapReduce: DrivenScenario = drivenScenario({
   layers: mapReduceLayers,
   checks: [outputsAreWrittenOnce],
   callTimeoutMs: 120_000,
-  nodes: ({ servers }) => ({
-    servers: workerIds(servers),
-    others: [COORDINATOR, FILES],
-    roles: [],
-  }),
+  cluster: jobCluster('servers'),
   setup(t, session) {
     const submission = new Submission();
     const job = new Cluster(t, {

@@ -1,7 +1,6 @@
-/** Makes a MapReduce job last for the time of an experiment. */
-import type { ExperimentSupport } from '../../harness/define/experiment-support.ts';
+/** Sizes a MapReduce job for the time of an experiment. */
+import { labWorld, type ExperimentSupport } from '../../harness/define/experiment-support.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
-import { COORDINATOR, FILES } from './cluster.ts';
 import { sum } from '../../harness/sum.ts';
 
 /** The maximum number of generated input files. A longer job gets longer tasks instead. */
@@ -9,6 +8,12 @@ export const MAX_FILES = 5000;
 
 /** The default size of a map task, in KB of input. */
 export const SPLIT_KB = 256;
+
+/** The default number of workers. A job is sized for them, however many workers run it. */
+export const WORKERS = 5;
+
+/** The crash points that a worker reaches with each map task, and with each key that it reduces. */
+export const TASK_POINTS = { map: 'a map task', reduce: 'a reduce task' } as const;
 
 /** The mean CPU time of a map task, if the number of tasks is free, in ms. */
 const TASK_MS = 250;
@@ -20,15 +25,24 @@ const TASK_MS = 250;
 const MAP_SHARE = 0.7;
 
 interface JobParams {
-  readonly workers: number;
+  readonly files: number;
+  readonly splitKB: number;
+  readonly mapMs: number;
+  readonly reduces: number;
   readonly expiryMs: number;
   readonly input: readonly { readonly bytes: number }[];
 }
 
 export const jobExperiment: ExperimentSupport<JobParams> = {
-  neverCrash: [COORDINATOR, FILES],
-  paramsFor(timeMs, { workers, expiryMs, input }) {
-    const workMs = MAP_SHARE * timeMs * workers;
+  world: labWorld,
+  // A lost map task can delay the reduce phase beyond the experiment's time.
+  crashPoints: Object.values(TASK_POINTS),
+  settings: ({ params: { input, files, splitKB, mapMs, reduces } }) => ({
+    ...(input.length === 0 ? { files } : { splitKB }),
+    ...{ mapMs, reduces },
+  }),
+  paramsFor(timeMs, { expiryMs, input }) {
+    const workMs = MAP_SHARE * timeMs * WORKERS;
     const { tasks, params } = splitInput(input, Math.min(MAX_FILES, Math.ceil(workMs / TASK_MS)));
     // CPU times are uniform, so their mean is half of `mapMs`.
     const mapMs = Math.ceil(Math.min((2 * workMs) / tasks, timeMs / 4));

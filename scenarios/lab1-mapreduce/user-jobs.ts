@@ -23,10 +23,14 @@ import { defineScenario, type Scenario } from '../../harness/define/scenario.ts'
 import type { Tester } from '../../harness/define/tester.ts';
 import { drawJobChaos } from './chaos-plan.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
-import { Cluster, mapReduceLayers } from './cluster.ts';
+import { Cluster, COORDINATOR, FILES, mapReduceLayers } from './cluster.ts';
 import { drawInputs, type Inputs } from './inputs.ts';
-import { jobExperiment, MAX_FILES, SPLIT_KB } from './experiment.ts';
+import { jobExperiment, MAX_FILES, SPLIT_KB, TASK_POINTS, WORKERS } from './experiment.ts';
 import { throughJobPhases } from './job-phases.ts';
+import { assumptionsBrokenBy, type BrokenAssumption } from '../../harness/define/assumptions.ts';
+import type { ClusterDeclaration } from '../../harness/define/cluster.ts';
+import type { Plan } from '../../harness/define/plan.ts';
+import { jobCluster } from '../clusters.ts';
 
 /** Only this many keys per worker take time, so that reduce tasks stay short for any input. */
 const SLOW_KEYS = 500;
@@ -50,7 +54,7 @@ const params = z.object({
     .max(10_000)
     .default(10)
     .describe('number of reduce tasks, one per output file'),
-  workers: z.int().min(1).max(2000).default(5).describe('number of workers'),
+  workers: z.int().min(1).max(2000).default(WORKERS).describe('number of workers'),
   files: z.int().min(1).max(MAX_FILES).default(24).describe('number of input files to generate'),
   words: z.int().min(1).max(1_000_000).default(500).describe('words per generated file'),
   intermediate: z
@@ -116,6 +120,22 @@ interface OwnJob<S extends JobSchema> {
 
 type JobSchema = ParamsSchema & z.ZodType<Params>;
 
+const declaration: ClusterDeclaration<Params, Running> = {
+  ...jobCluster('workers', ({ expiryMs, mapMs, splitKB, cpuMsPerMB, reduceMs }: Params) =>
+    Math.max(expiryMs, mapMs + Math.ceil((splitKB * cpuMsPerMB) / 1000), SLOW_KEYS * reduceMs),
+  ),
+  jobProgress: ({ cluster }) =>
+    cluster.doneMs === undefined
+      ? cluster.progress() + cluster.outputs().filter((text) => text !== undefined).length
+      : undefined,
+};
+
+/** The paper aborts a job if its coordinator fails (§3.3), and relies on its file system. */
+function crashedCoordinator({ faults }: Plan): BrokenAssumption[] {
+  const limits = { never: [COORDINATOR, FILES], fragile: [], recoveryMs: 0, clientsRestart: true };
+  return assumptionsBrokenBy(faults, limits, []);
+}
+
 function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
   const { name, what, application, made, judge } = job;
   return defineScenario<S, JobLayers, Running>({
@@ -124,6 +144,8 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
     params: job.params,
     layers: { ...mapReduceLayers, application },
     maxSimMs: 24 * 3_600_000,
+    cluster: declaration,
+    brokenAssumptions: crashedCoordinator,
     experiment: jobExperiment,
     checks: [outputsAreWrittenOnce],
     sizes: ['workers', 'files', 'reduces'],
@@ -145,7 +167,7 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
         ...inputs,
         workers,
         reduces,
-        makeApplication: takingTime(applicationOf, t.params),
+        makeApplication: takingTime(applicationOf, t.params, t.plan.checksProgress === true),
         intermediate,
         expiryMs,
         backups,
@@ -225,6 +247,7 @@ function refuse(t: Run, { read }: Inputs, error: RecordError): void {
 function takingTime(
   applicationOf: MakeApplication,
   { cpuMsPerMB, mapMs, reduceMs }: Params,
+  hasPoints: boolean,
 ): MakeApplication {
   return (env) => {
     const application = applicationOf(env);
@@ -234,9 +257,11 @@ function takingTime(
       async map(file, content) {
         const extraMs = mapMs === 0 ? 0 : env.random.between(0, mapMs);
         await env.compute(Math.ceil((content.length * cpuMsPerMB) / MB) + extraMs);
+        if (hasPoints) env.point(TASK_POINTS.map);
         return await application.map(file, content);
       },
       reduce(key, values) {
+        if (hasPoints) env.point(TASK_POINTS.reduce);
         if (slowKeys-- <= 0) return application.reduce(key, values);
         return env
           .compute(env.random.between(0, reduceMs))

@@ -5,6 +5,7 @@ import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { lab2Rules } from './rules.ts';
+import { kvCluster } from '../clusters.ts';
 
 /**
  * The cluster of lab 2, whose only server is called `server`. In a partition, the clients that you
@@ -25,7 +26,7 @@ export const drivenKv: DrivenScenario = drivenScenario({
   }),
   layers: kvLayers,
   checks: [kvIsLinearizable],
-  nodes: () => ({ servers: [SERVER] }),
+  cluster: kvCluster,
   setup(t, session) {
     addServer(t);
     const controls = new Controls(session, [SERVER], () => t.world.targets());

@@ -4,17 +4,23 @@ import { oneRunIn, seen } from '../../harness/judge/probes.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { finishAfterHealing, phaseFields, settableMs } from '../../harness/define/phases.ts';
 import { keysOf, readBack } from '../../harness/workload/keyed.ts';
-import { addKvClient, drawGetsAndPuts } from '../../harness/workload/versioned-kv.ts';
+import {
+  addKvClient,
+  drawGetsAndPuts,
+  kvExperiment,
+  readsField,
+} from '../../harness/workload/versioned-kv.ts';
 import { BUDGET, drawCrashPoints, drawKvChaos, drawWithoutCrashes } from './chaos-plan.ts';
 import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
 import { MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
-import { endingAt } from '../../harness/workload/clients.ts';
+import { kvCluster } from '../clusters.ts';
 import { duplicatedPuts } from './assumptions.ts';
 
 const params = z.object({
   clients: z.int().min(1).max(MAX_CLIENTS).default(5).describe('number of clients'),
   keys: z.int().min(1).default(3).describe('number of keys'),
+  reads: readsField,
   operations: z.int().min(1).default(40).describe('gets and puts per client'),
   thinkMs: settableMs(0, 60, "maximum pause between a client's operations"),
   ...phaseFields,
@@ -30,10 +36,9 @@ function kvScenario({ draw, ...own }: Own): Scenario {
     params,
     layers: kvLayers,
     budget: ({ safetyOnly }) => (safetyOnly ? undefined : BUDGET),
+    cluster: kvCluster,
     experiment: {
-      startsOnTime: true,
-      rate: 100,
-      adaptClient: endingAt,
+      ...kvExperiment,
       neverCrash: draw === drawWithoutCrashes ? [SERVER] : [],
     },
     brokenAssumptions: duplicatedPuts,

@@ -8,7 +8,8 @@ import { lockIsExclusive } from './checks.ts';
 import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { addHolders, drawHolderPauses, drawHolds } from './hold-in-turn.ts';
 import { holder } from './recorded-lock.ts';
-import { MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
+import { labWorld, MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
+import { kvCluster, withLocks } from '../clusters.ts';
 
 const params = z.object({
   clients: z.int().min(1).max(MAX_CLIENTS).default(6).describe('number of clients'),
@@ -31,7 +32,9 @@ function lockScenario({ draw, ...own }: Own): Scenario {
     params,
     layers: kvLayers,
     budget: ({ safetyOnly }) => (safetyOnly ? undefined : BUDGET),
+    cluster: withLocks(kvCluster),
     experiment: {
+      world: labWorld,
       startsOnTime: true,
       operationsParam: 'rounds',
       neverCrash: draw === drawWithoutCrashes ? [SERVER] : [],

@@ -28,6 +28,7 @@ import { Chosen, Service } from './service.ts';
 import { StartCheck } from './start-check.ts';
 import type { Supervisor } from './supervisor.ts';
 import { watchedRaft, type Watchers } from './watched-raft.ts';
+import { withTiming } from './timing.ts';
 
 /** The reference implementation of lab 3. */
 export const raftLayers: RaftLayers = { makeRaft };
@@ -322,7 +323,8 @@ export class Cluster {
     });
   }
 
-  private makeOf({ makeRaft: make }: RaftLayers): MakeRaft {
+  private makeOf(layers: RaftLayers): MakeRaft {
+    const make = withTiming(layers.makeRaft, this.t.params);
     return this.storage === 'disk' ? (make.onDisk ?? make) : make;
   }
 

@@ -5,8 +5,9 @@ import { TESTER } from '../../harness/run/scenario-tester.ts';
 import { Controls, knownNodes, type ClusterControls } from '../driven/controls.ts';
 import { waitForLeader } from '../driven/leader.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
-import { Cluster, raftLayers, serverIds } from './cluster.ts';
+import { Cluster, raftLayers } from './cluster.ts';
 import { lab3Rules } from './rules.ts';
+import { raftCluster } from '../clusters.ts';
 
 /** The cluster of lab 3, with the servers `s0`, `s1`, ... A command is any JSON value. */
 export interface RaftCluster extends ClusterControls<{ op: 'submit'; command: Command }, number> {
@@ -70,7 +71,7 @@ export const drivenRaft: DrivenScenario = drivenScenario({
   }),
   layers: raftLayers,
   checks: [],
-  nodes: ({ servers }) => ({ servers: serverIds(servers) }),
+  cluster: raftCluster,
   setup(t, session) {
     const raft = new Cluster(t, t.params);
     const indexOf = (method: string, server: string): number =>

@@ -5,10 +5,10 @@ import { Controls } from '../driven/controls.ts';
 import { waitForLeader } from '../driven/leader.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
-import { serverIds } from '../lab3-raft/cluster.ts';
 import { addKvServers, addRecordedClerk, replicatedKvLayers } from './cluster.ts';
 import type { Booted, Replicas } from './replicas.ts';
 import { rulesUpToLab4 } from './rules.ts';
+import { kvRaftCluster } from '../clusters.ts';
 
 /** The cluster of lab 4, with the servers `s0`, `s1`, ... */
 export interface KvRaftCluster extends KvService {
@@ -42,7 +42,7 @@ export const drivenKvRaft: DrivenScenario = drivenScenario({
   params: z.object(replicatedFields),
   layers: replicatedKvLayers,
   checks: [kvIsLinearizable],
-  nodes: ({ servers }) => ({ servers: serverIds(servers) }),
+  cluster: kvRaftCluster,
   setup(t, session) {
     const replicas = addKvServers(t, t.params);
     const { ids } = replicas;

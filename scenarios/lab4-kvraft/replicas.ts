@@ -16,6 +16,7 @@ import { StateMachineJudge } from './state-machine-judge.ts';
 import { RaftJudge } from './raft-judge.ts';
 import { describeStep } from '../../harness/define/view.ts';
 import { isSameState } from './machine-contract.ts';
+import { withTiming } from '../lab3-raft/timing.ts';
 
 export interface Booted {
   readonly handlers: Readonly<Record<string, (args: never) => unknown>>;
@@ -81,6 +82,8 @@ export class Replicas<B extends Booted> {
     this.rafts = new RaftJudge(t, this.ids, options.view, options.storage !== 'disk');
     this.answers = new StateMachineJudge(t);
     const { makeRaft, makeRsm } = t.declaredLayers();
+    // Reject timeouts that the Raft cannot obey before any server starts.
+    withTiming(options.makeRaft ?? makeRaft, t.params);
     const isSynchronous =
       options.isSynchronous && makeRaft.isSynchronous === true && makeRsm.isSynchronous === true;
     for (const [i, id] of this.ids.entries()) {
@@ -275,7 +278,7 @@ export class Replicas<B extends Booted> {
   private boot(env: Env): void {
     const { t, ids, options } = this;
     const { makeRsm } = t.layers(env);
-    const { makeRaft = t.layers(env).makeRaft } = options;
+    const makeRaft = withTiming(options.makeRaft ?? t.layers(env).makeRaft, t.params);
     const onDisk = options.storage === 'disk' ? makeRaft.onDisk : undefined;
     const planned = plannedPersister(t, env, options.storage);
     const persister = onDisk === undefined ? planned : this.withLogFileSize(env.id, planned);

@@ -3,7 +3,7 @@ import { drawChaos, drawWorld } from '../../harness/define/chaos.ts';
 import type { Phases } from '../../harness/define/phases.ts';
 import type { ClientPlan, Decisions, Intent } from '../../harness/define/plan.ts';
 import type { DrawStream } from '../../harness/define/scenario.ts';
-import { drawClients, drawPatience, endingAt } from '../../harness/workload/clients.ts';
+import { drawClients, drawPatience } from '../../harness/workload/clients.ts';
 import {
   busyAround,
   drawIsSteady,
@@ -11,13 +11,10 @@ import {
   type LoadParams,
 } from '../../harness/workload/follow-faults.ts';
 import { drawGetsAndPuts } from '../../harness/workload/versioned-kv.ts';
-import { serverIds } from '../lab3-raft/cluster.ts';
 import { DISKS } from '../lab3-raft/chaos/chaos-plan.ts';
 import { PROFILES } from '../lab4-kvraft/chaos/chaos-plan.ts';
 import { STORE_SERVER } from './cluster.ts';
-import type { ExperimentSupport } from '../../harness/define/experiment-support.ts';
-import { spreadOver } from '../../harness/experiment/load.ts';
-import { snapshotsIfLong } from '../lab4-kvraft/chaos/chaos-run.ts';
+import { shardGroups } from '../clusters.ts';
 
 export interface ChaosParams extends Phases, LoadParams {
   readonly groups: number;
@@ -65,8 +62,8 @@ export function isCtrler({ id }: Pick<ClientPlan, 'id'>): boolean {
 }
 
 /** Returns the IDs of each group's servers. */
-export function serversByGroup({ groups, servers }: ChaosParams): (readonly string[])[] {
-  return Array.from({ length: groups }, (_, i) => serverIds(servers, `g${i + 1}`));
+export function serversByGroup(params: ChaosParams): (readonly string[])[] {
+  return Object.values(shardGroups(params));
 }
 
 /** Draws the network, faults, clients and controllers of a plan from separate random streams. */
@@ -108,9 +105,9 @@ export function drawShardChaos(stream: DrawStream, params: ChaosParams): Partial
 }
 
 /** Draws a controller's changes. Each either toggles a group's membership or moves one shard. */
-function drawChanges(random: Random, { groups }: ChaosParams, length: number = CHANGES): Intent[] {
+function drawChanges(random: Random, { groups }: ChaosParams): Intent[] {
   const restMs = random.pick([5, 50, 300]);
-  return Array.from({ length }, (): Intent => {
+  return Array.from({ length: CHANGES }, (): Intent => {
     const gid = random.between(1, groups);
     const thinkMs = random.between(0, restMs);
     return random.chance(1, 4)
@@ -118,22 +115,6 @@ function drawChanges(random: Random, { groups }: ChaosParams, length: number = C
       : { op: 'toggle', gid, thinkMs };
   });
 }
-
-/** The mean time between two changes of a controller in an experiment, in ms. */
-const CHANGE_EVERY_MS = 1000;
-
-/** Keeps shards moving throughout an experiment, with the same nodes for every seed. */
-export const shardExperiment: ExperimentSupport<ChaosParams> = {
-  startsOnTime: true,
-  rate: 100,
-  servers: (params) => serversByGroup(params).flat(),
-  paramsFor: (timeMs) => ({ ctrlers: 2, store: 'single', ...snapshotsIfLong(timeMs) }),
-  adaptClient(client, timeMs, params, random) {
-    if (!isCtrler(client)) return endingAt(client, timeMs);
-    const changes = drawChanges(random, params, Math.ceil(timeMs / CHANGE_EVERY_MS));
-    return { ...client, intents: spreadOver(timeMs, changes, random) };
-  },
-};
 
 /** Returns the name of the fault selector for a group's leader. */
 export function leaderOf(gid: number): string {

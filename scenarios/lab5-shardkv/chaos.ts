@@ -7,16 +7,19 @@ import { defineScenario, type Scenario, type Selector } from '../../harness/defi
 import type { Tester } from '../../harness/define/tester.ts';
 import { loadField } from '../../harness/workload/follow-faults.ts';
 import { keysOf } from '../../harness/workload/keyed.ts';
-import { addKvClient } from '../../harness/workload/versioned-kv.ts';
+import { addKvClient, readsField } from '../../harness/workload/versioned-kv.ts';
 import { chaosIsLinearizable } from '../lab4-kvraft/chaos/chaos-check.ts';
-import { chaosFields, maxRaftStateOf } from '../lab4-kvraft/chaos/chaos-run.ts';
+import {
+  brokenStoreAssumptions,
+  chaosFields,
+  maxRaftStateOf,
+} from '../lab4-kvraft/chaos/chaos-run.ts';
 import { waitForConvergence } from './convergence.ts';
 import {
   type ChaosParams,
   drawShardChaos,
   isCtrler,
   leaderOf,
-  shardExperiment,
   STORE_LEADER,
 } from './chaos-plan.ts';
 import { type Lab5Layers, ShardCluster, shardLayers } from './cluster.ts';
@@ -28,13 +31,17 @@ import {
   MAX_OPERATIONS,
   MAX_SERVERS,
 } from '../../harness/define/experiment-support.ts';
-import { duplicatedPuts } from '../lab2-kv/assumptions.ts';
+import { shardCluster } from '../clusters.ts';
+import { timingFields } from '../lab3-raft/timing.ts';
+import { shardExperiment } from './experiment.ts';
 
 /** Id of the node that stores the first configuration. */
 const ADMIN = 'admin';
 
 /** How long clients and controllers continue after the faults end, in ms. */
 const AFTERWARDS_MS = 500;
+
+const MAX_GROUPS = 9;
 
 const DRAWN_STORES = ['single', 'single', 'replicated'] as const;
 
@@ -50,6 +57,8 @@ type Run = Tester<Params, Lab5Layers>;
 interface Stage {
   readonly cluster: ShardCluster;
   readonly changes: Changes;
+  /** The group to which each node has sent its latest request. Only an experiment records it. */
+  readonly lastGroup: Map<string, string>;
 }
 
 /** The counts that the median run of a sweep must reach, or the sweep is vacuous. */
@@ -67,6 +76,20 @@ const MIN_ACTIVITY = {
   'snapshots taken': 20,
 };
 
+const PROBES: Scenario['probes'] = [
+  { name: 'a shard moved', within: oneRunIn(2) },
+  { name: 'a shard came back', within: oneRunIn(3) },
+  { name: 'a change was refused', within: oneRunIn(3) },
+  { name: 'a half-done change was finished', within: oneRunIn(3) },
+  { name: 'a controller crashed in a change', within: 20, when: withFault('crash') },
+  ...steps.map((step) => ({
+    name: `a controller crashed while ${step}`,
+    within: oneRunIn(20),
+  })),
+  { name: 'a put answered ErrMaybe', within: oneRunIn(3) },
+  { name: 'a snapshot was installed', within: 20 },
+];
+
 /** Defines a scenario with random faults on a sharded service of `groups` groups. */
 export function shardChaos(groups: number): Scenario {
   return defineScenario({
@@ -76,7 +99,7 @@ export function shardChaos(groups: number): Scenario {
       `${groups} groups serve clients while controllers move shards and crash, under all ` +
       'kinds of fault; the cluster must converge after the faults end',
     params: z.object({
-      groups: z.int().min(1).max(9).default(groups).describe('number of groups'),
+      groups: z.int().min(1).max(MAX_GROUPS).default(groups).describe('number of groups'),
       servers: z.int().min(1).max(MAX_SERVERS).default(3).describe('servers per group'),
       shards: z.int().min(1).max(1000).default(12).describe('number of shards'),
       clients: z.int().min(1).max(MAX_CLIENTS).default(10).describe('number of clients'),
@@ -101,7 +124,9 @@ export function shardChaos(groups: number): Scenario {
         .default(400)
         .describe('maximum number of operations per client'),
       thinkMs: settableMs(0, 20, 'maximum pause between operations'),
+      reads: readsField,
       load: loadField,
+      ...timingFields,
       maxRaftState: chaosFields.maxRaftState,
       persister: persisterField,
       view: z
@@ -115,26 +140,15 @@ export function shardChaos(groups: number): Scenario {
     formerDefaults: { persister: 'files', load: 'steady' },
     layers: shardLayers,
     isDriver: isCtrler,
-    brokenAssumptions: duplicatedPuts,
+    brokenAssumptions: brokenStoreAssumptions,
     checks: [chaosIsLinearizable],
     atLeast: MIN_ACTIVITY,
-    probes: [
-      { name: 'a shard moved', within: oneRunIn(2) },
-      { name: 'a shard came back', within: oneRunIn(3) },
-      { name: 'a change was refused', within: oneRunIn(3) },
-      { name: 'a half-done change was finished', within: oneRunIn(3) },
-      { name: 'a controller crashed in a change', within: 20, when: withFault('crash') },
-      ...steps.map((step) => ({
-        name: `a controller crashed while ${step}`,
-        within: oneRunIn(20),
-      })),
-      { name: 'a put answered ErrMaybe', within: oneRunIn(3) },
-      { name: 'a snapshot was installed', within: 20 },
-    ],
+    probes: PROBES,
     experiment: shardExperiment,
     plan: drawShardChaos,
     setup: prepare,
-    selectors: leadersOf(groups),
+    cluster: { ...shardCluster, servingGroup: ({ lastGroup }, client) => lastGroup.get(client) },
+    selectors: leadersOf(MAX_GROUPS),
     run: finish,
   });
 }
@@ -157,7 +171,15 @@ function prepare(t: Run): Stage {
   const drawnStore = world.streams.stream('store').pick(DRAWN_STORES);
   const store = params.store === 'drawn' ? drawnStore : params.store;
   const cluster = new ShardCluster(t, { ...params, maxRaftState: maxRaftStateOf(t), store });
-  const stage: Stage = { cluster, changes: new Changes(t) };
+  const stage: Stage = { cluster, changes: new Changes(t), lastGroup: new Map() };
+  if (t.plan.checksProgress === true) {
+    const groupOf = new Map(
+      [...cluster.groups].flatMap(([gid, { ids }]) => ids.map((id) => [id, `g${gid}`] as const)),
+    );
+    world.network.tap(({ from, to }) => {
+      if (groupOf.has(to)) stage.lastGroup.set(from, groupOf.get(to)!);
+    }, false);
+  }
   const endMs = params.warmUpMs + params.chaosMs + AFTERWARDS_MS;
   const isOver = (): boolean => world.now() >= endMs;
   t.addNode(ADMIN, (env) => cluster.ctrler(env).initConfig(cluster.firstConfig()), {
@@ -174,7 +196,7 @@ function prepare(t: Run): Stage {
   return stage;
 }
 
-/** Runs the fault phase, in which only safety is checked, and then requires convergence. */
+/** Runs the fault phase, and then requires convergence. */
 async function finish(t: Run, { cluster, changes }: Stage): Promise<void> {
   const progress = { lacks: '' };
   const isDone = await throughPhases(t, () => waitForConvergence(cluster, changes, progress));

@@ -6,11 +6,11 @@ import { Controls } from '../driven/controls.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { checkArgument } from '../driven/session.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
-import { serverIds } from '../lab3-raft/cluster.ts';
 import { leaderOfReplicas, replicatedFields } from '../lab4-kvraft/driven.ts';
 import { ShardCluster, shardLayers } from './cluster.ts';
 import { ScriptedCtrler } from './scripted.ts';
 import { rulesUpToLab5 } from './rules.ts';
+import { shardCluster } from '../clusters.ts';
 
 /**
  * The cluster of lab 5. The groups 1, 2, ... have the servers `g1.s0`, `g1.s1`, ... All groups run
@@ -51,9 +51,7 @@ export const drivenShardKv: DrivenScenario = drivenScenario({
   }),
   layers: shardLayers,
   checks: [kvIsLinearizable],
-  nodes: ({ servers, groups }) => ({
-    servers: Array.from({ length: groups }, (_, i) => serverIds(servers, `g${i + 1}`)).flat(),
-  }),
+  cluster: shardCluster,
   setup(t, session) {
     const shards = new ShardCluster(t, t.params);
     const groups = [...shards.groups.values()];

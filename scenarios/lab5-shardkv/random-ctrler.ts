@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import {
   configText,
+  FIRST_NUM,
   type Gid,
   gidsOf,
   joined,
@@ -19,14 +20,25 @@ export type Change = {
   readonly gid: Gid;
   readonly thinkMs: number;
   readonly atMs?: number | undefined;
-} & ({ readonly op: 'toggle' } | { readonly op: 'move'; readonly shard: number });
+  /** True if the change only builds the configuration with which an experiment starts. */
+  readonly isSetUp?: boolean | undefined;
+} & (
+  | { readonly op: 'toggle' | 'join' | 'leave' }
+  | { readonly op: 'move'; readonly shard: number }
+);
 
 const time = z.number().min(0).max(3_600_000);
 const thinkMs = time.default(0);
 /** The earliest time of a change, in ms. Default: immediately. */
 const atMs = time.optional();
 export const changeIntent: z.ZodType<Change> = z.discriminatedUnion('op', [
-  z.strictObject({ op: z.literal('toggle'), gid: z.int().min(1), thinkMs, atMs }),
+  z.strictObject({
+    op: z.enum(['toggle', 'join', 'leave']),
+    gid: z.int().min(1),
+    thinkMs,
+    atMs,
+    isSetUp: z.boolean().optional(),
+  }),
   z.strictObject({
     op: z.literal('move'),
     gid: z.int().min(1),
@@ -48,6 +60,8 @@ type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'count' | 'probe'>;
 
 /** Records and checks the results of all controllers' changes, across their restarts. */
 export class Changes {
+  /** The number of changes that have built the configuration with which an experiment starts. */
+  setUp = 0;
   private readonly t: Judge;
   /** The configuration of each successful change, by configuration number. */
   private readonly made = new Map<number, string>();
@@ -125,6 +139,7 @@ export class Changes {
 
   /** Checks that the final configuration has not undone a successful change. */
   judge(final: ShardConfig): void {
+    this.t.count('reconfigurations', final.num - FIRST_NUM - this.setUp);
     const last = Math.max(1, ...this.made.keys());
     const text = this.made.get(final.num);
     const isKept = final.num > last || text === undefined || text === configText(final);
@@ -155,18 +170,23 @@ export async function runCtrler(
   await recover();
   let refused = 0;
   while (!isOver()) {
-    // Remove the change from the list before making it. If the controller crashes, it then
-    // continues with the next change instead of repeating this one.
-    const intent = intents.shift();
+    const [intent] = intents;
     if (intent === undefined) break;
+    // A join or leave can be repeated safely, so it stays in the list until it has taken effect.
+    // After a crash or a refusal of any other change, the controller continues with the next one.
+    const isRepeatable = intent.op === 'join' || intent.op === 'leave';
+    if (!isRepeatable) intents.shift();
     if (intent.atMs !== undefined) {
       await env.sleep(Math.max(0, intent.atMs - env.monotonic()));
     }
     const next = nextOf(await ctrler.query(), intent, cluster);
+    if (next === undefined && isRepeatable) intents.shift();
     if (next === undefined) continue;
     const { config, result } = await changes.change(env.id, cluster.change(ctrler, next));
     const { err } = result;
     if (err === 'OK') cluster.moves.inForce(config);
+    if (err === 'OK' && isRepeatable) intents.shift();
+    if (err === 'OK' && intent.isSetUp === true) changes.setUp++;
     refused = err === 'OK' ? 0 : refused + 1;
     if (refused >= MAX_ATTEMPTS) await recover();
     await env.sleep(err === 'OK' ? intent.thinkMs : REFUSED_MS);
@@ -187,8 +207,13 @@ function nextOf(
   const isMember = gid in config.groups;
   // A service that assigns shards itself cannot be told to move a particular shard. It also does
   // not reject outdated changes, so concurrent controllers could remove every group. To prevent
-  // that, the first group never leaves.
-  if (cluster.choosesOwners && (intent.op === 'move' || gid === FIRST_GID)) return undefined;
+  // that, the first group never leaves at random.
+  if (
+    cluster.choosesOwners &&
+    (intent.op === 'move' || (intent.op === 'toggle' && gid === FIRST_GID))
+  )
+    return undefined;
+  if (intent.op === (isMember ? 'join' : 'leave')) return undefined;
   if (intent.op === 'move') {
     const shard = intent.shard % config.shards.length;
     return isMember && config.shards[shard] !== gid ? moved(config, shard, gid) : undefined;

@@ -15,6 +15,8 @@ import { pollsField, Waiter } from './waiter.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 import { persisterField } from '../persister.ts';
 import {
+  labWorld,
+  type ExperimentSupport,
   MAX_CLIENTS,
   MAX_OPERATIONS,
   MAX_SERVERS,
@@ -23,6 +25,8 @@ import { startField } from '../../../harness/workload/follow-faults.ts';
 import { LeaderClient, type AppendResult } from './leader-client.ts';
 import { endingAt, endOf } from '../../../harness/workload/clients.ts';
 import { noteLateness } from '../../../harness/define/lateness.ts';
+import { raftCluster } from '../../clusters.ts';
+import { brokenTiming, slowdownOf, timingFields, timingOf, type TimingParams } from '../timing.ts';
 
 const intent = z.object({
   op: z.literal('append'),
@@ -65,6 +69,19 @@ export const logIsLinearizable: Check = linearizable(logModel, {
     'append-only log',
 });
 
+const experiment: ExperimentSupport<RunParams & TimingParams> = {
+  startsOnTime: true,
+  rate: 100,
+  world: labWorld,
+  paramsFor: (_, params) => ({ pumpMs: 0, convergeMs: slowdownOf(params) * params.convergeMs }),
+  settings: (t) => ({
+    snapshotEvery: t.params.snapshotEvery,
+    ...timingOf((t.declaredLayers() as RaftLayers).makeRaft, t.params),
+  }),
+  adaptClient: (client, timeMs) =>
+    endingAt({ ...client, settings: { followsLeader: true } }, timeMs),
+};
+
 /** Defines a chaos scenario that combines all faults on a cluster of `servers` servers. */
 export function raftChaos(servers: number, storage: Storage = 'persister'): Scenario {
   const serversText = `${servers} servers${storage === 'disk' ? ' with disks' : ''}`;
@@ -96,6 +113,7 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
         'maximum pause between extra commands, which are sent to all servers so that deposed ' +
           'leaders also get some; 0 sends none',
       ),
+      ...timingFields,
       polls: pollsField,
       persister: persisterField,
       view: viewField,
@@ -111,13 +129,9 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
       { name: 'a server crashed', within: oneRunIn(2), seen: seen.crash },
       { name: 'an entry was overwritten', within: oneRunIn(2) },
     ],
-    experiment: {
-      startsOnTime: true,
-      rate: 100,
-      paramsFor: () => ({ pumpMs: 0 }),
-      adaptClient: (client, timeMs) =>
-        endingAt({ ...client, settings: { followsLeader: true } }, timeMs),
-    },
+    cluster: raftCluster,
+    brokenAssumptions: brokenTiming,
+    experiment,
     sizes: ['servers'],
     lighterParams,
     formerDefaults: { polls: true, persister: 'files' },
@@ -206,16 +220,18 @@ async function runClient(t: Run, waiter: Waiter, client: ClientPlan): Promise<vo
   const { warmUpMs, chaosMs, convergeMs } = t.params;
   const endMs = Math.min(endOf(client), warmUpMs + chaosMs + convergeMs / 2);
   const own = client.settings['followsLeader'] === true ? new LeaderClient(waiter) : undefined;
+  const submit = (value: string): Promise<AppendResult> =>
+    t.record(client, { op: 'append', value }, () => own?.append(value) ?? append(waiter, value));
+  const isOvertime = (): boolean =>
+    t.plan.checksProgress === true && t.now() >= endMs && t.world.healedMs === undefined;
   for (const [i, { thinkMs, atMs = 0 }] of t.intentsOf(client, intent).entries()) {
     noteLateness(client, t.now() - atMs);
     if (atMs > t.now()) await t.sleep(atMs - t.now());
     if (t.now() >= endMs) return;
-    const value = `${client.id}.${i}`;
-    await t.record(
-      client,
-      { op: 'append', value },
-      () => own?.append(value) ?? append(waiter, value),
-    );
+    let result = await submit(`${client.id}.${i}`);
+    // The faults stay until each client has an answer, so a client must not give up then.
+    for (let retry = 1; result === NO_ANSWER && isOvertime(); retry++)
+      result = await submit(`${client.id}.${i}.${retry}`);
     await t.sleep(Math.min(thinkMs, Math.max(0, endMs - t.now())));
   }
 }

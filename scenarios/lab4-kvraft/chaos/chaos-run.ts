@@ -5,16 +5,25 @@ import { oneRunIn, seen, withFault } from '../../../harness/judge/probes.ts';
 import {
   expectClientsDone,
   phaseFields,
+  type Phases,
   settableMs,
   throughPhases,
 } from '../../../harness/define/phases.ts';
-import { DEPOSITIONS } from '../../../harness/define/plan.ts';
+import { DEPOSITIONS, type Plan } from '../../../harness/define/plan.ts';
 import type { Selector } from '../../../harness/define/scenario.ts';
 import type { Tester } from '../../../harness/define/tester.ts';
 import { keysOf, readBack } from '../../../harness/workload/keyed.ts';
-import { addKvClient } from '../../../harness/workload/versioned-kv.ts';
+import {
+  addKvClient,
+  kvExperiment,
+  type ReadParams,
+} from '../../../harness/workload/versioned-kv.ts';
 import { addKvServers, addRecordedClerk, type KvReplicas } from '../cluster.ts';
 import type { ChaosParams } from './chaos-plan.ts';
+import type { BrokenAssumption } from '../../../harness/define/assumptions.ts';
+import type { ExperimentSupport } from '../../../harness/define/experiment-support.ts';
+import { duplicatedPuts } from '../../lab2-kv/assumptions.ts';
+import { brokenTiming, slowdownOf, timingOf, type TimingParams } from '../../lab3-raft/timing.ts';
 
 /** Settings that the chaos scenarios share. */
 export interface RunParams extends ChaosParams {
@@ -52,10 +61,36 @@ export function maxRaftStateOf({
   return params.maxRaftState === 0 ? drawn : params.maxRaftState;
 }
 
-/** Returns the parameters with which a long experiment takes snapshots, whatever its seed. */
-export function snapshotsIfLong(timeMs: number): { maxRaftState?: number } {
-  // Without snapshots, the cost of saving a whole log grows with the square of the time.
-  return timeMs > 20_000 ? { maxRaftState: MAX_RAFT_STATE.at(-1)! } : {};
+/** The snapshot threshold of an experiment, in bytes. A server that was away needs a snapshot. */
+export const EXPERIMENT_RAFT_STATE = 2000;
+
+/** The parameters of an experiment on a store that runs on Raft. */
+export interface StoreParams extends ReadParams, TimingParams, Phases {
+  readonly keys: number;
+  readonly maxRaftState: number;
+  /** Selects another Raft than that of lab 3. */
+  readonly raft?: string | undefined;
+}
+
+/** An experiment on a store that runs on Raft. */
+export const replicatedExperiment: ExperimentSupport<StoreParams> = {
+  ...kvExperiment,
+  paramsFor: (timeMs, params) => ({
+    ...kvExperiment.paramsFor!(timeMs, params),
+    maxRaftState: EXPERIMENT_RAFT_STATE,
+    convergeMs: slowdownOf(params) * params.convergeMs,
+  }),
+  settings(t) {
+    const { maxRaftState, raft = 'lab' } = t.params;
+    const { makeRaft } = t.declaredLayers() as ReplicatedKvLayers;
+    const timing = raft === 'lab' ? timingOf(makeRaft, t.params) : { raft };
+    return { ...kvExperiment.settings!(t), maxRaftState, ...timing };
+  },
+};
+
+/** Returns the assumptions of a store on Raft that a plan breaks. */
+export function brokenStoreAssumptions(plan: Plan): BrokenAssumption[] {
+  return [...duplicatedPuts(plan), ...brokenTiming(plan)];
 }
 
 /** Events that must each occur at least once when a chaos scenario is run with many seeds. */
@@ -121,7 +156,7 @@ interface FinalCheckOptions {
 }
 
 /**
- * Runs the fault phase, in which only safety is checked. After the faults end, all clients must
+ * Runs the fault phase. After the faults end, all clients must
  * finish, and all servers must apply every request and reach the same state.
  */
 export async function finishAndAgree(

@@ -8,7 +8,7 @@ import {
   loadField,
   momentsOf,
 } from '../../../harness/workload/follow-faults.ts';
-import { drawGetsAndPuts } from '../../../harness/workload/versioned-kv.ts';
+import { drawGetsAndPuts, readsField } from '../../../harness/workload/versioned-kv.ts';
 import { oneRunIn } from '../../../harness/judge/probes.ts';
 import { chaosIsLinearizable } from './chaos-check.ts';
 import { drawReplicatedChaos } from './chaos-plan.ts';
@@ -19,7 +19,8 @@ import {
   chaosProbes,
   finishAndAgree,
   leader,
-  snapshotsIfLong,
+  brokenStoreAssumptions,
+  replicatedExperiment,
 } from './chaos-run.ts';
 import { replicatedKvLayers } from '../cluster.ts';
 import { persisterField } from '../../lab3-raft/persister.ts';
@@ -28,18 +29,19 @@ import {
   MAX_OPERATIONS,
   MAX_SERVERS,
 } from '../../../harness/define/experiment-support.ts';
-import { endingAt } from '../../../harness/workload/clients.ts';
-import { duplicatedPuts } from '../../lab2-kv/assumptions.ts';
+import { kvRaftCluster } from '../../clusters.ts';
+import { timingFields } from '../../lab3-raft/timing.ts';
 
 /** The numbers of keys that a run chooses from: one heavily contended key, a few keys, or many. */
 const KEYS = [1, 3, 30];
 
-const experiment: Scenario['experiment'] = {
-  startsOnTime: true,
-  rate: 100,
-  adaptClient: endingAt,
-  paramsFor: snapshotsIfLong,
-};
+const raftField = z
+  .enum(['lab', 'production'])
+  .default('lab')
+  .describe(
+    'the Raft that the service runs on: "lab" is the one from lab 3, and "production" is the ' +
+      'extended one in raft-beyond/',
+  );
 
 /** Defines a scenario with random faults on a key/value service of `servers` servers. */
 export function kvRaftChaos(servers: number): Scenario {
@@ -65,19 +67,15 @@ export function kvRaftChaos(servers: number): Scenario {
         .describe('maximum number of operations per client'),
       thinkMs: settableMs(0, 20, 'maximum pause between operations'),
       load: loadField,
-      raft: z
-        .enum(['lab', 'production'])
-        .default('lab')
-        .describe(
-          'the Raft that the service runs on: "lab" is the one from lab 3, and "production" is ' +
-            'the extended one in raft-beyond/',
-        ),
+      raft: raftField,
+      reads: readsField,
+      ...timingFields,
       ...chaosFields,
       persister: persisterField,
     }),
     formerDefaults: { persister: 'files', load: 'steady' },
     layers: replicatedKvLayers,
-    brokenAssumptions: duplicatedPuts,
+    brokenAssumptions: brokenStoreAssumptions,
     checks: [chaosIsLinearizable],
     atLeast: {
       operations: 300,
@@ -89,7 +87,8 @@ export function kvRaftChaos(servers: number): Scenario {
       ErrMaybe: 3,
     },
     probes: [...chaosProbes, { name: 'a put answered ErrMaybe', within: oneRunIn(3) }],
-    experiment,
+    cluster: kvRaftCluster,
+    experiment: replicatedExperiment,
     sizes: ['servers'],
     selectors: { leader },
     plan(stream, params) {

@@ -22,14 +22,16 @@ import {
   finishAndAgree,
   isOver,
   leader,
-  snapshotsIfLong,
+  EXPERIMENT_RAFT_STATE,
 } from './chaos-run.ts';
 import { addClerk, replicatedKvLayers } from '../cluster.ts';
 import {
+  labWorld,
   MAX_CLIENTS,
   MAX_OPERATIONS,
   MAX_SERVERS,
 } from '../../../harness/define/experiment-support.ts';
+import { kvRaftCluster, withLocks } from '../../clusters.ts';
 
 /** Runs the locks of lab 2 on the replicated service, with leader changes while locks are held. */
 export const replicatedLockChaos: Scenario = defineScenario({
@@ -62,11 +64,13 @@ export const replicatedLockChaos: Scenario = defineScenario({
     { name: 'a lock was acquired', within: 1 },
     { name: 'a put answered ErrMaybe', within: oneRunIn(3) },
   ],
+  cluster: withLocks(kvRaftCluster),
   experiment: {
     startsOnTime: true,
     operationsParam: 'rounds',
     rate: 20,
-    paramsFor: snapshotsIfLong,
+    world: labWorld,
+    paramsFor: () => ({ maxRaftState: EXPERIMENT_RAFT_STATE }),
   },
   sizes: ['servers'],
   selectors: { leader, holder },

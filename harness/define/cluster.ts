@@ -1,0 +1,88 @@
+/** How a lab or a system declares its nodes, their roles, and the faults that it tolerates. */
+import type { JsonObject } from './plan.ts';
+import type { RunState, Tester } from './tester.ts';
+
+/** Lists of nodes, by name. */
+export type NodeSets = Readonly<Record<string, readonly string[]>>;
+
+/**
+ * The cluster of a scenario with the parameters `P`, whose `setup` returns `C`. A node that is
+ * neither a server nor a client, such as MapReduce's coordinator, is another part of the service.
+ */
+export interface ClusterDeclaration<P = unknown, C = unknown> {
+  /** The parameter that `--servers` sets. Default: the size is fixed, unless `resize` is set. */
+  readonly size?: string | undefined;
+  /**
+   * Returns the parameters for a number of servers, if no single parameter is that number. Returns
+   * a phrase such as `3f + 1 replicas` if the cluster cannot have that size.
+   */
+  resize?(servers: number): JsonObject | string;
+  /** Returns the nodes that `all` stands for, and that `random` chooses from. */
+  servers(params: P): readonly string[];
+  /** Returns the servers that replicate the same data. Default: all servers form one group. */
+  groups?(params: P): NodeSets;
+  /** Returns true if a node is a client. Default: true for the nodes of `t.addClient`. */
+  isClient?(node: string): boolean;
+  /** Returns the roles that never move to another node. Default: none. */
+  fixedRoles?(params: P): NodeSets;
+  /**
+   * The roles that move, in addition to the scenario's `selectors`. Each returns its holders in all
+   * groups. The role `leader` also defines `follower`. Default: none.
+   */
+  readonly roles?: Readonly<Record<string, Selector<C>>> | undefined;
+  /** Returns the faults during which clients must be served. Default: they never have to be. */
+  tolerance?(params: P): Tolerance;
+  /** Returns false if these nodes now hold the last copy of some data. Default: always true. */
+  canLose?(t: RunState, cluster: C, nodes: readonly string[]): boolean;
+  /** Returns true if a client may wait for as long as its server is cut off. Default: false. */
+  mayWaitForServer?(t: Tester<P, object>): boolean;
+  /** Returns the group that has served a client's latest operation. Default: it is unknown. */
+  servingGroup?(cluster: C, client: string): string | undefined;
+  /**
+   * For a batch job, which has no clients: returns a number that grows while the job advances, or
+   * undefined once it is done.
+   */
+  jobProgress?(cluster: C): number | undefined;
+}
+
+/** The nodes that a service has to do without. */
+export interface NodeLoss {
+  readonly down: readonly string[];
+  /** The nodes that are running, but cannot reach the survivors. */
+  readonly cutOff: readonly string[];
+  /** The time at which the first of the faults started, in ms. */
+  readonly sinceMs: number;
+}
+
+/** The faults during which a service must keep working. */
+export interface Tolerance {
+  /** The time within which a waiting client must be served, in ms. */
+  readonly limitMs: number;
+  /** The highest share of lost messages, in parts per million. */
+  readonly maxLossPpm: number;
+  /** The longest time that faults may add to a request and its reply together, in ms. */
+  readonly maxRoundTripMs: number;
+  /** The time for which a node still counts as lost after its fault, in ms. Default: 0. */
+  readonly recoveryMs?: number | undefined;
+  /** True if a client may wait beyond the limit while others are served. Default: false. */
+  readonly mayStarve?: boolean | undefined;
+  /**
+   * Returns the nodes that need not work during a loss: the lost ones, and any clients that depend
+   * on them. Returns undefined if the loss is not tolerated.
+   */
+  excused(loss: NodeLoss): readonly string[] | undefined;
+}
+
+/**
+ * Returns the nodes that currently hold a given role, such as leader, so that a fault can target
+ * them. Returns undefined if no node holds the role.
+ */
+export type Selector<C = unknown> = Selecting<C>['select'];
+
+/**
+ * Exists only to declare {@link Selector} as a method. TypeScript checks method parameters
+ * bivariantly, so a selector for a specific cluster type is assignable to `Selector<unknown>`.
+ */
+interface Selecting<C> {
+  select(t: RunState, cluster: C): string | readonly string[] | undefined;
+}

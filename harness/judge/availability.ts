@@ -1,0 +1,35 @@
+/** What a run has shown about its service while its faults lasted. */
+
+/**
+ * The outcomes of a period in which the faults did not change, in the order of a report:
+ * - `served`: every client that asked, and could reach the survivors, was served;
+ * - `unserved`: some were not, but they did not wait for as long as the limit;
+ * - `waived`: a client waited while its server was cut off, which its contract allows;
+ * - `excused`: the service is not declared to tolerate the faults.
+ */
+export const periodOutcomes = ['served', 'unserved', 'waived', 'excused'] as const;
+
+export type PeriodOutcome = (typeof periodOutcomes)[number];
+
+/** The longest of a run's periods with one outcome. */
+export interface FaultPeriod {
+  readonly outcome: PeriodOutcome;
+  /** The number of periods with this outcome. */
+  readonly count: number;
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Says what was wrong, as in `s4 was down`. */
+  readonly condition: string;
+  /** The clients that asked, but were not served. */
+  readonly waiting: readonly string[];
+  /** The number of operations that each group served, if the cluster can tell. */
+  readonly servedBy?: Readonly<Record<string, number>> | undefined;
+}
+
+/** The result of checking progress during faults. */
+export interface Availability {
+  /** The time within which a waiting client had to be served, in ms. */
+  readonly limitMs: number;
+  /** One entry per outcome. Periods without a fault, or in which no client asked, have none. */
+  readonly periods: readonly FaultPeriod[];
+}

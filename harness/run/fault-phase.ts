@@ -1,0 +1,83 @@
+import { assumptionsBrokenBy, type BrokenAssumption } from '../define/assumptions.ts';
+import type { Scenario } from '../define/scenario.ts';
+import type { FaultPhase } from '../define/tester.ts';
+import { AvailabilityWatch } from '../experiment/availability-watch.ts';
+import type { RunResult } from '../judge/result.ts';
+import type { Plan } from '../define/plan.ts';
+import type { ClusterRun } from '../experiment/topology.ts';
+
+/** Follows a run through its faults, and records how much a pass then means. */
+export class RunFaultPhase implements FaultPhase {
+  /** Undefined unless the plan checks progress. */
+  private watch: AvailabilityWatch | undefined = undefined;
+  private readonly scenario: Scenario;
+  private readonly t: ClusterRun;
+  private unrecovered: string | undefined = undefined;
+
+  constructor(scenario: Scenario, t: ClusterRun) {
+    this.scenario = scenario;
+    this.t = t;
+  }
+
+  /** Starts to follow the clients. Call it after the scenario's `setup`. */
+  begin(): void {
+    const { t, scenario } = this;
+    if (t.plan.checksProgress !== true || t.plan.params['safetyOnly'] === true) return;
+    const { tolerance } = t.topology;
+    this.watch = tolerance && new AvailabilityWatch(t, scenario.cluster!, tolerance);
+  }
+
+  waitUntil(endMs: number, excuse?: () => string | undefined): Promise<void> {
+    const { t, watch } = this;
+    if (watch === undefined) return t.sleep(Math.max(0, endMs - t.now()));
+    return watch.watchUntil(endMs, () => excuse?.() ?? this.excuse());
+  }
+
+  endIfExcused(): Promise<never> | undefined {
+    const excuse = this.excuse();
+    if (excuse === undefined) return undefined;
+    this.skipRecovery(excuse);
+    this.t.finish();
+    return new Promise(() => {});
+  }
+
+  skipRecovery(reason: string): void {
+    this.unrecovered = reason;
+  }
+
+  /** Returns the assumptions of the scenario's protocol that a plan breaks. */
+  brokenBy(plan: Plan): BrokenAssumption[] {
+    const { scenario, t, watch } = this;
+    const crashes = scenario.crashLimits?.(plan.params);
+    const clients = t.plannedNodes.filter(({ isClient }) => isClient).map(({ id }) => id);
+    const broken = crashes === undefined ? [] : assumptionsBrokenBy(plan.faults, crashes, clients);
+    return [
+      // A tolerated outage may take several fragile nodes at once.
+      ...broken.filter(({ id }) => id !== 'spacing' || watch?.hasLostTooMany !== false),
+      ...(scenario.brokenAssumptions?.(plan) ?? []),
+    ];
+  }
+
+  /** Returns the fields of a passing result that say what the service has survived. */
+  passFields(): Pick<RunResult, 'availability' | 'unrecovered' | 'brokenAssumptions'> {
+    const { unrecovered } = this;
+    const availability = this.watch?.availability;
+    const broken = this.broken().map(({ message }) => message);
+    return {
+      ...(availability !== undefined && { availability }),
+      ...(unrecovered !== undefined && { unrecovered }),
+      ...(broken.length > 0 && { brokenAssumptions: broken }),
+    };
+  }
+
+  private excuse(): string | undefined {
+    return this.broken().length > 0 ? "the run is outside the protocol's model" : undefined;
+  }
+
+  /** A scenario demands that the code survives its own faults, whatever they break. */
+  private broken(): BrokenAssumption[] {
+    const { t } = this;
+    if (t.plan.checksProgress !== true) return [];
+    return this.brokenBy({ ...t.plan, faults: t.world.faultsStarted });
+  }
+}

@@ -1,0 +1,46 @@
+/** Sums up what the passing runs of a sweep have survived. */
+import { periodOutcomes, type PeriodOutcome } from '../judge/availability.ts';
+import type { RunResult } from '../judge/result.ts';
+
+/** A statement that holds for some seeds, in the words of the first one. */
+export interface Occurrence {
+  readonly seeds: number;
+  readonly seed: string;
+  readonly text: string;
+  /** True if the text is the same for all of these seeds. */
+  readonly isUniform: boolean;
+}
+
+/** The counterparts of a result's fields, over the runs that passed. */
+export interface Survival extends Pick<RunResult, 'settings' | 'checked' | 'brokenAssumptions'> {
+  /** For each outcome, the seeds that had such a period, and the condition of the cluster. */
+  readonly periods: Partial<Record<PeriodOutcome, Occurrence>>;
+  /** The limit for progress during faults, in ms. Undefined if that progress was not checked. */
+  readonly limitMs?: number | undefined;
+  readonly unrecovered?: Occurrence | undefined;
+}
+
+/** Adds a result. Returns undefined for as long as no result has any of the fields. */
+export function addSurvival(before: Survival | undefined, result: RunResult): Survival | undefined {
+  const { seed, availability, unrecovered, checked, settings, brokenAssumptions = [] } = result;
+  if ((availability ?? unrecovered ?? checked) === undefined) return before;
+  const add = (known: Occurrence | undefined, text: string | undefined): Occurrence | undefined => {
+    if (text === undefined) return known;
+    if (known === undefined) return { seeds: 1, seed, text, isUniform: true };
+    return { ...known, seeds: known.seeds + 1, isUniform: known.isUniform && known.text === text };
+  };
+  const periods = periodOutcomes.map((outcome) => {
+    const period = availability?.periods.find((one) => one.outcome === outcome);
+    return [outcome, add(before?.periods[outcome], period?.condition)] as const;
+  });
+  // The run with the fewest checks speaks for the sweep, so that it claims none too many.
+  const hasFewer = (checked?.count ?? Infinity) < (before?.checked?.count ?? Infinity);
+  return {
+    settings,
+    checked: hasFewer ? checked : before?.checked,
+    limitMs: availability?.limitMs,
+    periods: Object.fromEntries(periods),
+    unrecovered: add(before?.unrecovered, unrecovered),
+    brokenAssumptions: [...new Set([...(before?.brokenAssumptions ?? []), ...brokenAssumptions])],
+  };
+}

@@ -1,0 +1,117 @@
+/** Says how much a pass means: what the service has survived, and what was not demanded of it. */
+import {
+  periodOutcomes,
+  type FaultPeriod,
+  type PeriodOutcome,
+} from '../../harness/judge/availability.ts';
+import type { RunResult } from '../../harness/judge/result.ts';
+import type { SweepSummary } from '../../harness/sweep/summary.ts';
+import type { Occurrence } from '../../harness/sweep/survival.ts';
+import { duration } from './measurements.ts';
+
+/** With more waiting clients than this, a report only counts them. */
+const MAX_NAMED_CLIENTS = 5;
+
+const OWN_FAULTS = 'demanded only after healing; name a fault to demand it while that lasts';
+
+/** Returns the limits of a pass that belong in its first line. */
+export function runCaveats({ isUnserved, unrecovered }: RunResult): string[] {
+  return [
+    ...(isUnserved === true ? ['nothing was served'] : []),
+    ...(unrecovered === undefined ? [] : ['recovery was not checked']),
+  ];
+}
+
+/** Like {@link runCaveats}, for a sweep. */
+export function sweepCaveats({
+  unserved,
+  survival,
+}: Pick<SweepSummary, 'unserved' | 'survival'>): string[] {
+  const unrecovered = survival?.unrecovered?.seeds;
+  return [
+    ...(unserved === undefined ? [] : [`nothing was served in ${seedsText(unserved)}`]),
+    ...(unrecovered === undefined ? [] : [`recovery was not checked in ${seedsText(unrecovered)}`]),
+  ];
+}
+
+/** Explains why a run did not have to recover, and names the assumptions that it has broken. */
+export function assumptionTexts({
+  unrecovered,
+  brokenAssumptions = [],
+}: Pick<RunResult, 'unrecovered' | 'brokenAssumptions'>): string[] {
+  return [
+    ...(unrecovered === undefined ? [] : [`not checked: recovery, because ${unrecovered}`]),
+    ...brokenAssumptions.map((text) => `note: the run breaks the assumption that ${text}`),
+  ];
+}
+
+/** Formats the parameters of an experiment as `--set` takes them. */
+export function settingsText({ settings = {} }: Pick<RunResult, 'settings'>): string {
+  return Object.entries(settings)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(', ');
+}
+
+/**
+ * Says how the service fared while the faults of a run lasted.
+ * @param hasOwnFaults true if a cluster ran under its scenario's random mix of faults
+ */
+export function progressText({ availability }: RunResult, hasOwnFaults: boolean): string {
+  if (availability === undefined) return hasOwnFaults ? OWN_FAULTS : '';
+  return availability.periods.map((period) => periodText(period, availability.limitMs)).join('; ');
+}
+
+function periodText(period: FaultPeriod, limitMs: number): string {
+  const { outcome, count, fromMs, untilMs, condition, waiting, servedBy } = period;
+  const who = waiting.length > MAX_NAMED_CLIENTS ? `${waiting.length} clients` : waiting.join(', ');
+  const length = outcome === 'served' ? '' : `for ${duration(untilMs - fromMs)} `;
+  const others = count === 1 ? '' : `, and in ${count - 1} other period${count === 2 ? '' : 's'}`;
+  const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
+  return sentence(outcome, who, `${length}while ${condition}${groups}${others}`, limitMs);
+}
+
+function groupsText(servedBy: Readonly<Record<string, number>>): string {
+  const counts = Object.entries(servedBy).map(([group, count]) => `${count} by ${group}`);
+  return counts.length > 1 ? ` (operations served meanwhile: ${counts.join(', ')})` : '';
+}
+
+function sentence(outcome: PeriodOutcome, who: string, when: string, limitMs: number): string {
+  const sentences: Record<PeriodOutcome, string> = {
+    served: `the service kept working ${when}`,
+    unserved: `not shown ${when}: ${who} waited, but within the limit of ${duration(limitMs)}`,
+    waived: `not shown ${when}: ${who} waited, which is allowed while a server is cut off`,
+    excused: `not demanded ${when}`,
+  };
+  return sentences[outcome];
+}
+
+/** Returns the paragraphs in which a sweep says what its passing runs have shown. */
+export function sweepSurvivalTexts({ survival }: Pick<SweepSummary, 'survival'>): string[] {
+  if (survival === undefined) return [];
+  const { periods, limitMs, checked, unrecovered, brokenAssumptions } = survival;
+  const progress = periodOutcomes.flatMap((outcome) => {
+    const found = periods[outcome];
+    return found ? sentence(outcome, 'a client', occurrenceText(found), limitMs!) : [];
+  });
+  const others = checked === undefined ? 0 : checked.count - checked.main.length;
+  const rows = {
+    settings: settingsText(survival),
+    checked: [...(checked?.main ?? []), ...(others > 0 ? [`${others} more`] : [])].join('; '),
+    progress: progress.join('; '),
+  };
+  return [
+    ...Object.entries(rows).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`)),
+    ...assumptionTexts({
+      unrecovered: unrecovered && `${unrecovered.text} (first in seed ${unrecovered.seed})`,
+      brokenAssumptions,
+    }),
+  ];
+}
+
+function occurrenceText({ seeds, seed, text, isUniform }: Occurrence): string {
+  return `in ${seedsText(seeds)}${isUniform ? '' : `, as in seed ${seed}`} while ${text}`;
+}
+
+function seedsText(count: number): string {
+  return `${count} seed${count === 1 ? '' : 's'}`;
+}

@@ -1,0 +1,106 @@
+/** The parameters that change the timeouts of the reference Raft. */
+import { z } from 'zod';
+import type { BrokenAssumption } from '../../harness/define/assumptions.ts';
+import type { Plan } from '../../harness/define/plan.ts';
+import { raftOf, raftPorts, type MakeRaft } from '../../raft/index.ts';
+import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
+import { PlanError } from '../../sim/index.ts';
+
+export interface TimingParams {
+  /** A range such as `150..300`, or a number T for the range from T to 2T. */
+  readonly electionMs?: string | number | undefined;
+  readonly heartbeatMs?: number | undefined;
+}
+
+/** The longest timeout, in ms. Several elections must fit into the time for recovery. */
+const MAX_MS = 10_000;
+
+const RANGE = `expected a rising range of 1 to ${MAX_MS} ms, such as 150..300`;
+
+/** The schemas of {@link TimingParams}, to spread into a scenario's parameters. */
+export const timingFields: {
+  electionMs: z.ZodOptional<z.ZodType<string | number>>;
+  heartbeatMs: z.ZodOptional<z.ZodInt>;
+} = {
+  electionMs: z
+    .union([z.string(), z.number()], RANGE)
+    .refine((electionMs) => {
+      const [minMs, maxMs] = electionRange({ electionMs });
+      return minMs >= 1 && minMs <= maxMs && maxMs <= MAX_MS;
+    }, RANGE)
+    .optional()
+    .describe(
+      'election timeouts of the reference Raft in ms, by default ' +
+        `${ELECTION_TIMEOUT_MS.join('..')}; one number T stands for T..2T`,
+    ),
+  heartbeatMs: z
+    .int()
+    .min(1)
+    .max(MAX_MS)
+    .optional()
+    .describe(
+      `heartbeat interval of the reference Raft in ms, by default ${raftPorts.heartbeatMs}`,
+    ),
+};
+
+/** Returns the shortest and the longest election timeout. Both are NaN for invalid text. */
+function electionRange({ electionMs }: TimingParams): readonly [number, number] {
+  if (electionMs === undefined) return ELECTION_TIMEOUT_MS;
+  const [, min, max] = /^(\d+)(?:ms)?(?:\.\.(\d+)(?:ms)?)?$/.exec(String(electionMs)) ?? [];
+  return [Number(min), max === undefined ? 2 * Number(min) : Number(max)];
+}
+
+/** Returns the factor by which longer election timeouts extend the handouts' time limits. */
+export function slowdownOf(params: TimingParams): number {
+  return Math.ceil(electionRange(params)[1] / ELECTION_TIMEOUT_MS[1]);
+}
+
+/** Returns true if a Raft is built from the reference's parts, with the reference's timers. */
+function hasReferenceTimers(make: MakeRaft): make is ReturnType<typeof raftOf> {
+  const { ports } = make as Partial<ReturnType<typeof raftOf>>;
+  const { electionTimeoutMs, heartbeatMs } = raftPorts;
+  return ports?.electionTimeoutMs === electionTimeoutMs && ports.heartbeatMs === heartbeatMs;
+}
+
+/**
+ * Applies a run's {@link TimingParams}, if it has any, to its Raft.
+ * @throws PlanError if that Raft chooses its own timeouts
+ */
+export function withTiming(make: MakeRaft, params: unknown): MakeRaft {
+  const timing = params as TimingParams;
+  const name = (['electionMs', 'heartbeatMs'] as const).find((key) => timing[key] !== undefined);
+  if (name === undefined) return make;
+  if (!hasReferenceTimers(make)) {
+    throw new PlanError(
+      `${name} applies only to the reference Raft, but the Raft of this run has its own ` +
+        'timeouts; change them in its code instead',
+    );
+  }
+  const [range, { heartbeatMs = raftPorts.heartbeatMs }] = [electionRange(timing), timing];
+  return raftOf({
+    rules: make.rules,
+    ports: { ...make.ports, heartbeatMs, electionTimeoutMs: (env) => env.random.between(...range) },
+  });
+}
+
+/** Returns the timeouts of a run's Raft, as `--set` spells them, if they are known. */
+export function timingOf(make: MakeRaft, params: TimingParams): Record<string, string | number> {
+  const { heartbeatMs = raftPorts.heartbeatMs } = params;
+  if (!hasReferenceTimers(make)) return {};
+  return { electionMs: electionRange(params).join('..'), heartbeatMs };
+}
+
+/** Returns Raft's requirements on timing (§5.2, §5.6) that a plan's parameters break. */
+export function brokenTiming({ params, faults }: Plan): BrokenAssumption[] {
+  const timing: TimingParams = params;
+  if ((timing.electionMs ?? timing.heartbeatMs) === undefined) return [];
+  const [minMs, maxMs] = electionRange(timing);
+  const { heartbeatMs = raftPorts.heartbeatMs } = timing;
+  // The reliable network takes up to 1 ms per message.
+  const delayMs = 1 + Math.max(0, ...faults.map((f) => (f.kind === 'delay' ? f.extraMs[1] : 0)));
+  const assumptions = [
+    [heartbeatMs + 2 * delayMs < minMs, 'a heartbeat and its reply fit into an election timeout'],
+    [maxMs - minMs > delayMs, 'election timeouts differ by more than the delay of a message'],
+  ] as const;
+  return assumptions.flatMap(([holds, message]) => (holds ? [] : { id: message, message }));
+}
