@@ -116,6 +116,7 @@ export {
   type Restriction,
   type Restrictions,
 } from './system/restrictions.ts';
+export { minorityOf, type Spares } from './system/spares.ts';
 export { anyMinority, anyOf, inEachGroup, type Outage, type OutageKind } from './system/outages.ts';
 export { type Cost, expectBoundedGrowth, type Growth, randomText } from './workload/growth.ts';
 export { type MessageFilter, nthMessage, runningNode, Traffic } from './system/traffic.ts';

@@ -16,6 +16,8 @@ export interface BrokenAssumption {
   /** Identifies the assumption, whichever nodes and times break it. */
   readonly id: string;
   readonly message: string;
+  /** True if breaking it does no lasting damage, so that the system must still recover. */
+  readonly endsWithFaults?: boolean;
 }
 
 /** Returns true if a fault makes a node lose its memory. */

@@ -30,7 +30,10 @@ export function sizeParams(
     const reject = (problem: string): never => {
       throw new PlanError(`${option}: ${scenario.name} ${problem}`);
     };
-    const entries = Object.entries(paramsForSize(scenario, setting, count, reject));
+    // Only the first parameter is the size. The others are defaults that suit it.
+    const entries = Object.entries(paramsForSize(scenario, setting, count, reject)).filter(
+      ([name], i) => i === 0 || !(name in given),
+    );
     for (const [name, value] of entries) {
       rejectSetTwice(option, name, given);
       const [issue] = z.safeParse(scenario.params.shape[name]!, value).error?.issues ?? [];

@@ -71,7 +71,8 @@ export class RunFaultPhase implements FaultPhase {
   }
 
   private excuse(): string | undefined {
-    return this.broken().length > 0 ? "the run is outside the protocol's model" : undefined;
+    const mayBeDamaged = this.broken().some(({ endsWithFaults }) => endsWithFaults !== true);
+    return mayBeDamaged ? "the run is outside the protocol's model" : undefined;
   }
 
   /** A scenario demands that the code survives its own faults, whatever they break. */

@@ -35,6 +35,7 @@ const OPTIONAL: Needed = {
   advice: 'object',
   selectors: 'object',
   cluster: 'object',
+  experiment: 'object',
   world: 'object',
   chaos: 'function',
   serverPlans: 'function',

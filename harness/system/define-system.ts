@@ -34,7 +34,7 @@ import {
 } from './standard-scenarios.ts';
 import { unknownNameProblem } from '../define/needed.ts';
 import { loadField, type LoadParams } from '../workload/follow-faults.ts';
-import { declaredCluster } from './declared-cluster.ts';
+import { experimentFieldsOf } from './experiment-fields.ts';
 
 /**
  * The definition of any system, with its type parameters widened. The parameters need no static
@@ -254,8 +254,7 @@ function buildScenario(
     eventChecks: eventChecksOf(system, checks).filter((name) => !isAdvice(name)),
     essentialChecks: essentialChecksOf(shared, spec.name),
     crashLimits: (values) => crashLimitsOf(system, values as unknown as Phases),
-    experiment: experimentSupportOf(system, spec),
-    cluster: declaredCluster(system, params.shape) as Scenario['cluster'],
+    ...experimentFieldsOf(system, spec, params.shape),
     selectors: system.selectors,
     sizes: shared.sizes,
     world: { profile: 'lan', ...system.world },
@@ -272,33 +271,6 @@ function buildScenario(
         ...checks.flatMap((check) => check.unchecked?.(cluster) ?? []),
       ].filter((text) => !isAdvice(text)),
   });
-}
-
-/** Of a built-in system's scenarios, only those of random faults accept an experiment's faults. */
-function experimentSupportOf(
-  system: ResolvedSystem,
-  { name, clientSide }: ScenarioSpec,
-): Scenario['experiment'] {
-  if (system.isBuiltIn === true && !name.endsWith('chaos')) return undefined;
-  return {
-    // A scenario's own workload may also use `thinkMs` within an operation.
-    startsOnTime:
-      (system.isBuiltIn === true && (clientSide === undefined || name.endsWith('/chaos'))) ||
-      (system.loadFollowsFaults === true && name.endsWith('/chaos')),
-    world(params) {
-      // A user's scenario keeps the profiles that it has chosen.
-      if (!name.endsWith('chaos')) return {};
-      const { profile = 'lan', disk, clocks, hardware } = system.world ?? {};
-      const streams = new Streams('1');
-      const chaos = system.chaos?.((stream) => streams.stream(stream), params as Phases) ?? {};
-      return {
-        profile,
-        disk: chaos.disks?.at(-1) ?? disk ?? 'torn',
-        clocks: clocks ?? chaos.clocks?.[0] ?? 'perfect',
-        hardware: hardware ?? chaos.hardware?.[0] ?? 'ideal',
-      };
-    },
-  };
 }
 
 function drawPlan(

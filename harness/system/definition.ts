@@ -13,6 +13,8 @@ import type { Adversary } from './adversary.ts';
 import type { Outage } from './outages.ts';
 import type { Restrictions } from './restrictions.ts';
 import type { EventInvariant, Report, SystemEvent } from './events.ts';
+import type { ExperimentSupport } from '../define/experiment-support.ts';
+import type { Spares } from './spares.ts';
 import type { ClusterDeclaration } from '../define/cluster.ts';
 
 /** The context that is passed to the code that starts a server or a client. */
@@ -169,6 +171,26 @@ export type StandardScenarioName =
   | 'derived-lies'
   | 'malformed-lies';
 
+/** The facts about a system's cluster that experiments need. */
+export interface SystemTopology<P, O> extends Partial<
+  Pick<
+    ClusterDeclaration<P, Cluster<O>>,
+    'size' | 'resize' | 'servers' | 'groups' | 'fixedRoles' | 'roles' | 'canLose'
+  >
+> {
+  /**
+   * Returns the sets of nodes whose losses are tolerated in any combination, such as a minority of
+   * each shard. Default: only the outages of `tolerates` are tolerated.
+   */
+  spares?(params: P): readonly Spares[];
+  /**
+   * Returns the longest round trip that each of the protocol's timeouts allows, in ms. A key is the
+   * timeout's parameter, or a phrase if it has none. The result of an experiment names the limits
+   * that its latency exceeds. Default: none, because every retry backs off.
+   */
+  delayLimits?(params: P): Readonly<Record<string, number>>;
+}
+
 /** The parts of a system that describe its nodes and faults. `P` is the type of all parameters. */
 export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   /** The kinds of node, by name. Their nodes start in this order. */
@@ -233,12 +255,9 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
    * always targets. Default: all nodes of the roles form one group, and a parameter with a name
    * such as `servers` or `workers` is its size.
    */
-  readonly cluster?: Partial<
-    Pick<
-      ClusterDeclaration<P, Cluster<O>>,
-      'size' | 'resize' | 'servers' | 'groups' | 'fixedRoles' | 'roles' | 'canLose'
-    >
-  >;
+  readonly cluster?: SystemTopology<P, O>;
+  /** Adapts the parameters and the clients to an experiment. Default: they stay as they are. */
+  readonly experiment?: Pick<ExperimentSupport<P>, 'paramsFor' | 'adaptClient' | 'counters'>;
   /** The default profiles. Default: the `lan` network, with perfect disks and clocks. */
   readonly world?: Partial<Omit<Decisions, 'clients' | 'faults'>>;
   /**

@@ -35,7 +35,7 @@ export function anyOf(
     left === 0
       ? [[]]
       : nodes
-          .slice(from)
+          .slice(from, Math.max(0, nodes.length - left + 1))
           .flatMap((node, i) => choices(from + i + 1, left - 1).map((rest) => [node, ...rest]));
   return count < 1 ? [] : choices(0, count).map((chosen) => ({ ...options, nodes: chosen }));
 }

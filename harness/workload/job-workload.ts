@@ -74,7 +74,7 @@ export function jobWorkload(programs: JobPrograms): Workload<JobLoad, SubmitJob>
   return {
     params: {
       clients: z.int().min(1).max(100).default(6).describe('number of clients'),
-      operations: z.int().min(1).max(1000).default(6).describe('number of jobs per client'),
+      operations: z.int().min(1).default(6).describe('number of jobs per client'),
       thinkMs: z.int().min(0).default(300).describe('longest pause before a job, in ms'),
       program: z
         .enum(['mix', ...programs.names])

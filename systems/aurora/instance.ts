@@ -20,8 +20,13 @@ interface Grant {
 /**
  * Runs the control plane. It chooses another writer only after the last writer's lease has expired.
  * The repair of a segment also starts a new epoch, in which the same instance stays the writer.
+ * @param onChosen receives the node of each new writer
  */
-export function serveControlPlane(env: Env, leaseMs: number): void {
+export function serveControlPlane(
+  env: Env,
+  leaseMs: number,
+  onChosen?: (node: string) => void,
+): void {
   let grant = env.disk.load<Grant>('grant', { epoch: 0 });
   let grantedAt = grant.epoch === 0 ? -Infinity : env.monotonic();
   const repairs = new Set<string>();
@@ -35,9 +40,11 @@ export function serveControlPlane(env: Env, leaseMs: number): void {
       repairs.add(repair);
       return grant;
     },
-    lease({ holder }: { holder: string }): Grant {
-      if (holder !== grant.holder && isOver(leaseMs, grantedAt, env.monotonic()))
+    lease({ holder }: { holder: string }, from: string): Grant {
+      if (holder !== grant.holder && isOver(leaseMs, grantedAt, env.monotonic())) {
         startEpoch(holder);
+        onChosen?.(from);
+      }
       if (holder === grant.holder) grantedAt = env.monotonic();
       return grant;
     },

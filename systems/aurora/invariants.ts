@@ -6,6 +6,8 @@ import { volumeOf } from './reference.ts';
 export class AuroraObserver {
   /** The storage nodes that have started at least once. */
   readonly started: Set<string> = new Set();
+  /** The instance that the control plane has chosen last. */
+  writer: string | undefined = undefined;
   private readonly t: Tester<unknown, unknown>;
   private epoch = 0;
 

@@ -5,10 +5,12 @@ import {
   defineSystem,
   inEachGroup,
   notFrom,
+  minorityOf,
   type Pack,
   refuseLong,
   settableMs,
 } from '../../harness/index.ts';
+import { maxRenewalMs } from '../parts/lease.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { quorumFigure, quorums } from './figure.ts';
@@ -37,6 +39,13 @@ import {
 import { QUORUM_CHECK, scenarios } from './scenarios.ts';
 import { SINGLE_READ_CHECK, smartStorage, smartStorageHints } from './smart-storage.ts';
 import { views } from './view.ts';
+
+/** Returns the storage nodes of each availability zone, by names such as `zoneA`. */
+function zonesOf(nodes: readonly string[]): Record<string, string[]> {
+  const zones: Record<string, string[]> = {};
+  for (const id of nodes) (zones[`zone${zoneOf(id)}`] ??= []).push(id);
+  return zones;
+}
 
 export const aurora: Pack = defineSystem({
   name: 'aurora',
@@ -72,7 +81,8 @@ export const aurora: Pack = defineSystem({
   roles: {
     control: {
       nodes: () => [CONTROL],
-      start: (env, { params }) => serveControlPlane(env, params.leaseMs),
+      start: (env, { params, observer }) =>
+        serveControlPlane(env, params.leaseMs, (node) => void (observer.writer = node)),
       isSynchronous: true,
       restricts: {
         ...notFrom(['writer'], ['new_epoch']),
@@ -114,6 +124,27 @@ export const aurora: Pack = defineSystem({
   tolerates: ({ groups }) =>
     inEachGroup([anyOf(WRITERS), ...volumeOf(groups).groups.map((nodes) => anyOf(nodes, 2))]),
   clientsRestart: true,
+  cluster: {
+    resize: (servers) =>
+      servers % 6 === 0 && servers <= 24
+        ? { groups: servers / 6 }
+        : '6, 12, 18 or 24 storage nodes',
+    servers: ({ groups }) => [...volumeOf(groups).groups.flat(), ...WRITERS],
+    groups: ({ groups }) =>
+      Object.fromEntries(volumeOf(groups).groups.map((nodes, i) => [`g${i}`, nodes])),
+    fixedRoles: ({ groups }) => zonesOf(volumeOf(groups).groups.flat()),
+    roles: {
+      writer: (_, { observer }) => observer.writer,
+      standby: (_, { observer }) => WRITERS.find((id) => id !== observer.writer),
+    },
+    spares: ({ groups }) => [
+      ...volumeOf(groups).groups.map(minorityOf),
+      { nodes: WRITERS, count: 1 },
+      { nodes: REPLICAS, count: REPLICAS.length },
+    ],
+    delayLimits: ({ leaseMs }) => ({ leaseMs: maxRenewalMs(leaseMs) }),
+  },
+  experiment: { counters: ['recoveries'] },
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRY_MS }),
   // Aim extra faults at the writers. Most nodes are storage nodes, so faults at randomly chosen
   // nodes would rarely cause a failover and a recovery.

@@ -8,6 +8,7 @@ import {
   settableMs,
   type SystemEvent,
 } from '../../harness/index.ts';
+import { isTimedClient } from '../../harness/workload/follow-faults.ts';
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { attack, attackFigure } from './attack.ts';
 import { bugs } from './bugs.ts';
@@ -146,6 +147,21 @@ export const bitcoin: Pack = defineSystem({
   },
   client: (env, { params, observer }) => new Wallet(env, observer, params.miners),
   clientsRestart: true,
+  cluster: {
+    size: 'miners',
+    servers: ({ miners }) => fleet('m', miners),
+    // If a block spreads more slowly than the next one is found, most blocks cause a fork.
+    delayLimits: ({ blockMs }) => ({ blockMs }),
+  },
+  experiment: {
+    counters: ['blocks', 'abandoned blocks'],
+    // The declared outages assume that each wallet uses only its own miner.
+    adaptClient(client, _, { miners }) {
+      if (!isTimedClient(client)) return client;
+      const node = homeOf(Number(client.id.slice(1)), miners);
+      return { ...client, intents: client.intents.map((intent) => ({ ...intent, node })) };
+    },
+  },
   timeouts: ({ blockMs }) => ({ block: blockMs, twoBlocks: 2 * blockMs }),
   tolerates: outagesOf,
   adversary: {

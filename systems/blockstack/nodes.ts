@@ -7,19 +7,21 @@ import { isOperation } from './operation-shape.ts';
 import type { Miner, NameNode } from './contract.ts';
 import type { BlockstackObserver } from './observer.ts';
 
+/** The miners that users and name nodes talk to. A run may have further ones. */
 export const MINERS: readonly string[] = ['m0', 'm1', 'm2'];
 /** The IDs of the name nodes. `n0` reads the blockchain from miner `m0`, and `n1` from `m1`. */
 export const NAME_NODES: readonly string[] = ['n0', 'n1'];
 
-/** Runs a Bitcoin miner with a third of the mining power. */
+/** Runs a Bitcoin miner with an equal share of the mining power. */
 export function serveMiner(
   env: Env,
+  miners: readonly string[],
   observer: BlockstackObserver,
   onMined: (block: Block) => void,
 ): void {
   const { network } = observer;
-  const node = new Node(env, network.configFor(MINERS.filter((id) => id !== env.id)), bitcoinRules);
-  network.mine(env, node, 33, onMined);
+  const node = new Node(env, network.configFor(miners.filter((id) => id !== env.id)), bitcoinRules);
+  network.mine(env, node, Math.floor(100 / miners.length), onMined);
   const chain: Miner['chain'] = ({ from }) => {
     const { staged } = observer;
     if (staged !== undefined) {

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { defineSystem, fleet, notFrom, type Pack, settableMs } from '../../harness/index.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
 import { hasAwkwardInputs } from '../../harness/workload/awkward-inputs.ts';
@@ -24,7 +25,10 @@ export const blockstack: Pack = defineSystem({
   summary:
     'Names get owners without a central registry, because every node replays the same ' +
     'operations in the order that a blockchain gives them.',
-  params: { blockMs: settableMs(50, 100, 'intended mean time between blocks') },
+  params: {
+    miners: z.int().min(3).max(10).default(3).describe('number of Bitcoin miners'),
+    blockMs: settableMs(50, 100, 'intended mean time between blocks'),
+  },
   defaults: { clients: 2, operations: 3, thinkMs: 100, chaosMs: 3000, convergeMs: 90_000 },
   layers: blockstackLayers,
   contract: { makeNameNode: ['height', 'levelAt', 'namesAt'], makeThinClient: ['operationsAt'] },
@@ -35,9 +39,9 @@ export const blockstack: Pack = defineSystem({
   observer: (t) => new BlockstackObserver(t),
   roles: {
     miner: {
-      nodes: () => MINERS,
+      nodes: ({ miners }) => fleet('m', miners),
       start(env, { observer, t }) {
-        serveMiner(env, observer, (block) => {
+        serveMiner(env, fleet('m', t.params.miners), observer, (block) => {
           t.reveal('blocks', '', (): ShownBlock => ({
             ...block,
             id: observer.network.idOfBlock(block),
@@ -97,6 +101,14 @@ export const blockstack: Pack = defineSystem({
       kinds: ['cut-off'],
     })),
   clientsRestart: true,
+  cluster: {
+    size: 'miners',
+    servers: ({ miners }) => [...fleet('m', miners), ...NAME_NODES],
+    groups: ({ miners }) => ({ miners: fleet('m', miners) }),
+    // If a block spreads more slowly than the next one is found, most blocks cause a fork.
+    delayLimits: ({ blockMs }) => ({ blockMs }),
+  },
+  experiment: { counters: ['abandoned blocks'] },
   timeouts: ({ blockMs }) => ({ twoBlocks: 2 * blockMs }),
   unrecoverable(_, { observer }) {
     observer.expectAgreement(true);

@@ -13,7 +13,10 @@ import { LEVEL_LIES } from './relay.ts';
 import type { User } from './user.ts';
 import { sleepUntil, startField } from '../../harness/workload/follow-faults.ts';
 
-export type BlockstackParams = SystemParams<{ readonly blockMs: number }, ClientLoad>;
+export type BlockstackParams = SystemParams<
+  { readonly miners: number; readonly blockMs: number },
+  ClientLoad
+>;
 
 /**
  * The operations that a user's plan may contain. The following attacks must have no effect:

@@ -148,6 +148,9 @@ export const certificateTransparency: Pack = defineSystem({
   },
   client: makeCaller,
   clientsRestart: true,
+  cluster: {
+    resize: (servers) => (servers === 1 ? {} : 'one log'),
+  },
   timeouts: ({ mergeMs }) => ({ merge: mergeMs }),
   adversary: {
     coalitions: () => [['log']],

@@ -5,12 +5,15 @@ import {
   drawCrashes,
   fleet,
   lastingKinds,
+  minorityOf,
   type Pack,
   roles,
   settableMs,
   stringWorkload,
   textsAreLinearizable,
 } from '../../harness/index.ts';
+import { maxRenewalMs } from '../parts/lease.ts';
+import { raftDelayLimit } from '../parts/service.ts';
 import { GroupClient } from '../parts/group-client.ts';
 import { membershipProblem } from '../parts/membership.ts';
 import { bugs } from './bugs.ts';
@@ -77,6 +80,20 @@ export const chainReplication: Pack = defineSystem({
     new GroupClient(env, observer.group).texts(layers.queried, 'query', 'update'),
   variants: { 'craq/': { layers: craqLayers } },
   clientsRestart: true,
+  cluster: {
+    size: 'servers',
+    servers: ({ servers }) => fleet('s', servers),
+    canLose: (_, { observer }, nodes) => observer.survivors().some((id) => !nodes.includes(id)),
+    spares: ({ servers, masters }) => [
+      { nodes: fleet('s', servers), count: servers - 1 },
+      minorityOf(fleet('m', masters)),
+    ],
+    delayLimits: ({ leaseMs, masters }) => ({
+      // Replicated masters need a second round trip to grant a lease.
+      leaseMs: maxRenewalMs(leaseMs) / Math.min(masters, 2),
+      ...raftDelayLimit(masters),
+    }),
+  },
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRANSMIT_MS }),
   selectors: {
     head: (_, { observer }) => observer.expendable(0),

@@ -94,6 +94,8 @@ export class RangeServer implements RangeReplica {
     retryUntilReply(env, epochs, 'ask', { op: 'read' }, onEpoch, {
       repeatMs,
       isOver: () => isOver,
+      // An old epoch is safe, because it only makes the lease shorter.
+      acceptsLateReply: true,
     });
   }
 

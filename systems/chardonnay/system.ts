@@ -8,10 +8,12 @@ import {
   type EventInvariant,
   fleet,
   inEachGroup,
+  minorityOf,
   type Pack,
   roles,
   settableMs,
 } from '../../harness/index.ts';
+import { raftDelayLimit } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import {
   connect,
@@ -34,6 +36,8 @@ import { serveEpochs } from './services.ts';
 import { snapshotsShowEpochs } from './snapshot-check.ts';
 import { views } from './view.ts';
 
+const GIVE_UP_MS = 1000;
+
 export const chardonnay: Pack = defineSystem({
   name: 'chardonnay',
   file: 'systems/chardonnay/system.ts',
@@ -54,7 +58,11 @@ export const chardonnay: Pack = defineSystem({
     epochMs: settableMs(1, 10, 'length of an epoch'),
     diskMs: settableMs(0, 2, 'time to read a key that is not cached'),
     leaseEpochs: z.int().min(20).max(1000).default(50).describe('length of a lease, in epochs'),
-    giveUpMs: settableMs(50, 1000, 'time after which a range assumes that a client has failed'),
+    giveUpMs: settableMs(
+      50,
+      GIVE_UP_MS,
+      'time after which a range assumes that a client has failed',
+    ),
     readsSnapshots: z
       .boolean()
       .default(false)
@@ -105,6 +113,25 @@ export const chardonnay: Pack = defineSystem({
   },
   client: (env, context) => connect(env, context, context.params.readsSnapshots),
   clientsRestart: true,
+  cluster: {
+    size: 'replicas',
+    servers: replicasOf,
+    groups: (params) => layoutOf(params).ranges,
+    roles: {
+      leader: (_, { observer }) =>
+        Object.keys(observer.layout.ranges).flatMap((range) => observer.leaderOf(range) ?? []),
+    },
+    spares: (params) => Object.values(layoutOf(params).ranges).map(minorityOf),
+    delayLimits: ({ giveUpMs, leaseEpochs, epochMs, replicas }) => ({
+      // A client locks its keys one by one, reads the epoch, and only then prepares.
+      giveUpMs: giveUpMs / 6,
+      // A renewal starts after half of the lease, and takes two round trips.
+      leaseEpochs: (leaseEpochs * epochMs) / 4,
+      ...raftDelayLimit(replicas),
+    }),
+  },
+  // `chardonnay/chaos` shortens this timeout to provoke aborts.
+  experiment: { paramsFor: () => ({ giveUpMs: GIVE_UP_MS }), counters: ['commits', 'aborts'] },
   timeouts: ({ leaseEpochs, epochMs, giveUpMs }) => ({
     lease: leaseEpochs * epochMs,
     giveUp: giveUpMs,

@@ -107,6 +107,11 @@ export const consistency: Pack = defineSystem({
   },
   client: (env, { layers, params }) => layers.makeRegisterClient(env, configOf(params)),
   clientsRestart: true,
+  cluster: {
+    resize: (servers) =>
+      servers === REPLICAS.length ? {} : `${REPLICAS.length} replicas, one per region`,
+    fixedRoles: () => Object.fromEntries(regionNames.map((name, i) => [name, [REPLICAS[i]!]])),
+  },
   timeouts: () => ({ repeat: REPEAT_MS }),
   world: { profile: 'wan' },
   chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'], disks: ['perfect'] }),

@@ -93,6 +93,14 @@ export const cops: Pack = defineSystem({
   // A datacenter is only cut off, because a lasting crash would also stop its clients.
   tolerates: (params) => sitesOf(params).map((nodes) => ({ nodes, kinds: ['cut-off'] })),
   clientsRestart: true,
+  cluster: {
+    size: 'servers',
+    // The servers of a datacenter hold different keys, so they are not a group of replicas.
+    fixedRoles: (params) =>
+      Object.fromEntries(datacentersOf(params).map((nodes, i) => [regionNames[i]!, nodes])),
+    // A get transaction has two rounds.
+    delayLimits: ({ transTimeMs }) => ({ transTimeMs: transTimeMs / 2 }),
+  },
   timeouts: () => ({ repeat: REPEAT_MS }),
   world: { profile: 'wan' },
   chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'] }),

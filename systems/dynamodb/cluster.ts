@@ -14,6 +14,7 @@ import {
   type Witnessed,
 } from '../../harness/index.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
+import type { ServiceReplica } from '../parts/service.ts';
 import { partOf } from '../parts/transaction.ts';
 import type { TableClient } from './client.ts';
 import type { DynamoPartition, Outcome, ReadingEvent, Table } from './contract.ts';
@@ -71,6 +72,7 @@ export class TableObserver {
   refused = 0;
   private readonly t: Pick<Tester<unknown, unknown>, 'count' | 'reveal'>;
   private readonly partitions = new Map<string, DynamoPartition>();
+  private readonly replicas = new Map<string, ServiceReplica>();
   private readonly ledgers = new Map<string, Ledger>();
   /**
    * The IDs of the transactions, in serial order. The ID of a read transaction is the `place` field
@@ -92,7 +94,12 @@ export class TableObserver {
   startLedger(env: Env, report: Report<TableEvent>): void {
     const ledger = new Ledger();
     this.ledgers.set(env.id, ledger);
-    serveLedger(env, this.table.ledger, ledger, report);
+    this.replicas.set(env.id, serveLedger(env, this.table.ledger, ledger, report));
+  }
+
+  /** Returns the replicas that believe that they lead a partition or the ledger. */
+  leaders(): string[] {
+    return [...this.replicas].filter(([, replica]) => replica.isLeader()).map(([id]) => id);
   }
 
   /**
@@ -110,7 +117,10 @@ export class TableObserver {
     this.partitions.set(env.id, partition);
     this.isOrderComplete &&= partition.summary !== undefined;
     const nodes = partitions.find((replicas) => replicas.includes(env.id))!;
-    servePartition(env, partition, { nodes, coordinators, report, admits });
+    this.replicas.set(
+      env.id,
+      servePartition(env, partition, { nodes, coordinators, report, admits }),
+    );
   }
 
   /**

@@ -1,6 +1,6 @@
 import type { StateMachine } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { serveMachine } from '../parts/service.ts';
+import { serveMachine, type ServiceReplica } from '../parts/service.ts';
 import type { Entry, LedgerRequest, Outcome } from './messages.ts';
 
 /**
@@ -81,13 +81,13 @@ export function serveLedger(
   nodes: readonly string[],
   ledger: Ledger,
   report: (event: LedgerEvent) => void,
-): void {
+): ServiceReplica {
   const reportDecision = ({ id, state }: Entry): void => {
     if (state === 'PREPARING') return;
     env.show({ transaction: id, state });
     report({ type: 'decided', id, state });
   };
-  serveMachine(env, nodes, ledger, (request, reply) => {
+  const replica = serveMachine(env, nodes, ledger, (request, reply) => {
     const { op } = request as LedgerRequest;
     if (op === 'decide' && reply !== null) reportDecision(reply as Entry);
     if (op === 'open' && (reply as Entry[]).length > 0) env.probe(TAKEN_ON);
@@ -95,6 +95,7 @@ export function serveLedger(
   // After a restart, report all saved decisions again, because the node may have crashed between
   // saving a decision and reporting it.
   for (const entry of ledger.decided) reportDecision(entry);
+  return replica;
 }
 
 const OUTCOMES: readonly unknown[] = ['COMMITTING', 'CANCELLING'] satisfies Outcome[];

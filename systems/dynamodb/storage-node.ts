@@ -1,6 +1,6 @@
 /** A storage node: it replicates a partition, serves its RPCs and notices stalled transactions. */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { serveMachine } from '../parts/service.ts';
+import { serveMachine, type ServiceReplica } from '../parts/service.ts';
 import { type DynamoPartition, type PartitionSummary, STALLED_MS } from './contract.ts';
 import type { PartitionRequest, PrepareRequest, WriteRequest } from './messages.ts';
 
@@ -28,7 +28,11 @@ export interface StorageConfig {
  */
 export const FOUND_PENDING = 'somebody asked for an item that was pending for long';
 
-export function servePartition(env: Env, partition: DynamoPartition, config: StorageConfig): void {
+export function servePartition(
+  env: Env,
+  partition: DynamoPartition,
+  config: StorageConfig,
+): ServiceReplica {
   const { nodes, coordinators, report, admits } = config;
   const reportOutcome = (type: 'COMMITTED' | 'CANCELLED' | 'WRITTEN', id: string): void => {
     env.show({ transaction: id, state: type });
@@ -75,6 +79,7 @@ export function servePartition(env: Env, partition: DynamoPartition, config: Sto
     commit: (request: { readonly id: string }) => submit('commit', request),
     cancel: (request: { readonly id: string }) => submit('cancel', request),
   });
+  return replica;
 }
 
 /**

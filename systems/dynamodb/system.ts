@@ -5,8 +5,10 @@ import {
   defineSystem,
   FIRST_BALANCE,
   inEachGroup,
+  minorityOf,
   type Pack,
 } from '../../harness/index.ts';
+import { raftDelayLimit } from '../parts/service.ts';
 import { serveTokens } from './admission.ts';
 import { decisionProblem } from './ledger.ts';
 import { bugs } from './bugs.ts';
@@ -97,6 +99,23 @@ export const dynamodb: Pack = defineSystem({
     return observer.transactWith(env, client);
   },
   clientsRestart: true,
+  cluster: {
+    size: 'replicas',
+    groups(params) {
+      const { ledger, partitions } = tableOf(params);
+      return { ledger, ...Object.fromEntries(partitions.map((nodes, i) => [`p${i}`, nodes])) };
+    },
+    roles: { leader: (_, { observer }) => observer.leaders() },
+    spares(params) {
+      const { coordinators, ledger, partitions } = tableOf(params);
+      return [
+        { nodes: coordinators, count: coordinators.length - 1 },
+        ...[ledger, ...partitions].map(minorityOf),
+      ];
+    },
+    delayLimits: ({ replicas }) => raftDelayLimit(replicas),
+  },
+  experiment: { counters: ['commits', 'cancels'] },
   timeouts: (params) => ({ retransmit: tableOf(params).repeatMs, recovery: STALLED_MS }),
   tolerates(params) {
     const { coordinators, ledger, partitions } = tableOf(params);

@@ -46,8 +46,15 @@ export class FarmObserver {
     return replicas.filter((machine) => this.isLiveMember(machine));
   }
 
+  /** Returns true if every region has a live replica on some other machine. */
+  canLose(machines: readonly string[]): boolean {
+    return this.layout.regions.every((region) =>
+      this.liveReplicasOf(region).some((id) => !machines.includes(id)),
+    );
+  }
+
   hasLostRegion(): boolean {
-    return this.layout.regions.some((region) => this.liveReplicasOf(region).length === 0);
+    return !this.canLose([]);
   }
 
   /**

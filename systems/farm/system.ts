@@ -9,6 +9,7 @@ import {
   roles,
   settableMs,
 } from '../../harness/index.ts';
+import { maxRenewalMs } from '../parts/lease.ts';
 import { membershipProblem } from '../parts/membership.ts';
 import { bugs } from './bugs.ts';
 import {
@@ -96,6 +97,18 @@ export const farm: Pack = defineSystem({
   client: (env, { observer, index }) =>
     env.id === 'auditor' ? connectAuditor(env, observer) : connect(env, observer.layout, index),
   clientsRestart: true,
+  cluster: {
+    resize: (machines) => ({ machines, ...(machines === 2 && { backups: 1 }) }),
+    servers: ({ machines }) => fleet('s', machines),
+    // The regions share their machines, so these roles are those of the first region.
+    roles: {
+      primary: (_, { observer }) => observer.liveReplicasOf('r0')[0],
+      backup: (_, { observer }) => observer.liveReplicasOf('r0')[1],
+    },
+    canLose: (_, { observer }, nodes) => observer.canLose(nodes),
+    delayLimits: ({ leaseMs }) => ({ leaseMs: maxRenewalMs(leaseMs) }),
+  },
+  experiment: { counters: ['commits', 'aborts', 'recoveries'] },
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: REPEAT_MS }),
   recoveryMs: recoveryMsOf,
   tolerates: outagesOf,

@@ -116,6 +116,12 @@ export const frangipani: Pack = defineSystem({
         ],
       })),
   clientsRestart: true,
+  cluster: {
+    size: 'servers',
+    servers: ({ servers }) => fleet('s', servers),
+    // A server writes only in the first two thirds of a lease, which must cover the next renewal.
+    delayLimits: ({ leaseMs }) => ({ leaseMs: leaseMs / 3 }),
+  },
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, 'write margin': leaseMs / 3 }),
   scenarios: [...scenarios, ...families],
   measurements: [writeSharing],

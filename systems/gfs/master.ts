@@ -194,6 +194,12 @@ export class Master {
     return { ok: true, secondaries: lease.replicas.slice(1) };
   }
 
+  /** Returns the replicas of the last granted or extended lease, with the primary first. */
+  lastLeased(): readonly string[] {
+    const leases = [...this.chunks.values()].flatMap(({ lease }) => lease ?? []);
+    return leases.toSorted((a, b) => b.grantedAt - a.grantedAt)[0]?.replicas ?? [];
+  }
+
   private isLeased({ lease }: Chunk): boolean {
     return !isOver(
       this.settings.leaseMs,

@@ -34,18 +34,23 @@ export const hdfsLayers: Partial<GfsLayers> = {
   makeGfsClient: (env, settings) => new HdfsClient(env, settings),
 };
 
+export const RETRY_MS = 60;
+
 /** Returns the settings of a small cluster, in which chunks fill up after a few records. */
 export function settingsOf({
   leaseMs,
   locationCacheMs,
   racks,
-}: Pick<GfsSettings, 'leaseMs' | 'locationCacheMs' | 'racks'>): GfsSettings {
+  retryMs = RETRY_MS,
+}: Pick<GfsSettings, 'leaseMs' | 'locationCacheMs' | 'racks'> & {
+  readonly retryMs?: number;
+}): GfsSettings {
   return {
     master: 'master',
     chunkBlocks: 8,
     blockBytes: 0,
     leaseMs,
-    retryMs: 60,
+    retryMs,
     locationCacheMs,
     racks,
   };

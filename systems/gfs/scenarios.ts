@@ -18,7 +18,7 @@ import type { GfsObserver } from './invariants.ts';
 import { type GfsLayers, settingsOf } from './reference.ts';
 
 type GfsParams = SystemParams<
-  Readonly<Record<'chunkservers' | 'racks' | 'leaseMs' | 'locationCacheMs', number>>,
+  Readonly<Record<'chunkservers' | 'racks' | 'leaseMs' | 'retryMs' | 'locationCacheMs', number>>,
   ClientLoad
 >;
 export type GfsScenario = SystemScenario<GfsParams, GfsLayers, GfsObserver, GfsEvent>;

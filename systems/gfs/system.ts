@@ -20,7 +20,8 @@ import { hdfsHint, hdfsScenarios, hdfsVariant } from './hdfs/scenarios.ts';
 import { GfsObserver, mutationsAreOrdered } from './invariants.ts';
 import { tableOne } from './lesson.ts';
 import { mapReduceOnGfs } from './mapreduce.ts';
-import { gfsLayers, settingsOf } from './reference.ts';
+import { gfsLayers, RETRY_MS, settingsOf } from './reference.ts';
+import { ATTEMPTS } from './rpc.ts';
 import { RESUME_CHECK, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 
@@ -37,6 +38,11 @@ export const gfs: Pack = defineSystem({
     chunkservers: z.int().min(1).max(20).default(4).describe('number of chunkservers'),
     racks: z.int().min(1).max(20).default(1).describe('number of racks, which only HDFS uses'),
     leaseMs: settableMs(200, 400, "length of a primary's lease"),
+    retryMs: settableMs(
+      20,
+      RETRY_MS,
+      `time between heartbeats and retries; a node is unreachable after ${ATTEMPTS} of them`,
+    ),
     locationCacheMs: settableMs(
       0,
       0,
@@ -75,7 +81,21 @@ export const gfs: Pack = defineSystem({
   client: (env, { layers, params }) => layers.makeGfsClient(env, settingsOf(params)),
   variants: { 'hdfs/': hdfsVariant },
   clientsRestart: true,
-  timeouts: ({ leaseMs }) => ({ lease: leaseMs, unreachable: 360 }),
+  cluster: {
+    size: 'chunkservers',
+    servers: ({ chunkservers }) => fleet('s', chunkservers),
+    // Each chunk has its own primary, so these roles are those of the latest lease.
+    roles: {
+      primary: (_, { observer }) => observer.masters.at(-1)?.lastLeased()[0],
+      secondary: (_, { observer }) => observer.masters.at(-1)?.lastLeased()[1],
+    },
+    // Data passes along three replicas within the attempts of one request, and within one lease.
+    delayLimits: ({ retryMs, leaseMs }) => ({
+      retryMs: (ATTEMPTS * retryMs) / 3,
+      leaseMs: leaseMs / 4,
+    }),
+  },
+  timeouts: ({ leaseMs, retryMs }) => ({ lease: leaseMs, unreachable: ATTEMPTS * retryMs }),
   // A chunk that was created before all chunkservers had started needs time to get its replicas.
   tolerates: ({ chunkservers, leaseMs }) =>
     chunkservers < 3 ? [] : anyOf(fleet('s', chunkservers), 1, { afterMs: 3 * leaseMs }),

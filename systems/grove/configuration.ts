@@ -33,6 +33,8 @@ export interface ServiceOptions {
   readonly leaseMs: number;
   /** Called for each newly reserved epoch. */
   readonly onReserve: (epoch: number) => void;
+  /** Called with the current servers whenever the service's state changes. */
+  readonly onChange?: (servers: readonly string[]) => void;
 }
 
 const FILE = 'configuration';
@@ -49,6 +51,7 @@ export function serveConfiguration(env: Env, options: ServiceOptions, rules: Gro
   const update = (changes: Partial<ServiceState>): void => {
     state = { ...state, ...changes };
     env.disk.save(FILE, JSON.stringify(state));
+    options.onChange?.(state.servers);
     show();
   };
   show();

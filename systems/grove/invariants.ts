@@ -5,6 +5,8 @@ import type { ReplicaEvent } from './contract.ts';
 export class GroveObserver {
   /** The highest epoch that the configuration service has reserved. */
   reserved = 0;
+  /** The servers that the configuration service names, with the primary first. */
+  members: readonly string[] = [];
   /** The servers of each epoch that has had a primary. */
   readonly servers: Map<number, readonly string[]> = new Map();
   /** The highest epoch in which a replica was sealed or stepped down as primary, or -1 if none. */

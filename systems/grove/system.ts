@@ -9,6 +9,7 @@ import {
   settableMs,
   textsAreLinearizable,
 } from '../../harness/index.ts';
+import { maxRenewalMs } from '../parts/lease.ts';
 import { clockProfile, type NodeOptions } from '../../sim/index.ts';
 import { bugs } from './bugs.ts';
 import { serveConfiguration } from './configuration.ts';
@@ -75,7 +76,12 @@ export const grove: Pack = defineSystem({
       nodes: () => ['config'],
       start(env, { params: { servers, leaseMs }, layers, observer }) {
         const onReserve = (epoch: number): void => void (observer.reserved = epoch);
-        serveConfiguration(env, { servers: fleet('s', servers), leaseMs, onReserve }, layers.rules);
+        const onChange = (members: readonly string[]): void => void (observer.members = members);
+        serveConfiguration(
+          env,
+          { servers: fleet('s', servers), leaseMs, onReserve, onChange },
+          layers.rules,
+        );
       },
       isSynchronous: true,
       options: boundedClock,
@@ -100,6 +106,21 @@ export const grove: Pack = defineSystem({
   },
   client: (env, { params, layers }) => makeClient(env, params, layers),
   clientsRestart: true,
+  cluster: {
+    size: 'servers',
+    servers: serversOf,
+    roles: {
+      primary: (_, { observer }) => observer.members[0],
+      backup: (_, { observer }) => observer.members[1],
+    },
+    // The monitor pauses, looks up the primary, and then waits two round trips for its write.
+    delayLimits: ({ silenceMs, leaseMs }) => ({
+      silenceMs: silenceMs / 4,
+      leaseMs: maxRenewalMs(leaseMs),
+    }),
+  },
+  // Each random reconfiguration would be an outage that the experiment has not named.
+  experiment: { paramsFor: () => ({ administrators: 0 }) },
   timeouts: ({ leaseMs, silenceMs }) => ({ lease: leaseMs, silence: silenceMs }),
   // Inject no clock faults, because leases are safe only if clock error stays within `clockMs`.
   chaos: () => ({ disks: ['perfect', 'lossy'], kinds: { ...replicatedKinds, clock: 0 } }),

@@ -107,8 +107,8 @@ export const scenarios: readonly LambdaScenario[] = [
   {
     name: 'lambda/chaos',
     // With 12 images, some are cached during the warm-up, and others still start cold during the
-    // faults. Roots rotate slowly, because publishing must finish within one rotation, and takes
-    // longer on a lossy network.
+    // faults. Roots rotate slowly, because a rotation makes the publisher start again, and
+    // publishing takes longer on a lossy network.
     defaults: { images: 12, thinkMs: 300, rotateMs: 1000, warmUpMs: 1000, chaosMs: 3000 },
     atLeast: {
       'under faults': 5,

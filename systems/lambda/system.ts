@@ -115,6 +115,12 @@ export const lambda: Pack = defineSystem({
   },
   client: () => undefined,
   clientsRestart: true,
+  cluster: {
+    size: 'workers',
+    groups: ({ caches }) => ({ zone: fleet('z', caches) }),
+    delayLimits: () => ({ 'the timeout of a read from the caches': CACHE_TIMEOUT_MS }),
+  },
+  experiment: { counters: ['origin reads'] },
   timeouts: ({ rotateMs }) => ({ cache: CACHE_TIMEOUT_MS, rotation: rotateMs }),
   // The cache servers only speed reads up, so functions must start even without any of them.
   tolerates: ({ caches }) => [{ nodes: fleet('z', caches) }, ...anyOf(fleet('z', caches))],

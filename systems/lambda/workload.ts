@@ -181,7 +181,7 @@ const intent = z.strictObject({
 export const imageWorkload: Workload<ImageLoad, undefined> = {
   params: {
     clients: z.int().min(1).max(1000).default(5).describe('number of clients'),
-    operations: z.int().min(1).max(1000).default(20).describe('number of operations per client'),
+    operations: z.int().min(1).default(20).describe('number of operations per client'),
     thinkMs: z.int().min(0).default(120).describe('longest pause before an operation, in ms'),
     images: z.int().min(1).max(100).default(6).describe('number of images'),
     workers: z.int().min(1).max(1000).default(3).describe('number of workers'),

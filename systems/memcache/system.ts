@@ -134,6 +134,11 @@ export const memcache: Pack = defineSystem({
   client: (env, context) => connect(env, context),
   tolerates: (params) => anyOf(cachesOf(params)),
   clientsRestart: true,
+  cluster: {
+    size: 'caches',
+    groups: (params) => ({ caches: cachesOf(params) }),
+    fixedRoles: (params) => ({ master: [regionsOf(params)[0]!.database] }),
+  },
   timeouts: () => ({ repeat: REPEAT_MS }),
   world: { profile: 'wan' },
   chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'] }),

@@ -47,3 +47,8 @@ export class Lease {
 export function isOver(ms: number, grantedAt: number, now: number): boolean {
   return now >= grantedAt + ms * DRIFT;
 }
+
+/** Returns the longest round trip with which four renewals per lease leave no gap, in ms. */
+export function maxRenewalMs(leaseMs: number): number {
+  return (3 * leaseMs) / 4;
+}

@@ -6,6 +6,8 @@ export interface RetryOptions {
   readonly repeatMs: number;
   /** Returns true if the reply is no longer needed, which ends the retries. Default: never. */
   readonly isOver?: (() => boolean) | undefined;
+  /** True if `isOver` ends only the retries, and a reply is still passed on. Default: false. */
+  readonly acceptsLateReply?: boolean | undefined;
   /** Returns false while the request must not be sent, which delays it. Default: always true. */
   readonly maySend?: (() => boolean) | undefined;
 }
@@ -23,7 +25,7 @@ export function retryUntilReply<Reply>(
   method: string,
   request: object,
   done: (reply: Reply, node: string) => void,
-  { repeatMs, isOver = () => false, maySend }: RetryOptions,
+  { repeatMs, isOver = () => false, acceptsLateReply = false, maySend }: RetryOptions,
 ): void {
   let hasReply = false;
   let attempts = 0;
@@ -33,7 +35,7 @@ export function retryUntilReply<Reply>(
     attempts = attempt + 1;
     const node = nodes[attempt % nodes.length]!;
     const onReply = (reply: unknown): void => {
-      if (hasReply || isOver()) return;
+      if (hasReply || (isOver() && !acceptsLateReply)) return;
       if (reply === undefined) {
         if (nodes.length > 1) env.setTimer(repeatMs / 10, () => send(attempt + 1));
         return;

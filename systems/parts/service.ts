@@ -1,4 +1,5 @@
 import { diskPersister, makeRaft, makeRsm, type StateMachine } from '../../raft/index.ts';
+import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { type CallOptions, type Env, LaterReply } from '../../sim/index.ts';
 
 /** Raft takes a snapshot when its log reaches this many bytes. */
@@ -93,6 +94,11 @@ function serveOnRaft(
     submit: (request, done) =>
       rsm.propose!(request, (result) => done(result.err === 'OK' ? result.result : undefined)),
   };
+}
+
+/** Returns the delay limit of a service. With several nodes, a vote must beat the next election. */
+export function raftDelayLimit(nodes: number): Record<string, number> {
+  return nodes > 1 ? { "Raft's election timeout": ELECTION_TIMEOUT_MS[0] } : {};
 }
 
 /** A client of a service that {@link serveMachine} runs. */

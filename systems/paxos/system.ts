@@ -83,6 +83,9 @@ export const paxos: Pack = defineSystem({
   },
   client: (env, { observer }) => connectToStore(env, observer.servers),
   clientsRestart: true,
+  cluster: {
+    size: 'servers',
+  },
   timeouts: ({ waitMs }) => ({ round: waitMs, client: CLIENT_TIMEOUT_MS }),
   tolerates: ({ servers }) => anyMinority(fleet('s', servers)),
   afterHealing: (t) => readAtEveryServer(t),

@@ -53,6 +53,8 @@ export class PbftObserver {
   readonly keys: Signatures = new Signatures();
   readonly clientKeys: Signatures = new Signatures();
   private readonly t: Tester<GroupParams, unknown>;
+  /** The newest view that a correct replica has reported entering. */
+  private view = 0;
 
   constructor(t: Tester<GroupParams, unknown>) {
     const { f, checkpointEvery } = t.params;
@@ -106,8 +108,15 @@ export class PbftObserver {
     };
   }
 
+  /** Returns the primary of the newest view, followed by the primaries of the next views. */
+  inOrderOfViews(): string[] {
+    const { replicas } = this.group;
+    return replicas.map((_, i) => replicas[(this.view + i) % replicas.length]!);
+  }
+
   /** Records each 'accepted', 'prepared' and 'committed' event for display in the viewer. */
   onEvent(event: PbftEvent, { node }: EventSource): void {
+    if (event.type === 'entered') this.view = Math.max(this.view, event.view);
     if ('view' in event && 'n' in event) this.t.reveal('votes', node, () => event);
   }
 }

@@ -69,6 +69,18 @@ export const pbft: Pack = defineSystem({
   },
   client: (env, { observer, layers }) => observer.connect(env, layers),
   clientsRestart: true,
+  cluster: {
+    resize: (servers) =>
+      servers % 3 === 1 && servers >= 4 && servers <= 16
+        ? { f: (servers - 1) / 3 }
+        : '3f + 1 replicas (4, 7, 10, 13 or 16)',
+    roles: {
+      primary: (_, { observer }) => observer.inOrderOfViews()[0],
+      backup: (_, { observer }) => observer.inOrderOfViews().at(-1),
+    },
+    // A backup that forwards a request waits for four messages until it can execute it.
+    delayLimits: ({ timeoutMs }) => ({ timeoutMs: timeoutMs / 2 }),
+  },
   timeouts: ({ timeoutMs, repeatMs }) => ({ view: timeoutMs, retransmit: repeatMs }),
   tolerates: ({ f }) => anyOf(replicasOf(f), f),
   adversary: {

@@ -20,7 +20,7 @@ import { expectGroupsSettle } from './liveness.ts';
 import { raftNodeLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { revealReplica, views } from './view.ts';
-import { makeClient, type RaftSettings, raftWorkload } from './workload.ts';
+import { makeClient, type RaftSettings, raftWorkload, withFixedTimes } from './workload.ts';
 
 /**
  * Returns the initial voters of each group, with the leader first. Leaders are assigned to the
@@ -79,6 +79,12 @@ export const raftBeyond: Pack = defineSystem({
       .boolean()
       .default(true)
       .describe('let a new server catch up as a non-voting learner before it becomes a voter'),
+    changesMembers: z
+      .boolean()
+      .default(true)
+      .describe(
+        'let the administrator add and remove servers, and not only transfer the leadership',
+      ),
     numbersChanges: z
       .boolean()
       .default(true)
@@ -126,6 +132,19 @@ export const raftBeyond: Pack = defineSystem({
   },
   client: (env, { params }) => makeClient(env, params),
   clientsRestart: true,
+  cluster: {
+    resize: (nodes) => ({ nodes, ...(nodes < 3 && { replicas: nodes }) }),
+    // The groups share their nodes, so roles such as `follower` are those of the first group.
+    groups: ({ replicas }) => ({ g0: fleet('s', replicas) }),
+    // An election has a round of pre-votes and a round of votes.
+    delayLimits: ({ electionMs }) => ({ electionMs: electionMs / 2 }),
+  },
+  experiment: {
+    // The declared outages describe the initial members, so the administrator only moves leaders.
+    paramsFor: () => ({ changesMembers: false }),
+    adaptClient: withFixedTimes,
+    counters: ['elections', 'transfers', 'additions', 'removals'],
+  },
   timeouts: ({ electionMs }) => ({ election: electionMs, longestElection: 2 * electionMs }),
   tolerates: ({ nodes, replicas }) => anyOf(fleet('s', nodes), (replicas - 1) >> 1),
   selectors: { leader: (_, { observer }) => observer.leaderOf(0)?.id },

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import {
   type ClientLoad,
+  type ClientPlan,
   drawClients,
   fleet,
   stringWorkload,
@@ -13,7 +14,9 @@ import {
   type TextClerk,
   type Workload,
 } from '../../harness/index.ts';
-import { type Env, firstRequestNumber } from '../../sim/index.ts';
+import { spreadOver } from '../../harness/experiment/load.ts';
+import { startField } from '../../harness/workload/follow-faults.ts';
+import { type Env, firstRequestNumber, type Random } from '../../sim/index.ts';
 import { partOf } from '../parts/transaction.ts';
 import type { AdminRequest, Outcome, ReadMode, ReconfigureRequest } from './contract.ts';
 
@@ -28,6 +31,7 @@ export interface RaftSettings {
   readonly changes: number;
   readonly sharesHeartbeats: boolean;
   readonly usesLearners: boolean;
+  readonly changesMembers: boolean;
   readonly numbersChanges: boolean;
 }
 
@@ -116,7 +120,11 @@ export function makeClient(env: Env, settings: RaftSettings, pinnedNode?: Pinned
   };
 }
 
-const timing = { group: z.int().min(0).default(0), thinkMs: z.number().min(0).max(3_600_000) };
+const timing = {
+  group: z.int().min(0).default(0),
+  thinkMs: z.number().min(0).max(3_600_000),
+  atMs: startField,
+};
 
 /** The schema of one administrator operation: wait for `thinkMs`, and then send a request. */
 const adminIntent = z.discriminatedUnion('op', [
@@ -162,6 +170,22 @@ export function makeAdministrator(
 /** The ID of the plan entry whose operations are episodes, which the scenario itself executes. */
 export const EPISODES = 'episodes';
 
+function isAdministrator({ intents }: ClientPlan): boolean {
+  return intents.some(({ op }) => op in COUNTERS);
+}
+
+/** Gives an administrator's requests fixed times, so that its pauses do not outlast a long run. */
+export function withFixedTimes(
+  client: ClientPlan,
+  timeMs: number,
+  _: unknown,
+  random: Random,
+): ClientPlan {
+  return isAdministrator(client)
+    ? { ...client, intents: spreadOver(timeMs, client.intents, random) }
+    : client;
+}
+
 const strings = stringWorkload();
 
 /**
@@ -182,15 +206,14 @@ export const raftWorkload: Workload<ClientLoad, TextClerk> = {
           server: `s${random.below(nodes)}`,
           group: random.below(groups),
           thinkMs: random.between(0, Math.ceil((2 * spanMs) / changes)),
-        })),
+        })).filter(({ op }) => params.changesMembers || op === 'transfer'),
       { prefix: 'a' },
     );
     return [...strings.drawClients(stream, params, needs), ...administrators];
   },
   addClient(t, client, connect) {
     if (client.id === EPISODES) return;
-    const isAdministrator = client.intents.some(({ op }) => op in COUNTERS);
-    if (!isAdministrator) return strings.addClient(t, client, connect);
+    if (!isAdministrator(client)) return strings.addClient(t, client, connect);
     const tester = t as Tester<RaftParams, unknown>;
     const intents = t.intentsOf(client, adminIntent);
     const stray = intents.find(({ group }) => group >= tester.params.groups);
@@ -200,8 +223,8 @@ export const raftWorkload: Workload<ClientLoad, TextClerk> = {
       );
     t.addClient(client.id, async (env) => {
       const administer = makeAdministrator(tester, env);
-      for (const { thinkMs, ...request } of intents) {
-        await env.sleep(thinkMs);
+      for (const { thinkMs, atMs, ...request } of intents) {
+        await env.sleep(Math.max(thinkMs, (atMs ?? 0) - t.world.now()));
         await administer(request);
       }
     });

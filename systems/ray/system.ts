@@ -74,6 +74,12 @@ export const ray: Pack = defineSystem({
   },
   client: (env) => jobClient(env, 'driver'),
   clientsRestart: true,
+  cluster: {
+    size: 'workers',
+    servers: ({ workers }) => fleet('w', workers),
+    delayLimits: ({ timeoutMs }) => ({ timeoutMs }),
+  },
+  experiment: { counters: ['repeated tasks', 'rebuilt objects'] },
   timeouts: ({ timeoutMs }) => ({ worker: timeoutMs }),
   tolerates: ({ workers }) => anyOf(fleet('w', workers), workers - 1),
   without: { 'slow-outage': 'a worker that is slow but sends heartbeats keeps getting tasks' },

@@ -21,22 +21,28 @@ export interface ClusterParams {
   readonly groups: number;
   readonly replicas: number;
   readonly leaseMs: number;
+  readonly giveUpMs?: number;
 }
 
-export type Params = SystemParams<ClusterParams, ClientLoad>;
+export type Params = SystemParams<Required<ClusterParams>, ClientLoad>;
 export type SpannerScenario = SystemScenario<Params, SpannerLayers, SpannerObserver, SpannerEvent>;
 
 export const REPEAT_MS = 100;
 export const GIVE_UP_MS = 1000;
 
-export function universeOf({ groups, replicas, leaseMs }: ClusterParams): Universe {
+export function universeOf({
+  groups,
+  replicas,
+  leaseMs,
+  giveUpMs = GIVE_UP_MS,
+}: ClusterParams): Universe {
   const names = fleet('g', groups);
   return {
     groups: Object.fromEntries(names.map((name) => [name, fleet(`${name}-`, replicas)])),
     groupOf: (key) => names[partOf(key, groups)]!,
     leaseMs,
     repeatMs: REPEAT_MS,
-    giveUpMs: GIVE_UP_MS,
+    giveUpMs,
   };
 }
 

@@ -6,12 +6,14 @@ import {
   drawCrashes,
   expectLocksReleased,
   inEachGroup,
+  minorityOf,
   type Pack,
   refuseLong,
   replicatedKinds,
   roles,
   settableMs,
 } from '../../harness/index.ts';
+import { raftDelayLimit } from '../parts/service.ts';
 import { figure5Reads, zoneFailure } from './availability.ts';
 import { bugs } from './bugs.ts';
 import { connect, GIVE_UP_MS, REPEAT_MS, replicasOf, startReplica, universeOf } from './cluster.ts';
@@ -44,6 +46,11 @@ export const spanner: Pack = defineSystem({
       .describe('number of replica groups over which the bank accounts are sharded'),
     replicas: z.int().min(1).max(7).default(3).describe('number of replicas per group'),
     leaseMs: settableMs(100, 1000, 'length of a leader lease'),
+    giveUpMs: settableMs(
+      100,
+      GIVE_UP_MS,
+      'time after which a leader aborts an unprepared transaction',
+    ),
   },
   // The groups need most of `warmUpMs`, the time before faults start, to elect their first leaders.
   defaults: { operations: 15, thinkMs: 60, warmUpMs: 1000 },
@@ -64,7 +71,27 @@ export const spanner: Pack = defineSystem({
   roles: { replica: { nodes: replicasOf, start: startReplica, crashPoints, isSynchronous: true } },
   client: (env, { t, observer }) => connect(env, t, observer),
   clientsRestart: true,
-  timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: REPEAT_MS, giveUp: GIVE_UP_MS }),
+  cluster: {
+    size: 'replicas',
+    groups: (params) => universeOf(params).groups,
+    roles: {
+      leader: (_, { observer }) =>
+        Object.keys(observer.universe.groups).flatMap((group) => observer.leaderOf(group) ?? []),
+    },
+    spares: (params) => Object.values(universeOf(params).groups).map(minorityOf),
+    delayLimits: ({ giveUpMs, leaseMs, replicas }) => ({
+      // A transaction reads its keys one by one, and then all its groups must prepare.
+      giveUpMs: giveUpMs / 7,
+      leaseMs: leaseMs / 3,
+      ...raftDelayLimit(replicas),
+    }),
+  },
+  experiment: { counters: ['commits', 'aborts'] },
+  timeouts: ({ leaseMs, giveUpMs }) => ({
+    lease: leaseMs,
+    retransmit: REPEAT_MS,
+    giveUp: giveUpMs,
+  }),
   tolerates: (params) =>
     inEachGroup(Object.values(universeOf(params).groups).map((nodes) => anyMinority(nodes))),
   selectors: {
@@ -87,7 +114,8 @@ export const spanner: Pack = defineSystem({
       },
     ],
   }),
-  afterHealing: (t, { observer }) => expectLocksReleased(t, () => observer.state(), 2 * GIVE_UP_MS),
+  afterHealing: (t, { observer }) =>
+    expectLocksReleased(t, () => observer.state(), 2 * Math.max(GIVE_UP_MS, t.params.giveUpMs)),
   count: (t, { observer }) => countOutcomes(t, observer.state()),
   scenarios,
   measurements: [leaderHard, uncertainty, zoneFailure],

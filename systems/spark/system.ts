@@ -158,6 +158,13 @@ export const spark: Pack = defineSystem({
   },
   client: (env) => jobClient(env, 'driver'),
   clientsRestart: true,
+  cluster: {
+    size: 'workers',
+    servers: ({ workers }) => fleet('w', workers),
+    // A worker also gives up a fetch from another worker after this time.
+    delayLimits: ({ timeoutMs }) => ({ timeoutMs: (3 * timeoutMs) / 4 }),
+  },
+  experiment: { counters: ['repeated tasks'] },
   timeouts: ({ timeoutMs }) => ({ worker: timeoutMs }),
   tolerates: ({ workers }) => anyOf(fleet('w', workers), workers - 1),
   scenarios: [...scenarios, growth],

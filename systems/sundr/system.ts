@@ -85,6 +85,11 @@ export const sundr: Pack = defineSystem({
   },
   client: makeApplication,
   clientsRestart: true,
+  cluster: {
+    resize: (servers) => (servers === 1 ? {} : 'one server'),
+    // An operation needs up to four round trips while it holds the lock.
+    delayLimits: ({ lockMs }) => ({ lockMs: lockMs / 4 }),
+  },
   timeouts: ({ lockMs }) => ({ lock: lockMs, call: 300 }),
   count(t, { observer }) {
     t.count('detected lies', observer.alarms.size);

@@ -8,6 +8,7 @@ import {
   type Pack,
   runsReference,
 } from '../../harness/index.ts';
+import { raftDelayLimit } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import { connect, coordinatorGroups, startCoordinator, startWorker, TIMEOUTS } from './cluster.ts';
 import { coordinatorCrashPoints, workerCrashPoints } from './contract.ts';
@@ -70,6 +71,21 @@ export const twoPhaseCommit: Pack = defineSystem({
   },
   client: (env, { params, index }) => connect(env, params, index),
   clientsRestart: true,
+  cluster: {
+    size: 'workers',
+    groups: (params) =>
+      params.replicas === 1
+        ? {}
+        : Object.fromEntries(coordinatorGroups(params).map((nodes, i) => [`tc${i}`, nodes])),
+    fixedRoles: ({ workers }) => ({ participant: fleet('w', workers) }),
+    roles: { leader: (_, { observer }) => observer.coordinatorNodes(true) },
+    // A coordinator sends the steps of a transaction one by one, and then collects the votes.
+    delayLimits: ({ replicas }) => ({
+      'the timeout of a transaction': TIMEOUTS.giveUpMs / 8,
+      ...raftDelayLimit(replicas),
+    }),
+  },
+  experiment: { counters: ['commits', 'aborts', 'blocked'] },
   timeouts: () => ({ retransmit: TIMEOUTS.repeatMs, giveUp: TIMEOUTS.giveUpMs }),
   selectors: {
     'those who lead': (_, { observer }) => observer.coordinatorNodes(true),

@@ -65,6 +65,12 @@ export const vmFt: Pack = defineSystem({
   },
   client: (env, { params }) => makeClient(env, fleet('h', params.hosts)),
   clientsRestart: true,
+  cluster: {
+    size: 'hosts',
+    canLose: (_, { observer }) => observer.expendable('backup') !== undefined,
+    // A new primary expects to hear from its backup within this time.
+    delayLimits: ({ timeoutMs }) => ({ timeoutMs: (3 * timeoutMs) / 4 }),
+  },
   timeouts: ({ timeoutMs }) => ({ failure: timeoutMs }),
   recoveryMs: ({ timeoutMs }) => timeoutMs + REJOIN_MS,
   selectors: {

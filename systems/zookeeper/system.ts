@@ -7,6 +7,7 @@ import {
   settableMs,
   stringWorkload,
 } from '../../harness/index.ts';
+import { raftDelayLimit } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { failures, figure8 } from './failures.ts';
@@ -79,6 +80,15 @@ export const zookeeper: Pack = defineSystem({
   },
   client: (env, context) => textClient(env, connect(env, context), true),
   clientsRestart: true,
+  cluster: {
+    size: 'servers',
+    servers: ({ servers }) => fleet('s', servers),
+    // A follower gives a write, which takes up to three round trips, a third of a session.
+    delayLimits: ({ sessionMs, servers }) => ({
+      sessionMs: sessionMs / 9,
+      ...raftDelayLimit(servers),
+    }),
+  },
   timeouts: ({ sessionMs }) => ({
     session: sessionMs,
     write: sessionMs / 3,

@@ -1,0 +1,26 @@
+/** Compares the latency of an experiment with the timeouts that a protocol relies on. */
+import type { BrokenAssumption } from '../define/assumptions.ts';
+import type { Plan } from '../define/plan.ts';
+import { sum } from '../sum.ts';
+
+/** @param limits the longest round trip that each timeout allows, by parameter or phrase */
+export function exceededDelayLimits(
+  { faults, params, checksProgress }: Plan,
+  limits: Readonly<Record<string, number>> = {},
+): BrokenAssumption[] {
+  // A scenario's own delays are meant to trip timeouts.
+  if (checksProgress !== true) return [];
+  const delays = faults.filter((fault) => fault.kind === 'delay');
+  const delayAt = (ms: number): number =>
+    sum(delays, ({ atMs, untilMs = Infinity, extraMs }) =>
+      atMs <= ms && ms < untilMs ? extraMs[1] : 0,
+    );
+  const roundTripMs = 2 * Math.max(0, ...delays.map(({ atMs }) => delayAt(atMs)));
+  return Object.entries(limits)
+    .filter(([, limitMs]) => roundTripMs > limitMs)
+    .map(([name, limitMs]) => {
+      const timeout = name in params ? `${name}=${JSON.stringify(params[name])}` : name;
+      const message = `a round trip takes at most ${Math.floor(limitMs)} ms, the limit for ${timeout}`;
+      return { id: `delay of ${name}`, message, endsWithFaults: true };
+    });
+}

@@ -1,0 +1,108 @@
+/** Tests the roles, sizes and delay limits that the systems declare. */
+import { expect, test } from 'vitest';
+import { parseExperiment } from '../harness/experiment/settings.ts';
+import { makePlan } from '../harness/run/make-plan.ts';
+import { registry, runExperiment } from '../scenarios/testing/run-experiment.ts';
+import { servedSince, systemNames } from './testing/experiments.ts';
+
+test('all 25 systems declare their size', () => {
+  const clusters = systemNames.map((name) => registry.scenario(name).cluster!);
+
+  expect(clusters.filter((one) => 'size' in one || 'resize' in one)).toHaveLength(25);
+});
+
+test.for([
+  ['aurora', 'writer', 'standby'],
+  ['chardonnay', 'leader', 'follower'],
+  ['dynamodb', 'leader', 'follower'],
+  ['pbft', 'primary', 'backup'],
+  ['spanner', 'leader', 'follower'],
+])('%s pauses without its %s, but hardly without a %s', async ([name, central, other]) => {
+  const longestCallMs = async (role: string): Promise<number> => {
+    const size = name === 'dynamodb' ? { servers: 3 } : {};
+    const settings = { ...size, crash: `${role}@2s`, time: '2500ms', clients: 1, rate: 20 };
+    const { history } = await runExperiment(name!, settings);
+    const calls = history.filter(({ client, invokedUs }) => client === 'c0' && invokedUs > 1.9e6);
+    return Math.max(...calls.map(({ invokedUs, completedUs }) => completedUs! - invokedUs)) / 1000;
+  };
+
+  expect(await longestCallMs(central!)).toBeGreaterThan(100 + (await longestCallMs(other!)));
+});
+
+test.for([
+  ['chain-replication', 'leaseMs', 600],
+  ['chardonnay', 'giveUpMs', 3000],
+  ['farm', 'leaseMs', 1000],
+  ['gfs', 'retryMs', 200],
+] as const)('%s names %s if a delay exceeds it, and serves with %i', async ([name, param, ms]) => {
+  const settings = { latency: '160ms', clients: 1, rate: 1 };
+  const short = await runExperiment(name, { ...settings, time: '1s' });
+  const long = await runExperiment(name, { ...settings, params: { [param]: ms } });
+
+  expect(short.result.brokenAssumptions?.join()).toContain(param);
+  expect(long.result.brokenAssumptions?.join() ?? '').not.toContain(param);
+  expect(servedSince(5000, long)).toBeGreaterThan(0);
+});
+
+test.for(['certificate-transparency', 'lambda', 'memcache', 'paxos'])(
+  'the retries of %s back off until they succeed',
+  async (name) => {
+    const run = await runExperiment(name, { latency: '600ms', time: '40s', clients: 1, rate: 0.2 });
+
+    expect(servedSince(20_000, run)).toBeGreaterThan(0);
+  },
+);
+
+test('a lone Paxos proposer needs two round trips from its first instance on', async () => {
+  const { history } = await runExperiment('paxos', {
+    latency: '20ms',
+    time: '3s',
+    clients: 1,
+    rate: 1,
+  });
+
+  expect(history[0]!.completedUs! - history[0]!.invokedUs).toBe(3 * 41_000);
+});
+
+test('a Blockstack user whose preorder has expired preorders again', async () => {
+  const faults = [{ id: 'away', kind: 'pause', node: 'c0', atMs: 700, untilMs: 24_000 }] as const;
+  const scenario = registry.scenario('blockstack/quiet');
+  const params = { clients: 1, operations: 1, chaosMs: 24_000, convergeMs: 10_000 };
+  const { result } = await runExperiment(scenario, { params, faults });
+
+  expect(result).toMatchObject({ verdict: 'pass', operations: 1 });
+});
+
+test('FaRM keeps its data while each of its machines crashes in turn', async () => {
+  const crash = ['s0@1s..1001ms', 's1@3s..4s', 's0@6s'];
+  const run = await runExperiment('farm', { servers: 2, crash, time: '9s', rate: 10 });
+
+  expect([run.result.verdict, run.result.unrecovered]).toEqual(['pass', undefined]);
+  expect(servedSince(8000, run)).toBeGreaterThan(0);
+});
+
+test.for(['lambda', 'spark'])('a client of %s may plan an hour of operations', (name) => {
+  const experiment = parseExperiment({ time: '1h', loss: 0, clients: 1, rate: 1 });
+
+  expect(makePlan(registry.scenario(name), '1', { experiment }).clients[0]!.intents).toHaveLength(
+    3600,
+  );
+});
+
+test('Spark finds out that it can spare one of 60 workers', async () => {
+  const { result } = await runExperiment('spark', {
+    servers: 60,
+    crash: 'w0',
+    time: '1s',
+    clients: 1,
+    rate: 2,
+  });
+
+  expect(result.availability!.periods.map(({ outcome }) => outcome)).toEqual(['served']);
+});
+
+test('a size that a protocol cannot have is rejected with the legal ones', async () => {
+  await expect(runExperiment('pbft', { servers: 5 })).rejects.toThrow(
+    '(4, 7, 10, 13 or 16), not 5',
+  );
+});
