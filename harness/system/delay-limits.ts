@@ -20,7 +20,8 @@ export function exceededDelayLimits(
     .filter(([, limitMs]) => roundTripMs > limitMs)
     .map(([name, limitMs]) => {
       const timeout = name in params ? `${name}=${JSON.stringify(params[name])}` : name;
-      const message = `a round trip takes at most ${Math.floor(limitMs)} ms, the limit for ${timeout}`;
+      const limit = `${Math.floor(limitMs)} ms, the limit for ${timeout}`;
+      const message = `a round trip takes at most ${limit}`;
       return { id: `delay of ${name}`, message, endsWithFaults: true };
     });
 }
