@@ -70,7 +70,7 @@ function networkFaults(
     profile.requestDelayMs[1] +
     2 * sum(faults, (fault) => (fault.kind === 'delay' ? fault.extraMs[1] : 0));
   const measure = (value: number, max: number, text: string, maxText: string) => {
-    const excess = value > max && max > 0 ? ` (${maxText} is tolerated)` : '';
+    const excess = value > max && max > 0 ? ` (progress is due up to ${maxText})` : '';
     return value === 0 ? [] : [{ isTolerated: value <= max, text: text + excess }];
   };
   const [lost, maxLost] = [lossPpm, maxLossPpm].map((ppm) => `${ppm / 10_000}%`);
