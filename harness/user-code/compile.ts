@@ -65,8 +65,9 @@ export function bundleOptions(folder: string, marksGlobals: boolean): Options {
     metafile: true,
     format: 'cjs',
     platform: 'neutral',
-    mainFields: ['module', 'main'],
-    conditions: ['import', 'default'],
+    // Choose the same file of a package as Node.js does.
+    mainFields: ['main', 'module'],
+    conditions: ['node', 'module-sync'],
     loader: { '.TS': 'ts', '.MTS': 'ts', '.JS': 'js', '.MJS': 'js' },
     target: 'es2023',
     // The bundler renames functions and classes, but code may use their names as message types.
