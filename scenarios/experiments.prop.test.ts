@@ -9,11 +9,14 @@ const isDeep = process.env['FAULTLAB_DEEP'] === '1';
 
 /** For each lab, the nodes and roles that exist at every size. */
 const TARGETS = {
-  mapreduce: { crash: ['w0'], partition: ['w0', 'coordinator'] },
+  mapreduce: { crash: ['w0', 'majority'], partition: ['w0', 'minority', 'coordinator'] },
   kv: { crash: ['server'], partition: ['server', 'c0'] },
-  raft: { crash: ['s0', 'leader'], partition: ['s0', 'leader'] },
-  kvraft: { crash: ['s0', 'leader'], partition: ['s0', 'leader', 's0,c0', 'all'] },
-  shardkv: { crash: ['g1', 'leader', 'ctrl0'], partition: ['g2.s0', 'leader', 'ctrl1', 'g1'] },
+  raft: { crash: ['s0', 'leader', 'leader,minority'], partition: ['s0', 'leader', 'majority'] },
+  kvraft: { crash: ['s0', 'leader', 'follower'], partition: ['s0', 'leader', 'leader,c0', 'all'] },
+  shardkv: {
+    crash: ['g1', 'leader', 'g2.minority', 'ctrl0'],
+    partition: ['g2.s0', 'leader', 'ctrl1', 'g1'],
+  },
 };
 
 type Lab = keyof typeof TARGETS;
@@ -43,8 +46,8 @@ function settingsOf(lab: Lab, time: number): fc.Arbitrary<Settings> {
       clients: size(isDeep ? MAX_CLIENTS : 8),
       rate: fc.constantFrom(0.1, 5, 30, 150),
     }),
-    loss: faults('0', '5%', '40%', '100%'),
-    latency: faults('1ms', '5ms..50ms', '0..900ms', '1m'),
+    loss: faults('0', '5%', '10%', '40%', '100%'),
+    latency: faults('1ms', '0..13ms', '5ms..50ms', '0..900ms', '1m'),
     crash: faults(...TARGETS[lab].crash, 'all', 'random'),
     partition: faults(...TARGETS[lab].partition, 'random'),
   });

@@ -13,14 +13,20 @@ export const registry: Registry = new Registry(packs);
 /** Runs a seed with the options of an experiment, as the command line does. */
 export async function runExperiment(
   what: string | Scenario,
-  { bug, ...options }: Settings & PlanOverrides & { readonly bug?: string },
+  {
+    bug,
+    layers,
+    ...options
+  }: Settings & PlanOverrides & { readonly bug?: string; readonly layers?: object },
   seed: number = 1,
 ): Promise<Run> {
   const scenario = typeof what === 'string' ? registry.scenario(what) : what;
   const overrides = { ...options, experiment: parseExperiment(options, '--') };
   const run = await runPlan(scenario, makePlan(scenario, String(seed), overrides), {
     host: nodeHost(),
-    implementation: withBug(bug === undefined ? undefined : registry.bug(bug)),
+    implementation: layers
+      ? { name: 'layers', evaluate: () => layers }
+      : withBug(bug === undefined ? undefined : registry.bug(bug)),
     hasOverview: true,
   });
   return { ...run, result: { ...run.result, ...coverageOf(scenario, overrides, run) } };

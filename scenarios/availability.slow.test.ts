@@ -1,0 +1,168 @@
+/** An experiment demands progress during the faults that a service tolerates, and only then. */
+import { describe, expect, test } from 'vitest';
+import type { Settings } from '../harness/experiment/settings.ts';
+import { parsePlan } from '../harness/files/plan-file.ts';
+import { nodeHost } from '../harness/run/node-host.ts';
+import { runPlan } from '../harness/run/run-plan.ts';
+import { summarise } from '../harness/sweep/tally.ts';
+import { makeReplicatedKvClerk, type MakeReplicatedKvClerk } from '../kvsrv/index.ts';
+import { makeCoordinator } from '../mapreduce/index.ts';
+import { makeRaft, raftOf, raftPorts, type MakeRaft } from '../raft/index.ts';
+import { registry, runExperiment } from './testing/run-experiment.ts';
+
+/** A Raft in which only `s0` starts elections. */
+const fixedLeader: MakeRaft = raftOf({
+  rules: makeRaft.rules,
+  ports: { ...raftPorts, electionTimeoutMs: ({ id }) => (id === 's0' ? 400 : 1e7) },
+});
+
+const SMALL = { servers: 3, clients: 2, rate: 4 };
+
+describe('a Raft that cannot fail over', () => {
+  const layers = { makeRaft: fixedLeader };
+
+  test.for<Settings>([{ crash: 's0@4s', time: '5s' }, { partition: 's0@4s..30s' }])(
+    'fails %j when the limit is reached',
+    async (settings) => {
+      const { result, plan } = await runExperiment('raft', { ...SMALL, ...settings, layers });
+      const stored = parsePlan(JSON.stringify(plan), 'plan.json');
+      const implementation = { name: 'fixed', evaluate: () => layers };
+      const again = await runPlan(registry.scenario('raft'), stored, {
+        host: nodeHost(),
+        implementation,
+      });
+
+      expect(result.reason).toMatch(
+        /^c\d.* no progress for 10 s while s0 was .* s1, s2 were healthy/,
+      );
+      expect(Math.floor(result.simMs / 1000)).toBe(14);
+      expect(again.result.digest).toBe(result.digest);
+    },
+  );
+
+  test.for<[Settings, string, string]>([
+    [{ crash: 's0@2s..4s' }, 'unserved', 's0 was down'],
+    [{ crash: 's0,s1@2s' }, 'excused', '2 of 3 servers were down'],
+    [{ crash: 's0', loss: '11%' }, 'excused', '11% of the messages were lost (10% is tolerated)'],
+  ])('passes %j, but is not said to have kept working', async ([settings, outcome, condition]) => {
+    const { result } = await runExperiment('raft', { ...SMALL, ...settings, time: '5s', layers });
+
+    expect(result.availability!.periods).toMatchObject([{ outcome, condition }]);
+  });
+
+  test('cannot obey the timeouts of the reference', async () => {
+    const run = runExperiment('raft', { layers, params: { electionMs: 150 } });
+
+    await expect(run).rejects.toThrow('electionMs applies only to the reference Raft');
+  });
+});
+
+test('a clerk that stays with a cut-off leader fails, unless that is allowed', async () => {
+  const run = async (mayWaitForLeader: boolean, faults: Settings) => {
+    const clerk: MakeReplicatedKvClerk = (env, [first]) => makeReplicatedKvClerk(env, [first!]);
+    const layers = {
+      makeRaft: fixedLeader,
+      makeReplicatedKvClerk: Object.assign(clerk, { mayWaitForLeader }),
+    };
+    return (await runExperiment('kvraft', { ...SMALL, time: '5s', ...faults, layers })).result;
+  };
+
+  expect((await run(false, { partition: 's0@4s' })).reason).toContain('no progress for 30 s');
+  expect((await run(true, { crash: 's0@4s' })).reason).toContain('no progress for 30 s');
+  expect((await run(true, { partition: 's0@4s' })).availability!.periods).toMatchObject([
+    { outcome: 'waived', waiting: ['c0', 'c1'] },
+  ]);
+});
+
+test('a job must finish without a worker that is cut off', async () => {
+  const patient: typeof makeCoordinator = (env, job, ...rest) =>
+    makeCoordinator(env, { ...job, expiryMs: 1e9, backups: false }, ...rest);
+  const options = { time: '1s', servers: 2, partition: 'w0@100ms' };
+  const { result } = await runExperiment('mapreduce', {
+    ...options,
+    layers: { makeCoordinator: patient },
+  });
+
+  expect(result.reason).toMatch(/^the job made no progress .* w1 was healthy/);
+});
+
+test('a sweep says what its service has survived, and what it has checked', async () => {
+  const { result } = await runExperiment('raft', { ...SMALL, crash: 's1', time: '2s' });
+
+  expect(summarise('raft', [result, result], [], false).survival).toMatchObject({
+    periods: { served: { seeds: 2, text: 's1 was down' } },
+    checked: { main: expect.arrayContaining(['the history is linearizable']) },
+  });
+});
+
+test('a run that loses all data says that its recovery was not checked', async () => {
+  const { result } = await runExperiment('chain', {
+    crash: 's0,s1,s2@1s..2s',
+    time: '3s',
+    rate: 4,
+  });
+
+  expect(result).toMatchObject({ verdict: 'pass', unrecovered: 'every copy was lost' });
+  expect(result.brokenAssumptions).toEqual([expect.stringContaining('ms apart')]);
+});
+
+test('the client that only reads exposes stale reads of an isolated leader', async () => {
+  const options = { bug: 'K11', partition: 'leader', time: '4s', rate: 40 };
+
+  expect((await runExperiment('kvraft', options)).result.checkTitle).toContain('linearizable');
+});
+
+test('the other groups of lab 5 are seen to serve while one is down', async () => {
+  const options = { join: 'g3@0s', crash: 'g2@2s', time: '5s', rate: 40 };
+  const { result, history } = await runExperiment('shardkv', options);
+  const { g1, g2, g3 } = result.availability!.periods[0]!.servedBy!;
+  const isLate = ({ completedUs = 0 }) => completedUs > 4.5e6 && completedUs < 5e6;
+
+  expect([g1! > 0, g2, g3! > 0, history.some(isLate)]).toEqual([true, 0, true, true]);
+  expect(result.activity['reconfigurations']).toBe(1);
+});
+
+test.for([1, 2, 3])(
+  'random faults leave a majority next to other faults, with seed %i',
+  async (seed) => {
+    const faults = { crash: ['random', 'follower@6s'], partition: ['random', 's4@12s'] };
+    const { result, overview } = await runExperiment(
+      'raft',
+      { ...faults, time: '16s', rate: 8 },
+      seed,
+    );
+    const excused = result.availability!.periods.filter(({ outcome }) => outcome === 'excused');
+
+    expect(overview!.faults.length).toBeGreaterThan(6);
+    // Only a quick restart may take more servers.
+    expect(excused.filter(({ fromMs, untilMs }) => untilMs - fromMs > 20)).toEqual([]);
+  },
+);
+
+test.for<[Settings, Settings]>([
+  [
+    { loss: '10%@0s', latency: '5ms..5ms' },
+    { loss: 0.1, latency: 5 },
+  ],
+  [{ crash: 'random@1s..2s' }, { crash: 'random@1000ms' }],
+  [{ crash: ['s2,s0,s1@1s', 'leader,follower'] }, { crash: ['follower,leader@1s', 'all@1s'] }],
+])('%j and %j give one run', async (spellings) => {
+  const digests = new Set<string>();
+  for (const faults of spellings)
+    digests.add((await runExperiment('raft', { ...SMALL, time: '2s', ...faults })).result.digest);
+
+  expect(digests.size).toBe(1);
+});
+
+test('a member of a list that hits nothing is reported', async () => {
+  const { result } = await runExperiment('raft', { ...SMALL, time: '1s', crash: 'leader,s0@1ms' });
+
+  expect(result.warnings).toEqual(['"leader" in leader,s0 stood for no node at 1 ms']);
+});
+
+test('the timeouts of the reference Raft decide when it first answers', async () => {
+  const params = { electionMs: '2000..2500' };
+  const { history } = await runExperiment('raft', { ...SMALL, time: '3s', loss: 0, params });
+
+  expect(Math.floor(history[0]!.completedUs! / 1e6)).toBe(2);
+});
