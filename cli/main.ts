@@ -30,7 +30,7 @@ const GROUPS: Readonly<Record<string, readonly ((root: Command) => void)[]>> = {
 const DESCRIPTION = `Test distributed systems in a deterministic simulator that injects faults.
 
   Run an experiment:       faultlab run kvraft --loss 10% --partition random
-  Write a property test:   testProperty(scenario), from faultlab/testing
+  Write a property test:   withCluster, from faultlab/testing/labs
   Replay a failing seed:   faultlab replay .faultlab/latest`;
 
 /**

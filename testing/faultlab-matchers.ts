@@ -35,7 +35,7 @@ export const faultlabMatchers: FaultlabMatchers = {
 
   toBeLinearizable(received, model, { maxSteps } = {}) {
     if (received.length === 0)
-      warnOnce('toBeLinearizable: the history is empty. Operations must be wrapped in t.record.');
+      warnOnce('toBeLinearizable: the history is empty, because no operation was recorded.');
     const { isLinearizable, isInconclusive, text } = judgeHistory(received, model, maxSteps);
     // Returning `pass: false` would make the negated assertion succeed.
     if (isInconclusive === true && (this as { isNot?: boolean } | undefined)?.isNot === true)

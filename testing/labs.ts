@@ -12,7 +12,8 @@ export { withCluster, type LabClusters, type LabOptions } from './with-cluster.t
 export type { ClusterOptions } from './cluster-plan.ts';
 export { ClusterFailed } from './node-cluster-failure.ts';
 export type { KvClient, KvService } from '../scenarios/driven/clients.ts';
-export type { ClusterControls, Nodes } from '../scenarios/driven/controls.ts';
+export type { ClusterControls } from '../scenarios/driven/controls.ts';
+export type { Nodes } from '../scenarios/driven/faults.ts';
 export type { JobInput, MapReduceCluster } from '../scenarios/lab1-mapreduce/driven.ts';
 export type { KvCluster } from '../scenarios/lab2-kv/driven.ts';
 export type { RaftCluster } from '../scenarios/lab3-raft/driven.ts';

@@ -1,8 +1,9 @@
 import type { RunResult } from '../harness/judge/result.ts';
 import { shortenedText } from '../harness/value-text.ts';
-import { describeCall, END, type Call } from '../scenarios/driven/session.ts';
+import { describeCall, END, LINGER, type Call } from '../scenarios/driven/session.ts';
 import { failureText } from './node-failure-text.ts';
 import type { ScenarioRun } from './run-scenario.ts';
+import type { VitestTask } from './node-vitest.ts';
 
 /** The number of calls that a report lists. */
 const MAX_CALLS = 15;
@@ -51,7 +52,9 @@ export function clusterReport(
   unawaited: readonly Call[],
   testName: string,
 ): string {
-  const listed = calls.filter(({ name }) => ![END, 'client', 'history', 'now'].includes(name));
+  const listed = calls.filter(
+    ({ name }) => ![END, LINGER, 'client', 'history', 'now'].includes(name),
+  );
   const lines = listed.slice(-MAX_CALLS).map((call) => {
     const { atMs, result } = call;
     const outcome =
@@ -62,4 +65,28 @@ export function clusterReport(
   const which = listed.length > MAX_CALLS ? `last ${MAX_CALLS} of ${listed.length} ` : '';
   const heading = `   The test's ${which}calls:`;
   return failureText(run, { name: testName, calls: lines.length === 0 ? [] : [heading, ...lines] });
+}
+
+/** The error that each running test adds to its own if it fails. */
+const deferred = new WeakMap<VitestTask, ClusterFailed>();
+
+/**
+ * Adds an error to a test's report if the test fails. Only the latest one is added, which for a
+ * property is that of its smallest counterexample. Returns false if the task takes no hook.
+ */
+export function reportIfTestFails(task: VitestTask, error: ClusterFailed): boolean {
+  if (task.context === undefined) return false;
+  const report = (): Promise<void> => {
+    const latest = deferred.get(task)!;
+    deferred.delete(task);
+    return task.result?.state === 'fail' ? Promise.reject(latest) : Promise.resolve();
+  };
+  try {
+    if (!deferred.has(task)) task.context.onTestFinished(report, Infinity);
+  } catch {
+    // The caller is itself such a hook, which cannot add another.
+    return false;
+  }
+  deferred.set(task, error);
+  return true;
 }

@@ -37,6 +37,8 @@ export class TestCall {
   waitedMs = 0;
   /** Set once the call only finishes a failure's report, whose runs must not be stopped. */
   isReporting = false;
+  /** Returns true if the call's caller is known to have given up on it. Default: it is not. */
+  isAbandoned: () => boolean = () => false;
   /** Set by the test's last hook. */
   hasTestEnded = false;
   private readonly task: VitestTask | undefined;
@@ -155,10 +157,12 @@ async function stopCalls(task: VitestTask, pending: Map<TestCall, PendingCall>):
   pendingCalls.delete(task);
   for (const call of pending.keys()) call.hasTestEnded = true;
   const calls = [...pending.values()];
+  const [forgotten] = [...pending].flatMap(([call, { name }]) => (call.isAbandoned() ? [] : name));
   const errors: unknown[] = [];
   for (const { outcome } of calls) await outcome.catch((error: unknown) => errors.push(error));
-  if (calls.length > 0 && task.result?.state === 'pass') {
-    const text = `The test ended while ${calls[0]!.name} was running. Await or return its promise.`;
+  if (task.result?.state === 'pass') {
+    if (forgotten === undefined) return;
+    const text = `The test ended while ${forgotten} was running. Await or return its promise.`;
     throw new Error(text, errors.length > 0 ? { cause: errors[0] } : {});
   }
   // A cancelled test counts as skipped, and an error would turn it into a failure.

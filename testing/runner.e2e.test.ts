@@ -158,6 +158,52 @@ test('a failed property reports one run, which the command replays without the t
   expect(replay()).toMatch(/unknown[^]*c1.get\("k"\) now returns/i);
 });
 
+test('a run may be abandoned but not forgotten, and false gets a report', async () => {
+  const folder = project({
+    'a.test.js': `
+      import * as fc from 'fast-check';
+      import { withCluster } from 'faultlab/testing/labs';
+      import { test } from 'vitest';
+      const check = (body) => fc.assert(fc.asyncProperty(fc.nat(), (n) =>
+        withCluster('kv', {}, (cluster) => body(cluster, n))), { seed: 1 });
+      test('false', () => check(async (cluster, n) => {
+        cluster.cut('server', cluster.client().id);
+        return (await cluster.client().put('k', 'v', n)) === 'OK';
+      }));
+      test('abandoned', async () => {
+        let isRunning = false;
+        const run = withCluster('kv', { timeoutMs: 1e7 }, async (cluster) => {
+          for (;; isRunning = true) await cluster.sleep(1);
+        });
+        while (!isRunning) await Promise.race([run, new Promise((done) => setTimeout(done))]);
+      });
+      test('forgotten', () => void check(() => true));`,
+  });
+  const text = node(folder, VITEST, 'run', '--reporter', 'verbose');
+  const [report] = /ClusterFailed: VIOLATION[^]*?digest.*\n/.exec(text)!;
+
+  expect(text).toMatch(/×.*false[^]*✓.*abandoned[^]*×.*forgotten/);
+  await expect(report.replaceAll(/ +# faultlab.*/g, '')).toMatchFileSnapshot(
+    'golden/failed-property.txt',
+  );
+  expect(node(folder, join(root, 'cli/faultlab.js'), 'replay', '.faultlab/latest')).toContain(
+    'the test returned false',
+  );
+});
+
+test('a package resolves as it does in Node.js', () => {
+  const folder = project({
+    'package.json': JSON.stringify({
+      type: 'module',
+      imports: { '#store': { node: './store.js', default: './other.js' } },
+    }),
+    'other.js': 'export const store = undefined;',
+    'a.scenario.js': SCENARIO.replace('./store.js', '#store'),
+  });
+
+  expect(node(folder, join(root, 'cli/faultlab.js'), 'run', 'a.scenario.js')).toMatch(/^pass/);
+});
+
 test('tests get their own code and their own saved runs, and do not wait for a node', () => {
   const folder = project({
     'package.json': JSON.stringify({

@@ -23,6 +23,8 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
   groups?(params: P): NodeSets;
   /** Returns true if a node is a client. Default: true for the nodes of `t.addClient`. */
   isClient?(node: string): boolean;
+  /** The nodes that the scenario cannot restart. Their crash is rejected. Default: none. */
+  readonly cannotRestart?: readonly string[] | undefined;
   /** Returns the roles that never move to another node. Default: none. */
   fixedRoles?(params: P): NodeSets;
   /**

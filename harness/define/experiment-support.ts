@@ -26,7 +26,7 @@ export interface ExperimentSupport<P = unknown> {
   readonly operationsParam?: string | undefined;
   /** The default of `--rate`. Default: about the rate of the scenario's own workload. */
   readonly rate?: number | undefined;
-  /** The nodes that the scenario cannot restart. Their crash is rejected. Default: none. */
+  /** @deprecated Declare them as `cannotRestart` in {@link Scenario.cluster}. */
   readonly neverCrash?: readonly string[] | undefined;
   /** @deprecated Declare the servers in {@link Scenario.cluster}. */
   servers?(params: P): readonly string[];

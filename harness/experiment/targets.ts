@@ -9,6 +9,8 @@ export interface RoleState {
   readonly down: readonly string[];
   /** The nodes that are running, but cannot reach the survivors. */
   readonly cutOff: readonly string[];
+  /** The nodes that a share must not take, because they are on another side. Default: none. */
+  readonly reserved?: readonly string[] | undefined;
 }
 
 /** The nodes of a list of names at one instant. */
@@ -143,13 +145,15 @@ interface Choice extends RoleState {
 function shareOf(
   role: string,
   group: readonly string[],
-  { leaders, chosen, down, cutOff }: Choice,
+  { leaders, chosen, down, cutOff, reserved = [] }: Choice,
 ): string[] {
   const taken = group.filter((id) => chosen.has(id));
   const count = Math.max(0, SHARES.get(role)!(group.length, taken.length));
   const rank = (id: string): number =>
     [cutOff, down, leaders].findLastIndex((nodes) => nodes.includes(id));
-  const free = group.filter((id) => !chosen.has(id)).toSorted((a, b) => rank(a) - rank(b));
+  const free = group
+    .filter((id) => !chosen.has(id) && !reserved.includes(id))
+    .toSorted((a, b) => rank(a) - rank(b));
   if (!isFollower(role)) return [...taken, ...free.slice(0, count)];
   return free.filter((id) => !leaders.includes(id) && !down.includes(id)).slice(0, count);
 }

@@ -70,7 +70,10 @@ export function topologyOf(
     fixedRoles: cluster?.fixedRoles?.(params) ?? {},
     roles: Object.keys({ ...cluster?.roles, ...selectors }),
     neverCrash: limits?.never ?? [],
-    cannotRestart: [...(experiment.neverCrash ?? []), ...(clientsRestart ? [] : clients)],
+    cannotRestart: [
+      ...(experiment.neverCrash ?? cluster?.cannotRestart ?? []),
+      ...(clientsRestart ? [] : clients),
+    ],
     fragile: limits?.fragile ?? [],
     recoveryMs: recoveryMsOf(scenario, plan),
     tolerance: cluster?.tolerance?.(params),

@@ -2,8 +2,13 @@
 import { describeThrown, isA } from '../../sim/index.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 
-/** A counter that grows whenever a run in this thread makes one of Vitest's assertions. */
-export const libraryAssertions: { count: number } = { count: 0 };
+/** Follows the assertions of Vitest that the runs of this thread make. */
+export const libraryAssertions: {
+  /** Grows with each assertion. */
+  count: number;
+  /** If set, it is called with the promise of each `resolves` or `rejects`. */
+  onAsync?: ((promise: Promise<unknown>) => void) | undefined;
+} = { count: 0 };
 
 /** Ends a run without a verdict, because it uses a feature of a test runner that cannot work. */
 export class RunnerFeatureError extends UserCodeError {}

@@ -94,7 +94,9 @@ export function adaptAssertions({ chai }: VitestModule): void {
   prototype.withContext = function (context) {
     if (!isGuarded()) return withContext.call(this, context);
     if (context.poll === true)
-      throw new RunnerFeatureError('expect.poll waits in real time; use t.eventually in a run');
+      throw new RunnerFeatureError(
+        'expect.poll waits in real time; poll in a loop that sleeps in virtual time',
+      );
     return withContext.call(this, { ...context, soft: false });
   };
   // Every matcher reads one of these members of Chai's interface for plugins. Unlike a wrapper, a
@@ -112,6 +114,8 @@ export function adaptAssertions({ chai }: VitestModule): void {
       const test = chai.util.flag(assertion, 'vitest-test');
       chai.util.flag(assertion, 'vitest-test', undefined);
       const matchers = read();
+      const subject = chai.util.flag(assertion, 'object');
+      if (subject instanceof Promise) libraryAssertions.onAsync?.(subject);
       chai.util.flag(assertion, 'vitest-test', test);
       // Vitest takes a failure's stack from this error, which must start at the caller.
       const { get } = Object.getOwnPropertyDescriptor(prototype, name)!;

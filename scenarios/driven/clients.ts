@@ -65,7 +65,7 @@ export function kvClients(
     const id = `c${added++}`;
     const node = new ScriptedNode(session.t, id, makeClerk);
     const inTurn = oneAtATime();
-    controls.nodeAdded(id);
+    controls.faults.addClient(id);
     return {
       id,
       get: session.asyncMethod(`${id}.get`, GET, (key: string) =>

@@ -5,10 +5,9 @@ import type { Check } from '../../harness/judge/check.ts';
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 import { hashString } from '../../sim/index.ts';
+import type { InjectedFault } from '../../harness/define/tester.ts';
+import { TestFaults, type Nodes } from './faults.ts';
 import type { Session } from './session.ts';
-
-/** The name of one node, or a list of names. */
-export type Nodes = string | readonly string[];
 
 /** The members of every lab's cluster. A fault takes effect at once, and needs no `await`. */
 export interface ClusterControls<Input = unknown, Output = unknown> {
@@ -16,7 +15,7 @@ export interface ClusterControls<Input = unknown, Output = unknown> {
   readonly servers: readonly string[];
   /** The operations so far, ready for `checkOperations`. It can also be read after the run. */
   readonly history: Operation<Input, Output>[];
-  /** Crashes servers, and keeps them down until `restart` or `heal`. Only their disks survive. */
+  /** Crashes servers until `restart` or `heal`. They lose their memory, and unsynced writes. */
   crash(servers: Nodes): void;
   /**
    * Starts servers from their disks. A server that is running is crashed first. One that the option
@@ -25,16 +24,29 @@ export interface ClusterControls<Input = unknown, Output = unknown> {
   restart(servers: Nodes): void;
   /**
    * Splits the network into sides, and replaces the previous split. The servers that you do not
-   * name form one more side. A client reaches all sides, unless you put its `id` on one.
+   * name form one more side. A client reaches all sides, unless you put its `id` on one or
+   * one side has all servers. In lab 5, the store and the controller are on the unnamed side, but
+   * they reach all sides of a group that you divide server by server.
    * @example
    * cluster.partition(['s0', client.id]); // These two can reach only each other.
    */
   partition(...sides: Nodes[]): void;
+  /** Loses all requests and replies that travel in one direction. Returns an ID for `heal`. */
+  cut(from: Nodes, to: Nodes): string;
+  /** Stops nodes without a crash, as a long garbage collection does. Returns an ID for `heal`. */
+  pause(nodes: Nodes): string;
   /**
-   * Ends all partitions, and restarts the servers that are down. The loss, latency and later
-   * faults of the options continue. To end only your partition, call `partition()` without sides.
+   * Starts any fault of docs/faults.md, whose targets may be roles. Returns an ID for `heal`.
+   * @example
+   * cluster.inject({ kind: 'delay', to: 'leader', extraMs: [100, 500] });
    */
-  heal(): void;
+  inject(fault: InjectedFault): string;
+  /**
+   * Ends the fault with this ID, or else all faults, which restarts the servers that are down. The
+   * loss, latency and later faults of the options continue. To end only your partition, call
+   * `partition()` without sides.
+   */
+  heal(id?: string): void;
   /** Waits for `ms` of virtual time. Use it with `Promise.race` to limit the wait for a call. */
   sleep(ms: number): Promise<void>;
   /** Returns the virtual time since the start of the run, in ms. */
@@ -42,6 +54,7 @@ export interface ClusterControls<Input = unknown, Output = unknown> {
 }
 
 const NODES = z.union([z.string(), z.array(z.string())], 'expected a name or a list of names');
+const FAULT = z.looseObject({}, "expected a fault such as { kind: 'pause', node: 's0' }");
 
 /** Returns the names as a list, or throws a `UsageError` if one is not among `known`. */
 export function knownNodes(method: string, nodes: Nodes, known: readonly string[]): string[] {
@@ -53,23 +66,19 @@ export function knownNodes(method: string, nodes: Nodes, known: readonly string[
 
 /** Implements {@link ClusterControls}. */
 export class Controls {
+  readonly faults: TestFaults;
   private readonly session: Session;
   private readonly servers: readonly string[];
-  private readonly members: () => readonly string[];
-  /** The ID of the fault that keeps each crashed server down. */
-  private readonly crashes = new Map<string, string>();
-  private sides: readonly Nodes[] = [];
-  private partitionId: string | undefined = undefined;
 
-  /** @param members returns the nodes that a partition separates even if it does not name them */
+  /** @param options `splitsAll` is true if a partition puts every node on a side */
   constructor(
     session: Session,
     servers: readonly string[],
-    members: () => readonly string[] = () => servers,
+    { splitsAll = false }: { readonly splitsAll?: boolean } = {},
   ) {
+    this.faults = new TestFaults(session, splitsAll);
     this.session = session;
     this.servers = servers;
-    this.members = members;
   }
 
   /**
@@ -79,9 +88,6 @@ export class Controls {
   cluster<Own extends object, I, O>(own: Own, check?: Check): Own & ClusterControls<I, O> {
     const { session } = this;
     const { t } = session;
-    const partition = session.method('partition', { sides: z.array(NODES) }, (sides: Nodes[]) =>
-      this.partition(sides),
-    );
     // A replay must notice if the test would have read another history.
     const hashHistory = session.method('history', {}, () =>
       hashString(JSON.stringify(t.history.lines)),
@@ -94,55 +100,46 @@ export class Controls {
         const { counters } = world.network;
         const run = { plan, history: history.lines, counters, activity: new Map<string, number>() };
         const lines = history.lines.filter(({ status }) => status !== 'failed');
-        return (check?.operations?.(run) ?? lines.map(toOperation)) as Operation<I, O>[];
+        return structuredClone(check?.operations?.(run) ?? lines.map(toOperation)) as Operation<
+          I,
+          O
+        >[];
       },
-      crash: session.method('crash', { servers: NODES }, (servers: Nodes) =>
-        knownNodes('crash', servers, this.servers).forEach((id) => this.crash(id)),
-      ),
-      restart: session.method('restart', { servers: NODES }, (servers: Nodes) =>
-        this.restart(knownNodes('restart', servers, this.servers)),
-      ),
-      partition: (...sides) => partition(sides),
-      heal: session.method('heal', {}, () => {
-        for (const { id, kind } of t.world.activeFaults)
-          if (kind !== 'loss' && kind !== 'delay') t.heal(id);
-        this.crashes.clear();
-        this.sides = [];
-      }),
-      sleep: session.asyncMethod('sleep', { ms: z.number().min(0).max(1e9) }, (ms: number) => {
-        session.progressMs = Math.max(session.progressMs, t.now() + ms);
-        return t.sleep(ms);
-      }),
+      ...this.faultMethods(),
+      sleep: session.timer('sleep'),
       now: session.method('now', {}, () => t.now()),
     };
     return Object.assign(controls, own);
   }
 
-  /** Extends the current partition to a node that has just been added. */
-  nodeAdded(id: string): void {
-    if (this.sides.length > 0 && this.members().includes(id)) this.partition(this.sides);
-  }
-
-  private crash(node: string): void {
-    const { crashes, session } = this;
-    if (!crashes.has(node)) crashes.set(node, session.t.inject({ kind: 'crash', node }));
-  }
-
-  private restart(ids: readonly string[]): void {
-    for (const id of ids) this.crash(id);
-    for (const id of new Set(ids)) {
-      this.session.t.heal(this.crashes.get(id));
-      this.crashes.delete(id);
-    }
-  }
-
-  private partition(sides: readonly Nodes[]): void {
-    const { t } = this.session;
-    const named = sides.map((side) => knownNodes('partition', side, t.world.targets()));
-    const rest = this.members().filter((id) => !named.flat().includes(id));
-    const groups = [...named, rest].filter((group) => group.length > 0);
-    if (this.partitionId !== undefined) t.heal(this.partitionId);
-    this.partitionId = groups.length > 1 ? t.inject({ kind: 'partition', groups }) : undefined;
-    this.sides = sides;
+  private faultMethods(): Omit<ClusterControls, 'servers' | 'history' | 'sleep' | 'now'> {
+    const { session, faults } = this;
+    const partition = session.method('partition', { sides: z.array(NODES) }, (sides: Nodes[]) =>
+      faults.partition(sides),
+    );
+    const heal = session.method('heal', { id: z.string().optional() }, (id?: string) =>
+      id === undefined ? faults.heal() : faults.lift(id),
+    );
+    return {
+      crash: session.method('crash', { servers: NODES }, (servers: Nodes) => {
+        faults.crash('crash', servers);
+      }),
+      restart: session.method('restart', { servers: NODES }, (servers: Nodes) =>
+        faults.restart(servers),
+      ),
+      partition: (...sides) => partition(sides),
+      // The kind `cut` would spare replies, which the labs' network ties to their requests.
+      cut: session.method('cut', { from: NODES, to: NODES }, (from: Nodes, to: Nodes) =>
+        faults.inject('cut', { kind: 'loss', ppm: 1_000_000, from, to }),
+      ),
+      pause: session.method('pause', { nodes: NODES }, (node: Nodes) =>
+        faults.inject('pause', { kind: 'pause', node }),
+      ),
+      inject: session.method('inject', { fault: FAULT }, (fault: InjectedFault) =>
+        faults.inject('inject', fault),
+      ),
+      // As a callback, the method may get an argument that is not meant for it.
+      heal: (id) => heal(typeof id === 'string' ? id : undefined),
+    };
   }
 }

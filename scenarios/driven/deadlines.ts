@@ -1,10 +1,12 @@
 /** Ends a test that waits forever. */
 import { describeFault } from '../../sim/index.ts';
-import { describeCall, type Session } from './session.ts';
+import { describeCall, isTimer, LINGER, type Call, type Session } from './session.ts';
 
 /** A test's limits of virtual time, in ms. They count from the plan's last change of faults. */
 export interface Deadlines {
   readonly callTimeoutMs: number;
+  /** True if `callTimeoutMs` limits each call, and not only the time in which no call returns. */
+  readonly limitsEachCall: boolean;
   readonly timeoutMs: number;
 }
 
@@ -13,15 +15,26 @@ const MAX_NAMED_CALLS = 3;
 /** Fails the run when it exceeds a limit. */
 export async function enforceDeadlines(
   session: Session,
-  { callTimeoutMs, timeoutMs }: Deadlines,
+  { callTimeoutMs, limitsEachCall, timeoutMs }: Deadlines,
 ): Promise<void> {
   const { t } = session;
   const calmMs = Math.max(0, ...t.plan.faults.map(({ atMs, untilMs = atMs }) => untilMs));
-  const stuckMs = (): number => Math.max(session.progressMs, calmMs) + callTimeoutMs;
+  const limited = (): Call[] => {
+    const pending = [...session.pending];
+    // The calls that outlive the test's body have lost a race, and need not return.
+    return pending.some(({ name }) => name === LINGER)
+      ? []
+      : pending.filter((one) => !isTimer(one));
+  };
+  const limitMs = (sinceMs: number): number => Math.max(sinceMs, calmMs) + callTimeoutMs;
+  const stuckMs = (): number =>
+    limitMs(limitsEachCall ? (limited()[0]?.atMs ?? t.now()) : session.progressMs);
   const leftMs = (): number => Math.ceil(Math.min(stuckMs(), calmMs + timeoutMs) - t.now());
   while (leftMs() > 0) await t.sleep(leftMs());
   if (session.hasEnded) return;
-  const calls = [...session.pending].slice(0, MAX_NAMED_CALLS).map(describeCall).join(', ');
+  const overdue = limited().filter(({ atMs }) => limitsEachCall && limitMs(atMs) <= t.now());
+  const named = overdue.length > 0 ? overdue : [...session.pending];
+  const calls = named.slice(0, MAX_NAMED_CALLS).map(describeCall).join(', ');
   const [check, problem] =
     t.now() >= stuckMs()
       ? [

@@ -1,17 +1,32 @@
 import type { ServerState } from '../../raft/index.ts';
+import { linksOf } from '../../sim/faults/message-rule.ts';
 import { areSeparated } from '../../sim/faults/partition.ts';
-import { nodesOf } from '../../sim/faults/target.ts';
+import { targetsOf } from '../../sim/faults/target.ts';
 import type { FaultAction } from '../../sim/index.ts';
-import type { Tester } from '../../harness/define/tester.ts';
+import type { Session } from './session.ts';
 
 const POLL_MS = 10;
 
-/** Returns the sides that a fault separates. The option `partition: 'leader'` makes a cut. */
-function sidesOf(fault: FaultAction): readonly (readonly string[])[] {
-  if (fault.kind === 'partition') return fault.groups;
-  if (fault.kind !== 'cut') return [];
-  const [inside = [], all = []] = (fault.between ?? []).map((target) => nodesOf(target ?? []));
-  return [inside, all.filter((id) => !inside.includes(id))];
+/** A server that has not answered the tester for this long is paused, in ms. */
+const PAUSED_MS = 100;
+
+/** Resolves with a server's answer to the tester, or with undefined if the server is paused. */
+export function unlessPaused<T>(
+  { t, revision }: Session,
+  answer: Promise<T>,
+): Promise<T | undefined> {
+  if (revision < 2) return answer;
+  return t.inTime(PAUSED_MS, answer).then((isInTime) => (isInTime ? answer : undefined));
+}
+
+/** Returns true if a fault keeps one server from completing any call to another. */
+function stopsCalls(fault: FaultAction, from: string, to: string): boolean {
+  if (from === to || 'flapMs' in fault || 'types' in fault) return false;
+  if (fault.kind === 'partition') return areSeparated(fault.groups)(from, to);
+  if (fault.kind === 'cut') return linksOf(fault)(from, to);
+  // A loss also hits replies. If it applies to all links, no other leader can arise.
+  if (fault.kind !== 'loss' || fault.ppm < 1_000_000 || targetsOf(fault).length === 0) return false;
+  return linksOf(fault)(from, to) || linksOf(fault)(to, from);
 }
 
 /**
@@ -20,16 +35,17 @@ function sidesOf(fault: FaultAction): readonly (readonly string[])[] {
  * @param stateOf resolves with undefined if the server is down
  */
 export async function waitForLeader(
-  t: Tester<unknown, unknown>,
+  session: Session,
   ids: readonly string[],
   stateOf: (server: number) => Promise<ServerState | undefined>,
 ): Promise<string> {
+  const { t } = session;
   const isCut = (from: string, to: string): boolean =>
-    t.world.activeFaults.some((fault) => areSeparated(sidesOf(fault))(from, to));
+    t.world.activeFaults.some((fault) => stopsCalls(fault, from, to));
   // Even the first poll takes time, so that a test can call this in a loop.
   for (let pauseMs = 1; ; pauseMs = Math.min(pauseMs + POLL_MS, 10 * POLL_MS)) {
     await t.sleep(pauseMs);
-    const states = await Promise.all(ids.map((_, i) => stateOf(i)));
+    const states = await Promise.all(ids.map((_, i) => unlessPaused(session, stateOf(i))));
     const leader = ids.find((id, i) => {
       const own = states[i];
       if (own?.isLeader !== true) return false;

@@ -8,7 +8,9 @@ import type { Check } from '../../harness/judge/check.ts';
 import { withRules, type RuleList } from '../handout-rules.ts';
 import { enforceDeadlines, type Deadlines } from './deadlines.ts';
 import { Replay, type Recording } from './replay.ts';
-import { Session, type Driver } from './session.ts';
+import { REVISION, Session, type Driver } from './session.ts';
+import { labWorld } from '../../harness/define/experiment-support.ts';
+import type { ScenarioTester } from '../../harness/run/scenario-tester.ts';
 
 /** The result of a driven scenario's `setup`. */
 export interface Stage {
@@ -22,7 +24,10 @@ export interface Stage {
 /** A scenario that `withCluster` can run. */
 export type DrivenScenario = Scenario<unknown, Layers, Stage>;
 
-interface DrivenLab<S extends ParamsSchema, L extends Layers> {
+interface DrivenLab<S extends ParamsSchema, L extends Layers> extends Pick<
+  Scenario,
+  'brokenAssumptions'
+> {
   readonly name: string;
   readonly lab: number;
   readonly rules: readonly RuleList[];
@@ -74,6 +79,8 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
     description: 'repeats the calls that a test has made with withCluster',
     params: params.extend({
       callTimeoutMs: limit.default(callTimeoutMs).describe('time within which a call must return'),
+      limitsEachCall: z.boolean().default(false).describe('apply callTimeoutMs to each call'),
+      revision: z.int().min(1).max(REVISION).default(REVISION).describe('version of the methods'),
       timeoutMs: limit.default(600_000).describe('time within which the test must end'),
       calls: z.array(recordedCall).default([]).describe("the test's calls"),
       callbacks: z
@@ -81,11 +88,14 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
         .default([])
         .describe("the results of the test's own functions"),
     }),
+    formerDefaults: { revision: 1 },
     layers,
+    world: labWorld(),
+    brokenAssumptions: (plan) => definition.brokenAssumptions?.(plan) ?? [],
     // The deadlines end a run earlier, and with a better message.
     maxSimMs: 3 * DAY_MS,
     setup(t): Stage {
-      const session = new Session(t);
+      const session = new Session(t as Tester<unknown, Layers> as ScenarioTester);
       return { session, ...definition.setup(t as unknown as Tester<z.output<S>, L>, session) };
     },
     checks: [...checks, testPasses],

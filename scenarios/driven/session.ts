@@ -7,10 +7,9 @@
  */
 import { z } from 'zod';
 import { describeIssue } from '../../harness/define/schema-problem.ts';
-import type { Tester } from '../../harness/define/tester.ts';
 import { describeStep } from '../../harness/define/view.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
-import { TESTER } from '../../harness/run/scenario-tester.ts';
+import { TESTER, type ScenarioTester } from '../../harness/run/scenario-tester.ts';
 import { shortenedText } from '../../harness/value-text.ts';
 
 /** One call on a cluster. Values are stored as JSON strings, which the test cannot modify later. */
@@ -33,6 +32,8 @@ type Signature = Readonly<Record<string, z.ZodType>>;
 
 /** The source of a run's calls: a test, or its recording. */
 export interface Driver {
+  /** Called at the start of each event in which the test's code may run. */
+  resuming?(): void;
   /** Starts the test's own code. */
   start?(): void;
   /** Called before each call, which it may reject by throwing. */
@@ -54,6 +55,20 @@ export interface Outcome {
 /** The call that ends a test. Its argument is the message of the test's error, or null. */
 export const END = 'end';
 
+/** The call with which a test that has returned gives its pending calls some more time. */
+export const LINGER = 'linger';
+
+/**
+ * The revision of new runs. In revision 1, a partition of labs 3 to 5 divides only the servers,
+ * equal commands can share a log entry, and the search for a leader waits for every server.
+ */
+export const REVISION = 2;
+
+/** Returns true for a call that only lets time pass. */
+export function isTimer({ name }: Call): boolean {
+  return name === 'sleep' || name === LINGER;
+}
+
 /** Formats a call as it appears in a test. */
 export function describeCall({ name, args }: Pick<Call, 'name' | 'args'>): string {
   const values = (JSON.parse(args) as unknown[]).map((value) => JSON.stringify(value));
@@ -62,25 +77,37 @@ export function describeCall({ name, args }: Pick<Call, 'name' | 'args'>): strin
 
 /** The methods of one cluster, and the calls that have been made so far. */
 export class Session {
-  readonly t: Tester<unknown, unknown>;
+  readonly t: ScenarioTester;
+  /** The version of the methods' behavior, which a stored plan keeps; see {@link REVISION}. */
+  readonly revision: number;
   readonly methods: Map<string, (...args: never[]) => unknown> = new Map();
   readonly calls: Call[] = [];
   readonly callbacks: Callback[] = [];
+  /** The asynchronous calls among `calls` that have no result yet, oldest first. */
   readonly pending: Set<Call> = new Set();
+  /** The IDs of the faults that are not reported if they had no effect. */
+  readonly needNoEffect: Set<string> = new Set();
   /** The index of the call that has returned last, or -1. */
   after = -1;
   /** The time up to which the test is known to make progress, in ms. */
   progressMs = 0;
+  /** Once this is true, no call starts or returns. */
   hasEnded = false;
+  /** Set together with `hasEnded`, and only if the test has not passed. */
   outcome: Outcome | undefined = undefined;
   /** Says how a replay has departed from its recording. Undefined as long as it has not. */
   difference: string | undefined = undefined;
+  /** Set by {@link run}, before the first call. */
   driver!: Driver;
+  /** Resolves the promise of {@link run}. */
   private finish: () => void = () => {};
+  /** True from the start of the test or the return of a call to the end of that event. */
   private isResumed = false;
 
-  constructor(t: Tester<unknown, unknown>) {
+  constructor(t: ScenarioTester) {
     this.t = t;
+    this.revision = Number(t.plan.params['revision']);
+    this.timer(LINGER);
     this.method(END, { error: z.string().nullable() }, (message: string | null) => {
       if (message === null) this.end();
       else this.fail(message);
@@ -161,8 +188,9 @@ export class Session {
           });
         this.inOwnEvent(async () => {
           try {
-            const value = await work(...args);
-            settle(JSON.stringify(value) ?? '', () => resolve(value));
+            // The test gets a copy, which shares no memory with the simulation.
+            const text = JSON.stringify(await work(...args)) ?? '';
+            settle(text, () => resolve((text === '' ? undefined : JSON.parse(text)) as R));
           } catch (error) {
             if (!(error instanceof UsageError)) throw error;
             settle(JSON.stringify(String(error)), () => reject(error));
@@ -170,6 +198,14 @@ export class Session {
         });
       });
       return this.driver.promise(call, result);
+    });
+  }
+
+  /** Defines a method that waits for a number of ms, during which the test is not stuck. */
+  timer(name: string): (ms: number) => Promise<void> {
+    return this.asyncMethod(name, { ms: z.number().min(0).max(1e9) }, (ms: number) => {
+      this.progressMs = Math.max(this.progressMs, this.t.now() + ms);
+      return this.t.sleep(ms);
     });
   }
 
@@ -184,6 +220,7 @@ export class Session {
       this.after = after;
       this.progressMs = Math.max(this.progressMs, this.t.now());
       this.isResumed = true;
+      this.driver.resuming?.();
       deliver();
     });
   }
@@ -199,7 +236,7 @@ export class Session {
       const values = schemas.map(([field, schema], i) =>
         checkArgument(`${name}: ${field}`, schema, given[i]),
       );
-      const args = JSON.stringify(values);
+      const args = JSON.stringify(values.filter((value) => value !== undefined));
       return start({ name, args, atMs: this.t.now(), after: this.after }, JSON.parse(args) as A);
     };
     this.methods.set(name, method);
@@ -213,5 +250,6 @@ export function checkArgument<T>(place: string, schema: z.core.$ZodType, value: 
   if (issue === undefined) return value;
   const hasPromise = [value].flat(2).some((part) => part instanceof Promise);
   const problem = hasPromise ? 'got a promise; add the missing await' : describeIssue(issue, value);
-  throw new UsageError(`${place}: ${problem}`);
+  const field = issue.path.filter((key) => typeof key === 'string').map((key) => `${key}: `);
+  throw new UsageError(`${place}: ${field.join('')}${problem}`);
 }

@@ -7,9 +7,10 @@ import { Controls, type ClusterControls } from '../driven/controls.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { checkArgument, type Session } from '../driven/session.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
-import { Cluster, mapReduceLayers, workerIds } from './cluster.ts';
+import { Cluster, COORDINATOR, FILES, mapReduceLayers, workerIds } from './cluster.ts';
 import { lab1Rules } from './rules.ts';
 import { jobCluster } from '../clusters.ts';
+import { jobFields } from './experiment.ts';
 
 /** The input of a job: texts by file name, or a list, whose files are called `0`, `1`, ... */
 export type JobInput = readonly string[] | Readonly<Record<string, string>>;
@@ -137,11 +138,12 @@ export const drivenMapReduce: DrivenScenario = drivenScenario({
   params: z.object({
     servers: z.int().min(1).max(2000).default(3).describe('number of workers'),
     reduces: z.int().min(1).max(10_000).default(3).describe('number of reduce tasks'),
+    ...jobFields,
   }),
   layers: mapReduceLayers,
   checks: [outputsAreWrittenOnce],
   callTimeoutMs: 120_000,
-  cluster: jobCluster('servers'),
+  cluster: { ...jobCluster('servers'), cannotRestart: [COORDINATOR, FILES] },
   setup(t, session) {
     const submission = new Submission();
     const job = new Cluster(t, {
@@ -158,9 +160,9 @@ export const drivenMapReduce: DrivenScenario = drivenScenario({
         },
       }),
       onBadRecord: (error) => t.refuse(`the application throws: ${error.message}`, error),
-      intermediate: 'local',
-      expiryMs: 2000,
-      backups: true,
+      intermediate: t.params.intermediate,
+      expiryMs: t.params.expiryMs,
+      backups: t.params.backups,
       pollMs: POLL_MS,
       lingerMs: POLL_MS,
     });
@@ -177,7 +179,7 @@ export const drivenMapReduce: DrivenScenario = drivenScenario({
       const parts = PARTS.filter((part) => application[part] !== undefined);
       return start(texts, parts);
     };
-    const controls = new Controls(session, workerIds(t.params.servers), () => t.world.targets());
+    const controls = new Controls(session, workerIds(t.params.servers), { splitsAll: true });
     const cluster: MapReduceCluster = controls.cluster({ run }, outputsAreWrittenOnce);
     return { cluster };
   },

@@ -1,4 +1,6 @@
 /** Sizes a MapReduce job for the time of an experiment. */
+import { z } from 'zod';
+import { settableMs } from '../../harness/define/phases.ts';
 import { labWorld, type ExperimentSupport } from '../../harness/define/experiment-support.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import { sum } from '../../harness/sum.ts';
@@ -23,6 +25,23 @@ const TASK_MS = 250;
  * faults make them repeat, and for the reduce tasks, which should meet faults too.
  */
 const MAP_SHARE = 0.7;
+
+/** The parameters of the coordinator, which an experiment and a property can both set. */
+export const jobFields: {
+  intermediate: z.ZodDefault<z.ZodEnum<{ local: 'local'; shared: 'shared' }>>;
+  expiryMs: z.ZodDefault<z.ZodInt>;
+  backups: z.ZodDefault<z.ZodBoolean>;
+} = {
+  intermediate: z
+    .enum(['local', 'shared'])
+    .default('local')
+    .describe('where map tasks store their output: one disk per worker, or one shared disk'),
+  expiryMs: settableMs(1, 2000, 'timeout after which a task is reassigned'),
+  backups: z
+    .boolean()
+    .default(true)
+    .describe('run backup tasks for stragglers near the end of the job'),
+};
 
 interface JobParams {
   readonly files: number;

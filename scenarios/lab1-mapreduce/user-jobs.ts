@@ -25,7 +25,14 @@ import { drawJobChaos } from './chaos-plan.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, FILES, mapReduceLayers } from './cluster.ts';
 import { drawInputs, type Inputs } from './inputs.ts';
-import { jobExperiment, MAX_FILES, SPLIT_KB, TASK_POINTS, WORKERS } from './experiment.ts';
+import {
+  jobExperiment,
+  jobFields,
+  MAX_FILES,
+  SPLIT_KB,
+  TASK_POINTS,
+  WORKERS,
+} from './experiment.ts';
 import { throughJobPhases } from './job-phases.ts';
 import { assumptionsBrokenBy, type BrokenAssumption } from '../../harness/define/assumptions.ts';
 import type { ClusterDeclaration } from '../../harness/define/cluster.ts';
@@ -57,18 +64,10 @@ const params = z.object({
   workers: z.int().min(1).max(2000).default(WORKERS).describe('number of workers'),
   files: z.int().min(1).max(MAX_FILES).default(24).describe('number of input files to generate'),
   words: z.int().min(1).max(1_000_000).default(500).describe('words per generated file'),
-  intermediate: z
-    .enum(['local', 'shared'])
-    .default('local')
-    .describe('where map tasks store their output: one disk per worker, or one shared disk'),
   cpuMsPerMB: settableMs(0, 2000, 'CPU time of a map task per MB'),
   mapMs: settableMs(0, 0, 'maximum of a random CPU time that each map task takes in addition'),
   reduceMs: settableMs(0, 0, `maximum CPU time for each of a worker's first ${SLOW_KEYS} keys`),
-  expiryMs: settableMs(1, 2000, 'timeout after which a task is reassigned'),
-  backups: z
-    .boolean()
-    .default(true)
-    .describe('run backup tasks for stragglers near the end of the job'),
+  ...jobFields,
   skipBadRecords: z
     .boolean()
     .default(false)

@@ -6,6 +6,7 @@ import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { lab2Rules } from './rules.ts';
 import { kvCluster } from '../clusters.ts';
+import { duplicatedPuts } from './assumptions.ts';
 
 /**
  * The cluster of lab 2, whose only server is called `server`. In a partition, the clients that you
@@ -26,10 +27,11 @@ export const drivenKv: DrivenScenario = drivenScenario({
   }),
   layers: kvLayers,
   checks: [kvIsLinearizable],
+  brokenAssumptions: duplicatedPuts,
   cluster: kvCluster,
   setup(t, session) {
     addServer(t);
-    const controls = new Controls(session, [SERVER], () => t.world.targets());
+    const controls = new Controls(session, [SERVER], { splitsAll: true });
     const own = {
       ...kvClients(session, controls, t.params.clients, (env) => addRecordedClerk(t, env)),
       leader: session.asyncMethod('leader', {}, () => Promise.resolve(SERVER)),

@@ -36,11 +36,8 @@ function kvScenario({ draw, ...own }: Own): Scenario {
     params,
     layers: kvLayers,
     budget: ({ safetyOnly }) => (safetyOnly ? undefined : BUDGET),
-    cluster: kvCluster,
-    experiment: {
-      ...kvExperiment,
-      neverCrash: draw === drawWithoutCrashes ? [SERVER] : [],
-    },
+    cluster: { ...kvCluster, cannotRestart: draw === drawWithoutCrashes ? [SERVER] : [] },
+    experiment: kvExperiment,
     brokenAssumptions: duplicatedPuts,
     checks: [kvIsLinearizable],
     plan: (stream, drawn) => draw(stream, drawn, (random) => drawGetsAndPuts(random, drawn)),

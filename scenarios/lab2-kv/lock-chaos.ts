@@ -32,12 +32,14 @@ function lockScenario({ draw, ...own }: Own): Scenario {
     params,
     layers: kvLayers,
     budget: ({ safetyOnly }) => (safetyOnly ? undefined : BUDGET),
-    cluster: withLocks(kvCluster),
+    cluster: {
+      ...withLocks(kvCluster),
+      cannotRestart: draw === drawWithoutCrashes ? [SERVER] : [],
+    },
     experiment: {
       world: labWorld,
       startsOnTime: true,
       operationsParam: 'rounds',
-      neverCrash: draw === drawWithoutCrashes ? [SERVER] : [],
     },
     checks: [lockIsExclusive],
     selectors: { holder },

@@ -3,11 +3,14 @@ import type { Command, ServerState, StartResult } from '../../raft/index.ts';
 import { MAX_SERVERS } from '../../harness/define/experiment-support.ts';
 import { TESTER } from '../../harness/run/scenario-tester.ts';
 import { Controls, knownNodes, type ClusterControls } from '../driven/controls.ts';
-import { waitForLeader } from '../driven/leader.ts';
+import { unlessPaused, waitForLeader } from '../driven/leader.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 import { lab3Rules } from './rules.ts';
 import { raftCluster } from '../clusters.ts';
+import { settableMs } from '../../harness/define/phases.ts';
+import type { Session } from '../driven/session.ts';
+import { brokenTiming, timingFields } from './timing.ts';
 
 /** The cluster of lab 3, with the servers `s0`, `s1`, ... A command is any JSON value. */
 export interface RaftCluster extends ClusterControls<{ op: 'submit'; command: Command }, number> {
@@ -41,24 +44,40 @@ const COMMAND = {
 };
 const POLL_MS = 10;
 
-function leaderOf(raft: Cluster): Promise<string> {
-  return waitForLeader(raft.t, raft.ids, (i) => raft.state(i));
+function leaderOf(session: Session, raft: Cluster): Promise<string> {
+  return waitForLeader(session, raft.ids, (i) => raft.state(i));
 }
 
-/** Offers a command to one leader per term, until one of those entries is applied. */
-async function commit(raft: Cluster, command: Command): Promise<number> {
+/**
+ * Offers a command to one leader per term, until one of those entries is applied.
+ * @param claimed the indexes that other calls have returned. After a change of leader, two calls
+ *   with equal commands may have been promised the same index, and only one of them may keep it
+ */
+async function commit(
+  session: Session,
+  raft: Cluster,
+  command: Command,
+  claimed: Set<number>,
+): Promise<number> {
   const entries: StartResult[] = [];
   const applied = (): StartResult | undefined =>
-    entries.find(({ index }) => raft.chosen.isChosen(index) && raft.chosen.is(index, command));
+    entries.find(
+      ({ index }) =>
+        !claimed.has(index) && raft.chosen.isChosen(index) && raft.chosen.is(index, command),
+    );
   while (applied() === undefined) {
-    const leader = raft.ids.indexOf(await leaderOf(raft));
-    const isNewTerm = (await raft.state(leader))?.term !== entries.at(-1)?.term;
+    const leader = raft.ids.indexOf(await leaderOf(session, raft));
+    const state = await unlessPaused(session, raft.state(leader));
     if (applied() !== undefined) break;
-    const entry = isNewTerm ? await raft.offer(leader, command) : undefined;
+    const last = entries.at(-1);
+    const isDue = state?.term !== last?.term || (last !== undefined && claimed.has(last.index));
+    const entry = isDue ? await unlessPaused(session, raft.offer(leader, command)) : undefined;
     if (entry?.isLeader === true) entries.push(entry);
     await raft.t.sleep(POLL_MS);
   }
-  return applied()!.index;
+  const { index } = applied()!;
+  if (session.revision >= 2) claimed.add(index);
+  return index;
 }
 
 export const drivenRaft: DrivenScenario = drivenScenario({
@@ -68,18 +87,25 @@ export const drivenRaft: DrivenScenario = drivenScenario({
   params: z.object({
     servers: z.int().min(1).max(MAX_SERVERS).default(3).describe('number of servers'),
     snapshotEvery: z.int().min(0).default(0).describe('entries between snapshots, or 0 for never'),
+    applyMs: settableMs(0, 0, 'maximum time for the state machine to apply an entry'),
+    storage: z.enum(['persister', 'disk']).default('persister').describe('where Raft saves'),
+    ...timingFields,
   }),
   layers: raftLayers,
   checks: [],
+  brokenAssumptions: brokenTiming,
   cluster: raftCluster,
   setup(t, session) {
     const raft = new Cluster(t, t.params);
+    const claimed = new Set<number>();
     const indexOf = (method: string, server: string): number =>
       raft.ids.indexOf(knownNodes(method, server, raft.ids)[0]!);
     const own = {
-      leader: session.asyncMethod('leader', {}, () => leaderOf(raft)),
+      leader: session.asyncMethod('leader', {}, () => leaderOf(session, raft)),
       submit: session.asyncMethod('submit', COMMAND, (command: Command) =>
-        t.record({ id: TESTER }, { op: 'submit', command }, () => commit(raft, command)),
+        t.record({ id: TESTER }, { op: 'submit', command }, () =>
+          commit(session, raft, command, claimed),
+        ),
       ),
       start: session.asyncMethod(
         'start',

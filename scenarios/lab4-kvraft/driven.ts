@@ -9,6 +9,9 @@ import { addKvServers, addRecordedClerk, replicatedKvLayers } from './cluster.ts
 import type { Booted, Replicas } from './replicas.ts';
 import { rulesUpToLab4 } from './rules.ts';
 import { kvRaftCluster } from '../clusters.ts';
+import type { Session } from '../driven/session.ts';
+import { timingFields } from '../lab3-raft/timing.ts';
+import { brokenStoreAssumptions } from './chaos/chaos-run.ts';
 
 /** The cluster of lab 4, with the servers `s0`, `s1`, ... */
 export interface KvRaftCluster extends KvService {
@@ -19,7 +22,9 @@ export interface KvRaftCluster extends KvService {
 /** The parameters that labs 4 and 5 share. */
 export const replicatedFields: Readonly<
   Record<'servers' | 'clients' | 'maxRaftState', z.ZodDefault<z.ZodInt>>
-> = {
+> &
+  typeof timingFields = {
+  ...timingFields,
   servers: z.int().min(1).max(MAX_SERVERS).default(3).describe('number of servers in a Raft group'),
   clients: clientsField,
   maxRaftState: z
@@ -30,9 +35,13 @@ export const replicatedFields: Readonly<
 };
 
 /** Waits for a leader of these servers that can commit. */
-export function leaderOfReplicas<B extends Booted>(replicas: Replicas<B>): Promise<string> {
-  const { t, ids } = replicas;
-  return waitForLeader(t, ids, (i) => replicas.enter(i, (server) => server.getState()));
+export function leaderOfReplicas<B extends Booted>(
+  session: Session,
+  replicas: Replicas<B>,
+): Promise<string> {
+  return waitForLeader(session, replicas.ids, (i) =>
+    replicas.enter(i, (server) => server.getState()),
+  );
 }
 
 export const drivenKvRaft: DrivenScenario = drivenScenario({
@@ -42,6 +51,7 @@ export const drivenKvRaft: DrivenScenario = drivenScenario({
   params: z.object(replicatedFields),
   layers: replicatedKvLayers,
   checks: [kvIsLinearizable],
+  brokenAssumptions: brokenStoreAssumptions,
   cluster: kvRaftCluster,
   setup(t, session) {
     const replicas = addKvServers(t, t.params);
@@ -49,7 +59,7 @@ export const drivenKvRaft: DrivenScenario = drivenScenario({
     const controls = new Controls(session, ids);
     const own = {
       ...kvClients(session, controls, t.params.clients, (env) => addRecordedClerk(t, env, ids)),
-      leader: session.asyncMethod('leader', {}, () => leaderOfReplicas(replicas)),
+      leader: session.asyncMethod('leader', {}, () => leaderOfReplicas(session, replicas)),
     };
     const cluster: KvRaftCluster = controls.cluster(own, kvIsLinearizable);
     return { cluster, leaders: () => [replicas.knownLeader() ?? []].flat() };

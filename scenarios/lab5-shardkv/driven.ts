@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { gidsOf, joined, left, shardOf, type ShardConfig } from '../../shardkv/index.ts';
+import { gidsOf, joined, left, shardOf, SHARDS, type ShardConfig } from '../../shardkv/index.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 import { kvClients, oneAtATime, type KvService } from '../driven/clients.ts';
 import { Controls } from '../driven/controls.ts';
@@ -7,10 +7,11 @@ import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { checkArgument } from '../driven/session.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { leaderOfReplicas, replicatedFields } from '../lab4-kvraft/driven.ts';
-import { ShardCluster, shardLayers } from './cluster.ts';
+import { ShardCluster, shardLayers, STORES } from './cluster.ts';
 import { ScriptedCtrler } from './scripted.ts';
 import { rulesUpToLab5 } from './rules.ts';
 import { shardCluster } from '../clusters.ts';
+import { brokenStoreAssumptions } from '../lab4-kvraft/chaos/chaos-run.ts';
 
 /**
  * The cluster of lab 5. The groups 1, 2, ... have the servers `g1.s0`, `g1.s1`, ... All groups run
@@ -48,10 +49,13 @@ export const drivenShardKv: DrivenScenario = drivenScenario({
   params: z.object({
     ...replicatedFields,
     groups: z.int().min(1).max(50).default(3).describe('number of groups'),
+    shards: z.int().min(1).max(1000).default(SHARDS).describe('number of shards'),
+    store: z.enum(STORES).default('single').describe('the store of the configurations'),
   }),
   layers: shardLayers,
   checks: [kvIsLinearizable],
-  cluster: shardCluster,
+  brokenAssumptions: brokenStoreAssumptions,
+  cluster: { ...shardCluster, cannotRestart: ['ctrler', 'reader'] },
   setup(t, session) {
     const shards = new ShardCluster(t, t.params);
     const groups = [...shards.groups.values()];
@@ -65,7 +69,8 @@ export const drivenShardKv: DrivenScenario = drivenScenario({
     const setMember = (gid: number, isMember: boolean): Promise<ShardConfig> =>
       changeInTurn(async () => {
         const config = await ctrler.query();
-        if (gid in config.groups === isMember) return config;
+        const wasMember = gid in config.groups;
+        if (wasMember === isMember) return config;
         const next = isMember ? joined(config, shards.serversOf(gid)) : without(config, gid);
         return await ctrler.expectSuccess(await ctrler.request(next));
       });
@@ -75,12 +80,12 @@ export const drivenShardKv: DrivenScenario = drivenScenario({
     const controls = new Controls(session, servers);
     const own = {
       ...kvClients(session, controls, t.params.clients, (env) => shards.clerk(env)),
-      groups: gids,
+      groups: [...gids],
       join: session.asyncMethod('join', { group }, (gid: number) => setMember(gid, true)),
       leave: session.asyncMethod('leave', { group }, (gid: number) => setMember(gid, false)),
       config: session.asyncMethod('config', {}, () => queryInTurn(() => reader.query())),
       leader: session.asyncMethod('leader', { group }, (gid: number) =>
-        leaderOfReplicas(shards.group(gid)),
+        leaderOfReplicas(session, shards.group(gid)),
       ),
       serversOf: (gid: number) => [...shards.group(checkArgument('serversOf', group, gid)).ids],
       shardOf: (key: string) => shardOf(key, shards.shards),

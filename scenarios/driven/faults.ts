@@ -1,0 +1,184 @@
+/** Starts and ends the faults that a test asks for. `ClusterControls` documents the methods. */
+import { isCrash } from '../../harness/define/assumptions.ts';
+import type { InjectedFault } from '../../harness/define/tester.ts';
+import { resolveTargets, unknownTargetProblem } from '../../harness/experiment/targets.ts';
+import { groupsOf, otherSide, type Topology } from '../../harness/experiment/topology.ts';
+import { faultAction } from '../../harness/files/fault-file.ts';
+import { UsageError } from '../../harness/judge/usage-error.ts';
+import { isConcrete, nodesOf } from '../../sim/faults/target.ts';
+import { PlanError, type FaultAction, type NodeTarget } from '../../sim/index.ts';
+import { checkArgument, type Session } from './session.ts';
+
+/**
+ * Nodes as the command line names them, in a string or a list: `'s0'`, `'g1'`, `'all'`, or roles
+ * such as `'leader,follower'` and `'g1.minority'`. A role stands for its holder at that moment.
+ */
+export type Nodes = string | readonly string[];
+
+/** The faults of one test. */
+export class TestFaults {
+  private readonly session: Session;
+  private readonly splitsAll: boolean;
+  /** The clients that the test has added after the start. */
+  private readonly lateClients: string[] = [];
+  /** The ID of the fault that keeps each crashed server down. */
+  private readonly crashes = new Map<string, string>();
+  /** The IDs that {@link inject} has returned. */
+  private readonly injected = new Set<string>();
+  /** The test's current partition. `id` is undefined while it has only one side. */
+  private split: { readonly groups: () => string[][]; id: string | undefined } | undefined =
+    undefined;
+
+  /** @param splitsAll true if a partition puts every node on a side, including the clients */
+  constructor(session: Session, splitsAll: boolean) {
+    this.session = session;
+    this.splitsAll = splitsAll;
+  }
+
+  private get topology(): Topology {
+    const { topology } = this.session.t;
+    return { ...topology, clients: [...new Set([...topology.clients, ...this.lateClients])] };
+  }
+
+  /** Makes a new client a target, and extends the current partition to it if necessary. */
+  addClient(id: string): void {
+    this.lateClients.push(id);
+    const { split, session } = this;
+    if (split?.groups().flat().includes(id) !== true) return;
+    this.startSplit(split.groups);
+    // The test has asked for one partition, which is idle only if all of its versions are.
+    if (split.id === undefined) return;
+    const wasIdle =
+      session.t.world.idleFaults.includes(split.id) && !session.needNoEffect.has(split.id);
+    session.needNoEffect.add(wasIdle ? split.id : this.split!.id!);
+  }
+
+  /** Crashes nodes, and returns their names. */
+  crash(method: string, nodes: Nodes): string[] {
+    const { crashes, session } = this;
+    const ids = this.resolve(method, nodes);
+    this.checkRestartable(method, ids);
+    for (const node of ids)
+      if (!crashes.has(node)) crashes.set(node, session.t.inject({ kind: 'crash', node }));
+    return ids;
+  }
+
+  restart(nodes: Nodes): void {
+    for (const id of new Set(this.crash('restart', nodes))) {
+      this.session.t.heal(this.crashes.get(id));
+      this.crashes.delete(id);
+    }
+  }
+
+  partition(sides: readonly Nodes[]): void {
+    const { t, revision } = this.session;
+    const named: string[][] = [];
+    for (const side of sides)
+      named.push(this.resolve('partition', side, [...sides.flat(), ...named.flat()]));
+    const inside = named.flat();
+    const dividesGroup = groupsOf(this.topology).some((group) =>
+      named.some((side) => new Set(group.map((id) => side.includes(id))).size > 1),
+    );
+    // A test that divides a group server by server has chosen the sides of servers only.
+    const isLiteral = sides.flat().every((name) => inside.includes(name));
+    const isAmongServers = revision < 2 || (dividesGroup && (isLiteral || named.length > 1));
+    const members = (): readonly string[] => {
+      if (this.splitsAll) return t.world.targets();
+      return isAmongServers ? this.topology.servers : otherSide(inside, this.topology);
+    };
+    const groups = (): string[][] =>
+      [...named, members().filter((id) => !inside.includes(id))].filter((side) => side.length > 0);
+    this.startSplit(groups);
+    if (inside.length > 0 && groups().length < 2)
+      t.warn(`partition: no node was on the other side of ${inside.join(', ')}`);
+  }
+
+  /** Starts any fault, and returns its ID. */
+  inject(method: string, fault: InjectedFault): string {
+    const { t, calls } = this.session;
+    if ('atMs' in fault || 'untilMs' in fault) {
+      throw new UsageError(
+        `${method}: a fault starts now and lasts until heal; ` +
+          'for atMs and untilMs, use the option "faults"',
+      );
+    }
+    const timed = { id: `${fault.kind} of call ${calls.length + 1}`, ...fault, atMs: 0 };
+    const valid = checkArgument(method, faultAction, timed as FaultAction);
+    const action = { ...this.withNodes(method, valid), atMs: t.now() };
+    if (isCrash(action)) this.checkRestartable(method, nodesOf(action.node));
+    try {
+      t.inject(action);
+    } catch (error) {
+      throw error instanceof PlanError ? new UsageError(`${method}: ${error.message}`) : error;
+    }
+    const clients = this.topology.clients.map((id) => ({ id, settings: {}, intents: [] }));
+    for (const { message } of t.faultPhase.brokenBy({ ...t.plan, clients, faults: [action] }))
+      t.warn(`${method}: the run breaks the assumption that ${message}, so correct code may fail`);
+    this.injected.add(action.id);
+    return action.id;
+  }
+
+  /** Ends one fault of {@link inject}. */
+  lift(id: string): void {
+    if (!this.injected.has(id))
+      throw new UsageError(`heal: "${id}" is not an ID that cut, pause or inject has returned`);
+    this.session.t.heal(id);
+  }
+
+  heal(): void {
+    const { t } = this.session;
+    for (const { id, kind } of t.world.activeFaults)
+      if (this.injected.has(id) || (kind !== 'loss' && kind !== 'delay')) t.heal(id);
+    this.crashes.clear();
+    this.split = undefined;
+  }
+
+  private startSplit(groupsNow: () => string[][]): void {
+    const { t } = this.session;
+    if (this.split?.id !== undefined) t.heal(this.split.id);
+    const groups = groupsNow();
+    const id = groups.length > 1 ? t.inject({ kind: 'partition', groups }) : undefined;
+    this.split = { groups: groupsNow, id };
+  }
+
+  /** Returns the nodes that names stand for now. A list of plain nodes keeps its order. */
+  private resolve(method: string, nodes: Nodes, reserved: readonly string[] = []): string[] {
+    const { topology, session } = this;
+    const { t } = session;
+    const names = [nodes].flat().flatMap((list) => list.split(',').map((name) => name.trim()));
+    if (names.every((name) => t.world.targets().includes(name))) return names;
+    const problem = names.includes('random')
+      ? '"random" is a series of faults; pass it as the option "crash" or "partition"'
+      : unknownTargetProblem(names, topology);
+    if (problem !== undefined) throw new UsageError(`${method}: ${problem}`);
+    const state = { ...t.selectors.roleState(), reserved };
+    const { nodes: ids, missed } = resolveTargets(names, topology, state);
+    for (const name of missed) {
+      const advice = name.endsWith('leader') ? '; wait for one with cluster.leader' : '';
+      t.warn(`${method}: "${name}" stood for no node at ${t.now()} ms${advice}`);
+    }
+    return [...ids];
+  }
+
+  /** Replaces the roles and groups among a fault's targets with nodes. */
+  private withNodes(method: string, action: FaultAction): FaultAction {
+    const resolve = (target: NodeTarget): readonly string[] => {
+      if (isConcrete(target)) return this.resolve(method, target);
+      if ('select' in target) return this.resolve(method, target.select);
+      return this.session.t.world.resolve(target);
+    };
+    const fields = Object.entries(action).map(([field, value]: [string, unknown]) => {
+      if (['node', 'from', 'to'].includes(field)) return [field, resolve(value as NodeTarget)];
+      const isList = field === 'between' || field === 'groups';
+      return [field, isList ? (value as NodeTarget[]).map(resolve) : value];
+    });
+    return Object.fromEntries(fields) as FaultAction;
+  }
+
+  private checkRestartable(method: string, ids: readonly string[]): void {
+    const { cannotRestart, clients } = this.topology;
+    const kept = ids.find((id) => cannotRestart.includes(id) || clients.includes(id));
+    if (kept !== undefined)
+      throw new UsageError(`${method}: ${kept} is assumed not to crash; partition it instead`);
+  }
+}
