@@ -82,6 +82,11 @@ addBenchmark(
     .choices(['1', '2', '3', '4', '5'])
     .default(['1', '2', '3', '4', '5'], 'all labs'),
 );
+addBenchmark(
+  'costs',
+  'record the costs that order the graded tests',
+  () => import('./costs.ts'),
+).argument('[packs...]', 'names such as lab3-raft or paxos (default: all)');
 addBenchmark('mutants', 'check that grading detects mutated code', () => import('./mutants/run.ts'))
   .addArgument(
     new Argument('[subjects...]', 'the code to mutate')

@@ -5,7 +5,7 @@ import { staleBuildProblem } from '../harness/files/node-stale-build.ts';
 import type { RunResult } from '../harness/judge/result.ts';
 import { replayLine, reproLine } from '../report/repro.ts';
 import { limitsOfEnvironment, type SlowRun } from '../harness/workers/node-limits.ts';
-import { Workers } from '../harness/workers/node-workers.ts';
+import { Workers, type SeedsOptions, type WorkerCount } from '../harness/workers/node-workers.ts';
 import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../harness/run/job.ts';
 import { blamingFaults, blamingNames } from './options/error-lines.ts';
 import type { TargetOptions } from './options/target-options.ts';
@@ -15,6 +15,11 @@ import { printNotes } from './terminal/output.ts';
 
 /** The module from which workers load the scenarios. The build puts it next to the command. */
 export const CATALOGUE: URL = new URL('./node-on-demand.js', import.meta.url);
+
+/** A scenario that runs between the seeds of the open one. */
+export type OtherTarget = Pick<Runs, 'scenario' | 'options'>;
+
+export type RunOther = (target: OtherTarget, seed: string) => Promise<RunResult>;
 
 /** A scenario and its code, opened in workers. Every command runs its seeds through this class. */
 export class Runs {
@@ -26,6 +31,7 @@ export class Runs {
   readonly interrupted: AbortSignal;
   private readonly workers: Workers;
   private readonly spec: TargetSpec;
+  private readonly others = new WeakMap<TargetSpec, OtherTarget>();
 
   private constructor(
     workers: Workers,
@@ -52,7 +58,7 @@ export class Runs {
     scenario: string,
     options: TargetOptions,
     interrupted: AbortSignal,
-    jobs = 1,
+    jobs: WorkerCount = 1,
   ): Promise<Runs> {
     const runs = await Runs.next(undefined, scenario, options, interrupted, jobs);
     await runs.warnOfIdleCode();
@@ -68,7 +74,7 @@ export class Runs {
     scenario: string,
     options: TargetOptions,
     interrupted: AbortSignal,
-    jobs = 1,
+    jobs: WorkerCount = 1,
   ): Promise<Runs> {
     const spec = targetSpec(scenario, options);
     if (before === undefined) printNotes('faultlab', [staleBuildProblem() ?? []].flat());
@@ -108,14 +114,31 @@ export class Runs {
   async *results(
     seeds: Iterable<string>,
     mayBeLast?: (result: RunResult) => boolean,
+    { followUp, ...extent }: SeedsOptions<OtherTarget> = {},
   ): AsyncGenerator<RunResult | undefined, void, void> {
+    const options: SeedsOptions = {
+      ...extent,
+      ...(followUp && {
+        followUp: (result, run) =>
+          followUp(result, async (target, seed) => {
+            const spec = targetSpec(target.scenario, target.options);
+            this.others.set(spec, target);
+            return { ...(await run(spec, seed)), repro: reproOf(target, seed) };
+          }),
+      }),
+    };
     try {
-      for await (const result of this.workers.results(seeds, mayBeLast)) {
+      for await (const result of this.workers.results(seeds, mayBeLast, options)) {
         yield result && { ...result, repro: this.reproOf(result.seed) };
       }
     } catch (error) {
       blamingFaults(this.options.faults)(error);
     }
+  }
+
+  /** Describes code as {@link inspectCode} does, but without another worker. */
+  inspect(impl: string, layers: readonly string[]): Promise<CodeInfo> {
+    return this.workers.inspect(impl, layers);
   }
 
   /**
@@ -139,9 +162,10 @@ export class Runs {
 
   /** Prints the seeds that an interruption stopped, each with the command that runs it again. */
   reportInterruptedSeeds(): void {
-    for (const seed of this.workers.interruptedSeeds) {
-      const message = `Interrupted while seed ${seed} of ${this.info.name} was still running.`;
-      process.stderr.write(`${message} To run it again:\n  ${this.reproOf(seed)}\n`);
+    for (const { seed, spec, info } of this.workers.interruptedSeeds) {
+      const message = `Interrupted while seed ${seed} of ${info.name} was still running.`;
+      const repro = reproOf(this.others.get(spec) ?? this, seed, info.codeHash);
+      process.stderr.write(`${message} To run it again:\n  ${repro}\n`);
     }
   }
 
@@ -185,8 +209,12 @@ export class Runs {
   }
 
   private reproOf(seed: string): string {
-    return reproLine({ scenario: this.scenario, ...this.options }, seed, this.info.codeHash);
+    return reproOf(this, seed, this.info.codeHash);
   }
+}
+
+function reproOf({ scenario, options }: OtherTarget, seed: string, codeHash?: string): string {
+  return reproLine({ scenario, ...options }, seed, codeHash);
 }
 
 /**
@@ -210,7 +238,7 @@ export async function inspectCode(
 /** Creates workers with the limits that the environment variables set. */
 export function newWorkers(
   signal: AbortSignal,
-  count: number,
+  count: WorkerCount,
   catalogue: URL = CATALOGUE,
 ): Workers {
   return new Workers({

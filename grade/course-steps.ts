@@ -45,13 +45,18 @@ export function courseSteps(
     const buildsOn = packs
       .filter(({ lab, components }) => lab !== test.lab && components?.some((c) => own.includes(c)))
       .map(({ lab }) => lab!);
-    // In a lab with one part, all stubs are reached by a test, and need not concern this one.
-    const stub = stubs.find(
-      ({ part, file }) =>
-        part === test.part && part !== String(test.lab) && sources.some((one) => one.file === file),
+    const stub = stubOfPart(
+      test,
+      stubs.filter(({ file }) => sources.some((one) => one.file === file)),
     );
     return { test, version: JSON.stringify([VERSION, range, timeoutMs, hashes]), buildsOn, stub };
   });
+}
+
+/** Returns the first stub of a test's own part. */
+export function stubOfPart(test: GradedTest, stubs: readonly Stub[]): Stub | undefined {
+  // In a lab with one part, all stubs are reached by a test, and need not concern this one.
+  return stubs.find(({ part }) => part === test.part && part !== String(test.lab));
 }
 
 /** The workers and the screen of {@link runSteps}. */

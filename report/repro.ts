@@ -46,6 +46,11 @@ export function optionWords(choices: Omit<Choices, 'scenario'>): string[] {
   return options.flat();
 }
 
+/** Returns true if the options choose only the code under test, and nothing about its runs. */
+export function hasOnlyCodeOptions(choices: Omit<Choices, 'scenario'>): boolean {
+  return optionWords(choices).length === codeOptions(choices).flat().length;
+}
+
 /** Returns a function that gives the command to reproduce each seed of a saved sweep. */
 export function storedReproLines(header: SweepHeader): (seed: string) => string {
   const { target, options, faultlab, code } = header;

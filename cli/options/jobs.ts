@@ -1,3 +1,4 @@
+import type { WorkerCount } from '../../harness/workers/node-workers.ts';
 import { workersFor } from '../../harness/workers/node-cores.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 
@@ -15,6 +16,11 @@ export interface JobsOption {
 export function jobsFor({ jobs }: JobsOption, seeds: number): number {
   if (jobs !== undefined) return Math.min(parse(jobs), seeds);
   return workersFor(seeds);
+}
+
+/** Returns the workers of a sweep: `--jobs` if given, or as many as its measured time justifies. */
+export function workerCount(options: JobsOption, seeds: number): WorkerCount {
+  return options.jobs === undefined ? 'auto' : jobsFor(options, seeds);
 }
 
 function parse(text: string): number {

@@ -1,7 +1,11 @@
 import { groupBy } from '../../harness/group-by.ts';
 import { isAsExpected } from '../../harness/judge/result.ts';
-import type { SweepSummary } from '../../harness/sweep/summary.ts';
-import { groupShare, sweepBlock } from '../../report/text/run.ts';
+import { sum } from '../../harness/sum.ts';
+import { someTests } from '../../report/text/other-tests.ts';
+import { groupKey, type FailureGroup, type SweepSummary } from '../../harness/sweep/summary.ts';
+import { failureTitle } from '../../report/failed-check.ts';
+import { clean } from '../../report/text/fold.ts';
+import { groupShare, sweepBlock, wrap } from '../../report/text/run.ts';
 import { roughly } from '../terminal/estimate.ts';
 import { print, ProgressLine } from '../terminal/output.ts';
 import { textWidth } from '../../report/text/node-width.ts';
@@ -52,20 +56,38 @@ export function defaultReporter(): Reporter {
     },
     async onExplain({ summary, folders }, explain) {
       // One bug often fails a check in several ways, so each check is reported once.
-      for (const groups of groupBy(deferred, ({ smallest }) => smallest.check).values()) {
-        const [{ smallest }, ...others] = groups as [(typeof groups)[number], ...typeof groups];
-        const count = groups.reduce((sum, group) => sum + group.count, 0);
-        const notes = [
-          others.length === 0
-            ? groupShare(groups[0]!, summary.seeds)
-            : `${count} of ${summary.seeds} seeds failed this check. Other messages:`,
-          ...others.map(
-            (one) => `seed ${one.smallest.seed}: ${one.smallest.reason?.split('\n')[0]}`,
-          ),
-        ];
+      const checks = [...groupBy(deferred, ({ smallest }) => smallest.check).values()];
+      for (const [i, groups] of checks.entries()) {
+        const first = groups[0]!;
         print('');
-        await explain(smallest, folders.get(smallest.seed), notes);
+        // One bug can also fail dozens of tests, each with a check of its own.
+        if (i > 0 && first.tests !== undefined) return printFurtherTests(checks.slice(i).flat());
+        await explain(first.smallest, folders.get(groupKey(first)), notesOn(groups, summary.seeds));
       }
     },
   };
+}
+
+/** Says which seeds and tests have failed one check. */
+function notesOn(groups: readonly FailureGroup[], seeds: number): string[] {
+  if (groups.length === 1) return [groupShare(groups[0]!, seeds)];
+  const tests = groups.flatMap((group) => group.tests ?? []);
+  const ofTests = tests.length === 0 ? [] : [`tests that failed this check: ${someTests(tests)}`];
+  const own = groups.filter((group) => group.tests === undefined);
+  if (own.length <= 1) return [...own.map((group) => groupShare(group, seeds)), ...ofTests];
+  return [
+    `${sum(own, ({ count }) => count)} of ${seeds} seeds failed this check. Other messages:`,
+    ...own
+      .slice(1)
+      .map(({ smallest }) => `seed ${smallest.seed}: ${smallest.reason?.split('\n')[0]}`),
+    ...ofTests,
+  ];
+}
+
+function printFurtherTests(groups: readonly FailureGroup[]): void {
+  print('Further failures, each with the command that explains it:');
+  for (const { smallest, tests = [] } of groups) {
+    wrap(`${someTests(tests)}: ${failureTitle(smallest)}`, '  ', textWidth()).forEach(print);
+    print(`    ${clean(smallest.repro)}`);
+  }
 }

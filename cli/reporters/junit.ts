@@ -1,4 +1,10 @@
-import { junitCase, junitFile, junitSuite, junitSuites } from '../../report/export/junit.ts';
+import {
+  junitCase,
+  junitFile,
+  junitSuite,
+  junitSuites,
+  otherTestCases,
+} from '../../report/export/junit.ts';
 import type { TestCase } from '../../report/export/test-case.ts';
 import { writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
@@ -10,7 +16,8 @@ export function junitReporter(file: string): Reporter {
   return {
     onSweepStart: () => void (seeds = []),
     onRun: (result) => void seeds.push(junitCase(result)),
-    onSweepEnd: ({ summary }) => void suites.push(junitSuite(summary, seeds)),
+    onSweepEnd: ({ summary }) =>
+      void suites.push(junitSuite(summary, seeds), ...junitSuites(otherTestCases(summary))),
     onClose: ({ tests }) => writeReport(file, junitFile([...suites, ...junitSuites(tests)])),
   };
 }

@@ -2,13 +2,14 @@ import { parseSeedRange, seedCount } from '../../harness/define/seed-range.ts';
 import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { SweepHeader } from '../../harness/files/sweep-file.ts';
 import type { SweepSummary, EndedSweep } from '../../harness/sweep/summary.ts';
+import type { SweptSeed } from '../../harness/sweep/other-tests.ts';
 import { SweepTally } from '../../harness/sweep/tally.ts';
 import type { Reporter } from './reporter.ts';
 
 /** Summarizes a running or saved sweep, and forwards its results to a reporter. */
 export class SweepProgress {
   done = 0;
-  failures = 0;
+  private failedSeeds = 0;
   readonly header: SweepHeader;
   private readonly reporter: Reporter;
   private readonly tally: SweepTally;
@@ -25,11 +26,21 @@ export class SweepProgress {
     reporter.onSweepStart?.(header, count);
   }
 
+  /** The number of seeds and other tests that have failed. */
+  get failures(): number {
+    return this.failedSeeds + (this.tally.otherTests?.failures.length ?? 0);
+  }
+
+  /** Returns true if one of the other tests needs no more runs. */
+  hasEnded(test: string): boolean {
+    return this.tally.otherTests?.hasEnded(test) === true;
+  }
+
   /** Adds a result. Results must be added in seed order. */
-  add(result: RunResult): void {
-    this.tally.add(result);
+  add({ otherRuns, ...result }: SweptSeed): void {
+    this.tally.add(result, otherRuns);
     this.done++;
-    if (!isAsExpected(result)) this.failures++;
+    if (!isAsExpected(result)) this.failedSeeds++;
     this.reporter.onRun?.(result, { done: this.done, failures: this.failures });
   }
 

@@ -5,6 +5,7 @@ import type { SweepHeader } from '../../harness/files/sweep-file.ts';
 import { StoredSweep, sweepPath } from '../../report/store/node-sweep-file.ts';
 import { differences } from '../../harness/sweep/same-sweep.ts';
 import { isAsExpected } from '../../harness/judge/result.ts';
+import type { Round } from './hunt.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
 
 /**
@@ -29,10 +30,10 @@ export function earlierSweep(
 }
 
 /**
- * Returns the seeds that failed in the last saved sweep of a scenario.
+ * Returns the rounds with a failure in a scenario's last saved sweep, without the turns that passed.
  * @throws UsageError if there is no saved sweep, or it had different options
  */
-export function failedSeeds({ scenario, settings }: SweepHeader): string[] {
+export function failedRounds({ scenario, settings, otherTests }: SweepHeader): Round[] {
   const path = sweepPath(scenario);
   const last = existsSync(path) ? StoredSweep.openIfStarted(path) : undefined;
   if (last === undefined) {
@@ -48,9 +49,12 @@ export function failedSeeds({ scenario, settings }: SweepHeader): string[] {
     );
   }
   warnIfOtherVersion(last.header.faultlab);
-  return Array.from(last.results())
-    .filter((result) => !isAsExpected(result))
-    .map(({ seed }) => seed);
+  return Array.from(last.results()).flatMap((result) => {
+    const turns = (result.otherRuns ?? [])
+      .filter(({ test, failure }) => failure !== undefined && otherTests?.planned.includes(test))
+      .map(({ test, seed }) => ({ test, seed }));
+    return isAsExpected(result) && turns.length === 0 ? [] : { seed: result.seed, turns };
+  });
 }
 
 /** Warns if `--only-failed` repeats seeds that failed with another version of Faultlab. */

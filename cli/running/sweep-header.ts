@@ -4,6 +4,7 @@ import { rangeText, type SeedRange, type Shard } from '../../harness/define/seed
 import { SWEEP_FORMAT, type SweepHeader } from '../../harness/files/sweep-file.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import { optionWords } from '../../report/repro.ts';
+import type { HuntPlan } from './hunt.ts';
 import type { Runs } from '../runs.ts';
 import { targetSpec } from '../options/target-spec.ts';
 
@@ -12,10 +13,12 @@ export interface SweepPart {
   readonly range: SeedRange;
   readonly whole: SeedRange;
   readonly shard?: Shard | undefined;
+  /** The tests that run between the seeds. Default: none. */
+  readonly hunt?: HuntPlan | undefined;
 }
 
 /** Builds the header of a sweep file, which decides whether sweeps can be resumed or merged. */
-export function sweepHeader(runs: Runs, { range, whole, shard }: SweepPart): SweepHeader {
+export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart): SweepHeader {
   const { info, scenario, options } = runs;
   const { overrides, isStrict = false, hasAutoFaults } = targetSpec(scenario, options);
   const { experiment } = overrides;
@@ -42,6 +45,11 @@ export function sweepHeader(runs: Runs, { range, whole, shard }: SweepPart): Swe
     shard: shard && `${shard.index}/${shard.count}`,
     probes: info.probes.map(({ name, within }) => ({ name, within })),
     atLeast: runs.hasOwnSettings ? info.atLeast : {},
+    otherTests: hunt && {
+      planned: hunt.tests.map(({ name }) => name),
+      skipped: hunt.skipped,
+      code: hunt.code,
+    },
   };
 }
 

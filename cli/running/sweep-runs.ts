@@ -1,7 +1,13 @@
 import { identityOf } from '../../harness/judge/result.ts';
-import { seedCount, seedsIn, type SeedRange } from '../../harness/define/seed-range.ts';
+import { seedCount, type SeedRange } from '../../harness/define/seed-range.ts';
 import type { SweepHeader } from '../../harness/files/sweep-file.ts';
-import { type EndedSweep, drifted, type SweepSummary } from '../../harness/sweep/summary.ts';
+import {
+  type EndedSweep,
+  drifted,
+  groupKey,
+  type FailureGroup,
+  type SweepSummary,
+} from '../../harness/sweep/summary.ts';
 import { runFolder, writeRun } from '../../report/store/node-output-folder.ts';
 import { Lock } from '../../report/store/node-lock.ts';
 import {
@@ -10,14 +16,19 @@ import {
   SweepWriter,
   type StoredSweep,
 } from '../../report/store/node-sweep-file.ts';
-import { WorkersClosed } from '../../harness/workers/node-workers.ts';
+import {
+  unlessClosed,
+  WorkersClosed,
+  type WorkerCount,
+} from '../../harness/workers/node-workers.ts';
 import type { Reporter } from '../reporters/reporter.ts';
-import { earlierSweep, failedSeeds } from './saved-sweep.ts';
+import { earlierSweep, failedRounds } from './saved-sweep.ts';
 import { failureBlock } from '../../report/text/run.ts';
 import { tracedRun } from '../../report/text/node-explained-failure.ts';
 import { printExplainedOutcome } from '../terminal/print-outcome.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../report/text/node-width.ts';
+import { roundsOf, runRounds, targetOfTest, type HuntPlan, type Round } from './hunt.ts';
 import { Runs } from '../runs.ts';
 import { sweepHeader, type SweepPart } from './sweep-header.ts';
 import { SweepProgress } from '../reporters/sweep-progress.ts';
@@ -30,8 +41,8 @@ export interface SweepJob extends SweepPart {
   readonly untilMs?: number | undefined;
   /** Stops the sweep after this many failures. Default: no limit. */
   readonly bail?: number | undefined;
-  /** Runs only these seeds, and writes no sweep file. Default: the whole range. */
-  readonly seeds?: readonly string[] | undefined;
+  /** Runs only these rounds, and writes no sweep file. Default: the whole range. */
+  readonly rounds?: readonly Round[] | undefined;
   /** Whether to continue a saved sweep with the same settings. Default: start again. */
   readonly isResumed?: boolean | undefined;
 }
@@ -76,22 +87,29 @@ export async function sweep(
 ): Promise<EndedSweep> {
   const { part, path, header, before } = placeOf(runs, job);
   const { untilMs = Infinity, bail = Infinity } = job;
-  const { seeds } = job;
-  const count = seeds?.length ?? seedCount(part.range);
+  const { rounds, hunt } = job;
+  const count = rounds?.length ?? seedCount(part.range);
   // If only selected seeds run, do not require coverage probes or a minimum of activity, because a
   // few seeds cannot be expected to reach them.
-  const demands = seeds === undefined ? header : { ...header, probes: [], atLeast: {} };
+  const demands = rounds === undefined ? header : { ...header, probes: [], atLeast: {} };
   const progress = new SweepProgress(demands, reporter, count);
   const startedMs = performance.now();
   const isBailed = (): boolean => progress.failures >= bail;
   // Count all saved results, even those past the --bail limit, so that no work is lost.
   for (const result of before?.results() ?? []) progress.add(result);
   progress.goOn();
-  const file = seeds === undefined ? openFile(path, header, before) : undefined;
+  const file = rounds === undefined ? openFile(path, header, before) : undefined;
   const shouldContinue = (): boolean =>
     !isBailed() && !interrupted.aborted && performance.now() <= untilMs;
   const left = { ...part.range, first: part.range.first + progress.done };
-  for await (const result of runs.results(takeWhile(seeds ?? seedsIn(left), shouldContinue))) {
+  const planned = rounds ?? roundsOf(runs.info.name, hunt, left, part.whole);
+  const results = runRounds(runs, takeWhile(planned, shouldContinue), {
+    hunt,
+    untilMs,
+    count: count - progress.done,
+    hasEnded: (test) => progress.hasEnded(test),
+  });
+  for await (const result of results) {
     // An undefined result always means that the sweep was interrupted.
     if (result === undefined) break;
     file?.add(result);
@@ -105,21 +123,36 @@ export async function sweep(
     wallMs: Math.round(performance.now() - startedMs),
     ...(isBailed() && progress.done < count && { isBailed: true }),
   };
+  const open = groupOpener(runs, hunt);
   const { summary, folders } = interrupted.aborted
     ? { summary: sum, folders: new Map<string, string>() }
-    : await recordFailures(runs, sum);
+    : await recordFailures(open, sum);
   file?.end(summary);
   const explained = summary.groups
     .map(({ smallest }) => smallest)
     .filter((result) => !interrupted.aborted && result.verdict !== 'pass');
   const ended = progress.end(summary, folders, explained);
   await reporter.onExplain?.(ended, async (result, folder, notes) => {
-    const traced = await tracedRun(runs, { result });
+    const own = await open(summary.groups.find(({ smallest }) => smallest === result)!);
+    const traced = own && (await tracedRun(own, { result }));
     if (traced === undefined) print(failureBlock(result, folder, textWidth(), notes));
-    else await printExplainedOutcome(runs, traced, { folder, notes });
+    else await printExplainedOutcome(own!, traced, { folder, notes });
   });
   runs.reportInterruptedSeeds();
   return ended;
+}
+
+/** Opens the target in which a group's smallest run has failed. Undefined if interrupted. */
+type OpenGroup = (group: FailureGroup) => Promise<Runs | undefined>;
+
+function groupOpener(runs: Runs, hunt: HuntPlan | undefined): OpenGroup {
+  return async ({ tests }) => {
+    if (hunt === undefined) return runs;
+    const { scenario, options } = tests ? targetOfTest(hunt, tests[0]!, runs.options) : runs;
+    return await Runs.next(runs, scenario, options, runs.interrupted).catch(
+      unlessClosed(undefined),
+    );
+  };
 }
 
 function openFile(path: string, header: SweepHeader, before: StoredSweep | undefined): SweepWriter {
@@ -129,7 +162,7 @@ function openFile(path: string, header: SweepHeader, before: StoredSweep | undef
 /** Several scenarios to sweep. */
 export interface Sweeps {
   /** Number of workers. */
-  readonly jobs: number;
+  readonly jobs: WorkerCount;
   readonly scenarios: readonly string[];
   /** Returns the job for a scenario. It is called just before that scenario is swept. */
   job(scenario: string): SweepJob;
@@ -138,6 +171,8 @@ export interface Sweeps {
   readonly isOnlyFailed?: boolean | undefined;
   /** Called after each scenario is opened. */
   opened?(runs: Runs): Promise<void> | void;
+  /** Returns the tests to run between the seeds of a scenario. */
+  huntOf?(runs: Runs): Promise<HuntPlan | undefined>;
 }
 
 /**
@@ -155,19 +190,20 @@ export async function* sweepEach(
     for (const scenario of scenarios) {
       runs = await Runs.next(runs, scenario, options, interrupted, jobs);
       await sweeps.opened?.(runs);
-      const job = sweeps.job(scenario);
+      const hunt = await sweeps.huntOf?.(runs);
+      const job = { ...sweeps.job(scenario), hunt };
       // A scenario that needs only one run is run by the first shard, and skipped by the others.
       if (runs.info.once && (job.shard?.index ?? 1) > 1) {
         process.stderr.write(`Skipping ${runs.info.name}: it runs only once, in the first shard\n`);
         continue;
       }
-      const seeds =
-        sweeps.isOnlyFailed === true ? failedSeeds(placeOf(runs, job).header) : undefined;
-      if (seeds?.length === 0) {
+      const rounds =
+        sweeps.isOnlyFailed === true ? failedRounds(placeOf(runs, job).header) : undefined;
+      if (rounds?.length === 0) {
         process.stderr.write(`${runs.info.name}: no seed failed in the last sweep\n`);
         continue;
       }
-      const ended = await sweep(runs, { ...job, seeds }, interrupted, reporter);
+      const ended = await sweep(runs, { ...job, rounds }, interrupted, reporter);
       if (ended.summary.seeds > 0) yield ended;
     }
   } catch (error) {
@@ -182,20 +218,23 @@ export async function* sweepEach(
  * determinism: if a failure does not repeat, the sweep is marked as nondeterministic.
  */
 async function recordFailures(
-  runs: Runs,
+  open: OpenGroup,
   summary: SweepSummary,
 ): Promise<Pick<EndedSweep, 'summary' | 'folders'>> {
   const folders = new Map<string, string>();
-  if (runs.info.once) return { summary, folders };
-  for (const { smallest } of summary.groups) {
+  for (const group of summary.groups) {
+    const { smallest, tests } = group;
     const { seed, digest } = smallest;
     if (digest === '') continue;
-    const again = await runs.run({ from: { seed }, isTraced: true });
+    const runs = await open(group);
+    if (runs?.info.once === true) continue;
+    const again = await runs?.run({ from: { seed }, isTraced: true });
     if (again === undefined) break;
-    const folder = writeRun(runFolder(runs.info.name, seed), again);
-    if (folder !== undefined) folders.set(seed, folder);
+    const folder = writeRun(runFolder(summary.scenario, groupKey(group)), again);
+    if (folder !== undefined) folders.set(groupKey(group), folder);
     const isSame = identityOf(again.result) === identityOf(smallest);
-    const drift = `seed ${seed} (digest ${digest}) gave a different result when it was run again`;
+    const run = tests === undefined ? `seed ${seed}` : `seed ${seed} of ${tests[0]}`;
+    const drift = `${run} (digest ${digest}) gave a different result when it was run again`;
     if (!isSame) return { summary: drifted(summary, drift), folders };
   }
   return { summary, folders };

@@ -225,11 +225,14 @@ export function appliesTo(hint: Hint, run: HintedRun): boolean {
   return hint.scenarios?.includes(run.scenario) !== false && hint.when?.(run) !== false;
 }
 
+/** Returns the scenarios of a pack that have a bare name, such as `kv/chaos` and `lock/chaos`. */
+export function mainScenariosOf({ scenarios, mainScenario }: Pack): Scenario[] {
+  return scenarios.filter(({ name }) => name === mainScenario || name.endsWith('/chaos'));
+}
+
 /** Returns the scenario of a pack that a bare name such as `raft` stands for, if there is one. */
 export function mainScenarioOf(pack: Pack, name: string): Scenario | undefined {
-  const isMain = (one: Scenario): boolean =>
-    one.name === pack.mainScenario || one.name.endsWith('/chaos');
-  const mains = pack.scenarios.filter(isMain);
+  const mains = mainScenariosOf(pack);
   const named = mains.find((one) => one.name.startsWith(`${name}/`));
   return named ?? (name === pack.name ? mains[0] : undefined);
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { readAs, runtimeSchema, type JsonFormat } from './json-file.ts';
 import type { ProbeBound } from '../judge/check.ts';
+import type { OtherTests } from '../sweep/other-tests.ts';
 import { isSeedRange } from '../define/seed-range.ts';
 import type { CodeRuntime } from '../define/code-runtime.ts';
 
@@ -34,6 +35,8 @@ export interface SweepHeader {
   readonly probes: readonly ProbeBound[];
   /** Minimum medians of activity counters; see {@link Scenario.atLeast}. */
   readonly atLeast: Readonly<Record<string, number>>;
+  /** The tests that run between the seeds. Set only in a sweep of a whole lab or system. */
+  readonly otherTests?: OtherTests | undefined;
 }
 
 const seedRange = z.string().refine(isSeedRange, 'expected FROM..TO or PREFIX/FROM..TO');
@@ -57,6 +60,13 @@ const header = z.strictObject({
     .optional(),
   probes: z.array(z.strictObject({ name: z.string(), within: z.number() })),
   atLeast: z.record(z.string(), z.number()),
+  otherTests: z
+    .strictObject({
+      planned: z.array(z.string()),
+      skipped: z.array(z.strictObject({ test: z.string(), reason: z.string() })),
+      code: z.string().optional(),
+    })
+    .optional(),
 });
 
 const sweepFormat: JsonFormat<SweepHeader> = {

@@ -73,6 +73,26 @@ const otherFields = z.object({
     .optional(),
 });
 
+/** The schema of the runs of other tests that follow a seed. */
+const otherRuns = z.object({
+  otherRuns: z.array(
+    z.object({
+      test: z.string(),
+      seed: z.string(),
+      events: z.number(),
+      skipped: z.string().optional(),
+      failure: otherFields
+        .extend({ scenario: z.string(), repro: z.string() })
+        .loose()
+        .refine(
+          (failure) => problemOf(failure as object) === undefined,
+          'expected the result of a run',
+        )
+        .optional(),
+    }),
+  ),
+});
+
 /**
  * Returns a parser for the result lines of a sweep file. The parser leaves `repro` empty. A file
  * may have a million lines, so the common fields are checked by hand, which is faster than a
@@ -94,6 +114,7 @@ export function sweepLineParser(
     if (verdict !== 'pass' || expected !== 'pass') {
       validate(otherFields, result, `${file}: line ${line}`);
     }
+    if ('otherRuns' in result) validate(otherRuns, result, `${file}: line ${line}`);
     return Object.assign(result, common, { expected, awaited });
   };
 }

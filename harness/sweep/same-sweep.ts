@@ -2,7 +2,7 @@ import type { SweepHeader } from '../files/sweep-file.ts';
 import { runtimeDifferences } from '../define/code-runtime.ts';
 
 /** The header fields that must match for two sweeps to be combined, with their display names. */
-const SAME: readonly (readonly [Exclude<keyof SweepHeader, 'runtime'>, string])[] = [
+const SAME: readonly (readonly [Exclude<keyof SweepHeader, 'runtime' | 'otherTests'>, string])[] = [
   ['scenario', 'scenario'],
   ['faultlab', 'Faultlab version'],
   ['build', 'Faultlab build'],
@@ -19,7 +19,16 @@ export function differencesOfParts(one: SweepHeader, other: SweepHeader): string
   const runtime = runtimeDifferences(one.runtime, other.runtime).map(
     ({ name, first, second }) => `${name}: ${first}, but now ${second}`,
   );
-  return [...fields, ...runtime];
+  const [before, now] = [one, other].map(otherTestsOf);
+  const tests =
+    fields.length > 0 || before === now ? [] : [`other tests: ${before}, but now ${now}`];
+  return [...fields, ...runtime, ...tests];
+}
+
+function otherTestsOf({ otherTests }: SweepHeader): string {
+  if (otherTests === undefined) return 'none';
+  const { planned, code } = otherTests;
+  return code === undefined ? String(planned.length) : `${planned.length} of the code ${code}`;
 }
 
 /** Like {@link differencesOfParts}, but the two sweeps must also cover the same seeds. */

@@ -5,6 +5,7 @@ import type { RunResult } from '../judge/result.ts';
 import type { Verdict } from '../judge/verdict.ts';
 import { ExitCode, worstExitCode } from '../judge/exit-code.ts';
 import type { SweepHeader } from '../files/sweep-file.ts';
+import type { OtherTestsSummary } from './other-tests.ts';
 import type { Distribution } from './distribution.ts';
 import { percentile } from '../percentile.ts';
 import type { MeasuredSweep } from '../measure/quantities.ts';
@@ -16,6 +17,8 @@ export interface FailureGroup {
   readonly count: number;
   /** The failure with the fewest events. */
   readonly smallest: RunResult;
+  /** Set if the runs are those of other tests instead of seeds. The test of `smallest` is first. */
+  readonly tests?: readonly string[];
 }
 
 export interface ProbeRow extends ProbeBound {
@@ -43,8 +46,11 @@ export interface SweepSummary {
   readonly bug?: string | undefined;
   readonly seeds: number;
   readonly verdict: Verdict;
+  /** The number of the scenario's seeds that have failed. */
   readonly failures: number;
   readonly groups: readonly FailureGroup[];
+  /** The tests that ran between the seeds. They affect only `verdict`, `groups` and `exitCode`. */
+  readonly otherTests?: OtherTestsSummary;
   readonly activity: readonly ActivityRow[];
   /** The median number of messages with replies, which the `messages` of `activity` lack. */
   readonly sent?: number | undefined;
@@ -131,6 +137,13 @@ export interface EndedSweep {
   readonly summary: SweepSummary;
   /** The distribution of each activity counter over the seeds. */
   readonly distributions: ReadonlyMap<string, Distribution>;
-  /** The folder in which the smallest failure of each kind was saved, by seed. */
+  /** The folder in which the smallest failure of each kind was saved, by {@link groupKey}. */
   readonly folders: ReadonlyMap<string, string>;
+}
+
+/** Identifies a group within its sweep by the seed of its smallest run, and by that run's test. */
+export function groupKey({ smallest, tests }: FailureGroup): string {
+  return tests === undefined
+    ? smallest.seed
+    : `${tests[0]!.replaceAll(/\W+/g, '-')}-${smallest.seed}`;
 }

@@ -5,6 +5,7 @@ import type { Latencies, Latency } from '../define/latency.ts';
 import { addExtents } from '../define/search-extent.ts';
 import { isAsExpected, type RunResult } from '../judge/result.ts';
 import type { Verdict } from '../judge/verdict.ts';
+import { OtherTestsTally, type OtherTests, type OtherRun } from './other-tests.ts';
 import { isTooRare } from './chance.ts';
 import { Distribution } from './distribution.ts';
 import { exitCodeOf, ExitCode, worstExitCode } from '../judge/exit-code.ts';
@@ -31,6 +32,7 @@ export interface SweepDemands {
   readonly probes: readonly ProbeBound[];
   /** The required median of each activity counter. A sweep with less gets the verdict `vacuous`. */
   readonly atLeast: Readonly<Record<string, number>>;
+  readonly otherTests?: OtherTests | undefined;
 }
 
 /**
@@ -52,6 +54,7 @@ export function summarise(
 
 /** Summarizes a sweep incrementally, without keeping its results in memory. */
 export class SweepTally {
+  readonly otherTests: OtherTestsTally | undefined;
   private readonly demands: SweepDemands;
   private readonly digest = new Digest();
   private readonly numbers = new FailureNumbers();
@@ -85,11 +88,13 @@ export class SweepTally {
 
   constructor(demands: SweepDemands) {
     this.demands = demands;
+    this.otherTests = demands.otherTests && new OtherTestsTally(demands.otherTests);
     this.probes = demands.probes.map(() => ({ seeds: 0, awaiting: 0 }));
   }
 
   /** Adds a result. Results must be added in seed order. */
-  add(result: RunResult): void {
+  add(result: RunResult, otherRuns: readonly OtherRun[] = []): void {
+    for (const run of otherRuns) this.otherTests?.add(run);
     if (this.seeds === 0 || this.vacuity !== undefined) this.vacuity = result.vacuity;
     this.seeds++;
     this.untried ??= result.untried;
@@ -136,7 +141,9 @@ export class SweepTally {
     // The verdict `vacuous` means that too little happened. That includes a sweep without runs.
     const isVacuous =
       this.seeds === 0 || tooLow.length > 0 || probes.some((row) => row.status === 'never');
-    const codes = [...this.codes];
+    const others = this.otherTests?.failures.map(({ result }) => result) ?? [];
+    const verdicts = [...this.verdicts, ...others.map(({ verdict }) => verdict)];
+    const codes = [...this.codes, ...others.map(exitCodeOf)];
     if (isVacuous) codes.push(ExitCode.undecided);
     if (isInterrupted) codes.push(ExitCode.interrupted);
     const { idleFaults = [], unchecked = [] } = this;
@@ -144,9 +151,10 @@ export class SweepTally {
       format: 1,
       scenario,
       seeds: this.seeds,
-      verdict: worstVerdict(isVacuous ? [...this.verdicts, 'vacuous'] : [...this.verdicts]),
+      verdict: worstVerdict(isVacuous ? [...verdicts, 'vacuous'] : verdicts),
       failures: this.failures,
-      groups: this.sortedGroups(),
+      groups: [...this.sortedGroups(), ...(this.otherTests?.groups() ?? [])],
+      ...(this.otherTests && { otherTests: this.otherTests.summary() }),
       activity,
       latency: this.medianLatencies(),
       ...this.measuredFields(),

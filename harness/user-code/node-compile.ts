@@ -55,7 +55,7 @@ export async function compile(
 ): Promise<CompiledCode> {
   const maySimulate = !isStrict && edit === undefined;
   try {
-    const plain = await bundle(entry, modules, edit, maySimulate).catch((error: unknown) => {
+    const plain = await cachedBundle(entry, modules, edit, maySimulate).catch((error: unknown) => {
       if (
         maySimulate &&
         errorsOf(error).some(({ detail, text }) => detail === NODE_IMPORT || NEEDS_NODE.test(text))
@@ -113,6 +113,29 @@ async function compileForNode(
     evaluateShared: () => compiled.sharedExports(provided),
   };
 }
+
+/** The bundles that can be reused. Set only during {@link withBundleCache}. */
+let bundles: Map<string, Bundle> | undefined;
+
+/** Calls `load` with a cache of bundles. The caller must empty the cache after an edit. */
+export async function withBundleCache<T>(
+  cache: Map<string, Bundle>,
+  load: () => Promise<T>,
+): Promise<T> {
+  bundles = cache;
+  try {
+    return await load();
+  } finally {
+    bundles = undefined;
+  }
+}
+
+const cachedBundle: typeof bundle = async (entry, modules, edit, marksGlobals) => {
+  const key = JSON.stringify([entry, edit, marksGlobals]);
+  const built = bundles?.get(key) ?? (await bundle(entry, modules, edit, marksGlobals));
+  bundles?.set(key, built);
+  return built;
+};
 
 /** @param marksGlobals true to make each use of a global of Node.js visible to `usesNode` */
 async function bundle(

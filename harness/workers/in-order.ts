@@ -2,12 +2,13 @@
  * Distributes items over workers and yields the results in the order of the items, regardless of
  * which worker finishes first. When the caller stops iterating, no new work starts. Work in
  * progress is awaited, so that the workers are idle, and its results are discarded.
+ * @param workers a promise stands for a worker that joins later. The first worker must be ready
  * @param pausesAt returns true for a result at which the caller may stop. No new work starts until
  *   the caller has handled that result
  * @throws the error of a failed item, when that item's result is due
  */
 export async function* inOrder<Worker, Item, Result>(
-  workers: readonly Worker[],
+  workers: readonly (Worker | Promise<Worker>)[],
   items: Iterable<Item>,
   work: (worker: Worker, item: Item) => Promise<Result>,
   pausesAt: (result: Result) => boolean = () => false,
@@ -41,7 +42,10 @@ export async function* inOrder<Worker, Item, Result>(
     }
   }
 
-  for (const worker of workers) startNext(worker);
+  for (const worker of workers) {
+    if (worker instanceof Promise) void worker.then(startNext);
+    else startNext(worker);
+  }
   try {
     for (let first = pending.shift(); first !== undefined; first = pending.shift()) {
       const result = await first;

@@ -4,7 +4,14 @@ import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../run/jo
 
 /** A request from the main thread to a worker. */
 export type Order =
-  | { readonly kind: 'open'; readonly spec: TargetSpec }
+  | {
+      readonly kind: 'open';
+      readonly spec: TargetSpec;
+      /** Identifies the pool of workers. A worker bundles the user's files once per pool and edit. */
+      readonly pool: number;
+      /** True if the worker will return to this target, and so should keep it open. */
+      readonly isKept: boolean;
+    }
   /** Loads the code under test without a scenario. */
   | { readonly kind: 'inspect'; readonly impl: string; readonly layers: readonly string[] }
   | { readonly kind: 'run'; readonly job: Job }

@@ -13,6 +13,8 @@ import type { Answer, Order, ErrorDetails, Envelope, InputsNotice } from './node
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 import { WatchdogWriter } from './node-watchdog.ts';
+import type { Bundle } from '../user-code/compile.ts';
+import { withBundleCache } from '../user-code/node-compile.ts';
 import { isJson } from './is-json.ts';
 import { onInputs, reportEdit } from '../../nodejs/load/inputs.ts';
 
@@ -56,8 +58,35 @@ let registry: Registry | undefined;
 
 /** Returns a registry of `packs`. Reuses the previous one, because validating packs is slow. */
 function registryOf(packs: readonly Pack[]): Registry {
-  if (registry?.packs !== packs) registry = new Registry(packs);
+  if (
+    registry?.packs.length !== packs.length ||
+    registry.packs.some((pack, i) => pack !== packs[i])
+  )
+    registry = new Registry(packs);
   return registry;
+}
+
+/** The code that this worker has loaded for its current pool since the last edit. */
+let cache: { pool: number; bundles: Map<string, Bundle>; targets: Map<string, Target> } | undefined;
+
+async function openTarget({
+  spec,
+  pool,
+  isKept,
+}: Extract<Order, { kind: 'open' }>): Promise<Target> {
+  if (cache?.pool !== pool) cache = { pool, bundles: new Map(), targets: new Map() };
+  const { bundles, targets } = cache;
+  const key = JSON.stringify(spec);
+  const kept = targets.get(key);
+  if (kept !== undefined) return kept;
+  const { catalogueFor } = (await import(catalogue)) as CatalogueModule;
+  const { packs, userModules, loaders, packsOfFile } = await catalogueFor(spec);
+  watchdog.loading();
+  const opened = await withBundleCache(bundles, () =>
+    Target.open(registryOf(packs), spec, userModules, loaders, packsOfFile),
+  );
+  if (isKept) targets.set(key, opened);
+  return opened;
 }
 
 /**
@@ -86,10 +115,7 @@ const check = (plan: Plan): void =>
 async function handleRequest(order: Order): Promise<Answer> {
   try {
     if (order.kind === 'open') {
-      const { catalogueFor } = (await import(catalogue)) as CatalogueModule;
-      const { packs, userModules, loaders, packsOfFile } = await catalogueFor(order.spec);
-      watchdog.loading();
-      target = await Target.open(registryOf(packs), order.spec, userModules, loaders, packsOfFile);
+      target = await openTarget(order);
       return { kind: 'opened', info: target.info };
     }
     if (order.kind === 'inspect') {
@@ -143,6 +169,7 @@ parentPort?.on('message', ({ order, edits }: Envelope) => {
   if (edits !== knownEdits) {
     knownEdits = edits;
     sentInputs.clear();
+    cache = undefined;
     reportEdit();
   }
   void handleRequest(order).then((answer) => parentPort?.postMessage(answer));

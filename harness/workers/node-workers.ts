@@ -6,6 +6,8 @@ import { Chunks } from './chunks.ts';
 import { inOrder } from './in-order.ts';
 import type { CodeInfo, Job, JobReport, Killed, TargetInfo, TargetSpec } from '../run/job.ts';
 import { killedRun } from './killed-run.ts';
+import { availableCores } from './node-cores.ts';
+import { rampUp } from './node-ramp.ts';
 import { keepIdle, takeIdle } from './node-idle-threads.ts';
 import type { Limits } from './node-limits.ts';
 import { inOwnSources } from './node-own-sources.ts';
@@ -17,14 +19,37 @@ import type { CatalogueModule } from './node-worker.ts';
 
 export { WorkersClosed } from './node-thread.ts';
 
+/** A number of workers. `auto` starts with one, and adds up to one per core during a long sweep. */
+export type WorkerCount = number | 'auto';
+
 export interface WorkersOptions extends Limits {
   /** URL of the module that exports `catalogueFor`; see node-worker.ts. */
   readonly catalogue: URL;
   /** Closes the workers when it is aborted, even if they are busy. */
   readonly signal: AbortSignal;
   /** Number of workers. Default: 1. */
-  readonly count?: number | undefined;
+  readonly count?: WorkerCount | undefined;
 }
+
+/** Describes a list of seeds further. `Target` is the caller's description of another target. */
+export interface SeedsOptions<Target = TargetSpec> {
+  /** The number of seeds. Without it, a pool of `auto` workers does not grow. */
+  readonly count?: number;
+  /** The `performance.now()` time at which the list ends early. */
+  readonly untilMs?: number;
+  /** Completes a result before it is yielded. `run` runs another target in the same worker. */
+  readonly followUp?: (
+    result: RunResult,
+    run: (target: Target, seed: string) => Promise<RunResult>,
+  ) => Promise<RunResult>;
+}
+
+interface OpenTarget {
+  readonly spec: TargetSpec;
+  readonly info: TargetInfo;
+}
+
+let pools = 0;
 
 const MAX_STACK_LENGTH = 12_000;
 
@@ -46,22 +71,33 @@ interface SeedsDone {
  */
 export class Workers {
   /** The seeds of a sweep that were running when the signal was aborted. */
-  interruptedSeeds: readonly string[] = [];
+  interruptedSeeds: readonly (OpenTarget & { readonly seed: string })[] = [];
+  private readonly pool = pools++;
   private readonly options: WorkersOptions;
   private readonly threads: (Thread | undefined)[];
-  private opened: { readonly spec: TargetSpec; readonly info: TargetInfo } | undefined;
+  /** The target of {@link open}. */
+  private opened: OpenTarget | undefined;
+  /** The target that each thread has opened last. */
+  private readonly current: (OpenTarget | undefined)[] = [];
   private isClosed: boolean;
   /** Paths of all user code that these workers have loaded. */
   private readonly loaded = new Set<string>();
   private readonly abort = (): void => {
-    this.interruptedSeeds = this.threads.flatMap((thread) => thread?.runningSeed ?? []);
+    this.interruptedSeeds = this.threads.flatMap((thread, at) => {
+      const seed = thread?.runningSeed;
+      return seed === undefined ? [] : { ...this.current[at]!, seed };
+    });
     void this.close();
   };
 
   constructor(options: WorkersOptions) {
     startBundleLog();
     this.options = options;
-    this.threads = Array.from({ length: options.count ?? 1 }, () => undefined);
+    const { count = 1 } = options;
+    this.threads = Array.from(
+      { length: count === 'auto' ? availableCores() : count },
+      () => undefined,
+    );
     this.isClosed = options.signal.aborted;
     options.signal.addEventListener('abort', this.abort);
   }
@@ -74,7 +110,8 @@ export class Workers {
    */
   async open(spec: TargetSpec): Promise<TargetInfo> {
     for (const file of filesOf(spec)) this.loaded.add(resolve(file));
-    const all = await Promise.allSettled(this.threads.map((_, at) => this.openAt(at, spec)));
+    const active = this.threads.slice(0, this.activeCount());
+    const all = await Promise.allSettled(active.map((_, at) => this.openAt(at, spec, false)));
     const [first] = all;
     const refused = all.find((one) => one.status === 'rejected');
     if (refused === undefined && first?.status === 'fulfilled') {
@@ -113,13 +150,15 @@ export class Workers {
    * @throws WorkerError if the job cannot be run
    */
   async run(job: Job): Promise<JobReport | undefined> {
-    const answer = await this.ask(0, { kind: 'run', job }).catch(undefinedIfClosed);
+    const answer = await this.askTarget(0, this.opened!.spec, { kind: 'run', job }).catch(
+      undefinedIfClosed,
+    );
     if (answer === undefined) return undefined;
     if (answer.kind !== 'killed') {
       const { report } = expected(answer, 'done');
       return { ...report, result: shortened(withOwnSources(report.result)) };
     }
-    return await this.killed('plan' in job.from ? job.from.plan.seed : job.from.seed, answer);
+    return await this.killed(0, 'plan' in job.from ? job.from.plan.seed : job.from.seed, answer);
   }
 
   /**
@@ -132,20 +171,32 @@ export class Workers {
   async *results(
     seeds: Iterable<string>,
     mayBeLast: (result: RunResult) => boolean = () => false,
+    { count = 0, untilMs = Infinity, followUp }: SeedsOptions = {},
   ): AsyncGenerator<RunResult | undefined, void, void> {
     const chunks = new Chunks(seeds);
+    const progress = { done: 0, waiting: count };
     const work = async (at: number, chunk: readonly string[]): Promise<SeedsDone | undefined> => {
       const startedAt = performance.now();
-      const done = await this.runSeeds(at, chunk).catch(undefinedIfClosed);
+      progress.waiting -= chunk.length;
+      const done = await this.runChunk(at, chunk, followUp).catch(undefinedIfClosed);
+      progress.done += chunk.length;
       chunks.took(performance.now() - startedAt, chunk.length);
       return done;
     };
     const pausesAt = (done: SeedsDone | undefined): boolean =>
       done?.results.some(mayBeLast) === true;
-    for await (const done of inOrder([...this.threads.keys()], chunks, work, pausesAt)) {
-      if (done === undefined) return yield undefined;
-      yield* done.results;
-      if (done.error !== undefined) throw done.error;
+    const ramp = rampUp([...this.threads.keys()], this.activeCount(), () => ({
+      ...progress,
+      maxMs: untilMs - performance.now(),
+    }));
+    try {
+      for await (const done of inOrder(ramp.workers, chunks, work, pausesAt)) {
+        if (done === undefined) return yield undefined;
+        yield* done.results;
+        if (done.error !== undefined) throw done.error;
+      }
+    } finally {
+      ramp.stop();
     }
   }
 
@@ -168,34 +219,69 @@ export class Workers {
     await this.close();
   }
 
+  /** Returns the number of workers that take part in a job from its start. */
+  private activeCount(): number {
+    return this.options.count === 'auto' ? Math.max(1, this.current.length) : this.threads.length;
+  }
+
+  private async runChunk(
+    at: number,
+    seeds: readonly string[],
+    followUp: SeedsOptions['followUp'],
+  ): Promise<SeedsDone> {
+    const done = await this.runSeeds(at, this.opened!.spec, seeds);
+    if (followUp === undefined) return done;
+    const run = async (spec: TargetSpec, seed: string): Promise<RunResult> => {
+      const { results, error } = await this.runSeeds(at, spec, [seed]);
+      if (error !== undefined) throw error;
+      return results[0]!;
+    };
+    const results: RunResult[] = [];
+    for (const result of done.results) results.push(await followUp(result, run));
+    return { ...done, results };
+  }
+
   /**
    * Runs a chunk of seeds in one request. If a seed kills the worker or cannot be run, the seeds
    * are rerun one at a time to find it.
    */
-  private async runSeeds(at: number, seeds: readonly string[]): Promise<SeedsDone> {
+  private async runSeeds(
+    at: number,
+    spec: TargetSpec,
+    seeds: readonly string[],
+  ): Promise<SeedsDone> {
     const [seed = ''] = seeds;
     try {
-      const answer = await this.ask(at, { kind: 'seeds', seeds });
+      const answer = await this.askTarget(at, spec, { kind: 'seeds', seeds });
       if (answer.kind !== 'killed') {
         return { results: expected(answer, 'results').results.map(withOwnSources).map(shortened) };
       }
-      if (seeds.length === 1) return { results: [(await this.killed(seed, answer)).result] };
+      if (seeds.length === 1) return { results: [(await this.killed(at, seed, answer)).result] };
     } catch (error) {
       if (!(error instanceof WorkerError)) throw error;
       if (seeds.length === 1) return { results: [], error };
     }
     const results: RunResult[] = [];
     for (const one of seeds) {
-      const done = await this.runSeeds(at, [one]);
+      const done = await this.runSeeds(at, spec, [one]);
       results.push(...done.results);
       if (done.error !== undefined) return { results, error: done.error };
     }
     return { results };
   }
 
-  private async openAt(at: number, spec: TargetSpec): Promise<TargetInfo> {
-    return expected(await this.load(at, { kind: 'open', spec }, suspectFileOf(spec)), 'opened')
-      .info;
+  private async openAt(at: number, spec: TargetSpec, isKept: boolean): Promise<TargetInfo> {
+    const order: Order = { kind: 'open', spec, pool: this.pool, isKept };
+    const { info } = expected(await this.load(at, order, suspectFileOf(spec)), 'opened');
+    this.current[at] = { spec, info };
+    return info;
+  }
+
+  /** Sends a request for a target, which the worker first opens if necessary. */
+  private async askTarget(at: number, spec: TargetSpec, order: Order): Promise<Reply> {
+    const isOpen = this.threads[at]?.isDead === false && this.current[at]?.spec === spec;
+    if (!isOpen) await this.openAt(at, spec, true);
+    return await this.ask(at, order);
   }
 
   /** Sends a request that loads user code. Throws if that code kills the worker. */
@@ -224,8 +310,7 @@ export class Workers {
     if (thread?.isDead === false) return await thread.ask(order, this.options);
     const fresh = takeIdle(this.files()) ?? new Thread(this.options.catalogue);
     this.threads[at] = fresh;
-    const isRun = order.kind === 'run' || order.kind === 'seeds';
-    if (isRun && this.opened !== undefined) await this.openAt(at, this.opened.spec);
+    this.current[at] = undefined;
     return await fresh.ask(order, this.options);
   }
 
@@ -235,20 +320,28 @@ export class Workers {
   }
 
   /** Builds the report of a run that killed its worker. */
-  private async killed(seed: string, { finding, ...killed }: Killed): Promise<JobReport> {
-    const { spec, info } = this.opened!;
-    const stack = finding.stack && (await this.inSources(finding.stack, filesOf(spec)));
+  private async killed(
+    at: number,
+    seed: string,
+    { finding, ...killed }: Killed,
+  ): Promise<JobReport> {
+    const { spec, info } = this.current[at]!;
+    const stack =
+      finding.stack && (await this.inSources(finding.stack, filesOf(spec), info.layers));
     return killedRun(info, seed, { ...killed, finding: { ...finding, stack } });
   }
 
   /** Maps a stack to the user's sources by loading the code again, because its worker is gone. */
-  private async inSources(stack: string, files: readonly string[]): Promise<string> {
+  private async inSources(
+    stack: string,
+    files: readonly string[],
+    layers = this.opened?.info.layers,
+  ): Promise<string> {
     let mapped = await inProgramSources(inOwnSources(stack));
     for (const file of files) {
       try {
         const { catalogueFor } = (await import(this.options.catalogue.href)) as CatalogueModule;
         const { userModules, loaders } = await catalogueFor();
-        const layers = this.opened?.info.layers;
         mapped = (await loadImplementation(file, userModules, loaders, layers)).mapStack(mapped);
       } catch {
         // The file no longer loads, so its frames stay unmapped.

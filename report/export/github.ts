@@ -2,6 +2,7 @@ import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { failureTitle } from '../failed-check.ts';
 import { seconds, spelled } from '../text/run.ts';
+import { otherTestsTexts } from '../text/other-tests.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { caseCounts, type TestCase } from './test-case.ts';
 import { visible } from '../text/fold.ts';
@@ -12,9 +13,9 @@ import { visible } from '../text/fold.ts';
  */
 export function annotations(summary: SweepSummary): string[] {
   const { scenario, groups, tooLow, probes, seeds, drift } = summary;
-  const failures = groups.map(({ smallest, count }) => {
+  const failures = groups.map(({ smallest, count, tests }) => {
     const { reason = '', repro } = smallest;
-    const often = `${count} of ${seeds} seeds`;
+    const often = tests?.join(', ') ?? `${count} of ${seeds} seeds`;
     return command('error', title(smallest), [reason, often, repro].join('\n'));
   });
   if (drift !== undefined) {
@@ -84,6 +85,9 @@ export function markdown(sweeps: readonly SweepSummary[]): string {
     '| scenario | verdict | seeds | failures | simulated | wall | digest |',
     '|---|---|--:|--:|--:|--:|---|',
     ...rows,
+    ...sweeps.flatMap(({ scenario, otherTests }) =>
+      otherTestsTexts(otherTests).map((text) => `\n${cell(`${scenario}, ${text}`)}`),
+    ),
     ...failures,
     '',
   ].join('\n');

@@ -40,6 +40,20 @@ export function junitSuite(
   return suiteElement(scenario, [...seeds, { suite: scenario, name: 'all seeds', failure }]);
 }
 
+/** Returns one test case for each test that a sweep was to run between its seeds. */
+export function otherTestCases({ scenario, otherTests, groups }: SweepSummary): TestCase[] {
+  const { passed = [], notReached = [], skipped = [] } = otherTests ?? {};
+  const suite = `${scenario}: other tests`;
+  return [
+    ...groups.flatMap(({ tests = [], smallest }) =>
+      tests.map((name) => ({ suite, name, failure: runFailure(failureOf(smallest)) })),
+    ),
+    ...passed.map((name) => ({ suite, name })),
+    ...notReached.map((name) => ({ suite, name, skipped: 'the sweep ended before its turn' })),
+    ...skipped.map(({ test, reason }) => ({ suite, name: test, skipped: `because ${reason}` })),
+  ];
+}
+
 /** Formats test cases as one JUnit test suite per group, for {@link junitFile}. */
 export function junitSuites(cases: readonly TestCase[]): string[] {
   const suites = groupBy(cases, ({ suite }) => suite);

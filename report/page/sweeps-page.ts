@@ -5,7 +5,9 @@ import {
   worstVerdict,
   type FailureGroup,
   type SweepSummary,
+  groupKey,
 } from '../../harness/sweep/summary.ts';
+import { otherTestsTexts } from '../text/other-tests.ts';
 import { seconds, shortMs, spelled, titleOf } from '../text/run.ts';
 import { html, htmlDocument, type Markup } from './document.ts';
 import { histogram } from './histogram.ts';
@@ -35,7 +37,9 @@ export function sweepsPage(sweeps: readonly SweepOnPage[]): string {
   const verdict = worstVerdict(sweeps.map(({ summary }) => summary.verdict));
   const versions = [...new Set(sweeps.map(({ header }) => header.faultlab))].join(', ');
   const title = `${spelled(verdict)}: ${seeds} seeds of ${sweeps.length} scenarios`;
-  const body = html`<h1>${verdictMark(verdict)} &middot; ${failures} of ${seeds} seeds failed</h1>
+  const tests = sum(sweeps, ({ summary }) => summary.otherTests?.failed.length ?? 0);
+  const failed = `${failures} of ${seeds} seeds${tests > 0 ? ` and ${tests} of the other tests` : ''}`;
+  const body = html`<h1>${verdictMark(verdict)} &middot; ${failed} failed</h1>
     <p class="dim">Faultlab ${versions}. Times are virtual unless labelled "wall".</p>
     ${overview(sweeps)} ${sweeps.map((sweep, i) => section(sweep, i))}`;
   return htmlDocument(`Faultlab: ${title}`, body);
@@ -79,6 +83,7 @@ function section(sweep: SweepOnPage, i: number): Markup {
   return html`<section id="s${i}">
     <h2>${verdictMark(summary.verdict)} ${titleOf(summary)}</h2>
     <p class="dim">seeds ${header.seeds}${options}</p>
+    ${otherTestsTexts(summary.otherTests).map((text) => html`<p>${text}</p>`)}
     ${remarks(summary)} ${summary.groups.map((group) => failure(group, sweep))}
     ${
       summary.measured &&
@@ -106,18 +111,18 @@ function remarks(summary: SweepSummary): Markup[] {
   return notes.map((text) => html`<p class="odd">${text}</p>`);
 }
 
-function failure({ count, smallest }: FailureGroup, { summary, folders }: SweepOnPage): Markup {
+function failure(group: FailureGroup, { summary, folders }: SweepOnPage): Markup {
+  const { count, smallest, tests } = group;
+  const failed = tests?.join(', ') ?? `${count} of ${summary.seeds} seeds`;
   const { seed, verdict, reason = '', event, events, repro } = smallest;
-  const folder = folders.get(seed);
+  const folder = folders.get(groupKey(group));
   const at = event === undefined ? `${events} events` : `event ${event} of ${events}`;
   const ofFolder = ['replay', 'view'].map((verb) => `npx faultlab ${verb} ${folder}`);
   const commands = [repro, ...(folder === undefined ? [] : ofFolder)];
   return html`<div class="card bad-edge">
     <h3>
       ${verdictMark(verdict)} ${reason}
-      <span class="dim"
-        >seed ${seed}, ${at}; ${count} of ${summary.seeds} seeds failed in this way</span
-      >
+      <span class="dim">seed ${seed}, ${at}; ${failed} failed in this way</span>
     </h3>
     <p>${failureTitle(smallest)}</p>
     ${storyTable(smallest)}

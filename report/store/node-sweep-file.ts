@@ -1,7 +1,6 @@
 import { closeSync, openSync, readSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { FileError } from '../../harness/files/file-error.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
 import {
   parseSeedRange,
   seedsIn,
@@ -11,6 +10,7 @@ import {
 import { parseSweepHeader } from '../../harness/files/sweep-file.ts';
 import { sweepLine, sweepLineParser } from '../../harness/files/sweep-line.ts';
 import type { SweepHeader } from '../../harness/files/sweep-file.ts';
+import type { SweptSeed } from '../../harness/sweep/other-tests.ts';
 import { Lock } from './node-lock.ts';
 import { orFileError, trySaving } from './node-file-errors.ts';
 import { OUTPUT, prepareFolder } from './node-output-folder.ts';
@@ -75,7 +75,7 @@ export class SweepWriter {
     });
   }
 
-  add(result: RunResult): void {
+  add(result: SweptSeed): void {
     this.write(sweepLine(result, this.header));
   }
 
@@ -142,7 +142,7 @@ export class StoredSweep {
    * skipped.
    * @throws FileError if a line is invalid or a seed is out of order
    */
-  *results(): Generator<RunResult> {
+  *results(): Generator<SweptSeed> {
     const parse = sweepLineParser(this.header, this.path);
     const repro = storedReproLines(this.header);
     const seeds = seedsIn(this.range);

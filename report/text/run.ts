@@ -4,7 +4,8 @@ import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judg
 import type { Verdict } from '../../harness/judge/verdict.ts';
 import { checkLabel, failureName } from '../failed-check.ts';
 import { quoted } from '../shell-word.ts';
-import type { SweepSummary } from '../../harness/sweep/summary.ts';
+import { groupKey, type SweepSummary } from '../../harness/sweep/summary.ts';
+import { otherTestsTexts, someTests } from './other-tests.ts';
 import { clean, padded, visible, widthOf } from './fold.ts';
 import { extentText, FEW_RUNS, smallSearchText, untriedText } from './search.ts';
 import { alignColumns } from './table.ts';
@@ -275,6 +276,7 @@ export function sweepBlock(
 ): string {
   const { seeds, failures, verdict, simMs, wallMs, digest } = summary;
   const total = counted(seeds, 'seed');
+  const clear = summary.otherTests?.failed.length ? `${total} passed` : total;
   // A seed of a search has many runs, but its result describes only one of them.
   const isSearch = summary.search !== undefined;
   const median = isSearch ? 'median of one run per seed' : 'median per run';
@@ -289,9 +291,10 @@ export function sweepBlock(
     );
   const lines = [
     `${isOpen ? pc.yellow('interrupted') : verdictText(verdict)}  ${titleOf(summary)}  ` +
-      `${failures === 0 ? total : `${failures} of ${total} failed`}; ` +
+      `${failures === 0 ? clear : `${failures} of ${total} failed`}; ` +
       `${isSearch ? 'took' : `${seconds(simMs)} simulated in`} ${seconds(wallMs)}` +
       caveatSuffix(sweepCaveats(summary)),
+    ...otherTestsTexts(summary.otherTests).flatMap((text) => wrap(text, '  ', width)),
     ...bugLines(summary.bug, '  '),
     ...extentLines(summary, width),
     ...(seeds === 0 ? [] : wrap(`${median}: ${activityText(medians)}`, '  ', width, AFTER_COMMA)),
@@ -325,7 +328,7 @@ export function sweepBlock(
   if (summary.isInterrupted)
     lines.push(pc.yellow('  interrupted; to continue, run the same command with --resume'));
   for (const group of summary.groups) {
-    const folder = folders.get(group.smallest.seed);
+    const folder = folders.get(groupKey(group));
     lines.push('', failureBlock(group.smallest, folder, width, [groupShare(group, seeds)]));
   }
   return lines.join('\n');
@@ -333,9 +336,10 @@ export function sweepBlock(
 
 /** Says how many of a sweep's seeds ended in the same way as the smallest run of a group. */
 export function groupShare(
-  { smallest, count }: SweepSummary['groups'][number],
+  { smallest, count, tests }: SweepSummary['groups'][number],
   seeds: number,
 ): string {
+  if (tests) return `${counted(count, 'test')} failed in this way: ${someTests(tests)}`;
   const how =
     smallest.verdict === 'pass'
       ? 'passed, although the scenario expects them to fail'

@@ -3,7 +3,7 @@ import { join, basename, dirname } from 'node:path';
 import { worstExitCode } from '../../../harness/judge/exit-code.ts';
 import { runFolder } from '../../../report/store/node-output-folder.ts';
 import { StoredSweep } from '../../../report/store/node-sweep-file.ts';
-import { drifted, type SweepSummary } from '../../../harness/sweep/summary.ts';
+import { drifted, groupKey, type SweepSummary } from '../../../harness/sweep/summary.ts';
 import { mergeSweep, partsByScenario } from './merge.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
@@ -70,10 +70,10 @@ function reportStoredSweep(stored: StoredSweep, reporter: Reporter): SweepSummar
   return sum;
 }
 
-/** Returns the folders of the failures that were saved with a sweep, by seed. */
+/** Returns the folders of the failures that were saved with a sweep. */
 function foldersBeside({ path }: StoredSweep, { groups }: SweepSummary): Map<string, string> {
-  const kept = groups.map(({ smallest: { seed } }): [string, string] => {
-    return [seed, join(dirname(path), basename(runFolder('', seed)))];
+  const kept = groups.map(groupKey).map((key): [string, string] => {
+    return [key, join(dirname(path), basename(runFolder('', key)))];
   });
   return new Map(kept.filter(([, folder]) => existsSync(folder)));
 }

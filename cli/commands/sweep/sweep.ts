@@ -3,7 +3,7 @@ import { ExitCode, worstExitCode } from '../../../harness/judge/exit-code.ts';
 import { counted } from '../../../report/text/run.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { jobsFor, type JobsOption } from '../../options/jobs.ts';
+import { workerCount, type JobsOption } from '../../options/jobs.ts';
 import { inspectCode, Runs } from '../../runs.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
 import { parseBail, parseDuration, seedRange, type SeedOptions } from '../../options/seeds.ts';
@@ -15,6 +15,9 @@ import { watchedPaths, watchRounds } from '../../watch/watch-rounds.ts';
 import type { ReporterOptions } from '../../options/reporters.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
+import { hasOnlyCodeOptions } from '../../../report/repro.ts';
+import { isPath } from '../../../harness/user-code/node-load-target.ts';
+import type { HuntPlan } from '../../running/hunt.ts';
 import { unlessClosed } from '../../../harness/workers/node-workers.ts';
 
 export interface SweepCommandOptions
@@ -70,20 +73,30 @@ async function sweepScenarios(
   const { bail: maxFailures = Infinity } = newJob();
   let failures = 0;
   const sweeps = {
-    jobs: jobsFor(options, seedCount(newJob().range)),
+    jobs: workerCount(options, seedCount(newJob().range)),
     scenarios,
     job: () => ({ ...newJob(), bail: maxFailures - failures }),
     options,
     isOnlyFailed: options.onlyFailed,
     opened: (runs: Runs) => runs.warnOfIdleCode(),
+    huntOf,
   };
   for await (const { summary } of sweepEach(sweeps, interrupted, reporter)) {
     exitCodes.push(summary.exitCode);
-    failures += summary.failures;
+    failures += summary.failures + (summary.otherTests?.failed.length ?? 0);
     if (failures >= maxFailures) break;
   }
   if (interrupted.aborted) exitCodes.push(ExitCode.interrupted);
   return worstExitCode(exitCodes);
+}
+
+/** Returns the other tests to run, if the user has named a lab or system and chosen no settings. */
+async function huntOf(runs: Runs): Promise<HuntPlan | undefined> {
+  const { scenario, info, options } = runs;
+  const isScenario = [info.name, info.test].includes(scenario) || isPath(scenario);
+  if (isScenario || !hasOnlyCodeOptions(options)) return undefined;
+  const { planHunt } = await import('./plan-hunt.ts');
+  return await planHunt(runs);
 }
 
 /**
@@ -181,7 +194,7 @@ async function validateScenarios(
   try {
     for (const scenario of scenarios) {
       runs = await Runs.next(runs, scenario, options, interrupted);
-      placeOf(runs, job);
+      placeOf(runs, { ...job, hunt: await huntOf(runs) });
     }
   } finally {
     await runs?.close();

@@ -1,0 +1,1 @@
+export const RECORDED_EVENTS: Readonly<Record<string, number>> = {};

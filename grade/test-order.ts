@@ -1,0 +1,61 @@
+/** Orders graded tests so that a bug is found early. Sweeps, grades and the watch screen use it. */
+import type { GradedTest } from './grading.ts';
+import { RECORDED_EVENTS } from './recorded-events.ts';
+
+/** The cost of a scenario that has no record, such as one of a user's pack. */
+const DEFAULT_EVENTS = 3000;
+
+/** Starting and checking a run takes about as long as this many events. */
+const SETUP_EVENTS = 200;
+
+/** The approximate number of runs in one seed of a search. */
+const RUNS_PER_SEARCH = 95;
+
+/** Returns the cost of one seed, in events. It never depends on the machine or the tested code. */
+export function costOf({ scenario, faults }: Pick<GradedTest, 'scenario' | 'faults'>): number {
+  const events = SETUP_EVENTS + (RECORDED_EVENTS[scenario] ?? DEFAULT_EVENTS);
+  return faults === 'auto' ? RUNS_PER_SEARCH * events : events;
+}
+
+/** Sorts tests by part, and puts the cheapest tests of each part first. */
+export function cheapestFirst(tests: readonly GradedTest[]): GradedTest[] {
+  return tests.toSorted(
+    (a, b) => Number(a.part > b.part) - Number(a.part < b.part) || costOf(a) - costOf(b),
+  );
+}
+
+/** One run of a test. `index` is the number of its earlier runs. */
+export interface Turn {
+  readonly test: GradedTest;
+  readonly index: number;
+}
+
+/** Tests below about this many events count as equally cheap, so that none gets all the turns. */
+const CHEAP_EVENTS = 800;
+
+/**
+ * Yields endless rounds of runs, which cost `budget` events on average. A round saves what it does
+ * not spend, so that a costly test eventually gets its turn. A test that costs four times as much
+ * as another gets half as many seeds.
+ * @param needsOneRun returns true for a test to which further seeds add nothing
+ */
+export function* roundsOfTurns(
+  tests: readonly GradedTest[],
+  budget: number,
+  needsOneRun: (test: GradedTest) => boolean,
+): Generator<Turn[], never, void> {
+  const queue = cheapestFirst(tests).map((test) => ({ test, cost: costOf(test), runs: 0 }));
+  const rankOf = ({ cost, runs }: (typeof queue)[number]): number =>
+    (runs + 1) * (runs + 1) * (cost + CHEAP_EVENTS);
+  for (let credit = budget; ; credit += budget) {
+    const round: Turn[] = [];
+    while (queue.length > 0) {
+      const next = queue.reduce((best, one) => (rankOf(one) < rankOf(best) ? one : best));
+      if (next.cost > credit) break;
+      credit -= next.cost;
+      round.push({ test: next.test, index: next.runs++ });
+      if (needsOneRun(next.test)) queue.splice(queue.indexOf(next), 1);
+    }
+    yield round;
+  }
+}
