@@ -42,11 +42,6 @@ export interface Task {
 /** The version with which each test has passed all seeds, by the test's name. */
 export type PassedVersions = Readonly<Record<string, string>>;
 
-/** Sorts tests by part. Within a part, the official tests come first. */
-export function inCourseOrder(tests: readonly GradedTest[]): GradedTest[] {
-  return tests.toSorted((a, b) => Number(a.part > b.part) - Number(a.part < b.part));
-}
-
 /** The progress in one part of a lab. */
 export interface PartProgress {
   /**
@@ -71,7 +66,7 @@ export interface PartProgress {
 }
 
 export class CourseProgress {
-  /** The tests of the current code, in course order. */
+  /** The tests of the current code, part by part and the cheapest first. */
   steps: readonly CourseStep[] = [];
   private readonly results = new Map<string, { version: string; result: StepResult }>();
   private readonly failedSeeds = new Map<string, string>();

@@ -6,7 +6,6 @@ import { isAsExpected } from '../harness/judge/result.ts';
 import type { Stub } from '../harness/user-code/stubs.ts';
 import { componentsIn } from './authorship.ts';
 import {
-  inCourseOrder,
   isObstacle,
   type CourseProgress,
   type CourseStep,
@@ -18,6 +17,7 @@ import { unwrittenPart } from './outcome.ts';
 import type { TestPlan, TestSelection } from './plan.ts';
 import { GradeRunner, type Attempt, type Schedule } from './run-graded.ts';
 import { onlySeed, type TestHost, type TestOptions } from './run-test.ts';
+import { cheapestFirst } from './test-order.ts';
 
 /** The settings on which the result of a step depends. */
 export interface CourseSettings extends Pick<TestSelection, 'reference'> {
@@ -27,7 +27,7 @@ export interface CourseSettings extends Pick<TestSelection, 'reference'> {
 }
 
 /**
- * Returns the labs' tests in course order, each with the hashes of the files that it runs.
+ * Returns the labs' tests in running order, each with the hashes of the files that it runs.
  * @param stubs the stubs that remain in the solution
  */
 export function courseSteps(
@@ -36,7 +36,7 @@ export function courseSteps(
   { range, timeoutMs, reference = [] }: CourseSettings,
   stubs: readonly Stub[],
 ): CourseStep[] {
-  return inCourseOrder(tests.filter(({ lab }) => lab !== undefined)).map((test) => {
+  return cheapestFirst(tests.filter(({ lab }) => lab !== undefined)).map((test) => {
     const own = componentsIn(packs, test).filter(({ name }) => !reference.includes(name));
     const sources = code.sources!.filter(({ layer }) =>
       own.some(({ layers }) => layers.includes(layer)),

@@ -256,3 +256,10 @@ export function exitCodeOfGrades(grades: readonly Grade[]): number {
   const ran = worstExitCode(codes.filter((code) => code !== ExitCode.usage));
   return ran === ExitCode.asExpected && codes.includes(ExitCode.usage) ? ExitCode.usage : ran;
 }
+
+/** Returns true if a test has failed, if only by a stricter check. */
+export function countsForBail(row: GradeRow): boolean {
+  return [row, row.stricter].some(
+    (one) => one?.verdict !== 'unknown' && one?.failed[0] !== undefined,
+  );
+}

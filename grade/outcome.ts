@@ -42,6 +42,8 @@ export interface RanOutcome {
   readonly tally: SeedTally;
   /** The results with Faultlab's stricter checks enabled. Set only if they fail. */
   readonly stricter?: SeedTally | undefined;
+  /** The time that the runs took together. Unset for one of the course's own Go tests. */
+  readonly wallMs?: number | undefined;
   /** The guarantee of an essential check that failed. */
   readonly lacks?: string | undefined;
   /** True if the code never got as far as the test's essential checks. */

@@ -57,7 +57,7 @@ export type Attempt = GradedRuns | Unrun;
 /** The code and the seeds with which a test runs. */
 export interface RunSettings
   extends
-    Pick<TestSpec, 'options' | 'range' | 'workers' | 'hasTime'>,
+    Pick<TestSpec, 'options' | 'range' | 'workers' | 'hasTime' | 'firstResult'>,
     Partial<Pick<TestSpec, 'onResult'>> {
   /**
    * True to end at the first failure, even if only a stricter check finds it. The test then makes
@@ -91,6 +91,7 @@ export interface Schedule<Task extends { readonly test: GradedTest }, Host = Tes
 /** Runs the tests of one solution, and limits the time that each of its components can waste. */
 export class GradeRunner {
   private readonly packs: readonly Pack[];
+  /** The number of costly runs of each test, in the order in which the tests have started. */
   private readonly costlyRuns = new Map<GradedTest, number>();
   /** The errors with which code was rejected, by the layers of the test that loaded it. */
   private readonly rejections = new Map<string, string>();
@@ -99,16 +100,25 @@ export class GradeRunner {
     this.packs = packs;
   }
 
-  /** Runs one task per host at a time, and yields the results in the order of the tasks. */
-  run<Task extends { readonly test: GradedTest }, Host extends TestHost>(
-    hosts: readonly Host[],
+  /**
+   * Runs one task per host at a time, and yields the results in the order of the tasks.
+   * @param hosts a promise stands for a host that joins later
+   */
+  async *run<Task extends { readonly test: GradedTest }, Host extends TestHost>(
+    hosts: readonly (Host | Promise<Host>)[],
     schedule: Schedule<Task, Host>,
   ): AsyncGenerator<{ readonly task: Task; readonly attempt: Attempt }, void, void> {
     const work = async (host: Host, task: Task) => {
       const attempt = this.obstacleTo(task.test) ?? (await this.attempt(host, task, schedule));
       return { task, attempt, pauses: schedule.end?.(task, attempt) === true };
     };
-    return inOrder(hosts, schedule.tasks, work, ({ pauses }) => pauses);
+    for await (const done of inOrder(hosts, schedule.tasks, work, ({ pauses }) => pauses)) {
+      // All earlier tests have now ended, so the result does not depend on the number of hosts.
+      const forfeit = this.costlyRuns.has(done.task.test)
+        ? this.forfeitOf(done.task.test)
+        : undefined;
+      yield { task: done.task, attempt: forfeit ?? done.attempt };
+    }
   }
 
   /** Returns why a test cannot run, or undefined if it can. */
@@ -116,6 +126,10 @@ export class GradeRunner {
     if (test.missingExports !== undefined) return { kind: 'notImplemented' };
     const errors = test.loadError ?? this.rejections.get(this.layersOf(test));
     if (errors !== undefined) return { kind: 'notCompiled', errors };
+    return this.forfeitOf(test);
+  }
+
+  private forfeitOf(test: GradedTest): Unrun | undefined {
     if (!this.hasTooManyCostlyRuns(test)) return undefined;
     const cause = `earlier runs of ${test.component} did not end`;
     return { kind: 'forfeited', reason: 'an earlier run did not end', cause };
@@ -131,9 +145,13 @@ export class GradeRunner {
     if ('kind' in settings) return settings;
     try {
       if (settings.endsAtFailure === true) return await runUntilFailure(host, test, settings);
-      const runs = await this.runForScore(host, test, settings);
-      const isDoubtful = schedule.isDoubtful?.(runs.results) === true;
-      return isDoubtful ? await this.runForScore(host, test, settings) : runs;
+      this.costlyRuns.set(test, 0);
+      let runs = await this.runForScore(host, test, settings);
+      if (schedule.isDoubtful?.(runs.results) === true)
+        runs = await this.runForScore(host, test, { ...settings, firstResult: undefined });
+      const { results, stricter } = runs.results;
+      this.costlyRuns.set(test, [...results, ...(stricter?.results ?? [])].filter(isCostly).length);
+      return runs;
     } catch (error) {
       if (!schedule.isAboutCode(error)) throw error;
       const unrun = schedule.unrunAfter?.(error, task, host);
@@ -143,7 +161,7 @@ export class GradeRunner {
     }
   }
 
-  /** Runs a test until its outcome is decided. A second call for the test replaces the first. */
+  /** Runs a test until its outcome is decided. */
   private async runForScore(
     host: TestHost,
     test: GradedTest,
@@ -151,18 +169,14 @@ export class GradeRunner {
   ): Promise<GradedRuns> {
     const { scenario, isOfficial, eventChecks } = test;
     const checks = CheckTable.of(scenarioNamed(this.packs, scenario));
-    this.costlyRuns.delete(test);
     const results = await runTest(host, {
+      onResult: () => undefined,
       ...spec,
       scenario,
       isOfficial,
       eventChecks,
       observers: test.unscored === 'observers' ? checks.namesWith('observer') : undefined,
       isDecided: (done) => this.isDecided(test, done),
-      onResult: (result, options, done) => {
-        if (isCostly(result)) this.costlyRuns.set(test, (this.costlyRuns.get(test) ?? 0) + 1);
-        spec.onResult?.(result, options, done);
-      },
     });
     const { repeated, ...essential } = await decideEssentialChecks(host, this.packs, test, results);
     const later = await failuresOfLaterRounds(host, results);
@@ -174,6 +188,7 @@ export class GradeRunner {
         test,
         tally: tallyFor(test, spec, results),
         stricter: stricter && tallyFor(test, spec, stricter),
+        wallMs: sum([...new Set([...results.results, ...strictResults])], ({ wallMs }) => wallMs),
         ...essential,
       },
       results,
@@ -195,8 +210,6 @@ export class GradeRunner {
   private isDecided(test: GradedTest, results: readonly RunResult[]): boolean {
     const hasFailed = results.map((result) => !isAsExpected(result));
     return (
-      // A test that has started runs at least one seed, also in its repetition with fewer checks.
-      (results.length > 0 && this.hasTooManyCostlyRuns(test)) ||
       results.some((result) => isCostly(result) || unwrittenPart(result) !== undefined) ||
       // A later seed of a system may still fail an essential check, which limits the score.
       (test.lab !== undefined &&
@@ -206,11 +219,15 @@ export class GradeRunner {
   }
 
   /**
-   * Counts the runs of the test's component. In a lab, those of later parts do not count. A test
-   * that is not scored must not cost the points of others.
+   * Counts the runs of the component's earlier tests. In a lab, those of later parts do not count.
+   * A test that is not scored must not cost the points of others.
    */
-  private hasTooManyCostlyRuns({ component, lab, part }: GradedTest): boolean {
-    const own = [...this.costlyRuns]
+  private hasTooManyCostlyRuns(test: GradedTest): boolean {
+    const { component, lab, part } = test;
+    const started = [...this.costlyRuns];
+    const position = started.findIndex(([other]) => other === test);
+    const own = started
+      .slice(0, position < 0 ? undefined : position)
       .filter(([other]) => other.component === component && other.unscored !== 'all')
       .filter(([other]) => lab === undefined || other.part <= part);
     return sum(own, ([, count]) => count) >= MAX_COSTLY_RUNS;

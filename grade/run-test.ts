@@ -84,6 +84,8 @@ export interface TestSpec {
    * @param done the number of seeds that have finished
    */
   readonly hasTime?: (done: number) => boolean;
+  /** The result of the first seed with all checks, if it has already run. */
+  readonly firstResult?: RunResult | undefined;
   /** Returns true if the remaining seeds should not run. Default: all seeds run. */
   isDecided?(results: readonly RunResult[]): boolean;
   /** Called after each run, with the options that it used and the number of results so far. */
@@ -158,9 +160,10 @@ async function runSeeds(
 ): Promise<SeedResults> {
   const { options, info } = runs;
   const range = plannedRange(runs, test);
-  const earlier = new Map(strict?.results.map((result) => [result.seed, result]));
+  const known = strict?.results ?? [test.firstResult ?? []].flat();
+  const earlier = new Map(known.map((result) => [result.seed, result]));
   const mustRun = (seed: string): boolean =>
-    !earlier.has(seed) || leniencyOf(test).mayPass(earlier.get(seed)!);
+    !earlier.has(seed) || (strict !== undefined && leniencyOf(test).mayPass(earlier.get(seed)!));
   const results: RunResult[] = [];
   const isDecided = (): boolean => test.isDecided?.(results) === true;
   const hasTime = (): boolean => results.length === 0 || test.hasTime?.(results.length) !== false;

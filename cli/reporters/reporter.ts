@@ -84,6 +84,7 @@ export function together(...reporters: readonly Reporter[]): Hooks {
     onPlan: forward('onPlan'),
     onStep: forward('onStep'),
     onFailure: forward('onFailure'),
+    onEarlyFailure: forward('onEarlyFailure'),
     onVerdict: forward('onVerdict'),
     onRow: forward('onRow'),
     onGradeEnd: forward('onGradeEnd'),

@@ -56,6 +56,7 @@ export class GradeTable {
   private readonly unwrittenRows: GradeRow[] = [];
   /** The number of tests that are not listed, because enough others show the same failure. */
   private repeatedRows = 0;
+  private hasNamedFailure = false;
 
   constructor(form: GradeForm) {
     this.form = form;
@@ -81,6 +82,13 @@ export class GradeTable {
     ].join('\n');
   }
 
+  /** Returns the lines for a failure that has been found before the row of its test is complete. */
+  earlyFailure({ name }: GradedTest, failure: GradeFailure): string {
+    const lines = this.failureLinesOf(failure);
+    this.hasNamedFailure = true;
+    return [` ${pc.red('FAIL')}  ${name}, seed ${failure.seed}`, ...lines, ''].join('\n');
+  }
+
   /** Returns the lines for the next test, preceded by a blank line if it starts a new section. */
   add(row: GradeRow): string[] {
     // The end of the report counts these tests, and says which code is missing.
@@ -98,7 +106,7 @@ export class GradeTable {
       this.part !== undefined &&
       row.part !== this.part &&
       (row.isOfficial || row.lab === undefined);
-    const isBeyond = this.isOfficial && !row.isOfficial;
+    const isBeyond = this.part !== undefined && this.isOfficial && !row.isOfficial;
     this.part = row.part;
     this.isOfficial = row.isOfficial;
     const gap = isNew || isBeyond ? [''] : [];
@@ -173,7 +181,7 @@ export class GradeTable {
   private failureLinesOf(failure: GradeFailure): string[] {
     const { seed, signature, where, details = [], repro } = failure;
     if (signature !== undefined) {
-      if (this.failedRows.length > 1) return [];
+      if (this.hasNamedFailure || this.failedRows.length > 1) return [];
       const what =
         failureName(failure) === undefined ? failureTitle(failure) : failureLine(failure);
       return [...wrap(what, '   ', this.form.width), `   rerun      ${clean(repro)}`];

@@ -1,5 +1,12 @@
 import { unlessClosed, WorkersClosed } from '../../harness/workers/node-workers.ts';
-import { rowOf, unjudged, unloadable, type Grade, type GradeRow } from '../grade-rows.ts';
+import {
+  countsForBail,
+  rowOf,
+  unjudged,
+  unloadable,
+  type Grade,
+  type GradeRow,
+} from '../grade-rows.ts';
 import { isUsage } from '../../harness/judge/usage-error.ts';
 import type { Outcome } from '../outcome.ts';
 import { gradeOf } from '../score.ts';
@@ -29,7 +36,7 @@ export async function grade(
   const add = (outcome: Outcome): void => {
     outcomes.push(outcome);
     rows.push(rowOf(job.name, outcome));
-    listener.onRow?.(rows.at(-1)!);
+    listener.onRow?.(rows.at(-1)!, outcome.kind === 'ran' ? outcome.wallMs : undefined);
   };
   let plan: GradePlan | undefined;
   try {
@@ -43,7 +50,7 @@ export async function grade(
         : scenarios.run(stage, rows);
     for await (const outcome of outcomesOf(plan.stages, run, ended)) {
       add(outcome);
-      if (rows.length === tests.length || rows.filter(hasFailed).length !== job.bail) continue;
+      if (rows.length === tests.length || rows.filter(countsForBail).length !== job.bail) continue;
       // Release the idle workers before the abort kills them, because they explain the failure.
       await scenarios.close();
       bailed.abort();
@@ -92,12 +99,6 @@ async function* outcomesOf(
     yield* run(stage);
     if (ended.aborted) return;
   }
-}
-
-function hasFailed(row: GradeRow): boolean {
-  return [row, row.stricter].some(
-    (one) => one?.verdict !== 'unknown' && one?.failed[0] !== undefined,
-  );
 }
 
 function limitOf(

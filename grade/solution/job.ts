@@ -1,6 +1,7 @@
 import type { ErrorDetails } from '../../harness/workers/node-protocol.ts';
 import type { SeedRange } from '../../harness/define/seed-range.ts';
 import type { GradedTest } from '../grading.ts';
+import type { GradeFailure } from '../outcome.ts';
 import type { TestSelection } from '../plan.ts';
 import type { TestRun } from '../run-graded.ts';
 import type { CodeInfo } from '../../harness/run/job.ts';
@@ -89,7 +90,10 @@ export interface GradeListener {
   onFailure?(test: GradedTest, seed: string, reason: string): void;
   /** Called with the row of a simulated test before its failures are explained. */
   onVerdict?(row: GradeRow): void;
-  onRow?(row: GradeRow): void;
+  /** Called with the first failure of a scored grade, which may be long before its test's row. */
+  onEarlyFailure?(test: GradedTest, failure: GradeFailure): void;
+  /** @param wallMs see {@link RanOutcome.wallMs} */
+  onRow?(row: GradeRow, wallMs?: number): void;
   /** Called with a description of each step that starts. */
   onStep?(step: string): void;
 }

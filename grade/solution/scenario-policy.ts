@@ -2,15 +2,18 @@
 import { seedCount, type SeedRange, parseSeedRange } from '../../harness/define/seed-range.ts';
 import { weighted, type GradedTest } from '../grading.ts';
 import { groupBy } from '../../harness/group-by.ts';
-import { availableCores, workersFor } from '../../harness/workers/node-cores.ts';
+import { availableCores } from '../../harness/workers/node-cores.ts';
 import type { GradeRow } from '../grade-rows.ts';
 import type { GradeJob } from './job.ts';
 import { MAX_FAILURES, TOO_MANY_FAILURES } from '../limits.ts';
 import { QuickBudget } from './quick-budget.ts';
 import { onlySeed, type TestSpec } from '../run-test.ts';
 
-/** The approximate number of runs per seed in a grade. It determines the number of workers. */
-const RUNS_PER_SEED = 40;
+/** With this many seeds per worker, the workers share each test instead of taking one each. */
+const MIN_SHARED_SEEDS = 20;
+
+/** The default limit on the tests of a scored grade that run at a time, each in its own heap. */
+const MAX_TESTS_AT_A_TIME = 10;
 
 /** The maximum number of seeds that `--duration` adds to one scenario. */
 const MAX_EXTRA_SEEDS = 1_000_000;
@@ -46,13 +49,14 @@ export function policyFor(job: GradeJob): ScenarioPolicy {
   return job.isQuick === true ? quickPolicy(job) : scoredPolicy(job);
 }
 
-/** A scored grade runs every test, one at a time, and spreads its seeds over the cores. */
+/** A scored grade runs every test. Different tests run side by side, unless each is very long. */
 function scoredPolicy({ range, jobs, extraMs = 0, repeated = [] }: GradeJob): ScenarioPolicy {
-  const seeds = seedCount(range);
+  const workers = jobs ?? availableCores();
+  const isShared = extraMs > 0 || seedCount(range) >= MIN_SHARED_SEEDS * workers;
   let extraMsPerTest = 0;
   return {
-    testsAtATime: 1,
-    workersPerTest: Math.min(jobs ?? workersFor(seeds * RUNS_PER_SEED), seeds),
+    testsAtATime: isShared ? 1 : (jobs ?? Math.min(workers, MAX_TESTS_AT_A_TIME)),
+    workersPerTest: isShared ? workers : 1,
     plan(tests) {
       const chaos = tests.filter((test) => test.isChaos === true && !test.missingExports);
       extraMsPerTest = extraMs / Math.max(1, chaos.length);

@@ -1,25 +1,35 @@
 /** Grades with scenarios of the simulator: ports of the official tests, and additional ones. */
 import { availableParallelism, loadavg } from 'node:os';
 import { isGoCode } from '../../go/wasm/node-loader.ts';
-import { isAsExpected } from '../../harness/judge/result.ts';
+import { seedCount } from '../../harness/define/seed-range.ts';
+import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
+import { sum } from '../../harness/sum.ts';
+import { rampUp, type Ramp } from '../../harness/workers/node-ramp.ts';
 import { counted } from '../../report/text/run.ts';
 import { packs } from '../../scenarios/loaded-packs.ts';
 import { essentialFailure } from '../essential-checks.ts';
 import { FailureKinds } from '../failure-kinds.ts';
 import { GoLanguage } from '../go/go-language.ts';
-import { rowOf, type GradeRow } from '../grade-rows.ts';
-import { scenarioNamed, type GradedTest } from '../grading.ts';
-import type { Outcome, SeedTally, Unrun } from '../outcome.ts';
+import { countsForBail, rowOf, type GradeRow } from '../grade-rows.ts';
+import { scenarioNamed, weighted, type GradedTest } from '../grading.ts';
+import {
+  gradeFailureOf,
+  unwrittenPart,
+  type Outcome,
+  type SeedTally,
+  type Unrun,
+} from '../outcome.ts';
 import {
   GradeRunner,
   isCostly,
   outcomeOf,
-  runOf,
   type Attempt,
   type GradedRuns,
   type RunSettings,
+  type TestRun,
 } from '../run-graded.ts';
-import type { SeedResults, TestResults, TestSpec } from '../run-test.ts';
+import { onlySeed, type SeedResults, type TestResults } from '../run-test.ts';
+import { cheapestFirst, costOf } from '../test-order.ts';
 import {
   runOptionsOf,
   type GradeHost,
@@ -51,6 +61,11 @@ export class ScenarioRunner {
   private readonly policy: ScenarioPolicy;
   /** The latest progress line about a test, which an explanation replaces for a while. */
   private step = '';
+  private readonly ramp: Ramp<Runner>;
+  /** The work of the grade, in recorded events. */
+  private readonly work = { done: 0, waiting: 0 };
+  private readonly firstResults = new Map<GradedTest, RunResult>();
+  private hasShownFailure = false;
 
   constructor(host: GradeHost, job: GradeJob, interrupted: AbortSignal, listener: GradeListener) {
     this.job = job;
@@ -59,6 +74,8 @@ export class ScenarioRunner {
     this.policy = policyFor(job);
     const length = this.policy.testsAtATime;
     this.runners = Array.from({ length }, () => host.newRunner(interrupted));
+    const isFixed = job.jobs !== undefined || job.isQuick === true;
+    this.ramp = rampUp(this.runners, isFixed ? length : 1, () => this.work);
     this.tracer = host.newRunner(interrupted);
     this.go = new GoLanguage(job, this.tracer, interrupted, listener);
   }
@@ -69,20 +86,83 @@ export class ScenarioRunner {
   }
 
   /**
-   * Yields one outcome per test, in the order of the tests.
+   * Yields one outcome per test, in the order of the tests. With `--bail`, the tests whose first
+   * seeds have failed come first.
    * @param earlier the rows of the grade so far. The caller adds a row for each outcome
    */
   async *run(
     { file, tests }: ScenarioStage,
     earlier: readonly GradeRow[],
   ): AsyncGenerator<Outcome, void, void> {
-    const language = isGoCode(file) ? this.go : typeScriptLanguage(file);
+    const { isQuick = false, repeated = [], bail = Infinity, range } = this.job;
+    this.work.waiting = sum(tests, (test) => costOf(test) * seedCount(weighted(range, test)));
+    // These two kinds of grade start with one seed per test anyway.
+    if (isQuick || repeated.length > 0) return yield* this.runWhole(file, tests, earlier);
+    const known = tests.filter((test) => this.job.earlier?.some(({ name }) => name === test.name));
+    yield* this.runWhole(file, known, earlier);
+    const rest = tests.filter((test) => !known.includes(test));
+    const failed = await this.runFirstSeeds(file, rest, earlier);
+    const urgent = bail === Infinity ? [] : rest.filter((test) => failed.includes(test));
+    yield* this.runWhole(file, urgent, earlier);
+    yield* this.runWhole(
+      file,
+      rest.filter((test) => !urgent.includes(test)),
+      earlier,
+    );
+  }
+
+  /** Runs one seed of each test, the cheapest first, and returns the tests that fail. */
+  private async runFirstSeeds(
+    file: string,
+    tests: readonly GradedTest[],
+    earlier: readonly GradeRow[],
+  ): Promise<GradedTest[]> {
+    const { range, bail = Infinity } = this.job;
+    const language = this.languageOf(file);
+    const failures = earlier.filter(countsForBail).length;
+    this.hasShownFailure ||= failures > 0;
+    const results = this.grader.run(this.ramp.workers, {
+      tasks: cheapestFirst(tests).map((test) => ({ test })),
+      start: ({ test }) => {
+        const settings = this.whyNotRun(language, test, earlier) ?? this.start(file, test);
+        if ('kind' in settings) return settings;
+        return { ...settings, ...onlySeed(range.prefix + range.first), endsAtFailure: true };
+      },
+      end: (_task, attempt) => 'outcome' in attempt && attempt.outcome.tally.failed.length > 0,
+      isAboutCode: language.isAboutCode,
+      unrunAfter: (error, { test }, runner) => language.unrunAfter(error, test, runner),
+    });
+    const failed: GradedTest[] = [];
+    for await (const { attempt } of results) {
+      if (!('runs' in attempt) || attempt.runs[0] === undefined) continue;
+      const { test, result } = attempt.runs[0];
+      this.firstResults.set(test, result);
+      if (isBug(result)) {
+        failed.push(test);
+        // A killed run may be the fault of a busy machine, so it is not shown before it is repeated.
+        if (!this.hasShownFailure && result.digest !== '')
+          this.listener.onEarlyFailure?.(test, gradeFailureOf(result));
+        this.hasShownFailure = true;
+      }
+      // Only the run for the score limits the time that costly runs can waste.
+      if (isCostly(result) || failures + failed.length >= bail) break;
+    }
+    return failed;
+  }
+
+  /** Runs the remaining seeds of each test, and yields the outcomes in the order of the tests. */
+  private async *runWhole(
+    file: string,
+    tests: readonly GradedTest[],
+    earlier: readonly GradeRow[],
+  ): AsyncGenerator<Outcome, void, void> {
+    const language = this.languageOf(file);
     const before = [...earlier];
     for (const test of tests) {
       if (this.whyNotRun(language, test, before) !== undefined) this.policy.skip(test);
     }
     const failed = new Set<GradedTest>();
-    const results = this.grader.run(this.runners, {
+    const results = this.grader.run(this.ramp.workers, {
       tasks: tests.map((test) => ({ test })),
       start: ({ test }) => {
         const failedBefore = tests.slice(0, tests.indexOf(test)).filter((one) => failed.has(one));
@@ -121,7 +201,12 @@ export class ScenarioRunner {
   }
 
   async close(): Promise<void> {
+    this.ramp.stop();
     await Promise.all([...this.runners, this.tracer].map((runner) => runner.close()));
+  }
+
+  private languageOf(file: string): Language {
+    return isGoCode(file) ? this.go : typeScriptLanguage(file);
   }
 
   /**
@@ -154,7 +239,12 @@ export class ScenarioRunner {
       ...allowance,
       options: runOptionsOf(this.job, file, test),
       workers: this.policy.workersPerTest,
-      onResult: this.observerOf(file, test),
+      firstResult: this.firstResults.get(test),
+      onResult: (_result, _options, done) => {
+        this.work.done += costOf(test);
+        this.work.waiting -= costOf(test);
+        this.showStep(`${test.name}  ${counted(done, 'seed')}`);
+      },
     };
   }
 
@@ -169,15 +259,13 @@ export class ScenarioRunner {
     return isFree ? { kind: 'skipped', reason: attempt.reason } : attempt;
   }
 
-  private observerOf(file: string, test: GradedTest): TestSpec['onResult'] {
+  /** Remembers a run as {@link last} if it is cheap to repeat. */
+  private remember(file: string, { test, result }: TestRun): void {
     // The result of a measurement, such as the size of the heap, differs from worker to worker.
     const isRepeatable = scenarioNamed(packs, test.scenario)?.once !== true;
-    return (result, options, done) => {
-      this.showStep(`${test.name}  ${counted(done, 'seed')}`);
-      const maxEvents = Math.max(CHEAP_EVENTS, this.last?.result.events ?? Infinity);
-      if (isRepeatable && !isCostly(result) && result.digest !== '' && result.events <= maxEvents)
-        this.last = { file, ...runOf(test, options, result) };
-    };
+    const maxEvents = Math.max(CHEAP_EVENTS, this.last?.result.events ?? Infinity);
+    if (isRepeatable && !isCostly(result) && result.digest !== '' && result.events <= maxEvents)
+      this.last = { file, test, result };
   }
 
   /** Collects the failures of a test, and adds their details to its outcome. */
@@ -186,7 +274,10 @@ export class ScenarioRunner {
     file: string,
     { outcome, results, runs }: GradedRuns,
   ): Promise<Outcome> {
-    for (const run of runs) this.kinds.add(run.test, run.result, file);
+    for (const run of runs) {
+      this.kinds.add(run.test, run.result, file);
+      this.remember(file, run);
+    }
     this.listener.onVerdict?.(rowOf(this.job.name, outcome));
     const withDetails = async (tally: SeedTally, own: SeedResults): Promise<SeedTally> =>
       (await language.withDetails?.(tally, outcome.test, own)) ?? tally;
@@ -202,6 +293,13 @@ export class ScenarioRunner {
     if ((stricter ?? tally).failed.length > 0) this.showStep(this.step);
     return { ...outcome, tally, stricter };
   }
+}
+
+/** Returns true if a run has failed, and is neither inconclusive nor about unwritten code. */
+function isBug(result: RunResult): boolean {
+  return (
+    !isAsExpected(result) && result.verdict !== 'unknown' && unwrittenPart(result) === undefined
+  );
 }
 
 function isMachineBusy(): boolean {

@@ -36,6 +36,7 @@ export function rampUp<Worker>(
   const timer = setInterval(() => {
     const { done, waiting, maxMs = Infinity } = measure();
     const atMs = performance.now();
+    if (waiting <= 0) last = { done, atMs };
     const active = all.length - starts.length;
     const leftMs = (waiting * (atMs - last.atMs)) / Math.max(active, done - last.done);
     const wanted = Math.floor((active * Math.min(leftMs, maxMs)) / MIN_MS_PER_WORKER);

@@ -33,6 +33,8 @@ export function studentReporter(
   });
   return together(saving, {
     ...table,
+    // The student gets the report only when it is complete.
+    onEarlyFailure: () => undefined,
     onGradeStart: (started) => table.onGradeStart?.((job = { ...started, ...overrides })),
     onGradeEnd(result) {
       const kinds = result.kinds.map((kind) => ({ ...kind, folder: undefined }));

@@ -20,6 +20,7 @@ export function tableReporter(write: (text: string) => void, width: number): Rep
       table = new GradeTable({ file, tests, description, notes, code, range, width, maxExplained });
       write(table.heading());
     },
+    onEarlyFailure: (test, failure) => write(table!.earlyFailure(test, failure)),
     onRow: (row) => table!.add(row).forEach((line) => write(line)),
     onGradeEnd(grade) {
       if (grade.error !== undefined) write(errorOf(grade));

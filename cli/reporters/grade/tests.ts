@@ -22,8 +22,14 @@ export function asTests(target: Reporter, isScored: boolean): Reporter {
   };
 }
 
-/** Returns a reporter that passes on each row with the wall time since the previous row. */
+/** Returns a reporter that passes on each row with its own time, or else that since the last. */
 export function timingRows(add: (row: GradeRow, wallMs: number) => void): Reporter {
   const lapMs = startLaps();
-  return { onPlan: () => void lapMs(), onRow: (row) => add(row, lapMs()) };
+  return {
+    onPlan: () => void lapMs(),
+    onRow(row, wallMs) {
+      const sinceLastMs = lapMs();
+      add(row, wallMs ?? sinceLastMs);
+    },
+  };
 }
