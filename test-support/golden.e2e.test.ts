@@ -33,6 +33,20 @@ function portable(output: string): string {
     .replaceAll(/code [\da-f]{12}/g, 'code <hash>');
 }
 
+/** Removes a planted bug again, and returns the reports of the shrunk runs that still fail. */
+async function failuresAfterFix({ planted }: GoldenCase, cwd: string): Promise<string[]> {
+  if (planted === undefined) return [];
+  const { folder, file } = planted.program;
+  cpSync(path.join(packageFile(folder), file), path.join(cwd, file));
+  const saved = readdirSync(path.join(cwd, '.faultlab'), { recursive: true, encoding: 'utf8' });
+  const failures = [];
+  for (const plan of saved.filter((name) => /^(?!latest).*shrunk\.json$/.test(name))) {
+    const { code, out, err } = await run(['run', `.faultlab/${plan}`, '--trace', 'off'], { cwd });
+    if (code !== 0) failures.push(out + err);
+  }
+  return failures;
+}
+
 test.for(Object.entries(GOLDEN_CASES))('%s', async ([name, golden], { skip }) => {
   skip(golden.planted?.program.group === 'Go' && !hasGo);
   const { command, cause } = golden;
@@ -47,6 +61,7 @@ test.for(Object.entries(GOLDEN_CASES))('%s', async ([name, golden], { skip }) =>
     ];
 
     expect({ code, err }).toMatchObject({ code: cause === undefined ? 0 : 1 });
+    expect(await failuresAfterFix(golden, cwd)).toEqual([]);
     await expect(lines.join('\n')).toMatchFileSnapshot(`golden/${name}.txt`);
   });
 });

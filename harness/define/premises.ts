@@ -18,7 +18,7 @@ export interface Premises {
   readonly hasOwnProfile: boolean;
   /** True if the steady network is faster, or times out sooner, than all the scenario's own. */
   readonly needsProfile: boolean;
-  /** True if a reference implementation can show that a check does not rely on a premise. */
+  /** True if a reference implementation can show that a check relies on what a plan lacks. */
   readonly hasReference: boolean;
 }
 

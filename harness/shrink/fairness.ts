@@ -1,7 +1,8 @@
 /**
  * Decides whether a smaller plan still shows the bug, or fails only because it lacks something that
- * the check relies on. A reference implementation answers that directly. Without one, all premises
- * stay, and a smaller workload is tested in a control run without faults.
+ * the check relies on. Premises stay, because the reference implementation may pass without one
+ * only by luck, such as by electing another leader. A smaller workload is tested on the reference,
+ * or else in a control run without faults.
  */
 import { profileByName } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
@@ -44,13 +45,21 @@ export class Fairness {
 
   /** Returns false if a plan is unfair whatever its run shows. */
   async mayTry(plan: Plan): Promise<boolean> {
-    return this.brokenBy(plan).length === 0 || (await this.hasReference());
+    const broken = this.brokenBy(plan);
+    if (broken.length === 0) return true;
+    // Faultlab's own generators draw the entries of a built-in plan, but not those of its script.
+    const isScripted = broken.some((name) => plan.skipped?.includes(name));
+    return this.premises?.isBuiltIn === true && !isScripted && (await this.hasReference());
   }
 
   /** Returns true if the failure of a plan that may be tried counts against the code. */
   async accepts(plan: Plan, found: TrialRun): Promise<boolean> {
     if (this.premises === undefined) return true;
     // A script numbers its faults, so they get new IDs in a run with fewer steps.
+    const { missing } = this.premises;
+    const isLost = (name: string): boolean =>
+      plan.skipped?.includes(name) === true && !missing.includes(name);
+    if (found.limits?.premises?.missing.some(isLost) === true) return false;
     const names = new Set([...this.premises.names, ...(found.limits?.premises?.names ?? [])]);
     this.premises = { ...this.premises, names: [...names] };
     const changes = [...this.brokenBy(plan), ...(plan.skipped ?? [])];

@@ -57,15 +57,15 @@ async function shrunk(
   return (await shrink(scenario, makePlan(scenario, '1'), options))!;
 }
 
-test('with a reference, the faults and steps of a script are removed', async () => {
+test('a script keeps its premises, although the reference passes without them', async () => {
   const [scenario, code] = [store(LAYERS), losesKey7];
   const { plan, before, after, signature } = await shrunk(scenario, code);
   const saved = parsePlan(JSON.stringify(plan), 'plan.json');
   const again = await runPlan(scenario, saved, { host: nodeHost(), implementation: code });
 
   expect(before).toMatchObject({ scriptedFaults: 24, scriptedSteps: 8 });
-  expect(after).toMatchObject({ scriptedFaults: 1, scriptedSteps: 1 });
-  expect(again.injected).toEqual({ faults: ['scripted crash 1'], steps: ['write 7'] });
+  expect(after).toMatchObject({ scriptedFaults: 2, scriptedSteps: 1 });
+  expect(again.injected).toEqual({ faults: ['slow 7', 'scripted crash 1'], steps: ['write 7'] });
   expect(again.result.signature).toBe(signature);
 });
 

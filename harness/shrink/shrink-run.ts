@@ -67,7 +67,8 @@ export function needsShrinking(info: TargetInfo, report: JobReport): boolean {
   const premises = limits?.premises;
   return (
     entriesOf(plan).some(
-      (entry) => premises?.hasReference === true || !isPremise(entry, premises),
+      (entry) =>
+        (premises?.isBuiltIn === true && premises.hasReference) || !isPremise(entry, premises),
     ) ||
     (injected?.faults ?? []).some((id) => !isPremise(id, premises)) ||
     countIntents(plan) + (injected?.steps.length ?? 0) > 0

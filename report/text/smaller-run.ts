@@ -21,9 +21,7 @@ export function shrinkingText(outcome: Shrunk | 'out of time'): string {
 /** Returns the premises of a user's scenario that shrinking keeps without testing them. */
 export function keptPremises({ limits }: Pick<JobReport, 'limits'>): readonly string[] {
   const premises = limits?.premises;
-  return premises === undefined || premises.isBuiltIn || premises.hasReference
-    ? []
-    : premises.names;
+  return premises === undefined || premises.isBuiltIn ? [] : premises.names;
 }
 
 /** Names the {@link keptPremises}, which the failure may not need. Undefined if there are none. */

@@ -32,7 +32,7 @@ export async function tryAnyRequests(
     t.addClient(id, (env) => sendAnyRequests(t, env, makeClerk(env), PUTS));
   }
   const others = t.world.targets().filter((id) => !CLIENTS.includes(id));
-  t.inject({ kind: 'loss', between: [CLIENTS, others], ppm: 200_000 });
+  t.inject({ kind: 'loss', between: [CLIENTS, others], ppm: 200_000, isOptional: true });
   await t.clientsDone();
   await reencode();
   await readBack(t, keysOf(t.history.lines), makeClerk);

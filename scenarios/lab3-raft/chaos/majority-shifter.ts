@@ -119,7 +119,7 @@ export class MajorityShifter {
   private begin(fault: WithoutId<FaultNow>): string {
     const id = `${ADVERSARY} ${++this.begun}: ${fault.kind}`;
     // No fault may start after the fault phase has ended.
-    if (!this.isOver) this.t.inject({ id, ...fault });
+    if (!this.isOver) this.t.inject({ id, ...fault, isOptional: true });
     this.inForce.push(id);
     return id;
   }
