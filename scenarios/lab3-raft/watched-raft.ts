@@ -88,7 +88,7 @@ export function watchedRaft(
       }),
       getState,
       snapshot(index, snapshot) {
-        watch.beforeSnapshot(env.id);
+        watch.beforeSnapshot(env.id, index);
         raft.snapshot(index, snapshot);
       },
       handlers: overheardHandlers(hear, ids, raft),

@@ -166,12 +166,14 @@ export class Watch {
   }
 
   /**
-   * Inspects a server with a polled view just before its service takes a snapshot. The service may
-   * do that in the event that committed the entries, which the checks would then never see.
+   * Inspects a server just before its service takes a snapshot up to `index`. The service may do
+   * that in the event that committed the entries, which the checks would then never see.
    */
-  beforeSnapshot(id: string): void {
+  beforeSnapshot(id: string, index: number): void {
     const server = this.servers.get(id);
-    if (server?.view instanceof PolledView) this.look(server);
+    // A view with `beforeCuts` announces the compaction itself.
+    if (server === undefined || server.view.beforeCuts !== undefined) return;
+    if (server.view instanceof PolledView || index > this.committed.index) this.look(server);
   }
 
   /** Turns off the invariants that depend on a missing or unreliable view, and reports that. */

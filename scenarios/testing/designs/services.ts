@@ -237,6 +237,16 @@ export const serviceDesigns: readonly Design[] = [
     tests: ['mapreduce/any-pairs', 'kvraft/any-snapshot'],
   },
   {
+    name: 'a service that takes a snapshot in the event that commits its last entry',
+    edits: {
+      [KVRAFT]: [
+        ['this.applyCh.send(message);', 'Promise.resolve().then(() => this.take(message));'],
+      ],
+    },
+    parts: ['4A', '4C'],
+    tests: ['TestSnapshotRPC4C'],
+  },
+  {
     name: 'a service with a read index',
     edits: { [KVRAFT]: KV_READ_INDEX },
     parts: ['4B', '4C'],
