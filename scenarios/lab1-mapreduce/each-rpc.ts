@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
+import { lasting } from '../../harness/search/durations.ts';
 import { RPC_FAULTS, RpcFaults } from '../../harness/workload/rpc-faults.ts';
 import { wordCount, type MakeApplication } from '../../mapreduce/index.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
@@ -14,6 +15,13 @@ const GO_EXPIRY_MS = 10_000;
 const POLL_MS = 100;
 const LIMIT_MS = 400_000;
 
+/**
+ * The calls of `reduce`, counted from a worker's start, at each of which one worker crashes. There
+ * are two, because a task may end between two calls.
+ */
+const FATAL_CALLS = [2, 3];
+const DOWN_MS = 20;
+
 export const eachRpc: Scenario = defineScenario({
   name: 'mapreduce/each-rpc',
   description:
@@ -21,24 +29,39 @@ export const eachRpc: Scenario = defineScenario({
   layers: mapReduceLayers,
   params: z.strictObject({
     tasks: z.int().min(1).max(100).describe('number of tasks in each phase').default(TASKS),
+    crashInReduce: z
+      .boolean()
+      .describe('also crash workers between two keys of a reduce task')
+      .default(true),
   }),
+  formerDefaults: { crashInReduce: false },
   sizes: ['tasks'],
   checks: [outputsAreWrittenOnce],
   atLeast: { [RPC_FAULTS]: 4 },
   setup(t) {
     /** The function of the application that each worker has called last. */
     const phases = new Map<string, string>();
-    const makeApplication: MakeApplication = ({ id }) => ({
-      ...wordCount,
-      map(file, content) {
-        phases.set(id, 'map');
-        return wordCount.map(file, content);
-      },
-      reduce(key, values) {
-        phases.set(id, 'reduce');
-        return wordCount.reduce(key, values);
-      },
-    });
+    const fatalCalls = new Set(t.params.crashInReduce ? FATAL_CALLS : []);
+    const makeApplication: MakeApplication = (env) => {
+      const { id } = env;
+      let calls = 0;
+      return {
+        ...wordCount,
+        map(file, content) {
+          phases.set(id, 'map');
+          return wordCount.map(file, content);
+        },
+        reduce(key, values) {
+          phases.set(id, 'reduce');
+          if (!fatalCalls.delete(++calls)) return wordCount.reduce(key, values);
+          const time = lasting(t.world.kernel.now + 1, DOWN_MS);
+          t.world.inject([
+            { id: `crash at key ${calls}`, kind: 'crash', node: id, isOptional: true, ...time },
+          ]);
+          return env.sleep(1).then(() => wordCount.reduce(key, values));
+        },
+      };
+    };
     const cluster = new Cluster(t, {
       ...drawInputs(t.world, { files: t.params.tasks, words: 30, vocabulary: 150 }),
       workers: 2,

@@ -45,6 +45,11 @@ export interface ScriptedTest {
   /** True if the test restarts servers, but is graded before persistence (3C). Default: false. */
   readonly mayForget?: boolean;
   /**
+   * The descriptions of parameters that each turn on a phase of the script. They are true by
+   * default, and false in a stored plan that lacks them.
+   */
+  readonly phases?: Readonly<Record<string, string>>;
+  /**
    * Chooses the network profile and the faults of a run. The default is the labs' reliable network
    * without faults.
    */
@@ -66,14 +71,26 @@ export function scriptedScenario({
   snapshotMs,
   savePoint,
   mayForget,
+  phases = {},
   plan = () => ({ profile: 'lab-reliable-long-delays' }),
   script,
 }: ScriptedTest): Scenario {
+  const switches = Object.entries(phases).map(
+    ([key, text]) => [key, z.boolean().default(true).describe(text)] as const,
+  );
   return defineScenario({
     name,
     lab: 3,
     description,
-    params: z.object({ view: viewField, promises: promisesField, limitFactor: limitFactorField }),
+    params: z.object({
+      ...Object.fromEntries(switches),
+      view: viewField,
+      promises: promisesField,
+      limitFactor: limitFactorField,
+    }),
+    ...(switches.length > 0 && {
+      formerDefaults: Object.fromEntries(switches.map(([key]) => [key, false])),
+    }),
     layers: raftLayers,
     atLeast,
     plan,

@@ -13,6 +13,8 @@ const POLL_MS = 50;
 const CAMPAIGN_MS = 3000;
 /** The lengths of a loss of messages, in ms. They are too short to depose most leaders. */
 const LOSS_MS = [20, 150];
+/** The delay of a late reply, in ms. The course's network delays replies by up to 2.2 s. */
+const LATE_MS = 2000;
 
 /**
  * Checks that followers catch up on a quiet network. In other tests the next command repairs a log
@@ -22,6 +24,7 @@ export const catchUp: ScriptedTest = {
   name: 'raft/catch-up',
   description: 'servers miss commands and changes of leader, and catch up without a new command',
   servers: 5,
+  phases: { lateReplies: 'also delay a reply of a follower that the majority needs' },
   atLeast: { leaders: 3, 'servers that caught up': ROUNDS },
   script: (official, cluster) => fallBehindInRounds(official, cluster, false),
 };
@@ -72,6 +75,64 @@ async function fallBehindInRounds(
     await loseLastCommand(official, cluster, direction);
     await loseRepair(official, cluster, direction);
   }
+  if (cluster.t.plan.params['lateReplies'] !== true) return;
+  // The first reply is a rejection. A later one may also acknowledge entries or a snapshot.
+  for (const position of [1, random.between(2, 4)]) {
+    if (!cluster.t.skips(`reply ${position} is late`))
+      await delayRepair(official, cluster, position);
+  }
+}
+
+/**
+ * Lets a new leader repair a follower without which it has no majority. One reply arrives only after
+ * later commands and a snapshot, and must not stop the commands that follow it.
+ */
+async function delayRepair(official: Official, cluster: Cluster, position: number): Promise<void> {
+  const { t, ids, size } = cluster;
+  await official.agree();
+  const behind = ((await official.checkOneLeader()) + 1) % size;
+  cluster.disconnect(behind);
+  for (let i = official.random.between(1, SNAPSHOT_EVERY); i > 0; i--) await official.agree(4);
+  const leader = await official.checkOneLeader();
+  const away = [leader, [...ids.keys()].find((i) => i !== leader && i !== behind)!];
+  for (const i of away) cluster.disconnect(i);
+  cluster.connect(behind);
+  const stop = delayOneReply(cluster, ids[behind]!, position);
+  for (let i = 0; i < SNAPSHOT_EVERY; i++) await official.agree(3);
+  stop();
+  await t.sleep(LATE_MS + POLL_MS);
+  await official.agree(3);
+  for (const i of away) cluster.connect(i);
+}
+
+/** Delays a server's reply with this position, not counting votes. Returns a function to stop. */
+function delayOneReply({ t }: Cluster, server: string, position: number): () => void {
+  let replies = 0;
+  let fault: string | undefined;
+  const heal = (): void => {
+    if (fault !== undefined) t.heal(fault);
+  };
+  const untap = t.world.network.tap(({ from, to, type }) => {
+    if (/vote/i.test(type)) return;
+    if (type.endsWith('.reply')) {
+      if (from === server && ++replies === position) heal();
+    } else if (
+      to === server &&
+      replies === position - 1 &&
+      !t.world.network.link(from, to).isCut('')
+    ) {
+      fault ??= t.inject({
+        kind: 'delay',
+        from: server,
+        types: [`${type}.reply`],
+        extraMs: [LATE_MS, LATE_MS],
+      });
+    }
+  }, false);
+  return () => {
+    untap();
+    heal();
+  };
 }
 
 type Direction = 'from' | 'to';

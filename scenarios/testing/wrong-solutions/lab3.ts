@@ -291,6 +291,19 @@ const { currentTerm, votedFor, log } = this;
       cites: 'rule 3 of lab 3B',
     },
     {
+      bug: 'a late rejection makes the leader send the same snapshot forever',
+      changes: [
+        ['    if (prevLogIndex !== this.nextIndex[to]! - 1) return false;\n', ''],
+        ['      this.matchIndex[to]! + 1,\n', ''],
+        [
+          '    this.acknowledge(to, lastIncludedIndex);',
+          'if (lastIncludedIndex <= this.matchIndex[to]) return false;\nthis.acknowledge(to, lastIncludedIndex);',
+        ],
+      ],
+      shows: ['raft/catch-up-by-snapshot', 1],
+      check: 'a command is committed within 10 s',
+    },
+    {
       rule: 'rule 4 of lab 3D',
       bug: 'an old snapshot replaces a newer one',
       changes: [
