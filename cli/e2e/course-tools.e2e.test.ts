@@ -43,6 +43,13 @@ describe.skipIf(!hasGo)('the watchdog', () => {
     expect(code).toBe(1);
   });
 
+  test("limits the servers' CPU time, and says how to explain the run", async () => {
+    const env = { FAULTLAB_HANG_MS: '500' };
+    const { code, out } = await run(['test', processTests, '--run', 'TestRetries'], { cwd, env });
+    expect(out).toMatch(/about 4\.5 s of CPU time[^]*explain it: [^]*--timeout[\s\\]+\d+ms/);
+    expect(code).toBe(2);
+  });
+
   test.each(['test', 'grade'])('%s rejects an invalid limit before it starts', async (command) => {
     const env = { FAULTLAB_HANG_MS: 'soon' };
     const err = expect.stringMatching(/^faultlab: FAULTLAB_HANG_MS: expected an integer/);

@@ -85,6 +85,7 @@ export function together(...reporters: readonly Reporter[]): Hooks {
     onStep: forward('onStep'),
     onFailure: forward('onFailure'),
     onEarlyFailure: forward('onEarlyFailure'),
+    onUnfinished: forward('onUnfinished'),
     onVerdict: forward('onVerdict'),
     onRow: forward('onRow'),
     onGradeEnd: forward('onGradeEnd'),

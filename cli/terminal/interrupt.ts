@@ -1,3 +1,6 @@
+/** The signal of the latest call of {@link onInterrupt}. */
+let latest: AbortSignal | undefined;
+
 /**
  * Returns a signal that the first Ctrl-C aborts. The command then saves and prints its results so
  * far, and exits with 130. A second Ctrl-C exits immediately.
@@ -16,5 +19,13 @@ export function onInterrupt(): AbortSignal {
     process.emit('exit', 129);
     process.kill(process.pid, 'SIGHUP');
   });
+  latest = controller.signal;
   return controller.signal;
+}
+
+/** Prints what Ctrl-C has cut off. Prints nothing if `--bail` or an edit has ended the work. */
+export function printInterruption(text: string): void {
+  // On a terminal, first erase the progress line.
+  const erase = process.stderr.isTTY ? '\r\u001b[2K' : '';
+  if (latest?.aborted === true) process.stderr.write(`${erase}${text}\n`);
 }

@@ -18,8 +18,8 @@ import { parseTestOutput, type TestOutcome } from './test-output.ts';
 /** The default limit for the virtual time of a test, in ms. The course's testers allow 120 s. */
 export const DEFAULT_TIMEOUT_MS = 150_000;
 
-/** The limit for the CPU time of a run, in ms, as library/runtime/work.go estimates it. */
-const MAX_WORK_MS = 90_000;
+/** Returns the limit for the CPU time of all processes of a run, in ms. */
+const maxRunMs = (): number => 9 * (limitsOfEnvironment().hangMs ?? HANG_MS);
 
 /**
  * Returns the CPU time that a goroutine may use without blocking, in ms. It stays below the five
@@ -148,6 +148,7 @@ async function runProcess(
       module: suite.module.name,
       exit: code ?? signal,
       maxTurnMs: maxTurnMs(),
+      maxRunMs: maxRunMs(),
       isTraced: run.isTraced,
     };
     if (run.isOutputFollowed !== true && run.isTraced !== true) removeAddresses(output);
@@ -187,7 +188,9 @@ function environmentOf(run: TestRun): NodeJS.ProcessEnv {
     // Include the test's name in the seed, so that tests that start alike get different schedules.
     FAULTLAB_SEED: `${test.name} ${seed}`,
     FAULTLAB_TIMEOUT_MS: String(timeoutMs),
-    FAULTLAB_MAX_WORK_MS: String(MAX_WORK_MS),
+    FAULTLAB_MAX_WORK_MS: String(maxRunMs()),
+    // The tracer sets a limit of its own.
+    FAULTLAB_MAX_RUN_MS: String(run.isTraced === true ? 0 : maxRunMs()),
     FAULTLAB_MAX_TURN_MS: String(maxTurnMs()),
     FAULTLAB_SWITCH_NS: String(
       SWITCH_NS[test.name.startsWith('TestMem') ? 'memoryTest' : 'normal'],

@@ -18,7 +18,23 @@ export interface SeedOutcome extends TestOutcome {
    * passes with clients at their real speed, as under `go test`.
    */
   readonly pacedFailure?: TestOutcome;
+  /** See {@link UnfinishedRun.shortTimeoutMs}. Set only if the run has used up its CPU time. */
+  readonly shortTimeoutMs?: number | undefined;
 }
+
+/** A run that an interrupt has ended. */
+export interface UnfinishedRun {
+  readonly test: CourseTest;
+  readonly seed: string;
+  /**
+   * The virtual time that a slow run had reached after its first seconds. With this timeout, the
+   * run ends soon enough to be traced. Undefined if the run had only just started.
+   */
+  readonly shortTimeoutMs: number | undefined;
+}
+
+/** The real time at which {@link UnfinishedRun.shortTimeoutMs} is read, in ms. */
+const SHORT_RUN_MS = 3000;
 
 /** The result of a test with all of its seeds. */
 export interface TestResult {
@@ -52,6 +68,7 @@ export interface TestSession {
   readonly pausesAtFailure?: boolean;
   /** Called for each run, in order. The run's folder is deleted afterwards. */
   onRun(test: CourseTest, outcome: SeedOutcome, folder: string): void | Promise<void>;
+  onUnfinished?(run: UnfinishedRun): void;
   /** Called with a description of each step that starts. */
   onProgress(step: string): void;
 }
@@ -106,8 +123,9 @@ export async function* runCourseTests(
     showProgress(`${test.name} seed ${seed}`);
     const folder = mkdtempSync(path.join(workFolder, 'run-'));
     const onProgress = (ms: number): void => showProgress(progressText(planned, ms, timeoutMs));
-    const outcome = await runConfirmed(
+    const outcome = await runWatched(
       { suite, test, ...built, seed, timeoutMs, isStress, folder, onProgress },
+      session,
       interrupted,
     );
     return outcome === undefined ? planned : { ...planned, finished: { outcome, folder } };
@@ -152,6 +170,25 @@ function mustPauseAt({ finished }: FinishedRun, { pausesAtFailure }: TestSession
 function progressText({ test, seed }: PlannedRun, ms: number, timeoutMs: number): string {
   const [seconds, secondsMax] = [Math.floor(ms / 1000), timeoutMs / 1000];
   return `${test.name} seed ${seed}: ${seconds} of at most ${secondsMax} s simulated`;
+}
+
+/** Runs a test, and finds a timeout with which it can be explained if it does not end. */
+async function runWatched(
+  run: TestRun,
+  session: TestSession,
+  interrupted: AbortSignal,
+): Promise<SeedOutcome | undefined> {
+  const startedMs = performance.now();
+  let shortTimeoutMs: number | undefined;
+  const onProgress = (ms: number): void => {
+    if (performance.now() - startedMs >= SHORT_RUN_MS)
+      shortTimeoutMs ??= 100 * Math.ceil((ms + 1) / 100);
+    run.onProgress?.(ms);
+  };
+  const outcome = await runConfirmed({ ...run, onProgress }, interrupted);
+  if (outcome === undefined)
+    session.onUnfinished?.({ test: run.test, seed: run.seed, shortTimeoutMs });
+  return outcome?.stop === 'work' ? { ...outcome, shortTimeoutMs } : outcome;
 }
 
 /**

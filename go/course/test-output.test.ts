@@ -4,7 +4,7 @@ import { confirmedOutcome } from './node-test-runner.ts';
 import { describeFrame } from './stacks.ts';
 import { parseTestOutput } from './test-output.ts';
 
-const context = { test: 'TestOne', module: '6.5840', exit: 1, maxTurnMs: 20_000 };
+const context = { test: 'TestOne', module: '6.5840', exit: 1, maxTurnMs: 20_000, maxRunMs: 90_000 };
 
 function access(kind: string, file: string, line: number): string {
   return (

@@ -29,8 +29,8 @@ export interface TestOutcome {
   readonly status: TestStatus;
   /** Why the test did not pass: the tester's message, a panic or a hang. */
   readonly reason?: string;
-  /** Why Faultlab has ended a failed run. Undefined if the test has failed by itself. */
-  readonly stop?: 'deadlock' | 'timeout' | 'goroutines' | 'loop';
+  /** Why Faultlab has ended a run. Undefined if the test has ended by itself. */
+  readonly stop?: 'deadlock' | 'timeout' | 'goroutines' | 'loop' | 'work';
   /** The name of the server whose crash or exit is the failure. Undefined for other failures. */
   readonly deadServer?: string;
   /** The first panic of a worker of lab 1, which is no failure by itself. Default: none. */
@@ -69,6 +69,8 @@ export interface OutputContext {
   readonly exit: number | string;
   /** The CPU time after which a goroutine that does not block is stopped, in ms. */
   readonly maxTurnMs: number;
+  /** The CPU time after which the whole run is stopped, in ms. */
+  readonly maxRunMs: number;
   /** True to keep all blocked goroutines of a failed test. Default: false. */
   readonly isTraced?: boolean | undefined;
 }
@@ -313,8 +315,8 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
       return { status: 'inconclusive', reason, stack: running, blocked: [] };
     }
     default: {
-      const reason = 'stopped because the test needs more than about 90 s of CPU time';
-      return { status: 'inconclusive', reason, stack, blocked };
+      const reason = `stopped because the test needs more than about ${context.maxRunMs / 1000} s of CPU time`;
+      return { status: 'inconclusive', reason, stop: 'work', stack, blocked };
     }
   }
 }

@@ -11,7 +11,7 @@ import { availableCores } from '../../harness/workers/node-cores.ts';
 import type { GradeRow } from '../grade-rows.ts';
 import { noRuns, type GradeFailure, type Outcome, type SeedTally } from '../outcome.ts';
 import { failedRun, FailureRecorder, isUnsuccessful, ONLY_IF_PACED } from './failure-report.ts';
-import { repeatCommand, type TestInvocation } from './failure-report.ts';
+import { repeatCommand, unfinishedText, type TestInvocation } from './failure-report.ts';
 import { keptFolder } from '../class/kept.ts';
 import { gradedTestOf, type CourseStage } from '../solution/stages.ts';
 import { isAboutSolution, type GradeJob, type GradeListener } from '../solution/job.ts';
@@ -49,10 +49,7 @@ export async function* runCourseStage(
   const failures = new FailureRecorder(stage.suite, invocationOf(job, stage), root);
   const session: TestSession = {
     ...stage,
-    seedsOf(test) {
-      const stored = job.repeated?.find(({ name }) => name === gradedTestOf(test, stage).name);
-      return stored === undefined ? seedsIn(rangeOf(job, stage)) : [stored.seed];
-    },
+    seedsOf: (test) => seedsOf(test, job, stage),
     pausesAtFailure: job.bail !== undefined,
     jobs: job.jobs ?? availableCores(),
     timeoutMs: job.timeoutMs ?? DEFAULT_TIMEOUT_MS,
@@ -62,6 +59,7 @@ export async function* runCourseStage(
       !isBlocked(test) &&
       (job.isQuick === true ? whyPointless(test) === undefined : !isDecided(runs)),
     onProgress: (step) => listener.onStep?.(step),
+    onUnfinished: (run) => listener.onUnfinished?.(unfinishedText(invocationOf(job, stage), run)),
     async onRun(test, outcome, folder) {
       if (isUnsuccessful(outcome)) failedTests.add(test);
       if (isStalled(outcome)) stalledParts.add(test.part);
@@ -92,6 +90,11 @@ export async function* runCourseStage(
   } finally {
     failures.close();
   }
+}
+
+function seedsOf(test: CourseTest, job: GradeJob, stage: CourseStage): Iterable<string> {
+  const stored = job.repeated?.find(({ name }) => name === gradedTestOf(test, stage).name);
+  return stored === undefined ? seedsIn(rangeOf(job, stage)) : [stored.seed];
 }
 
 /** A stalled run takes long, so one of them decides its test. */

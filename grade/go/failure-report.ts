@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describeBlocked, explainOutcome, shortReason } from '../../go/course/explain.ts';
 import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../go/course/node-run-test.ts';
-import type { SeedOutcome } from '../../go/course/node-test-runner.ts';
+import type { SeedOutcome, UnfinishedRun } from '../../go/course/node-test-runner.ts';
 import type { CourseTest, TestSuite } from '../../go/course/node-test-suite.ts';
 import { describeRace, raceKey } from '../../go/course/races.ts';
 import { isStudentFrame } from '../../go/course/stacks.ts';
@@ -89,6 +89,17 @@ export function repeatCommand(from: TestInvocation, test: CourseTest, seed: stri
   return testCommandLine(from, [
     `--lab ${test.folder} --run '^${test.name}$' --seed ${quoted(seed)}`,
   ]);
+}
+
+/** Names a run that Ctrl-C has ended, and the command that explains or repeats it. */
+export function unfinishedText(from: TestInvocation, run: UnfinishedRun): string {
+  return `Interrupted while seed ${run.seed} of ${run.test.name} was still running.\n${adviceOn(from, run)}`;
+}
+
+function adviceOn(from: TestInvocation, { test, seed, shortTimeoutMs }: UnfinishedRun): string {
+  return shortTimeoutMs === undefined
+    ? `Repeat: ${repeatCommand(from, test, seed)}`
+    : `Stop it early and explain it: ${repeatCommand({ ...from, timeoutMs: shortTimeoutMs }, test, seed)}`;
 }
 
 /** Returns a command with the same settings, and with options that select tests and seeds. */
@@ -227,7 +238,7 @@ export class FailureRecorder {
   ): Promise<string[]> {
     const { invocation, log } = this;
     const { timeoutMs = DEFAULT_TIMEOUT_MS, isStress = false } = invocation;
-    const { seed } = outcome;
+    const { seed, shortTimeoutMs } = outcome;
     const settings = { test, seed, timeoutMs, isStress };
     const isRaced = outcome.races !== undefined;
     const repro = repeatCommand({ ...invocation, isRaced }, test, seed);
@@ -240,7 +251,9 @@ export class FailureRecorder {
     // Of endless goroutines, only the first are known.
     const blocked = (all = outcome.blocked): string[] =>
       describeBlocked(outcome.stop === 'goroutines' ? [] : all).flatMap(wrapStack);
-    if (!isTraceable(test, outcome)) return [...blocked(), ...(await logLines())];
+    const advice =
+      shortTimeoutMs === undefined ? [] : [adviceOn(invocation, { test, seed, shortTimeoutMs })];
+    if (!isTraceable(test, outcome)) return [...blocked(), ...advice, ...(await logLines())];
     let traced;
     try {
       traced = await this.tracer.trace(settings, outcome, signal);

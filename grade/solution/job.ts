@@ -94,6 +94,8 @@ export interface GradeListener {
   onEarlyFailure?(test: GradedTest, failure: GradeFailure): void;
   /** @param wallMs see {@link RanOutcome.wallMs} */
   onRow?(row: GradeRow, wallMs?: number): void;
+  /** Called with a description of each of the course's tests that the grade's end has cut off. */
+  onUnfinished?(text: string): void;
   /** Called with a description of each step that starts. */
   onStep?(step: string): void;
 }

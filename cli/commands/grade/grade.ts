@@ -26,7 +26,7 @@ import { host } from './host.ts';
 import type { GradeJob } from '../../../grade/solution/job.ts';
 import { chooseMode, type GradeMode, type ModeOptions } from '../../options/grade-mode.ts';
 import { NO_STORED_FAILURE, type StoredFailure } from '../../../grade/solution/stored-failures.ts';
-import { onInterrupt } from '../../terminal/interrupt.ts';
+import { onInterrupt, printInterruption } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { print } from '../../terminal/output.ts';
 import { textWidth } from '../../../report/text/node-width.ts';
@@ -220,7 +220,9 @@ function checkGradescope(options: GradeOptions, names: readonly string[]): boole
 
 /** @param text prints the grade, unless the options select another way to print it */
 function reporterFor({ options, reporter }: Round, text: Reporter, isScored: boolean): Reporter {
-  return together(printsText(options) ? text : {}, reporter, asTests(reporter, isScored));
+  return together(printsText(options) ? text : {}, reporter, asTests(reporter, isScored), {
+    onUnfinished: printInterruption,
+  });
 }
 
 function printClassEnding(grades: readonly Grade[], isInterrupted: boolean): void {

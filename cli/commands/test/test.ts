@@ -23,7 +23,7 @@ import {
   selectedSeeds,
   type EachSeedOptions,
 } from '../../options/seeds.ts';
-import { onInterrupt } from '../../terminal/interrupt.ts';
+import { onInterrupt, printInterruption } from '../../terminal/interrupt.ts';
 import { print, printJson, ProgressLine } from '../../terminal/output.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
 import { limitsOfEnvironment } from '../../../harness/workers/node-limits.ts';
@@ -36,6 +36,7 @@ import {
   FailureRecorder,
   ONLY_IF_PACED,
   repeatCommand,
+  unfinishedText,
   testCommandLine,
   type TestInvocation,
 } from '../../../grade/go/failure-report.ts';
@@ -220,6 +221,7 @@ async function runSelection(selection: Selection, pass: Pass): Promise<TestResul
     ...sessionFor(selection, pass),
     pausesAtFailure: options.bail !== undefined,
     onProgress: (step) => status.show(step),
+    onUnfinished: (run) => printInterruption(unfinishedText(invocation, run)),
     async onRun(test, outcome, folder) {
       status.clear();
       if (verbose)

@@ -18,6 +18,7 @@ test("a server's crash is explained at its own event, not where the tester gives
     module,
     exit: 1,
     maxTurnMs: 20_000,
+    maxRunMs: 90_000,
   });
   const { records } = parseRawTrace(Buffer.from(output), outcome);
   const code = NO_CODE;

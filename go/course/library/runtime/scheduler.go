@@ -154,7 +154,8 @@ func faultlabCheckLimits() {
 	if faketime >= faultlab.deadlineNs {
 		faultlabStop("timeout")
 	}
-	if faultlabWork.spentNs > faultlabWork.maxNs {
+	cpu := &faultlabCPU
+	if faultlabWork.spentNs > faultlabWork.maxNs || cpu.maxMs > 0 && cpu.ownMs+cpu.childrenMs > cpu.maxMs {
 		faultlabStop("work")
 	}
 }

@@ -28,7 +28,7 @@ type faultlabFrame struct {
 	// From the root: the number of its runnable goroutines, which compete with the child's.
 	waiting uint64
 	// From a child: when it wants to run again, and the work that it has done in this turn.
-	wakeNs, workNs, spentNs int64
+	wakeNs, workNs, spentNs, cpuMs int64
 }
 
 const faultlabFrameSize = int(unsafe.Sizeof(faultlabFrame{}))
@@ -125,6 +125,7 @@ func (peer *FaultlabPeer) Resume() (payload []byte, sleepNs int64, isAlive bool)
 		exit(1)
 	}
 	faultlabAddWork(frame.workNs, frame.spentNs)
+	faultlabCPU.childrenMs += frame.cpuMs
 	sleepNs = max(0, frame.wakeNs-faketime)
 	if frame.wakeNs == maxWhen {
 		sleepNs = -1
@@ -165,6 +166,8 @@ func FaultlabYieldToRoot() []byte {
 func faultlabEndTurn(kind, wakeNs int64) {
 	work := &faultlabWork
 	frame := faultlabFrame{kind: kind, wakeNs: wakeNs, workNs: work.totalNs, spentNs: work.spentNs}
+	frame.cpuMs = faultlabCPU.ownMs - faultlabCPU.reportedMs
+	faultlabCPU.reportedMs += frame.cpuMs
 	// The root keeps the totals.
 	work.totalNs, work.spentNs = 0, 0
 	faultlabTurns.root.send(frame)

@@ -18,9 +18,15 @@ const (
 // at all for a while.
 var faultlabMaxTurnCPUMs int64
 
-// The limit for the CPU time of the whole process in ms, or 0. Only a traced run has one, because
-// the estimate in work.go does not include the tracer's work.
+// The limit for the CPU time of each process of a traced run in ms, or 0 in any other run.
 var faultlabMaxCPUMs int64
+
+// The user and system CPU time in ms that the watchdog has measured in this process, the part of it
+// that a child has reported to the root, and the sum of the reports that the root has received. The
+// estimate in work.go misses the work between two switches, so the root also limits the total.
+var faultlabCPU struct {
+	ownMs, reportedMs, childrenMs, maxMs int64
+}
 
 // faultlabIsAborting is true once the watchdog has started to end the process.
 var faultlabIsAborting bool
@@ -32,6 +38,9 @@ func faultlabStartWatchdog() {
 	}
 	faultlabMaxTurnCPUMs = faultlabSetting("FAULTLAB_MAX_TURN_MS")
 	faultlabMaxCPUMs = faultlabSetting("FAULTLAB_MAX_CPU_MS")
+	if faultlabTurns.root == nil {
+		faultlabCPU.maxMs = faultlabSetting("FAULTLAB_MAX_RUN_MS")
+	}
 	systemstack(func() { newm(faultlabWatch, nil, -1) })
 }
 
@@ -43,12 +52,14 @@ func faultlabWatch() {
 
 	switches := faultlab.switches
 	var turnRealMs, turnCPUMs, totalCPUMs int64
-	faultlabElapsedCPUMs()
+	faultlabElapsedCPUMs(faultlabUserTimer)
+	faultlabElapsedCPUMs(faultlabTotalTimer)
 	for {
 		usleep(faultlabCheckEveryMs * 1_000)
 		faultlabReportProgress()
 		turnRealMs += faultlabCheckEveryMs
-		cpuMs := faultlabElapsedCPUMs()
+		faultlabCPU.ownMs += faultlabElapsedCPUMs(faultlabTotalTimer)
+		cpuMs := faultlabElapsedCPUMs(faultlabUserTimer)
 		turnCPUMs += cpuMs
 		totalCPUMs += cpuMs
 		switch {
@@ -77,14 +88,17 @@ func faultlabReportProgress() {
 	}
 }
 
-// faultlabElapsedCPUMs returns the user CPU time of the process since the previous call. It reads
+// The interval timers that count user time, and user and system time together.
+const faultlabUserTimer, faultlabTotalTimer = 1, 2
+
+// faultlabElapsedCPUMs returns the CPU time of the process since the previous call. It reads
 // and restarts an interval timer that counts this time, because that is the only such clock that
 // the runtime can read on both Linux and macOS. The timer never expires.
-func faultlabElapsedCPUMs() int64 {
-	const userTimeTimer, fullSeconds = 1, 1_000_000
+func faultlabElapsedCPUMs(timer int32) int64 {
+	const fullSeconds = 1_000_000
 	var full, left itimerval
 	full.it_value.tv_sec = fullSeconds
-	setitimer(userTimeTimer, &full, &left)
+	setitimer(timer, &full, &left)
 	return max(0, (fullSeconds-int64(left.it_value.tv_sec))*1000-int64(left.it_value.tv_usec)/1000)
 }
 

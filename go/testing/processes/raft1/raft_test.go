@@ -74,3 +74,9 @@ func TestForever3D(t *testing.T) {
 		ask(t, server, "")
 	}
 }
+
+func TestRetries(t *testing.T) {
+	for server := tester.Start("1", "computes"); ; {
+		ask(t, server, "")
+	}
+}
