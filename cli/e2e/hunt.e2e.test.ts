@@ -1,0 +1,82 @@
+/** Tests the graded tests that a sweep of a lab runs between its seeds. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import type { SweepSummary } from '../../harness/sweep/summary.ts';
+import { run } from '../testing/built-command.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'faultlab-hunt-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+const KV = "export { makeKvServer, makeKvClerk } from 'faultlab/kvsrv';\n";
+const FILES = {
+  'no-lock.ts': KV,
+  'bad-lock.ts': `${KV}export const makeLock = () => ({ async acquire() {}, async release() {} });`,
+  'stub-lock.ts': `${KV}import { NotImplemented } from 'faultlab/sim';
+    export function makeLock() { throw new NotImplemented('2'); }`,
+};
+for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
+
+const SWEEP = 'sweep kv --impl bad-lock.ts --count 12';
+
+/** Returns the JSON lines of a command without their measured times. */
+async function linesOf(command: string): Promise<{ seeds: object[]; summary: SweepSummary }> {
+  const { out } = await run(`${command} --json`, { cwd });
+  const lines = out
+    .trim()
+    .split('\n')
+    .map(
+      (line) => JSON.parse(line, (key, value: unknown) => (key === 'wallMs' ? 0 : value)) as object,
+    );
+  return { seeds: lines.slice(0, -1), ...(lines.at(-1) as { summary: SweepSummary }) };
+}
+
+test("a lab's name finds a bug that its chaos misses, and keeps the chaos seeds", async () => {
+  const lab = await linesOf(SWEEP);
+  const chaos = await linesOf(SWEEP.replace('kv', 'kv/chaos'));
+
+  expect(lab.summary).toMatchObject({ exitCode: 1, failures: 0, digest: chaos.summary.digest });
+  expect(lab.seeds).toEqual(chaos.seeds.map((line) => ({ ...line, repro: expect.any(String) })));
+  expect(chaos.summary.exitCode).toBe(0);
+  expect((await run(`${SWEEP} --resume`, { cwd })).err).toContain('other tests: none, but now');
+  expect((await linesOf(`${SWEEP} --faults none`)).summary.otherTests).toBeUndefined();
+});
+
+test('workers, shards and resuming do not change the result', async () => {
+  const { summary } = await linesOf(`${SWEEP} --jobs 1`);
+  expect((await linesOf(`${SWEEP} --jobs 2`)).summary).toEqual(summary);
+
+  expect((await linesOf(`${SWEEP} --bail`)).summary.isBailed).toBe(true);
+  expect((await linesOf(`${SWEEP} --resume`)).summary).toEqual(summary);
+
+  for (const shard of ['1/2', '2/2']) await linesOf(`${SWEEP} --shard ${shard}`);
+  const shards = [1, 2].map((i) => `.faultlab/kv/chaos/sweep-${i}-of-2.jsonl`).join(' ');
+  expect((await linesOf(`report merge ${shards} --out merged`)).summary).toEqual(summary);
+
+  const again = await linesOf('sweep kv --impl bad-lock.ts --only-failed');
+  expect(again.summary.otherTests).toMatchObject({
+    failed: summary.otherTests!.failed,
+    passed: [],
+  });
+});
+
+test('a failed test is in every report, with a command that repeats it', async () => {
+  const { out } = await run(`${SWEEP} --reporter junit=r.xml --reporter html=r.html`, { cwd });
+  const [, command] = /rerun +npx faultlab (.*?) +#/.exec(out)!;
+
+  expect((await run(command!, { cwd })).code).toBe(1);
+  for (const file of ['r.xml', 'r.html'])
+    expect(readFileSync(join(cwd, file), 'utf8')).toContain(command);
+});
+
+test.each([
+  ['no-lock.ts', 'the solution does not export makeLock'],
+  ['stub-lock.ts', 'lab 2 is not written yet'],
+])('the tests of the lock are skipped in %s', async (file, reason) => {
+  const { code, out } = await run(`sweep kv --impl ${file} --count 12`, { cwd });
+
+  expect(out).toMatch(new RegExp(`skipped tests: \\d+ because ${reason}`));
+  expect(out.trim().split('\n').length).toBeLessThanOrEqual(10);
+  expect(code).toBe(0);
+});
