@@ -10,6 +10,7 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
     ['run paxos --loss 0', 'run a system without any fault'],
   ],
   sweep: [
+    ['sweep raft --impl .', "hunt for bugs with a lab's chaos and its graded tests"],
     ['sweep raft --partition random', 'run an experiment with seeds 1 to 100'],
     ['sweep kv/chaos lock/chaos --duration 60s', 'run each scenario for one minute'],
     ['sweep kv/chaos --impl my-kv.ts --fresh', 'test your server with new random seeds'],

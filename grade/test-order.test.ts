@@ -18,9 +18,12 @@ test('every test of the labs has a cost, which "npm run bench -- costs" records'
   expect(all.filter(({ scenario }) => !(scenario in RECORDED_EVENTS))).toEqual([]);
 });
 
-test('a grade goes part by part, and starts each part with its cheapest test', () => {
-  const keys = cheapestFirst(raft).map((one) => one.part + String(costOf(one)).padStart(9));
+test('a grade goes part by part, and starts each part with its cheapest tests', () => {
+  const keys = cheapestFirst(raft).map(
+    (one) => one.part + String(Math.max(800, costOf(one))).padStart(9),
+  );
 
+  expect(cheapestFirst(raft)[0]!.name).toBe('TestInitialElection3A');
   expect(keys).toEqual(keys.toSorted());
 });
 

@@ -8,6 +8,9 @@ const DEFAULT_EVENTS = 3000;
 /** Starting and checking a run takes about as long as this many events. */
 const SETUP_EVENTS = 200;
 
+/** Tests below this cost take no noticeable time, so their differences hardly matter. */
+const CHEAP_EVENTS = 800;
+
 /** The approximate number of runs in one seed of a search. */
 const RUNS_PER_SEARCH = 95;
 
@@ -17,10 +20,14 @@ export function costOf({ scenario, faults }: Pick<GradedTest, 'scenario' | 'faul
   return faults === 'auto' ? RUNS_PER_SEARCH * events : events;
 }
 
-/** Sorts tests by part, and puts the cheapest tests of each part first. */
+/**
+ * Sorts tests by part, and puts the cheapest tests of each part first. Very cheap tests keep the
+ * course's order, so that a student sees the most basic failure.
+ */
 export function cheapestFirst(tests: readonly GradedTest[]): GradedTest[] {
+  const rankOf = (test: GradedTest): number => Math.max(CHEAP_EVENTS, costOf(test));
   return tests.toSorted(
-    (a, b) => Number(a.part > b.part) - Number(a.part < b.part) || costOf(a) - costOf(b),
+    (a, b) => Number(a.part > b.part) - Number(a.part < b.part) || rankOf(a) - rankOf(b),
   );
 }
 
@@ -29,9 +36,6 @@ export interface Turn {
   readonly test: GradedTest;
   readonly index: number;
 }
-
-/** Tests below about this many events count as equally cheap, so that none gets all the turns. */
-const CHEAP_EVENTS = 800;
 
 /**
  * Yields endless rounds of runs, which cost `budget` events on average. A round saves what it does
