@@ -30,7 +30,7 @@ export function earlierSweep(
 }
 
 /**
- * Returns the rounds with a failure in a scenario's last saved sweep, without the turns that passed.
+ * Returns the rounds with a failure in the last saved sweep, without the turns that passed.
  * @throws UsageError if there is no saved sweep, or it had different options
  */
 export function failedRounds({ scenario, settings, otherTests }: SweepHeader): Round[] {

@@ -315,7 +315,8 @@ function stoppedRun(output: string, context: OutputContext): Failure | undefined
       return { status: 'inconclusive', reason, stack: running, blocked: [] };
     }
     default: {
-      const reason = `stopped because the test needs more than about ${context.maxRunMs / 1000} s of CPU time`;
+      const seconds = context.maxRunMs / 1000;
+      const reason = `stopped because the test needs more than about ${seconds} s of CPU time`;
       return { status: 'inconclusive', reason, stop: 'work', stack, blocked };
     }
   }

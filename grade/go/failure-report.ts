@@ -93,13 +93,14 @@ export function repeatCommand(from: TestInvocation, test: CourseTest, seed: stri
 
 /** Names a run that Ctrl-C has ended, and the command that explains or repeats it. */
 export function unfinishedText(from: TestInvocation, run: UnfinishedRun): string {
-  return `Interrupted while seed ${run.seed} of ${run.test.name} was still running.\n${adviceOn(from, run)}`;
+  const message = `Interrupted while seed ${run.seed} of ${run.test.name} was still running.`;
+  return `${message}\n${adviceOn(from, run)}`;
 }
 
 function adviceOn(from: TestInvocation, { test, seed, shortTimeoutMs }: UnfinishedRun): string {
-  return shortTimeoutMs === undefined
-    ? `Repeat: ${repeatCommand(from, test, seed)}`
-    : `Stop it early and explain it: ${repeatCommand({ ...from, timeoutMs: shortTimeoutMs }, test, seed)}`;
+  if (shortTimeoutMs === undefined) return `Repeat: ${repeatCommand(from, test, seed)}`;
+  const command = repeatCommand({ ...from, timeoutMs: shortTimeoutMs }, test, seed);
+  return `Stop it early and explain it: ${command}`;
 }
 
 /** Returns a command with the same settings, and with options that select tests and seeds. */

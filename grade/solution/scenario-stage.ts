@@ -139,7 +139,7 @@ export class ScenarioRunner {
       this.firstResults.set(test, result);
       if (isBug(result)) {
         failed.push(test);
-        // A killed run may be the fault of a busy machine, so it is not shown before it is repeated.
+        // A killed run may be the fault of a busy machine, so it must be repeated first.
         if (!this.hasShownFailure && result.digest !== '')
           this.listener.onEarlyFailure?.(test, gradeFailureOf(result));
         this.hasShownFailure = true;

@@ -7,7 +7,7 @@ export type Order =
   | {
       readonly kind: 'open';
       readonly spec: TargetSpec;
-      /** Identifies the pool of workers. A worker bundles the user's files once per pool and edit. */
+      /** Identifies the pool. A worker bundles the user's files once per pool and edit. */
       readonly pool: number;
       /** True if the worker will return to this target, and so should keep it open. */
       readonly isKept: boolean;

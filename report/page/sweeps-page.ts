@@ -38,7 +38,8 @@ export function sweepsPage(sweeps: readonly SweepOnPage[]): string {
   const versions = [...new Set(sweeps.map(({ header }) => header.faultlab))].join(', ');
   const title = `${spelled(verdict)}: ${seeds} seeds of ${sweeps.length} scenarios`;
   const tests = sum(sweeps, ({ summary }) => summary.otherTests?.failed.length ?? 0);
-  const failed = `${failures} of ${seeds} seeds${tests > 0 ? ` and ${tests} of the other tests` : ''}`;
+  const others = tests > 0 ? ` and ${tests} of the other tests` : '';
+  const failed = `${failures} of ${seeds} seeds${others}`;
   const body = html`<h1>${verdictMark(verdict)} &middot; ${failed} failed</h1>
     <p class="dim">Faultlab ${versions}. Times are virtual unless labelled "wall".</p>
     ${overview(sweeps)} ${sweeps.map((sweep, i) => section(sweep, i))}`;

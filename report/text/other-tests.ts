@@ -13,9 +13,9 @@ export function someTests(names: readonly string[]): string {
 export function otherTestsTexts(summary: OtherTestsSummary | undefined): string[] {
   if (summary === undefined) return [];
   const { passed, failed, notReached, skipped, runs } = summary;
-  const results = `${failed.length > 0 ? `${failed.length} failed and ` : ''}${passed.length} passed`;
+  const failures = failed.length > 0 ? `${failed.length} failed and ` : '';
   const counts = [
-    `${results} in ${runs} ${runs === 1 ? 'run' : 'runs'}`,
+    `${failures}${passed.length} passed in ${runs} ${runs === 1 ? 'run' : 'runs'}`,
     ...(notReached.length > 0 ? [`${notReached.length} not run (a longer sweep runs more)`] : []),
     ...(notReached.length + skipped.length === 0 ? ['none left out'] : []),
   ];

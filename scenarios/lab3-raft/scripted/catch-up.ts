@@ -84,8 +84,8 @@ async function fallBehindInRounds(
 }
 
 /**
- * Lets a new leader repair a follower without which it has no majority. One reply arrives only after
- * later commands and a snapshot, and must not stop the commands that follow it.
+ * Lets a new leader repair a follower without which it has no majority. One reply arrives only
+ * after later commands and a snapshot, and must not stop the commands that follow it.
  */
 async function delayRepair(official: Official, cluster: Cluster, position: number): Promise<void> {
   const { t, ids, size } = cluster;

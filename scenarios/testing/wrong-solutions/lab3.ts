@@ -297,7 +297,8 @@ const { currentTerm, votedFor, log } = this;
         ['      this.matchIndex[to]! + 1,\n', ''],
         [
           '    this.acknowledge(to, lastIncludedIndex);',
-          'if (lastIncludedIndex <= this.matchIndex[to]) return false;\nthis.acknowledge(to, lastIncludedIndex);',
+          'if (lastIncludedIndex <= this.matchIndex[to]) return false;\n' +
+            'this.acknowledge(to, lastIncludedIndex);',
         ],
       ],
       shows: ['raft/catch-up-by-snapshot', 1],

@@ -155,7 +155,8 @@ func faultlabCheckLimits() {
 		faultlabStop("timeout")
 	}
 	cpu := &faultlabCPU
-	if faultlabWork.spentNs > faultlabWork.maxNs || cpu.maxMs > 0 && cpu.ownMs+cpu.childrenMs > cpu.maxMs {
+	isOverLimit := cpu.maxMs > 0 && cpu.ownMs+cpu.childrenMs > cpu.maxMs
+	if isOverLimit || faultlabWork.spentNs > faultlabWork.maxNs {
 		faultlabStop("work")
 	}
 }
