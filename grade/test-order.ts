@@ -49,8 +49,11 @@ export function* roundsOfTurns(
   needsOneRun: (test: GradedTest) => boolean,
 ): Generator<Turn[], never, void> {
   const queue = cheapestFirst(tests).map((test) => ({ test, cost: costOf(test), runs: 0 }));
-  const rankOf = ({ cost, runs }: (typeof queue)[number]): number =>
-    (runs + 1) * (runs + 1) * (cost + CHEAP_EVENTS);
+  const rankOf = ({ test, cost, runs }: (typeof queue)[number]): number => {
+    // A grade gives a test few seeds if its runs are alike, or slower than their events suggest.
+    const seeds = 1 + runs / Math.min(1, test.weight);
+    return seeds * seeds * (cost + CHEAP_EVENTS);
+  };
   for (let credit = budget; ; credit += budget) {
     const round: Turn[] = [];
     while (queue.length > 0) {

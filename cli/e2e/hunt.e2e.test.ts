@@ -63,7 +63,7 @@ test('workers, shards and resuming do not change the result', async () => {
 
 test('a failed test is in every report, with a command that repeats it', async () => {
   const { out } = await run(`${SWEEP} --reporter junit=r.xml --reporter html=r.html`, { cwd });
-  const [, command] = /rerun +npx faultlab (.*?) +#/.exec(out)!;
+  const [, command] = /npx faultlab (run .*?) +#/.exec(out)!;
 
   expect((await run(command!, { cwd })).code).toBe(1);
   for (const file of ['r.xml', 'r.html'])
