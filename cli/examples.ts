@@ -11,6 +11,7 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
   ],
   sweep: [
     ['sweep raft --impl .', "hunt for bugs with a lab's chaos and its graded tests"],
+    ['sweep kvraft --vary servers=3,5,7', 'compare three sizes of a cluster'],
     ['sweep raft --partition random', 'run an experiment with seeds 1 to 100'],
     ['sweep kv/chaos lock/chaos --duration 60s', 'run each scenario for one minute'],
     ['sweep kv/chaos --impl my-kv.ts --fresh', 'test your server with new random seeds'],

@@ -164,5 +164,9 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
 
   'pass-run': { command: 'run raft/basic-agree --impl raft-async.ts --seed 1' },
   'pass-sweep': { command: 'sweep kv/chaos --impl kv-async.ts --count 5 --jobs 1' },
+  'pass-experiment': { command: 'run kv --time 3s --crash server@1s..2s' },
+  'pass-comparison': {
+    command: 'sweep kv --time 1s --vary latency=5ms,50ms --vary clients=2,20 --count 3 --jobs 1',
+  },
   'pass-search': { command: 'sweep deposits.scenario.ts --faults auto --count 3 --jobs 1' },
 };

@@ -105,7 +105,7 @@ describePages('node state over time', (pages) => {
     const page = await opened(await pageOf('kv/chaos', '1'));
     const graphs = page.getByRole('img', { name: 'Graphs of messages' });
     const numbers = page.locator('.graph-names');
-    expect(await numbers.innerText()).toMatch(/^Messages[^]*In flight[^]*Operations[^]*Latency/);
+    expect(await numbers.innerText()).toMatch(/^Operations[^]*ErrVersion[^]*Latency[^]*Messages/);
     const before = await numbers.innerText();
     const box = (await page.locator('canvas.diagram').boundingBox())!;
     await page.mouse.move(box.x + box.width * 0.4, box.y + 10);

@@ -114,6 +114,10 @@ export function addView(root: Command): void {
     .argument('[run]', RUN, '.faultlab/latest')
     .option('--seed <seed>', SEED)
     .option('--out <file>', "write the page to this file (default: page.html in the run's folder)")
+    .option(
+      '--window <from..to>',
+      'draw only the events of this time, such as 30s..40s; the graphs cover the whole run',
+    )
     .option('--serve', 'serve the page on localhost, where you can also change a run of your code')
     .option('--no-source', 'leave your source code and its recorded values out of the page')
     .option('--no-open', 'do not open a browser')

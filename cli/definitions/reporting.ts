@@ -1,7 +1,7 @@
 /** Options and help of the commands that present measurements and saved results. */
 import type { Command } from 'commander';
 import { collect, withPacks } from '../options/target-options.ts';
-import { JOBS, REPORTERS } from './shared.ts';
+import { JOBS, REPORTERS, RUNS_CSV } from './shared.ts';
 
 const SWEEPS = 'sweep files, or folders that contain them';
 
@@ -35,6 +35,7 @@ export function addReport(root: Command): void {
     .description('print saved results again, in any format')
     .argument('[file...]', SWEEPS, ['.faultlab'])
     .option('--reporter <name>', REPORTERS, collect)
+    .option('--csv <file>', RUNS_CSV)
     .option('--json', 'print one line of JSON per seed, then a summary')
     .action(async (paths, options) => {
       const { showReport } = await import('../commands/report/report.ts');
@@ -46,6 +47,7 @@ export function addReport(root: Command): void {
     .argument('<file...>', SWEEPS)
     .requiredOption('--out <folder>', 'folder for the merged sweeps, laid out like .faultlab')
     .option('--reporter <name>', REPORTERS, collect)
+    .option('--csv <file>', RUNS_CSV)
     .option('--json', 'print one line of JSON per seed, then a summary')
     .action(async (paths, options) => {
       const { mergeReports } = await import('../commands/report/report.ts');

@@ -2,8 +2,15 @@
 import { Option, type Command } from 'commander';
 import { traceLevels } from '../../sim/trace/level.ts';
 import { numberOfLab } from '../options/lab-names.ts';
-import { withPacks, withTargetOptions } from '../options/target-options.ts';
-import { JOBS, noShrinkOption, SCENARIO, withSeedRange, withResultOptions } from './shared.ts';
+import { withPacks, collect, withTargetOptions } from '../options/target-options.ts';
+import {
+  JOBS,
+  RUNS_CSV,
+  noShrinkOption,
+  SCENARIO,
+  withSeedRange,
+  withResultOptions,
+} from './shared.ts';
 
 export function addRun(root: Command): void {
   const command = root
@@ -42,6 +49,14 @@ export function addSweep(root: Command): void {
     .option('--jobs <n>', JOBS)
     .option('--resume', 'continue an interrupted sweep that had the same options')
     .addOption(noShrinkOption())
+    .option(
+      '--vary <name=a,b,c>',
+      'compare the values of an experiment option, a parameter, a profile, impl or bug, with 10 ' +
+        'seeds each by default (repeatable); write none for no fault or bug, reference for the ' +
+        'built-in code, and s0+s1 for several nodes',
+      collect,
+    )
+    .option('--csv <file>', RUNS_CSV)
     .option('--only-failed', 'rerun only the seeds that failed in the last sweep')
     .option('--watch', 'sweep again whenever one of your files changes, until Ctrl-C')
     .option(

@@ -81,3 +81,5 @@ export function withResultOptions(command: Command, jsonHelp: string): Command {
       if (parseReporters(command.opts()).printer === 'json') command.setOptionValue('json', true);
     });
 }
+
+export const RUNS_CSV = 'also write a table with one row per run';

@@ -11,11 +11,13 @@ const FILE_FORMATS = ['junit', 'html', 'gradescope'] as const;
 export const GRADE_ONLY = '--reporter gradescope needs a score, so it works only with grade';
 
 export type Printer = (typeof PRINTERS)[number];
-export type FileFormat = (typeof FILE_FORMATS)[number];
+export type FileFormat = (typeof FILE_FORMATS)[number] | 'csv';
 
 export interface ReporterOptions {
   readonly reporter?: readonly string[] | undefined;
   readonly json?: boolean;
+  /** The file that receives one row of CSV per run. */
+  readonly runsCsv?: string | undefined;
 }
 
 export interface ReporterChoice {
@@ -35,9 +37,15 @@ export function gradescopeFile(options: ReporterOptions): string | undefined {
 }
 
 /** @throws UsageError if a reporter is unknown, or two reporters need the same destination */
-export function parseReporters({ reporter = [], json = false }: ReporterOptions): ReporterChoice {
+export function parseReporters({
+  reporter = [],
+  json = false,
+  runsCsv,
+}: ReporterOptions): ReporterChoice {
   const printers: Printer[] = [];
   const files: { format: FileFormat; file: string }[] = [];
+  if (runsCsv === '') throw new UsageError('--csv: the file name is empty');
+  if (runsCsv !== undefined) files.push({ format: 'csv', file: runsCsv });
   for (const word of new Set(json ? [...reporter, 'json'] : reporter)) {
     const [name = '', file] = word.split(/=(.*)/s);
     if (isOneOf(PRINTERS, name)) {

@@ -13,6 +13,7 @@ import { sweepBlock } from '../../report/text/run.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../report/text/node-width.ts';
 import type { Reporter } from './reporter.ts';
+import { namedSummary } from '../../report/compare/comparison.ts';
 
 /** GitHub drops a summary of more than 1 MiB, and a character has up to three bytes. */
 const MAX_SUMMARY_LENGTH = 340_000;
@@ -23,10 +24,10 @@ const MAX_SUMMARY_LENGTH = 340_000;
 export function githubReporter(): Reporter {
   const resume = suspendWorkflowCommands();
   return {
-    onSweepEnd: ({ summary, folders }) => print(sweepBlock(summary, folders, textWidth())),
+    onSweepEnd: (sweep) => print(sweepBlock(namedSummary(sweep), sweep.folders, textWidth())),
     onClose({ sweeps, tests, notes }) {
       resume();
-      const summaries = sweeps.map(({ summary }) => summary);
+      const summaries = sweeps.map(namedSummary);
       const all = [
         ...summaries.flatMap((summary) => annotations(summary)),
         ...caseAnnotations(tests),

@@ -7,7 +7,7 @@ import { together, type Reporter } from './reporter.ts';
 export function jsonReporter(): Reporter {
   return together(gradeProgress(new ProgressLine()), {
     onRun: (result) => printJson(result),
-    onSweepEnd: ({ summary }) => printJson({ summary }),
+    onSweepEnd: ({ summary, header: { row } }) => printJson({ summary, row }),
     onRow: (row) => printJson({ ...row, status: statusOf(row) }),
     onGradeEnd: (grade) => printJson({ grade }),
   });

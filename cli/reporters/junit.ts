@@ -8,6 +8,7 @@ import {
 import type { TestCase } from '../../report/export/test-case.ts';
 import { writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
+import { namedSummary } from '../../report/compare/comparison.ts';
 
 /** Writes a JUnit XML file when the command ends. */
 export function junitReporter(file: string): Reporter {
@@ -16,8 +17,11 @@ export function junitReporter(file: string): Reporter {
   return {
     onSweepStart: () => void (seeds = []),
     onRun: (result) => void seeds.push(junitCase(result)),
-    onSweepEnd: ({ summary }) =>
-      void suites.push(junitSuite(summary, seeds), ...junitSuites(otherTestCases(summary))),
+    onSweepEnd(sweep) {
+      const summary = namedSummary(sweep);
+      const cases = seeds.map((one) => ({ ...one, suite: summary.scenario }));
+      suites.push(junitSuite(summary, cases), ...junitSuites(otherTestCases(summary)));
+    },
     onClose: ({ tests }) => writeReport(file, junitFile([...suites, ...junitSuites(tests)])),
   };
 }

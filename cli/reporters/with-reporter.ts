@@ -19,10 +19,12 @@ import { jsonReporter } from './json.ts';
 import { junitReporter } from './junit.ts';
 import { prepareReport } from './report-file.ts';
 import { together, type Reporter } from './reporter.ts';
+import { csvReporter } from './csv.ts';
+import { withComparisons } from './comparison.ts';
 
 const PRINTING: Readonly<Record<Printer, () => Reporter>> = {
-  default: defaultReporter,
-  dot: dotReporter,
+  default: () => withComparisons(defaultReporter()),
+  dot: () => withComparisons(dotReporter()),
   json: jsonReporter,
   github: githubReporter,
 };
@@ -30,6 +32,7 @@ const PRINTING: Readonly<Record<Printer, () => Reporter>> = {
 const WRITING: Readonly<Record<FileFormat, (file: string) => Reporter>> = {
   junit: junitReporter,
   html: htmlReporter,
+  csv: csvReporter,
   gradescope: gradescopeReporter,
 };
 

@@ -12,6 +12,7 @@ import { runFolder, writeRun } from '../../report/store/node-output-folder.ts';
 import { Lock } from '../../report/store/node-lock.ts';
 import {
   sideBySide,
+  sweepName,
   sweepPath,
   SweepWriter,
   type StoredSweep,
@@ -45,6 +46,8 @@ export interface SweepJob extends SweepPart {
   readonly rounds?: readonly Round[] | undefined;
   /** Whether to continue a saved sweep with the same settings. Default: start again. */
   readonly isResumed?: boolean | undefined;
+  /** The sweep's place in a comparison. Default: it stands alone. */
+  readonly row?: SweepHeader['row'];
 }
 
 /** Describes a sweep of a range that is not sharded. */
@@ -68,8 +71,8 @@ export interface SweepPlace {
 export function placeOf(runs: Runs, job: SweepJob): SweepPlace {
   const { info } = runs;
   const part = info.once ? wholeRange({ ...job.range, last: job.range.first }) : job;
-  const header = sweepHeader(runs, part);
-  const paths = sideBySide(sweepPath(info.name, job.shard));
+  const header = { ...sweepHeader(runs, part), ...(job.row && { row: job.row }) };
+  const paths = sideBySide(sweepPath(sweepName(header), job.shard));
   const before = job.isResumed === true ? earlierSweep(paths, header) : undefined;
   const path = before?.path ?? paths.find((one) => !Lock.isTaken(one)) ?? paths[0]!;
   return { part, path, header, before };

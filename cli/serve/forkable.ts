@@ -14,10 +14,11 @@ export function forkable(
   settings: Pick<PlayedCode, 'isStrict' | 'hidesSource'>,
 ): Pick<CodePage, 'code' | 'wanted' | 'opening'> {
   const { impl, reference, packs, scenarioFile, specimen: bug } = code;
-  const { scenario, seed, params, faults } = plan;
+  const { scenario, seed, params, faults, experiment } = plan;
+  const choices = experiment === undefined ? { params } : { experiment };
   return {
     code: { ...settings, impl, reference, packs, scenarioFile, scenarioName: scenario },
     wanted: scenario,
-    opening: () => ({ recorded: { wish: { scenario, seed, bug, params, plan }, faults } }),
+    opening: () => ({ recorded: { wish: { scenario, seed, bug, ...choices, plan }, faults } }),
   };
 }

@@ -2,10 +2,7 @@ import { type Grade, officialScore } from '../grade-rows.ts';
 import { capTexts, unearnedTexts } from './authorship.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import { failureLine } from '../../report/failed-check.ts';
-import { shortenMiddle } from '../../harness/shorten.ts';
-
-/** Excel's limit is 32,767 characters. */
-const MAX_CELL_LENGTH = 32_000;
+import { asName, csvText } from '../../report/export/csv.ts';
 
 /**
  * Formats grades as CSV, with one row per solution and one column per part of a lab. A solution
@@ -57,21 +54,5 @@ export function gradesCsv(grades: readonly Grade[], seeds: string): string {
       VERSION,
     ];
   });
-  return [heading, ...rows].map((row) => `${row.map(cell).join(',')}\r\n`).join('');
-}
-
-/** Escapes a name that a spreadsheet would read as a number or a date, such as `007` or `mar-3`. */
-function asName(name: string): string {
-  const isNumeric = /^\d[\d .,:/()%-]*$|^\d+e\d+$/i.test(name);
-  const isDate = /^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[ .-]?\d+$/i.test(name);
-  return isNumeric || isDate ? `'${name}` : name;
-}
-
-/**
- * Quotes a cell as RFC 4180 requires, and escapes text that a spreadsheet would run as a formula.
- */
-function cell(value: string | number): string {
-  const text = shortenMiddle(String(value), MAX_CELL_LENGTH);
-  const safe = /^[=+@\t\r-]/.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
+  return csvText([heading, ...rows]);
 }

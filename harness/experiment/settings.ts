@@ -219,7 +219,7 @@ function readWindow(text: string, reject: Reject): Pick<NamedFault, 'fromMs' | '
 }
 
 /** Parses `T`, `T..T` or a range with one unit, as in `5..50ms`. Other text gives no times. */
-function timesOf(text: string): number[] {
+export function timesOf(text: string): number[] {
   const times = text
     .replace(/^([\d.]+)(\.\.[\d.]+([a-z]+))$/, '$1$3$2')
     .split('..')

@@ -8,6 +8,18 @@ import type { CodeRuntime } from '../define/code-runtime.ts';
 /** The version of sweep files that this Faultlab reads and writes. */
 export const SWEEP_FORMAT = 1;
 
+/** Places a sweep in a comparison, which `sweep --vary` runs as one sweep per row. */
+export interface ComparisonRow {
+  /** A hash of the comparison's scenarios, fixed options and variables. */
+  readonly comparison: string;
+  /** The scenarios and the fixed options, as in `kvraft --crash random`. */
+  readonly title: string;
+  /** The number of this row from 1, and the number of all rows. */
+  readonly number: number;
+  readonly of: number;
+  readonly values: readonly (readonly [name: string, value: string])[];
+}
+
 /** The first line of a sweep file. One result per line follows, and the summary comes last. */
 export interface SweepHeader {
   readonly format: typeof SWEEP_FORMAT;
@@ -30,6 +42,8 @@ export interface SweepHeader {
   readonly seeds: string;
   /** The seeds of all shards of the sweep together. */
   readonly whole: string;
+  /** Set if the sweep is a row of a comparison. */
+  readonly row?: ComparisonRow | undefined;
   /** The shard that this file holds, such as `2/8`. */
   readonly shard?: string | undefined;
   readonly probes: readonly ProbeBound[];
@@ -54,6 +68,15 @@ const header = z.strictObject({
   settings: z.string(),
   seeds: seedRange,
   whole: seedRange,
+  row: z
+    .strictObject({
+      comparison: z.hex(),
+      title: z.string(),
+      number: z.int(),
+      of: z.int(),
+      values: z.array(z.tuple([z.string(), z.string()])).min(1),
+    })
+    .optional(),
   shard: z
     .string()
     .regex(/^\d+\/\d+$/)

@@ -93,6 +93,25 @@ const otherRuns = z.object({
   ),
 });
 
+const percentiles = z.object({
+  count: z.int(),
+  p50: z.number(),
+  p99: z.number(),
+  atLeast: z.array(z.string()).optional(),
+});
+
+/** The schema of the measurements that the summary of an experiment reads. */
+const measuredField = z.object({
+  measured: z.object({
+    untilMs: z.number(),
+    throughput: z.number(),
+    outageMs: z.number(),
+    callTime: percentiles,
+    callTimeByOperation: z.record(z.string(), percentiles),
+    latency: percentiles.optional(),
+  }),
+});
+
 /**
  * Returns a parser for the result lines of a sweep file. The parser leaves `repro` empty. A file
  * may have a million lines, so the common fields are checked by hand, which is faster than a
@@ -115,6 +134,7 @@ export function sweepLineParser(
       validate(otherFields, result, `${file}: line ${line}`);
     }
     if ('otherRuns' in result) validate(otherRuns, result, `${file}: line ${line}`);
+    if (result.measured !== undefined) validate(measuredField, result, `${file}: line ${line}`);
     return Object.assign(result, common, { expected, awaited });
   };
 }

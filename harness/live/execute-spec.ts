@@ -6,7 +6,7 @@ import { UnknownNameError, type Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
 import { runJob, type JobReport, type Platform } from '../run/job.ts';
-import { makePlan, type PlanOverrides } from '../run/make-plan.ts';
+import { makePlan, type CommandOverrides } from '../run/make-plan.ts';
 import {
   applyMoves,
   isFaultMove,
@@ -16,6 +16,7 @@ import {
   withLateClients,
 } from './moves.ts';
 import { edited, RunSpecError, type Edits, type RunSpec } from './run-spec.ts';
+import { overridesOf } from '../experiment/identity.ts';
 
 const NO_LATE_CLIENTS: ReadonlyMap<string, number> = new Map();
 
@@ -38,7 +39,7 @@ export interface LoadedCode {
   readonly scenario: Scenario;
   /** Warnings for the user that apply to every run of this code, one sentence each. */
   readonly remarks: readonly string[];
-  draw(seed: string, overrides: PlanOverrides): Plan;
+  draw(seed: string, overrides: CommandOverrides): Plan;
   /** @param starts the start times of the clients that the user added; see `withLateClients` */
   run(
     plan: Plan,
@@ -181,7 +182,9 @@ function planOf(code: LoadedCode, spec: RunSpec): Plan {
   if (plan !== undefined) return plan;
   const params = { ...(hasFormerDefaults && code.scenario.formerDefaults), ...spec.params };
   try {
-    return { ...code.draw(seed, { ...world, params }), ...(fastSaves === false && { fastSaves }) };
+    const asked = spec.experiment && overridesOf(spec.experiment);
+    const drawn = code.draw(seed, { ...asked, ...world, params: { ...asked?.params, ...params } });
+    return { ...drawn, ...(fastSaves === false && { fastSaves }) };
   } catch (error) {
     throw new RunSpecError(error instanceof Error ? error.message : String(error));
   }

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { worldChoices } from '../define/world-choices.ts';
 import { faultAction } from '../files/fault-file.ts';
-import { messageOverride, planFormat } from '../files/plan-file.ts';
+import { experimentIdentity, messageOverride, planFormat } from '../files/plan-file.ts';
 import { RunSpecError, withCurrentNames, type RunSpec } from './run-spec.ts';
 import { describeIssue } from '../define/schema-problem.ts';
 
@@ -53,6 +53,7 @@ const schema: z.ZodType<RunSpec> = z.strictObject({
   scenario: z.string(),
   seed: z.string().min(1),
   plan: planFormat.schema.optional(),
+  experiment: experimentIdentity.optional(),
   bug: z.string().optional(),
   specimen: z.string().optional(),
   hasFormerDefaults: z.boolean().optional(),

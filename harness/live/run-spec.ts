@@ -1,5 +1,5 @@
 import type { FaultAction, MessageOverride } from '../../sim/index.ts';
-import type { ClientPlan, JsonObject, Plan } from '../define/plan.ts';
+import type { ClientPlan, ExperimentIdentity, JsonObject, Plan } from '../define/plan.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
 import { keyOf, type Move } from './moves.ts';
 
@@ -9,6 +9,8 @@ export interface RunSpec {
   readonly seed: string;
   /** The plan, if the seed alone does not produce it, as after shrinking. */
   readonly plan?: Plan | undefined;
+  /** The experiment from which plans are drawn. `params` and `world` take precedence over it. */
+  readonly experiment?: ExperimentIdentity | undefined;
   /** The ID of a known bug to enable. */
   readonly bug?: string | undefined;
   /** @deprecated Use `bug`. */

@@ -8,6 +8,7 @@ import type { WorldChoices } from '../define/world-choices.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { isSwitch } from './execute-spec.ts';
 import type { RunSpec } from './run-spec.ts';
+import { overridesOf } from '../experiment/identity.ts';
 
 const CHOSEN = ['profile', 'disk', 'clocks', 'hardware'] as const;
 
@@ -34,6 +35,13 @@ export function specOfPlan(registry: Registry, plan: Plan): Repeatable | undefin
   const { specimen: bug } = code;
   if (bug !== undefined && !isSwitch(registry.bug(bug))) return undefined;
   const base = { scenario: plan.scenario, seed: plan.seed, bug };
+  const { experiment } = plan;
+  if (experiment !== undefined) {
+    const asked = makePlan(scenario, plan.seed, overridesOf(experiment));
+    return isSame(rest, asked)
+      ? { wish: { ...base, experiment }, faults: asked.faults }
+      : { wish: { ...base, experiment, plan: rest }, faults: plan.faults };
+  }
   const drawn = makePlan(scenario, plan.seed, { params: plan.params });
   const changed = CHOSEN.filter((name) => plan[name] !== drawn[name]);
   const world: WorldChoices = Object.fromEntries(changed.map((name) => [name, plan[name]]));

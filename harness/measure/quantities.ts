@@ -53,6 +53,17 @@ function quantity(key: string, label: string, value?: number, isAtLeast = false)
   return value === undefined ? [] : [{ key, label, unit, value, isAtLeast }];
 }
 
+/** Returns true for the call time of one kind of operation. */
+export function isOfKind({ key }: Spread): boolean {
+  return key.endsWith('.callP50Ms');
+}
+
+/** Returns true if the kinds of operation differ by a quarter, and are thus worth showing. */
+export function kindsDiffer(spreads: readonly Spread[]): boolean {
+  const medians = spreads.filter(isOfKind).map(({ median }) => median);
+  return Math.max(...medians) > 1.25 * Math.min(...medians);
+}
+
 /** The measurements of the runs of a sweep that passed. */
 export interface MeasuredSweep extends Pick<Measurements, 'requestedRate'> {
   readonly spreads: readonly Spread[];

@@ -21,11 +21,13 @@ import type { RunResult } from '../judge/result.ts';
 import type { Finding, Verdict } from '../judge/verdict.ts';
 import type { CommandOverrides } from './make-plan.ts';
 import type { ModuleVariable } from '../user-code/module-state.ts';
-import { runPlan, type Picture, type Run, type RunOptions } from './run-plan.ts';
+import { runPlan, type Run, type RunOptions } from './run-plan.ts';
 import { withConsoleIn } from './traced-console.ts';
 import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 import type { Implementation } from '../define/implementation.ts';
 import type { Scenario } from '../define/scenario.ts';
+import { WindowedTrace, type WindowRequest } from './trace-window.ts';
+import type { Picture } from './picture.ts';
 
 /** Describes what to run. It is plain data, so that it can be sent to a worker. */
 export interface TargetSpec {
@@ -61,6 +63,8 @@ export interface TargetInfo {
   readonly test?: string | undefined;
   readonly lab?: number | undefined;
   readonly once: boolean;
+  /** True for a built-in script, which rejects the faults and the load of an experiment. */
+  readonly isScripted?: boolean | undefined;
   readonly probes: readonly ProbeBound[];
   readonly atLeast: Readonly<Record<string, number>>;
   readonly expect: Verdict;
@@ -124,6 +128,8 @@ export interface Job extends Pick<
   readonly isTraced: boolean;
   /** The trace's level of detail, if it is recorded. Default: `full`. */
   readonly traceLevel?: TraceLevel;
+  /** With `isPictured`, the part of the run to trace. Default: all of it. */
+  readonly traceWindow?: WindowRequest | undefined;
   /** Whether to record the user's code. Requires a full trace. Default: false. */
   readonly isRecorded?: boolean | undefined;
   /**
@@ -251,7 +257,9 @@ export async function runJob(
 ): Promise<JobReport & { readonly plan: Plan }> {
   const { isTraced, isMetered, traceLevel = 'full', ...shared } = job;
   const calls: EnvCall[] = [];
-  const trace = new Trace(isTraced ? traceLevel : 'off');
+  const trace = job.traceWindow
+    ? new WindowedTrace(job.traceWindow)
+    : new Trace(isTraced ? traceLevel : 'off');
   const metrics = isMetered === true ? new RunMetrics() : undefined;
   const startedAt = clockMs();
   const options: RunOptions = {

@@ -3,6 +3,7 @@ import type { Span } from '../define/span.ts';
 import { CHECKED_FIELDS, type Revealed } from '../define/view.ts';
 import type { TableRow } from '../judge/result.ts';
 import { PassEvidence } from './pass-evidence.ts';
+import type { WindowedTrace } from './trace-window.ts';
 
 /** The maximum number of warnings in a result, so that a crash loop does not fill the report. */
 const MAX_WARNINGS = 3;
@@ -24,6 +25,8 @@ export class RunOutput {
   readonly revealed: Revealed[] = [];
   /** The scenario's revealed {@link CHECKED_FIELDS}. Empty unless the run is traced. */
   readonly checkedFields: Revealed[] = [];
+  /** The run's trace, if it may cover only a window, which then also limits revealed state. */
+  windowedTrace: WindowedTrace | undefined = undefined;
   private readonly isPictured: boolean;
   /** The content of each output file, by name. */
   readonly outputs: Map<string, string> = new Map();
@@ -95,6 +98,7 @@ export class RunOutput {
     const { event, now: timeUs, isTraced } = this.world.kernel;
     const isChecked = view === CHECKED_FIELDS;
     if (!(isChecked ? isTraced : this.isPictured)) return;
+    if (this.windowedTrace?.admitsChange() === false) return;
     const changes = isChecked ? this.checkedFields : this.revealed;
     changes.push({ event, timeUs, view, node, change: change() });
   }

@@ -14,7 +14,7 @@ import {
 } from '../../sim/index.ts';
 import { releaseRun } from '../../nodejs/running-node.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
-import type { CheckedHistory, Probe } from '../judge/check.ts';
+import type { Probe } from '../judge/check.ts';
 import type { PlannedNode } from '../define/auto-faults.ts';
 import type { HistoryLine } from '../define/history.ts';
 import { ours } from '../define/implementation.ts';
@@ -30,7 +30,7 @@ import type { FaultLimits } from '../define/tolerance.ts';
 import type { Revealed } from '../define/view.ts';
 import { identityOfFinding } from '../judge/failure-key.ts';
 import type { Finding } from '../judge/verdict.ts';
-import { finished, stopAt, verdictOf } from './judge-run.ts';
+import { stopAt, verdictOf } from './judge-run.ts';
 import { faultLimitsOf, withTargets, type LimitOptions } from './fault-limits.ts';
 import { withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
@@ -43,6 +43,8 @@ import { rejectRunnerError } from './library-assertions.ts';
 import { experimentOverview, overviewOf, type Overview } from './overview.ts';
 import { impactOf, type Impact } from './service.ts';
 import { experimentFields } from '../measure/measure-run.ts';
+import { pictureOf, type Picture } from './picture.ts';
+import { WindowedTrace } from './trace-window.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions extends LimitOptions {
@@ -86,14 +88,6 @@ export interface RunOptions extends LimitOptions {
   readonly attach?: ((world: World) => void) | undefined;
   /** Called when the simulation has ended and the checks start. */
   readonly judging?: (() => void) | undefined;
-}
-
-/** The data that the viewer needs in addition to the trace and the history. */
-export interface Picture {
-  /** The node state that the scenario reported with {@link Tester.reveal}. */
-  readonly revealed: readonly Revealed[];
-  /** The linearizations that the checks found. */
-  readonly checked: readonly CheckedHistory[];
 }
 
 /** A finished run with its result and recordings. */
@@ -315,6 +309,7 @@ async function execute(
   });
   Object.assign(selectors, tester.selectors.ofScenario());
   if (options.hasOverview === true || tester.isTimed) tester.checks.asserted = new Set();
+  if (trace instanceof WindowedTrace) tester.windowedTrace = trace;
   if (options.stopsAt !== undefined) stopAt(options.stopsAt, scenario, tester);
   monitor?.({ id: 'the set-up of the scenario', incarnation: 0 }, 0, 0);
   try {
@@ -386,23 +381,6 @@ function resultOf(
     awaited: scenario.probes.filter((probe) => appliesTo(probe, plan)).map((probe) => probe.name),
     repro: '',
   };
-}
-
-/**
- * Collects the data that the viewer draws. If a check's `picture` method throws, that check is left
- * out, because the run's verdict already reports the error.
- */
-function pictureOf(scenario: Scenario, tester: ScenarioTester): Picture {
-  const run = finished(tester);
-  const checked = scenario.checks.flatMap((check): CheckedHistory[] => {
-    if (check.picture === undefined) return [];
-    try {
-      return [{ check: check.name, ...check.picture(run, tester.cluster) }];
-    } catch {
-      return [];
-    }
-  });
-  return { revealed: tester.revealed, checked };
 }
 
 /**

@@ -92,6 +92,7 @@ export class ScenarioTarget {
     const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
     const identity = {
       codeHash,
+      isScripted: scenario.isBuiltIn === true && scenario.experiment === undefined,
       layers: loaded.layers,
       lighterParams: scenario.lighterParams,
       ...(runtime && { runtime }),

@@ -34,11 +34,14 @@ export function sourceSentence({ source }: Figure): string {
 /** The widths in px at which a page's charts are drawn. Its style shows one of them. */
 const WIDTHS = { wide: 540, narrow: 340 };
 
-/** Renders the chart for a wide screen and for a phone, so that its text is readable on both. */
 export function figureChart(figure: Figure, curves: readonly MeasuredCurve[]): Markup {
+  return chartByWidth((width) => figureSvg(figure, curves, width));
+}
+
+/** Renders a chart for a wide screen and for a phone, so that its text is readable on both. */
+export function chartByWidth(svgOf: (width: number) => string): Markup {
   const charts = Object.entries(WIDTHS).map(
-    ([name, width]) =>
-      html`<div class="${name}">${new Markup(figureSvg(figure, curves, width))}</div>`,
+    ([name, width]) => html`<div class="${name}">${new Markup(svgOf(width))}</div>`,
   );
   return html`<div class="charts-by-width">${charts}</div>`;
 }

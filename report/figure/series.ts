@@ -29,7 +29,7 @@ export function ring({ x, y }: Place, isChecked: boolean = true, radius: number 
   return `<circle class="${classes}" cx="${x}" cy="${y}" r="${radius}"/>`;
 }
 
-function pointsOf(places: readonly Place[]): string {
+export function pointsOf(places: readonly Place[]): string {
   return places.map(({ x, y }) => `${x},${y}`).join(' ');
 }
 

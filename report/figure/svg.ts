@@ -1,47 +1,8 @@
 import { referenceLabel, type Figure } from '../../harness/define/figure.ts';
-import { escaped } from '../export/xml.ts';
-import { DARK_TOKENS } from '../page/tokens.ts';
 import { isChecked, type MeasuredCurve } from './measured.ts';
-import { scaleOf, tickText, type Scale } from './scale.ts';
+import { scaleOf, type Scale } from './scale.ts';
 import { dot, drawCurve, drawDenseCurve, ring, type Place, type Plotted } from './series.ts';
-
-/** The margins of a chart's text, and of its plots, in px. */
-const MARGIN = { text: 12, left: 50, right: 22 };
-/** The space between the y axis and the lowest x value, so that no point lies on the axis. */
-const INSET = 10;
-const LINE = 20;
-/** The estimated width of a character in px. It is generous, because text cannot be measured. */
-const CHAR_WIDTH = 7.2;
-/** The minimum distance between the ticks of the x axis, in px. */
-const TICK_PX = 58;
-
-/** The hues of `page/tokens.ts`, with fallbacks for a chart that is not inside one of our pages. */
-const COLOURS = [
-  'var(--hue-blue,#0072b2)',
-  'var(--hue-vermilion,#c8480a)',
-  'var(--hue-green,#007a5a)',
-  'var(--hue-purple,#a8487f)',
-  'var(--hue-yellow,#8f7d00)',
-  'var(--hue-grey,#6a737d)',
-];
-const GREY = 'var(--dim,#58616c)';
-
-/**
- * Every rule starts with `.chart`, because the style of an inline SVG applies to the whole page.
- */
-const STYLE = [
-  '.chart text{font:13px system-ui,sans-serif;fill:var(--text,#1a1e23)}',
-  '.chart .title{font-weight:600}.chart .axis{fill:var(--dim,#58616c)}',
-  '.chart .paper{fill:var(--card,#fff)}.chart .grid{stroke:var(--line,#d9dee4)}',
-  '.chart .series{fill:none;stroke:currentColor;stroke-width:2;stroke-linejoin:round}',
-  '.chart .reference{stroke-width:1.25}.chart .dot{fill:currentColor;stroke:none}',
-  '.chart .dashed{stroke-width:1.25;stroke-dasharray:4 3}',
-  '.chart .unchecked{stroke-dasharray:2 2.3}.chart .gap{stroke-width:1;opacity:.45}',
-].join('');
-
-/** A chart in a file of its own has no page that could set its colours. */
-const DARK_COLOURS = DARK_TOKENS.match(/--(?:text|dim|card|line|hue-\w+): #\w+;/g)!.join('');
-const DARK_STYLE = `@media (prefers-color-scheme:dark){:root{${DARK_COLOURS}}}`;
+import { COLOURS, GREY, line, Sheet, TICK_PX, type LegendEntry } from './sheet.ts';
 
 /** A curve with more points than this has no room for a ring at each reference value. */
 const MAX_RINGS = 12;
@@ -56,59 +17,6 @@ function isDense({ kind, vary, curves }: Figure): boolean {
 interface Panel {
   readonly title: string | undefined;
   readonly curves: readonly MeasuredCurve[];
-}
-
-/** An entry of a legend. `sample` draws its symbol around a place. */
-interface LegendEntry {
-  readonly label: string;
-  readonly colour: string;
-  readonly sample: (at: Place) => string;
-}
-
-/** The elements of a chart, which are added from top to bottom. */
-class Sheet {
-  readonly elements: string[] = [];
-  readonly width: number;
-  /** The lower edge of what has been added so far. */
-  bottom = 4;
-
-  constructor(width: number) {
-    this.width = width;
-  }
-
-  text(x: number, y: number, content: string, attributes: string = ''): void {
-    this.elements.push(`<text x="${x}" y="${y}"${attributes}>${escaped(content)}</text>`);
-  }
-
-  /** Adds text, and breaks it into lines that fit. */
-  paragraph(content: string, className: string, isCentred: boolean = false): void {
-    const room = Math.floor((this.width - 2 * MARGIN.text) / CHAR_WIDTH);
-    const x = isCentred ? this.width / 2 : MARGIN.text;
-    const attributes = ` class="${className}"${isCentred ? ' text-anchor="middle"' : ''}`;
-    for (const line of content.match(new RegExp(`\\S.{0,${room - 1}}(?= |$)|\\S+`, 'g')) ?? []) {
-      this.text(x, (this.bottom += LINE), line, attributes);
-    }
-  }
-
-  series(colour: string, svg: string): void {
-    this.elements.push(`<g class="series" style="color:${colour}">${svg}</g>`);
-  }
-
-  legend(entries: readonly LegendEntry[]): void {
-    let x = Infinity;
-    for (const { label, colour, sample } of entries) {
-      const width = Math.round(28 + label.length * CHAR_WIDTH);
-      if (x + width > this.width - MARGIN.text)
-        [x, this.bottom] = [MARGIN.text, this.bottom + LINE];
-      this.series(colour, sample({ x: x + 11, y: this.bottom - 4 }));
-      this.text(x + 28, this.bottom, label);
-      x += width + 20;
-    }
-  }
-}
-
-function line({ x, y }: Place, className: string = 'solid'): string {
-  return `<path class="${className}" d="M${x - 11} ${y}h22"/>`;
 }
 
 /** Returns the figure's panels. A panel with more curves than there are colours is split. */
@@ -142,26 +50,22 @@ function scalesOf(figure: Figure, { curves }: Panel, width: number): [xs: Scale,
 /** Draws a plot with its axes. Returns true if one of its curves covers another. */
 function drawPlot(sheet: Sheet, figure: Figure, panel: Panel, height: number): boolean {
   const isDistribution = figure.vary === undefined;
-  const [left, right] = [MARGIN.left, sheet.width - MARGIN.right];
-  const [xs, ys] = scalesOf(figure, panel, right - left);
-  const titleOf = (name: string, { isLogarithmic }: Scale): string =>
-    isLogarithmic ? `${name}, log scale` : name;
+  const [xs, ys] = scalesOf(figure, panel, sheet.plotWidth);
   const { x: parameter, y: quantity } = figure.axes;
-  sheet.paragraph(titleOf(isDistribution ? `cumulative ${parameter}` : quantity, ys), 'axis');
-  const bottom = sheet.bottom + 18 + height;
-  const rounded = (value: number): number => Math.round(value * 10) / 10;
-  const atX = (x: number): number => rounded(left + INSET + xs.shareOf(x) * (right - left - INSET));
-  const atY = (y: number): number => rounded(bottom - ys.shareOf(y) * height);
-  for (const y of ys.ticks) {
-    sheet.elements.push(`<path class="grid" d="M${left} ${atY(y)}H${right}"/>`);
-    sheet.text(left - 7, rounded(atY(y) + 4), tickText(y, ys), ' text-anchor="end"');
-  }
-  for (const x of xs.ticks) {
-    sheet.elements.push(`<path class="grid" d="M${atX(x)} ${bottom}v5"/>`);
-    sheet.text(atX(x), bottom + 21, tickText(x, xs), ' text-anchor="middle"');
-  }
-  const placeOf = (x: number, value: number): Place =>
-    isDistribution ? { x: atX(value), y: atY(x) } : { x: atX(x), y: atY(value) };
+  return sheet.plot(
+    { ...xs, title: isDistribution ? quantity : parameter },
+    { ...ys, title: isDistribution ? `cumulative ${parameter}` : quantity },
+    height,
+    (at) => drawCurves(sheet, figure, panel, isDistribution ? (x, value) => at(value, x) : at),
+  );
+}
+
+function drawCurves(
+  sheet: Sheet,
+  figure: Figure,
+  panel: Panel,
+  placeOf: (x: number, value: number) => Place,
+): boolean {
   const plotted = panel.curves.map(({ curve, points }) =>
     points.map(({ x, measured, expected }): Plotted => {
       const places = { measured: placeOf(x, measured), reference: placeOf(x, expected) };
@@ -174,9 +78,6 @@ function drawPlot(sheet: Sheet, figure: Figure, panel: Panel, height: number): b
       : drawCurve(points, plotted.slice(i + 1), figure.kind !== 'recorded'),
   );
   for (const [i, { svg }] of drawn.entries()) sheet.series(COLOURS[i]!, svg);
-  sheet.bottom = bottom + 21;
-  sheet.paragraph(titleOf(isDistribution ? quantity : parameter, xs), 'axis', true);
-  sheet.bottom += 6;
   return drawn.some(({ isCovered }) => isCovered);
 }
 
@@ -211,7 +112,6 @@ export function figureSvg(
   inlineWidth?: number,
 ): string {
   const sheet = new Sheet(inlineWidth ?? 600);
-  const { width } = sheet;
   if (inlineWidth === undefined) sheet.paragraph(figure.title, 'title');
   const panels = panelsOf(figure, curves);
   let hasOverlap = false;
@@ -227,15 +127,5 @@ export function figureSvg(
   if (curves.length > 1) sheet.bottom += 6;
   if (figure.kind !== 'recorded') sheet.legend(kindsOfMark(figure, curves));
   if (hasOverlap) sheet.paragraph('Where curves coincide, the lower one is drawn wider.', 'axis');
-  const height = sheet.bottom + 14;
-  return [
-    `<svg xmlns="http://www.w3.org/2000/svg" class="chart" role="img" width="${width}" ` +
-      `height="${height}" viewBox="0 0 ${width} ${height}">`,
-    `<title>${escaped(figure.title)}</title>`,
-    `<style>${STYLE}${inlineWidth === undefined ? DARK_STYLE : ''}</style>`,
-    `<rect class="paper" width="${width}" height="${height}" rx="8"/>`,
-    ...sheet.elements,
-    '</svg>',
-    '',
-  ].join('\n');
+  return sheet.toSvg(figure.title, inlineWidth === undefined);
 }

@@ -65,7 +65,12 @@ function describeSystem(pack: Pack): SystemInfo {
     playground: playgroundSpec(pack),
     scenarios: pack.scenarios
       .filter(({ once }) => once !== true)
-      .map(({ name, description, sizes = [] }) => ({ name, description, sizes })),
+      .map(({ name, description, sizes = [], cluster }) => ({
+        name,
+        description,
+        sizes,
+        sizeParam: cluster?.size,
+      })),
     bugs: bugsOf(pack)
       .filter(isSwitch)
       .map(({ id, title, lesson, scenarios }) => ({ id, title, lesson, scenarios })),

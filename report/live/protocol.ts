@@ -69,6 +69,8 @@ export interface ScenarioInfo {
   readonly description: string;
   /** The names of the scenario's parameters that set a number of nodes, such as `servers`. */
   readonly sizes: readonly string[];
+  /** The parameter that `--servers` sets. */
+  readonly sizeParam?: string | undefined;
 }
 
 export interface BugInfo {

@@ -66,6 +66,8 @@ export function stallEventOf(report: JobReport): number | undefined {
 export function pageExplanation(report: JobReport): PageExplanation {
   const { result, trace } = report;
   if (result.verdict !== 'violation' && result.verdict !== 'crash') return NONE;
+  // The causes of a failure may lie outside a window.
+  if (report.picture?.window) return NONE;
   try {
     const { lines, states } = failureTimeline(report, { hiddenLines: HIDDEN_LINES });
     const { findings, stacks, oldValues, excerpts, trail } = explain({

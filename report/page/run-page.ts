@@ -12,6 +12,9 @@ import { pageRecording } from './page-recording.ts';
 import { writePage } from './page-file.ts';
 import { ORIGINAL, type RunAbout, type RunParts } from './run-parts.ts';
 import { labelMessages } from './message-labels.ts';
+import { pageWork } from './page-work.ts';
+import type { RecordedWindow } from '../../harness/run/trace-window.ts';
+import { duration } from '../text/measurements.ts';
 
 /** The trace columns that are stored as separate sections. */
 export const traceColumns: readonly (keyof NumberColumns)[] = [
@@ -25,6 +28,7 @@ export const traceColumns: readonly (keyof NumberColumns)[] = [
   'from',
   'to',
   'n',
+  'replyTo',
   'text',
   'payload',
 ];
@@ -50,11 +54,12 @@ export function runPage(
   remarks: readonly string[] = [],
   { whyReadOnly, version, original }: RunPageOptions = {},
 ): Uint8Array {
-  const { plan, result, history, trace, spans, picture } = report;
+  const { plan, result, trace, spans, picture } = report;
+  const history = drawnHistory(report);
   const { profile = '', disk = '', clocks = '', hardware = '', ties = '' } = plan ?? {};
-  const { checked = [], revealed: told = [] } = picture ?? {};
+  const { checked = [], revealed: told = [], window } = picture ?? {};
   const { labels, remarks: misfits } = labelMessages(trace, told, views);
-  const cluster = clusterData(report, views);
+  const cluster = clusterData({ ...report, history }, views);
   const labelled = views.flatMap((view) => (view.kind === 'messages' ? [view.words] : []));
   const explanation = pageExplanation(report);
   const story = [...explanation.moments, ...explanation.trail, ...explanation.oldValues].map(
@@ -67,6 +72,9 @@ export function runPage(
   );
   const about: RunAbout = {
     result,
+    measured: report.overview?.measured,
+    window,
+    servers: picture?.servers,
     bug: plan?.code?.specimen,
     messageTypes: labelled.flatMap((words) => Object.keys(words)),
     world: { network: profile, disk, clocks, hardware, ties },
@@ -75,14 +83,26 @@ export function runPage(
     spans,
     records: trace.numbers.event.length,
     strings: trace.strings,
-    remarks: [...remarks, ...misfits, ...cluster.problems],
+    remarks: [
+      ...(window ? [windowRemark(window)] : []),
+      ...remarks,
+      ...misfits,
+      ...cluster.problems,
+    ],
     whyReadOnly,
     explanation,
     version,
   };
   const shown = new Set(views.map((view) => ('name' in view ? view.name : view.kind)));
   const revealed = told.filter(({ view }) => shown.has(view) || view === TEST_STEPS);
-  const parts: RunParts = { history, checked, revealed, cluster, recording };
+  const parts: RunParts = {
+    history,
+    work: pageWork(report),
+    checked,
+    revealed,
+    cluster,
+    recording,
+  };
   const json = Object.fromEntries(
     Object.entries(parts).map(([name, part]) => [name, new TextEncoder().encode(toJson(part))]),
   );
@@ -94,6 +114,24 @@ export function runPage(
       ...json,
       ...(original && { [ORIGINAL]: original }),
     },
+  );
+}
+
+/** Returns the operations that the trace covers. */
+function drawnHistory({ history, picture }: JobReport): JobReport['history'] {
+  const { fromUs = 0, untilUs = Infinity } = picture?.window ?? {};
+  return history.filter(
+    ({ invokedUs, completedUs, abandonedUs }) =>
+      invokedUs <= untilUs && (completedUs ?? abandonedUs ?? Infinity) >= fromUs,
+  );
+}
+
+/** Says which part of a run its page draws. */
+export function windowRemark({ fromUs, untilUs, lacksRevealed }: RecordedWindow): string {
+  return (
+    `The page has the events from ${duration(fromUs / 1000)} to ${duration(untilUs / 1000)}` +
+    `${lacksRevealed ? ', without logs and tables' : ''}, and the faults and graphs of the ` +
+    'whole run. Choose other events with --window FROM..TO.'
   );
 }
 

@@ -6,10 +6,19 @@ import type { DrawnView, Revealed } from '../../harness/define/view.ts';
 import type { Recording } from '../../harness/record/recording.ts';
 import type { ClusterData } from '../cluster/cluster-data.ts';
 import type { PageExplanation } from './page-explanation.ts';
+import type { PageWork } from './page-work.ts';
+import type { Measurements } from '../../harness/measure/measurements.ts';
+import type { Interval } from '../../harness/measure/outages.ts';
 
 /** The metadata of a run's page. */
 export interface RunAbout {
   readonly result: RunResult;
+  /** The measurements that the terminal prints for a pass. */
+  readonly measured?: Measurements | undefined;
+  /** The time that the trace and the history cover, if that is less than the whole run. */
+  readonly window?: Interval | undefined;
+  /** The servers that the scenario declares. Any node that shows a state also counts as one. */
+  readonly servers?: readonly string[] | undefined;
   /** The ID of the known bug that the run's plan enables. */
   readonly bug?: string | undefined;
   /** The message types that the system labels. Their order determines their colours. */
@@ -37,6 +46,7 @@ export const ORIGINAL = 'original';
 /** The JSON sections of a run's page. Large ones are parsed only when they are displayed. */
 export interface RunParts {
   readonly history: readonly HistoryLine[];
+  readonly work: PageWork;
   readonly checked: readonly CheckedHistory[];
   readonly revealed: readonly Revealed[];
   readonly cluster: ClusterData;

@@ -45,6 +45,11 @@ figcaption b { color: var(--text); font-weight: 600; }
 .chart { display: block; width: 100%; max-width: 600px; height: auto; }
 @media (width > 32rem) { .charts-by-width > .narrow { display: none; } }
 @media (width <= 32rem) { .charts-by-width > .wide { display: none; } }
+.comparison { margin-bottom: 2rem; }
+.comparison :is(th, td) { font-size: 13px; padding-right: .8rem; white-space: nowrap; }
+.comparison p.odd { font-weight: 400; }
+.plots { display: grid; gap: 1rem; grid-template-columns: 1fr 1fr; margin-top: 1rem; }
+@media (width <= 60rem) { .plots { grid-template-columns: 1fr; } }
 svg line { stroke: var(--line); }
 .row-culprit { color: var(--bad); font-weight: 600; }
 `;

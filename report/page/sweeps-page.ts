@@ -14,6 +14,9 @@ import { histogram } from './histogram.ts';
 import { failureTitle } from '../failed-check.ts';
 import { sum } from '../../harness/sum.ts';
 import { measuredSweepText } from '../text/measurements.ts';
+import { comparisonsOf } from '../compare/comparison.ts';
+import { comparisonSection } from '../compare/page.ts';
+import { sweepCaveats, sweepSurvivalTexts } from '../text/survival.ts';
 
 /** One of the slowest runs of a sweep. */
 export interface SlowRun {
@@ -31,7 +34,12 @@ export interface SweepOnPage extends EndedSweep {
 /**
  * Renders one HTML report for all sweeps, with their verdicts, failures, activity and slowest runs.
  */
-export function sweepsPage(sweeps: readonly SweepOnPage[]): string {
+export function sweepsPage(all: readonly SweepOnPage[]): string {
+  const comparisons = comparisonsOf(all);
+  const compared = html`${comparisons.map(comparisonSection)}`;
+  const sweeps = all.filter(({ header }) => header.row === undefined);
+  if (comparisons.length > 0 && sweeps.length === 0)
+    return htmlDocument(`Faultlab: ${comparisons[0]!.title}`, compared);
   const seeds = sum(sweeps, ({ summary }) => summary.seeds);
   const failures = sum(sweeps, ({ summary }) => summary.failures);
   const verdict = worstVerdict(sweeps.map(({ summary }) => summary.verdict));
@@ -43,7 +51,7 @@ export function sweepsPage(sweeps: readonly SweepOnPage[]): string {
   const body = html`<h1>${verdictMark(verdict)} &middot; ${failed} failed</h1>
     <p class="dim">Faultlab ${versions}. Times are virtual unless labelled "wall".</p>
     ${overview(sweeps)} ${sweeps.map((sweep, i) => section(sweep, i))}`;
-  return htmlDocument(`Faultlab: ${title}`, body);
+  return htmlDocument(`Faultlab: ${title}`, html`${compared}${body}`);
 }
 
 function overview(sweeps: readonly SweepOnPage[]): Markup {
@@ -91,7 +99,7 @@ function section(sweep: SweepOnPage, i: number): Markup {
       html`<h3>Service: median (range) of the runs that passed</h3>
         <p>${measuredSweepText(summary.measured)}</p>`
     }
-    ${probeTable(summary)}
+    ${sweepSurvivalTexts(summary).map((text) => html`<p>${text}</p>`)} ${probeTable(summary)}
     <h3>Activity per seed</h3>
     <div class="charts">${[...distributions].map(([name, seen]) => histogram(name, seen))}</div>
     ${latencyTable(summary)} ${slowTable(slowest)}
@@ -101,6 +109,7 @@ function section(sweep: SweepOnPage, i: number): Markup {
 function remarks(summary: SweepSummary): Markup[] {
   const { tooLow, idleFaults, drift, isInterrupted, isBailed = false } = summary;
   const notes = [
+    ...sweepCaveats(summary),
     ...(idleFaults === undefined
       ? []
       : [`Faults that had no effect in any seed: ${idleFaults.join(', ')}.`]),

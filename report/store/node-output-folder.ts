@@ -61,22 +61,46 @@ export function prepareFolder(folder: string): void {
 
 /**
  * Saves a run as `result.json`, `plan.json` and `history.jsonl`, plus `trace.ndjson` and
- * `metrics.json` if they were recorded. Points the `latest` link in the root to the run.
+ * `metrics.json` if they were recorded. Points the `latest` link in the root to the run. An
+ * experiment is saved in {@link ownFolder}, and `target` gets a copy of the newest one.
  * @param maxTraceMb a larger trace is left out, which is noted on stderr and in `result.json`
  * @returns the folder, or undefined if the run has no plan or could not be saved
  */
 export function writeRun(
-  folder: string,
+  target: string,
   report: JobReport,
   root: string = OUTPUT,
   maxTraceMb: number = MAX_TRACE_MB,
 ): string | undefined {
   const { plan } = report;
   if (plan === undefined) return undefined;
+  const folder = ownFolder(target, plan);
   if (!fillRunFolder(folder, () => writeRunFiles(folder, plan, report, maxTraceMb), root))
     return undefined;
+  copyToSharedFolder(folder, ['result.json', 'plan.json', 'history.jsonl', TRACE, METRICS, SHRUNK]);
   pointTo(folder, root);
   return folder;
+}
+
+/** Appends a hash of an experiment's settings and code to a run's folder, as in `1@5d41402a`. */
+export function ownFolder(folder: string, plan: Plan | undefined): string {
+  if (plan?.experiment === undefined) return folder;
+  const { impl, reference, specimen } = plan.code ?? {};
+  return `${folder}@${planHash([plan.experiment, impl, reference, specimen]).slice(0, 8)}`;
+}
+
+/** Copies files of an experiment to the folder without a hash, and removes those that it lacks. */
+function copyToSharedFolder(folder: string, names: readonly string[]): void {
+  const shared = folder.replace(/@[\da-f]{8}$/, '');
+  if (shared === folder) return;
+  trySaving(shared, () => {
+    prepareFolder(shared);
+    for (const name of names) {
+      const [from, to] = [join(folder, name), join(shared, name)];
+      if (existsSync(from)) orFileError(to, () => cpSync(from, to));
+      else removeStale(to);
+    }
+  });
 }
 
 /**
@@ -155,6 +179,7 @@ function writeOtherPlan(folder: string, name: string, plan: Plan): string | unde
     prepareFolder(folder);
     writeExport(file, [`${JSON.stringify(plan, undefined, 2)}\n`]);
   });
+  if (isSaved) copyToSharedFolder(folder, [name]);
   return isSaved ? file : undefined;
 }
 

@@ -28,6 +28,11 @@ export function sweepPath(scenario: string, shard?: Shard, root: string = OUTPUT
   return join(root, scenario, `sweep${part}.jsonl`);
 }
 
+/** Returns the name under which a sweep is saved. Each row of a comparison has its own. */
+export function sweepName({ scenario, row }: SweepHeader): string {
+  return row === undefined ? scenario : `${scenario}/vary-${row.comparison}/${row.number}`;
+}
+
 /** Returns a path and its numbered alternatives, for sweeps that run concurrently in one folder. */
 export function sideBySide(path: string): string[] {
   return [path, ...[2, 3, 4, 5, 6, 7, 8, 9].map((n) => path.replace(/\.jsonl$/, `.${n}.jsonl`))];

@@ -1,11 +1,17 @@
 /** Puts the measurements of a service into words, for the terminal and the pages. */
 import { TOLERANCE, type Measurements, type Recovery } from '../../harness/measure/measurements.ts';
-import type { MeasuredSweep, Spread } from '../../harness/measure/quantities.ts';
+import {
+  isOfKind,
+  kindsDiffer,
+  type MeasuredSweep,
+  type Spread,
+} from '../../harness/measure/quantities.ts';
 
 /** A gap between two answers is an interruption if it is this many times the median call. */
 const INTERRUPTION = 3;
 
-export const CLIENT_BOUND = 'each client has one call in flight, so the rate needs more --clients';
+export const CLIENT_BOUND =
+  'the clients fell behind, because each makes one call at a time; see --clients';
 
 /** Describes the throughput, the times and the longest outage of a run, separated by commas. */
 export function measuredText(measured: Measurements): string {
@@ -28,7 +34,7 @@ export function measuredText(measured: Measurements): string {
       ...timeTexts(measured),
       `longest outage ${duration(measured.outageMs)}`,
       `measured from the first answer at ${duration(fromMs)}`,
-    ].join(', ') + (requested !== '' && measured.isClientBound ? `;\n${CLIENT_BOUND}` : '')
+    ].join(', ') + (measured.isClientBound ? `;\n${CLIENT_BOUND}` : '')
   );
 }
 
@@ -41,7 +47,7 @@ function timeTexts({ callTime, latency }: Measurements): string[] {
 }
 
 /** Names the requested rate if the throughput is lower. Otherwise it returns ''. */
-export function shortfallText(throughput: number, requestedRate: number = 0): string {
+function shortfallText(throughput: number, requestedRate: number = 0): string {
   const isShort = throughput < (1 - TOLERANCE) * requestedRate;
   return isShort ? ` of ${rounded(requestedRate)} requested` : '';
 }
@@ -51,9 +57,13 @@ export function recoveryTexts({ recoveries, callTime, untilMs }: Measurements): 
   const outcome = ({ outageMs, answeredAfterMs }: Recovery): string => {
     if (outageMs <= INTERRUPTION * callTime.p50)
       return `kept answering, with waits of up to ${duration(outageMs)} for the next answer`;
-    return answeredAfterMs === undefined
-      ? `no answer in the last ${duration(outageMs)} of the ${duration(untilMs)}`
-      : `answered again after ${duration(answeredAfterMs)} (outage ${duration(outageMs)})`;
+    const outage = duration(outageMs);
+    if (answeredAfterMs === undefined)
+      return `no answer in the last ${outage} of the ${duration(untilMs)}`;
+    const beforeMs = answeredAfterMs - outageMs;
+    return beforeMs > outageMs / 2
+      ? `its longest outage was ${outage}, from ${duration(beforeMs)} after its start`
+      : `answered again after ${duration(answeredAfterMs)} (outage ${outage})`;
   };
   return recoveries.map((one) => `${one.fault}: ${outcome(one)}`);
 }
@@ -66,12 +76,13 @@ export function measuredSweepText({
 }: MeasuredSweep): string {
   const rate = spreads.find(({ key }) => key === 'throughput');
   const requested = rate === undefined ? '' : shortfallText(rate.median, requestedRate);
-  const texts = spreads.map((one) =>
+  const shown = kindsDiffer(spreads) ? spreads : spreads.filter((one) => !isOfKind(one));
+  const texts = shown.map((one) =>
     one.unit === ''
       ? `${spreadText(one)} ${one.label}${one === rate ? requested : ''}`
       : `${one.label} ${spreadText(one, 'at least ')} ${one.unit}`,
   );
-  return texts.join(', ') + (requested !== '' && isClientBound ? `;\n${CLIENT_BOUND}` : '');
+  return texts.join(', ') + (isClientBound ? `;\n${CLIENT_BOUND}` : '');
 }
 
 /** Formats a median with its range, as in `3.4 (3.2..3.9)`. `bound` precedes a lower bound. */

@@ -88,11 +88,8 @@ function sentence(outcome: PeriodOutcome, who: string, when: string, limitMs: nu
 /** Returns the paragraphs in which a sweep says what its passing runs have shown. */
 export function sweepSurvivalTexts({ survival }: Pick<SweepSummary, 'survival'>): string[] {
   if (survival === undefined) return [];
-  const { periods, limitMs, checked, unrecovered, brokenAssumptions } = survival;
-  const progress = periodOutcomes.flatMap((outcome) => {
-    const found = periods[outcome];
-    return found ? sentence(outcome, 'a client', occurrenceText(found), limitMs!) : [];
-  });
+  const { checked, unrecovered, brokenAssumptions } = survival;
+  const progress = progressOfSweep({ survival }, periodOutcomes);
   const others = checked === undefined ? 0 : checked.count - checked.main.length;
   const rows = {
     settings: settingsText(survival),
@@ -106,6 +103,17 @@ export function sweepSurvivalTexts({ survival }: Pick<SweepSummary, 'survival'>)
       brokenAssumptions,
     }),
   ];
+}
+
+/** Describes the periods of faults that had one of these outcomes in a sweep's passing runs. */
+export function progressOfSweep(
+  { survival }: Pick<SweepSummary, 'survival'>,
+  outcomes: readonly PeriodOutcome[],
+): string[] {
+  return outcomes.flatMap((outcome) => {
+    const found = survival?.periods[outcome];
+    return found ? sentence(outcome, 'a client', occurrenceText(found), survival.limitMs!) : [];
+  });
 }
 
 function occurrenceText({ seeds, seed, text, isUniform }: Occurrence): string {

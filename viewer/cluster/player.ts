@@ -71,7 +71,8 @@ export class Player {
 
   constructor(model: RunModel, view: ViewName) {
     this.app = new RunApp(model);
-    if (view === 'timeline' && model.data.about.result.verdict === 'pass') this.app.showService();
+    const { result, window } = model.data.about;
+    if (view === 'timeline' && (result.verdict === 'pass' || window)) this.app.showService();
     this.spanUs = model.data.endUs;
     this.store = new Store<PlayerState>({
       view,

@@ -173,7 +173,7 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
     if (verb === 'was delayed' && slowdowns.some((fault) => overlaps(fault) && touches(fault)))
       continue;
     // Do not list an undelivered reply as a fault. Its caller may just have stopped waiting.
-    if (fate === 'in flight' && type.endsWith('.reply')) continue;
+    if (flights.ended[i]! < 0 && type.endsWith('.reply')) continue;
     if (crashes.some((crash) => overlaps(crash) && touches(crash))) continue;
     const label = data.labelOf(sent) || type;
     const text = `“${label}” from ${from} to ${to} ${verb}`;

@@ -43,9 +43,7 @@ export class Flights {
     this.sent = Int32Array.from(rows, ({ sent }) => sent);
     this.ended = Int32Array.from(rows, ({ ended }) => ended);
     this.fromUs = Float64Array.from(rows, ({ sent }) => data.timeUs[sent] as number);
-    this.untilUs = Float64Array.from(rows, ({ ended }) =>
-      ended < 0 ? data.endUs : (data.timeUs[ended] as number),
-    );
+    this.untilUs = Float64Array.from(rows, ({ untilUs }) => untilUs);
     this.fate = Uint8Array.from(rows, ({ fate }) => fates.indexOf(fate));
     markSlow(data, this);
     this.latest = new Float64Array(rows.length >> BLOCK_BITS);
@@ -95,12 +93,15 @@ interface Row {
   readonly sent: number;
   readonly arrival: number;
   readonly ended: number;
+  readonly untilUs: number;
   readonly fate: Fate;
 }
 
 function flightsOf(data: RunData): Row[] {
   const index = new MessageIndex<number>();
+  const crashes: number[] = [];
   for (let i = 0; i < data.length; i++) {
+    if (data.kindAt(i) === 'crash') crashes.push(i);
     const n = data.n[i] as number;
     if (n < 0 || data.from[i] === 0 || data.to[i] === 0) continue;
     const key = `${data.from[i]} ${data.to[i]} ${data.label[i]} ${n}`;
@@ -108,13 +109,28 @@ function flightsOf(data: RunData): Row[] {
   }
   const rows: Row[] = [];
   for (const { sent, incidents, ends } of index.all) {
-    if (ends.length === 0) rows.push({ sent, arrival: -1, ended: -1, fate: 'in flight' });
+    if (ends.length === 0) rows.push(unended(data, sent, crashes));
     ends.forEach(({ isLost, record: ended, arrival = -1 }, copy) => {
       const fate = isLost ? 'lost' : copy > 0 ? 'duplicated' : fateOnDelivery(incidents);
-      rows.push({ sent, arrival, ended, fate });
+      rows.push({ sent, arrival, ended, untilUs: data.timeUs[ended]!, fate });
     });
   }
   return rows;
+}
+
+/**
+ * Describes a message whose end has no record. A crash drops the events of its node, so a reply is
+ * lost without a record if its caller has crashed since it sent the request.
+ */
+function unended(data: RunData, sent: number, crashes: readonly number[]): Row {
+  const request = data.replyTo[sent]!;
+  const called = request < 0 ? Infinity : data.cause[data.firstOf(request)]!;
+  const crash = crashes.find((i) => data.node[i] === data.to[sent] && data.event[i]! >= called);
+  const row = { sent, arrival: -1, ended: -1 };
+  const lastUs = data.about.window?.untilUs ?? data.endUs;
+  if (crash === undefined || data.timeUs[crash]! > lastUs)
+    return { ...row, untilUs: lastUs, fate: 'in flight' };
+  return { ...row, untilUs: data.timeUs[Math.max(sent, crash)]!, fate: 'lost' };
 }
 
 function fateOnDelivery(incidents: readonly Incident<number>[]): Fate {

@@ -3,7 +3,6 @@ import type { TraceRecord } from '../../sim/index.ts';
 import { dataOf, line } from '../testing/recorded.ts';
 import { Flights } from './flights.ts';
 import { graphsOf, stepsOf, type Graph } from './graphs.ts';
-import { Operations } from './operations.ts';
 
 type Given = Partial<TraceRecord>;
 
@@ -14,7 +13,7 @@ const ends = (kind: 'send' | 'message' | 'lost', timeUs: number, n: number): Giv
 
 function graphs(records: readonly Given[], history: readonly ReturnType<typeof line>[]): Graph[] {
   const data = dataOf(records, { history });
-  return graphsOf(new Flights(data), new Operations(data));
+  return graphsOf(new Flights(data), data);
 }
 
 /** Returns the values of each line of a graph, in time buckets of 10 µs up to 40 µs. */
@@ -25,8 +24,8 @@ function valuesOf({ lines }: Graph): Record<string, (number | null)[]> {
   );
 }
 
-test('messages are counted when they end, and while they are in flight', () => {
-  const [messages, underWay] = graphs(
+test('messages are counted when they end, as a rate per second', () => {
+  const [messages] = graphs(
     [
       ends('send', 0, 0),
       ends('send', 5, 1),
@@ -37,21 +36,49 @@ test('messages are counted when they end, and while they are in flight', () => {
     ],
     [],
   );
-  expect(valuesOf(messages!)).toEqual({ arrived: [0, 1, 0, 1], lost: [0, 1, 0, 0] });
-  expect(valuesOf(underWay!)).toEqual({ messages: [0, 2, 1, 1] });
+  expect(valuesOf(messages!)).toEqual({ arrived: [0, 1e5, 0, 1e5], lost: [0, 1e5, 0, 0] });
 });
 
 test('operations and their latencies are counted when they return', () => {
   const failed = { ...line(3, 14, 19), status: 'failed' } as const;
   const [operations, took] = graphs(
     [{ timeUs: 50 }],
-    [line(0, 0, 12), line(1, 1, 15), line(2, 2, undefined), failed],
+    [
+      line(0, 0, 12),
+      { ...line(1, 1, 15), output: { err: 'ErrMaybe' } },
+      line(2, 2, undefined),
+      failed,
+    ],
   );
-  expect(valuesOf(operations!)).toEqual({ ok: [0, 2, 0, 0], 'not ok': [0, 1, 0, 0] });
+  const one = [0, 1e5, 0, 0];
+  expect(valuesOf(operations!)).toEqual({ OK: one, ErrMaybe: one, failed: one });
   expect(valuesOf(took!)).toEqual({
-    median: [null, 0.012, null, null],
-    longest: [null, 0.014, null, null],
+    'call p50': [null, 0.012, null, null],
+    'call p99': [null, 0.014, null, null],
   });
+});
+
+test('the latency of an experiment counts from the due time', () => {
+  const [, took] = graphs([{ timeUs: 50 }], [line(0, 0, 0), { ...line(1, 30, 32), dueUs: 5 }]);
+  expect(valuesOf(took!)['latency p99']!.at(-1)).toBe(0.027);
+});
+
+test('a reply ends when its caller crashes, but not at an earlier crash', () => {
+  const reply: Given = {
+    ...ends('send', 30, 0),
+    label: 'ping.reply',
+    from: 'b',
+    to: 'a',
+    replyTo: 3,
+  };
+  const crash: Given = { kind: 'crash', node: 'a' };
+  const call = [crash, ends('send', 20, 0), { ...ends('message', 30, 0), cause: 2 }, reply];
+  const endOf = (...later: Given[]): unknown[] => {
+    const flights = new Flights(dataOf([...call, ...later, { timeUs: 900 }]));
+    return [flights.fateOf(1), flights.untilUs[1]];
+  };
+  expect(endOf(crash)).toEqual(['lost', 50]);
+  expect(endOf()).toEqual(['in flight', 900]);
 });
 
 test('empty graphs are omitted', () => {

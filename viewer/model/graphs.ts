@@ -1,6 +1,9 @@
 import { lowerBound } from '../../harness/lists.ts';
 import { fates, type Flights } from './flights.ts';
-import type { Operations } from './operations.ts';
+import type { RunData } from './run-data.ts';
+import { percentile } from '../../harness/percentile.ts';
+import { groupBy } from '../../harness/group-by.ts';
+import type { PageWork } from '../../report/page/page-work.ts';
 import { niceStep } from '../time/ticks.ts';
 import { lengthOf, momentAt, placeOf, type TimeWindow } from '../time/time-window.ts';
 
@@ -9,7 +12,8 @@ export interface GraphLine {
   readonly name: string;
   /** An index into the palette's hues. */
   readonly hue: number;
-  readonly isDashed: boolean;
+  /** True if its dots are hollow, so that colour is not the only difference. */
+  readonly isHollow?: boolean;
   /** Returns the value to plot for a time interval, or null if the interval has no data. */
   readonly in: (fromUs: number, untilUs: number) => number | null;
 }
@@ -17,8 +21,8 @@ export interface GraphLine {
 /** A plot of counts or measurements over time. */
 export interface Graph {
   readonly title: string;
-  /** The unit of the values, such as `ms`. It is empty if the values are counts per time bucket. */
-  readonly unit: string;
+  /** Rates are stacked, and durations are dots on a logarithmic scale. */
+  readonly unit: '/s' | 'ms';
   readonly lines: readonly GraphLine[];
 }
 
@@ -39,8 +43,9 @@ export interface Steps {
 const STEP_PX = 6;
 
 /** Returns the graphs of a run's messages and operations, without those that would be empty. */
-export function graphsOf(flights: Flights, operations: Operations): Graph[] {
-  return [...messageGraphs(flights), ...operationGraphs(operations)];
+export function graphsOf(flights: Flights, { work, about }: RunData): Graph[] {
+  // A window has only a part of the messages.
+  return [...workGraphs(work), ...(about.window === undefined ? messageGraphs(flights) : [])];
 }
 
 export function stepsOf(window: TimeWindow, width: number): Steps {
@@ -56,74 +61,63 @@ export function stepsOf(window: TimeWindow, width: number): Steps {
 function messageGraphs(flights: Flights): Graph[] {
   if (flights.length === 0) return [];
   const lost = fates.indexOf('lost');
-  const pending = fates.indexOf('in flight');
-  const ends = (isWanted: (fate: number) => boolean): Float64Array =>
-    flights.untilUs.filter((_us, i) => isWanted(flights.fate[i] as number)).toSorted();
-  const arrived = ends((fate) => fate !== lost && fate !== pending);
-  const gone = ends((fate) => fate === lost);
-  const over = ends((fate) => fate !== pending);
-  return [
-    {
-      title: 'Messages',
-      unit: '',
-      lines: [
-        { name: 'arrived', hue: 0, isDashed: false, in: countIn(arrived) },
-        { name: 'lost', hue: 6, isDashed: true, in: countIn(gone) },
-      ],
-    },
-    {
-      title: 'In flight',
-      unit: 'at a time',
-      lines: [
-        {
-          name: 'messages',
-          hue: 3,
-          isDashed: false,
-          in: (fromUs) => lowerBound(flights.fromUs, fromUs) - lowerBound(over, fromUs),
-        },
-      ],
-    },
-  ];
-}
-
-function operationGraphs({ all }: Operations): Graph[] {
-  const done = all
-    .filter(({ status }) => status !== 'pending')
-    .toSorted((a, b) => a.untilUs - b.untilUs);
-  if (done.length === 0) return [];
-  const times = (isWanted: (status: string) => boolean): Float64Array =>
-    Float64Array.from(
-      done.filter(({ status }) => isWanted(status)),
-      ({ untilUs }) => untilUs,
+  const rate = (isLost: boolean): GraphLine['in'] =>
+    rateIn(
+      flights.untilUs
+        .filter((_us, i) => flights.ended[i]! >= 0 && (flights.fate[i] === lost) === isLost)
+        .sort(),
     );
-  const ends = times(() => true);
-  const others = times((status) => status !== 'ok');
-  const tookMs = Float64Array.from(done, ({ fromUs, untilUs }) => (untilUs - fromUs) / 1000);
-  const quantile = (share: number) => (fromUs: number, untilUs: number) => {
-    const took = tookMs.slice(lowerBound(ends, fromUs), lowerBound(ends, untilUs)).sort();
-    return took[Math.min(took.length - 1, Math.floor(took.length * share))] ?? null;
-  };
-  const ok = { name: 'ok', hue: 2, isDashed: false, in: countIn(times((s) => s === 'ok')) };
-  const not = { name: 'not ok', hue: 6, isDashed: true, in: countIn(others) };
-  const counts: Graph = {
-    title: 'Operations',
-    unit: '',
-    lines: others.length === 0 ? [ok] : [ok, not],
-  };
-  if (tookMs.every((ms) => ms === 0)) return [counts];
-  return [
-    counts,
-    {
-      title: 'Latency',
-      unit: 'ms',
-      lines: [
-        { name: 'median', hue: 2, isDashed: false, in: quantile(0.5) },
-        { name: 'longest', hue: 1, isDashed: true, in: quantile(1) },
-      ],
-    },
+  const lines = [
+    { name: 'arrived', hue: 0, in: rate(false) },
+    { name: 'lost', hue: 6, in: rate(true) },
   ];
+  return [{ title: 'Messages', unit: '/s', lines }];
 }
 
-function countIn(sorted: Float64Array): GraphLine['in'] {
-  return (fromUs, untilUs) => lowerBound(sorted, untilUs) - lowerBound(sorted, fromUs);
+/** The hues of `OK`, and then of the other outcomes. Any further outcomes share the last line. */
+const OUTCOME_HUES = [2, 4, 1, 3, 6];
+
+function workGraphs({ unit, endUs, outcomes, callUs, latencyUs }: PageWork): Graph[] {
+  if (endUs.length === 0) return [];
+  const byOutcome = groupBy([...outcomes.keys()], (i) => outcomes[i]!);
+  const frequent = [...byOutcome].toSorted(([, a], [, b]) => b.length - a.length);
+  const names = [...new Set(['OK', ...frequent.map(([name]) => name)])];
+  const lines = OUTCOME_HUES.slice(0, names.length).map((hue, i): GraphLine => {
+    const own = i === OUTCOME_HUES.length - 1 ? names.slice(i) : [names[i]!];
+    const ends = endUs.filter((_us, at) => own.includes(outcomes[at]!));
+    return { name: own.length > 1 ? 'others' : own[0]!, hue, in: rateIn(ends) };
+  });
+  const isJob = unit === 'task';
+  const rates: Graph = { title: isJob ? 'Tasks' : 'Operations', unit: '/s', lines };
+  if (callUs.every((us) => (us ?? 0) === 0)) return [rates];
+  const call = isJob ? 'task' : 'call';
+  const times: GraphLine[] = [
+    { name: `${call} p50`, hue: 2, in: percentileIn(endUs, callUs, 50) },
+    {
+      name: `${latencyUs ? 'latency' : call} p99`,
+      hue: 6,
+      isHollow: true,
+      in: percentileIn(endUs, latencyUs ?? callUs, 99),
+    },
+  ];
+  return [rates, { title: isJob ? 'Duration' : 'Latency', unit: 'ms', lines: times }];
+}
+
+/** Plots a percentile, in ms, of the durations of the work that ends in an interval. */
+function percentileIn(
+  endUs: readonly number[],
+  tookUs: readonly (number | null)[],
+  percent: number,
+): GraphLine['in'] {
+  return (fromUs, untilUs) => {
+    const took = tookUs.slice(lowerBound(endUs, fromUs), lowerBound(endUs, untilUs));
+    const sorted = Float64Array.from(took.filter((us) => us !== null)).sort();
+    return sorted.length === 0 ? null : percentile(sorted, percent) / 1000;
+  };
+}
+
+function rateIn(sortedUs: ArrayLike<number>): GraphLine['in'] {
+  return (fromUs, untilUs) =>
+    (1e6 * (lowerBound(sortedUs, untilUs) - lowerBound(sortedUs, fromUs))) /
+    Math.max(1, untilUs - fromUs);
 }

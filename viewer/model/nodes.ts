@@ -14,7 +14,7 @@ const ORDER: readonly Part[] = ['server', 'other', 'client', 'tester'];
 /** The name of the node on which a scenario's own code runs. */
 const TESTER = 'tester';
 
-/** Returns the nodes of a run: first those that report state, then other servers, then clients. */
+/** Returns the nodes of a run: first its servers, then other nodes, then clients. */
 export function nodeLanes(data: RunData): NodeLane[] {
   const seen = new Set<number>();
   const showing = new Set<string>(data.revealed.map(({ node }) => node));
@@ -27,7 +27,7 @@ export function nodeLanes(data: RunData): NodeLane[] {
   const clients = new Set(data.history.map(({ client }) => client));
   const partOf = (id: string): Part => {
     if (id === TESTER) return 'tester';
-    if (showing.has(id)) return 'server';
+    if (showing.has(id) || data.about.servers?.includes(id) === true) return 'server';
     return clients.has(id) ? 'client' : 'other';
   };
   return [...seen]

@@ -17,6 +17,7 @@ export const QUIET: ReadonlySet<string> = new Set(['timer', 'wake', 'start', 'in
 export class RunData {
   readonly about: RunAbout;
   readonly history: RunParts['history'];
+  readonly work: RunParts['work'];
   readonly checked: RunParts['checked'];
   readonly revealed: RunParts['revealed'];
   readonly cluster: RunParts['cluster'];
@@ -38,6 +39,8 @@ export class RunData {
    * For each trace record, the sequence number of its message, or -1 if it is not about a message.
    */
   readonly n: Int32Array;
+  /** For the `send` of a reply, the event in which its request arrived. Otherwise -1. */
+  readonly replyTo: Int32Array;
   readonly faultlab: string;
   private readonly kind: Uint32Array;
   private readonly incarnation: Int32Array;
@@ -72,6 +75,7 @@ export class RunData {
     this.from = column('from', new Uint32Array(records));
     this.to = column('to', new Uint32Array(records));
     this.n = column('n', new Int32Array(records));
+    this.replyTo = column('replyTo', new Int32Array(records));
     this.text = column('text', new Uint32Array(records));
     this.payload = column('payload', new Uint32Array(records));
     this.payloads = new Texts(file.section('payloads'));
@@ -79,6 +83,7 @@ export class RunData {
     this.sentence = column('told', new Uint32Array(records));
     this.words = new Texts(file.section('words'));
     this.history = partOf(file, 'history');
+    this.work = partOf(file, 'work');
     this.checked = partOf(file, 'checked');
     this.revealed = partOf(file, 'revealed');
     this.cluster = partOf(file, 'cluster');

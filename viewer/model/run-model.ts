@@ -117,7 +117,7 @@ export function runModel(data: RunData): RunModel {
     nodeFacts: new NodeFacts(data, histories, revealed),
     operations,
     story,
-    graphs: graphsOf(flights, operations),
+    graphs: graphsOf(flights, data),
     ...marksOf(data, laneOfNode, lanes.length),
     fields,
     strips: lanes.map(({ id }) => {

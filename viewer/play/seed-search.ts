@@ -46,9 +46,10 @@ export async function chooseBug(session: Session, bug: BugInfo | undefined): Pro
   session.store.set({ seeds: [] });
   if (bug === undefined) return void (await session.change(spec, FREE_PLAY));
   const { id, scenarios } = bug;
-  const base = scenarios.includes(spec.scenario)
-    ? spec
-    : { scenario: scenarios[0] ?? spec.scenario, seed: '1' };
+  const base =
+    spec.experiment !== undefined || scenarios.includes(spec.scenario)
+      ? spec
+      : { scenario: scenarios[0] ?? spec.scenario, seed: '1' };
   if (await session.change({ ...base, bug: id }, FREE_PLAY)) await findFailure(session);
 }
 

@@ -5,13 +5,14 @@ import { Seeds } from '../live/seeds.tsx';
 import { FREE_PLAY } from './activity.ts';
 import { chooseBug } from './seed-search.ts';
 import type { Session } from './session.ts';
+import { withSize } from './spec-changes.ts';
 
 /** The form in which the user chooses a run's scenario, cluster size, known bug and seed. */
 export function RunSettings({ session }: { readonly session: Session }): VNode {
   const { spec, system } = useStore(session.store, 'spec', 'system', 'notices');
   const { scenarios = [] } = system ?? {};
   const scenario = scenarios.find(({ name }) => name === spec.scenario);
-  const { params } = session.player.app.model.data.about;
+  const { params, result } = session.player.app.model.data.about;
   const restart = async (changed: RunSpec): Promise<void> => {
     if (await session.change(changed, FREE_PLAY)) session.player.seekTime(0);
   };
@@ -23,6 +24,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
   const sizes = sizesOf(scenario?.sizes ?? [], params).filter(
     (name) => name !== 'clients' || clients === undefined,
   );
+  const optionOf = (name: string): string => (name === scenario?.sizeParam ? 'servers' : name);
   return (
     <div class="settings">
       <label>
@@ -38,7 +40,11 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
           ))}
         </select>
       </label>
-      <p class="fine-print">{scenario?.description}</p>
+      <p class="fine-print">
+        {result.experiment === undefined
+          ? scenario?.description
+          : `The controls below keep the experiment: ${result.experiment}`}
+      </p>
       {sizes.map((name) => (
         <label key={name}>
           Number of {name}
@@ -47,7 +53,7 @@ export function RunSettings({ session }: { readonly session: Session }): VNode {
             min="1"
             value={Number(params[name])}
             onChange={({ currentTarget: { valueAsNumber } }) =>
-              void restart({ ...unchanged, params: { ...spec.params, [name]: valueAsNumber } })
+              void restart(withSize(unchanged, name, optionOf(name), valueAsNumber))
             }
           />
         </label>

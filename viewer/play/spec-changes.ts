@@ -48,6 +48,15 @@ export function withSeed({ edits, plan: _plan, ...spec }: RunSpec, seed: string)
   );
 }
 
+/** Changes a parameter for a number of nodes, through the experiment's option if one sets it. */
+export function withSize(spec: RunSpec, param: string, option: string, size: number): RunSpec {
+  const { experiment } = spec;
+  if (experiment?.settings[option] === undefined)
+    return { ...spec, params: { ...spec.params, [param]: size } };
+  const settings = { ...experiment.settings, [option]: [String(size)] };
+  return { ...spec, experiment: { ...experiment, settings } };
+}
+
 /**
  * Converts the changed messages of a link of versions up to 0.4.0 to moves, so that the user can
  * see them and take them back. The run stays the same. If moves cannot express all of the changes,

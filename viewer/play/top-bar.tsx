@@ -42,7 +42,7 @@ export function TopBar({ player, live }: BarProps): VNode {
       )}
       {view === 'cluster' && <h1 class="visually-hidden">Cluster view of {result.scenario}</h1>}
       {live === undefined ? (
-        <span class="place">{result.scenario}</span>
+        <span class="place">{result.experiment ?? result.scenario}</span>
       ) : (
         <Place session={live.session} />
       )}
@@ -87,7 +87,7 @@ function Place({ session }: { readonly session: Session }): VNode {
   const close = (): void => setAnchor(undefined);
   const { systems } = session.config;
   const titles = {
-    free: spec.scenario,
+    free: spec.experiment?.name ?? spec.scenario,
     lesson: activity.kind === 'free' ? '' : activity.lesson.title,
     challenge: 'Challenge',
   };

@@ -1,5 +1,5 @@
 import type { Drawing } from '../app/timeline.ts';
-import { isInSight, topOf } from '../canvas/frame.ts';
+import { isInSight, topOf, xOf } from '../canvas/frame.ts';
 import { drawFact } from './draw-facts.ts';
 import { drawCausalChain, drawFlights } from './draw-flights.ts';
 import { drawLabels } from './draw-labels.ts';
@@ -26,6 +26,7 @@ function draw(now: DiagramFrame): void {
   drawFlights(now);
   for (const row of visible) drawRow(now, row);
   drawVeil(now);
+  drawUnrecorded(now, visible);
   drawCausalChain(now);
   const marks = placeMoments(now);
   drawLabels(now, marks);
@@ -67,6 +68,27 @@ function drawRow(now: DiagramFrame, row: Row): void {
     case 'fact':
       return drawFact(now, row);
     case 'section':
+  }
+}
+
+/** Covers the rows outside the window of a long run, where their states are unknown. */
+function drawUnrecorded(now: DiagramFrame, rows: readonly Row[]): void {
+  const { context, palette, width, model } = now;
+  const { window } = model.data.about;
+  const covered = rows.filter(({ kind }) => ['lane', 'fact', 'operations'].includes(kind));
+  if (window === undefined || covered.length === 0) return;
+  const text = 'Not recorded. Choose the time with faultlab view --window FROM..TO';
+  const before = [0, Math.min(width, xOf(now, window.fromUs))] as const;
+  const after = [Math.max(0, xOf(now, window.untilUs)), width] as const;
+  for (const [left, right] of [before, after].filter(([from, to]) => from < to)) {
+    context.fillStyle = palette.page;
+    for (const row of covered)
+      context.fillRect(left, topOf(now, row), right - left, row.height + 1);
+    context.fillStyle = palette.dim;
+    context.font = `12px ${palette.sans}`;
+    context.textAlign = 'center';
+    if (context.measureText(text).width < right - left)
+      context.fillText(text, (left + right) / 2, now.height / 2 + 40);
   }
 }
 

@@ -76,10 +76,16 @@ export function drawFlights(diagram: DiagramFrame): void {
   const isFew = spotlight !== undefined && spotlight.flights.size <= MAX_WIDE;
   const [first, end] = flights.during(window.fromUs, window.untilUs);
   let unusual = 0;
-  for (let i = first; i < end; i++) if (flights.fate[i] !== DELIVERED) unusual++;
-  const every = samplingStep(end - first, MAX_MESSAGES);
+  let visible = 0;
+  // One slow message extends the range back over many that have long ended.
+  for (let i = first; i < end; i++) {
+    if ((flights.untilUs[i] as number) < window.fromUs) continue;
+    visible++;
+    if (flights.fate[i] !== DELIVERED) unusual++;
+  }
+  const every = samplingStep(visible, MAX_MESSAGES);
   const everyUnusual = samplingStep(unusual, MAX_UNUSUAL);
-  const hasHeads = end - first < MAX_HEADS;
+  const hasHeads = visible < MAX_HEADS;
   const groups = new Map<string, number[]>();
   for (let i = first; i < end; i++) {
     const fate = flights.fate[i] as number;
@@ -96,7 +102,7 @@ export function drawFlights(diagram: DiagramFrame): void {
   for (const [key, members] of groups) {
     // Dimmed messages do not crowd the few in the spotlight.
     const isLit = isFew && !isDimmed(diagram, members[0]!);
-    drawGroup(diagram, key, members, isLit ? 0 : end - first, isLit || hasHeads);
+    drawGroup(diagram, key, members, isLit ? 0 : visible, isLit || hasHeads);
   }
 }
 

@@ -4,10 +4,15 @@ import { stepsOf, type Graph, type Steps } from '../model/graphs.ts';
 import { onTheme } from '../parts/theme.ts';
 import { clamp, toX, type TimeWindow } from '../time/time-window.ts';
 import type { RunApp } from './run-app.ts';
+import { scaleOf, tickText } from '../../report/figure/scale.ts';
 
-/** The height of one graph, in px. This includes `FREE_PX` of padding above the highest value. */
-export const GRAPH_PX = 56;
-const FREE_PX = 5;
+/** The padding above a graph's highest tick and below its lowest, in px. */
+const FREE_PX = 8;
+
+/** Returns the height of a graph in px, which leaves room for its legend. */
+export function heightOf({ unit, lines }: Graph): number {
+  return Math.max(unit === 'ms' ? 80 : 60, 22 + 16 * lines.length);
+}
 
 type Value = number | null;
 
@@ -21,8 +26,7 @@ interface Numbers {
 
 /** The vertical scale of a graph. */
 interface Scale {
-  readonly least: number;
-  readonly most: number;
+  readonly ticks: readonly (readonly [value: number, label: string])[];
   /** Returns the y coordinate of a value, measured from the top of the first graph. */
   readonly y: (value: number) => number;
 }
@@ -70,30 +74,34 @@ export class GraphPlots implements Painter {
     const { window, cursorUs, pointerUs } = app.state;
     const { steps, values } = this.numbersOf(window, width);
     const edges = [...steps.fromUs, steps.untilUs.at(-1)!].map((us) => toX(us, window, width));
+    const scales: Scale[] = [];
+    let top = 0;
     for (const [i, graph] of graphs.entries()) {
-      const scale = scaleOf(graph, values[i]!.flat(), i * GRAPH_PX);
-      for (const [j, line] of values[i]!.entries()) {
-        const { hue, isDashed } = graph.lines[j]!;
-        context.strokeStyle = palette.hues[hue] as string;
-        context.fillStyle = isDashed ? palette.card : context.strokeStyle;
-        if (graph.unit === 'ms') drawDots(context, line, edges, scale);
-        else drawSteps(context, line, edges, scale, isDashed);
-      }
+      const isRate = graph.unit === '/s';
+      const lines = isRate ? stacked(values[i]!) : values[i]!;
+      const known = lines.flat().filter((value) => value !== null);
+      const scale = (isRate ? rateScale : timeScale)(
+        known,
+        top + FREE_PX,
+        heightOf(graph) - 2 * FREE_PX,
+      );
       context.fillStyle = palette.grid;
-      context.fillRect(0, (i + 1) * GRAPH_PX - 1, width, 1);
-      context.fillStyle = palette.dim;
-      context.font = `10px ${palette.sans}`;
-      context.textBaseline = 'top';
-      context.strokeStyle = palette.card;
-      context.lineWidth = 4;
-      context.lineJoin = 'round';
-      context.strokeText(rangeText(graph, scale), 4, i * GRAPH_PX + 4);
-      context.fillText(rangeText(graph, scale), 4, i * GRAPH_PX + 4);
+      for (const [tick] of scale.ticks) context.fillRect(0, Math.round(scale.y(tick)), width, 1);
+      for (const [j, { hue, isHollow }] of [...graph.lines.entries()].toReversed()) {
+        context.strokeStyle = palette.hues[hue] as string;
+        context.fillStyle = isHollow === true ? palette.card : context.strokeStyle;
+        (isRate ? drawArea : drawDots)(context, lines[j]!, edges, scale);
+      }
+      scales.push(scale);
+      top += heightOf(graph);
+      context.fillStyle = palette.line;
+      context.fillRect(0, top - 1, width, 1);
     }
     context.fillStyle = palette.dim;
     if (!Number.isNaN(pointerUs)) context.fillRect(toX(pointerUs, window, width), 0, 1, height);
     context.fillStyle = palette.select;
     context.fillRect(toX(cursorUs, window, width) - 0.75, 0, 1.5, height);
+    for (const scale of scales) drawTicks(context, scale, palette);
   }
 
   /**
@@ -109,29 +117,50 @@ export class GraphPlots implements Painter {
   }
 }
 
-/** Returns a linear scale from 0 for counts, and a logarithmic scale for durations. */
-function scaleOf({ unit }: Graph, values: readonly Value[], top: number): Scale {
-  const known = values.filter((value) => value !== null);
-  const bottom = top + GRAPH_PX;
-  const room = GRAPH_PX - FREE_PX;
-  if (unit !== 'ms') {
-    const most = Math.max(1, ...known);
-    return { least: 0, most, y: (value) => bottom - (value / most) * room };
-  }
-  const least = Math.max(0.01, Math.min(...known));
-  const most = Math.max(least, ...known);
-  const tens = Math.max(1, Math.log10(most / least));
-  const share = (value: number): number => clamp(Math.log10(value / least) / tens, 0, 1);
-  return { least, most, y: (value) => bottom - FREE_PX - share(value) * (room - FREE_PX) };
+/** Adds to each line all the lines before it. */
+function stacked(lines: readonly (readonly Value[])[]): Value[][] {
+  let below: number[] = [];
+  return lines.map((line) => (below = line.map((value, i) => (value ?? 0) + (below[i] ?? 0))));
 }
 
-/** Draws counts as a step chart. */
-function drawSteps(
+/** Returns a linear scale from 0. */
+function rateScale(values: readonly number[], top: number, height: number): Scale {
+  const scale = scaleOf([0, ...values], Infinity, Math.floor(height / 13));
+  const ticks = scale.ticks.map((tick) => [tick, `${tickText(tick, scale)}/s`] as const);
+  return { ticks, y: (value) => top + height * (1 - scale.shareOf(value)) };
+}
+
+/** Returns a logarithmic scale for durations in ms, with ticks at powers of ten. */
+function timeScale(values: readonly number[], top: number, height: number): Scale {
+  if (values.length === 0) return { ticks: [], y: () => top };
+  const low = Math.floor(Math.log10(Math.max(0.01, Math.min(...values))));
+  const tens = Math.max(1, Math.ceil(Math.log10(Math.max(...values))) - low);
+  const ticks = Array.from({ length: tens + 1 }, (_, i) => Number(`1e${low + i}`))
+    .filter((_ms, i) => tens <= 5 || i % 2 === 0)
+    .map((ms) => [ms, ms < 1000 ? `${ms} ms` : `${ms / 1000} s`] as const);
+  return {
+    ticks,
+    y: (value) => top + height * (1 - clamp((Math.log10(value) - low) / tens, 0, 1)),
+  };
+}
+
+function drawTicks(context: CanvasRenderingContext2D, { ticks, y }: Scale, palette: Palette): void {
+  context.font = `10px ${palette.sans}`;
+  context.textBaseline = 'middle';
+  for (const [value, label] of ticks) {
+    context.fillStyle = palette.card;
+    context.fillRect(0, y(value) - 6, context.measureText(label).width + 6, 12);
+    context.fillStyle = palette.dim;
+    context.fillText(label, 3, y(value) + 1);
+  }
+}
+
+/** Draws a rate as a filled step chart. */
+function drawArea(
   context: CanvasRenderingContext2D,
   line: readonly Value[],
   edges: readonly number[],
   { y }: Scale,
-  isDashed: boolean,
 ): void {
   context.beginPath();
   context.moveTo(edges[0]!, y(0));
@@ -140,14 +169,7 @@ function drawSteps(
     context.lineTo(edges[i + 1]!, y(value ?? 0));
   }
   context.lineTo(edges.at(-1)!, y(0));
-  context.lineWidth = 1.5;
-  context.setLineDash(isDashed ? [4, 3] : []);
-  context.stroke();
-  context.setLineDash([]);
-  if (isDashed) return;
-  context.globalAlpha = 0.22;
   context.fill();
-  context.globalAlpha = 1;
 }
 
 /** Draws measurements, such as latencies, as one dot per time bucket. */
@@ -165,12 +187,4 @@ function drawDots(
     context.fill();
     context.stroke();
   }
-}
-
-/** Formats the maximum of a graph, and for durations also the minimum. */
-function rangeText({ unit }: Graph, { least, most }: Scale): string {
-  const short = (value: number): string =>
-    value >= 100 ? value.toFixed(0) : String(Number(value.toPrecision(2)));
-  if (unit !== 'ms') return short(most);
-  return Number.isFinite(least) ? `${short(least)} to ${short(most)}` : '';
 }

@@ -3,10 +3,11 @@ import { useEffect, useRef } from 'preact/hooks';
 import { lowerBound } from '../../harness/lists.ts';
 import { stepsOf, type Graph } from '../model/graphs.ts';
 import { useStore } from '../app/hooks.ts';
-import { lengthText } from '../time/ticks.ts';
-import { GRAPH_PX, GraphPlots } from './graph-plots.ts';
+import { GraphPlots, heightOf } from './graph-plots.ts';
 import type { RunApp } from './run-app.ts';
 import { em, scaleOf } from '../canvas/scale.ts';
+import { measuredText } from '../../report/text/measurements.ts';
+import { sum } from '../../harness/sum.ts';
 
 interface Props {
   readonly app: RunApp;
@@ -23,6 +24,7 @@ export function Graphs({ app }: Props): VNode | null {
 }
 
 function Plots({ app }: Props): VNode {
+  const { measured } = app.model.data.about;
   const box = useRef<HTMLCanvasElement>(null);
   useEffect(() => {
     const plots = new GraphPlots(box.current!, app);
@@ -30,13 +32,14 @@ function Plots({ app }: Props): VNode {
   }, [app]);
   return (
     <>
+      {measured && <p class="graph-summary">{measuredText(measured)}</p>}
       <Names app={app} />
       <canvas
         class="graphs"
         ref={box}
         role="img"
         aria-label="Graphs of messages and operations over time"
-        style={{ height: em(app.model.graphs.length * GRAPH_PX) }}
+        style={{ height: em(sum(app.model.graphs, heightOf)) }}
       />
     </>
   );
@@ -73,14 +76,13 @@ interface NameProps {
 function GraphName({ graph, fromUs, untilUs }: NameProps): VNode {
   const { title, unit, lines } = graph;
   return (
-    <div class="graph-name" style={{ height: em(GRAPH_PX) }}>
+    <div class="graph-name" style={{ height: em(heightOf(graph)) }}>
       <div>
-        <b>{title}</b>{' '}
-        <span class="dim">{unit === '' ? `/ ${lengthText(untilUs - fromUs)}` : unit}</span>
+        <b>{title}</b> <span class="dim">{unit}</span>
       </div>
-      {lines.map(({ name, hue, isDashed, in: valueIn }) => (
+      {lines.map(({ name, hue, isHollow = false, in: valueIn }) => (
         <div key={name} class="graph-line">
-          <span class={swatchOf(hue, isDashed, unit === 'ms')} />
+          <span class={swatchOf(hue, isHollow, unit === 'ms')} />
           <span>{name}</span>
           <span class="graph-value">{valueText(valueIn(fromUs, untilUs))}</span>
         </div>
@@ -89,8 +91,8 @@ function GraphName({ graph, fromUs, untilUs }: NameProps): VNode {
   );
 }
 
-function swatchOf(hue: number, isDashed: boolean, isDot: boolean): string {
-  return `graph-swatch hue-${hue}${isDashed ? ' dashed' : ''}${isDot ? ' dot' : ''}`;
+function swatchOf(hue: number, isHollow: boolean, isDot: boolean): string {
+  return `graph-swatch hue-${hue}${isHollow ? ' hollow' : ''}${isDot ? ' dot' : ''}`;
 }
 
 function valueText(value: number | null): string {

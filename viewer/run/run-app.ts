@@ -102,13 +102,18 @@ export class RunApp extends App<Row> {
 
   /** Shows the whole run to scale, with the graphs of its operations if it has many messages. */
   showService(): void {
-    const { flights, operations } = this.model;
-    if (flights.length <= READABLE_MESSAGES) return;
-    const hasGraphs = operations.all.length > 0;
+    const { flights, data } = this.model;
+    if (flights.length <= READABLE_MESSAGES && data.about.window === undefined) return;
+    const hasGraphs = data.history.length + data.work.endUs.length > 0;
     // The graphs take the room of the source pane, and the faults explain their dips.
     const panes = hasGraphs && { hasGraphs, hasSource: false, folded: new Set<string>() };
     this.store.set({ isShort: false, ...panes });
     this.setWindow(this.axis.bounds);
+    // A window that starts later was chosen by the user, or leads to a failure.
+    const { fromUs = 0, untilUs = 0 } = data.about.window ?? {};
+    if (fromUs === 0) return;
+    this.moveCursor(fromUs);
+    this.setWindow({ fromUs, untilUs });
   }
 
   /**

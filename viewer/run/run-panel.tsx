@@ -4,18 +4,21 @@ import type { RunApp } from './run-app.ts';
 import { Facts } from '../parts/facts.tsx';
 import { Verdict } from '../parts/verdict.tsx';
 import { clockText } from '../time/clock-text.ts';
+import { measuredText, recoveryTexts } from '../../report/text/measurements.ts';
+import { assumptionTexts, progressText } from '../../report/text/survival.ts';
 
 /** The tab with the run's settings, its result and the command that repeats it. */
 export function RunPanel({ app }: { readonly app: RunApp }): VNode {
   const { data } = app.model;
-  const { result, world, params, remarks } = data.about;
+  const { result, world, params, remarks, measured } = data.about;
   const { scenario, seed, verdict, events, simMs, operations, messages, digest, repro } = result;
+  const progress = progressText(result, false);
   return (
     <div class="column scroll details" tabIndex={0}>
       <h2>
-        <Verdict verdict={verdict} /> {scenario}
+        <Verdict verdict={verdict} /> {result.experiment ?? scenario}
       </h2>
-      {remarks.map((text) => (
+      {[...remarks, ...assumptionTexts(result)].map((text) => (
         <p key={text} class="odd">
           {text}
         </p>
@@ -26,11 +29,20 @@ export function RunPanel({ app }: { readonly app: RunApp }): VNode {
           ['simulated', clockText(simMs * 1000)],
           ['events', String(events)],
           ['operations', String(operations)],
-          ['messages', String(messages)],
+          ['messages', String(result.sent ?? messages)],
           ['digest', digest],
           ['Faultlab', data.faultlab],
         ]}
       />
+      {measured && (
+        <>
+          <h3>Service</h3>
+          {[measuredText(measured), ...recoveryTexts(measured)].map((text) => (
+            <p key={text}>{text}</p>
+          ))}
+        </>
+      )}
+      {progress !== '' && <p>Progress: {progress}</p>}
       {repro !== '' && (
         <>
           <h3>Command to repeat it</h3>

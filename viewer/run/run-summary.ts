@@ -6,6 +6,7 @@ import { clockText } from '../time/clock-text.ts';
 import { lengthText } from '../time/ticks.ts';
 import { wholeOf, type TimeWindow } from '../time/time-window.ts';
 import { rowParts, type RowParts } from './rows.ts';
+import { runCaveats } from '../../report/text/survival.ts';
 
 /** The values that the timeline page computes once per run. */
 export interface RunSummary {
@@ -32,8 +33,8 @@ export function summarizeRun(model: RunModel): RunSummary {
   return {
     head: {
       verdict,
-      name: scenario,
-      note: `seed ${seed}`,
+      name: result.experiment ?? scenario,
+      note: [`seed ${seed}`, ...runCaveats(result)].join('; '),
       violation: reason === undefined ? undefined : { kind: failureTitle(result), reason },
     },
     axes: { even: axisOf(wholeOf(endUs)), short: axisOf(wholeOf(endUs, shortTime)) },

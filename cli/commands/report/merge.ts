@@ -5,7 +5,7 @@ import { FileError } from '../../../harness/files/file-error.ts';
 import { parseSeedRange, rangeText, seedCount } from '../../../harness/define/seed-range.ts';
 import type { SweepHeader } from '../../../harness/files/sweep-file.ts';
 import { orFileError } from '../../../report/store/node-file-errors.ts';
-import { sweepPath, type StoredSweep } from '../../../report/store/node-sweep-file.ts';
+import { sweepName, sweepPath, type StoredSweep } from '../../../report/store/node-sweep-file.ts';
 import { differencesOfParts } from '../../../harness/sweep/same-sweep.ts';
 import { drifted, type SweepSummary } from '../../../harness/sweep/summary.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
@@ -13,14 +13,14 @@ import { SweepProgress } from '../../reporters/sweep-progress.ts';
 import { sum } from '../../../harness/sum.ts';
 
 /**
- * Groups shards by scenario and sorts them by seed.
+ * Groups shards by scenario and by row of a comparison, and sorts them by seed.
  * @throws FileError if shards belong to different sweeps, overlap or are missing
  */
 export function partsByScenario(sweeps: readonly StoredSweep[]): StoredSweep[][] {
   const groups = new Map<string, StoredSweep[]>();
   for (const sweep of sweeps) {
-    const { scenario } = sweep.header;
-    groups.set(scenario, [...(groups.get(scenario) ?? []), sweep]);
+    const name = sweepName(sweep.header);
+    groups.set(name, [...(groups.get(name) ?? []), sweep]);
   }
   return [...groups.values()].map((parts) => {
     const sorted = parts.toSorted((a, b) => a.range.first - b.range.first);
@@ -83,7 +83,7 @@ export function mergeSweep(
   const [{ header: first }] = parts as readonly [StoredSweep];
   const { shard: _shard, ...rest } = first;
   const header: SweepHeader = { ...rest, seeds: first.whole };
-  const path = sweepPath(header.scenario, undefined, folder);
+  const path = sweepPath(sweepName(header), undefined, folder);
   if (existsSync(path))
     throw new FileError(path, 'already exists; choose another folder for --out');
   const next = `${path}-${process.pid}`;

@@ -47,11 +47,11 @@ function mergeSweeps(paths: readonly string[], out: string, reporter: Reporter):
 }
 
 async function withSweepReporter(
-  options: ReporterOptions,
+  options: ReporterOptions & { readonly csv?: string | undefined },
   command: (reporter: Reporter) => number,
 ): Promise<number> {
   if (gradescopeFile(options) !== undefined) throw new UsageError(GRADE_ONLY);
-  return await withReporter(options, undefined, command);
+  return await withReporter({ ...options, runsCsv: options.csv }, undefined, command);
 }
 
 /** Replays a saved sweep to a reporter as if it were running. */

@@ -27,9 +27,6 @@ import type { Job } from '../../../harness/run/job.ts';
 
 const MAX_TRACED_EVENTS = 2_000_000;
 
-/** A longer pass does not recommend `view`, because its trace may not fit into a page. */
-const MAX_VIEWED_EVENTS = 500_000;
-
 export interface RunCommandOptions extends SubjectOptions, NearbyOptions {
   readonly trace?: TraceLevel | undefined;
   readonly metrics?: boolean;
@@ -95,9 +92,8 @@ async function runOnce(
         ...(remarks.length === 0 ? {} : { remarks }),
       });
     } else {
-      const hasPage = isTraced && (result.events <= MAX_VIEWED_EVENTS || !isAsExpected(result));
-      await printExplainedOutcome(runs, report, { folder: hasPage ? folder : undefined });
-      if (isAsExpected(result) && !hasPage) print(`  saved in ${folder}`);
+      await printExplainedOutcome(runs, report, { folder: isTraced ? folder : undefined });
+      if (isAsExpected(result) && !isTraced) print(`  saved in ${folder}`);
     }
     // The chart would push the report of a failure off the screen.
     if (options.json !== true && report.spans.length > 0 && isAsExpected(result)) {

@@ -5,6 +5,7 @@ import { failureKey } from '../../../harness/judge/failure-key.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';
 import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
 import {
+  ownFolder,
   prepareFolder,
   runFolder,
   writeOriginalPlan,
@@ -57,7 +58,7 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     const saved = options.save === undefined ? undefined : regressionName(options.save, plan);
     const shrunk = await shrinkRuns(runs, { ...first, plan }, maxRuns, interrupted);
     // A fresh worker shows whether the failure depends on earlier runs.
-    const from = { plan: shrunk.plan, file: join(target, 'plan.json') };
+    const from = { plan: shrunk.plan, file: join(ownFolder(target, plan), 'plan.json') };
     const report = await Runs.runOnce(found.scenario, found.choices, { from, isTraced: true });
     const folder = writeRun(target, report);
     if (folder !== undefined) writeOriginalPlan(folder, plan);

@@ -19,6 +19,8 @@ import { hasOnlyCodeOptions } from '../../../report/repro.ts';
 import { isPath } from '../../../harness/user-code/node-load-target.ts';
 import type { HuntPlan } from '../../running/hunt.ts';
 import { unlessClosed } from '../../../harness/workers/node-workers.ts';
+import { compare, withSameSeeds } from './compare.ts';
+import { parseVariables } from './variables.ts';
 
 export interface SweepCommandOptions
   extends TargetOptions, SeedOptions, JobsOption, ReporterOptions {
@@ -27,6 +29,8 @@ export interface SweepCommandOptions
   readonly bail?: string | true | undefined;
   readonly resume?: boolean | undefined;
   readonly onlyFailed?: boolean | undefined;
+  readonly vary?: readonly string[] | undefined;
+  readonly csv?: string | undefined;
   readonly watch?: boolean | undefined;
 }
 
@@ -38,7 +42,9 @@ export async function sweepCommand(
   const interrupted = onInterrupt();
   if (options.watch !== true) return await sweepOnce(words, options, interrupted);
   const { impl, faults, pack = [] } = options;
-  const files = watchedPaths([...words, ...pack, impl, faults]);
+  const impls = parseVariables(options.vary ?? [], options).find(({ name }) => name === 'impl');
+  const varied = impls?.values.filter((value) => value !== 'reference') ?? [];
+  const files = watchedPaths([...words, ...pack, ...varied, impl, faults]);
   if (files.length === 0) {
     throw new UsageError(
       '--watch needs a file to watch: name a scenario file, or give --impl or --pack',
@@ -52,7 +58,7 @@ async function sweepOnce(
   options: SweepCommandOptions,
   interrupted: AbortSignal,
 ): Promise<number> {
-  return await withReporter(options, interrupted, (reporter) =>
+  return await withReporter({ ...options, runsCsv: options.csv }, interrupted, (reporter) =>
     sweepScenarios(reporter, words, options, interrupted).catch(unlessClosed(ExitCode.interrupted)),
   );
 }
@@ -65,6 +71,8 @@ async function sweepScenarios(
 ): Promise<number> {
   // Remove duplicates, because a second sweep of a scenario would overwrite the first.
   const named = [...new Set(await scenariosLike(words))];
+  if (options.vary !== undefined)
+    return await compare(named, options, jobOf(withSameSeeds(options))(), interrupted, reporter);
   const newJob = jobOf(options);
   const scenarios = await skipIncompatible(named, words, options.impl, interrupted);
   await validateScenarios(scenarios, options, newJob(), interrupted);

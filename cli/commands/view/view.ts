@@ -3,10 +3,11 @@ import { basename, dirname, join, resolve } from 'node:path';
 import pc from 'picocolors';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { Registry } from '../../../harness/define/registry.ts';
-import { spelled } from '../../../report/text/run.ts';
+import { spelled, titleOf } from '../../../report/text/run.ts';
 import { ExitCode } from '../../../harness/judge/exit-code.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
 import {
+  ownFolder,
   prepareFolder,
   runFolder,
   SHRUNK,
@@ -33,10 +34,13 @@ import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { savedTestRun } from '../../../grade/go/saved-trace.ts';
 import type { View } from '../../../harness/define/view.ts';
 import { driftOf } from '../../running/drift.ts';
+import { parseWindow, runForPage } from './window.ts';
 
 export interface ViewCommandOptions extends SubjectOptions {
   /** Path of the page. Default: `page.html` in the run's folder. */
   readonly out?: string;
+  /** The time whose events are drawn, such as `30s..40s`. Default: as much as fits. */
+  readonly window?: string | undefined;
   readonly serve?: boolean;
   /** False for `--no-open`. By default the page is opened if there is a terminal and a display. */
   readonly open?: boolean;
@@ -67,8 +71,10 @@ const SOURCE_NOTE = 'The page contains your source code. To share it without, us
 
 /** `view [plan | folder | scenario]`: repeats a run and writes a page that shows it. */
 export async function viewCommand(what: string, options: ViewCommandOptions): Promise<number> {
+  const window = parseWindow(options.window);
   const test = savedTestRun(what, options);
   if (test !== undefined) {
+    if (window) throw new UsageError("--window cannot be used with a run of the course's tests");
     const out = options.out ?? join(what, 'page.html');
     prepareExport(out);
     const report =
@@ -85,12 +91,12 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     if (runs.info.once) {
       throw new UsageError(`${runs.info.name} is a single measurement, so it has no trace to view`);
     }
-    const report = await runs.run({ ...job, isPictured: true }).catch(blaming(file));
+    const report = await runForPage(runs, job, window).catch(blaming(file));
     if (report === undefined) return ExitCode.interrupted;
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
     const shown = options.source === false ? report : await withRecording(runs, report);
     if (shown === undefined) return ExitCode.interrupted;
-    const isAsSaved = drift === undefined && !isOtherCode && file !== undefined;
+    const isAsSaved = drift === undefined && !isOtherCode && file !== undefined && !window;
     const other = async (name: string): Promise<JobReport | undefined> =>
       isAsSaved ? await otherRun(join(what, name), runs, report, options) : undefined;
     const [shrunk, original] = [await other(SHRUNK), await other(UNSHRUNK)];
@@ -113,9 +119,8 @@ async function otherRun(
   options: ViewCommandOptions,
 ): Promise<JobReport | undefined> {
   if (!existsSync(file)) return undefined;
-  const job = { ...subject(file, options).job, isPictured: true };
-  const report = await runs.run(job).catch(blaming(file));
-  if (report === undefined || report.trace.numbers.event.length > MAX_RECORDS) return undefined;
+  const report = await runForPage(runs, subject(file, options).job, undefined).catch(blaming(file));
+  if (report === undefined) return undefined;
   if (failureKey(report.result) === failureKey(saved.result))
     return options.source === false ? report : await withRecording(runs, report);
   process.stderr.write(`${file} no longer fails in the same way. The page leaves it out.\n`);
@@ -129,7 +134,9 @@ async function otherRun(
 async function withRecording(runs: Runs, report: JobReport): Promise<JobReport | undefined> {
   // A run without a digest has hung or killed its worker, and would do so again.
   if (runs.info.codeHash === undefined || report.result.digest === '') return report;
-  const recorded = await recordRun(runs, report, recordedForPage(report));
+  const recorded = report.picture?.window
+    ? 'it draws only a part of the run'
+    : await recordRun(runs, report, recordedForPage(report));
   if (typeof recorded !== 'string') return recorded;
   process.stderr.write(`${pc.yellow(`The page has no source code: ${recorded}.`)}\n`);
   return withoutRecording(report, recorded);
@@ -197,7 +204,7 @@ function pageOf(
   }
   const registry = new Registry(packs);
   const views = ownViews ?? registry.viewsOf(scenario);
-  const title = `${spelled(verdict)} ${scenario} seed ${seed}`;
+  const title = `${spelled(verdict)} ${titleOf(report.result)} seed ${seed}`;
   const obstacle = ownViews === undefined ? obstacleToChanges(report, remarks) : COURSE_TEST;
   const again = obstacle === undefined ? specOfPlan(registry, report.plan!) : undefined;
   const isLocal = obstacle === undefined && hasUserCode(report.plan!);
@@ -216,13 +223,14 @@ function pageOf(
 
 /** Returns the reason why no page can change a simulated run, or undefined if there is none. */
 function obstacleToChanges(
-  { plan, result, trace }: JobReport,
+  { plan, result, trace, picture }: JobReport,
   remarks: readonly string[],
 ): string | undefined {
   if (remarks.length > 0)
     return 'The current code no longer gives the saved run. Run it again first.';
   if (plan === undefined || result.digest === '')
     return 'Its code hung or crashed, so it left no trace in which to place a fault.';
+  if (picture?.window) return 'The page has only a part of it. Shrink or shorten it first.';
   if (trace.numbers.event.length > MAX_LIVE_RECORDS)
     return `It has more than ${MAX_LIVE_RECORDS} trace records. Shrink or shorten it first.`;
   return undefined;
@@ -261,12 +269,12 @@ function prepareOut(out: string, file: string | undefined): void {
 /**
  * Returns the page's path: in the run's folder, or in the working directory for a standalone plan.
  */
-function defaultOut({ result }: JobReport, file: string | undefined): string {
+function defaultOut({ result, plan }: JobReport, file: string | undefined): string {
   if (file !== undefined) {
     const isKept = existsSync(join(dirname(file), 'result.json'));
     return isKept ? join(dirname(file), 'page.html') : `${basename(file, '.json')}.html`;
   }
-  const folder = runFolder(result.scenario, result.seed);
+  const folder = ownFolder(runFolder(result.scenario, result.seed), plan);
   prepareFolder(folder);
   return join(folder, 'page.html');
 }

@@ -1,0 +1,164 @@
+/** `sweep --vary`: runs one ordinary sweep per row, each with the same seeds. */
+import { seedCount } from '../../../harness/define/seed-range.ts';
+import { shownValue } from '../../../harness/experiment/identity.ts';
+import { faultSettings } from '../../../harness/experiment/settings.ts';
+import type { ComparisonRow } from '../../../harness/files/sweep-file.ts';
+import { ExitCode, worstExitCode } from '../../../harness/judge/exit-code.ts';
+import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { rowName } from '../../../report/compare/comparison.ts';
+import { optionWords } from '../../../report/repro.ts';
+import { planHash } from '../../../report/store/node-output-folder.ts';
+import { jobsFor, type JobsOption } from '../../options/jobs.ts';
+import type { SeedOptions } from '../../options/seeds.ts';
+import type { TargetOptions } from '../../options/target-options.ts';
+import type { Reporter } from '../../reporters/reporter.ts';
+import { placeOf, sweep, type SweepJob } from '../../running/sweep-runs.ts';
+import { Runs } from '../../runs.ts';
+import { combinationsOf, optionsOfRow, parseVariables, VARIED_OPTIONS } from './variables.ts';
+import { availableCores } from '../../../harness/workers/node-cores.ts';
+
+export interface CompareOptions extends TargetOptions, SeedOptions, JobsOption {
+  readonly vary?: readonly string[] | undefined;
+  readonly onlyFailed?: boolean | undefined;
+}
+
+interface Row {
+  readonly scenario: string;
+  readonly options: TargetOptions;
+  readonly place: ComparisonRow;
+}
+
+/** Returns the options with a comparison's default seeds. */
+export function withSameSeeds<O extends CompareOptions>(options: O): O {
+  if (options.duration !== undefined || options.onlyFailed === true) {
+    const other = options.onlyFailed === true ? '--only-failed' : '--duration';
+    throw new UsageError(
+      `--vary cannot be combined with ${other}, because all rows run the same seeds`,
+    );
+  }
+  return (options.seeds ?? options.count) === undefined ? { ...options, count: '10' } : options;
+}
+
+/** Checks every row, then sweeps them in order. Returns the most severe exit code. */
+export async function compare(
+  scenarios: readonly string[],
+  options: CompareOptions,
+  job: SweepJob,
+  interrupted: AbortSignal,
+  reporter: Reporter,
+): Promise<number> {
+  // A single row may be too short to make a pool of workers grow, so all start at once.
+  const seeds = seedCount(job.range);
+  const jobs = options.jobs === undefined ? Math.min(seeds, availableCores()) : jobsFor(options, seeds);
+  const opener = new RowOpener(interrupted, jobs);
+  const codes: number[] = [];
+  let { bail = Infinity } = job;
+  try {
+    const rows: Row[] = [];
+    for (const row of rowsOf(scenarios, options)) rows.push(await checkRow(row, opener, job));
+    for (const row of rows) {
+      if (bail <= 0 || interrupted.aborted) break;
+      const runs = await opener.open(row);
+      const { summary } = await sweep(
+        runs,
+        { ...job, bail, row: row.place },
+        interrupted,
+        reporter,
+      );
+      codes.push(summary.exitCode);
+      bail -= summary.failures;
+    }
+  } finally {
+    await opener.close();
+  }
+  return worstExitCode(interrupted.aborted ? [...codes, ExitCode.interrupted] : codes);
+}
+
+function rowsOf(scenarios: readonly string[], options: CompareOptions): Row[] {
+  const variables = parseVariables(options.vary ?? [], options);
+  const combinations = combinationsOf(variables, scenarios.length);
+  const fixed = optionWords(options).map((word, i, all) =>
+    all[i - 1] === '--loss' ? shownValue('loss', word) : word,
+  );
+  const title = [...scenarios, ...fixed].join(' ');
+  const comparison = planHash([title, variables]).slice(0, 8);
+  const pairs = combinations.flatMap((given) => scenarios.map((scenario) => ({ given, scenario })));
+  return pairs.map(({ given, scenario }, i) => {
+    const values = given.map(([name, value]) => [name, shownValue(name, value)] as const);
+    if (scenarios.length > 1) values.push(['scenario', scenario]);
+    const place = { comparison, title, number: i + 1, of: pairs.length, values };
+    return { scenario, options: optionsOfRow(options, given), place };
+  });
+}
+
+/**
+ * Opens a row, and returns it as it is to run.
+ * @throws an error that names the row, if one of its values is invalid
+ */
+async function checkRow(row: Row, opener: RowOpener, job: SweepJob): Promise<Row> {
+  const runs = await openAsExperiment(row, opener)
+    .then(trySetUp)
+    .catch((error: Error) => {
+      const hint =
+        error.name === 'ParamsError'
+          ? `. The options that can be varied are ${VARIED_OPTIONS.join(', ')}`
+          : '';
+      error.message = `--vary ${rowName(row.place)}: ${error.message}${hint}`;
+      throw error;
+    });
+  placeOf(runs, { ...job, row: row.place });
+  if (row.place.number === 1 && !row.place.values.some(([name]) => name === 'impl'))
+    await runs.warnOfIdleCode();
+  return { ...row, options: runs.options };
+}
+
+/** Starts a run of a user's code, whose set-up rejects the parameters that it cannot obey. */
+async function trySetUp(runs: Runs): Promise<Runs> {
+  if (runs.options.impl !== undefined && runs.options.faults !== 'auto')
+    await runs.run({ from: { seed: '1' }, isTraced: false, maxEvents: 1 });
+  return runs;
+}
+
+/** A row has only the faults that the user names, unless its scenario is a script with its own. */
+async function openAsExperiment(row: Row, opener: RowOpener): Promise<Runs> {
+  if (faultSettings.some((name) => row.options[name] !== undefined)) return await opener.open(row);
+  try {
+    return await opener.open({ ...row, options: { ...row.options, loss: '0' } });
+  } catch (error) {
+    const runs = await opener.open(row);
+    if (runs.info.isScripted === true) return runs;
+    throw error;
+  }
+}
+
+/** Opens rows one after another in the same workers. */
+class RowOpener {
+  private readonly interrupted: AbortSignal;
+  private readonly jobs: number;
+  private runs: Runs | undefined = undefined;
+
+  constructor(interrupted: AbortSignal, jobs: number) {
+    this.interrupted = interrupted;
+    this.jobs = jobs;
+  }
+
+  async open({ scenario, options }: Row): Promise<Runs> {
+    try {
+      return (this.runs = await Runs.next(
+        this.runs,
+        scenario,
+        options,
+        this.interrupted,
+        this.jobs,
+      ));
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.runs?.close();
+    this.runs = undefined;
+  }
+}

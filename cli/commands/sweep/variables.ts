@@ -1,0 +1,103 @@
+/** Parses `--vary`, and turns each combination of its values into the options of a sweep. */
+import { worldChoices } from '../../../harness/define/world-choices.ts';
+import { settingNames } from '../../../harness/experiment/settings.ts';
+import type { ComparisonRow } from '../../../harness/files/sweep-file.ts';
+import { UsageError } from '../../../harness/judge/usage-error.ts';
+import type { TargetOptions } from '../../options/target-options.ts';
+
+const MAX_ROWS = 1000;
+
+/** The options that can be varied. Any other name is a parameter of the scenario. */
+export const VARIED_OPTIONS: readonly string[] = [
+  ...settingNames,
+  ...worldChoices,
+  'input',
+  'impl',
+  'bug',
+];
+
+/** The options that every run has a value for, and that thus cannot be `none`. */
+const NEEDED: readonly string[] = ['servers', 'clients', 'time', 'rate', 'input', ...worldChoices];
+
+export interface Variable {
+  readonly name: string;
+  readonly values: readonly string[];
+}
+
+type Values = ComparisonRow['values'];
+
+/** @throws UsageError if a word is malformed, or its name is already fixed or varied */
+export function parseVariables(words: readonly string[], fixed: TargetOptions): Variable[] {
+  const variables = words.map(parseVariable);
+  for (const [i, { name }] of variables.entries()) {
+    if (variables.findIndex((other) => other.name === name) < i)
+      throw new UsageError(`--vary: ${name} is varied twice; list all its values in one --vary`);
+    const isOption =
+      VARIED_OPTIONS.includes(name) && fixed[name as keyof TargetOptions] !== undefined;
+    if (isOption || fixed.set?.some((pair) => pair.startsWith(`${name}=`)) === true) {
+      const option = isOption ? `--${name}` : `--set ${name}`;
+      throw new UsageError(`--vary: ${name} is both fixed and varied; leave out ${option}`);
+    }
+  }
+  return variables;
+}
+
+function parseVariable(word: string): Variable {
+  const [name = '', list = ''] = word.split(/=(.*)/s).map((part) => part.trim());
+  const values = splitValues(list);
+  if (name === '' || values.includes(''))
+    throw new UsageError(
+      `--vary: expected a name and values, such as servers=3,5,7, not "${word}"`,
+    );
+  const repeated = values.find((value, i) => values.indexOf(value) < i);
+  if (repeated !== undefined)
+    throw new UsageError(`--vary: ${name} has the value ${repeated} twice`);
+  return { name, values };
+}
+
+/** Splits a list at its commas, except inside a JSON string, array or object. */
+function splitValues(list: string): string[] {
+  const values = [''];
+  let depth = 0;
+  for (const [token] of list.matchAll(/"(?:\\.|[^"\\])*"|./gs)) {
+    if (token === '[' || token === '{') depth++;
+    if (token === ']' || token === '}') depth--;
+    if (token === ',' && depth === 0) values.push('');
+    else values[values.length - 1] += token;
+  }
+  return values.map((value) => value.trim());
+}
+
+/**
+ * Returns every combination of values. The last variable changes fastest.
+ * @throws UsageError if there are too many for that number of scenarios
+ */
+export function combinationsOf(variables: readonly Variable[], scenarios: number): Values[] {
+  const rows = variables.reduce((product, { values }) => product * values.length, scenarios);
+  if (rows > MAX_ROWS)
+    throw new UsageError(
+      `--vary: a comparison has at most ${MAX_ROWS} rows, not ${rows}; give fewer values`,
+    );
+  return variables.reduce<Values[]>(
+    (before, { name, values }) =>
+      before.flatMap((row) => values.map((value): Values => [...row, [name, value]])),
+    [[]],
+  );
+}
+
+/** Adds the values of a row to the fixed options. */
+export function optionsOfRow(fixed: TargetOptions, values: Values): TargetOptions {
+  return values.reduce((options, [name, value]) => withValue(options, name, value), fixed);
+}
+
+function withValue(options: TargetOptions, name: string, value: string): TargetOptions {
+  if (!VARIED_OPTIONS.includes(name))
+    return { ...options, set: [...(options.set ?? []), `${name}=${value}`] };
+  if (name === 'impl')
+    return value === 'reference'
+      ? { ...options, reference: undefined }
+      : { ...options, impl: value };
+  if (name === 'input') return { ...options, input: [value] };
+  if (NEEDED.includes(name)) return { ...options, [name]: value };
+  return value === 'none' ? options : { ...options, [name]: value.replaceAll('+', ',') };
+}

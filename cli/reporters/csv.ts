@@ -1,0 +1,60 @@
+import type { SweepHeader } from '../../harness/files/sweep-file.ts';
+import type { RunResult } from '../../harness/judge/result.ts';
+import { quantitiesOf } from '../../harness/measure/quantities.ts';
+import { asName, csvText } from '../../report/export/csv.ts';
+import { storedReproLines } from '../../report/repro.ts';
+import { writeReport } from './report-file.ts';
+import type { Reporter } from './reporter.ts';
+
+/** Some cells of a row, by the names of their columns. */
+type Cells = ReadonlyMap<string, string | number | undefined>;
+
+/** Writes one row per seed of each sweep when the command ends. */
+export function csvReporter(file: string): Reporter {
+  const rows: Cells[][] = [];
+  let header: SweepHeader;
+  return {
+    onSweepStart: (started) => void (header = started),
+    onRun: (result) => void rows.push(sectionsOf(result, header)),
+    onClose() {
+      if (rows.length === 0) return;
+      const names = rows[0]!.map((_, i) => [
+        ...new Set(rows.flatMap((row) => [...row[i]!.keys()])),
+      ]);
+      const cells = rows.map((row) =>
+        row.flatMap((section, i) => names[i]!.map((name) => section.get(name) ?? '')),
+      );
+      writeReport(file, csvText([names.flat(), ...cells]));
+    },
+  };
+}
+
+/** Returns a run's cells in sections, so that a column of only some runs keeps its place. */
+function sectionsOf(result: RunResult, header: SweepHeader): Cells[] {
+  const { seed, verdict, measured, activity } = result;
+  const values = [['scenario', header.target], ...(header.row?.values ?? []), ['seed', seed]];
+  const quantities = (measured === undefined ? [] : quantitiesOf(measured)).map(
+    ({ key, value }) => [key, Number(value.toFixed(3))] as const,
+  );
+  const totals = {
+    latencyP99IsLowerBound: measured?.latency?.atLeast?.includes('p99').toString(),
+    requestedRate: measured?.requestedRate,
+    totalOperations: result.operations,
+    totalMessages: result.sent,
+    lostMessages: activity['lost'],
+    totalCrashes: activity['crashes'],
+    failure: result.reason,
+    command: storedReproLines(header)(seed),
+  };
+  return [
+    new Map(values.map(([name, value]) => [name!, valueCell(name!, value!)])),
+    new Map<string, string | number>([['verdict', verdict], ...quantities]),
+    new Map(Object.entries(totals)),
+  ];
+}
+
+/** Leaves a plain number or percentage a number, unless it names a file. */
+function valueCell(name: string, value: string): string {
+  const isNumber = /^(0|[1-9]\d{0,14})(\.\d+)?%?$/.test(value) && !['impl', 'input'].includes(name);
+  return isNumber || value.includes('..') ? value : asName(value);
+}

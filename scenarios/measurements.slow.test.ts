@@ -1,0 +1,104 @@
+/** Compares measurements with theory. The network adds up to 1 ms per message. */
+import { expect, test } from 'vitest';
+import { parseExperiment } from '../harness/experiment/settings.ts';
+import type { Measurements } from '../harness/measure/measurements.ts';
+import { registry, runExperiment } from './testing/run-experiment.ts';
+import { executeSpec } from '../harness/live/execute-spec.ts';
+import { specOfPlan } from '../harness/live/spec-of-plan.ts';
+import { parseRunSpec } from '../harness/live/parse-run-spec.ts';
+import { nodeHost } from '../harness/run/node-host.ts';
+
+async function measured(...args: Parameters<typeof runExperiment>): Promise<Measurements> {
+  return (await runExperiment(...args)).result.measured!;
+}
+
+function expectBetween(value: number | undefined, least: number, most: number): void {
+  expect(value).toBeGreaterThanOrEqual(least);
+  expect(value).toBeLessThanOrEqual(most);
+}
+
+test('a call to one server takes one round trip of two messages', async () => {
+  const found = await measured('kv', { latency: '10ms', rate: 20, time: '3s' });
+
+  expectBetween(found.callTime.p50, 20, 22);
+  expectBetween(found.messagesPerOperation, 1.95, 2.05);
+  expectBetween(found.throughput, 19, 21);
+  expect(found.isClientBound).toBe(false);
+});
+
+test('an outage of one second shows in the latency, but not in the call time', async () => {
+  const found = await measured('kv', { crash: 'server@1s..2s', time: '3s' });
+
+  // A clerk retries every 100 ms. A third of the operations wait, evenly for up to a second.
+  expectBetween(found.outageMs, 950, 1110);
+  expectBetween(found.recoveries[0]!.answeredAfterMs, 1000, 1110);
+  expectBetween(found.latency!.p90, 700, 820);
+  expectBetween(found.callTime.p90, 0, 2);
+});
+
+test('operations that never start count with their wait so far', async () => {
+  const found = await measured('kv', { crash: 'server@1s', time: '2s' });
+
+  expect(found.latency).toMatchObject({
+    count: 199,
+    atLeast: expect.arrayContaining(['p99']) as unknown,
+  });
+  expectBetween(found.latency!.p99, 950, 1000);
+  expect(found.recoveries[0]!.answeredAfterMs).toBeUndefined();
+  expect(found.isClientBound).toBe(false);
+});
+
+test("in an overload, Little's law gives the throughput, and the queue grows", async () => {
+  const found = await measured('kv', { clients: 5, latency: '50ms', rate: 100, time: '4s' });
+
+  expectBetween(found.throughput, 47, 50);
+  expectBetween(found.latency!.max, 1900, 2150);
+  expect(found).toMatchObject({ isClientBound: true, requestedRate: 100 });
+});
+
+test('the first election is neither an outage nor latency', async () => {
+  const found = await measured('raft', { servers: 3, latency: '5ms', time: '2s' });
+
+  expectBetween(found.startUpMs, 400, 900);
+  expectBetween(found.outageMs, 10, 30);
+  expectBetween(found.latency!.p99, 10, 50);
+  expectBetween(found.throughput, 97, 103);
+});
+
+test.for([1, 3, 7])(
+  'a write passes all %i servers of a chain, and a read only one',
+  async (servers) => {
+    const options = { servers, latency: '10ms', rate: 10, time: '2s' };
+    const { append, get } = (await measured('chain-replication', options)).callTimeByOperation;
+
+    expectBetween(append!.p50 / (servers + 1), 10, 11);
+    expectBetween(get!.p50, 20, 22);
+  },
+);
+
+test('four workers finish a job almost four times as fast as one', async () => {
+  const durationMs = async (servers: number): Promise<number> =>
+    (await measured('mapreduce', { servers, loss: 0, time: '4s' })).untilMs;
+
+  expectBetween((await durationMs(1)) / (await durationMs(4)), 3, 4.2);
+});
+
+test('a time can have several units, and a range can have one', () => {
+  expect(parseExperiment({ time: '1m30s', latency: '5..50ms@1.5..3s' })).toMatchObject({
+    timeMs: 90_000,
+    faults: [{ rangeMs: [5, 50], fromMs: 1500, untilMs: 3000 }],
+  });
+  expect(() => parseExperiment({ time: '30s1m' })).toThrow('not "30s1m"');
+});
+
+test("a page's next seed has the measurements that the command gives for that seed", async () => {
+  const options = { loss: '20%', time: '1s', clients: 2, params: { keys: 1 } };
+  const { wish } = specOfPlan(registry, (await runExperiment('kv', options)).plan)!;
+  const spec = parseRunSpec({ ...wish, plan: undefined, seed: '2' });
+  const { report } = await executeSpec(registry, spec, 'verdict', {
+    host: nodeHost(),
+    clockMs: () => 0,
+  });
+
+  expect(report.result.measured).toEqual(await measured('kv', options, 2));
+});
