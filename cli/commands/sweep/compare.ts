@@ -49,7 +49,8 @@ export async function compare(
 ): Promise<number> {
   // A single row may be too short to make a pool of workers grow, so all start at once.
   const seeds = seedCount(job.range);
-  const jobs = options.jobs === undefined ? Math.min(seeds, availableCores()) : jobsFor(options, seeds);
+  const jobs =
+    options.jobs === undefined ? Math.min(seeds, availableCores()) : jobsFor(options, seeds);
   const opener = new RowOpener(interrupted, jobs);
   const codes: number[] = [];
   let { bail = Infinity } = job;
