@@ -89,6 +89,15 @@ test.for(['lambda', 'spark'])('a client of %s may plan an hour of operations', (
   );
 });
 
+test('the default load and the chain of a long experiment are bounded', () => {
+  const experiment = parseExperiment({ time: '1h', loss: 0 });
+  const { clients, params } = makePlan(registry.scenario('bitcoin'), '1', { experiment });
+
+  expect([clients.flatMap(({ intents }) => intents).length, params['blockMs']]).toEqual([
+    400, 3600,
+  ]);
+});
+
 test('Spark finds out that it can spare one of 60 workers', async () => {
   const { result } = await runExperiment('spark', {
     servers: 60,

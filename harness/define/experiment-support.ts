@@ -26,6 +26,11 @@ export interface ExperimentSupport<P = unknown> {
   readonly operationsParam?: string | undefined;
   /** The default of `--rate`. Default: about the rate of the scenario's own workload. */
   readonly rate?: number | undefined;
+  /**
+   * Lowers the default rate of a long experiment so that it has at most this many operations. Set
+   * it if each operation makes later ones costlier, as an append does. Default: no limit.
+   */
+  readonly maxDefaultOperations?: number | undefined;
   /** @deprecated Declare them as `cannotRestart` in {@link Scenario.cluster}. */
   readonly neverCrash?: readonly string[] | undefined;
   /** @deprecated Declare the servers in {@link Scenario.cluster}. */

@@ -102,7 +102,8 @@ function workOf(
   }
   const ownRate = Math.min(MAX_DEFAULT_RATE, (1000 * clients * each) / healingMs(own)!);
   const atRate = Math.ceil(((rate ?? support.rate ?? ownRate) * timeMs) / 1000);
-  const operations = operationsParam in given ? clients * each : atRate;
+  const limit = rate === undefined ? (support.maxDefaultOperations ?? Infinity) : Infinity;
+  const operations = operationsParam in given ? clients * each : Math.min(limit, atRate);
   if (operations > MAX_OPERATIONS) {
     throw new PlanError(
       `an experiment has at most ${MAX_OPERATIONS} operations, not ${operations}; ` +

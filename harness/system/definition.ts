@@ -257,7 +257,10 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
    */
   readonly cluster?: SystemTopology<P, O>;
   /** Adapts the parameters and the clients to an experiment. Default: they stay as they are. */
-  readonly experiment?: Pick<ExperimentSupport<P>, 'paramsFor' | 'adaptClient' | 'counters'>;
+  readonly experiment?: Pick<
+    ExperimentSupport<P>,
+    'paramsFor' | 'adaptClient' | 'counters' | 'maxDefaultOperations'
+  >;
   /** The default profiles. Default: the `lan` network, with perfect disks and clocks. */
   readonly world?: Partial<Omit<Decisions, 'clients' | 'faults'>>;
   /**

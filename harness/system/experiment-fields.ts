@@ -12,6 +12,9 @@ import { exceededDelayLimits } from './delay-limits.ts';
 
 type Spec = SystemScenario<Phases, Layers, unknown>;
 
+/** The values and files of the workloads only grow, so a run's cost is quadratic in this. */
+const MAX_DEFAULT_OPERATIONS = 3600;
+
 /** @param fields the schemas of the scenario's parameters, by name */
 export function experimentFieldsOf(
   system: ResolvedSystem,
@@ -33,6 +36,7 @@ function experimentSupportOf(
 ): ExperimentSupport<Phases> | undefined {
   if (system.isBuiltIn === true && !name.endsWith('chaos')) return undefined;
   return {
+    ...(system.isBuiltIn === true && { maxDefaultOperations: MAX_DEFAULT_OPERATIONS }),
     ...system.experiment,
     adaptClient(drawn, timeMs, params, random) {
       const client =

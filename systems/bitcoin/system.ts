@@ -23,6 +23,7 @@ import {
 import { DishonestMiner } from './dishonest-miner.ts';
 import { doubleSpend, race } from './figure.ts';
 import { longestChain } from './lesson.ts';
+import { withBoundedChain } from './long-runs.ts';
 import { type BitcoinLayers, bitcoinLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { type ShownBlock, views } from './view.ts';
@@ -154,6 +155,8 @@ export const bitcoin: Pack = defineSystem({
     delayLimits: ({ blockMs }) => ({ blockMs }),
   },
   experiment: {
+    paramsFor: withBoundedChain,
+    maxDefaultOperations: 400,
     counters: ['blocks', 'abandoned blocks'],
     // The declared outages assume that each wallet uses only its own miner.
     adaptClient(client, _, { miners }) {

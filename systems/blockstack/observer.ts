@@ -14,10 +14,10 @@ import {
 import type { BlockstackLayers } from './reference.ts';
 
 /**
- * The number of coins that each user starts with. Each transaction spends one coin, and a user who
- * has to repeat operations needs several per name.
+ * The number of coins that each user has beyond one per operation. Each transaction spends one
+ * coin, and a user who has to repeat operations needs several per name.
  */
-const COINS_PER_USER = 60;
+const SPARE_COINS = 60;
 /** The time that name nodes get to catch up after the users finish, in mean block intervals. */
 const SETTLE_INTERVALS = 300;
 
@@ -45,9 +45,9 @@ export class BlockstackObserver {
   private readonly spent = new Map<string, number>();
 
   constructor(t: Tester<{ readonly blockMs: number }, BlockstackLayers>) {
-    const owners = [...t.clients.map(({ id }) => id), 'x0'];
+    const owners = [...t.clients, { id: 'x0', intents: [] }];
     const network = new BitcoinNetwork(
-      genesisOf(owners.map((id) => [id, COINS_PER_USER])),
+      genesisOf(owners.map(({ id, intents }) => [id, SPARE_COINS + intents.length])),
       t.params.blockMs,
     );
     const { rules } = t.declaredLayers();

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { defineSystem, fleet, notFrom, type Pack, settableMs } from '../../harness/index.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
 import { hasAwkwardInputs } from '../../harness/workload/awkward-inputs.ts';
+import { withBoundedChain } from '../bitcoin/long-runs.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints, type Resolver } from './contract.ts';
 import { jumps, longWalk, skipList } from './figure.ts';
@@ -108,7 +109,11 @@ export const blockstack: Pack = defineSystem({
     // If a block spreads more slowly than the next one is found, most blocks cause a fork.
     delayLimits: ({ blockMs }) => ({ blockMs }),
   },
-  experiment: { counters: ['abandoned blocks'] },
+  experiment: {
+    paramsFor: withBoundedChain,
+    maxDefaultOperations: 200,
+    counters: ['abandoned blocks'],
+  },
   timeouts: ({ blockMs }) => ({ twoBlocks: 2 * blockMs }),
   unrecoverable(_, { observer }) {
     observer.expectAgreement(true);

@@ -28,7 +28,11 @@ export interface ClusterParams {
 }
 
 export type Params = SystemParams<
-  ClusterParams & { readonly readsSnapshots: boolean; readonly hasObserver: boolean },
+  ClusterParams & {
+    readonly readsSnapshots: boolean;
+    readonly hasObserver: boolean;
+    readonly snapshotPauseMs: number;
+  },
   ClientLoad
 >;
 export type ChardonnayScenario = SystemScenario<
@@ -77,21 +81,21 @@ export function startReplica(env: Env, { layers, observer, report }: Context): v
   observer.replicas.set(env.id, layers.makeRangeServer(env, config, layers.rules));
 }
 
-/** The pause between two reads of the background snapshot reader, in ms. */
-const SNAPSHOT_PAUSE_MS = 3;
-
 /**
  * Starts a client that keeps reading snapshots of five accounts, and records them for the checks
  * of snapshots.
  */
-export function startSnapshotReader(env: Env, { layers, observer }: Context): void {
+export function startSnapshotReader(
+  env: Env,
+  { layers, observer, params }: Context & { readonly params: Params },
+): void {
   const client = layers.makeChardonnayClient(env, observer.layout, layers.rules);
   const keys = accounts(5);
   const read = (): void => {
     const calledIn = observer.epoch;
     client.readSnapshot(keys, (values, epoch) => {
       observer.snapshots.push({ epoch, keys, values, calledIn, returnedIn: observer.epoch });
-      env.setTimer(SNAPSHOT_PAUSE_MS, read);
+      env.setTimer(params.snapshotPauseMs, read);
     });
   };
   read();

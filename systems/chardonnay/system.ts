@@ -37,6 +37,8 @@ import { snapshotsShowEpochs } from './snapshot-check.ts';
 import { views } from './view.ts';
 
 const GIVE_UP_MS = 1000;
+/** The number of snapshots that the checks can afford in a long experiment. */
+const MAX_SNAPSHOTS = 10_000;
 
 export const chardonnay: Pack = defineSystem({
   name: 'chardonnay',
@@ -70,6 +72,7 @@ export const chardonnay: Pack = defineSystem({
         "serve read-only transactions from the previous epoch's snapshot, which may be stale",
       ),
     hasObserver: z.boolean().default(true).describe('add a node that keeps reading snapshots'),
+    snapshotPauseMs: settableMs(1, 3, 'pause between two snapshots of the node `observer`'),
   },
   defaults: { operations: 15, thinkMs: 60, warmUpMs: 500 },
   sizes: ['ranges', 'replicas'],
@@ -130,8 +133,14 @@ export const chardonnay: Pack = defineSystem({
       ...raftDelayLimit(replicas),
     }),
   },
-  // `chardonnay/chaos` shortens this timeout to provoke aborts.
-  experiment: { paramsFor: () => ({ giveUpMs: GIVE_UP_MS }), counters: ['commits', 'aborts'] },
+  experiment: {
+    paramsFor: (timeMs, { snapshotPauseMs }) => ({
+      // `chardonnay/chaos` shortens this timeout to provoke aborts.
+      giveUpMs: GIVE_UP_MS,
+      snapshotPauseMs: Math.max(snapshotPauseMs, Math.ceil(timeMs / MAX_SNAPSHOTS)),
+    }),
+    counters: ['commits', 'aborts'],
+  },
   timeouts: ({ leaseEpochs, epochMs, giveUpMs }) => ({
     lease: leaseEpochs * epochMs,
     giveUp: giveUpMs,

@@ -122,6 +122,7 @@ export const frangipani: Pack = defineSystem({
     // A server writes only in the first two thirds of a lease, which must cover the next renewal.
     delayLimits: ({ leaseMs }) => ({ leaseMs: leaseMs / 3 }),
   },
+  experiment: { counters: ['expired leases', 'recoveries'] },
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, 'write margin': leaseMs / 3 }),
   scenarios: [...scenarios, ...families],
   measurements: [writeSharing],

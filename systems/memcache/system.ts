@@ -139,6 +139,14 @@ export const memcache: Pack = defineSystem({
     groups: (params) => ({ caches: cachesOf(params) }),
     fixedRoles: (params) => ({ master: [regionsOf(params)[0]!.database] }),
   },
+  experiment: {
+    counters: [
+      'reads from the cache',
+      'reads from the gutter',
+      'reads from the database',
+      'stale reads',
+    ],
+  },
   timeouts: () => ({ repeat: REPEAT_MS }),
   world: { profile: 'wan' },
   chaos: () => ({ profiles: ['wan', 'wan', 'lan', 'madsim', 'vopr'] }),

@@ -1,0 +1,16 @@
+import type { JsonObject } from '../../harness/define/plan.ts';
+import { MAX_TIME_MS } from '../../harness/experiment/settings.ts';
+
+/** A node stores the unspent coins of every block, so its memory is quadratic in this number. */
+const MAX_BLOCKS = 1000;
+
+/** Returns the parameters that slow a blockchain down if an experiment would have more blocks. */
+export function withBoundedChain(
+  timeMs: number,
+  { blockMs, convergeMs }: { readonly blockMs: number; readonly convergeMs: number },
+): JsonObject {
+  const factor = Math.ceil(timeMs / (MAX_BLOCKS * blockMs));
+  return factor > 1
+    ? { blockMs: factor * blockMs, convergeMs: Math.min(MAX_TIME_MS, factor * convergeMs) }
+    : {};
+}
