@@ -32,7 +32,7 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
     ['replay .faultlab/latest --step', 'step forwards and backwards, and try other faults'],
     ['replay .faultlab/latest --debug', 'stop a debugger in your code, at the failure'],
     ['replay kv/chaos --seed 7 --why 120', 'show the events that caused event 120'],
-    ['replay .faultlab/latest --node s0 --until 800', 'follow s0 for the first 800 ms'],
+    ['replay .faultlab/latest --node s0 --until 800', 'show what s0 holds after 800 ms'],
   ],
   play: [
     ['play', 'crash and partition a Raft cluster in the browser'],

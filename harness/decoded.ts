@@ -57,3 +57,12 @@ function revived(_: string, part: unknown): unknown {
   const map = Object.fromEntries(part as [string, unknown][]);
   return Object.keys(map).length === part.length ? map : part;
 }
+
+/**
+ * Returns true for a change with which the labs' persister only manages its numbered files.
+ * @param path the name of the file, and then the fields that lead to the change
+ */
+export function isHousekeeping(diskCall: string, [file, field]: readonly unknown[]): boolean {
+  if (diskCall === 'remove') return /^raft\/\d+$/.test(String(file));
+  return field === 'first' && (file === 'raft/state' || file === 'raft/unfinished');
+}

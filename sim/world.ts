@@ -1,7 +1,7 @@
 import { isDiskFailure } from './disk/disk-error.ts';
 import type { DiskStore } from './disk/disk-store.ts';
 import { Buggify } from './faults/buggify-points.ts';
-import { Faults, type FaultWorld } from './faults/faults.ts';
+import { type DescribedFault, Faults, type FaultWorld } from './faults/faults.ts';
 import type { FaultAction, FaultNow } from './faults/kinds.ts';
 import { Guard } from './guard/guard.ts';
 import { Strict } from './guard/strict.ts';
@@ -413,6 +413,11 @@ export class World implements FaultWorld {
   /** The active periods, in µs, of the faults that affected something. */
   get faultTimes(): Faults['timesInForce'] {
     return this.faults.timesInForce;
+  }
+
+  /** Returns the text and the period with which reports describe a fault that has started. */
+  describedFault(id: string): DescribedFault {
+    return this.faults.described(id);
   }
 
   probe(name: string): void {

@@ -26,10 +26,10 @@ export function addReplay(root: Command): void {
     .argument('<run>', RUN)
     .option('--seed <seed>', SEED)
     .option('--from <ms>', 'hide the events before this simulated time')
-    .option('--until <ms>', 'hide the events after this time, and print the state of every node')
+    .option('--until <ms>', 'hide the events after this time, and print the state of the nodes')
     .option(
       '--node <id>',
-      'show only events that involve this node; if repeated, show the events of these nodes ' +
+      'show only the events and the state of this node; if repeated, show those of these nodes ' +
         'and the messages between them',
       collect,
     )
@@ -44,7 +44,7 @@ export function addReplay(root: Command): void {
         'shard:11, and the faults',
     )
     .option('--topic <name,...>', `show only these topics: ${topics.join(', ')}`, collect)
-    .option('--event <n|n..m>', 'show only these events, with their full payloads and code')
+    .option('--event <n|n..m>', 'show only these events, with their code, payloads and senders')
     .option(
       '--log [name]',
       'print only what your code prints, with the faults; in Go, first turn on its logging, as ' +
@@ -58,7 +58,7 @@ export function addReplay(root: Command): void {
       collect,
     )
     .option('--why <event>', 'show only the chain of events that caused this event')
-    .option('--state', 'print the state of every node at the end')
+    .option('--state', 'print the state of the nodes at the end')
     .option(
       '--all',
       'also show timers and repeated messages; with --why, --field or --grep, fold nothing',

@@ -36,7 +36,9 @@ test('a file of faults needs no IDs, and adds to the named faults', async () => 
   writeFileSync(join(cwd, 'pause.json'), '[{"kind": "pause", "node": "server", "atMs": 500}]');
   const { out } = await faultlab('run kv --time 1s --loss 0.1 --faults pause.json');
 
-  expect(out).toMatch(/^ {2}faults +lose 10% of the messages, pause server at 0.5 s$/m);
+  expect(out).toMatch(
+    /^ {2}faults +lose 10% of the messages, pause server from 0.5 s to [\d.]+ s$/m,
+  );
 });
 
 test('a sweep does not demand the probes that one server cannot reach', async () => {

@@ -39,15 +39,31 @@ export default defineScenario({ name: 'desk', description: 'a stall', maxSimMs: 
 
 const faultlab = (line: string) => run(line.split(' '), { cwd });
 
-test('a stall names its old value, and ends with a command that lists its changes', async () => {
+test('a stall names its old value, and says how to list its changes', async () => {
   const { out } = await faultlab('run desk.ts --no-shrink');
-  const [, question] = /Ask the run: npx faultlab (.*)/.exec(out) ?? [];
+  const [, question] = /Ask the run: npx faultlab (.*) --event N/.exec(out) ?? [];
 
   expect(out).toMatch(/desk\.ts:6 +desk +seat\.isBusy = true +\(set at \S+ by desk\.ts:8\)/);
   expect(out).not.toContain('tick was called');
-  expect((await faultlab(question!)).out).toMatch(
+  expect((await faultlab(`${question} --field isBusy`)).out).toMatch(
     /desk\.ts:8 .*\n.* desk +#seats\[0\]\.isBusy: false -> true +<- book .*client.*\n$/,
   );
+});
+
+test('a line has the number with which --event shows its code and its sender', async () => {
+  const timeline = await faultlab('replay desk.ts --grep row:11');
+  const [, event] = /^ +\S+ #(\d+) +desk +book /m.exec(timeline.out) ?? [];
+  const { out } = await faultlab(`replay desk.ts --event ${event}`);
+
+  expect(out).toMatch(/desk\.ts:8 .*false -> true[^]*client sent book to desk in event \d+\./);
+  expect(out).toMatch(/builds the message[^]*> +21 \| +const args = [^]*row = 11/);
+});
+
+test('--node --until starts with the state of that node, and has no report', async () => {
+  const { out } = await faultlab('replay desk.ts --node desk --until 1s');
+
+  expect(out).toMatch(/^Node state at 1000\.000 ms\n {2}desk +up[^]*The last 10 of \d+ events/);
+  expect(out).not.toMatch(/client +up|Timeline/);
 });
 
 test('--field folds a long list by statement', async () => {
@@ -66,6 +82,10 @@ test('--grep finds a whole number, and keeps it in an abbreviated value', async 
 
 test.each([
   ['desk.ts --until 1s', /#seats = \[\{isBusy:true\}\] +\(\S+ s, desk\.ts:8\)/],
+  ['desk.ts --field #seats.length', /1 change of #seats\.length[^]*#seats\.length = 1/],
+  ['desk.ts --field seats[row]?.isBusy', /isBusy: false -> true[^]*is about all of seats/],
+  ['desk.ts --more --until 0', /^(?![^]*ErrBusy\} +<-)[^]*old values/],
+  ['desk.ts --event 1 --node client', /None of these events involves client/],
   ['desk.ts --field isBuzy', /no node sets a field "isBuzy" in this run; similar names: isBusy/],
   ['desk.ts --field seats --from 1s', /has no change\. The whole run has 4 changes, .* on desk/],
   ['desk.ts --field seats[', /expected a name or a path/],

@@ -1,9 +1,9 @@
-import { topics, type Topic, type Trace } from '../../sim/index.ts';
+import { topics, type Topic, type Trace, type TraceRecord } from '../../sim/index.ts';
 import type { Recording } from '../../harness/record/recording.ts';
 import { periodicMessages } from '../../report/trace/periodic.ts';
 import { causesOf } from '../../report/trace/event-groups.ts';
-import { HeldState } from '../../report/trace/held-state.ts';
-import { statesAt } from '../../report/trace/state-at.ts';
+import { HeldState, type HeldGroup } from '../../report/trace/held-state.ts';
+import { statesAfter, type NodeState } from '../../report/trace/state-at.ts';
 import { eventLines, eventRecords } from '../../report/text/event.ts';
 import { stateLines } from '../../report/text/state.ts';
 import { tracePage } from '../../report/text/trace.ts';
@@ -33,7 +33,7 @@ export interface View {
   readonly events?: readonly [number, number] | undefined;
   /** The event whose causes to show. */
   readonly why?: number | undefined;
-  /** Whether to print the state of every node at the end. */
+  /** Whether to print the state of the nodes at the end of the selection. */
   readonly hasState: boolean;
   readonly isLines: boolean;
 }
@@ -89,30 +89,59 @@ export function* viewLines(
   width: number,
   recording?: Recording,
 ): Generator<string, undefined> {
-  const { filter, why, events, hasState, isLines } = view;
-  const { isComplete } = filter;
+  const { filter, why, events, hasState } = view;
+  const { isComplete, nodes } = filter;
+  const state = hasState ? heldLines(trace, view, width, recording) : [];
+  if (startsWithState(view)) yield* [...state, ''];
   if (why !== undefined) yield* whyLines(trace, why, { width, isComplete });
-  else if (events !== undefined) yield* eventLines(trace, events[0], events[1], width, recording);
-  else {
-    const isFolded = isComplete === true ? undefined : periodicMessages(trace);
-    let isEmpty = true;
-    for (const line of tracePage(trace, (record) => matches(record, filter), {
-      width,
-      isLines,
-      isFolded,
-    })) {
-      isEmpty = false;
-      yield line;
+  else if (events === undefined) yield* selectedLines(trace, view, width);
+  else yield* eventLines(trace, events[0], events[1], width, { recording, nodes });
+  if (hasState && !startsWithState(view)) yield* ['', ...state];
+}
+
+/** Returns true if a view asks what some nodes hold. The state of all nodes ends a trace. */
+export function startsWithState({ hasState, filter }: View): boolean {
+  return hasState && filter.nodes !== undefined;
+}
+
+/** The number of events that follow the state of a node, unless the user selects others. */
+const RECENT_EVENTS = 10;
+
+function* selectedLines(trace: Trace, view: View, width: number): Generator<string, undefined> {
+  const { filter, isLines } = view;
+  const { isComplete, fromMs, topics: chosen } = filter;
+  let first = 0;
+  if (startsWithState(view) && (isComplete ?? fromMs ?? chosen) === undefined) {
+    const own = [...trace].filter((record) => matches(record, filter));
+    const events = [...new Set(own.map(({ event }) => event))];
+    if (events.length > RECENT_EVENTS) {
+      first = events.at(-RECENT_EVENTS)!;
+      yield `The last ${RECENT_EVENTS} of ${events.length} events (--from 0 shows all):`;
     }
-    if (isEmpty && isComplete !== true) yield 'No events match. --all also shows timers.';
   }
-  if (!hasState) return;
-  yield '';
+  const isFolded = isComplete === true || first > 0 ? undefined : periodicMessages(trace);
+  const isShown = (record: TraceRecord): boolean =>
+    record.event >= first && matches(record, filter);
+  let isEmpty = true;
+  for (const line of tracePage(trace, isShown, { width, isLines, isFolded })) {
+    isEmpty = false;
+    yield line;
+  }
+  if (isEmpty && isComplete !== true) yield 'No events match. --all also shows timers.';
+}
+
+function heldLines(trace: Trace, view: View, width: number, recording?: Recording): string[] {
   const [held, event] = [new HeldState(trace, recording), stateEventOf(trace, view)];
-  yield* stateLines(trace, momentUs(trace, view), width, (node) =>
-    filter.nodes?.includes(node) === false ? [] : held.groupsAfter(node, event),
-  );
-  yield* held.notesAfter(event);
+  const groupsOf = (node: string): HeldGroup[] => held.groupsAfter(node, event);
+  return [
+    ...stateLines(trace, momentUs(trace, view), width, groupsOf, statesOf(trace, view)),
+    ...held.notesAfter(event),
+  ];
+}
+
+function statesOf(trace: Trace, view: View): NodeState[] {
+  const [states = []] = statesAfter(trace, [stateEventOf(trace, view)]);
+  return states.filter(({ node }) => view.filter.nodes?.includes(node) ?? true);
 }
 
 /** Yields the selected records for `--json`, followed by the node states if they were requested. */
@@ -123,12 +152,12 @@ export function* viewData(
 ): Generator<object, undefined> {
   const { filter, why, events } = view;
   if (why !== undefined) yield* causesOf(trace, why).map((link) => link.event);
-  else if (events !== undefined) yield* eventRecords(trace, events[0], events[1]);
+  else if (events !== undefined) yield* eventRecords(trace, events[0], events[1], filter.nodes);
   else for (const record of trace) if (matches(record, filter)) yield record;
   if (!view.hasState) return;
   const atUs = momentUs(trace, view);
   const [held, event] = [new HeldState(trace, recording), stateEventOf(trace, view)];
-  const nodes = statesAt(trace, atUs).map((state) => ({
+  const nodes = statesOf(trace, view).map((state) => ({
     ...state,
     ...(recording?.state && { objects: held.groupsAfter(state.node, event) }),
   }));

@@ -149,12 +149,13 @@ export class Excerpts {
         const one = ran.get(line);
         const text = source[line - 1] || (one?.site.text ?? '');
         if (one === undefined) return { line, text, values: [], distance };
-        const { timeUs } = one.event.record;
+        const [{ timeUs }, entry] = [one.event.record, graph.functionOf(one)];
         return {
           line,
           text,
           within: one.site.within,
-          isOfOtherCall: one.parent !== step.parent,
+          functionLine: entry === graph.functionOf(step) ? undefined : entry?.line,
+          isOfOtherCall: entry !== undefined && one.parent !== step.parent,
           values: this.values.of(one),
           timeUs,
           distance,
@@ -182,16 +183,7 @@ export class Excerpts {
 
   /** Returns one excerpt for each function on a trail, the nearest first. */
   ofTrail(trail: readonly Lead[], shown: readonly CitedStep[]): Excerpt[] {
-    const named = this.graph.recording.sites.filter(
-      ({ kind, text, within }) => kind === 'function' && text.startsWith(`${within}(`),
-    );
-    const starts = groupBy(named, ({ file, within }) => `${file} ${within}`);
-    // Two functions can have the same name, such as a handler and the method that it calls.
-    const functionOf = ({ step: { site } }: Lead): string => {
-      const name = `${site.file} ${site.within}`;
-      const own = site.within === '' ? undefined : starts.get(name);
-      return `${name} ${own?.findLast(({ line }) => line <= site.line)?.line}`;
-    };
+    const functionOf = ({ step }: Lead): unknown => this.graph.functionOf(step) ?? step.site.within;
     const leads = trail
       .filter(({ step: { site } }) => site.kind !== 'function' && site.kind !== 'resume')
       .filter(({ step }) => shown.every((one) => one.step.parent !== step.parent));

@@ -7,13 +7,12 @@ import { describeThrown, type TraceRecord } from '../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { JobReport } from '../../harness/run/job.ts';
-import { nextQuestion } from '../questions/next-question.ts';
 import { oldValues } from '../stall/old-values.ts';
 import { breakingSteps, failingSteps } from './breaking-steps.ts';
-import { Excerpts } from './excerpts.ts';
+import { Excerpts, type CitedStep } from './excerpts.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
 import { DependencyGraph } from './graph.ts';
-import { judgedResult } from './judged-result.ts';
+import { judgedSteps } from './judged-result.ts';
 import { lostValue } from './lost-value.ts';
 import { pendingCalls } from './pending-calls.ts';
 import { NO_RECORDING, type Recording } from '../../harness/record/recording.ts';
@@ -50,7 +49,18 @@ export function explain(run: ExplainedRun): Explanation {
     const step = graph.step(id);
     return step === undefined ? [] : [{ step, remark }];
   });
-  const breaking = isStall ? [] : breakingSteps(graph, result, subject);
+  const lowerFiles = graph.filesHandling(focus?.lowerLayerNames);
+  const isAnyLayer =
+    result.verdict === 'crash' ||
+    subject.fields.length > 0 ||
+    graph.steps.every(({ site }) => lowerFiles.has(site.file));
+  // A lower layer runs in most events, so it is cited only for its own state, errors and calls.
+  const isCitable = ({ step }: CitedStep): boolean =>
+    isAnyLayer ||
+    !lowerFiles.has(step.site.file) ||
+    step.id === recording.rejectedStep ||
+    (recording.isInCall === true && step.id === recording.failedStep);
+  const breaking = isStall ? [] : breakingSteps(graph, result, subject).filter(isCitable);
   const pending = result.class === 'liveness' ? pendingCalls(graph, subject) : [];
   // The result of a client only reveals what has happened to the data.
   const isRevealed = [...given, ...breaking].every(
@@ -67,14 +77,12 @@ export function explain(run: ExplainedRun): Explanation {
       : undefined;
   const cited = given.length > 0 ? given.slice(0, 2) : breaking;
   const found = damage?.finding !== undefined || cited.length === 0 ? (damage?.steps ?? []) : cited;
-  const judged = isStall || found.length > 0 ? undefined : judgedResult(graph, result, subject);
-  const main = judged === undefined ? found : [judged];
+  const main = isStall || found.length > 0 ? found : judgedSteps(graph, result, subject, isCitable);
   const excerpts = new Excerpts(graph);
   const missing = found.length > 0 ? [] : missingSources(graph, trail);
-  const old = result.class === 'liveness' ? oldValues(graph, trace, focus?.lowerLayerNames) : [];
+  const old = result.class === 'liveness' ? oldValues(graph, trace, lowerFiles) : [];
   return {
     oldValues: old,
-    question: nextQuestion(graph, old, main[0]?.step),
     findings: [...(recording.findings ?? []), ...[damage?.finding ?? []].flat()],
     stacks: pending.map(({ title, steps }) => ({ title, frames: excerpts.framesOf(steps) })),
     excerpts: main.map((cited) => excerpts.of(cited)),

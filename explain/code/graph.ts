@@ -127,10 +127,33 @@ export class DependencyGraph {
   sourceOf(step: GraphStep, read: Read): GraphStep | undefined {
     const source = this.step(read.from);
     if (read.from === undefined) return this.isInput(step) ? this.senderOf(step, read) : undefined;
-    if (source === undefined || this.isInput(source)) {
-      return source && (this.senderOf(source, read) ?? source);
-    }
+    if (source === undefined) return undefined;
+    const input = this.inputBehind(source, read);
+    const sender = input && this.senderOf(input, read);
+    if (sender !== undefined || input === source) return sender ?? source;
     return source.site.kind === 'function' ? (this.step(source.parent) ?? source) : source;
+  }
+
+  /** Follows the copies of the object that holds a value, such as a reply, back to its arrival. */
+  private inputBehind(step: GraphStep | undefined, read: Read): GraphStep | undefined {
+    if (step === undefined || this.isInput(step)) return step;
+    if (step.value === read.value || step.site.kind === 'assignment') return undefined;
+    const copied = step.reads.findLast(({ kind }) => kind === 'object')?.from;
+    return this.inputBehind(this.step(step.site.kind === 'function' ? step.parent : copied), read);
+  }
+
+  /** Returns the start of the function in which a step ran. Names do not identify functions. */
+  functionOf(step: GraphStep): Site | undefined {
+    return this.step(callOf(step))?.site;
+  }
+
+  /** Returns the files whose code handles the requests with some names. */
+  filesHandling(names: RegExp | undefined): Set<number | undefined> {
+    return new Set(
+      this.index.events
+        .filter(({ record }) => record.kind === 'message' && names?.test(record.label))
+        .map((one) => this.stepsOf(one).find(({ site }) => site.kind === 'condition')?.site.file),
+    );
   }
 
   /** Returns true if a step receives its values from code that is not recorded. */

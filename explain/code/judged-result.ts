@@ -13,10 +13,29 @@ const COPIES_MAX = 20;
 export const HANDOVER_EVENTS = 5;
 
 /**
+ * Returns the origin of what a check has judged. If a node has broken a rule in another way than
+ * by its result, as by an exit, the statement at which its code has stopped comes first.
+ */
+export function judgedSteps(
+  graph: DependencyGraph,
+  result: RunResult,
+  subject: SubjectParts,
+  isCitable: (cited: CitedStep) => boolean,
+): CitedStep[] {
+  const origin = [judgedResult(graph, result, subject) ?? []].flat().filter(isCitable);
+  if (result.rule === undefined || origin[0]?.remark === 'produces the result') return origin;
+  const last = graph
+    .stepsOf(graph.index.at(subject.events[0] ?? result.event ?? -1))
+    .filter(({ site, event }) => site.kind !== 'resume' && event.node === subject.nodes.join())
+    .map((step) => ({ step, remark: 'its last statement before the check' }));
+  return [...last.filter(isCitable).slice(-1), ...origin];
+}
+
+/**
  * Returns the origin of the result of the operation that a check has named, or of the result or
  * reply that its message quotes. Returns undefined if the check is about neither.
  */
-export function judgedResult(
+function judgedResult(
   graph: DependencyGraph,
   { event: last = -1, reason = '', story = [], rule }: RunResult,
   { events, nodes }: SubjectParts,
@@ -63,7 +82,7 @@ function quotesResult(message: string, { value = '' }: GraphStep): boolean {
 }
 
 /** Returns the statement that has made a value which the user's code gave up in an event. */
-function originIn(
+export function originIn(
   graph: DependencyGraph,
   event: RunEvent | undefined,
   value: unknown,

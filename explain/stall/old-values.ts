@@ -9,7 +9,6 @@ import { isChange, type Origin, type Read, type Site } from '../../harness/recor
 import { isEvent, type TraceRecord } from '../../sim/index.ts';
 import type { DependencyGraph, GraphStep } from '../code/graph.ts';
 import { isNodeStart } from '../code/run-index.ts';
-import { fieldToAsk } from '../questions/next-question.ts';
 
 /** The last part of a run is this share of its time. */
 const LAST_SHARE = 0.25;
@@ -31,22 +30,15 @@ interface OldUse extends Use {
 /**
  * Returns the values that a condition reads itself first, and among those the ones that the fewest
  * nodes share.
- * @param lowerLayer matches the messages of a layer whose values count only if there are no others
+ * @param lowerFiles the files of a layer whose values count only if there are no others
  */
 export function oldValues(
   graph: DependencyGraph,
   trace: Iterable<TraceRecord>,
-  lowerLayer: RegExp | undefined,
+  lowerFiles: ReadonlySet<number | undefined>,
 ): OldValue[] {
   const fromUs = (1 - LAST_SHARE) * (graph.index.events.at(-1)?.record.timeUs ?? 0);
   const all = oldUses(graph, trace, fromUs);
-  const lowerFiles = new Set(
-    graph.index.events
-      .filter(({ record }) => record.kind === 'message' && lowerLayer?.test(record.label))
-      .map(
-        (event) => graph.stepsOf(event).find(({ site }) => site.kind === 'condition')?.site.file,
-      ),
-  );
   const upper = all.filter(({ reader }) => !lowerFiles.has(reader.site.file));
   const frameOf = ({ file, line, within }: Site): StackFrame => {
     return { path: graph.recording.files[file]!.path, line, within };
@@ -65,14 +57,13 @@ export function oldValues(
       const own = same.filter((one) => one.read.name === read.name);
       return {
         value: { name: read.name, value: read.value, kind: read.kind },
-        field: fieldToAsk(read),
         nodes: [...new Set(own.map((one) => one.reader.event.node ?? ''))].toSorted(byName),
         ...{ reader: frameOf(reader.site), writer: frameOf(writer), step: read.from! },
         ...{ event: written.event, timeUs: written.timeUs },
       };
     });
   // The statements take turns, so that the elements of one list do not displace all other values.
-  const byWriter = groupBy(values, ({ field, writer }) => `${field} ${writer.path} ${writer.line}`);
+  const byWriter = groupBy(values, ({ writer }) => `${writer.path} ${writer.line}`);
   return [...byWriter.values()]
     .flatMap((same) => same.map((one, turn) => ({ one, turn })))
     .toSorted((a, b) => a.turn - b.turn)
@@ -115,9 +106,9 @@ function oldUses(graph: DependencyGraph, trace: Iterable<TraceRecord>, fromUs: n
     const writer = sites[origin!.site]!;
     if (writer.kind === 'function' && !isDirect(use)) return [];
     // A node that starts late, or again, also sets its constants then.
+    const field = /(\w+)\??\.(?:length|size)$/.exec(use.read.name)?.[1] ?? use.read.field;
     const isAssignedElsewhere = ({ target, within }: Site): boolean =>
-      within !== writer.within &&
-      target?.split(/[.[]/).includes(fieldToAsk(use.read) ?? '') === true;
+      within !== writer.within && target?.split(/[.[]/).includes(field ?? use.read.name) === true;
     const isConstant = isNodeStart(written) || writer.within === 'constructor';
     return isConstant && !sites.some(isAssignedElsewhere) ? [] : [{ ...use, writer, written }];
   });

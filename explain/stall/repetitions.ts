@@ -121,7 +121,6 @@ function loopOf(steps: readonly Fact[], calm: Period): Repetition[] {
   );
   const found = [...recurring].flatMap((group) => {
     const exact = [...groupBy(group, (fact) => `${linkOf(fact)} ${texts.get(fact)}`).values()]
-      .filter((same) => recurs(same, calm))
       .flatMap((same) => lastSeries(same, calm))
       .toSorted(byTime);
     if (exact.length > 0 && 2 * since(exact, newUs).length >= since(group, newUs).length)
@@ -129,7 +128,7 @@ function loopOf(steps: readonly Fact[], calm: Period): Repetition[] {
     const links = [...groupBy(since(group, risingUs), linkOf).values()];
     // A few occurrences on a link cannot show that it has stopped.
     const live = links.filter((own) => own.length < 2 * ROUNDS_MIN || recurs(own, calm));
-    return [live.flat().toSorted(byTime)].filter((facts) => recurs(facts, calm));
+    return [lastSeries(live.flat().toSorted(byTime), calm)].filter(({ length }) => length > 0);
   });
   return found.map((facts) => ({ facts, unanswered: [] }));
 }
@@ -143,25 +142,19 @@ function since(facts: readonly Fact[], fromUs: number): Fact[] {
 }
 
 /** Returns true if a step has had several rounds in a period, and has not stopped. */
-function recurs(facts: readonly Fact[], { fromUs, endUs }: Period): boolean {
-  const own = since(facts, fromUs);
-  return own.length >= ROUNDS_MIN && endUs - own.at(-1)!.timeUs <= maxPauseUs(own);
+function recurs(facts: readonly Fact[], period: Period): boolean {
+  return lastSeries(facts, period).length > 0;
 }
 
-/**
- * Returns the longest pause after which a step still counts as repeated. It follows from the
- * second longest interval, because a single one may lie between two bursts that are no loop.
- */
-function maxPauseUs(facts: readonly Fact[]): number {
-  const intervals = facts.slice(1).map(({ timeUs }, i) => timeUs - facts[i]!.timeUs);
-  return PAUSE_FACTOR * intervals.toSorted((a, b) => b - a)[1]!;
-}
-
-/** Returns a step's occurrences in a period, and those that lead up to it without a pause. */
-function lastSeries(facts: readonly Fact[], { fromUs }: Period): Fact[] {
+/** Returns the occurrences that lead up to a period's end without a pause, if they are several. */
+function lastSeries(facts: readonly Fact[], { fromUs, endUs }: Period): Fact[] {
   const own = since(facts, fromUs);
-  const pauseUs = maxPauseUs(own);
-  let first = facts.length - own.length;
-  while (first > 0 && facts[first]!.timeUs - facts[first - 1]!.timeUs <= pauseUs) first--;
-  return facts.slice(first);
+  if (own.length < ROUNDS_MIN) return [];
+  const intervals = own.slice(1).map(({ timeUs }, i) => timeUs - own[i]!.timeUs);
+  // The longest interval may lie between two bursts that are no loop, so the second one counts.
+  const pauseUs = PAUSE_FACTOR * intervals.toSorted((a, b) => b - a)[1]!;
+  const pause = facts.findLastIndex(
+    (one, i) => (facts[i + 1]?.timeUs ?? endUs) - one.timeUs > pauseUs,
+  );
+  return facts.length - pause > ROUNDS_MIN ? facts.slice(pause + 1) : [];
 }

@@ -81,3 +81,8 @@ test('leaves a repetition that has ended in the stem', async () => {
   expect(stem[0]).toMatch(/^a get .* times until 4\./);
   expect(loop).toEqual(['b get {} returns busy <- c, 50 times']);
 });
+
+test('does not call a burst at the start and a request at the end a loop', async () => {
+  const { loop } = await stallOf((env, n) => (n < 8 || n === 99) && env.call('a', 'get', {}));
+  expect(loop).toEqual([]);
+});

@@ -2,7 +2,7 @@
 import { lowerBound } from '../../harness/lists.ts';
 import { reachableObjects, type Held, type StateChange } from '../../harness/record/state-log.ts';
 import { keysNamed, pathTo } from './field-path.ts';
-import type { Key, ObjectHistory } from './object-history.ts';
+import { SIZE_KEYS, type Key, type ObjectHistory } from './object-history.ts';
 import { placesOf } from './state-tree.ts';
 
 /** One change of a field. */
@@ -128,6 +128,8 @@ class FieldSearch {
   ): (readonly [Key, old: Held | undefined, value: Held | undefined])[] {
     const read = (key: Key, when: number): Held | undefined =>
       this.history.member(id, key, { order: when })?.value;
+    if (step !== undefined && step === SIZE_KEYS[this.history.object(id).kind])
+      return [[step, read(step, order - 1), read(step, order)]];
     if (keys !== undefined)
       return keys.map((key, i) => [key, read(key, order - 1), values[i] ?? undefined]);
     if (step === undefined) {

@@ -1,16 +1,18 @@
 /** Reads and writes the paths that name a part of a node's state, such as `log[3].term`. */
 import type { StateObject } from '../../harness/record/state-log.ts';
 import { capturedText } from '../../harness/value-text.ts';
-import type { Key } from './object-history.ts';
+import { SIZE_KEYS, type Key } from './object-history.ts';
 
 /** Matches one step of a path: a key in brackets, which may have quotes, or a name. */
-const STEP = /\["((?:[^"\\]|\\.)*)"\]|\['([^']*)'\]|\[([^\]]+)\]|(?:^|\.)([^\s.[\]]+)/gy;
+const STEP =
+  /\["((?:[^"\\]|\\.)*)"\]|\['([^']*)'\]|\[([^\]]+)\]|(?:^|\.)(?:"([^"]*)"|([^\s.[\]]+))/gy;
 
 /** Returns the names and keys of a path, without a leading `this`. Undefined if it is no path. */
-export function parsePath(text: string): string[] | undefined {
+export function parsePath(printed: string): string[] | undefined {
+  const text = printed.replaceAll(/^disk |\?\.(?=\[)|[?!](?=[.[])/g, '');
   const steps = [...text.matchAll(STEP)];
   if (steps.length === 0 || steps.map(([all]) => all).join('') !== text) return undefined;
-  const path = steps.map((step) => (step[1] ?? step[2] ?? step[3] ?? step[4])!);
+  const path = steps.map((step) => (step[1] ?? step[2] ?? step[3] ?? step[4] ?? step[5])!);
   return path[0] === 'this' && path.length > 1 ? path.slice(1) : path;
 }
 
@@ -21,7 +23,8 @@ export function keysNamed(step: string): string[] {
 
 /** Appends a key of an object to that object's path. */
 export function pathTo(path: string, { kind }: StateObject, key: Key): string {
-  if (kind !== 'object' && kind !== 'scope') return `${path}[${capturedText(String(key))}]`;
+  const isMember = kind !== 'object' && kind !== 'scope' && key !== SIZE_KEYS[kind];
+  if (isMember) return `${path}[${capturedText(String(key))}]`;
   if (/^#?[\p{L}_$][\p{L}\d_$]*$/u.test(String(key)))
     return path === '' ? `${key}` : `${path}.${key}`;
   return `${path}[${/^\d+$/.test(String(key)) ? key : capturedText(JSON.stringify(key))}]`;

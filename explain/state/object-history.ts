@@ -15,6 +15,9 @@ export interface Member {
 /** A list has positions as its keys. */
 export type Key = string | number;
 
+/** The key under which each kind of collection has the number of its members. */
+export const SIZE_KEYS: Partial<Record<string, Key>> = { list: 'length', map: 'size', set: 'size' };
+
 /** The members of an object after its first `count` changes. */
 interface Version {
   count: number;
@@ -60,8 +63,10 @@ export class ObjectHistory {
     return [...this.versionAt(id, moment).entries()];
   }
 
-  member(id: number, key: Key, moment: Moment): Member | undefined {
+  member(id: number, key: Key, moment: Moment): Pick<Member, 'value'> | undefined {
     const members = this.versionAt(id, moment);
+    if (key === SIZE_KEYS[this.object(id).kind])
+      return { value: String(Array.isArray(members) ? members.length : members.size) };
     return Array.isArray(members) ? members[Number(key)] : members.get(key);
   }
 

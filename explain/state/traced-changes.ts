@@ -11,7 +11,7 @@ import { parsePath } from './field-path.ts';
 export function publishedChanges({ changes }: Changes, path: readonly string[]): FieldChange[] {
   const all = changes.flatMap(({ record: { event, node }, parts }) =>
     parts.flatMap((part) => {
-      const rest = remainderOf(part.path.map(String), path);
+      const rest = remainderOf(part.path.flatMap(splitAtDots), path.flatMap(splitAtDots));
       if (rest === undefined) return [];
       const [old, value] = [part.old, part.value].map((whole) =>
         rest.reduce(partOf, whole === DELETED ? undefined : whole),
@@ -66,6 +66,9 @@ function remainderOf(location: readonly string[], path: readonly string[]): stri
   return start === -1 ? undefined : path.slice(location.length - start);
 }
 
+/** A printed path does not show which dots are part of a name, such as that of a file. */
+const splitAtDots = (step: string | number): string[] => String(step).split('.');
+
 function partOf(value: unknown, key: string): unknown {
-  return isComposite(value) && Object.hasOwn(value, key) ? value[key] : undefined;
+  return isComposite(value) && Object.keys(value).includes(key) ? value[key] : undefined;
 }

@@ -169,6 +169,7 @@ function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: Change
     mentions: new Set(parts.flatMap((part) => mentionsInChange(past.dataFor(nodes), part))).size,
     causeValues: [line.cause, trigger?.payload],
     values: ordered.flatMap(({ path, value }) => [pathText(path), value]),
+    isWrite: parts.some(({ isOnDisk, isSaved }) => isOnDisk || isSaved),
     isSetback: parts.some((part) => (published === 0 || !part.isOnDisk) && isSetback(part)),
     isAboutOtherKey: parts.every((part) => mentionsInChange(past.otherKeys, part).length > 0),
     places: main.slice(0, PLACES_MAX).map(({ path }) => placeOf(path)),

@@ -5,7 +5,7 @@ import type { TraceRecord } from '../../sim/index.ts';
 import type { Past } from './fact.ts';
 import { wipedBy } from './faults.ts';
 import { isRecord, NodeState, type File } from './known-state.ts';
-import { decoded, Sized } from '../../harness/decoded.ts';
+import { decoded, isHousekeeping, Sized } from '../../harness/decoded.ts';
 import { differences, isEqual, type Difference } from './differences.ts';
 
 /** A file that has grown longer than this is shown by its size. */
@@ -87,13 +87,14 @@ export class Changes {
 
   private publish(record: TraceRecord, state: NodeState): void {
     const event = this.past.events.get(record.event);
-    const isInitial = event !== undefined && isNodeStart(event) && (event.incarnation ?? 1) === 1;
+    const isStart = event !== undefined && isNodeStart(event);
+    const isInitial = isStart && (event.incarnation ?? 1) === 1;
     for (const [name, value] of Object.entries(record.payload ?? {})) {
       if (this.past.isHidden(name)) continue;
       // A check may read a field for the first time long after the field got its value.
       const isFirstRead = record.label === CHECKED_FIELDS && !state.fields.has(name);
-      if (!isInitial && !isFirstRead)
-        this.add(record, differences(state.fields.get(name), value, [name]), false);
+      const old = isStart || state.current.has(name) ? state.fields.get(name) : undefined;
+      if (!isInitial && !isFirstRead) this.add(record, differences(old, value, [name]), false);
       state.fields.set(name, value);
       state.current.add(name);
     }
@@ -145,7 +146,7 @@ export class Changes {
       [value].flat().every((entry) => state.hasEntryElsewhere(name, entry));
     const found = differences(files.get(name)?.value, file?.value, [name])
       .slice(0, PARTS_MAX)
-      .filter((one) => !isMoved(one));
+      .filter((one) => !isMoved(one) && !isHousekeeping(record.label, one.path));
     const more =
       file === undefined ? { value: DELETED } : !files.has(name) && { isInNewFile: true };
     this.add(

@@ -37,6 +37,7 @@ export function differences(
   ];
   if (!isComposite(a) || !isComposite(b) || path.length > DEPTH_MAX) return whole;
   if (Array.isArray(a) && Array.isArray(b)) return listDifferences(a, b, path);
+  if (Array.isArray(b) && isEqual(a, b[0]) && b.length > 1) return listDifferences([a], b, path);
   if (Array.isArray(a) || Array.isArray(b)) return whole;
   const keys = new Set([...Object.keys(a), ...Object.keys(b)]);
   return [...keys].flatMap((key) => differences(own(a, key), own(b, key), [...path, key], isNew));
@@ -91,4 +92,9 @@ export function isEqual(a: unknown, b: unknown): boolean {
 export function pathText(path: Difference['path']): string {
   const steps = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${nameText(step)}`));
   return steps.join('').replace(/^\./, '');
+}
+
+/** Returns true if a result is a reply, or that reply's only field. */
+export function isResultOf(reply: unknown, result: unknown): boolean {
+  return isEqual(reply, result) || (isComposite(reply) && isEqual([result], Object.values(reply)));
 }

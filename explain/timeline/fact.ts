@@ -32,6 +32,10 @@ export interface Fact {
   readonly isEffect?: boolean;
   /** True for a change that lowers a number or removes a value. */
   readonly isSetback?: boolean;
+  /** True for a change of a disk. */
+  readonly isWrite?: boolean;
+  /** The nodes that crash in a fault. */
+  readonly crashed?: readonly string[];
   /** True if the subject is a key, and the fact contains another one. */
   readonly isAboutOtherKey?: boolean;
   /** True if the failed check has named the fact itself, or has failed in it. */

@@ -139,6 +139,6 @@ function crashFacts(records: readonly TraceRecord[], crashEvents: ReadonlySet<nu
     // A process that an uncaught error has ended is listed under its own name, and not as a fault.
     const isInjected = crash.label === 'crash';
     const text = `${isInjected ? `crash ${nodes.join(' ')}` : crash.label}${end}`;
-    return { ...faultAt(crash, text), nodes: isInjected ? [] : nodes };
+    return { ...faultAt(crash, text), nodes: isInjected ? [] : nodes, crashed: nodes };
   });
 }

@@ -21,7 +21,7 @@ export interface StateEntry {
 /** The state of one node, or of a disk that several nodes share. */
 export class NodeState {
   isDown = false;
-  /** The published fields. A crash leaves them, so that a restart can be compared with them. */
+  /** The published fields. A crash leaves them, only for the line of the restart itself. */
   readonly fields: Map<string, unknown> = new Map();
   /** The fields that the running incarnation has published. */
   readonly current: Set<string> = new Set();

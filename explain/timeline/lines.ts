@@ -11,6 +11,7 @@ export interface TimelineLine {
   readonly timeUs: number;
   /** Empty for a fault and for a gap. */
   readonly nodes: readonly string[];
+  readonly sender?: Fact['sender'];
   readonly text: string;
   /** The message, timer or restart that led to the line, or `''`. */
   readonly cause: string;
@@ -110,7 +111,7 @@ export function nodesText(nodes: readonly string[]): string {
 
 /** The text gets its room first. A cited fact gets a second row if that shows it whole. */
 function lineOf(fact: Fact, room: number): TimelineLine {
-  const { type, event, laterEvents, timeUs, nodes, isCited = false } = fact;
+  const { type, event, laterEvents, timeUs, nodes, sender, isCited = false } = fact;
   const brief = fact.cause?.(0) ?? '';
   const causeLength = brief === '' ? 0 : (ARROW + brief).length;
   const twoRows = 2 * room - WRAP_LOSS;
@@ -123,7 +124,7 @@ function lineOf(fact: Fact, room: number): TimelineLine {
       );
   const lineRoom = text.length + causeLength > room ? twoRows : room;
   const cause = fact.cause?.(lineRoom - text.length - ARROW.length) ?? '';
-  return { type, event, laterEvents, timeUs, nodes, text, cause };
+  return { type, event, laterEvents, timeUs, nodes, sender, text, cause };
 }
 
 /** Adds the time of a request's reply to its cause, if the next line precedes that reply. */

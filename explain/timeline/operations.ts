@@ -7,7 +7,7 @@ import type { TraceRecord } from '../../sim/index.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { fitting, timeText, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
-import { isEqual } from './differences.ts';
+import { isEqual, isResultOf } from './differences.ts';
 import { callText, operationName } from '../../harness/value-text.ts';
 
 /** An operation's line names at most this many of the nodes that replied. */
@@ -64,8 +64,8 @@ export function operationsOf(
     const isCited = isFailing || told !== undefined;
     const own = between(bySender.get(client) ?? [], called, Math.min(end, nextCall));
     const isEcho = (one: Exchange): boolean =>
-      hasReturned && exchanges.isAnsweredBy(one, end) && isEqual(one.reply?.payload, output);
-    const isPlain = own.length === 1 && own[0]!.reply !== undefined && hasReturned;
+      hasReturned && exchanges.isAnsweredBy(one, end) && isResultOf(one.reply?.payload, output);
+    const isPlain = own.length === 1 && isEcho(own[0]!);
     for (const one of own) {
       if (isFailing && !isPlain) attempts.set(one, end);
       else if (isPlain || (isEcho(one) && mentions.length === 0)) covered.add(one);

@@ -1,10 +1,9 @@
 /** Describes what the nodes have printed or logged, and the calls between their layers. */
-import { isComposite } from '../../harness/decoded.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import { layerCallOf, layerCallText } from '../../harness/record/layer-call.ts';
 import { readableLine } from '../../harness/record/printed-line.ts';
 import type { TraceRecord } from '../../sim/index.ts';
-import { isEqual } from './differences.ts';
+import { isEqual, isResultOf } from './differences.ts';
 import { byTime, fitting, isFact, type Fact, type Past, type Row, type Selection } from './fact.ts';
 import { isExit, isFaultedCall } from './faults.ts';
 import { mentionsIn } from './mentions.ts';
@@ -97,12 +96,15 @@ export function layerCallFacts(past: Past): Fact[] {
   return past.records.flatMap((record): Fact[] => {
     const { event, timeUs, node = '' } = record;
     const call = layerCallOf(record);
-    if (call === undefined || isReply(call.result, past.events.get(event))) return [];
+    const { kind, payload } = past.events.get(event) ?? {};
+    if (call === undefined || (kind === 'answer' && payload && isResultOf(payload, call.result)))
+      return [];
     const mentions = past.mentions([call.args, call.result], [node]);
     return [
       {
         ...{ type: 'call', record, event, timeUs, nodes: [node], mentions, values: [call] },
         isAboutSubject: mentions > 0,
+        isQuiet: call.isRoutine === true,
         isAboutOtherKey: mentions === 0 && mentionsIn(past.otherKeys, call.args).length > 0,
         repeats: {
           series: `call ${node}`,
@@ -113,10 +115,4 @@ export function layerCallFacts(past: Past): Fact[] {
       },
     ];
   });
-}
-
-/** Returns true if a result is the reply that arrives in an event, or that reply's only field. */
-function isReply(result: unknown, event: TraceRecord | undefined): boolean {
-  const reply = event?.kind === 'answer' ? event.payload : undefined;
-  return isComposite(reply) && (isEqual(result, reply) || isEqual([result], Object.values(reply)));
 }

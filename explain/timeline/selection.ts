@@ -35,6 +35,12 @@ export function selectRows(facts: readonly Fact[], past: Past, limit: number): R
     // 4. The steps of the nodes that the check names, or else of all nodes.
     ...(own.length > 1 ? own : steps).slice(-count),
   ]);
+  // A crash comes with the last write of each node, from which that node restarts.
+  for (const crash of faults.filter((one) => one.crashed && shown.has(one)).slice(-count)) {
+    const writes = facts.slice(0, facts.indexOf(crash)).filter(({ isWrite }) => isWrite);
+    for (const id of crash.crashed!)
+      shown.add(writes.findLast(({ nodes }) => nodes.includes(id)) ?? crash);
+  }
   return withGaps(facts, shown);
 }
 

@@ -51,7 +51,7 @@ async function timelineOf(
   const lines = failureTimelineLines(run, 100, setting);
   return lines.map((line) =>
     stripVTControlCharacters(line)
-      .replace(/^ +(\d\.\d{3} +)?/, '')
+      .replace(/^ +(\d\.\d{3} #\d+ +)?/, '')
       .replace(/ +/g, ' '),
   );
 }
@@ -68,7 +68,7 @@ test('shows what was written, what a crash lost, and the final state', async () 
   expect(
     await timelineOf(put, [{ key: 'one' }, { key: 'two' }], { disk: 'lossy', crashMs: 100 }),
   ).toEqual([
-    'Timeline (seconds):',
+    'Timeline (seconds, #event):',
     's disk log[0] = {key:one} <- put {key:one} from c',
     's disk log[1] = {key:two} <- put {key:two} from c',
     'fault crash s, restart at 0.023',
@@ -115,7 +115,8 @@ test('a long run shows its subject, its faults and its last steps', async () => 
     [
       "... 50 lines are left out",
       "* s disk log[50]",
-      "... 40 lines are left out",
+      "... 39 lines are left out",
+      "s disk log[90]",
       "fault crash s, restart at 1.000",
       "... 101 lines are left out",
       "s disk log[192]",
@@ -283,7 +284,7 @@ test('what a node logs is shown, but a long run keeps only the end of it', async
 
   expect(await printed(3)).toHaveLength(30);
   const long = await printed(30);
-  expect(long[0]).toBe('Timeline (seconds; only the last 20 printed lines):');
+  expect(long[0]).toBe('Timeline (seconds, #event; only the last 20 printed lines):');
   expect(long).toHaveLength(21);
   expect(long.at(-1)).toBe('s log: j of k29');
 });
@@ -559,4 +560,15 @@ test('a misdirected write says where it has landed', async () => {
 
   expect(lines).toContain('s disk b = b-data (misdirected to a) <- put "b" from c');
   expect(lines.join()).not.toContain('b=b-data');
+});
+
+const EARLY_CRASH: FaultAction = { id: 'f', kind: 'crash', node: 's', atMs: 15, untilMs: 16 };
+
+test('a published value does not survive a crash', async () => {
+  const roles = ['leader', 'follower'];
+  const lines = await timelineOf((env, role) => env.show({ role }), roles, {
+    faults: [EARLY_CRASH],
+  });
+
+  expect(lines).toContainEqual(expect.stringContaining('s role = follower'));
 });

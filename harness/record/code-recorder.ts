@@ -4,13 +4,13 @@ import {
   type BundleText,
   type RewrittenCode,
 } from '../../nodejs/load/bundle-body.ts';
-import { describeThrown } from '../../sim/index.ts';
+import { describeThrown, type TraceRecord } from '../../sim/index.ts';
 import type { Job } from '../run/job.ts';
 import { instrument, RECORDER } from './javascript/instrument.ts';
 import { Frame } from './javascript/frame.ts';
 import { StateRecorder } from './javascript/state-recorder.ts';
 import { StepRecorder } from './javascript/step-recorder.ts';
-import type { Origin, Recording, Site, SourceFile } from './recording.ts';
+import type { Origin, Recording, SendingStep, Site, SourceFile } from './recording.ts';
 import { SiteTable } from './javascript/site-table.ts';
 import { StepLog } from './step-log.ts';
 
@@ -43,13 +43,19 @@ export class CodeRecorder {
   private readonly recorder: StepRecorder<Frame>;
   private readonly recordedPackages: readonly string[];
   private readonly saves: number[] = [];
+  private readonly sends: SendingStep[] = [];
   private failure: Pick<Recording, 'failedStep' | 'isInCall' | 'rejectedStep'> = {};
   private readonly skippedPackages = new Set<string>();
 
   constructor(
     job: Pick<
       Job,
-      'recordsFrom' | 'recordsSteps' | 'recordsPackages' | 'recordsState' | 'recordsEvents'
+      | 'recordsFrom'
+      | 'recordsSteps'
+      | 'recordsPackages'
+      | 'recordsState'
+      | 'recordsEvents'
+      | 'recordsSends'
     >,
     sources: SourceFiles,
   ) {
@@ -68,6 +74,7 @@ export class CodeRecorder {
       const call = this.runningCall();
       if (call !== undefined) this.saves.push(call.frame.stepOfCall(call));
     };
+    if (job.recordsSends === true) this.log.onSend = (send) => this.noteSend(send);
     this.log.onFailure = () => {
       const call = this.runningCall();
       // A call that has run one of its own arguments is a check that the user has written.
@@ -78,6 +85,12 @@ export class CodeRecorder {
       this.failure = { failedStep, isInCall };
       if (this.log.outputStep !== undefined) this.failure = { rejectedStep: this.log.outputStep };
     };
+  }
+
+  private noteSend({ event, to, label, n }: TraceRecord): void {
+    const call = this.runningCall();
+    const step = this.log.outputStep ?? call?.frame.stepOfCall(call);
+    if (step !== undefined) this.sends.push({ event, to, label, n, step });
   }
 
   private runningCall(): StepRecorder<Frame>['call'] {
@@ -110,6 +123,7 @@ export class CodeRecorder {
       files,
       ...this.failure,
       saves: this.saves,
+      ...(this.sends.length > 0 && { sends: this.sends }),
       unsettled: this.recorder.unsettled(),
       sites: sites.map((site, i) => ({ ...site, ...this.recorder.waits.get(i) })),
       problems,

@@ -32,6 +32,8 @@ export interface ExcerptLine {
   readonly text: string;
   /** The function that contains the line. Undefined if the line is shown only as context. */
   readonly within?: string;
+  /** The line at which that function starts, unless it is the function of the statement. */
+  readonly functionLine?: number | undefined;
   /** True if the line has run in another call than the statement, even of the same function. */
   readonly isOfOtherCall?: boolean;
   /** Empty if the line is shown only as context. */
@@ -76,8 +78,6 @@ export interface CallStack {
 /** A value that the conditions of a stalled run keep reading, and that was set long before. */
 export interface OldValue {
   readonly value: NamedValue;
-  /** The name with which `replay --field` finds the value, if it has one. */
-  readonly field: string | undefined;
   readonly nodes: readonly string[];
   readonly reader: StackFrame;
   readonly writer: StackFrame;
@@ -87,19 +87,12 @@ export interface OldValue {
   readonly timeUs: number;
 }
 
-/** Asks for the changes of a field on a node. */
-export interface Question {
-  readonly field: string;
-  readonly node: string;
-}
-
 export interface Explanation {
   /** Recorded facts that precede the code, such as an entry that a restart lost. */
   readonly findings: readonly string[];
   readonly stacks: readonly CallStack[];
   /** Empty unless the run has stalled. */
   readonly oldValues: readonly OldValue[];
-  readonly question?: Question | undefined;
   /**
    * The statement that broke the rule or destroyed the value, or one for each of two conflicting
    * events. Empty if there is no such statement.

@@ -10,6 +10,8 @@ export interface LayerCall {
   readonly name: string;
   readonly args?: unknown;
   readonly result?: unknown;
+  /** True for a call that every request makes. A long timeline leaves it out. Default: false. */
+  readonly isRoutine?: boolean;
 }
 
 /** Adds a call to the trace, if there is one. It changes neither the run nor its digest. */

@@ -30,6 +30,7 @@ export async function recordRun(
     | 'recordsPackages'
     | 'recordsState'
     | 'recordsEvents'
+    | 'recordsSends'
   > = {},
 ): Promise<JobReport | string | undefined> {
   try {

@@ -2,6 +2,7 @@
  * What the user's code did in each event of a replay. The format is plain JSON and the same for
  * every language.
  */
+import type { TraceRecord } from '../../sim/index.ts';
 import type { StateLog } from './state-log.ts';
 
 /** One of the user's source files, without instrumentation. */
@@ -125,6 +126,11 @@ export interface Dependencies {
   readonly results?: readonly string[] | undefined;
 }
 
+/** A message of the trace, and the ID of the step that has sent it. */
+export interface SendingStep extends Pick<TraceRecord, 'event' | 'to' | 'label' | 'n'> {
+  readonly step: number;
+}
+
 /** The steps that one node took in one event. */
 export interface RecordedEvent {
   /** The event's number in the trace. */
@@ -182,6 +188,8 @@ export interface Recording {
   readonly saves?: readonly number[] | undefined;
   /** True if the code under test builds on another layer, such as Raft. */
   readonly hasLowerLayer?: boolean | undefined;
+  /** Undefined unless the replay was asked to record the sends. */
+  readonly sends?: readonly SendingStep[] | undefined;
   /** The IDs of steps that returned a promise to unrecorded code, and it never settled. */
   readonly unsettled?: readonly number[] | undefined;
   /** The packages that the code imports, and that were not recorded. */

@@ -1,5 +1,5 @@
 /** Collects the steps of a replay, event by event, within a limit on memory. */
-import { isEvent, type TraceSink } from '../../sim/index.ts';
+import { isEvent, type TraceRecord, type TraceSink } from '../../sim/index.ts';
 import { groupBy } from '../group-by.ts';
 import type { Dependencies, RecordedEvent, Step } from './recording.ts';
 
@@ -28,6 +28,8 @@ export class StepLog {
   /** Called when the running code writes to a disk, and when it makes a check fail. */
   onSave: (() => void) | undefined = undefined;
   onFailure: (() => void) | undefined = undefined;
+  /** Called when a message is sent in an event whose steps are collected. */
+  onSend: ((send: TraceRecord) => void) | undefined = undefined;
   /** Called before the next event starts, when a node crashes, and when the run starts over. */
   onEventEnd: (() => void) | undefined = undefined;
   onCrash: ((node: string) => void) | undefined = undefined;
@@ -64,6 +66,7 @@ export class StepLog {
         // An operation that is pending at the end may have been called long before the first event.
         if (record.kind === 'invocation' && !this.isPaused) this.isOpen = true;
         if (record.kind === 'save' && record.n !== undefined && !this.isPaused) this.onSave?.();
+        if (record.kind === 'send' && this.isOpen) this.onSend?.(record);
         if (record.kind === 'crash') this.onCrash?.(record.node!);
         trace.record(record);
       },

@@ -141,6 +141,8 @@ export interface Job extends Pick<
   readonly recordsFrom?: number | undefined;
   /** The first and the last of some earlier events to record too. Default: none. */
   readonly recordsEvents?: readonly [number, number] | undefined;
+  /** True to also record which step has sent each message. Default: false. */
+  readonly recordsSends?: boolean | undefined;
   /** The IDs of earlier steps to record too, with the steps that preceded them. Default: none. */
   readonly recordsSteps?: readonly number[] | undefined;
   /** The names of the packages whose code is recorded too. Default: none. */

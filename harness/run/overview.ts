@@ -1,4 +1,5 @@
 /** Collects the facts with which a pass says what ran, what hit it and what was checked. */
+import type { DescribedFault } from '../../sim/faults/faults.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
@@ -16,7 +17,7 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
   /** The time at which the phase of faults ended, in ms. Undefined if there was no such phase. */
   readonly healedMs?: number | undefined;
   /** The faults that affected a node or a message, with the nodes that they picked. */
-  readonly faults: readonly FaultAction[];
+  readonly faults: readonly (FaultAction & DescribedFault)[];
   /** True if the scenario can demand progress during the faults that an experiment names. */
   readonly hasTolerance?: boolean | undefined;
   /** The number of the plan's overrides that have applied to a message. */
@@ -56,7 +57,9 @@ export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview
     disk,
     clocks,
     hardware,
-    faults: world.faultsStarted.filter(({ id }) => !idle.has(id)),
+    faults: world.faultsStarted
+      .filter(({ id }) => !idle.has(id))
+      .map((fault) => ({ ...fault, ...world.describedFault(fault.id) })),
     hasTolerance: scenario.experiment !== undefined && tester.topology.tolerance !== undefined,
     messageFaults: world.network.overrides.total - world.network.overrides.unmatched,
     sent: world.network.counters.sentWithReplies,

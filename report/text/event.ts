@@ -4,19 +4,35 @@ import { NO_RECORDING, type Recording } from '../../harness/record/recording.ts'
 import { isEvent, type Trace, type TraceRecord } from '../../sim/index.ts';
 import { toJson } from '../export/json.ts';
 import { Messages } from '../../explain/trace/messages.ts';
-import { codeText } from './explanation.ts';
+import { messageOrigins } from '../trace/message-origins.ts';
+import { codeText, fittedExcerpt } from './explanation.ts';
 import { fold } from './fold.ts';
 import { LineForm } from './lines.ts';
 
-/** Formats a range of events with all of their notes, their full payloads and their code. */
+/** The number of lines for the statement that built a message. */
+const ORIGIN_LINES = 16;
+
+interface EventOptions {
+  readonly recording?: Recording | undefined;
+  /** Default: the events of all nodes. */
+  readonly nodes?: readonly string[] | undefined;
+}
+
+/**
+ * Formats a range of events with all of their notes, their full payloads and their code. A single
+ * event also has the statements that built the message that it handles, and a later reply.
+ */
 export function eventLines(
   trace: Trace,
   first: number,
   last: number,
   width: number,
-  recording: Recording = NO_RECORDING,
+  { recording = NO_RECORDING, nodes }: EventOptions = {},
 ): string[] {
-  const records = eventRecords(trace, first, last);
+  const records = eventRecords(trace, first, last, nodes);
+  if (records.length === 0 && nodes !== undefined)
+    return [`None of these events involves ${nodes.join(' or ')}.`];
+  const origins = first === last ? messageOrigins(trace, recording, first) : [];
   const form = new LineForm(records, width, new Messages(trace));
   return [
     form.header(),
@@ -24,6 +40,11 @@ export function eventLines(
       ...form.rows(record),
       ...more(record, width),
       ...(isEvent(record) ? code(recording, record.event, width) : []),
+    ]),
+    ...origins.flatMap(({ text, excerpt }) => [
+      '',
+      ...fold(text, width),
+      ...(excerpt === undefined ? [] : fittedExcerpt(excerpt, width, ORIGIN_LINES)),
     ]),
   ];
 }
@@ -40,9 +61,18 @@ function code(recording: Recording, event: number, width: number): string[] {
   ]);
 }
 
-/** Returns the records of a range of events. */
-export function eventRecords(trace: Trace, first: number, last: number): TraceRecord[] {
-  return [...trace].filter(({ event }) => event >= first && event <= last);
+/** Returns the records of a range of events, or of those events in it that involve some nodes. */
+export function eventRecords(
+  trace: Trace,
+  first: number,
+  last: number,
+  nodes?: readonly string[],
+): TraceRecord[] {
+  const records = [...trace].filter(({ event }) => event >= first && event <= last);
+  if (nodes === undefined) return records;
+  const own = records.filter(({ node, from }) => nodes.some((id) => id === node || id === from));
+  const events = new Set(own.map(({ event }) => event));
+  return records.filter(({ event }) => events.has(event));
 }
 
 /** Formats the details below a record: the event's cause, and the payload as JSON. */

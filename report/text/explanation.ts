@@ -56,11 +56,11 @@ export function explanationLines(
     .map(pc.yellow);
   const reserved = oldValues.length && Math.min(oldValues.length + 1, OLD_VALUES_MAX, maxLines / 3);
   const room = (maxLines - head.length - notes.length - reserved) / excerpts.length;
-  const code = excerpts.flatMap((excerpt) => fitted(excerpt, width, room));
+  const code = excerpts.flatMap((excerpt) => fittedExcerpt(excerpt, width, room));
   const left = maxLines - head.length - code.length - notes.length - 1;
   const old = oldValueLines(oldValues, width, isWhole ? Infinity : Math.min(left, OLD_VALUES_MAX));
   const rest = isWhole
-    ? trail.flatMap((one) => fitted({ ...one, callers: [] }, width, Infinity))
+    ? trail.flatMap((one) => fittedExcerpt({ ...one, callers: [] }, width, Infinity))
     : [];
   const title =
     rest.length === 0 ? [] : [`${INDENT}The failure depends on this code, nearest first:`];
@@ -97,7 +97,7 @@ function placeText({ path, line, within }: StackFrame): string {
 }
 
 /** Leaves out the values and lines that are remotest from the statement, until the excerpt fits. */
-function fitted(excerpt: Excerpt, width: number, room: number): string[] {
+export function fittedExcerpt(excerpt: Excerpt, width: number, room: number): string[] {
   const isBlank = (text: string): boolean => /^\s*(\/[/*].*|\*.*|[})\];]*)$/.test(text);
   const parts = excerpt.lines
     .filter(({ line, text }) => line === excerpt.line || !isBlank(text))
@@ -129,10 +129,11 @@ function fitted(excerpt: Excerpt, width: number, room: number): string[] {
 }
 
 /** Says where a line has run, unless that is in the same call as the excerpt's statement. */
-function labelOf({ within, isOfOtherCall }: ExcerptLine, excerpt: Excerpt): string {
-  if ((within ?? excerpt.within) === excerpt.within)
-    return isOfOtherCall ? '  (in another call)' : '';
-  return `  (${clean(within ? `in ${within}` : `outside ${excerpt.within}`)})`;
+function labelOf({ within, functionLine, isOfOtherCall }: ExcerptLine, excerpt: Excerpt): string {
+  if ((within ?? excerpt.within) !== excerpt.within)
+    return `  (${clean(within ? `in ${within}` : `outside ${excerpt.within}`)})`;
+  if (functionLine !== undefined) return `  (in the function at line ${functionLine})`;
+  return isOfOtherCall ? '  (in another call)' : '';
 }
 
 function excerptLines(excerpt: Excerpt, width: number): string[] {

@@ -8,13 +8,15 @@ import {
   type FailureTimeline,
   type TracedFailure,
 } from '../../explain/timeline/timeline.ts';
+import { quoted } from '../shell-word.ts';
+import { isStepSelected, type TraceFilter } from '../trace/filter.ts';
 import { clean, ellipsized, padded, splitLine, widthOf } from './fold.ts';
 import { counted, wrap } from './run.ts';
 
 const INDENT = '   ';
 
-/** The columns that the indentation, the mark and the spaces between the cells take. */
-const MARGIN = 8;
+/** The columns that the indentation, the marks and the spaces between the cells take. */
+const MARGIN = 10;
 
 /** The lines for the headings of the timeline and of the state. */
 const HEADINGS = 2;
@@ -25,8 +27,10 @@ const ROWS_MAX = 3;
 export interface TimelineOptions {
   /** The number of lines, which may be `Infinity`. Default: a small run is shown whole. */
   readonly maxLines?: number | undefined;
-  /** The command that prints the whole timeline. It is shown if something is left out. */
-  readonly wholeCommand?: string | undefined;
+  /** The saved run or plan. Without it, the lines name no commands. */
+  readonly folder?: string | undefined;
+  /** Selects the lines and states by their nodes and times. Default: all. */
+  readonly filter?: TraceFilter | undefined;
 }
 
 /**
@@ -38,7 +42,7 @@ export function failureTimelineLines(
   width: number,
   options: TimelineOptions = {},
 ): string[] {
-  const { maxLines, wholeCommand } = options;
+  const { maxLines, folder, filter = {} } = options;
   if (maxLines !== undefined && maxLines <= HEADINGS) return [];
   try {
     const timeline = failureTimeline(failure, {
@@ -46,20 +50,35 @@ export function failureTimelineLines(
       room: timelineRoom(failure.trace, width),
     });
     const isPart = timeline.omissions.length > 0 || timeline.lines.some(({ isGap }) => isGap);
-    const more = isPart && wholeCommand !== undefined;
+    const more = isPart && folder !== undefined;
+    const lines = timeline.lines.filter((line) => isStepSelected(line, filter));
+    const states = timeline.states.filter(
+      ({ nodes }) => filter.nodes?.some((id) => nodes.includes(id)) ?? true,
+    );
     return [
-      ...stepLines(timeline, width),
-      ...(more ? [pc.dim(`${INDENT}All lines: ${wholeCommand}`)] : []),
-      ...stateLines(timeline, width),
+      ...stepLines({ ...timeline, lines }, width),
+      ...(more ? [pc.dim(`${INDENT}All lines: ${replayCommand(folder)} --more`)] : []),
+      ...stateLines({ ...timeline, states }, width),
     ];
   } catch (error) {
     return [pc.yellow(`${INDENT}No timeline: internal error: ${describeThrown(error).message}.`)];
   }
 }
 
+/** Returns the line that says how to ask about a timeline, or none if the run was not saved. */
+export function questionHint(folder: string | undefined): string[] {
+  if (folder === undefined) return [];
+  return [`${INDENT}Ask the run: ${replayCommand(folder)} --event N (or --field NAME)`];
+}
+
+function replayCommand(folder: string): string {
+  return `npx faultlab replay ${quoted(folder)}`;
+}
+
 /** Returns the number of columns that a line has for its nodes, its text and its cause. */
 export function timelineRoom({ numbers }: TracedFailure['trace'], width: number): number {
-  return width - MARGIN - timeText(numbers.timeUs.at(-1) ?? 0).length;
+  const [timeUs = 0, event = 0] = [numbers.timeUs.at(-1), numbers.event.at(-1)];
+  return width - MARGIN - `${timeText(timeUs)}${event}`.length;
 }
 
 /** Formats the lines of a timeline below their heading. */
@@ -73,16 +92,25 @@ export function stepLines(
   );
   const nameWidth = names.reduce((max, name) => Math.max(max, widthOf(name)), 0);
   const timeWidth = lines.reduce((max, { timeUs }) => Math.max(max, timeText(timeUs).length), 0);
+  const events = lines.map(({ event, isGap }) =>
+    isGap === true || event === 0 ? '' : `#${event}`,
+  );
+  const eventWidth = events.reduce((max, { length }) => Math.max(max, length), 0);
   const hasMarks = lines.some(({ isMarked }) => isMarked);
   const rows = lines.flatMap(({ timeUs, nodes, text, cause, isMarked, isGap }, i) => {
     const time = (isGap === true ? '' : timeText(timeUs)).padStart(timeWidth);
     const mark = isMarked === true ? '* ' : hasMarks ? '  ' : ' ';
-    const start = `${INDENT}${time} ${mark}${padded(names[i]!, nameWidth)}  `;
+    const event = events[i]!.padEnd(eventWidth);
+    const start = `${INDENT}${time} ${event} ${mark}${padded(names[i]!, nameWidth)}  `;
     const own = rowsOf(start, clean(cause === '' ? text : text + ARROW + cause), width);
     if (isGap === true) return own.map(pc.dim);
     return nodes.length === 0 ? own.map(pc.yellow) : own;
   });
-  const notes = ['seconds', ...(hasMarks ? ['* is about the failed check'] : []), ...omissions];
+  const notes = [
+    'seconds, #event',
+    ...(hasMarks ? ['* is about the failed check'] : []),
+    ...omissions,
+  ];
   return [...wrap(`Timeline (${notes.join('; ')}):`, INDENT, width).map(pc.dim), ...rows];
 }
 

@@ -9,9 +9,9 @@ import type { JobReport } from '../../harness/run/job.ts';
 import { needsShrinking, type Runs } from '../../harness/shrink/shrink-run.ts';
 import { quoted } from '../shell-word.ts';
 import { EXPLANATION_LINES, explanationLines } from './explanation.ts';
-import { failureTimelineLines } from './failure-timeline.ts';
+import { failureTimelineLines, questionHint, type TimelineOptions } from './failure-timeline.ts';
 import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.ts';
-import { hasTimeline, outcomeText, replayAllCommand, type OutcomeOptions } from './outcome.ts';
+import { hasTimeline, outcomeText, type OutcomeOptions } from './outcome.ts';
 import { premisesText, shrinkingText } from './smaller-run.ts';
 import { failureFoot, failureHead, failureHeadline, wrap } from './run.ts';
 import type { TracedFailure } from '../../explain/timeline/timeline.ts';
@@ -78,7 +78,7 @@ export async function tracedRun(
   return isSame ? { ...again, result } : undefined;
 }
 
-interface ExplanationOptions {
+interface ExplanationOptions extends Pick<TimelineOptions, 'filter'> {
   /**
    * With `Infinity`, the whole timeline and trail are shown. Default: a small run is shown whole.
    */
@@ -112,6 +112,7 @@ export async function explanationOf(
   const code = await explainCode(runs, shown, options);
   const body = withTimeline(traced && { ...traced, ...(isShrunk && { isShrunk }) }, code, {
     width,
+    filter: options.filter,
     maxLines: maxLines && maxLines - 2 * note.length,
     folder: isShrunk ? folder && smaller.file : folder,
   });
@@ -134,24 +135,19 @@ function codeLinesWithin(maxLines: number | undefined): number {
 function withTimeline(
   run: TracedFailure | undefined,
   explanation: Explanation | string | undefined,
-  { maxLines, folder, width = textWidth() }: ExplanationOptions,
+  { maxLines, folder, filter, width = textWidth() }: ExplanationOptions,
 ): string[] {
   const code =
     explanation === undefined ? [] : formatted(explanation, codeLinesWithin(maxLines), width);
-  const question = typeof explanation === 'object' ? questionLines(explanation, folder) : [];
+  const question = questionHint(folder);
   if (run === undefined) return code;
   const timeline = failureTimelineLines(run, width, {
     maxLines: maxLines && maxLines - code.length - question.length - 1,
-    wholeCommand: replayAllCommand(folder),
+    folder,
+    filter,
   });
   const isCodeLast = run.result.class === 'liveness' || maxLines === Infinity;
   return [...(isCodeLast ? joined(timeline, code) : joined(code, timeline)), ...question];
-}
-
-function questionLines({ question }: Explanation, folder: string | undefined): string[] {
-  if (question === undefined || folder === undefined) return [];
-  const words = [folder, '--field', question.field, '--node', question.node].map(quoted);
-  return [`   Ask the run: npx faultlab replay ${words.join(' ')}`];
 }
 
 function joined(first: readonly string[], second: readonly string[]): string[] {
@@ -198,7 +194,7 @@ async function explainCode(
 /** Like {@link explanationOf}, for a run that has been recorded already. Never throws. */
 export function explainedLines(
   run: TracedFailure & Pick<JobReport, 'recording'>,
-  options: Pick<ExplanationOptions, 'maxLines' | 'folder' | 'width'> = {},
+  options: Pick<ExplanationOptions, 'maxLines' | 'folder' | 'width' | 'filter'> = {},
 ): string[] {
   const explanation = tryToExplain({ ...run, trace: Trace.from(run.trace) });
   return withTimeline(run, explanation, options);

@@ -1,7 +1,6 @@
 import { isAsExpected } from '../../harness/judge/result.ts';
 import type { TracedFailure } from '../../explain/timeline/timeline.ts';
-import { quoted } from '../shell-word.ts';
-import { failureTimelineLines } from './failure-timeline.ts';
+import { failureTimelineLines, questionHint } from './failure-timeline.ts';
 import { failureFoot, failureHead } from './run.ts';
 import { passText } from './pass.ts';
 
@@ -19,19 +18,13 @@ export function outcomeText(run: TracedFailure, { width, folder, notes }: Outcom
   const { result } = run;
   if (isAsExpected(result)) return passText(run, width, folder);
   const foot = failureFoot(result, folder, width, { notes });
-  const wholeCommand = replayAllCommand(folder);
-  const timeline = hasTimeline(run) ? failureTimelineLines(run, width, { wholeCommand }) : [];
+  const timeline = hasTimeline(run) ? failureTimelineLines(run, width, { folder }) : [];
   if (timeline.length === 0) return [...failureHead(result, width), ...foot].join('\n');
   // The timeline has the operations that the check has listed.
   const head = failureHead({ ...result, story: undefined }, width);
-  return [...head, '', ...timeline, '', ...foot].join('\n');
+  return [...head, '', ...timeline, ...questionHint(folder), '', ...foot].join('\n');
 }
 
 export function hasTimeline({ result, trace }: TracedFailure): boolean {
   return result.verdict !== 'pass' && trace.numbers.event.length > 0;
-}
-
-/** Returns the command that prints the whole timeline of a saved run or plan. */
-export function replayAllCommand(path: string | undefined): string | undefined {
-  return path === undefined ? undefined : `npx faultlab replay ${quoted(path)} --more`;
 }

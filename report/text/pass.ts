@@ -2,7 +2,8 @@
 import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Overview } from '../../harness/run/overview.ts';
-import { describeFault, type FaultAction } from '../../sim/index.ts';
+import type { DescribedFault } from '../../sim/faults/faults.ts';
+import type { FaultAction } from '../../sim/index.ts';
 import { quoted } from '../shell-word.ts';
 import { activityText, AFTER_COMMA, counted, detailLines, runLine, seconds, wrap } from './run.ts';
 import { isCrash } from '../../harness/define/assumptions.ts';
@@ -90,7 +91,7 @@ function faultsText(
   const { crashes = 0 } = activity;
   const texts = kinds.flatMap(([kind, same]) => {
     const isListed = (same.length === 1 ? kinds : faults).length <= MAX_LISTED_FAULTS;
-    if (isListed) return same.map((fault) => describeFault(fault) + windowText(fault, healedMs));
+    if (isListed) return same.map((fault) => fault.text + windowText(fault, healedMs));
     // One fault can crash several nodes, and every report counts the nodes that crashed.
     return countedFaults(kind === 'crash' ? crashes : same.length, kind);
   });
@@ -117,10 +118,12 @@ function countedFaults(count: number, kind: FaultAction['kind']): string {
   return counted(count, NOUNS.has(kind) ? kind : `${kind} fault`);
 }
 
-function windowText({ atMs, untilMs }: FaultAction, healedMs: number): string {
-  if (untilMs !== undefined && untilMs < healedMs)
-    return ` from ${moment(atMs)} to ${moment(untilMs)}`;
-  return atMs === 0 ? '' : ` at ${moment(atMs)}`;
+/** Returns nothing for a fault that has lasted for the whole phase of faults. */
+function windowText({ fromUs, untilUs = Infinity }: DescribedFault, healedMs: number): string {
+  const [from, until] = [moment(fromUs / 1000), moment(untilUs / 1000)];
+  if (fromUs === 0 && untilUs / 1000 >= healedMs) return '';
+  if (from === until) return ` at ${from}`;
+  return ` from ${from} to ${untilUs === Infinity ? 'the end' : until}`;
 }
 
 function networkText({ activity }: RunResult, overview: Overview): string {

@@ -10,14 +10,14 @@ import { clean, fold, padded, widthOf } from './fold.ts';
 const MAX_NAME = 16;
 const VALUE_ROOM = 120;
 
-/** Formats the state of every node at a time given in µs, with one paragraph per node. */
+/** Formats the state of the nodes at a time given in µs, with one paragraph per node. */
 export function stateLines(
   trace: Trace,
   untilUs: number,
   width: number,
   groupsOf: (node: string) => readonly HeldGroup[] = () => [],
+  states: readonly NodeState[] = statesAt(trace, untilUs),
 ): string[] {
-  const states = statesAt(trace, untilUs);
   const lasting = faultSpans(trace).filter(
     (span) => span.fromUs <= untilUs && span.untilUs > untilUs,
   );

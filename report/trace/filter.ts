@@ -1,3 +1,5 @@
+import { timeText } from '../../explain/timeline/fact.ts';
+import type { TimelineLine } from '../../explain/timeline/lines.ts';
 import { topicOf, type Topic, type TraceRecord } from '../../sim/index.ts';
 
 /** Selects the records of a trace to show. An unset field does not filter. */
@@ -38,4 +40,16 @@ function concerns({ node, from, to }: TraceRecord, nodes: readonly string[]): bo
   const isIn = (id: string): boolean => nodes.includes(id);
   if (nodes.length === 1) return taking.some(isIn);
   return taking.every(isIn);
+}
+
+/** Returns true if a filter's times and nodes include a step. A fault counts for all nodes. */
+export function isStepSelected(
+  step: Pick<TimelineLine, 'type' | 'timeUs' | 'nodes' | 'sender'>,
+  { fromMs = 0, untilMs = Infinity, nodes }: TraceFilter,
+): boolean {
+  // A reader copies these times from a report, which rounds them to milliseconds.
+  const times = [step.timeUs / 1000, Math.round(Number(timeText(step.timeUs)) * 1000)];
+  if (!times.some((ms) => fromMs <= ms && ms <= untilMs)) return false;
+  if (nodes === undefined || step.type === 'fault') return true;
+  return nodes.some((id) => id === step.sender || step.nodes.includes(id));
 }

@@ -247,8 +247,10 @@ export class Cluster {
    */
   checkNoEarlyExit(check: string = NO_EARLY_EXIT): void {
     const change = this.direct?.describeChangeAfterExit();
+    const exit = this.direct?.firstExit;
     this.t.expect(check, change === undefined, () => ({
       kind: 'a process exited before the output was final',
+      subject: { node: exit!.node, event: exit!.event },
       message: `${change}${this.failureNote()}`,
     }));
   }

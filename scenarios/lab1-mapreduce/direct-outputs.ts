@@ -25,7 +25,10 @@ export class DirectOutputs {
   private readonly ignoresTemporaryFiles: boolean;
   /** The lines of each file when a reader first saw it. */
   private readonly firstReads = new Map<string, readonly string[]>();
-  private firstExit: { readonly node: string; readonly lines: readonly string[] } | undefined;
+  /** The first process that exited, the event of that exit, and the output at that moment. */
+  firstExit:
+    | { readonly node: string; readonly event: number; readonly lines: readonly string[] }
+    | undefined;
 
   /**
    * @param node the ID of any node that uses the shared disk
@@ -73,7 +76,7 @@ export class DirectOutputs {
 
   /** Records the output at the moment when the first process exits. */
   recordExit(node: string): void {
-    this.firstExit ??= { node, lines: this.lines() };
+    this.firstExit ??= { node, event: this.t.world.events, lines: this.lines() };
   }
 
   /**

@@ -31,8 +31,8 @@ export function addLock<P>(
   };
 }
 
-/** Wraps a clerk, so that a trace has the results that it returns to the lock. */
-function tracedClerk(world: World, node: string, clerk: KvClerk): KvClerk {
+/** Wraps a clerk, so that a trace has the results that it returns to the layer above. */
+export function tracedClerk(world: World, node: string, clerk: KvClerk): KvClerk {
   const traced = <T>(name: string, args: object, call: Promise<T>): Promise<T> =>
     tracedResult(world, node, { name, args }, call);
   return {

@@ -170,12 +170,7 @@ export class BoundaryObserver {
 
   /** Returns undefined if `getState` returns a malformed result, which its caller reports. */
   private currentTerm(): number | undefined {
-    // This call is not part of what the server does, so an explanation must not record it.
-    const { trace } = this.host.t.world.kernel;
-    trace?.observing?.(true);
-    const term = this.raft?.getState()?.term;
-    trace?.observing?.(false);
-    return term;
+    return this.host.t.world.kernel.inspect(() => this.raft?.getState()?.term);
   }
 
   /** Starts to check the messages of the server. `view` is its live view, if it has one. */
@@ -284,7 +279,7 @@ export class BoundaryObserver {
     const index = acknowledgedBy(message)?.[0] ?? 0;
     if (index <= this.savable.lastIndex || !(this.hasSavedSnapshot || host.mustPersist())) return;
     const { entries } = message.args as { readonly entries: readonly unknown[] };
-    const { lastIndex } = refreshed(view).log;
+    const lastIndex = host.t.world.kernel.inspect(() => refreshed(view).log.lastIndex);
     host.t.expect(PERSISTED, entries.length === 0 || index <= lastIndex, () => ({
       kind: 'acknowledged entries are missing',
       subject: { node: id, index, field: 'log' },
@@ -319,7 +314,7 @@ export class BoundaryObserver {
       message: `${id} was in term ${arrival.term}, but accepted ${method} from term ${term}`,
     }));
     if (!isSuccess || !Array.isArray(entries) || this.view === undefined) return;
-    const { role, currentTerm, log } = refreshed(this.view);
+    const { role, currentTerm, log } = host.t.world.kernel.inspect(() => refreshed(this.view!));
     host.t.expect(
       'a candidate becomes a follower when another server wins its term',
       role === 'follower' || currentTerm !== term,

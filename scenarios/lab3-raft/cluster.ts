@@ -349,7 +349,7 @@ export class Cluster {
 
   private boot(env: Env): void {
     const { t, ids } = this;
-    const make = watchedRaft(this.makeOf(t.layers(env)), this.watchers);
+    const make = watchedRaft(t.world, this.makeOf(t.layers(env)), this.watchers);
     const persister = this.persisterOf(env);
     const peers = ids.map((id) => env.peer(id));
     const raft = make(env, peers, ids.indexOf(env.id), persister, this.applierOf(env, make));

@@ -1,5 +1,5 @@
 import type { Command, MakeRaft, Raft, ServerState, StartResult } from '../../raft/index.ts';
-import { LaterReply, UNKNOWN, type Peer } from '../../sim/index.ts';
+import { LaterReply, UNKNOWN, type Peer, type World } from '../../sim/index.ts';
 import type { ObservedMessage } from './invariants/observed-message.ts';
 import { liveViewOf, refreshed, type ViewProblem } from './invariants/polled-view.ts';
 import type { Watch } from './invariants/watch.ts';
@@ -31,6 +31,7 @@ export interface Watchers {
  * The wrapper ignores RPCs from nodes outside the cluster.
  */
 export function watchedRaft(
+  { kernel }: World,
   make: MakeRaft,
   { watch, outside, boundary, starts, heard, looksInside = true }: Watchers,
 ): MakeRaft {
@@ -46,7 +47,7 @@ export function watchedRaft(
     const ports = observer?.ports(persister, apply) ?? { persister, apply };
     const raft = complete(make(env, overheard, me, ports.persister, ports.apply));
     const ids = peers.map(({ id }) => id);
-    const view = looksInside ? liveViewOf(raft) : undefined;
+    const view = looksInside ? kernel.inspect(() => liveViewOf(raft)) : undefined;
     if (looksInside && view === undefined) watch.turnOff(NO_VIEW);
     observer?.began(raft, view, () => watch.checksLog);
     // The result that `getState` last returned since this server started.
@@ -60,8 +61,8 @@ export function watchedRaft(
       }
       return state;
     };
-    if (view === undefined) outside?.began(env, { getState });
-    else watch.began(env.id, view, () => observer?.hasUnreadState === true);
+    if (view === undefined) outside?.began(env, { getState: () => kernel.inspect(getState) });
+    else kernel.inspect(() => watch.began(env.id, view, () => observer?.hasUnreadState === true));
     /**
      * Records the server's term, so it must be called before `start`. Returns a function that
      * checks the result of `start` against that term.
@@ -88,11 +89,11 @@ export function watchedRaft(
       }),
       getState,
       snapshot(index, snapshot) {
-        watch.beforeSnapshot(env.id, index);
+        kernel.inspect(() => watch.beforeSnapshot(env.id, index));
         raft.snapshot(index, snapshot);
       },
       handlers: overheardHandlers(hear, ids, raft),
-      ...(view === undefined ? {} : { view: () => refreshed(view) }),
+      ...(view === undefined ? {} : { view: () => kernel.inspect(() => refreshed(view)) }),
     };
   };
   return Object.assign(watched, { isSynchronous: make.isSynchronous === true });

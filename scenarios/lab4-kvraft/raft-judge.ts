@@ -1,4 +1,5 @@
 import type { Apply, ApplyMessage, Command, MakeRaft, Raft } from '../../raft/index.ts';
+import { traceLayerCall } from '../../harness/record/layer-call.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import { beyondCourse } from '../stricter.ts';
 import { Watch } from '../lab3-raft/invariants/watch.ts';
@@ -11,7 +12,7 @@ import { canonicalJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,
-  'expect' | 'count' | 'probe' | 'reveal' | 'skipCheck' | 'world' | 'params'
+  'expect' | 'count' | 'probe' | 'reveal' | 'skipCheck' | 'world' | 'params' | 'hasReplacedLayers'
 >;
 
 /**
@@ -45,7 +46,7 @@ export class RaftJudge {
 
   /** Wraps a Raft factory so that the checks of lab 3 run on every Raft server that it creates. */
   judged(make: MakeRaft): MakeRaft {
-    const watched = watchedRaft(make, this.watchers);
+    const watched = watchedRaft(this.t.world, make, this.watchers);
     const judged: MakeRaft = (env, peers, me, persister, apply) => {
       const life: { raft?: Raft } = {};
       // The index of the last applied entry. It is unknown (undefined) if the server restarts from
@@ -55,9 +56,24 @@ export class RaftJudge {
       life.raft = watched(env, peers, me, persister, (message, taken) =>
         life.raft?.view === undefined ? judgedApply(message, taken) : apply(message, taken),
       );
-      return life.raft;
+      return this.t.hasReplacedLayers ? this.traced(env.id, life.raft) : life.raft;
     };
     return Object.assign(judged, { isSynchronous: make.isSynchronous === true });
+  }
+
+  /** Wraps a Raft, so that a trace has the results that `start` returns to the service. */
+  private traced(id: string, raft: Raft): Raft {
+    const start: Raft['start'] = (args) => {
+      const result = raft.start(args);
+      traceLayerCall(this.t.world, id, () => ({
+        name: 'raft.start',
+        args,
+        result,
+        isRoutine: true,
+      }));
+      return result;
+    };
+    return { ...raft, start };
   }
 
   /**

@@ -10,6 +10,7 @@ import {
 import { hashString, pack } from '../../sim/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 import type { RowChange } from '../../harness/define/view.ts';
+import { traceLayerCall } from '../../harness/record/layer-call.ts';
 import { MutationObserver, RestoreObserver } from './machine-contract.ts';
 import { brief, excerptsAtDifference } from './quotes.ts';
 import { jsonText, valueText } from '../../harness/value-text.ts';
@@ -124,7 +125,17 @@ export class StateMachineJudge {
     };
     // Copy the methods one by one. A spread would miss them if the user's Rsm is a class instance.
     return {
-      submit: async (request) => judgeOf(request)(await rsm.submit(request)),
+      submit: async (args) => {
+        const judge = judgeOf(args);
+        const result = await rsm.submit(args);
+        traceLayerCall(this.t.world, node, () => ({
+          name: 'rsm.submit',
+          args,
+          result,
+          isRoutine: true,
+        }));
+        return judge(result);
+      },
       ...(rsm.propose && {
         propose: (request, done) => {
           const judge = judgeOf(request);

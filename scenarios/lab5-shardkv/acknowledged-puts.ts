@@ -2,27 +2,34 @@ import type { Version } from '../../kvsrv/index.ts';
 import { shardOf, type ShardView } from '../../shardkv/index.ts';
 import type { Tester } from '../../harness/define/tester.ts';
 
+/** The version that a put has created, and the event in which its client got the result. */
+interface Put {
+  readonly version: Version;
+  readonly event: number;
+}
+
 /**
  * Checks that at least one group stores the data of every acknowledged put at all times. Reading
  * the keys at the end of the run would not be enough: a shard could exist only in a controller's
  * memory for a while, and the read would still succeed if that controller did not crash.
  */
 export class Acknowledged {
-  private readonly t: Pick<Tester<unknown, unknown>, 'expect'>;
+  private readonly t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>;
   /** For each shard, the last acknowledged version of each key. */
-  private readonly versions: readonly Map<string, Version>[];
+  private readonly versions: readonly Map<string, Put>[];
 
   /** @param shards number of shards */
-  constructor(t: Pick<Tester<unknown, unknown>, 'expect'>, shards: number) {
+  constructor(t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>, shards: number) {
     this.t = t;
-    this.versions = Array.from({ length: shards }, () => new Map<string, Version>());
+    this.versions = Array.from({ length: shards }, () => new Map<string, Put>());
   }
 
   /** Records a put, and returns the shard of its key. */
   add(key: string, version: Version): number {
     const shard = shardOf(key, this.versions.length);
     const versions = this.versions[shard]!;
-    if (version > (versions.get(key) ?? 0)) versions.set(key, version);
+    if (version > (versions.get(key)?.version ?? 0))
+      versions.set(key, { version, event: this.t.world.events });
     return shard;
   }
 
@@ -36,11 +43,11 @@ export class Acknowledged {
   judge(node: string, shard: number, holders: readonly ShardView[], what: () => string): void {
     const isServed = holders.length === 1 && holders[0]!.status === 'serving';
     const lack = isServed ? 'the serving group lacks' : 'no group stores';
-    for (const [key, version] of this.versions[shard]!) {
+    for (const [key, { version, event }] of this.versions[shard]!) {
       const isKept = isStored(key, version, holders);
       this.t.expect('acknowledged writes are not lost', isKept, () => ({
         kind: `${what()}: version ${version} of ${key} was acknowledged, and no group has it`,
-        subject: { node, key, shard, field: `shard${shard}` },
+        subject: { node, key, shard, field: `shard${shard}`, event: [this.t.world.events, event] },
         message:
           `${lack} version ${version} of ${key}, although that put was acknowledged ` +
           `(${what()})`,

@@ -30,6 +30,8 @@ import type { Tester } from '../../harness/define/tester.ts';
 import { recordedClerk } from '../../harness/workload/versioned-kv.ts';
 import { ClerkGuard } from '../lab2-kv/clerk-guard.ts';
 import { type Booted, Replicas } from '../lab4-kvraft/replicas.ts';
+import { tracedClerk } from '../lab2-kv/recorded-lock.ts';
+import { tracedGroupClerk } from './traced-clerk.ts';
 import { Acknowledged } from './acknowledged-puts.ts';
 import { Moves } from './shard-moves.ts';
 import { CtrlerObserver } from './ctrler-observer.ts';
@@ -181,7 +183,7 @@ export class ShardCluster {
       isSynchronous,
       boot(env, host) {
         let server: ShardGroup | undefined = undefined;
-        const view = () => (isOpen ? server?.view?.() : undefined);
+        const view = () => (isOpen ? t.world.kernel.inspect(() => server?.view?.()) : undefined);
         const judged = ownership.judged(gid, host.makeRsm, view);
         const born = { gid, shards, owned, store };
         server = t.layers(env).makeShardGroup(env, { ...host, makeRsm: judged, ...born });
@@ -233,9 +235,11 @@ export class ShardCluster {
    */
   ctrler(env: Env, underWay?: StepsUnderWay): ShardCtrler {
     const { makeShardCtrler: make, makeGroupClerk: makeGroup } = this.t.layers(env);
-    const own = make(env, this.storeClerk(env), (gid, servers) => {
+    const store = tracedClerk(this.t.world, env.id, this.storeClerk(env));
+    const own = make(env, store, (gid, servers) => {
       const peers = servers.map((id) => env.peer(id));
-      const clerk = this.ctrlers.group(env.id, gid, this.moves.heard(gid, makeGroup(env, peers)));
+      const traced = tracedGroupClerk(this.t, env.id, gid, makeGroup(env, peers));
+      const clerk = this.ctrlers.group(env.id, gid, this.moves.heard(gid, traced));
       return underWay?.watched(clerk) ?? clerk;
     });
     const ctrler = this.ctrlers.ctrler(env.id, own);
@@ -246,11 +250,10 @@ export class ShardCluster {
   clerk(env: Env, options: ClerkOptions = {}): KvClerk {
     const guard = new ClerkGuard(this.t, env, options, this.options.servers / GROUP_SIZE);
     const { makeShardClerk: make, makeGroupClerk: makeGroup } = this.t.layers(env);
-    const groups = (_gid: Gid, servers: readonly string[]): GroupClerk =>
-      makeGroup(
-        env,
-        servers.map((id) => guard.peer(env.peer(id))),
-      );
+    const groups = (gid: Gid, servers: readonly string[]): GroupClerk => {
+      const peers = servers.map((id) => guard.peer(env.peer(id)));
+      return tracedGroupClerk(this.t, env.id, gid, makeGroup(env, peers));
+    };
     const made = make(env, this.ctrler(env), groups, options);
     const isGated = this.t.layers(env).makeShardCtrler.needsFirstConfig === true;
     const clerk = guard.clerk(isGated ? this.firstConfigGate.clerk(env, made) : made);

@@ -28,6 +28,14 @@ interface TimeInForce {
   untilUs: number;
 }
 
+/** A fault as every report describes it, with the period in which it had its effect. */
+export interface DescribedFault {
+  readonly text: string;
+  readonly fromUs: number;
+  /** Undefined if the fault has not ended. */
+  readonly untilUs: number | undefined;
+}
+
 /** A fault in force, with its targets resolved to node names. */
 interface ActiveFault {
   readonly action: FaultAction;
@@ -58,6 +66,8 @@ export class Faults {
   private readonly overdue = new Set<string>();
   /** The time at which the node of each crash point is due to restart, in µs. */
   private readonly restartsUs = new Map<string, number>();
+  private readonly crashesUs = new Map<string, number>();
+  private readonly texts = new Map<string, string>();
   private readonly times = new Map<string, TimeInForce>();
   /** Ids of the actions that have not started or have not affected anything yet. */
   private readonly idle = new Set<string>();
@@ -85,6 +95,7 @@ export class Faults {
       matched: (id) => void this.idle.delete(id),
       crashed: (id, restartUs) => {
         this.crashEvents.set(id, kernel.event);
+        this.crashesUs.set(id, kernel.now);
         this.restartsUs.set(id, restartUs);
       },
     };
@@ -158,6 +169,17 @@ export class Faults {
   /** The active periods of the actions that affected something. */
   get timesInForce(): readonly Readonly<TimeInForce>[] {
     return [...this.times].flatMap(([id, time]) => (this.idle.has(id) ? [] : [time]));
+  }
+
+  /** Describes an action that has started. A crash point lasts from its crash to the restart. */
+  described(id: string): DescribedFault {
+    const { fromUs, untilUs } = this.times.get(id)!;
+    const endUs = Math.min(untilUs, this.restartsUs.get(id) ?? Infinity);
+    return {
+      text: this.texts.get(id)!,
+      fromUs: this.crashesUs.get(id) ?? fromUs,
+      untilUs: endUs > this.kernel.now ? undefined : endUs,
+    };
   }
 
   /** Ids of the actions that have not started or have not affected anything. */
@@ -270,12 +292,9 @@ export class Faults {
   private start(planned: FaultAction): void {
     const action = withTargets(planned, (target) => this.world.resolve(target));
     const kind = kindOf(action);
-    this.kernel.tell({
-      kind: 'fault',
-      label: action.id,
-      text: describeFault(action, this.world.network.profile.style),
-      payload: action,
-    });
+    const text = describeFault(action, this.world.network.profile.style);
+    this.texts.set(action.id, text);
+    this.kernel.tell({ kind: 'fault', label: action.id, text, payload: action });
     this.started.push(action);
     const hasNoTarget = targetsOf(action).some(({ target }) => nodesOf(target).length === 0);
     if (hasNoTarget || kind.isAwaited?.(action) === true) this.idle.add(action.id);

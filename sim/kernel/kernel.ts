@@ -268,6 +268,16 @@ export class Kernel {
     else if (owner.alive) this.observe(owner);
   }
 
+  /** Runs a check's own call of node code, which a recording must not count as the node's work. */
+  inspect<T>(look: () => T): T {
+    this.trace?.observing?.(true);
+    try {
+      return look();
+    } finally {
+      this.trace?.observing?.(false);
+    }
+  }
+
   private observe(owner: Owner): void {
     this.trace?.observing?.(true);
     owner.afterwards?.();

@@ -12,7 +12,7 @@ import { PageFile } from '../../report/page/page-file.ts';
 import { faultSpans, type FaultSpan } from '../../explain/trace/fault-spans.ts';
 import { runPage } from '../../report/page/run-page.ts';
 import { packs } from '../../scenarios/catalogue.ts';
-import { cutsOf, sidesOf } from '../../explain/trace/cuts.ts';
+import { cutsOf, sidesOf } from '../../report/trace/cuts.ts';
 import { RunData } from '../model/run-data.ts';
 import { runModel } from '../model/run-model.ts';
 import { dataOf } from '../testing/recorded.ts';

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import type { Cut } from '../../explain/trace/cuts.ts';
+import type { Cut } from '../../report/trace/cuts.ts';
 import { listText } from './narration.ts';
 import { overlapOf, toward } from './message-path.ts';
 import type { Arrangement, Box, Place, Point } from './layout.ts';

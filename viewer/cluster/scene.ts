@@ -1,7 +1,7 @@
 import type { MessageMove } from '../../harness/live/moves.ts';
 import type { ClusterData, ClusterNode, Track } from '../../report/cluster/cluster-data.ts';
 import { lowerBound } from '../../harness/lists.ts';
-import { cutsOf, type Cut } from '../../explain/trace/cuts.ts';
+import { cutsOf, type Cut } from '../../report/trace/cuts.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { Status } from '../model/states.ts';
 import { drawnMessages, type DrawnMessage } from './messages.ts';

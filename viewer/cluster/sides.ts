@@ -2,7 +2,7 @@
  * Works out which region each client is in, and which side of a network partition each node is on.
  * Also repositions clients so that each is drawn next to the servers that it can reach.
  */
-import { sidesOf, type Cut } from '../../explain/trace/cuts.ts';
+import { sidesOf, type Cut } from '../../report/trace/cuts.ts';
 import type { Arrangement, Place, Point } from './layout.ts';
 import type { Scene } from './scene.ts';
 

@@ -2,7 +2,7 @@ import { groupBy } from '../../harness/group-by.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { FaultSpan } from '../../explain/trace/fault-spans.ts';
 import { slowFrom } from '../../explain/trace/messages.ts';
-import { cutsOf } from '../../explain/trace/cuts.ts';
+import { cutsOf } from '../../report/trace/cuts.ts';
 import type { Flights } from './flights.ts';
 import type { Operation, Operations } from './operations.ts';
 import type { RunData } from './run-data.ts';

@@ -3,7 +3,7 @@ import { faultSpans, type FaultSpan } from '../../explain/trace/fault-spans.ts';
 import { REPLY } from '../../explain/trace/messages.ts';
 import { Causality } from './causality.ts';
 import { hueOfMessage } from './colors.ts';
-import { namedSides } from '../../explain/trace/cuts.ts';
+import { namedSides } from '../../report/trace/cuts.ts';
 import { failureOf, type Failure } from './failure.ts';
 import { Flights } from './flights.ts';
 import { graphsOf, type Graph } from './graphs.ts';

@@ -15,7 +15,7 @@ import { stepLines, timelineRoom } from '../../../report/text/failure-timeline.t
 import { textWidth } from '../../../report/text/node-width.ts';
 import { counted } from '../../../report/text/run.ts';
 import { FieldLines } from '../../../report/trace/field-lines.ts';
-import type { TraceFilter } from '../../../report/trace/filter.ts';
+import { isStepSelected, type TraceFilter } from '../../../report/trace/filter.ts';
 import { unknownStateText } from '../../../report/trace/held-state.ts';
 import { Trace } from '../../../sim/index.ts';
 import { print, printJson } from '../../terminal/output.ts';
@@ -62,9 +62,13 @@ export async function printAnswer(
   }
   validateView(view, trace, report.result.events);
   if (field === undefined) return printMatches(report, grep!, view.filter, json);
-  const recording = await record({ name: parsePath(field)![0] });
-  printChanges(trace, recording ?? NO_RECORDING, field, view.filter, json);
+  const path = field.replace(/^len\((.+)\)$/, '$1');
+  const recording = await record({ name: parsePath(path)![0] });
+  printChanges(trace, recording ?? NO_RECORDING, path, view.filter, json);
 }
+
+/** Matches the end of a path from a size on, or from a key that the code computes. */
+const COMPUTED_PART = /\??\.(length|size)$|(\?\.)?\[[^\]"']*([ (.]|\]\?\.).*/;
 
 function printChanges(
   trace: Trace,
@@ -75,6 +79,11 @@ function printChanges(
 ): void {
   const past = wholePast(trace);
   const answer = answerField(past, parsePath(field)!, recording);
+  const container = field.replace(COMPUTED_PART, '');
+  if (typeof answer === 'string' && container !== field && parsePath(container) !== undefined) {
+    warn(`${field} is not recorded on its own, so this answer is about all of ${container}.`);
+    return printChanges(trace, recording, container, filter, isJson);
+  }
   const { state, droppedUntil } = recording;
   if (state?.unknownFrom !== undefined) warn(unknownStateText(state.unknownFrom));
   if (state === undefined && (droppedUntil ?? 0) > 0)
@@ -82,7 +91,9 @@ function printChanges(
   if (typeof answer === 'string')
     throw new UsageError(`--field: ${answer}. To search the messages, use --grep.`);
   const lines = new FieldLines(past, recording, textWidth());
-  const changes = answer.changes.filter((one) => isSelected(lines.timeUs(one), [one.node], filter));
+  const changes = answer.changes.filter((one) =>
+    isStepSelected({ timeUs: lines.timeUs(one), nodes: [one.node ?? ''] }, filter),
+  );
   if (isJson) for (const change of changes) printJson(lines.dataOf(change, answer.source));
   else if (changes.length > 0)
     print(lines.of(field, { ...answer, changes }, filter.isComplete === true).join('\n'));
@@ -95,9 +106,7 @@ function printChanges(
 function printMatches(report: JobReport, text: string, filter: TraceFilter, isJson: boolean): void {
   const isComplete = filter.isComplete === true;
   const { facts, matches, omitsLowerLayer } = grepRun(report, text, isComplete);
-  const selected = facts.filter(({ type, timeUs, nodes, sender }) =>
-    isSelected(timeUs, type === 'fault' ? filter.nodes : [...nodes, sender], filter),
-  );
+  const selected = facts.filter((fact) => isStepSelected(fact, filter));
   const width = textWidth();
   const rows = isComplete || isJson ? selected : foldRepeats(selected);
   const lines = linesOf(rows, timelineRoom(report.trace, width));
@@ -114,14 +123,6 @@ function printMatches(report: JobReport, text: string, filter: TraceFilter, isJs
 }
 
 type Nodes = readonly (string | undefined)[];
-
-function isSelected(timeUs: number, own: Nodes | undefined, filter: TraceFilter): boolean {
-  const { fromMs = 0, untilMs = Infinity, nodes } = filter;
-  // A reader copies these times from a report, which rounds them to milliseconds.
-  const times = [timeUs / 1000, Math.round(Number(timeText(timeUs)) * 1000)];
-  const isInTime = times.some((ms) => fromMs <= ms && ms <= untilMs);
-  return isInTime && (nodes?.some((node) => own?.includes(node)) ?? true);
-}
 
 /** Says where the answers are, if the filters have left none. */
 function elsewhereText(all: readonly { nodes: Nodes; timeUs: number }[], noun: string): string {

@@ -3,7 +3,13 @@ import pc from 'picocolors';
 import { Trace } from '../../../sim/index.ts';
 import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
 import { isAsExpected } from '../../../harness/judge/result.ts';
-import { counted, failureBlock, failureFoot, failureHead } from '../../../report/text/run.ts';
+import {
+  counted,
+  failureFoot,
+  failureHead,
+  failureHeadline,
+  runLine,
+} from '../../../report/text/run.ts';
 import { timelineText } from '../../../report/text/timeline.ts';
 import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
 import { ownLogLines } from '../../../report/text/own-log.ts';
@@ -21,6 +27,7 @@ import { hasQuestion, printAnswer, type QuestionOptions } from './questions.ts';
 import { printSavedLog } from './saved-log.ts';
 import { recordState } from './record-state.ts';
 import {
+  startsWithState,
   stateEventOf,
   validateView,
   viewData,
@@ -34,7 +41,8 @@ import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { driftOf } from '../../running/drift.ts';
-import { passText } from '../../../report/text/pass.ts';
+import { recordingOfEvents } from '../../../report/trace/message-origins.ts';
+import type { TimelineOptions } from '../../../report/text/failure-timeline.ts';
 
 export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions, QuestionOptions {
   readonly step?: boolean;
@@ -61,8 +69,27 @@ function printsOnlyExplanation(options: ReplayOptions): boolean {
   return options.explain === true || options.more === true || options.package !== undefined;
 }
 
-function maxLinesOf({ more, package: packages }: ReplayOptions): number | undefined {
-  return more === true || packages !== undefined ? Infinity : undefined;
+function isFullTimeline({ more, package: packages }: ReplayOptions): boolean {
+  return more === true || packages !== undefined;
+}
+
+/** Returns how much of an explanation to print. Only a timeline without gaps can be narrowed. */
+function extentOf(
+  { trace, result }: JobReport,
+  view: View,
+  options: ReplayOptions,
+): TimelineOptions {
+  if (!isFullTimeline(options)) return {};
+  if (options.node !== undefined) validateView(view, Trace.from(trace), result.events);
+  return { maxLines: Infinity, filter: view.filter };
+}
+
+function noteIgnoredFilter(options: ReplayOptions): void {
+  if (!printsOnlyExplanation(options) && options.why === undefined) return;
+  const ignored = isFullTimeline(options) ? (['topic'] as const) : TRACE_FILTERS;
+  const name = ignored.find((one) => options[one] !== undefined);
+  if (name !== undefined)
+    process.stderr.write(`Note: --${name} has no effect on this explanation.\n`);
 }
 
 /** `replay <plan | folder | scenario>`: repeats a run and prints its trace. */
@@ -73,9 +100,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   if (options.log !== undefined && ignored !== undefined)
     throw new UsageError(`--log prints only your log, so it cannot be used with --${ignored}`);
   prepareExports(options);
-  const filter = TRACE_FILTERS.find((name) => options[name] !== undefined);
-  if (filter !== undefined && printsOnlyExplanation(options))
-    process.stderr.write(`Note: --${filter} has no effect, because it filters only the trace.\n`);
+  noteIgnoredFilter(options);
   const logFile = options.log === undefined ? undefined : savedLogFile(what, options);
   if (logFile !== undefined) {
     await printSavedLog(logFile, view, options);
@@ -90,11 +115,12 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (isQuestion) await printAnswer(report, view, options, async () => report.recording);
     else if (options.log !== undefined) printOwnLog(report, view, 'test', options.grep);
     else if (printsOnlyExplanation(options))
-      explainedLines(report, { maxLines: maxLinesOf(options) }).forEach((line) => print(line));
+      explainedLines(report, extentOf(report, view, options)).forEach((line) => print(line));
     else {
       await printReplay(report, view, options, () => {
         const [result, width] = [report.result, textWidth()];
-        const body = isWhole(view, options) ? ['', ...explainedLines(report), ''] : [];
+        if (!isWhole(options)) return print(briefOutcome(report));
+        const body = ['', ...explainedLines(report), ''];
         print(
           [...failureHead(result, width), ...body, ...failureFoot(result, undefined, width)].join(
             '\n',
@@ -184,7 +210,7 @@ async function printRun(
 ): Promise<void> {
   if (printsOnlyExplanation(options)) {
     const lines = await explanationOf(runs, report, {
-      maxLines: maxLinesOf(options),
+      ...extentOf(report, view, options),
       recordsPackages: options.package,
       isRequested: true,
     });
@@ -197,27 +223,36 @@ async function printRun(
     ? { until: stateEventOf(Trace.from(report.trace), view) }
     : undefined;
   const recorded = hasCode
-    ? await recordRun(runs, report, { recordsFrom: view.events[0], recordsState })
+    ? await recordRun(runs, report, {
+        ...recordingOfEvents(Trace.from(report.trace), view.events),
+        recordsState,
+      })
     : { recording: recordsState && (await recordState(runs, report, recordsState)) };
   await printReplay(
     typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report,
     view,
     options,
-    () =>
-      isWhole(view, options) ? printExplainedOutcome(runs, report) : print(briefOutcome(report)),
+    () => (isWhole(options) ? printExplainedOutcome(runs, report) : print(briefOutcome(report))),
   );
   if (typeof recorded === 'string') print(pc.yellow(`The code is not shown, because ${recorded}.`));
 }
 
-/** Returns true unless the user has asked only for some events, or for a file. */
-function isWhole(view: View, options: ReplayOptions): boolean {
-  return hasPage(options) && (view.events ?? view.why) === undefined;
+/** Returns true if the user has asked for a part of the run. */
+function isPartial(options: ReplayOptions): boolean {
+  return ([...TRACE_FILTERS, 'event', 'why'] as const).some((name) => options[name] !== undefined);
 }
 
-function briefOutcome({ result, overview }: JobReport): string {
+/** Returns true unless the user has asked only for a part of the run, or for a file. */
+function isWhole(options: ReplayOptions): boolean {
+  return hasPage(options) && !isPartial(options);
+}
+
+/** Returns only the verdict, which explains the exit code. */
+function briefOutcome({ result }: JobReport): string {
+  const width = textWidth();
   return isAsExpected(result)
-    ? passText({ result, overview }, textWidth())
-    : failureBlock(result, undefined, textWidth());
+    ? runLine(result, width, [])
+    : failureHeadline(result, width).join('\n');
 }
 
 async function printReplay(
@@ -233,7 +268,12 @@ async function printReplay(
   if (isJson && hasTrace)
     for (const item of viewData(trace, view, report.recording)) printJson(item);
   else if (!isJson) {
-    printText(report, hasTrace ? viewLines(trace, view, pageWidth(), report.recording) : []);
+    if (!startsWithState(view)) printHeading(report);
+    if (hasTrace)
+      for (const line of viewLines(trace, view, pageWidth(), report.recording)) print(line);
+    if (report.spans.length > 0 && !isPartial(options))
+      print(`\n${timelineText(report.spans, textWidth())}`);
+    print('');
     await printOutcome();
     for (const text of unmatchedTexts(report)) print(pc.yellow(text));
   }
@@ -250,15 +290,10 @@ function rejectExports(name: string, { perfetto, shiviz }: ExportOptions): void 
   throw new UsageError(`${name} is a single measurement, so it has no trace to export`);
 }
 
-function printText(report: JobReport, lines: Iterable<string>): void {
-  const { plan, result } = report;
-  if (plan !== undefined) {
-    const settings = [`network ${plan.profile}`, counted(plan.faults.length, 'scheduled fault')];
-    if (plan.overrides.length > 0) settings.push(counted(plan.overrides.length, 'message fault'));
-    if (plan.ties === 'random') settings.push('random event order');
-    print(`${result.scenario}  seed ${result.seed}  ${settings.join(', ')}`);
-  }
-  for (const line of lines) print(line);
-  if (report.spans.length > 0) print(`\n${timelineText(report.spans, textWidth())}`);
-  print('');
+function printHeading({ plan, result }: JobReport): void {
+  if (plan === undefined) return;
+  const settings = [`network ${plan.profile}`, counted(plan.faults.length, 'scheduled fault')];
+  if (plan.overrides.length > 0) settings.push(counted(plan.overrides.length, 'message fault'));
+  if (plan.ties === 'random') settings.push('random event order');
+  print(`${result.scenario}  seed ${result.seed}  ${settings.join(', ')}`);
 }

@@ -83,7 +83,7 @@ export function bankServer(t: Run, env: Env, ids: readonly string[], watch: Watc
     });
   const peers = ids.map((id) => observedPeer(env.peer(id), revealProgress));
   const apply = applier(env, take, { isSynchronous: true });
-  const make = watchedRaft(raftFor(t, env), { watch });
+  const make = watchedRaft(t.world, raftFor(t, env), { watch });
   const raft = make(env, peers, ids.indexOf(env.id), persister, apply);
   showAccount();
   env.serve({

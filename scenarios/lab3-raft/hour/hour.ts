@@ -6,6 +6,7 @@ import { defineScenario, type Scenario } from '../../../harness/define/scenario.
 import type { Tester } from '../../../harness/define/tester.ts';
 import { agreeOnAll, appliedText, stallText, logIsLinearizable } from '../chaos/chaos.ts';
 import { Waiter } from '../chaos/waiter.ts';
+import { persisterField } from '../persister.ts';
 import { Cluster, leader, raftLayers, serverIds } from '../cluster.ts';
 import { drawMildChaos } from './mild-chaos.ts';
 import { SteadyLoad } from './steady-load.ts';
@@ -38,6 +39,7 @@ const params = z.object({
   minutes: z.int().min(1).max(600).default(60).describe('duration of the run in virtual time'),
   operationsPerSecond: z.int().min(1).max(1000).default(100).describe('commands per second'),
   snapshotEvery: z.int().min(1).default(100).describe('entries between snapshots'),
+  persister: persisterField.unwrap().default('files').describe(persisterField.description!),
 });
 
 type Run = Tester<z.output<typeof params>, RaftLayers>;

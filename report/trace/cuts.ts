@@ -1,6 +1,6 @@
 import { isCutMove } from '../../harness/live/moves.ts';
-import type { FaultSpan } from './fault-spans.ts';
-import type { StartedAction } from './started-action.ts';
+import type { FaultSpan } from '../../explain/trace/fault-spans.ts';
+import type { StartedAction } from '../../explain/trace/started-action.ts';
 import { nodesOf } from '../../sim/faults/target.ts';
 
 /** A fault that blocks all messages on some links. */

@@ -1,0 +1,67 @@
+/** Tests that the lines of a report say what happened, on small runs. */
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { EXAMPLES, run } from '../testing/built-command.ts';
+
+const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-reports-')));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+writeFileSync(
+  path.join(cwd, 'door.ts'),
+  `import { defineScenario } from 'faultlab/scenarios';
+function open(code: number) {
+  return code === 7;
+}
+export default defineScenario({ name: 'door', description: 'a rejected request', setup(t) {
+  t.addNode('door', (env) => env.serve({ open: (code) => (open(code) ? 'OK' : 'ErrCode') }));
+  t.addClient('guest', async (env) => {
+    await t.record(env, { op: 'enter' }, () => env.call('door', 'open', 8), () => 'inside');
+    await env.sleep(100);
+    env.disk.save('a.log', JSON.stringify({ 'two words': 1 }));
+  });
+}, async run(t) {
+  await t.clientsDone();
+  const reply = await t.call('door', 'open', 9);
+  t.expect('the door opens', reply === 'OK', () => 'it replied ' + reply);
+} });`,
+);
+
+const outputOf = async (line: string): Promise<string> => (await run(line, { cwd })).out;
+
+test("a reply has a line if it differs from its operation's result", async () => {
+  expect(await outputOf('replay door.ts --more')).toMatch(
+    /open 8 returns ErrCode[^]*returns inside/,
+  );
+});
+
+test('a function with the name of its caller is named by its place', async () => {
+  expect(await outputOf('replay door.ts --explain')).toContain('(in the function at line 2)');
+});
+
+test('--field accepts the path of a file as a timeline prints it', async () => {
+  const [printed = ''] =
+    /disk a\.log.*(?= = 1)/.exec(await outputOf('replay door.ts --more')) ?? [];
+  const { out } = await run(['replay', 'door.ts', '--field', printed], { cwd });
+
+  expect(out).toContain(`guest  ${printed} = 1`);
+});
+
+test('a pass describes a fault as a timeline does, with its end', async () => {
+  const cut = { id: 'deaf', kind: 'cut', atMs: 100, untilMs: 900, to: 's0' };
+  writeFileSync(path.join(cwd, 'faults.json'), JSON.stringify([cut]));
+  const text = 'cut all requests to s0, and the replies to them';
+
+  expect(await outputOf('run raft/initial-election --faults faults.json')).toContain(
+    `${text} from 0.1 s to 0.9 s`,
+  );
+  expect(await outputOf('replay .faultlab/latest --grep cut')).toContain(`${text}, until 0.900`);
+});
+
+test("the checks' calls of a view are not part of a node's code", async () => {
+  const out = await outputOf(`replay raft/basic-agree --impl ${EXAMPLES}raft-async.ts --event 1`);
+
+  expect(out).toMatch(/raft-async\.ts:\d+ +readPersist /);
+  expect(out).not.toMatch(/raft-async\.ts:\d+ +(view|getState) /);
+});
