@@ -1,7 +1,6 @@
 import pc from 'picocolors';
 import type { Latencies } from '../../harness/define/latency.ts';
 import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judge/result.ts';
-import type { Verdict } from '../../harness/judge/verdict.ts';
 import { checkLabel, failureName } from '../failed-check.ts';
 import { quoted } from '../shell-word.ts';
 import { groupKey, type SweepSummary } from '../../harness/sweep/summary.ts';
@@ -11,9 +10,9 @@ import { extentText, FEW_RUNS, smallSearchText, untriedText } from './search.ts'
 import { alignColumns } from './table.ts';
 import { measuredSweepText } from './measurements.ts';
 import { assumptionTexts, runCaveats, sweepCaveats, sweepSurvivalTexts } from './survival.ts';
+import { counted, verdictText, WIDTH, wrap } from './words.ts';
 
-/** The default line width, in columns. */
-const WIDTH = 100;
+export { counted, inItsColour, spelled, verdictText, wrap } from './words.ts';
 
 /**
  * Summarizes a run that ended as expected. For an expected failure, this includes the reason.
@@ -347,25 +346,6 @@ export function groupShare(
   return `${count} of ${counted(seeds, 'seed')} ${how}`;
 }
 
-export function verdictText(verdict: Verdict): string {
-  return inItsColour(verdict, spelled(verdict));
-}
-
-/** Returns a verdict's name. Failures are in capitals, so that they stand out without colours. */
-export function spelled(verdict: Verdict): string {
-  return isBad(verdict) ? verdict.toUpperCase() : verdict;
-}
-
-/** Colours a string according to a verdict. */
-export function inItsColour(verdict: Verdict, text: string): string {
-  if (isBad(verdict)) return pc.red(text);
-  return verdict === 'pass' ? pc.green(text) : pc.yellow(text);
-}
-
-function isBad(verdict: Verdict): boolean {
-  return verdict === 'violation' || verdict === 'crash' || verdict === 'nondeterministic';
-}
-
 /** Formats a duration, such as `1.234 s`, `45.0 s` or `12 min`. */
 export function seconds(ms: number): string {
   if (ms < 10_000) return `${(ms / 1000).toFixed(3)} s`;
@@ -422,42 +402,8 @@ export function shortMs(ms: number): string {
   return ms.toFixed(ms < 10 ? 2 : ms < 100 ? 1 : 0);
 }
 
-/** Formats a count with a singular or plural noun, such as `1 seed` or `20 seeds`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 /** Matches the space after a comma, so that the items of a list are not split across lines. */
 export const AFTER_COMMA: RegExp = /(?<=,) /;
-
-/**
- * Wraps and indents text to a width, and escapes its control characters.
- * @param breakAt matches the spaces at which a line may break. Default: all
- */
-export function wrap(
-  text: string,
-  indent: string,
-  width: number = WIDTH,
-  breakAt: RegExp = / /,
-): string[] {
-  const lines: string[] = [];
-  for (const paragraph of visible(text).split('\n')) {
-    let line = '';
-    let used = indent.length;
-    for (const word of paragraph.split(breakAt)) {
-      const columns = widthOf(word);
-      if (line !== '' && used + 1 + columns > width) {
-        lines.push(indent + line);
-        line = '';
-        used = indent.length;
-      }
-      used += line === '' ? columns : 1 + columns;
-      line = line === '' ? word : `${line} ${word}`;
-    }
-    lines.push(indent + line);
-  }
-  return lines;
-}
 
 /** Returns the stack frames of the code under test, without the simulator's frames. */
 export function stackLines(stack: string): string[] {

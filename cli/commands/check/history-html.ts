@@ -6,7 +6,7 @@ import { FileError } from '../../../harness/files/file-error.ts';
 import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
 import { judgedPage, type PicturedHistory } from '../../../report/page/judged-page.ts';
 import { htmlPage } from '../../../report/page/node-html-page.ts';
-import { spelled } from '../../../report/text/run.ts';
+import { spelled } from '../../../report/text/words.ts';
 import { UsageError } from '../../../harness/judge/usage-error.ts';
 import { faultsBeside } from './history-faults.ts';
 import { nameOfInput } from './history-input.ts';

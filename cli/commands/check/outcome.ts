@@ -20,7 +20,7 @@ import {
   duplicateWarnings,
 } from '../../../harness/judge/history-messages.ts';
 import { visible } from '../../../report/text/fold.ts';
-import { counted, verdictText, wrap } from '../../../report/text/run.ts';
+import { counted, verdictText, wrap } from '../../../report/text/words.ts';
 import { textWidth } from '../../../report/text/node-width.ts';
 
 /** The maximum number of warnings about the input file that the text output shows. */
