@@ -45,10 +45,10 @@ export interface ScriptedTest {
   /** True if the test restarts servers, but is graded before persistence (3C). Default: false. */
   readonly mayForget?: boolean;
   /**
-   * The descriptions of parameters that each turn on a phase of the script. They are true by
+   * The descriptions of parameters that each turn on a part of the script. They are true by
    * default, and false in a stored plan that lacks them.
    */
-  readonly phases?: Readonly<Record<string, string>>;
+  readonly switches?: Readonly<Record<string, string>>;
   /**
    * Chooses the network profile and the faults of a run. The default is the labs' reliable network
    * without faults.
@@ -71,11 +71,11 @@ export function scriptedScenario({
   snapshotMs,
   savePoint,
   mayForget,
-  phases = {},
+  switches = {},
   plan = () => ({ profile: 'lab-reliable-long-delays' }),
   script,
 }: ScriptedTest): Scenario {
-  const switches = Object.entries(phases).map(
+  const fields = Object.entries(switches).map(
     ([key, text]) => [key, z.boolean().default(true).describe(text)] as const,
   );
   return defineScenario({
@@ -83,13 +83,13 @@ export function scriptedScenario({
     lab: 3,
     description,
     params: z.object({
-      ...Object.fromEntries(switches),
+      ...Object.fromEntries(fields),
       view: viewField,
       promises: promisesField,
       limitFactor: limitFactorField,
     }),
-    ...(switches.length > 0 && {
-      formerDefaults: Object.fromEntries(switches.map(([key]) => [key, false])),
+    ...(fields.length > 0 && {
+      formerDefaults: Object.fromEntries(fields.map(([key]) => [key, false])),
     }),
     layers: raftLayers,
     atLeast,

@@ -24,7 +24,7 @@ export const catchUp: ScriptedTest = {
   name: 'raft/catch-up',
   description: 'servers miss commands and changes of leader, and catch up without a new command',
   servers: 5,
-  phases: { lateReplies: 'also delay a reply of a follower that the majority needs' },
+  switches: { lateReplies: 'also delay a reply of a follower that the majority needs' },
   atLeast: { leaders: 3, 'servers that caught up': ROUNDS },
   script: (official, cluster) => fallBehindInRounds(official, cluster, false),
 };

@@ -19,6 +19,7 @@ export const slowSnapshots: ScriptedTest = {
   name: 'raft/slow-snapshots',
   description: 'snapshots lag far behind the applied state, including those sent to a follower',
   servers: 3,
+  switches: { followerMayLag: 'wait only for a majority while the replies are delayed' },
   snapshotEvery: SNAPSHOT_EVERY,
   snapshotMs: SNAPSHOT_MS,
   atLeast: { agreements: ROUNDS, 'snapshots sent': 5 },
@@ -31,17 +32,25 @@ export const slowSnapshots: ScriptedTest = {
       const isSent = method === 'InstallSnapshot' && reply === undefined && isOwn;
       if (isSent && id === ids[leader]) t.count('snapshots sent');
     };
-    t.inject({ id: 'late', kind: 'delay', from: follower, extraMs: [LATE_MS, LATE_MS] });
+    const delay = { kind: 'delay', from: follower, extraMs: [LATE_MS, LATE_MS] } as const;
+    let late = t.inject({ id: 'late', ...delay });
+    // A leader may give up on a call before its late reply, and then cannot advance the follower.
+    const needed = t.plan.params['followerMayLag'] === true ? size - 1 : size;
     for (let i = 0; i < ROUNDS; i++) {
       for (let n = 1; n < SNAPSHOT_EVERY; n++) await cluster.start(leader, official.command());
-      await official.agree();
+      await official.agree(needed);
       await t.sleep(SNAPSHOT_MS);
       // Submit another command, so that the leader sends its new snapshot before the follower's
       // delayed replies show that the follower does not need it.
-      await official.agree();
+      await official.agree(needed);
       await t.sleep(2 * LATE_MS);
+      if (needed === size) continue;
+      // The follower must catch up now, because the next round's snapshot would repair it.
+      t.heal(late);
+      await official.agree();
+      late = t.inject(delay);
     }
-    t.heal('late');
+    t.heal(late);
     await official.agree();
   },
 };
