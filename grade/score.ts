@@ -141,6 +141,8 @@ export interface GradeParts extends Pick<
   'file' | 'code' | 'about' | 'notes' | 'authorship' | 'kinds' | 'remarks' | 'limitedBy'
 > {
   readonly outcomes: readonly Outcome[];
+  /** The runs of tests that have no outcome, because the grade has ended early. Default: 0. */
+  readonly otherRuns?: number;
   readonly elapsedMs: number;
   readonly isInterrupted: boolean;
   /** True if two runs of the same seed differed. */
@@ -149,7 +151,7 @@ export interface GradeParts extends Pick<
 
 /** Computes the score and the verdict of a solution. A grade without any test is not a pass. */
 export function gradeOf(parts: GradeParts): Grade {
-  const { outcomes: unreported, isNondeterministic: _, ...given } = parts;
+  const { outcomes: unreported, isNondeterministic: _, otherRuns = 0, ...given } = parts;
   const outcomes = withRows(given.file, unreported);
   const rows = outcomes.map(({ row }) => row);
   const units = scoreUnits(outcomes);
@@ -166,7 +168,7 @@ export function gradeOf(parts: GradeParts): Grade {
     ...all,
     ...given,
     ...coverageOf(rows),
-    runs: sum(rows, ({ ran }) => ran),
+    runs: otherRuns + sum(rows, ({ ran }) => ran),
     isInterrupted: isIncomplete,
     score: isIncomplete || all.tests === 0 ? 0 : Math.floor((100 * points) / all.tests),
     ...(caps.length > 0 && { caps }),

@@ -300,9 +300,9 @@ describePages('the page of the labs', (pages) => {
   });
 
   test('the handout quotes the failure of the run that is watched', async () => {
-    await page.getByRole('link', { name: /^3A, / }).click();
-    await button('raft.ts').waitFor();
-    await replaceCode(example('raft').replace(/const isFree = .*/, 'const isFree = true;'));
+    await page.getByRole('link', { name: /^2, / }).click();
+    await button('kv.ts').waitFor();
+    await replaceCode(example('kv').replace(/`.*token\(\)\}`/, "'locked'"));
     await expectResult('This is a shrunk run');
     const shrunk = await page.locator('.report .reason').innerText();
     await button('Watch this run').click();

@@ -81,6 +81,7 @@ export async function grade(
     authorship: plan?.authorship,
     outcomes: [...outcomes, ...omittedOutcomes(plan)],
     kinds: await withLayerAdvice(host, kinds, job, plan?.authorship ?? [], interrupted),
+    otherRuns: scenarios.unreportedRuns,
     remarks: findings.map(({ text }) => text),
     elapsedMs: Math.round(performance.now() - startedMs),
     isInterrupted,

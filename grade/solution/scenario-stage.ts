@@ -196,8 +196,14 @@ export class ScenarioRunner {
       const hasFailed = outcome.kind === 'ran' && outcome.tally.failed.length > 0;
       // A test that was interrupted has no result, unless it has already failed.
       if (this.interrupted.aborted && !hasFailed) return;
+      this.firstResults.delete(test);
       yield outcome;
     }
+  }
+
+  /** The number of first seeds whose tests have not got an outcome. */
+  get unreportedRuns(): number {
+    return this.firstResults.size;
   }
 
   async close(): Promise<void> {
