@@ -34,6 +34,8 @@ function nodeFaults(scenario: Scenario, size: Settings): fc.Arbitrary<Settings> 
   const { servers, others, neverCrash, tolerance } = topology;
   const roles = topology.roles.filter((role) => !role.includes(' '));
   const nodes = [...servers, ...others];
+  // Blockstack assumes that no fork is deeper than ten blocks.
+  const separable = nodes.filter((id) => topology.groups['miners']?.includes(id) !== true);
   const mortal = nodes.filter((id) => !neverCrash.includes(id));
   const spare = servers.filter((id) =>
     tolerance!.excused({ down: [id], cutOff: [], sinceMs: 2000 }),
@@ -46,7 +48,7 @@ function nodeFaults(scenario: Scenario, size: Settings): fc.Arbitrary<Settings> 
       .tuple(fc.oneof(fc.constantFrom('random', ...roles), fc.constantFrom(...targets)), window)
       .map((parts) => parts.join(''));
   return fc.oneof(
-    passing(nodes).map((partition) => ({ partition })),
+    passing(separable).map((partition) => ({ partition })),
     ...(mortal.length > 0 ? [passing(mortal).map((crash) => ({ crash }))] : []),
     ...(spare.length > 0 ? [fc.constantFrom(...spare).map((id) => ({ crash: `${id}@2s` }))] : []),
   );

@@ -64,6 +64,19 @@ test('a lone Paxos proposer needs two round trips from its first instance on', a
   expect(history[0]!.completedUs! - history[0]!.invokedUs).toBe(3 * 41_000);
 });
 
+test("quick refusals do not shrink a Raft client's timeout", async () => {
+  const settings = {
+    servers: 4,
+    clients: 5,
+    rate: 5,
+    time: '12s',
+    latency: '35ms',
+    crash: 's0@2s',
+  };
+
+  expect((await runExperiment('raft-beyond', settings, 532)).result.verdict).toBe('pass');
+});
+
 test('a Blockstack user whose preorder has expired preorders again', async () => {
   const faults = [{ id: 'away', kind: 'pause', node: 'c0', atMs: 700, untilMs: 24_000 }] as const;
   const scenario = registry.scenario('blockstack/quiet');

@@ -83,11 +83,12 @@ function withReader(
 
 /** Returns the number of keys, the timeouts, and the parameters that an experiment sets itself. */
 function settingsOf(
-  { cluster, experiment }: ResolvedSystem,
+  { cluster, experiment, workload }: ResolvedSystem,
   params: Phases,
 ): Record<string, string | number> {
   const shown = {
-    keys: true,
+    // Some workloads have the parameter, but no keys.
+    ...(workload.inputs?.(params).names.includes('k0') === true && { keys: true }),
     ...cluster?.delayLimits?.(params),
     ...experiment?.paramsFor?.(params.warmUpMs + params.chaosMs, params),
   };

@@ -144,7 +144,6 @@ export const aurora: Pack = defineSystem({
     ],
     delayLimits: ({ leaseMs }) => ({ leaseMs: maxRenewalMs(leaseMs) }),
   },
-  experiment: { counters: ['recoveries'] },
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRY_MS }),
   // Aim extra faults at the writers. Most nodes are storage nodes, so faults at randomly chosen
   // nodes would rarely cause a failover and a recovery.

@@ -158,11 +158,18 @@ export const bitcoin: Pack = defineSystem({
     paramsFor: withBoundedChain,
     maxDefaultOperations: 400,
     counters: ['blocks', 'abandoned blocks'],
-    // The declared outages assume that each wallet uses only its own miner.
+    // The declared outages assume that each wallet uses only its own miner. A conflict needs two.
     adaptClient(client, _, { miners }) {
       if (!isTimedClient(client)) return client;
       const node = homeOf(Number(client.id.slice(1)), miners);
-      return { ...client, intents: client.intents.map((intent) => ({ ...intent, node })) };
+      return {
+        ...client,
+        intents: client.intents.map((intent) => ({
+          ...intent,
+          node,
+          op: intent.op === 'conflict' ? 'pay' : intent.op,
+        })),
+      };
     },
   },
   timeouts: ({ blockMs }) => ({ block: blockMs, twoBlocks: 2 * blockMs }),

@@ -106,6 +106,8 @@ export const blockstack: Pack = defineSystem({
     size: 'miners',
     servers: ({ miners }) => [...fleet('m', miners), ...NAME_NODES],
     groups: ({ miners }) => ({ miners: fleet('m', miners) }),
+    // A miner that is cut off for ten of its blocks causes a fork that stops its name node.
+    canLose: (_t, _cluster, nodes) => nodes.every((id) => NAME_NODES.some((one) => one === id)),
     // If a block spreads more slowly than the next one is found, most blocks cause a fork.
     delayLimits: ({ blockMs }) => ({ blockMs }),
   },

@@ -91,7 +91,10 @@ class Router {
     const outcome = (await env.call(node, method, args, { timeoutMs })) as Outcome | undefined;
     // Do not adapt the timeout to a `retry` reply, which is much faster than a served request.
     if (outcome?.status === 'retry') return outcome;
-    const nextMs = Math.ceil(2 * (env.monotonic() - startedMs));
+    const tookMs = env.monotonic() - startedMs;
+    // A node that is down refuses a call after one round trip, but a request needs two.
+    const isRefused = outcome === undefined && tookMs < timeoutMs - 1;
+    const nextMs = Math.ceil((isRefused ? 4 : 2) * tookMs);
     this.timeoutMs = Math.min(this.maxTimeoutMs, Math.max(TIMEOUT_MS.min, nextMs));
     return outcome;
   }

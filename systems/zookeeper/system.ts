@@ -43,6 +43,10 @@ export const zookeeper: Pack = defineSystem({
       .boolean()
       .default(true)
       .describe('a server that has lost contact with the majority disconnects its clients'),
+    syncsReads: z
+      .boolean()
+      .default(true)
+      .describe('send a sync before each read; without it, reads are local and not linearizable'),
   },
   // Faults start only after `warmUpMs`, which leaves time for the first leader election.
   defaults: { operations: 30, warmUpMs: 1000 },
@@ -78,7 +82,8 @@ export const zookeeper: Pack = defineSystem({
       isSynchronous: true,
     },
   },
-  client: (env, context) => textClient(env, connect(env, context), true),
+  client: (env, context) =>
+    textClient(env, connect(env, context), context.params.syncsReads || env.id === 'auditor'),
   clientsRestart: true,
   cluster: {
     size: 'servers',
