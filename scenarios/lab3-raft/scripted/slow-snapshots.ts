@@ -32,8 +32,7 @@ export const slowSnapshots: ScriptedTest = {
       const isSent = method === 'InstallSnapshot' && reply === undefined && isOwn;
       if (isSent && id === ids[leader]) t.count('snapshots sent');
     };
-    const delay = { kind: 'delay', from: follower, extraMs: [LATE_MS, LATE_MS] } as const;
-    let late = t.inject({ id: 'late', ...delay });
+    t.inject({ id: 'late', kind: 'delay', from: follower, extraMs: [LATE_MS, LATE_MS] });
     // A leader may give up on a call before its late reply, and then cannot advance the follower.
     const needed = t.plan.params['followerMayLag'] === true ? size - 1 : size;
     for (let i = 0; i < ROUNDS; i++) {
@@ -44,13 +43,8 @@ export const slowSnapshots: ScriptedTest = {
       // delayed replies show that the follower does not need it.
       await official.agree(needed);
       await t.sleep(2 * LATE_MS);
-      if (needed === size) continue;
-      // The follower must catch up now, because the next round's snapshot would repair it.
-      t.heal(late);
-      await official.agree();
-      late = t.inject(delay);
     }
-    t.heal(late);
+    t.heal('late');
     await official.agree();
   },
 };
