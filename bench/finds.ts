@@ -45,7 +45,7 @@ async function measureScenario(test: GradedTest): Promise<ScenarioYield> {
  * Ignores a `UserCodeError`, which `Target.open` throws if the scenario does not use the component
  * that the bug replaces. Rethrows errors of other classes.
  */
-function ignoreUnusedLayer(error: unknown): undefined {
+export function ignoreUnusedLayer(error: unknown): undefined {
   if (!(error instanceof UserCodeError)) throw error;
 }
 

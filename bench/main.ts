@@ -56,6 +56,7 @@ addBenchmark('peers', 'compare with MadSim, Turmoil and Porcupine', () => import
 addBenchmark('labs', 'time an experiment on each lab', () => import('./labs.ts'));
 addBenchmark('grade', 'time a grade of each lab', () => import('./grade.ts'));
 addBenchmark('growth', 'time experiments of growing size', () => import('./growth.ts'));
+addBenchmark('catches', 'count the known bugs that tests catch', () => import('./catches.ts'));
 addBenchmark('checker', 'time the linearizability checker', () => import('./checker.ts'));
 addBenchmark('nodejs', 'time simulated Node.js programs', () => import('./nodejs.ts'));
 addBenchmark('explain', 'time the explanation of a failure', () => import('./explain/cost.ts'));
