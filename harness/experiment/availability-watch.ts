@@ -25,6 +25,9 @@ const SETTLE_MS = 1;
 /** The longest time between two looks at the clients after the experiment's time, in ms. */
 const MAX_POLL_MS = 500;
 
+/** A wait in a shorter period than this says nothing, because one retry takes as long, in ms. */
+const MIN_WAIT_MS = 100;
+
 /** A time in which the faults do not change. */
 interface Period extends Condition {
   readonly fromMs: number;
@@ -41,7 +44,7 @@ export class AvailabilityWatch {
   private readonly cluster: ClusterDeclaration;
   private readonly tolerance: Tolerance;
   private readonly waiters: Waiters;
-  private readonly longest = new Map<PeriodOutcome, FaultPeriod>();
+  private readonly examples = new Map<PeriodOutcome, FaultPeriod>();
   /** Undefined before the first period. */
   private period: Period | undefined = undefined;
   /** Set after a fault that may have done lasting damage. It says what that fault did. */
@@ -67,11 +70,7 @@ export class AvailabilityWatch {
 
   /** Undefined if the scenario has not called {@link watchUntil}. */
   get availability(): Availability | undefined {
-    // A wait during a short fault says nothing if the service has worked during a longer one.
-    const servedMs = lengthMs(this.longest.get('served'));
-    const periods = periodOutcomes
-      .flatMap((outcome) => this.longest.get(outcome) ?? [])
-      .filter((period) => period.outcome !== 'unserved' || lengthMs(period) >= servedMs);
+    const periods = periodOutcomes.flatMap((outcome) => this.examples.get(outcome) ?? []);
     return this.period && { limitMs: this.tolerance.limitMs, periods };
   }
 
@@ -203,16 +202,20 @@ export class AvailabilityWatch {
     if (!isTolerated || (this.excuse !== undefined && waiting.length > 0)) outcome = 'excused';
     const found = {
       ...{ outcome, fromMs, untilMs, condition, waiting: waiting.toSorted(byName) },
+      lostNodes: survivors.down.length + survivors.cutOff.length,
       ...(this.cluster.servingGroup !== undefined && { servedBy: { ...servedBy } }),
     };
-    const before = this.longest.get(outcome);
-    const isShorter = before !== undefined && untilMs - fromMs <= lengthMs(before);
-    this.longest.set(outcome, { ...(isShorter ? before : found), count: (before?.count ?? 0) + 1 });
+    if (outcome === 'unserved' && untilMs - fromMs < MIN_WAIT_MS) return;
+    const before = this.examples.get(outcome);
+    const example = before === undefined || isMoreTelling(found, before) ? found : before;
+    this.examples.set(outcome, { ...example, count: (before?.count ?? 0) + 1 });
   }
 }
 
-function lengthMs(period: FaultPeriod | undefined): number {
-  return period === undefined ? 0 : period.untilMs - period.fromMs;
+/** Prefers the heaviest loss that a service has survived, and otherwise the longer period. */
+function isMoreTelling(a: Omit<FaultPeriod, 'count'>, b: FaultPeriod): boolean {
+  if (a.outcome === 'served' && a.lostNodes !== b.lostNodes) return a.lostNodes > b.lostNodes;
+  return a.untilMs - a.fromMs > b.untilMs - b.fromMs;
 }
 
 function timesOf({ atMs, untilMs }: FaultAction): number[] {

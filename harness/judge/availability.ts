@@ -11,7 +11,7 @@ export const periodOutcomes = ['served', 'unserved', 'waived', 'excused'] as con
 
 export type PeriodOutcome = (typeof periodOutcomes)[number];
 
-/** The longest of a run's periods with one outcome. */
+/** An example of a run's periods with one outcome. */
 export interface FaultPeriod {
   readonly outcome: PeriodOutcome;
   /** The number of periods with this outcome. */
@@ -20,6 +20,8 @@ export interface FaultPeriod {
   readonly untilMs: number;
   /** Says what was wrong, as in `s4 was down`. */
   readonly condition: string;
+  /** The number of nodes that were down or cut off. */
+  readonly lostNodes: number;
   /** The clients that asked, but were not served. */
   readonly waiting: readonly string[];
   /** The number of operations that each group served, if the cluster can tell. */
