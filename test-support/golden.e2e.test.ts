@@ -47,20 +47,32 @@ async function failuresAfterFix({ planted }: GoldenCase, cwd: string): Promise<s
   return failures;
 }
 
+/** Returns the command that asks a case's question about the run that a report describes. */
+function commandFor(question: string | RegExp, report: string): string {
+  const [, replay] = /Ask the run: npx faultlab (.*) --event N/.exec(report) ?? [];
+  if (typeof question === 'string') return `${replay} ${question}`;
+  const [, event] = new RegExp(` #(\\d+) .*${question.source}`).exec(report) ?? [];
+  return `${replay} --event ${event ?? 'missing-from-the-report'}`;
+}
+
 test.for(Object.entries(GOLDEN_CASES))('%s', async ([name, golden], { skip }) => {
   skip(golden.planted?.program.group === 'Go' && !hasGo);
-  const { command, cause } = golden;
+  const { command, cause, question, shows } = golden;
   await withTempFolder(async (cwd) => {
     const place = prepare(golden, cwd);
     const { out, err, code } = await run(command, { cwd, env: DEFAULTS });
+    const asked = question && commandFor(question, out);
+    const answer = asked === undefined ? undefined : await run(asked, { cwd, env: DEFAULTS });
     const lines = [
       ...(cause === undefined ? [] : [`# Cause: ${cause}`]),
       ...(place === undefined ? [] : [`# The bug is at ${place}.`]),
       `$ faultlab ${command}`,
       portable(out),
+      ...(answer === undefined ? [] : [`$ faultlab ${asked}`, answer.out + answer.err]),
     ];
 
     expect({ code, err }).toMatchObject({ code: cause === undefined ? 0 : 1 });
+    expect((answer?.out ?? out).replaceAll(/\s+/g, ' ')).toMatch(shows);
     expect(await failuresAfterFix(golden, cwd)).toEqual([]);
     await expect(lines.join('\n')).toMatchFileSnapshot(`golden/${name}.txt`);
   });

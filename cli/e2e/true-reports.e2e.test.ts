@@ -59,6 +59,12 @@ test('a pass describes a fault as a timeline does, with its end', async () => {
   expect(await outputOf('replay .faultlab/latest --grep cut')).toContain(`${text}, until 0.900`);
 });
 
+test('the full timeline has what a lower layer returns', async () => {
+  const line = `replay rsm/basic --impl ${EXAMPLES}kvraft-async.ts --grep isLeader:true`;
+
+  expect(await outputOf(line)).toMatch(/raft\.start [^]*returns \{index:1 /);
+});
+
 test("the checks' calls of a view are not part of a node's code", async () => {
   const out = await outputOf(`replay raft/basic-agree --impl ${EXAMPLES}raft-async.ts --event 1`);
 

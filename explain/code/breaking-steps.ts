@@ -105,6 +105,8 @@ function judgedCall(
   number: number,
 ): CitedStep | undefined {
   // A check that names an earlier event has singled out what happened in it.
+  if (fields.length > 0 && !nodes.includes(graph.index.at(number)?.node ?? '') && number !== event)
+    return undefined;
   if (number !== event) return resultOf(graph, graph.stepsOf(graph.index.at(number)).at(-1));
   const { rejectedStep, failedStep, isInCall } = graph.recording;
   const last = graph.step(rejectedStep ?? failedStep);

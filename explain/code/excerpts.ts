@@ -14,6 +14,8 @@ export interface CitedStep {
   readonly remark?: string | undefined;
   /** See {@link Excerpt.breaksRule}. */
   readonly breaksRule?: boolean | undefined;
+  /** True to show the statement without other lines. Default: false. */
+  readonly isAlone?: boolean;
 }
 
 const TRAIL_EXCERPTS_MAX = 12;
@@ -103,7 +105,10 @@ export class Excerpts {
   }
 
   /** Returns a statement with the lines around it and those of some leads, with their values. */
-  private withLines({ step, remark, breaksRule }: CitedStep, leads: readonly Lead[]): Excerpt {
+  private withLines(
+    { step, remark, breaksRule, isAlone }: CitedStep,
+    leads: readonly Lead[],
+  ): Excerpt {
     const { graph } = this;
     const { event, site } = step;
     const source = sourceLines(graph.recording.files[site.file]!);
@@ -134,7 +139,7 @@ export class Excerpts {
     const distances = new Map([...path].map((line) => [line, DISTANCE_MAX]));
     for (let line = from; line <= to; line++)
       distances.set(line, line === site.line ? 0 : CONTEXT_COST + Math.abs(line - site.line) / 2);
-    for (const { step: one, distance } of leads) {
+    for (const { step: one, distance } of leads.filter((lead) => !this.isStale(lead.step, step))) {
       const { line } = one.site;
       if (distance > DISTANCE_MAX && !distances.has(line)) continue;
       // A line that has made several calls shows the values of the call that led to the statement.
@@ -144,6 +149,7 @@ export class Excerpts {
     }
     for (const line of enclosingElses(source, site.line, start)) distances.set(line, ELSE_COST);
     const lines = [...distances]
+      .filter(([line]) => isAlone !== true || line === site.line)
       .toSorted(([a], [b]) => a - b)
       .map(([line, distance]): ExcerptLine => {
         const one = ran.get(line);
@@ -165,6 +171,16 @@ export class Excerpts {
     const [frame, ...callers] = this.framesOf([step, ...calls]);
     const record = { ...event.record, node: event.node };
     return { ...frame!, event: record, step: step.id, remark, breaksRule, lines, callers };
+  }
+
+  /** Returns true for a step of a loop's earlier round, if its printed time would not show that. */
+  private isStale({ parent, event, order, site }: GraphStep, step: GraphStep): boolean {
+    if (parent !== step.parent || event === step.event || timeOf(event) !== timeOf(step.event))
+      return false;
+    const since = this.graph
+      .siblingsOf(step)
+      .filter((one) => one.order > order && one.order < step.order);
+    return since.some((one) => one.site.kind === 'condition' && one.site.line < site.line);
   }
 
   /** Returns the last step of each line that a call has run up to one of its steps. */

@@ -4,7 +4,7 @@ import { countMentions, type SubjectParts } from '../../harness/judge/subject.ts
 import { capturedText, captureValue, valueText } from '../../harness/value-text.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
-import { isNodeStart, type RunEvent } from './run-index.ts';
+import { isNodeStart } from './run-index.ts';
 
 /** A value is followed back through at most this many steps that only pass it on. */
 const COPIES_MAX = 20;
@@ -27,7 +27,11 @@ export function judgedSteps(
   const last = graph
     .stepsOf(graph.index.at(subject.events[0] ?? result.event ?? -1))
     .filter(({ site, event }) => site.kind !== 'resume' && event.node === subject.nodes.join())
-    .map((step) => ({ step, remark: 'its last statement before the check' }));
+    .map((step) => ({
+      step,
+      remark: 'its last statement before the check',
+      isAlone: origin.length > 0,
+    }));
   return [...last.filter(isCitable).slice(-1), ...origin];
 }
 
@@ -49,7 +53,12 @@ function judgedResult(
         : node === culprit.who && timeUs === culprit.timeUs,
     );
   if (completion !== undefined)
-    return originIn(graph, graph.index.at(completion.event), completion.payload, 'result');
+    return originIn(
+      graph,
+      graph.stepsOf(graph.index.at(completion.event)),
+      completion.payload,
+      'result',
+    );
   const causes = graph.index.causesOf(graph.index.at(last), HANDOVER_EVENTS);
   const end = causes.map((one) => graph.stepsOf(one).at(-1)).find(Boolean);
   // A script may make further calls before it checks the result of the function that it names.
@@ -69,7 +78,7 @@ function judgedResult(
   // A lab's client that breaks a rule when it gets a reply has acted on that reply.
   const isJudged = isQuoted || (rule !== undefined && nodes.includes(answer!.node!));
   return isJudged && !graph.servers.has(answer!.node)
-    ? originIn(graph, sender, payload, 'reply')
+    ? originIn(graph, graph.stepsOf(sender), payload, 'reply')
     : undefined;
 }
 
@@ -81,14 +90,13 @@ function quotesResult(message: string, { value = '' }: GraphStep): boolean {
   return /\D/.test(word) && countMentions(message, word) > 0;
 }
 
-/** Returns the statement that has made a value which the user's code gave up in an event. */
+/** Returns the statement that has made a value which the user's code gave up in some steps. */
 export function originIn(
   graph: DependencyGraph,
-  event: RunEvent | undefined,
+  steps: readonly GraphStep[],
   value: unknown,
   noun: 'result' | 'reply',
 ): CitedStep | undefined {
-  const steps = graph.stepsOf(event);
   const { text } = captureValue(value);
   let step =
     steps.findLast((one) => isHandover(one) && one.value === text) ??

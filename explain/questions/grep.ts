@@ -64,7 +64,7 @@ function factsOf({ history, result, crashEvents }: SearchedRun, past: Past): Fac
     ...faultFacts(past, new Set(crashEvents?.values())),
     ...requestFacts(past, exchanges, roles),
     ...changeFacts(past, new Changes(past), exchanges, attempts),
-    ...layerCallFacts(past),
+    ...layerCallFacts(past, true),
     ...outputFacts(past),
     ...operationsOf(past, history, { ...result, story: undefined }, exchanges).facts,
   ].toSorted(byTime);

@@ -32,7 +32,8 @@ export function falseLines(run: TracedFailure): string[] {
   return timelines.flatMap(({ lines, omissions }) => {
     const loopAt = lines.findIndex(({ isGap, text }) => isGap && text.includes('repeat until'));
     // Without quiet messages or a stall's loop, the other steps may share their lines differently.
-    const isComparable = loopAt === -1 && !omissions.some((text) => text.includes('changed no'));
+    const isComparable =
+      loopAt === -1 && !omissions.some((text) => /changed no|routine/.test(text));
     const problems = lines.flatMap((line, i) => {
       const { event, nodes, text, cause, isGap } = line;
       const problem = isGap ? undefined : evidence.problemOf(line, loopAt !== -1 && i > loopAt);

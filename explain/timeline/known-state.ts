@@ -1,5 +1,5 @@
 /** Holds what one node has published and saved, and names its parts. */
-import { isComposite } from '../../harness/decoded.ts';
+import { isComposite, isHousekeeping } from '../../harness/decoded.ts';
 import { isEqual, pathText, type Difference } from './differences.ts';
 
 type Path = Difference['path'];
@@ -45,6 +45,7 @@ export class NodeState {
     const saved = [...this.files]
       .filter(([file]) => !this.damagedFiles.has(file))
       .flatMap(([file, { value }]) => partsOf([file], value))
+      .filter(({ path }) => !isHousekeeping('save', path))
       .filter(({ path, value }) => {
         const name = String(path.at(-1));
         return !this.current.has(name) || !isEqual(value, this.fields.get(name));

@@ -109,13 +109,14 @@ export function nodesText(nodes: readonly string[]): string {
   return all.length <= 11 || nodes.length === 1 ? all : `${nodes[0]} +${nodes.length - 1}`;
 }
 
-/** The text gets its room first. A cited fact gets a second row if that shows it whole. */
+/** The text gets its room first. A cited fact gets further rows if that shows it whole. */
 function lineOf(fact: Fact, room: number): TimelineLine {
   const { type, event, laterEvents, timeUs, nodes, sender, isCited = false } = fact;
   const brief = fact.cause?.(0) ?? '';
   const causeLength = brief === '' ? 0 : (ARROW + brief).length;
   const twoRows = 2 * room - WRAP_LOSS;
-  const whole = isCited || fact.type === 'output' ? fact.text(twoRows - causeLength) : undefined;
+  const wholeRoom = (isCited ? twoRows + (room >> 2) : twoRows) - causeLength;
+  const whole = isCited || fact.type === 'output' ? fact.text(wholeRoom) : undefined;
   const isWhole = whole !== undefined && (!whole.includes('…') || fact.type === 'output');
   const text = isWhole
     ? whole

@@ -92,19 +92,18 @@ export function withOutput(
 }
 
 /** Describes the calls between layers, except those that only pass on a reply that has a line. */
-export function layerCallFacts(past: Past): Fact[] {
+export function layerCallFacts(past: Past, withRoutine: boolean): Fact[] {
   return past.records.flatMap((record): Fact[] => {
     const { event, timeUs, node = '' } = record;
     const call = layerCallOf(record);
     const { kind, payload } = past.events.get(event) ?? {};
-    if (call === undefined || (kind === 'answer' && payload && isResultOf(payload, call.result)))
-      return [];
+    if (call === undefined || (call.isRoutine === true && !withRoutine)) return [];
+    if (kind === 'answer' && payload && isResultOf(payload, call.result)) return [];
     const mentions = past.mentions([call.args, call.result], [node]);
     return [
       {
         ...{ type: 'call', record, event, timeUs, nodes: [node], mentions, values: [call] },
         isAboutSubject: mentions > 0,
-        isQuiet: call.isRoutine === true,
         isAboutOtherKey: mentions === 0 && mentionsIn(past.otherKeys, call.args).length > 0,
         repeats: {
           series: `call ${node}`,

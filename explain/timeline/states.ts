@@ -34,7 +34,7 @@ export function statesOf(
   // A file may have the subject's number by chance.
   const hasOnlyNumbers = data.every(([, value]) => typeof value === 'number');
   const tierOf = ({ path, value, isOnDisk }: StateEntry, count: number): number => {
-    if (isNamedField(fields, path)) return -2;
+    if (isNamedField(fields, typeof value === 'object' ? path : path.slice(-1))) return -2;
     if (mentionsInChange(data, { path, old: undefined, value }).length > 0)
       return isOnDisk && hasOnlyNumbers ? 1 : -1;
     if (!isOnDisk) return 0;

@@ -6,6 +6,7 @@
 import type { HistoryLine } from '../../harness/define/history.ts';
 import { CHECKED_FIELDS } from '../../harness/define/view.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
+import { layerCallOf } from '../../harness/record/layer-call.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../sim/index.ts';
 import { loopRows } from '../stall/loop-rows.ts';
@@ -95,7 +96,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const { room = ROOM } = size;
   const past = pastOf(failure);
   const changes = new Changes(past);
-  const all = factsOf(failure, past, changes);
+  const all = factsOf(failure, past, changes, size.lines === Infinity);
   // A service without clients has no facts of its own, so those of the layer below are shown.
   if (
     all.every(({ type }) => ['fault', 'failure', 'call', 'output'].includes(type)) &&
@@ -112,6 +113,8 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     omissions.push(`without most messages before ${timeText(recentUs)}`);
   if (past.records.some((record) => isUnpairedReply(record) && !past.isHidden(record.label)))
     omissions.push('without replies that the trace links to no request');
+  if (size.lines !== Infinity && past.records.some((one) => layerCallOf(one)?.isRoutine))
+    omissions.push('without routine calls');
   const later = past.records.filter(({ event }) => event > past.lastEvent);
   if (later.some(({ kind }) => kind === 'fault' || kind === 'crash'))
     omissions.push(`without the faults after ${timeText(all.at(-1)?.timeUs ?? 0)}`);
@@ -178,7 +181,7 @@ function evidenceRows(
 }
 
 /** Returns the facts up to the failure, in the order of time. */
-function factsOf(failure: TracedFailure, past: Past, changes: Changes): Fact[] {
+function factsOf(failure: TracedFailure, past: Past, changes: Changes, isFull = false): Fact[] {
   const { history = [], result } = failure;
   const exchanges = new Exchanges(past);
   const operations = operationsOf(past, history, result, exchanges);
@@ -191,7 +194,7 @@ function factsOf(failure: TracedFailure, past: Past, changes: Changes): Fact[] {
     ...faultFacts(past, new Set(failure.crashEvents?.values())),
     ...changed,
     ...operations.facts,
-    ...layerCallFacts(past),
+    ...layerCallFacts(past, isFull),
     ...(failure.omitsOutput === true ? [] : outputFacts(past)),
     ...requestFacts(past, exchanges, {
       ...operations,

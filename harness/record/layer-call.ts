@@ -10,7 +10,7 @@ export interface LayerCall {
   readonly name: string;
   readonly args?: unknown;
   readonly result?: unknown;
-  /** True for a call that every request makes. A long timeline leaves it out. Default: false. */
+  /** True for a call that every request makes. Only a full timeline has it. Default: false. */
   readonly isRoutine?: boolean;
 }
 

@@ -1,10 +1,11 @@
 import pc from 'picocolors';
 import { codeLines } from '../../explain/code/code-lines.ts';
+import { layerCallOf } from '../../harness/record/layer-call.ts';
 import { NO_RECORDING, type Recording } from '../../harness/record/recording.ts';
 import { isEvent, type Trace, type TraceRecord } from '../../sim/index.ts';
 import { toJson } from '../export/json.ts';
 import { Messages } from '../../explain/trace/messages.ts';
-import { messageOrigins } from '../trace/message-origins.ts';
+import { earlierWork, messageOrigins } from '../trace/message-origins.ts';
 import { codeText, fittedExcerpt } from './explanation.ts';
 import { fold } from './fold.ts';
 import { LineForm } from './lines.ts';
@@ -32,6 +33,7 @@ export function eventLines(
   const records = eventRecords(trace, first, last, nodes);
   if (records.length === 0 && nodes !== undefined)
     return [`None of these events involves ${nodes.join(' or ')}.`];
+  const earlier = first === last ? earlierWork(trace, recording, first) : [];
   const origins = first === last ? messageOrigins(trace, recording, first) : [];
   const form = new LineForm(records, width, new Messages(trace));
   return [
@@ -40,6 +42,11 @@ export function eventLines(
       ...form.rows(record),
       ...more(record, width),
       ...(isEvent(record) ? code(recording, record.event, width) : []),
+    ]),
+    ...earlier.flatMap((event) => [
+      '',
+      `This continues event ${event}, which ran this code:`,
+      ...code(recording, event, width),
     ]),
     ...origins.flatMap(({ text, excerpt }) => [
       '',
@@ -76,7 +83,10 @@ export function eventRecords(
 }
 
 /** Formats the details below a record: the event's cause, and the payload as JSON. */
-function more({ event, cause, payload }: TraceRecord, width: number): string[] {
+function more(record: TraceRecord, width: number): string[] {
+  const { event, cause } = record;
+  const call = layerCallOf(record);
+  const payload = call === undefined ? record.payload : { args: call.args, result: call.result };
   const details = [
     ...(cause === event
       ? []

@@ -55,8 +55,10 @@ export function explanationLines(
     .flatMap((limit) => wrap(`Note: ${limit}.`, INDENT, width))
     .map(pc.yellow);
   const reserved = oldValues.length && Math.min(oldValues.length + 1, OLD_VALUES_MAX, maxLines / 3);
-  const room = (maxLines - head.length - notes.length - reserved) / excerpts.length;
-  const code = excerpts.flatMap((excerpt) => fittedExcerpt(excerpt, width, room));
+  const room = maxLines - head.length - notes.length - reserved;
+  const code: string[] = [];
+  for (const [i, excerpt] of excerpts.entries())
+    code.push(...fittedExcerpt(excerpt, width, (room - code.length) / (excerpts.length - i)));
   const left = maxLines - head.length - code.length - notes.length - 1;
   const old = oldValueLines(oldValues, width, isWhole ? Infinity : Math.min(left, OLD_VALUES_MAX));
   const rest = isWhole

@@ -22,6 +22,8 @@ interface MessageOrigin {
 /** A message may have been built this many events before it was sent. */
 const LEAD_EVENTS = 500;
 
+const EARLIER_MAX = 2;
+
 /** Returns what a replay must record to show some events, with the origins of their messages. */
 export function recordingOfEvents(
   trace: Trace,
@@ -39,16 +41,28 @@ export function messageOrigins(trace: Trace, recording: Recording, event: number
   const excerpts = new Excerpts(graph);
   return sends.map((send) => {
     const isReply = send.label.endsWith(REPLY);
-    const builder = isReply
-      ? originIn(graph, graph.index.at(send.event), send.payload, 'reply')
-      : requestBuilder(graph, send);
-    const cited = builder ?? (send.event < event ? fieldWriter(graph, send, event) : undefined);
+    const builder = isReply ? replyBuilder(graph, send) : requestBuilder(graph, send);
+    const cited =
+      builder ??
+      (send.event < event
+        ? (fieldWriter(graph, send, event) ?? lastBefore(graph, send))
+        : undefined);
     const name = isReply ? 'the reply' : messageName(send.label);
     return {
       text: `${send.from} sent ${name} to ${send.to} in event ${send.event}.`,
       excerpt: cited && excerpts.of(cited),
     };
   });
+}
+
+/** Returns the last events with code in which a node has done the work that an event continues. */
+export function earlierWork(trace: Trace, { events }: Recording, event: number): number[] {
+  const past = wholePast(trace);
+  const first = new Exchanges(past).causeOf(event)?.event ?? event;
+  const causes = new Set<number>();
+  for (let at = event; at > first; causes.add(at)) at = past.events.get(at)!.cause;
+  const withCode = events.map((one) => one.event).filter((one) => causes.has(one));
+  return [...new Set(withCode)].slice(-EARLIER_MAX);
 }
 
 /** Returns the sends of the message that led to an event, and of a reply in a later event. */
@@ -62,6 +76,16 @@ function sendsAround(trace: Trace, event: number): TraceRecord[] {
     (reply?.event ?? 0) > event ? reply : undefined,
   ];
   return sends.filter((send) => send !== undefined);
+}
+
+/** One event can send equal replies to several requests, so the request's own calls come first. */
+function replyBuilder(
+  graph: DependencyGraph,
+  { event, replyTo, payload }: TraceRecord,
+): CitedStep | undefined {
+  const steps = graph.stepsOf(graph.index.at(event));
+  const own = steps.filter(({ parent }) => graph.step(parent)?.event.record.event === replyTo);
+  return originIn(graph, own.length > 0 ? own : steps, payload, 'reply');
 }
 
 /** Follows the content of a request from the call that has sent it back to its first statement. */
@@ -96,4 +120,12 @@ function fieldWriter(
     .flatMap((reader) => reader.reads.map((read) => graph.sourceOf(reader, read)))
     .find((source) => source?.event.node === from);
   return step && { step, remark: 'sets a value in the message' };
+}
+
+/** A library may send a message in an event of its own, in which no recorded code runs. */
+function lastBefore(graph: DependencyGraph, { event, from }: TraceRecord): CitedStep | undefined {
+  const sent = graph.index.at(event);
+  const step = sent && graph.stepsOf(sent).length === 0 ? graph.triggerOf(sent) : undefined;
+  if (step === undefined || step.event.node !== from) return undefined;
+  return { step, remark: 'the last statement that led to the message' };
 }

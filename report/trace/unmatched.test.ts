@@ -4,7 +4,10 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import { unmatchedTexts } from './unmatched.ts';
 
 const result = { simMs: 1000 } as RunResult;
-const plan = { overrides: [1, 2, 3, 4, 5], faults: [1, 2, 3] } as unknown as Plan;
+const plan = {
+  overrides: [1, 2, 3, 4, 5],
+  faults: [{ id: 'f1' }, { id: 'f2' }, { id: 'f3' }],
+} as unknown as Plan;
 
 test('a plan whose faults all had an effect gets no warning', () => {
   expect(unmatchedTexts({ plan, result, unmatchedOverrides: 0, idleFaults: [] })).toEqual([]);
@@ -19,7 +22,7 @@ test('overrides and faults without effect are counted', () => {
 
 test('only the first faults are named if there are many', () => {
   const idleFaults = Array.from({ length: 200 }, (_, i) => `f${i}`);
-  const many = { ...plan, faults: idleFaults } as unknown as Plan;
+  const many = { ...plan, faults: idleFaults.map((id) => ({ id })) } as unknown as Plan;
   expect(unmatchedTexts({ plan: many, result, unmatchedOverrides: 0, idleFaults })).toEqual([
     '200 of 200 faults had no effect: f0, f1, f2, f3, f4, f5, f6, f7 and 192 more',
   ]);
@@ -36,5 +39,11 @@ test('the warning gives the likely reason: the time or the message type', () => 
     '2 of 2 faults had no effect: late (it was planned for ' +
       '2000 ms, but the run ended at 1000 ms), ' +
       'typo (no message had the type Put or Get)',
+  ]);
+});
+
+test("the faults of a script are not counted against the plan's", () => {
+  expect(unmatchedTexts({ plan, result, unmatchedOverrides: 0, idleFaults: ['clog #3'] })).toEqual([
+    '1 of the faults had no effect: clog #3',
   ]);
 });

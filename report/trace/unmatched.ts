@@ -30,9 +30,12 @@ export function unmatchedTexts({
     });
     const more = count > MAX_IDS ? ` and ${count - MAX_IDS} more` : '';
     const which = `${named.join(', ')}${more}`;
+    // The plan does not say how many faults the scenario's script has injected.
+    const isPlanned = idleFaults.every((id) => faults.some((action) => action.id === id));
+    const share = isPlanned ? `${count} of ${faults.length} faults` : `${count} of the faults`;
     // Only state the fact. It does not prove that the code has changed, because the same faults may
     // have had no effect in the recorded run either.
-    texts.push(`${count} of ${faults.length || count} faults had no effect: ${which}`);
+    texts.push(`${share} had no effect: ${which}`);
   }
   return texts;
 }

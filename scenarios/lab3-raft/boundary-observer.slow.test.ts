@@ -21,7 +21,7 @@ function findingsOf({ term = 1, lastIndex = 0, isSaved, wasStale, reply }: Handl
     expect: (check, holds, problem) =>
       void (holds || findings.push((problemOf(check, problem) as { kind: string }).kind)),
     skipCheck: () => void findings.push('off'),
-    world: { events: 0 } as World,
+    world: { events: 0, kernel: { inspect: (look) => look() } } as World,
   };
   const observer = new BoundaryObserver(
     { t, hasOwnFiles: false, mustPersist: () => true, savable: new Map() },

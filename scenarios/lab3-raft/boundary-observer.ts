@@ -173,6 +173,12 @@ export class BoundaryObserver {
     return this.host.t.world.kernel.inspect(() => this.raft?.getState()?.term);
   }
 
+  /** Reads the end of a log. Its fields may be getters in the user's code. */
+  private extentOf(log: LogView | undefined): Pick<Arrival, 'lastIndex' | 'truncations'> {
+    const { kernel } = this.host.t.world;
+    return kernel.inspect(() => ({ lastIndex: log?.lastIndex, truncations: log?.truncations }));
+  }
+
   /** Starts to check the messages of the server. `view` is its live view, if it has one. */
   began(raft: Raft, view: RaftView | undefined, isLogTrusted: () => boolean): void {
     this.isLogTrusted = isLogTrusted;
@@ -244,7 +250,7 @@ export class BoundaryObserver {
   }
 
   private noteArrival(args: unknown, term: number): void {
-    const { lastIndex, truncations } = this.view?.log ?? {};
+    const { lastIndex, truncations } = this.extentOf(this.view?.log);
     const event = this.host.t.world.events;
     this.arrival = { args, event, term, writes: this.writes, lastIndex, truncations };
   }
@@ -331,9 +337,9 @@ export class BoundaryObserver {
   }
 
   private hasUnsavedLog({ writes, lastIndex, truncations }: Arrival, log: LogView): boolean {
-    return (
-      this.writes === writes && (log.lastIndex !== lastIndex || log.truncations !== truncations)
-    );
+    if (this.writes !== writes) return false;
+    const now = this.extentOf(log);
+    return now.lastIndex !== lastIndex || now.truncations !== truncations;
   }
 
   /** Checks the reply to a request that has changed the log without a write. */

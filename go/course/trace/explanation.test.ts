@@ -125,7 +125,7 @@ describe.skipIf(!hasGo || process.platform === 'win32')('a failure of a service'
   test('marks no call or statement if the message is unknown', () => {
     const text = explanations.get('TestUnknownMessage5A');
     expect(text).toContain('Get');
-    expect(text).not.toMatch(/called Clerk|\d \* |\.go:\d+ in /);
+    expect(text).not.toMatch(/called Clerk|\d +\* |\.go:\d+ in /);
   });
 
   test('keeps a 64-bit number exact', () => {
