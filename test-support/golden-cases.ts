@@ -218,7 +218,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'protocol-chain': {
     ...planted('applies an update twice', 'A server applies a resent update again.'),
-    shows: /(s1 updates \{updates:\[\{[^}]*sn:1\}.*){2}/,
+    shows: /(s1 updates \{updates:\[\{[^}]*sn:1\b.*){2}/,
   },
 
   'nodejs-forgotten-keys': {
