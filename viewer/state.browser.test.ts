@@ -67,6 +67,8 @@ describePages('node state over time', (pages) => {
 
   test('a job shows each task with its worker', async () => {
     const page = await opened(await pageOf('mapreduce/chaos-shared', '1'));
+    // Closing the graphs makes room for the rows of the tasks.
+    await page.keyboard.press('g');
     // Show the whole run with idle time to scale.
     for (const key of ['i', '0']) await page.keyboard.press(key);
     // The coordinator is the only node that publishes any state.

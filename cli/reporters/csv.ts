@@ -32,7 +32,11 @@ export function csvReporter(file: string): Reporter {
 /** Returns a run's cells in sections, so that a column of only some runs keeps its place. */
 function sectionsOf(result: RunResult, header: SweepHeader): Cells[] {
   const { seed, verdict, measured, activity } = result;
-  const values = [['scenario', header.target], ...(header.row?.values ?? []), ['seed', seed]];
+  const values = [
+    ['scenario', header.target],
+    ...(header.row?.values ?? []),
+    ['seed', seed],
+  ] as const;
   const quantities = (measured === undefined ? [] : quantitiesOf(measured)).map(
     ({ key, value }) => [key, Number(value.toFixed(3))] as const,
   );
@@ -47,7 +51,7 @@ function sectionsOf(result: RunResult, header: SweepHeader): Cells[] {
     command: storedReproLines(header)(seed),
   };
   return [
-    new Map(values.map(([name, value]) => [name!, valueCell(name!, value!)])),
+    new Map(values.map(([name, value]) => [name, valueCell(name, value)])),
     new Map<string, string | number>([['verdict', verdict], ...quantities]),
     new Map(Object.entries(totals)),
   ];

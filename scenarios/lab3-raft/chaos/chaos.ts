@@ -76,6 +76,7 @@ const experiment: ExperimentSupport<RunParams & TimingParams> = {
   paramsFor: (_, params) => ({ pumpMs: 0, convergeMs: slowdownOf(params) * params.convergeMs }),
   settings: (t) => ({
     snapshotEvery: t.params.snapshotEvery,
+    applyMs: t.params.applyMs,
     ...timingOf((t.declaredLayers() as RaftLayers).makeRaft, t.params),
   }),
   adaptClient: (client, timeMs) =>
