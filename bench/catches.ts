@@ -52,9 +52,14 @@ function sweepCatches(lab: string, bug: string): Promise<boolean> {
     bug,
     '--bail',
     '--no-shrink',
+    '--json',
   ];
   return withTempFolder((cwd) => {
-    const { status, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
+    const { status, stderr } = spawnSync(process.execPath, args, {
+      cwd,
+      encoding: 'utf8',
+      maxBuffer: Infinity,
+    });
     if (status === null || status > 2)
       throw new Error(`the sweep with ${bug} broke off:\n${stderr}`);
     return status === 1;

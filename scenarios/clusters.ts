@@ -8,8 +8,11 @@ import { SERVER } from './lab2-kv/cluster.ts';
 import { serverIds } from './lab3-raft/cluster.ts';
 import { slowdownOf, type TimingParams } from './lab3-raft/timing.ts';
 
-/** The handouts' limits for committing a command, for a get or put, and for a job, in ms. */
-const LIMITS_MS = { command: 10_000, operation: 30_000, job: 120_000 };
+/** The handouts' limits for committing a command, and for a get or put, in ms. */
+const LIMITS_MS = { command: 10_000, operation: 30_000 };
+
+/** The course's limit for a job, in ms. */
+export const JOB_LIMIT_MS = 120_000;
 
 /** A task of lab 1 may time out this many times in a row before its job counts as stalled. */
 const EXPIRIES = 10;
@@ -68,7 +71,7 @@ export function jobCluster<Size extends string, P extends Readonly<Record<Size, 
   taskMs: (params: P) => number = () => 0,
 ): ClusterDeclaration<P> {
   const servers = (params: P): string[] => workerIds(params[size]);
-  const limitMs = (params: P): number => Math.max(LIMITS_MS.job, EXPIRIES * taskMs(params));
+  const limitMs = (params: P): number => Math.max(JOB_LIMIT_MS, EXPIRIES * taskMs(params));
   return {
     size,
     servers,

@@ -37,7 +37,7 @@ import { throughJobPhases } from './job-phases.ts';
 import { assumptionsBrokenBy, type BrokenAssumption } from '../../harness/define/assumptions.ts';
 import type { ClusterDeclaration } from '../../harness/define/cluster.ts';
 import type { Plan } from '../../harness/define/plan.ts';
-import { jobCluster } from '../clusters.ts';
+import { JOB_LIMIT_MS, jobCluster } from '../clusters.ts';
 
 /** Only this many keys per worker take time, so that reduce tasks stay short for any input. */
 const SLOW_KEYS = 500;
@@ -279,10 +279,13 @@ async function throughJob(
   { cluster, applicationOf }: Running,
 ): Promise<readonly string[] | undefined> {
   const { convergeMs, safetyOnly, compare } = t.params;
-  const isDone = await throughJobPhases(t, cluster);
+  // The user may have made the tasks or their timeout too long for the course's limit.
+  const limitMs =
+    convergeMs === JOB_LIMIT_MS ? declaration.tolerance!(t.params).limitMs : convergeMs;
+  const isDone = await throughJobPhases(t, cluster, limitMs);
   t.expectInTime('the job finishes after the faults have ended', isDone, () => ({
     kind: `${convergeMs} ms after healing somebody is still at work`,
-    message: `${convergeMs} ms after all faults ended, ${cluster.describeUnfinished()}`,
+    message: `${Math.round(t.now() - t.world.healedMs!)} ms after all faults ended, ${cluster.describeUnfinished()}`,
   }));
   cluster.recordCounts();
   if (safetyOnly) return undefined;
@@ -358,6 +361,7 @@ export const ownJobs: readonly Scenario[] = [
       reduceMs: 2,
       expiryMs: 1000,
       chaosMs: 2500,
+      convergeMs: JOB_LIMIT_MS,
     }),
     application: wordCount,
   }),
