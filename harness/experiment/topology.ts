@@ -47,13 +47,13 @@ export function topologyOf(
 ): Topology {
   const { cluster, experiment = {}, selectors, isBuiltIn = false, job } = scenario;
   const { params } = plan;
+  // oxlint-disable-next-line typescript/no-deprecated -- Scenarios of 0.11.0 declare these here.
+  const former = { servers: experiment.servers?.(params), cannotRestart: experiment.neverCrash };
   const entries = new Set(plan.clients.map(({ id }) => id));
   const idsOf = (isMeant: (node: PlannedNode) => boolean): string[] =>
     nodes.filter(isMeant).map(({ id }) => id);
   const declared =
-    experiment.servers?.(params) ??
-    cluster?.servers(params) ??
-    (job && idsOf(({ id }) => job.isWorker(id)));
+    former.servers ?? cluster?.servers(params) ?? (job && idsOf(({ id }) => job.isWorker(id)));
   const servers = idsOf(
     ({ id, isClient }) => declared?.includes(id) ?? !(isClient || entries.has(id)),
   );
@@ -71,7 +71,7 @@ export function topologyOf(
     roles: Object.keys({ ...cluster?.roles, ...selectors }),
     neverCrash: limits?.never ?? [],
     cannotRestart: [
-      ...(experiment.neverCrash ?? cluster?.cannotRestart ?? []),
+      ...(former.cannotRestart ?? cluster?.cannotRestart ?? []),
       ...(clientsRestart ? [] : clients),
     ],
     fragile: limits?.fragile ?? [],

@@ -285,7 +285,9 @@ async function throughJob(
   const isDone = await throughJobPhases(t, cluster, limitMs);
   t.expectInTime('the job finishes after the faults have ended', isDone, () => ({
     kind: `${convergeMs} ms after healing somebody is still at work`,
-    message: `${Math.round(t.now() - t.world.healedMs!)} ms after all faults ended, ${cluster.describeUnfinished()}`,
+    message:
+      `${Math.round(t.now() - t.world.healedMs!)} ms after all faults ended, ` +
+      cluster.describeUnfinished(),
   }));
   cluster.recordCounts();
   if (safetyOnly) return undefined;
