@@ -4,8 +4,8 @@ import type { Waiter } from './waiter.ts';
 /** The log index at which a command was applied, or the reason why there is none. */
 export type AppendResult = { readonly index: number } | typeof NO_EFFECT | typeof NO_ANSWER;
 
-/** How often a waiting client looks for a newer leader, in ms. */
-const LOOK_AGAIN_MS = 100;
+/** The shortest and the longest pause before a waiting client looks for a newer leader, in ms. */
+const LOOK_AGAIN_MS = { min: 10, max: 100 };
 
 /** The resolution of a measured latency, in ms. */
 const POLL_MS = 1;
@@ -17,6 +17,8 @@ const POLL_MS = 1;
 export class LeaderClient {
   private readonly waiter: Waiter;
   private leader: { readonly server: number; readonly term: number } | undefined = undefined;
+  /** The time at which the current command was submitted, in ms. */
+  private startMs = 0;
 
   constructor(waiter: Waiter) {
     this.waiter = waiter;
@@ -25,6 +27,7 @@ export class LeaderClient {
   /** Submits a command, and waits until its index is applied or its leader is replaced. */
   async append(value: string): Promise<AppendResult> {
     const { cluster } = this.waiter;
+    this.startMs = cluster.t.now();
     for (;;) {
       if (this.leader === undefined) await this.findLeader();
       const server = this.leader?.server;
@@ -35,8 +38,17 @@ export class LeaderClient {
         if (started.isLeader) return await this.outcome(value, started);
       }
       this.leader = undefined;
-      await cluster.t.sleep(LOOK_AGAIN_MS);
+      await cluster.t.sleep(this.pauseMs());
     }
+  }
+
+  /** Returns a twentieth of the wait so far, so that the pauses add little to a measured outage. */
+  private pauseMs(): number {
+    const { t } = this.waiter.cluster;
+    const { min, max } = LOOK_AGAIN_MS;
+    // Other plans keep the pause with which 0.11.0 has stored them.
+    if (t.plan.checksProgress !== true) return max;
+    return Math.min(max, Math.max(min, Math.floor((t.now() - this.startMs) / 20)));
   }
 
   private async outcome(
@@ -45,7 +57,7 @@ export class LeaderClient {
   ): Promise<AppendResult> {
     const { commands } = this.waiter.cluster.chosen;
     const isChosen = (): boolean => commands[index] !== undefined;
-    while (!(await this.waiter.poll(isChosen, POLL_MS, LOOK_AGAIN_MS))) {
+    while (!(await this.waiter.poll(isChosen, POLL_MS, this.pauseMs()))) {
       await this.findLeader();
       if (this.leader?.term !== term) return NO_ANSWER;
     }
