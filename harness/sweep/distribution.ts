@@ -1,3 +1,5 @@
+import { nearestRank } from '../../sim/metrics/rank.ts';
+
 /**
  * Counts how often each value occurs. The counts are exact, and need one entry per distinct value.
  */
@@ -41,7 +43,7 @@ export class Distribution {
 
   /** Returns the lower median, or 0 if there are no values. */
   median(): number {
-    let left = Math.floor((this.seen - 1) / 2);
+    let left = nearestRank(this.seen, 500) - 1;
     for (const [value, count] of this.sorted()) {
       if (left < count) return value;
       left -= count;

@@ -1,3 +1,5 @@
+import { nearestRank } from './rank.ts';
+
 /**
  * Each value below this limit has its own bucket. Larger values share a bucket with values that
  * differ from them by less than one part in {@link PER_OCTAVE}.
@@ -82,7 +84,7 @@ export class Histogram {
    * true value and at most 1/128 above it. Returns 0 if the histogram is empty.
    */
   quantile(perMille: number): number {
-    const rank = Math.max(1, Math.ceil((this.count * perMille) / 1000));
+    const rank = nearestRank(this.count, perMille);
     let seen = 0;
     for (let i = 0; i < this.counts.length; i++) {
       seen += this.counts[i] as number;
