@@ -130,7 +130,8 @@ export class DependencyGraph {
     if (source === undefined) return undefined;
     const input = this.inputBehind(source, read);
     const sender = input && this.senderOf(input, read);
-    if (sender !== undefined || input === source) return sender ?? source;
+    if (input === source) return sender ?? source;
+    if (sender !== undefined && sender.event.node !== step.event.node) return sender;
     return source.site.kind === 'function' ? (this.step(source.parent) ?? source) : source;
   }
 
