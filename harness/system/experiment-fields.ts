@@ -22,8 +22,8 @@ export function experimentFieldsOf(
   fields: object,
 ): Pick<Scenario, 'experiment' | 'cluster' | 'brokenAssumptions'> {
   return {
-    experiment: experimentSupportOf(system, spec) as Scenario['experiment'],
-    cluster: declaredCluster(system, fields) as Scenario['cluster'],
+    experiment: experimentSupportOf(system, spec),
+    cluster: declaredCluster(system, fields),
     brokenAssumptions: (plan) =>
       exceededDelayLimits(plan, system.cluster?.delayLimits?.(plan.params as unknown as Phases)),
   };
