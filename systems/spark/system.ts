@@ -164,7 +164,8 @@ export const spark: Pack = defineSystem({
     // A worker also gives up a fetch from another worker after this time.
     delayLimits: ({ timeoutMs }) => ({ timeoutMs: (3 * timeoutMs) / 4 }),
   },
-  experiment: { counters: ['repeated tasks'] },
+  // The cost of a run grows much faster than its number of jobs.
+  experiment: { counters: ['repeated tasks'], maxDefaultOperations: 720 },
   timeouts: ({ timeoutMs }) => ({ worker: timeoutMs }),
   tolerates: ({ workers }) => anyOf(fleet('w', workers), workers - 1),
   scenarios: [...scenarios, growth],
