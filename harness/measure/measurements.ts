@@ -100,12 +100,17 @@ function callUs({ startUs, endUs }: WorkItem): number {
 }
 
 /**
- * Counts a client's completions in the measured time, up to the number of its operations that were
- * due in it. The start-up's backlog thus neither adds to the rate nor hides an overloaded service.
+ * Counts a client's completions in the measured time, without the start-up's backlog. A client that
+ * never catches up is served as fast as possible, so its backlog counts in place of later work.
  */
 function completedBy(ofClient: readonly WorkItem[], record: WorkRecord): number {
   const { fromUs, untilUs } = record;
   const done = ofClient.filter((one) => isCompleted(one, record) && one.endUs > fromUs);
+  const hasCaughtUp = ofClient.some(({ startUs }, i) => {
+    const idleFromUs = ofClient[i - 1]?.endUs ?? Infinity;
+    return idleFromUs >= fromUs && idleFromUs < startUs && startUs <= untilUs;
+  });
+  if (hasCaughtUp) return done.filter(({ dueUs }) => dueUs >= fromUs).length;
   const due = ofClient.filter(
     ({ dueUs, status, endUs }) => dueUs >= fromUs && (status === 'ok' || endUs > untilUs),
   );
