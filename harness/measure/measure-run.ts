@@ -9,6 +9,7 @@ import { recordOfOperations, type WorkItem, type WorkRecord } from './work-recor
 import type { RunResult } from '../judge/result.ts';
 import { experimentTitle } from '../experiment/identity.ts';
 import { faultSettings } from '../experiment/settings.ts';
+import { latencyOf } from '../define/latency.ts';
 
 /** Returns the record of a job's tasks, or else of the operations of the run's load. */
 export function workRecordOf({ job }: Scenario, tester: ScenarioTester): WorkRecord {
@@ -73,9 +74,9 @@ export function experimentFields(
   const experiment = experimentTitle(tester.plan.experiment);
   const measured = hasPassed && tester.isTimed ? measureRun(scenario, tester) : undefined;
   if (measured?.unit !== 'operation') return { experiment, measured };
-  const calls = Object.entries(measured.callTimeByOperation);
-  const latency = Object.fromEntries(
-    calls.map(([name, { count, p50, p90, p99, max }]) => [name, { count, p50, p90, p99, max }]),
+  // The backlog after healing has met none of the experiment's faults.
+  const latency = latencyOf(
+    tester.history.lines.filter(({ invokedUs }) => invokedUs <= 1000 * measured.untilMs),
   );
   return { experiment, measured, latency };
 }
