@@ -21,6 +21,11 @@ interface ReplicaParams extends TimingParams {
   readonly servers: number;
 }
 
+interface RaftParams extends ReplicaParams {
+  readonly clients?: number;
+  readonly applyMs?: number;
+}
+
 interface GroupParams extends ReplicaParams {
   readonly groups: number;
 }
@@ -88,12 +93,18 @@ export const kvCluster: ClusterDeclaration = {
   tolerance: () => toleranceOf(LIMITS_MS.operation, [[SERVER]]),
 };
 
+/** Extends a limit of lab 3 by slow elections, and by the queue of the tester's state machine. */
+export function raftLimitMs(usualMs: number, params: RaftParams): number {
+  const { clients = 1, applyMs = 0 } = params;
+  return slowdownOf(params) * usualMs + 1000 * Math.floor((2 * clients * applyMs) / 1000);
+}
+
 /** Lab 3. Its clients are part of the tester, and do not use the network. */
-export const raftCluster: ClusterDeclaration<ReplicaParams> = {
+export const raftCluster: ClusterDeclaration<RaftParams> = {
   size: 'servers',
   servers: ({ servers }) => serverIds(servers),
   tolerance: (params) =>
-    toleranceOf(slowdownOf(params) * LIMITS_MS.command, [serverIds(params.servers)]),
+    toleranceOf(raftLimitMs(LIMITS_MS.command, params), [serverIds(params.servers)]),
 };
 
 /** Lab 4. */

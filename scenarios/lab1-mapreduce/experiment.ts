@@ -4,6 +4,7 @@ import { settableMs } from '../../harness/define/phases.ts';
 import { labWorld, type ExperimentSupport } from '../../harness/define/experiment-support.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
 import { sum } from '../../harness/sum.ts';
+import { MAX_TIME_MS } from '../../harness/experiment/settings.ts';
 
 /** The maximum number of generated input files. A longer job gets longer tasks instead. */
 export const MAX_FILES = 5000;
@@ -48,6 +49,7 @@ interface JobParams {
   readonly splitKB: number;
   readonly mapMs: number;
   readonly reduces: number;
+  readonly convergeMs: number;
   readonly expiryMs: number;
   readonly input: readonly { readonly bytes: number }[];
 }
@@ -60,12 +62,20 @@ export const jobExperiment: ExperimentSupport<JobParams> = {
     ...(input.length === 0 ? { files } : { splitKB }),
     ...{ mapMs, reduces },
   }),
-  paramsFor(timeMs, { expiryMs, input }) {
+  paramsFor(timeMs, { expiryMs, convergeMs, input }) {
     const workMs = MAP_SHARE * timeMs * WORKERS;
     const { tasks, params } = splitInput(input, Math.min(MAX_FILES, Math.ceil(workMs / TASK_MS)));
     // CPU times are uniform, so their mean is half of `mapMs`.
     const mapMs = Math.ceil(Math.min((2 * workMs) / tasks, timeMs / 4));
-    return { ...params, mapMs, reduceMs: 2, expiryMs: Math.max(expiryMs, 2 * mapMs) };
+    // After healing, one worker may have to do all the work again.
+    const limitMs = Math.min(MAX_TIME_MS, Math.max(convergeMs, Math.ceil(3 * workMs)));
+    return {
+      ...params,
+      convergeMs: limitMs,
+      mapMs,
+      reduceMs: 2,
+      expiryMs: Math.max(expiryMs, 2 * mapMs),
+    };
   },
 };
 

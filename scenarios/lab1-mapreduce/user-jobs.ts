@@ -125,7 +125,9 @@ const declaration: ClusterDeclaration<Params, Running> = {
   ),
   jobProgress: ({ cluster }) =>
     cluster.doneMs === undefined
-      ? cluster.progress() + cluster.outputs().filter((text) => text !== undefined).length
+      ? cluster.progress() +
+        cluster.placements.size +
+        cluster.outputs().filter((text) => text !== undefined).length
       : undefined,
 };
 

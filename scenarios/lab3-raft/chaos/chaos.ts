@@ -25,8 +25,9 @@ import { startField } from '../../../harness/workload/follow-faults.ts';
 import { LeaderClient, type AppendResult } from './leader-client.ts';
 import { endingAt, endOf } from '../../../harness/workload/clients.ts';
 import { noteLateness } from '../../../harness/define/lateness.ts';
-import { raftCluster } from '../../clusters.ts';
-import { brokenTiming, slowdownOf, timingFields, timingOf, type TimingParams } from '../timing.ts';
+import { raftCluster, raftLimitMs } from '../../clusters.ts';
+import { brokenTiming, timingFields, timingOf, type TimingParams } from '../timing.ts';
+import { MAX_TIME_MS } from '../../../harness/experiment/settings.ts';
 
 const intent = z.object({
   op: z.literal('append'),
@@ -73,7 +74,10 @@ const experiment: ExperimentSupport<RunParams & TimingParams> = {
   startsOnTime: true,
   rate: 100,
   world: labWorld,
-  paramsFor: (_, params) => ({ pumpMs: 0, convergeMs: slowdownOf(params) * params.convergeMs }),
+  paramsFor: (_, params) => ({
+    pumpMs: 0,
+    convergeMs: Math.min(MAX_TIME_MS, raftLimitMs(params.convergeMs, params)),
+  }),
   settings: (t) => ({
     snapshotEvery: t.params.snapshotEvery,
     applyMs: t.params.applyMs,
