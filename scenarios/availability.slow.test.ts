@@ -21,24 +21,24 @@ const SMALL = { servers: 3, clients: 2, rate: 4 };
 describe('a Raft that cannot fail over', () => {
   const layers = { makeRaft: fixedLeader };
 
-  test.for<Settings>([{ crash: 's0@4s', time: '5s' }, { partition: 's0@4s..30s' }])(
-    'fails %j when the limit is reached',
-    async (settings) => {
-      const { result, plan } = await runExperiment('raft', { ...SMALL, ...settings, layers });
-      const stored = parsePlan(JSON.stringify(plan), 'plan.json');
-      const implementation = { name: 'fixed', evaluate: () => layers };
-      const again = await runPlan(registry.scenario('raft'), stored, {
-        host: nodeHost(),
-        implementation,
-      });
+  test.for<Settings>([
+    { crash: 's0@4s', time: '5s' },
+    { partition: 's0@4s..30s', loss: '1%@8s..9s' },
+  ])('fails %j when the limit is reached', async (settings) => {
+    const { result, plan } = await runExperiment('raft', { ...SMALL, ...settings, layers });
+    const stored = parsePlan(JSON.stringify(plan), 'plan.json');
+    const implementation = { name: 'fixed', evaluate: () => layers };
+    const again = await runPlan(registry.scenario('raft'), stored, {
+      host: nodeHost(),
+      implementation,
+    });
 
-      expect(result.reason).toMatch(
-        /^c\d.* no progress for 10 s while s0 was .* s1, s2 were healthy/,
-      );
-      expect(Math.floor(result.simMs / 1000)).toBe(14);
-      expect(again.result.digest).toBe(result.digest);
-    },
-  );
+    expect(result.reason).toMatch(
+      /^c\d.* no progress for 10 s while s0 was .* s1, s2 were healthy/,
+    );
+    expect(Math.floor(result.simMs / 1000)).toBe(14);
+    expect(again.result.digest).toBe(result.digest);
+  });
 
   test.for<[Settings, string, string]>([
     [{ crash: 's0@2s..4s' }, 'unserved', 's0 was down'],

@@ -112,14 +112,14 @@ export class AvailabilityWatch {
   private enter(fromMs: number): Period {
     const { t, period: previous } = this;
     const condition = this.condition();
-    const keyOf = ({ text, isTolerated, survivors }: Condition): string =>
-      JSON.stringify([text, isTolerated, survivors.down, survivors.cutOff]);
-    if (previous !== undefined) {
-      if (keyOf(previous) === keyOf(condition)) return previous;
-      this.record(previous, fromMs);
-    }
+    const lossOf = ({ isTolerated, survivors }: Condition): string =>
+      JSON.stringify([isTolerated, survivors.down, survivors.cutOff]);
+    const hasSameLoss = previous !== undefined && lossOf(previous) === lossOf(condition);
+    if (hasSameLoss && previous.text === condition.text) return previous;
+    if (previous !== undefined) this.record(previous, fromMs);
     const servedBy = Object.fromEntries(Object.keys(t.topology.groups).map((name) => [name, 0]));
-    this.waiters.reset();
+    // Only a change of the survivors can call for another election, and so for more time.
+    this.waiters.reset(hasSameLoss);
     this.period = { ...condition, fromMs, waived: new Set(), servedBy };
     return this.period;
   }
@@ -202,6 +202,7 @@ export class AvailabilityWatch {
     if (!isTolerated || (this.excuse !== undefined && waiting.length > 0)) outcome = 'excused';
     const found = {
       ...{ outcome, fromMs, untilMs, condition, waiting: waiting.toSorted(byName) },
+      longestWaitMs: this.waiters.longestWaitMs,
       lostNodes: survivors.down.length + survivors.cutOff.length,
       ...(this.cluster.servingGroup !== undefined && { servedBy: { ...servedBy } }),
     };

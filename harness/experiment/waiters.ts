@@ -2,10 +2,15 @@
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
 import type { World } from '../../sim/index.ts';
 
+/** The time within which a reply that is already on its way arrives, in µs. */
+const REPLY_US = 100_000;
+
 /** The parties that a service must serve: its clients, or a job. */
 export interface Waiters {
-  /** Forgets the waiting and the service so far, because the faults have changed. */
-  reset(): void;
+  /** Forgets the service so far, because the faults have changed, and perhaps the waiting too. */
+  reset(keepsWaits: boolean): void;
+  /** The longest wait that an answer has ended since the reset, in ms. */
+  readonly longestWaitMs: number;
   /** Returns how long each party that is waiting now has been without an answer, in ms. */
   waits(): ReadonlyMap<string, number>;
   /** Returns true for a party that still has to be answered when the time is over at `endMs`. */
@@ -23,6 +28,7 @@ export interface Waiters {
 export class WaitingClients implements Waiters, HistoryWatcher {
   readonly asking: Set<string> = new Set();
   readonly served: Set<string> = new Set();
+  longestWaitMs = 0;
   private readonly world: World;
   private readonly mayStarve: boolean;
   private readonly onServed: (client: string) => void;
@@ -55,21 +61,24 @@ export class WaitingClients implements Waiters, HistoryWatcher {
       this.wastedUs.set(client, this.waitUs(line));
       return;
     }
+    this.longestWaitMs = Math.max(this.longestWaitMs, this.waitUs(line) / 1000);
     this.wastedUs.delete(client);
     this.answeredUs.set(client, completedUs);
     if (this.mayStarve) this.restartWaits();
     if (status !== 'ok') return;
     // An operation from before the reset may have needed nothing more than its reply.
-    if (invokedUs < this.resetUs) this.asking.delete(client);
+    if (invokedUs < this.resetUs && completedUs - this.resetUs < REPLY_US)
+      this.asking.delete(client);
     else {
       this.served.add(client);
       this.onServed(client);
     }
   }
 
-  reset(): void {
+  reset(keepsWaits: boolean): void {
     this.resetUs = this.world.kernel.now;
-    this.restartWaits();
+    this.longestWaitMs = 0;
+    if (!keepsWaits) this.restartWaits();
     this.served.clear();
     this.asking.clear();
     for (const client of this.waits().keys()) this.asking.add(client);
@@ -109,6 +118,8 @@ const JOB = 'the job';
 export class WaitingJob implements Waiters {
   readonly asking: Set<string> = new Set();
   readonly served: Set<string> = new Set();
+  /** A job is polled too rarely to measure its waits. */
+  readonly longestWaitMs = 0;
   private readonly world: World;
   private readonly progress: () => number | undefined;
   /** The latest value of `progress`, and the time at which it was first seen. */
@@ -121,8 +132,8 @@ export class WaitingJob implements Waiters {
     this.latest = { value: 0, atMs: 0 };
   }
 
-  reset(): void {
-    this.latest = { value: this.progress(), atMs: this.world.now() };
+  reset(keepsWaits: boolean): void {
+    if (!keepsWaits) this.latest = { value: this.progress(), atMs: this.world.now() };
     this.served.clear();
     if (this.latest.value === undefined) this.asking.clear();
     else this.asking.add(JOB);

@@ -22,6 +22,8 @@ export interface FaultPeriod {
   readonly condition: string;
   /** The number of nodes that were down or cut off. */
   readonly lostNodes: number;
+  /** The longest wait of a client that was then answered, in ms. */
+  readonly longestWaitMs: number;
   /** The clients that asked, but were not served. */
   readonly waiting: readonly string[];
   /** The number of operations that each group served, if the cluster can tell. */

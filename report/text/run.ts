@@ -359,6 +359,7 @@ const COUNTER_NOUNS: ReadonlyMap<string, readonly [one: string, many: string]> =
   ['leaders', ['leader', 'leaders']],
   ['truncations', ['truncation', 'truncations']],
   ['changes', ['change', 'changes']],
+  ['reconfigurations', ['reconfiguration', 'reconfigurations']],
   ['lost', ['lost message', 'lost messages']],
   ['late', ['late request', 'late requests']],
   ['crashes', ['crash', 'crashes']],

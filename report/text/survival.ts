@@ -67,6 +67,10 @@ function periodText(period: FaultPeriod, limitMs: number): string {
   const length = outcome === 'served' ? '' : `for ${duration(untilMs - fromMs)} `;
   const others = count === 1 ? '' : `, and in ${count - 1} other period${count === 2 ? '' : 's'}`;
   const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
+  if (outcome === 'served' && 2 * period.longestWaitMs > untilMs - fromMs) {
+    const wait = duration(period.longestWaitMs);
+    return `the service answered after a wait of up to ${wait} while ${condition}${others}`;
+  }
   return sentence(outcome, who, `${length}while ${condition}${groups}${others}`, limitMs);
 }
 
@@ -76,9 +80,10 @@ function groupsText(servedBy: Readonly<Record<string, number>>): string {
 }
 
 function sentence(outcome: PeriodOutcome, who: string, when: string, limitMs: number): string {
+  const limit = `the limit of ${duration(limitMs)}`;
   const sentences: Record<PeriodOutcome, string> = {
     served: `the service kept working ${when}`,
-    unserved: `not shown ${when}: ${who} waited, but within the limit of ${duration(limitMs)}`,
+    unserved: `not shown ${when}: ${who} waited, but the faults changed before ${limit}`,
     waived: `not shown ${when}: ${who} waited, which is allowed while a server is cut off`,
     excused: `not demanded ${when}`,
   };
