@@ -120,7 +120,9 @@ test('a partition separates whole groups from the controller, and all servers fr
     await cluster.config();
     cluster.partition('all');
     expect(await returns(cluster, cluster.client().get('k'))).toBe(false);
-    cluster.partition(cluster.serversOf(1));
+    cluster.partition(cluster.servers);
+    expect(await returns(cluster, cluster.client().get('k'))).toBe(true);
+    cluster.partition('g1');
     expect(await returns(cluster, cluster.join(2))).toBe(false);
   }));
 

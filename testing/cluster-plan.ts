@@ -52,9 +52,10 @@ export interface ClusterOptions
   /** A known bug to enable, such as `R2`, which shows that a property can fail. */
   readonly bug?: string | undefined;
   /**
-   * The virtual time within which each call must return. By default, a run fails only if no call
-   * returns for 30 s, or for 120 s in a job. Like `timeoutMs`, it counts only once the faults of
-   * these options have stopped changing, which `random` ones do at `time`, or after 10 minutes.
+   * The virtual time within which each call must return, not counting the windows of the faults in
+   * these options. By default, a run fails only if no call returns for 30 s, or for 120 s in a job.
+   * Like `timeoutMs`, that counts only once those faults have stopped changing, which `random` ones
+   * do at `time`, or after 10 minutes.
    */
   readonly callTimeoutMs?: number | undefined;
   /** The virtual time after which the body fails as endless. Default: 10 minutes. */

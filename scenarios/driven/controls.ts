@@ -25,8 +25,8 @@ export interface ClusterControls<Input = unknown, Output = unknown> {
   /**
    * Splits the network into sides, and replaces the previous split. The servers that you do not
    * name form one more side. A client reaches all sides, unless you put its `id` on one or
-   * one side has all servers. In lab 5, the store and the controller are on the unnamed side, but
-   * they reach all sides of a group that you divide server by server.
+   * name `all`. In lab 5, the store and the controller are on the unnamed side of a group or a role
+   * such as `g1`, but they reach all servers that you list one by one.
    * @example
    * cluster.partition(['s0', client.id]); // These two can reach only each other.
    */

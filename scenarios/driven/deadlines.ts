@@ -1,5 +1,5 @@
 /** Ends a test that waits forever. */
-import { describeFault } from '../../sim/index.ts';
+import { describeFault, type FaultAction } from '../../sim/index.ts';
 import { describeCall, isTimer, LINGER, type Call, type Session } from './session.ts';
 
 /** A test's limits of virtual time, in ms. They count from the plan's last change of faults. */
@@ -18,7 +18,7 @@ export async function enforceDeadlines(
   { callTimeoutMs, limitsEachCall, timeoutMs }: Deadlines,
 ): Promise<void> {
   const { t } = session;
-  const calmMs = Math.max(0, ...t.plan.faults.map(({ atMs, untilMs = atMs }) => untilMs));
+  const calmMs = lastChangeMs(t.plan.faults);
   const limited = (): Call[] => {
     const pending = [...session.pending];
     // The calls that outlive the test's body have lost a race, and need not return.
@@ -26,7 +26,10 @@ export async function enforceDeadlines(
       ? []
       : pending.filter((one) => !isTimer(one));
   };
-  const limitMs = (sinceMs: number): number => Math.max(sinceMs, calmMs) + callTimeoutMs;
+  // A fault that has not started yet does not excuse a call from an explicit limit.
+  const excusedMs = (): number =>
+    limitsEachCall ? lastChangeMs(t.plan.faults.filter(({ atMs }) => atMs <= t.now())) : calmMs;
+  const limitMs = (sinceMs: number): number => Math.max(sinceMs, excusedMs()) + callTimeoutMs;
   const stuckMs = (): number =>
     limitMs(limitsEachCall ? (limited()[0]?.atMs ?? t.now()) : session.progressMs);
   const leftMs = (): number => Math.ceil(Math.min(stuckMs(), calmMs + timeoutMs) - t.now());
@@ -49,6 +52,10 @@ export async function enforceDeadlines(
   if (session.difference !== undefined) return session.fail(problem);
   const message = `${problem}. Faults in force: ${faultsInForce(session).join('; ') || 'none'}`;
   t.expectInTime(check, false, () => ({ kind: check, message }));
+}
+
+function lastChangeMs(faults: readonly FaultAction[]): number {
+  return Math.max(0, ...faults.map(({ atMs, untilMs = atMs }) => untilMs));
 }
 
 function faultsInForce({ t: { world } }: Session): string[] {

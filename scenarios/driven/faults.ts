@@ -64,14 +64,23 @@ export class TestFaults {
   }
 
   restart(nodes: Nodes): void {
-    for (const id of new Set(this.crash('restart', nodes))) {
+    const ids = this.resolve('restart', nodes);
+    const holder = this.session.t.world.activeFaults.find(
+      (one) =>
+        this.injected.has(one.id) &&
+        one.kind === 'crash' &&
+        nodesOf(one.node).some((id) => ids.includes(id)),
+    );
+    if (holder !== undefined)
+      throw new UsageError(`restart: an injected crash is in force; call heal('${holder.id}')`);
+    for (const id of new Set(this.crash('restart', ids))) {
       this.session.t.heal(this.crashes.get(id));
       this.crashes.delete(id);
     }
   }
 
   partition(sides: readonly Nodes[]): void {
-    const { t, revision } = this.session;
+    const { t } = this.session;
     const named: string[][] = [];
     for (const side of sides)
       named.push(this.resolve('partition', side, [...sides.flat(), ...named.flat()]));
@@ -79,9 +88,9 @@ export class TestFaults {
     const dividesGroup = groupsOf(this.topology).some((group) =>
       named.some((side) => new Set(group.map((id) => side.includes(id))).size > 1),
     );
-    // A test that divides a group server by server has chosen the sides of servers only.
+    // If a test lists its nodes one by one, the nodes that are not servers reach all sides.
     const isLiteral = sides.flat().every((name) => inside.includes(name));
-    const isAmongServers = revision < 2 || (dividesGroup && (isLiteral || named.length > 1));
+    const isAmongServers = isLiteral || (dividesGroup && named.length > 1);
     const members = (): readonly string[] => {
       if (this.splitsAll) return t.world.targets();
       return isAmongServers ? this.topology.servers : otherSide(inside, this.topology);
@@ -89,8 +98,11 @@ export class TestFaults {
     const groups = (): string[][] =>
       [...named, members().filter((id) => !inside.includes(id))].filter((side) => side.length > 0);
     this.startSplit(groups);
+    const hasOnlyServers = inside.every((id) => this.topology.servers.includes(id));
     if (inside.length > 0 && groups().length < 2)
       t.warn(`partition: no node was on the other side of ${inside.join(', ')}`);
+    else if (inside.length > 0 && isLiteral && hasOnlyServers && !dividesGroup && !this.splitsAll)
+      t.warn("partition: the controller reaches all listed servers; name a group, such as 'g1'");
   }
 
   /** Starts any fault, and returns its ID. */

@@ -59,8 +59,8 @@ export const END = 'end';
 export const LINGER = 'linger';
 
 /**
- * The revision of new runs. In revision 1, a partition of labs 3 to 5 divides only the servers,
- * equal commands can share a log entry, and the search for a leader waits for every server.
+ * The revision of new runs. In revision 1, equal commands can share a log entry, and the search for
+ * a leader waits for every server.
  */
 export const REVISION = 2;
 
