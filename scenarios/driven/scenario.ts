@@ -99,7 +99,7 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
       return { session, ...definition.setup(t as unknown as Tester<z.output<S>, L>, session) };
     },
     checks: [...checks, testPasses],
-    cluster: definition.cluster as ClusterDeclaration,
+    cluster: definition.cluster,
     selectors: lab === 1 ? {} : { leader: (_t, stage) => stage.leaders?.() },
     run(t, { session }) {
       const recording = session.t.params as Recording;
