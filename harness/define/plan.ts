@@ -67,6 +67,8 @@ export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
    * outlast their phase until each waiting client has been answered. Default: false.
    */
   readonly checksProgress?: boolean | undefined;
+  /** True in new plans. Without it, the timeouts of calls do not back off. */
+  readonly adaptsTimeouts?: boolean | undefined;
   /** The strategy with which a search has added faults to the plan, if it has. */
   readonly strategy?: string | undefined;
   /** True if a search has replaced the default disk profile with `disk`. */

@@ -75,6 +75,7 @@ const plan = z.strictObject({
   timeoutMs: z.int().min(1).optional(),
   flushOnHeal: z.boolean().optional(),
   endsOnTime: z.boolean().optional(),
+  adaptsTimeouts: z.boolean().optional(),
   fastSaves: z.boolean().optional(),
   endsAtStall: z.boolean().optional(),
   skipped: z.array(z.string()).optional(),

@@ -184,7 +184,7 @@ function planOf(code: LoadedCode, spec: RunSpec): Plan {
   try {
     const asked = spec.experiment && overridesOf(spec.experiment);
     const drawn = code.draw(seed, { ...asked, ...world, params: { ...asked?.params, ...params } });
-    return { ...drawn, ...(fastSaves === false && { fastSaves }) };
+    return { ...drawn, ...(fastSaves === false && { fastSaves, adaptsTimeouts: false }) };
   } catch (error) {
     throw new RunSpecError(error instanceof Error ? error.message : String(error));
   }

@@ -113,6 +113,7 @@ function ownPlan(
     endsAtStall: drawn.endsAtStall,
     ...(drawn.flushOnHeal === true && { flushOnHeal: true }),
     ...(drawn.endsOnTime === true && { endsOnTime: true }),
+    adaptsTimeouts: true,
     fastSaves: drawn.fastSaves ?? true,
   };
 }

@@ -26,6 +26,7 @@ export class ScenarioWorld extends World {
 
   constructor(plan: Plan, options: Omit<WorldOptions, 'plan'>) {
     super(plan.seed, { ...options, plan });
+    this.rpc.adaptsTimeouts = plan.adaptsTimeouts === true;
     this.skipped = new Set(plan.skipped);
     this.unmatchedSkips = new Set(plan.skipped);
   }

@@ -32,6 +32,8 @@ export class Rpc implements Landing {
   private tokens = 0;
   /** The send time of each call in µs. Only recorded while metrics are on. */
   private readonly sentUs = new WeakMap<Call, number>();
+  /** If false, `CallOptions.backsOff` has no effect, as in the plans of earlier versions. */
+  adaptsTimeouts = true;
   /** The learned timeouts of each caller, by method. */
   private readonly backoffs = new WeakMap<Incarnation, Map<string, Backoff>>();
 
@@ -81,7 +83,7 @@ export class Rpc implements Landing {
     const fate = network.decideFate(link, lane, call.n, packed, undefined, caller);
     if (timeoutUs !== undefined) {
       const trueUs = caller.clock.rate().toTrueUs(timeoutUs);
-      if (options?.backsOff === true)
+      if (options?.backsOff === true && this.adaptsTimeouts)
         call.timed = this.backoffOf(call).start(kernel.stepNow, trueUs);
       const at = kernel.stepNow + (call.timed?.timeoutUs ?? trueUs);
       const usual = options?.timeoutMs === undefined ? this.expireDefault : this.expireOwn;
