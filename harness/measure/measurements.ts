@@ -69,7 +69,7 @@ export function measure(record: WorkRecord, windows: readonly FaultWindow[] = []
   const calls = items.filter(({ status, startUs }) => status === 'ok' && startUs >= fromUs);
   const byName = [...groupBy(calls, ({ name }) => name)].toSorted(([a], [b]) => (a < b ? -1 : 1));
   const clients = [...groupBy(items, ({ client }) => client).values()];
-  const completed = sum(clients, (own) => completedBy(own, record));
+  const completed = sum(clients, (own) => completedBy(own, record, clients.length));
   const firstUs = items.reduce((us, { startUs }) => Math.min(us, startUs), fromUs);
   const outages = outagesOf(record);
   const withStartUp = [{ fromUs: firstUs, untilUs: fromUs }, ...outages];
@@ -103,18 +103,16 @@ function callUs({ startUs, endUs }: WorkItem): number {
  * Counts a client's completions in the measured time, without the start-up's backlog. A client that
  * never catches up is served as fast as possible, so its backlog counts in place of later work.
  */
-function completedBy(ofClient: readonly WorkItem[], record: WorkRecord): number {
-  const { fromUs, untilUs } = record;
+function completedBy(ofClient: readonly WorkItem[], record: WorkRecord, clients: number): number {
+  const { fromUs, untilUs, requestedRate } = record;
   const done = ofClient.filter((one) => isCompleted(one, record) && one.endUs > fromUs);
   const hasCaughtUp = ofClient.some(({ startUs }, i) => {
     const idleFromUs = ofClient[i - 1]?.endUs ?? Infinity;
     return idleFromUs >= fromUs && idleFromUs < startUs && startUs <= untilUs;
   });
-  if (hasCaughtUp) return done.filter(({ dueUs }) => dueUs >= fromUs).length;
-  const due = ofClient.filter(
-    ({ dueUs, status, endUs }) => dueUs >= fromUs && (status === 'ok' || endUs > untilUs),
-  );
-  return Math.min(done.length, due.length);
+  if (hasCaughtUp || requestedRate === undefined)
+    return done.filter(({ dueUs }) => dueUs >= fromUs).length;
+  return Math.min(done.length, (requestedRate * (untilUs - fromUs)) / 1e6 / clients);
 }
 
 /** Returns true if a client's mean call, without its slowest, is too long for its schedule. */
