@@ -113,7 +113,7 @@ test('the client that only reads exposes stale reads of an isolated leader', asy
 });
 
 test('the other groups of lab 5 are seen to serve while one is down', async () => {
-  const options = { join: 'g3@0s', crash: 'g2@2s', time: '5s', rate: 40 };
+  const options = { join: 'g3@1s', crash: 'g2@2s', time: '5s', rate: 40 };
   const { result, history } = await runExperiment('shardkv', options);
   const { g1, g2, g3 } = result.availability!.periods[0]!.servedBy!;
   const isLate = ({ completedUs = 0 }) => completedUs > 4.5e6 && completedUs < 5e6;

@@ -81,12 +81,15 @@ function withReturn(change: Intent): Intent[] {
   return change.op === 'toggle' ? [change, { op: 'join', gid: change['gid']! }] : [change];
 }
 
-/** A group is a member from the start, unless its first change is a join. */
+/** A group is a member from the start, unless its first change is a later join. */
 function namedChanges(
-  changes: readonly NamedChange[],
+  all: readonly NamedChange[],
   gids: readonly number[],
   reject: (change: NamedChange, problem: string) => never,
 ): Intent[] {
+  const isAtStart = ({ kind, group, atMs }: NamedChange): boolean =>
+    kind === 'join' && atMs === 0 && gids.some((gid) => group === `g${gid}`);
+  const changes = all.filter((change) => !isAtStart(change));
   const joinsLater = (gid: number): boolean =>
     changes.find(({ group }) => group === `g${gid}`)?.kind === 'join';
   const initial = gids.filter((gid) => !joinsLater(gid));
