@@ -4,7 +4,7 @@ import type { Operation } from '../../porcupine-ts/index.ts';
 import type { Check } from '../../harness/judge/check.ts';
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
 import { UsageError } from '../../harness/judge/usage-error.ts';
-import { hashString } from '../../sim/index.ts';
+import { hashString, pack } from '../../sim/index.ts';
 import type { InjectedFault } from '../../harness/define/tester.ts';
 import { TestFaults, type Nodes } from './faults.ts';
 import type { Session } from './session.ts';
@@ -100,10 +100,9 @@ export class Controls {
         const { counters } = world.network;
         const run = { plan, history: history.lines, counters, activity: new Map<string, number>() };
         const lines = history.lines.filter(({ status }) => status !== 'failed');
-        return structuredClone(check?.operations?.(run) ?? lines.map(toOperation)) as Operation<
-          I,
-          O
-        >[];
+        const operations = check?.operations?.(run) ?? lines.map(toOperation);
+        // The test gets copies, so that it cannot change what the lab's check reads.
+        return operations.map((one) => pack(one).value as Operation<I, O>);
       },
       ...this.faultMethods(),
       sleep: session.timer('sleep'),
