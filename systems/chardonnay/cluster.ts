@@ -25,12 +25,14 @@ export interface ClusterParams {
   readonly diskMs: number;
   readonly leaseEpochs: number;
   readonly giveUpMs: number;
+  readonly usesLateEpochs?: boolean;
 }
 
 export type Params = SystemParams<
   ClusterParams & {
     readonly readsSnapshots: boolean;
     readonly hasObserver: boolean;
+    readonly usesLateEpochs: boolean;
     readonly snapshotPauseMs: number;
   },
   ClientLoad
@@ -61,6 +63,7 @@ export function layoutOf(params: ClusterParams): Layout {
     diskMs,
     repeatMs: REPEAT_MS,
     giveUpMs,
+    usesLateEpochs: params.usesLateEpochs,
   };
 }
 

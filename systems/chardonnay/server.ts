@@ -95,7 +95,7 @@ export class RangeServer implements RangeReplica {
       repeatMs,
       isOver: () => isOver,
       // An old epoch is safe, because it only makes the lease shorter.
-      acceptsLateReply: true,
+      acceptsLateReply: this.config.usesLateEpochs ?? true,
     });
   }
 
