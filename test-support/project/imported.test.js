@@ -16,6 +16,6 @@ test('an import of node:assert does not count as a check', async () => {
 test('a feature that needs the runner is refused', async () => {
   const polling = shopScenario('poll', (total) => expect.poll(() => total).toBe(15));
 
-  await expect(runScenario(polling, 1)).rejects.toThrow('use t.eventually');
+  await expect(runScenario(polling, 1)).rejects.toThrow('waits in real time');
   await expect(loadScenario('prices.test.js')).rejects.toThrow("Vitest's test() does not work");
 });
