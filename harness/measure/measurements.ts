@@ -110,9 +110,17 @@ function completedBy(ofClient: readonly WorkItem[], record: WorkRecord, clients:
     const idleFromUs = ofClient[i - 1]?.endUs ?? Infinity;
     return idleFromUs >= fromUs && idleFromUs < startUs && startUs <= untilUs;
   });
-  if (hasCaughtUp || requestedRate === undefined)
-    return done.filter(({ dueUs }) => dueUs >= fromUs).length;
-  return Math.min(done.length, (requestedRate * (untilUs - fromUs)) / 1e6 / clients);
+  if (!hasCaughtUp && requestedRate !== undefined)
+    return Math.min(done.length, (requestedRate * (untilUs - fromUs)) / 1e6 / clients);
+  // A call of the usual length that the end cuts off stands for one that the start has cut off.
+  const usualUs = 2 * percentile(Float64Array.from(done, callUs).sort(), 50);
+  const served = ofClient.filter(
+    (one) =>
+      one.dueUs >= fromUs &&
+      one.status === 'ok' &&
+      (one.endUs <= untilUs || callUs(one) <= usualUs),
+  );
+  return Math.min(done.length, served.length);
 }
 
 /** Returns true if a client's mean call, without its slowest, is too long for its schedule. */
