@@ -43,7 +43,11 @@ describe('a Raft that cannot fail over', () => {
   test.for<[Settings, string, string]>([
     [{ crash: 's0@2s..4s' }, 'unserved', 's0 was down'],
     [{ crash: 's0,s1@2s' }, 'excused', '2 of 3 servers were down'],
-    [{ crash: 's0', loss: '11%' }, 'excused', '11% of the messages were lost (10% is tolerated)'],
+    [
+      { crash: 's0', loss: '11%' },
+      'excused',
+      '11% of the messages were lost (progress is due up to 10%)',
+    ],
   ])('passes %j, but is not said to have kept working', async ([settings, outcome, condition]) => {
     const { result } = await runExperiment('raft', { ...SMALL, ...settings, time: '5s', layers });
 

@@ -118,8 +118,8 @@ describe('files that cannot be used', () => {
     ],
     [
       'with a selection that the scenario does not know',
-      { faults: [{ id: 's', kind: 'pause', node: { select: 'leader' }, atMs: 1 }] },
-      /faults\[0\]\.node \(s\): the scenario has no selector "leader"; available selectors: none/,
+      { faults: [{ id: 's', kind: 'pause', node: { select: 'king' }, atMs: 1 }] },
+      /faults\[0\]\.node \(s\): the scenario has no selector "king"; available selectors: none/,
     ],
     ['with an unknown scenario', { scenario: 'kv/chos' }, /Similar names: kv\/chaos/],
     ['with code that is not there', { code: { impl: 'no/code.ts' } }, /code\.ts: cannot be read/],
