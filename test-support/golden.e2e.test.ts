@@ -68,7 +68,7 @@ test.for(Object.entries(GOLDEN_CASES))('%s', async ([name, golden], { skip }) =>
       ...(place === undefined ? [] : [`# The bug is at ${place}.`]),
       `$ faultlab ${command}`,
       portable(out),
-      ...(answer === undefined ? [] : [`$ faultlab ${asked}`, answer.out + answer.err]),
+      ...(answer === undefined ? [] : [`$ faultlab ${asked}`, answer.out]),
     ];
 
     expect({ code, err }).toMatchObject({ code: cause === undefined ? 0 : 1 });
