@@ -9,7 +9,7 @@ import { checkArgument, type Session } from '../driven/session.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, FILES, mapReduceLayers, workerIds } from './cluster.ts';
 import { lab1Rules } from './rules.ts';
-import { jobCluster } from '../clusters.ts';
+import { jobCluster } from './declaration.ts';
 import { jobFields } from './experiment.ts';
 
 /** The input of a job: texts by file name, or a list, whose files are called `0`, `1`, ... */

@@ -37,7 +37,7 @@ import { throughJobPhases } from './job-phases.ts';
 import { assumptionsBrokenBy, type BrokenAssumption } from '../../harness/define/assumptions.ts';
 import type { ClusterDeclaration } from '../../harness/define/cluster.ts';
 import type { Plan } from '../../harness/define/plan.ts';
-import { JOB_LIMIT_MS, jobCluster } from '../clusters.ts';
+import { JOB_LIMIT_MS, jobCluster } from './declaration.ts';
 
 /** Only this many keys per worker take time, so that reduce tasks stay short for any input. */
 const SLOW_KEYS = 500;

@@ -5,7 +5,7 @@ import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { lab2Rules } from './rules.ts';
-import { kvCluster } from '../clusters.ts';
+import { kvCluster } from './declaration.ts';
 import { duplicatedPuts } from './assumptions.ts';
 
 /**

@@ -14,7 +14,7 @@ import { BUDGET, drawCrashPoints, drawKvChaos, drawWithoutCrashes } from './chao
 import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
 import { MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
-import { kvCluster } from '../clusters.ts';
+import { kvCluster } from './declaration.ts';
 import { duplicatedPuts } from './assumptions.ts';
 
 const params = z.object({

@@ -9,7 +9,8 @@ import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { addHolders, drawHolderPauses, drawHolds } from './hold-in-turn.ts';
 import { holder } from './recorded-lock.ts';
 import { labWorld, MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
-import { kvCluster, withLocks } from '../clusters.ts';
+import { kvCluster } from './declaration.ts';
+import { withLocks } from '../clusters.ts';
 
 const params = z.object({
   clients: z.int().min(1).max(MAX_CLIENTS).default(6).describe('number of clients'),

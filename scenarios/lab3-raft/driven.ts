@@ -7,7 +7,7 @@ import { unlessPaused, waitForLeader } from '../driven/leader.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 import { lab3Rules } from './rules.ts';
-import { raftCluster } from '../clusters.ts';
+import { raftCluster } from './declaration.ts';
 import { settableMs } from '../../harness/define/phases.ts';
 import type { Session } from '../driven/session.ts';
 import { brokenTiming, timingFields } from './timing.ts';

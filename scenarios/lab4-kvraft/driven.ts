@@ -8,7 +8,7 @@ import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { addKvServers, addRecordedClerk, replicatedKvLayers } from './cluster.ts';
 import type { Booted, Replicas } from './replicas.ts';
 import { rulesUpToLab4 } from './rules.ts';
-import { kvRaftCluster } from '../clusters.ts';
+import { kvRaftCluster } from './declaration.ts';
 import type { Session } from '../driven/session.ts';
 import { timingFields } from '../lab3-raft/timing.ts';
 import { brokenStoreAssumptions } from './chaos/chaos-run.ts';

@@ -14,7 +14,7 @@ import { drawGetsAndPuts } from '../../harness/workload/versioned-kv.ts';
 import { DISKS } from '../lab3-raft/chaos/chaos-plan.ts';
 import { PROFILES } from '../lab4-kvraft/chaos/chaos-plan.ts';
 import { STORE_SERVER } from './cluster.ts';
-import { shardGroups } from '../clusters.ts';
+import { shardGroups } from './declaration.ts';
 
 export interface ChaosParams extends Phases, LoadParams {
   readonly groups: number;

@@ -31,7 +31,7 @@ import {
   MAX_OPERATIONS,
   MAX_SERVERS,
 } from '../../harness/define/experiment-support.ts';
-import { shardCluster } from '../clusters.ts';
+import { shardCluster } from './declaration.ts';
 import { timingFields } from '../lab3-raft/timing.ts';
 import { shardExperiment } from './experiment.ts';
 

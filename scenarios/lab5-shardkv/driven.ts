@@ -10,7 +10,7 @@ import { leaderOfReplicas, replicatedFields } from '../lab4-kvraft/driven.ts';
 import { ShardCluster, shardLayers, STORES } from './cluster.ts';
 import { ScriptedCtrler } from './scripted.ts';
 import { rulesUpToLab5 } from './rules.ts';
-import { shardCluster } from '../clusters.ts';
+import { shardCluster } from './declaration.ts';
 import { brokenStoreAssumptions } from '../lab4-kvraft/chaos/chaos-run.ts';
 
 /**

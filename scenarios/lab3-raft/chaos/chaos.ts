@@ -25,7 +25,7 @@ import { startField } from '../../../harness/workload/follow-faults.ts';
 import { LeaderClient, type AppendResult } from './leader-client.ts';
 import { endingAt, endOf } from '../../../harness/workload/clients.ts';
 import { noteLateness } from '../../../harness/define/lateness.ts';
-import { raftCluster, raftLimitMs } from '../../clusters.ts';
+import { raftCluster, raftLimitMs } from '../declaration.ts';
 import { brokenTiming, timingFields, timingOf, type TimingParams } from '../timing.ts';
 import { MAX_TIME_MS } from '../../../harness/experiment/settings.ts';
 

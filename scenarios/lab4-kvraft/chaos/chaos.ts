@@ -29,7 +29,7 @@ import {
   MAX_OPERATIONS,
   MAX_SERVERS,
 } from '../../../harness/define/experiment-support.ts';
-import { kvRaftCluster } from '../../clusters.ts';
+import { kvRaftCluster } from '../declaration.ts';
 import { timingFields } from '../../lab3-raft/timing.ts';
 
 /** The numbers of keys that a run chooses from: one heavily contended key, a few keys, or many. */

@@ -31,7 +31,8 @@ import {
   MAX_OPERATIONS,
   MAX_SERVERS,
 } from '../../../harness/define/experiment-support.ts';
-import { kvRaftCluster, withLocks } from '../../clusters.ts';
+import { kvRaftCluster } from '../declaration.ts';
+import { withLocks } from '../../clusters.ts';
 
 /** Runs the locks of lab 2 on the replicated service, with leader changes while locks are held. */
 export const replicatedLockChaos: Scenario = defineScenario({
