@@ -3,7 +3,12 @@ import { makeKvClerk, makeKvServer, makeReplicatedKvClerk, type KvClerk } from '
 import { makeWorker } from '../mapreduce/index.ts';
 import { makeRaft, type MakeRaft } from '../raft/index.ts';
 import { makeShardClerk } from '../shardkv/index.ts';
-import { ClusterFailed, withCluster, type ClusterControls, type KvService } from './labs.ts';
+import {
+  ClusterFailed,
+  withCluster,
+  type ClusterControls,
+  type KvService,
+} from '../testing/labs.ts';
 
 /** Returns the failed check and its reason, or `pass`. Reading the message would save the run. */
 function outcomeOf(run: Promise<unknown>): Promise<string> {
