@@ -42,7 +42,7 @@ async function bundle(input, output) {
         },
       },
     },
-    plugins: [rejectNodeImports, withoutUnlisted],
+    plugins: [rejectNodeImports, withoutUnlisted, withoutJsonSchema],
   });
   return [result].flat().flatMap(({ output: chunks }) => chunks);
 }
@@ -72,6 +72,15 @@ const withoutUnlisted = {
   transform: {
     filter: { id: /scenarios\/lab[^/]+\/pack\.ts$/ },
     handler: (code) => code.replaceAll(/^(import .* '\.\/driven\.ts';| {2}unlisted: .*,)$/gm, ''),
+  },
+};
+
+/** Leaves out Zod's conversions to JSON Schema, which every schema refers to but no page uses. */
+const withoutJsonSchema = {
+  name: 'without-json-schema',
+  transform: {
+    filter: { id: /zod\/v4\/classic\/schemas\.js$/ },
+    handler: (code) => code.replaceAll(/^ +inst\._zod\.processJSONSchema = .*\);$/gm, ''),
   },
 };
 
