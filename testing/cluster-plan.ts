@@ -45,7 +45,7 @@ export interface ClusterOptions
    * a high loss or latency can keep even correct code from answering a call.
    */
   readonly time?: number | string | undefined;
-  /** What a crash does to unsynced writes; see docs/faults.md. Default: `reordered`. */
+  /** The effect of a crash on unsynced writes; see docs/faults.md. Default: `reordered`. */
   readonly disk?: string | undefined;
   /** Faults of any kind, with their times, as in the file of `--faults`. Default: none. */
   readonly faults?: readonly (InjectedFault & Pick<FaultAction, 'atMs' | 'untilMs'>)[] | undefined;

@@ -1,4 +1,4 @@
-/** What a run has shown about its service while its faults lasted. */
+/** The availability of a service during the faults of a run. */
 
 /**
  * The outcomes of a period in which the faults did not change, in the order of a report:

@@ -67,7 +67,7 @@ export interface SweepSummary {
   readonly isFaultless?: true;
   /** The number of an experiment's runs that served nothing before they healed, if any did. */
   readonly unserved?: number;
-  /** What the passing runs have shown about the service during and after their faults. */
+  /** The progress and the recovery of the service in the runs that passed. */
   readonly survival?: Survival | undefined;
   /** The invariants that no seed checked, because the code did not report their events. */
   readonly unchecked?: readonly string[];
