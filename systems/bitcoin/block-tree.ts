@@ -1,8 +1,8 @@
 /** The valid blocks that a node knows, and the best chain among them (§4, §5). */
+import type { CoinLookup } from './coin-set.ts';
 import {
   type BitcoinConfig,
   type Block,
-  type Coins,
   DIFFICULTY,
   GENESIS,
   RETARGET_BLOCKS,
@@ -18,7 +18,7 @@ export interface Link {
   readonly height: number;
   /** The sum of the difficulties from the genesis block to this one. */
   readonly work: number;
-  readonly coins: Coins;
+  readonly coins: CoinLookup;
 }
 
 export class BlockTree {
@@ -99,7 +99,7 @@ export class BlockTree {
    * Returns the unspent coins against which a child of `parent` is validated. They come from the
    * child's own branch, which need not be the best chain.
    */
-  protected coinsAfter(parent: Link): Coins {
+  protected coinsAfter(parent: Link): CoinLookup {
     return parent.coins;
   }
 }

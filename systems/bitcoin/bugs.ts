@@ -1,6 +1,7 @@
 import type { Bug } from '../../harness/index.ts';
 import { BlockTree, type Link } from './block-tree.ts';
-import type { Coins, Transaction } from './contract.ts';
+import type { CoinLookup } from './coin-set.ts';
+import type { Transaction } from './contract.ts';
 import { Node } from './node.ts';
 import type { BitcoinLayers } from './reference.ts';
 
@@ -15,7 +16,7 @@ class ForgetfulNode extends Node {
 }
 
 class SingleStateTree extends BlockTree {
-  protected override coinsAfter(): Coins {
+  protected override coinsAfter(): CoinLookup {
     return this.head.coins;
   }
 }
@@ -30,8 +31,8 @@ class GenesisOnlyNode extends Node {
   protected override createTree(): BlockTree {
     const { config, rules } = this;
     return new (class extends BlockTree {
-      protected override coinsAfter({ coins }: Link): Coins {
-        return new Map([...coins].filter(([name]) => config.genesis.has(name)));
+      protected override coinsAfter({ coins }: Link): CoinLookup {
+        return { get: (name) => (config.genesis.has(name) ? coins.get(name) : undefined) };
       }
     })(config, rules);
   }

@@ -1,8 +1,8 @@
 /** The validity of transactions and blocks: Nakamoto, 2008, §2, §5 and §6. */
+import { type CoinLookup, CoinSet } from './coin-set.ts';
 import {
   type BitcoinConfig,
   type Block,
-  type Coins,
   type Output,
   retarget,
   SUBSIDY,
@@ -18,7 +18,7 @@ export interface BitcoinRules {
    * Returns the coins that a transaction may spend, which are the coins that remain unspent after
    * the earlier transactions of the same block.
    */
-  spendable(current: Coins, beforeBlock: Coins): Coins;
+  spendable(current: CoinLookup, beforeBlock: CoinLookup): CoinLookup;
   /** Returns true if no coin is listed twice among a transaction's inputs. */
   areDistinct(inputs: readonly string[]): boolean;
   /** Returns true if a transaction with this fee and these outputs creates money. */
@@ -52,15 +52,15 @@ export const bitcoinRules: BitcoinRules = {
 
 /** Validates transactions one at a time, and tracks the coins that remain unspent. */
 export class Ledger {
-  readonly coins: Map<string, Output>;
+  readonly coins: CoinSet;
   /** The sum of the fees of the applied transactions. */
   fees = 0;
-  private readonly before: Coins;
+  private readonly before: CoinLookup;
   private readonly config: BitcoinConfig;
   private readonly rules: BitcoinRules;
 
-  constructor(before: Coins, config: BitcoinConfig, rules: BitcoinRules) {
-    this.coins = new Map(before);
+  constructor(before: CoinLookup, config: BitcoinConfig, rules: BitcoinRules) {
+    this.coins = new CoinSet(before);
     this.before = before;
     this.config = config;
     this.rules = rules;
@@ -84,8 +84,8 @@ export class Ledger {
     if (this.rules.createsMoney(fee, outputs))
       return 'the transaction has a negative output, or its outputs exceed its inputs';
     const id = this.config.idOfTransaction(transaction);
-    for (const name of inputs) this.coins.delete(name);
-    for (const [i, output] of outputs.entries()) this.coins.set(`${id}:${i}`, output);
+    for (const name of inputs) this.coins.spend(name);
+    for (const [i, output] of outputs.entries()) this.coins.create(`${id}:${i}`, output);
     this.fees += fee;
     return undefined;
   }
@@ -98,7 +98,7 @@ export class Ledger {
     }
     if (!this.rules.isRewardAllowed(reward, this.fees))
       return `the miner's reward of ${reward} exceeds the subsidy plus the fees`;
-    this.coins.set(`${id}:reward`, { owner: miner, amount: reward });
+    this.coins.create(`${id}:reward`, { owner: miner, amount: reward });
     return undefined;
   }
 }

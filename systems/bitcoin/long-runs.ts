@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../harness/define/plan.ts';
 import { MAX_TIME_MS } from '../../harness/experiment/settings.ts';
 
-/** A node stores the unspent coins of every block, so its memory is quadratic in this number. */
+/** A node validates its whole chain after each restart, so a run's cost is quadratic in this. */
 const MAX_BLOCKS = 1000;
 
 /** Returns the parameters that slow a blockchain down if an experiment would have more blocks. */
