@@ -24,6 +24,21 @@ export interface StorageConfig {
 /** The file whose absence after a restart shows that the node has a new, empty disk. */
 const SEGMENT_MARK = 'has-segment';
 
+/**
+ * Returns one change with the effect of all. Replaying them one by one would relink the whole
+ * segment for every truncation.
+ */
+function merged(changes: readonly Change[]): Change {
+  const highest = (rankOf: (change: Change) => number | undefined): Change =>
+    changes.reduce((best, one) => ((rankOf(one) ?? 0) > (rankOf(best) ?? 0) ? one : best));
+  return {
+    records: changes.flatMap(({ records = [] }) => records),
+    truncation: highest(({ truncation }) => truncation?.epoch).truncation,
+    durable: highest(({ durable }) => durable?.vdl).durable,
+    epoch: highest(({ epoch }) => epoch).epoch,
+  };
+}
+
 /** A storage node, which holds one of the six segments of a protection group (§3.3). */
 export class StorageNode {
   protected readonly env: Env;
@@ -39,7 +54,7 @@ export class StorageNode {
     this.config = config;
     if (config.isNew) env.disk.save(SEGMENT_MARK, '');
     this.log = new WriteAheadLog(env);
-    for (const change of this.log.found) this.apply(change);
+    if (this.log.found.length > 0) this.apply(merged(this.log.found));
     if (env.disk.exists(SEGMENT_MARK)) this.serve();
     else this.repair();
   }
@@ -126,8 +141,8 @@ export class StorageNode {
     const { segment } = this;
     const { truncation, durable, epoch = 0 } = change;
     const records = (change.records ?? []).filter(({ lsn }) => !segment.records.has(lsn));
-    for (const record of records) segment.add(record);
     if (truncation !== undefined) segment.truncate(truncation);
+    for (const record of records) segment.add(record);
     if ((durable?.vdl ?? 0) > (this.durable?.vdl ?? 0)) this.durable = durable;
     this.epoch = Math.max(this.epoch, epoch);
     this.config.report({ type: 'stored', segment: { records, truncation: segment.truncation } });
