@@ -60,7 +60,7 @@ export class Coordinator {
    * true. A commit is sent only after its commit wait.
    */
   replyIfDecided(tid: string, reply: LaterReply<Outcome>): boolean {
-    const outcome = this.replica.tablet.state.outcomes[tid];
+    const outcome = this.replica.tablet.state.outcomes.get(tid);
     if (outcome === undefined) return false;
     if (outcome === 'ABORTED') this.announce(outcome, [reply]);
     else this.afterCommitWait(outcome, () => this.announce(outcome, [reply]));

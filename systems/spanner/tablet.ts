@@ -13,7 +13,7 @@ interface TabletState {
   readonly versions: Map<string, readonly Version[]>;
   readonly prepared: readonly PreparedTransaction[];
   /** The outcomes that this group has decided as a coordinator, by transaction ID. */
-  readonly outcomes: Readonly<Record<string, Outcome>>;
+  readonly outcomes: Map<string, Outcome>;
 }
 
 /** The replicated state of a group (§2.1). Every replica builds it from the log. */
@@ -25,7 +25,7 @@ export class Tablet extends JsonMachine<TabletState> {
 
   constructor(config: SpannerReplicaConfig, rules: SpannerRules) {
     const lease = { holder: '', from: 0, until: -1 };
-    super({ lease, last: 0, versions: new Map(), prepared: [], outcomes: {} });
+    super({ lease, last: 0, versions: new Map(), prepared: [], outcomes: new Map() });
     this.config = config;
     this.rules = rules;
   }
@@ -72,7 +72,7 @@ export class Tablet extends JsonMachine<TabletState> {
   }
 
   private storeOutcome(tid: string, outcome: Outcome): void {
-    this.update({ outcomes: { ...this.state.outcomes, [tid]: outcome } });
+    this.state.outcomes.set(tid, outcome);
     this.config.report({ type: 'outcome', tid, outcome });
   }
 
