@@ -15,7 +15,7 @@ import { Application } from './client.ts';
 import type { FarmEvent, MakeFarmCoordinator } from './contract.ts';
 import type { Machine } from './machine.ts';
 import type { RevealedMemory } from './machines-panel.ts';
-import { isFounder, type Layout, Manager } from './manager.ts';
+import { canTakeOver, isFounder, type Layout, Manager } from './manager.ts';
 import type { FarmObserver } from './observer.ts';
 import type { FarmLayers } from './reference.ts';
 import { REMOVED, Server, type Session } from './server.ts';
@@ -65,7 +65,8 @@ export function startManager(env: Env, { observer }: Pick<Context, 'observer'>):
   const { layout } = observer;
   const makeManager = (membership: Membership): Manager => new Manager(layout, membership);
   const group = { masters: layout.managers, ...layout };
-  observer.membership = serveMembership(env, group, layout.machines, makeManager);
+  const byRegion = layout.rejoins ? canTakeOver.bind(undefined, layout) : undefined;
+  observer.membership = serveMembership(env, group, layout.machines, makeManager, byRegion);
 }
 
 /**

@@ -66,6 +66,14 @@ export function replicasOf(
   return [...founders, ...members.map(nodeOf).filter((machine) => others.includes(machine))];
 }
 
+/** Returns true if each region of a member also has a replica on one of the `others`. */
+export function canTakeOver(layout: Layout, others: readonly string[], member: string): boolean {
+  const isCovered = (region: string): boolean =>
+    !initialReplicasOf(layout, region).includes(nodeOf(member)) ||
+    replicasOf(layout, { members: others }, region).length > 0;
+  return others.length > 0 && layout.regions.every(isCovered);
+}
+
 export class Manager implements StateMachine {
   private readonly layout: Layout;
   private readonly membership: Membership;
@@ -78,21 +86,28 @@ export class Manager implements StateMachine {
   }
 
   doOp(request: MembershipRequest): Configuration {
-    if (request.op === 'join' && this.mayAdmit(request.member))
-      this.membership.admit(request.member);
+    if (request.op === 'join' && this.mayAdmit(request.member)) this.admit(request.member);
     const view = this.membership.doOp(this.isRejected(request) ? { op: 'look' } : request);
     if (request.op === 'renew') {
       this.confirmed = { ...this.confirmed, [request.member]: request.epoch };
     }
     const isCommitted = view.members.every((member) => this.confirmed[member] === view.epoch);
-    const wasRemoved = request.op === 'join' && this.membership.wasRemoved(request.member);
+    const wasRemoved = request.op === 'join' && this.membership.isObsolete(request.member);
     return { ...view, isCommitted, ...(wasRemoved && { wasRemoved }) };
+  }
+
+  /** Admits a member, and forgets what the machine's earlier members have confirmed. */
+  private admit(member: string): void {
+    this.membership.admit(member);
+    this.confirmed = Object.fromEntries(
+      Object.entries(this.confirmed).filter(([other]) => nodeOf(other) !== nodeOf(member)),
+    );
   }
 
   /** Admits one machine at a time, and only after the machine's earlier member has been removed. */
   private mayAdmit(member: string): boolean {
     const { membership, layout } = this;
-    if (!layout.rejoins || membership.wasRemoved(member)) return false;
+    if (!layout.rejoins || membership.isObsolete(member)) return false;
     return membership.view.members.every(
       (other) => nodeOf(other) !== nodeOf(member) && membership.ready.includes(other),
     );

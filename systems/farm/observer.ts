@@ -1,5 +1,5 @@
 import type { EventInvariant, Tester, TransactionState } from '../../harness/index.ts';
-import type { World } from '../../sim/index.ts';
+import { usToMs, type World } from '../../sim/index.ts';
 import { lifeOf, type Membership, nodeOf } from '../parts/membership.ts';
 import type { FarmEvent, Outcome } from './contract.ts';
 import { type Layout, replicasOf } from './manager.ts';
@@ -46,28 +46,33 @@ export class FarmObserver {
     return replicas.filter((machine) => this.isLiveMember(machine));
   }
 
-  /** Returns true if every region has a live replica on some other machine. */
+  /** Returns true if every region of these machines has a lasting replica on some other machine. */
   canLose(machines: readonly string[]): boolean {
-    return this.layout.regions.every((region) =>
-      this.liveReplicasOf(region).some((id) => !machines.includes(id)),
-    );
+    const isKept = (id: string): boolean => !machines.includes(id) && !this.isLeaving(id);
+    return this.layout.regions
+      .map((region) => this.liveReplicasOf(region))
+      .every((ids) => ids.some(isKept) || !ids.some((id) => machines.includes(id)));
   }
 
   hasLostRegion(): boolean {
-    return !this.canLose([]);
+    return this.layout.regions.some((region) => this.liveReplicasOf(region).length === 0);
+  }
+
+  /** Returns true if a machine's lease has expired, so that it may soon rejoin without its data. */
+  private isLeaving(machine: string): boolean {
+    const { world, layout } = this;
+    const now = usToMs(world.machine(layout.managers[0]!).clock.elapsed(world.kernel.now));
+    const leased = this.membership!.alive(layout.leaseMs, now);
+    return layout.rejoins && !leased.some((member) => nodeOf(member) === machine);
   }
 
   /**
    * Returns a machine that a fault may crash: the region's live replica at index `position`, where
-   * 0 is the primary. Returns undefined if that machine is the last live replica of any region.
+   * 0 is the primary. Returns undefined if a region depends on that machine.
    */
   expendableReplica(region: string, position: number): string | undefined {
     const machine = this.liveReplicasOf(region)[position];
-    const isNeeded = this.layout.regions.some((other) => {
-      const replicas = this.liveReplicasOf(other);
-      return replicas.length === 1 && replicas[0] === machine;
-    });
-    return isNeeded ? undefined : machine;
+    return machine !== undefined && this.canLose([machine]) ? machine : undefined;
   }
 
   /** Returns the outcomes of all attempts so far, and the keys that are locked at the primaries. */

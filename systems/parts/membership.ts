@@ -54,6 +54,13 @@ export function nameOf(node: string, incarnation: number, ordinal: number): stri
   return `${node}#${incarnation}.${ordinal}`;
 }
 
+/** Returns true if both member names belong to one node, which has used `earlier` first. */
+function succeeds(later: string, earlier: string): boolean {
+  const ordinalOf = (member: string): number => Number(member.slice(member.lastIndexOf('.') + 1));
+  const distance = lifeOf(later) - lifeOf(earlier) || ordinalOf(later) - ordinalOf(earlier);
+  return nodeOf(later) === nodeOf(earlier) && distance > 0;
+}
+
 /** A request to the membership service. The reply is always the current view. */
 export type MembershipRequest =
   | { readonly op: 'look' }
@@ -88,6 +95,11 @@ export function renewIfReachable(master: ServiceClient, lease: Lease, renew: () 
   if (lease.lapsedMs < MAX_LAPSED_LEASES * lease.ms) renew();
   else master.ask({ op: 'look' }, renew);
 }
+
+/** Returns true if the members `others`, whose data is complete, have all the data of `member`. */
+export type CanTakeOver = (others: readonly string[], member: string) => boolean;
+
+const isAnyone: CanTakeOver = (others) => others.length > 0;
 
 /** The replicated state of the membership service. */
 interface State {
@@ -140,14 +152,17 @@ export class Membership extends JsonMachine<State> {
 
   /**
    * Returns requests to remove the members whose leases have expired. A member is removed only if
-   * another member with a full copy of the data has contacted the master since the lease expired.
-   * Otherwise there might be no member to take over. The member that has been silent the longest is
-   * removed first, so the most recently active member stays.
+   * members that can take over have contacted the master since the lease expired. Otherwise the
+   * remaining copies might all be gone. The member that has been silent the longest is removed
+   * first, so the most recently active member stays.
    */
-  silent(leaseMs: number): MembershipRequest[] {
+  silent(leaseMs: number, canTakeOver: CanTakeOver = isAnyone): MembershipRequest[] {
     const { ready, renewals } = this.state;
     const isSilent = (member: string): boolean =>
-      ready.some((other) => isOver(leaseMs, this.heard(member), this.heard(other)));
+      canTakeOver(
+        ready.filter((other) => isOver(leaseMs, this.heard(member), this.heard(other))),
+        member,
+      );
     return this.all()
       .filter(isSilent)
       .toSorted((a, b) => this.heard(a) - this.heard(b))
@@ -167,9 +182,13 @@ export class Membership extends JsonMachine<State> {
     return this.state.ready.filter((member) => !isOver(leaseMs, this.heard(member), now));
   }
 
-  /** Adds a member at once. It counts as a copy of the data once it reports that it is ready. */
+  /**
+   * Adds a member at once. It counts as a copy of the data once it reports that it is ready. The
+   * node's earlier members are forgotten, so the caller must reject them with {@link isObsolete}.
+   */
   admit(member: string): void {
     const { members, newcomer } = this.state.view;
+    this.state.removed = this.state.removed.filter((other) => nodeOf(other) !== nodeOf(member));
     this.change({ members: [...members, member], newcomer });
   }
 
@@ -178,8 +197,13 @@ export class Membership extends JsonMachine<State> {
     return this.state.ready;
   }
 
-  wasRemoved(member: string): boolean {
-    return this.state.removed.includes(member);
+  /** Returns true if this member was removed, or if its node has since joined under a new name. */
+  isObsolete(member: string): boolean {
+    const { removed } = this.state;
+    return (
+      removed.includes(member) ||
+      [...removed, ...this.all()].some((other) => succeeds(other, member))
+    );
   }
 
   private heard(member: string): number {
@@ -249,19 +273,22 @@ export class Membership extends JsonMachine<State> {
  * whose leases expire.
  * @param first the nodes that are members in epoch 1
  * @param machineOf wraps the membership in a larger state machine. Default: the membership itself
+ * @param canTakeOver default: every member has all the data
  */
 export function serveMembership(
   env: Env,
   { masters, leaseMs }: Group,
   first: readonly string[],
   machineOf: (membership: Membership) => StateMachine = (membership) => membership,
+  canTakeOver?: CanTakeOver,
 ): Membership {
   const members = first.map((node) => nameOf(node, 1, 0));
   const membership = new Membership(members, () => env.monotonic());
   const replica = serveMachine(env, masters, machineOf(membership));
   const watch = (): void => {
     if (replica.isLeader()) {
-      for (const request of membership.silent(leaseMs)) replica.submit(request, () => {});
+      for (const request of membership.silent(leaseMs, canTakeOver))
+        replica.submit(request, () => {});
     }
     env.setTimer(leaseMs / 4, watch);
   };
