@@ -111,6 +111,40 @@ test('the default load and the chain of a long experiment are bounded', () => {
   ]);
 });
 
+test('a long experiment spreads a limited number of rounds of faults over its time', () => {
+  const experiment = parseExperiment({ time: '1h' });
+  const { faults } = makePlan(registry.scenario('paxos'), '1', { experiment });
+
+  expect(new Set(faults.map(({ id }) => id.split('#')[1])).size).toBeLessThanOrEqual(60);
+  expect(faults.at(-1)!.atMs).toBeGreaterThan(3_500_000);
+});
+
+test('crash points are not repeated on servers that lose their state', () => {
+  const experiment = parseExperiment({ time: '60s', rate: 1 });
+  const laterCrashPoints = (name: string): number =>
+    makePlan(registry.scenario(name), '1', { experiment }).faults.filter(
+      ({ kind, id }) => kind === 'crash-point' && !id.endsWith('#1'),
+    ).length;
+
+  expect(laterCrashPoints('chain-replication')).toBe(0);
+  expect(laterCrashPoints('paxos')).toBeGreaterThan(0);
+});
+
+test("FaRM's own crashes spare a copy whose peers have lost their leases", async () => {
+  const { result } = await runExperiment('farm', { time: '60s', rate: 2 }, 6);
+
+  expect([result.verdict, result.unrecovered]).toEqual(['pass', undefined]);
+});
+
+test("FaRM keeps a silent machine while its region's other copy is dead", async () => {
+  const faults = { partition: 's0@1s..3s', crash: 's1@1050ms' };
+  const params = { regions: 1, backups: 1 };
+  const run = await runExperiment('farm', { ...faults, params, servers: 3, time: '5s', rate: 10 });
+
+  expect([run.result.verdict, run.result.unrecovered]).toEqual(['pass', undefined]);
+  expect(servedSince(4000, run)).toBeGreaterThan(0);
+});
+
 test('Spark finds out that it can spare one of 60 workers', async () => {
   const { result } = await runExperiment('spark', {
     servers: 60,

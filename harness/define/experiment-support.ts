@@ -31,6 +31,12 @@ export interface ExperimentSupport<P = unknown> {
    * it if each operation makes later ones costlier, as an append does. Default: no limit.
    */
   readonly maxDefaultOperations?: number | undefined;
+  /**
+   * An experiment that names no fault repeats the scenario's phase of faults. A long one spreads at
+   * most this many rounds over its time. Set it if each restart replays a log that only grows.
+   * Default: no limit.
+   */
+  readonly maxFaultRounds?: number | undefined;
   /** @deprecated Declare them as `cannotRestart` in {@link Scenario.cluster}. */
   readonly neverCrash?: readonly string[] | undefined;
   /** @deprecated Declare the servers in {@link Scenario.cluster}. */

@@ -35,9 +35,10 @@ export function planExperiment(
   const { profile = drawn.profile, ...world } = scenario.experiment?.world?.(drawn.params) ?? {};
   const plan = { ...drawn, ...world, clients: reconfigured(scenario, experiment, drawn, loaded) };
   if (hasNamedFaults) return withNamedFaults(scenario, experiment, { ...plan, profile }, stream);
-  const faults = repeatedFaults(scenario, load!, (round) =>
+  const topology = plannedTopology(scenario, plan);
+  const faults = repeatedFaults(scenario, load!, topology, (round) =>
     draw(load!.ofFaults, (name) => stream(`round ${round}/${name}`)),
-  ).filter(namesOnly(plannedTopology(scenario, plan)));
+  ).filter(namesOnly(topology));
   const budget = scenario.budget?.(plan.params);
   return { ...plan, faults: budget === undefined ? faults : withinBudget(faults, budget) };
 }
@@ -72,14 +73,17 @@ function rejectScripted(scenario: Scenario, { prefix, faults, changes, timeMs }:
 function repeatedFaults(
   scenario: Scenario,
   { timeMs }: Load,
+  { fragile }: Topology,
   drawRound: (round: number) => Plan,
 ): FaultAction[] {
   const faults: FaultAction[] = [];
+  const minPeriodMs = Math.ceil(timeMs / (scenario.experiment?.maxFaultRounds ?? Infinity));
   for (let round = 1, startMs = 0; startMs < timeMs; round++) {
     const plan = drawRound(round);
     // A round's faults end with the round, as they would when its own run heals.
     const endMs = Math.min(timeMs, startMs + healingMs(plan.params)!);
     for (const fault of plan.faults) {
+      if (round > 1 && risksLastCopy(fault, fragile)) continue;
       const atMs = startMs + fault.atMs;
       const untilMs = Math.min(endMs, startMs + (fault.untilMs ?? Infinity));
       // The incarnation that a crash point names is long over in a later round.
@@ -87,9 +91,18 @@ function repeatedFaults(
       if (atMs < endMs)
         faults.push({ ...fault, ...anyLife, id: `${fault.id} #${round}`, atMs, untilMs });
     }
-    startMs = endMs + (recoveryMsOf(scenario, plan) ?? 0);
+    startMs = Math.max(startMs + minPeriodMs, endMs + (recoveryMsOf(scenario, plan) ?? 0));
   }
   return faults;
+}
+
+/**
+ * Returns true for a crash point on nodes that lose their state. It hits whichever of them reaches
+ * it, so repeating it would sooner or later end the service.
+ */
+function risksLastCopy(fault: FaultAction, fragile: readonly string[]): boolean {
+  if (fault.kind !== 'crash-point' || !isConcrete(fault.node)) return false;
+  return nodesOf(fault.node).some((id) => fragile.includes(id));
 }
 
 /** Returns a filter for the faults of a later round, which may have drawn further nodes. */

@@ -259,7 +259,7 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   /** Adapts the parameters and the clients to an experiment. Default: they stay as they are. */
   readonly experiment?: Pick<
     ExperimentSupport<P>,
-    'paramsFor' | 'adaptClient' | 'counters' | 'maxDefaultOperations'
+    'paramsFor' | 'adaptClient' | 'counters' | 'maxDefaultOperations' | 'maxFaultRounds'
   >;
   /** The default profiles. Default: the `lan` network, with perfect disks and clocks. */
   readonly world?: Partial<Omit<Decisions, 'clients' | 'faults'>>;

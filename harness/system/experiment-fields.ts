@@ -12,8 +12,11 @@ import { exceededDelayLimits } from './delay-limits.ts';
 
 type Spec = SystemScenario<Phases, Layers, unknown>;
 
-/** The values and files of the workloads only grow, so a run's cost is quadratic in this. */
-const MAX_DEFAULT_OPERATIONS = 3600;
+/**
+ * The values, files and logs of the built-in systems only grow, so each operation and each restart
+ * costs more than the previous one.
+ */
+const BUILT_IN_LIMITS = { maxDefaultOperations: 3600, maxFaultRounds: 60 } as const;
 
 /** @param fields the schemas of the scenario's parameters, by name */
 export function experimentFieldsOf(
@@ -36,7 +39,7 @@ function experimentSupportOf(
 ): ExperimentSupport<Phases> | undefined {
   if (system.isBuiltIn === true && !name.endsWith('chaos')) return undefined;
   return {
-    ...(system.isBuiltIn === true && { maxDefaultOperations: MAX_DEFAULT_OPERATIONS }),
+    ...(system.isBuiltIn === true && BUILT_IN_LIMITS),
     ...system.experiment,
     adaptClient(drawn, timeMs, params, random) {
       const client =
