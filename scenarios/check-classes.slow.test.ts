@@ -1,6 +1,5 @@
 /** Tests the arguments behind the classes of the labs' checks. */
 import { expect, test } from 'vitest';
-import type { JsonObject } from '../harness/define/plan.ts';
 import { RAFT_CHECKS } from '../raft/check-names.ts';
 import { packs } from './catalogue.ts';
 import { checkClasses } from './check-classes.ts';
@@ -22,9 +21,7 @@ const testNamed = (name: string): (typeof graded)[number] =>
   graded.find((one) => one.name === name)!;
 
 /** For each commitment, code that breaks it, and a test and seed in which that breaks a promise. */
-const HARM: Readonly<
-  Record<string, readonly [Edit, test: string, seed: number, params?: JsonObject]>
-> = {
+const HARM: Readonly<Record<string, readonly [Edit, test: string, seed: number]>> = {
   'an output file appears only through commit': [
     editOf('rule 4 of lab 1'),
     'mapreduce/chaos-shared',
@@ -49,12 +46,7 @@ const HARM: Readonly<
   ],
   [RAFT_CHECKS.commitRule]: [editOf('rule 5 of lab 3B'), 'raft/figure-8-by-hand', 1],
   [RAFT_CHECKS.conflictsOnly]: [editOf('rule 7 of lab 3B'), 'raft/network-chaos', 1],
-  [RAFT_CHECKS.snapshotKeepsSuffix]: [
-    editOf('rule 6 of lab 3D'),
-    'raft/slow-snapshots',
-    1,
-    { followerMayLag: false },
-  ],
+  [RAFT_CHECKS.snapshotKeepsSuffix]: [editOf('rule 6 of lab 3D'), 'raft/chaos-5 late-wakes', 2],
   [RAFT_CHECKS.durablePromises]: [UNSAVED_VOTE, 'raft/forgetful-voter', 2],
   'a server persists its state before others depend on it': [
     change(
@@ -113,15 +105,12 @@ test("the five safety properties of Raft's Figure 3 are promises", () => {
 
 test.each(Object.entries(HARM))(
   'a promise breaks unless %s',
-  async (check, [{ file, changes }, name, seed, params = {}]) => {
+  async (check, [{ file, changes }, name, seed]) => {
     const onlyPromises = Object.fromEntries(
       Object.keys(checkClasses).map((one) => [one, 'advice'] as const),
     );
     const code = await loadChanged(file, changes);
-    const result = await runGraded(testNamed(name), seed, code, {
-      checkClasses: onlyPromises,
-      params,
-    });
+    const result = await runGraded(testNamed(name), seed, code, { checkClasses: onlyPromises });
 
     expect(result.verdict).toBe('violation');
     expect(result.advice?.map((ignored) => ignored.check)).toContain(check);
