@@ -31,12 +31,11 @@ const SEGMENT_MARK = 'has-segment';
 function merged(changes: readonly Change[]): Change {
   const highest = (rankOf: (change: Change) => number | undefined): Change =>
     changes.reduce((best, one) => ((rankOf(one) ?? 0) > (rankOf(best) ?? 0) ? one : best));
-  return {
-    records: changes.flatMap(({ records = [] }) => records),
-    truncation: highest(({ truncation }) => truncation?.epoch).truncation,
-    durable: highest(({ durable }) => durable?.vdl).durable,
-    epoch: highest(({ epoch }) => epoch).epoch,
-  };
+  const { truncation } = highest((one) => one.truncation?.epoch);
+  const { durable } = highest((one) => one.durable?.vdl);
+  const { epoch = 0 } = highest((one) => one.epoch);
+  const records = changes.flatMap((one) => one.records ?? []);
+  return { records, durable, epoch, ...(truncation && { truncation }) };
 }
 
 /** A storage node, which holds one of the six segments of a protection group (§3.3). */
