@@ -119,6 +119,14 @@ test('a long experiment spreads a limited number of rounds of faults over its ti
   expect(faults.at(-1)!.atMs).toBeGreaterThan(3_500_000);
 });
 
+test('a limit of no rounds is rejected', async () => {
+  const scenario = { ...registry.scenario('paxos'), experiment: { maxFaultRounds: 0 } };
+
+  await expect(runExperiment(scenario, { time: '1s' })).rejects.toThrow(
+    'maxFaultRounds must be 1 or more, not 0',
+  );
+});
+
 test('crash points are not repeated on servers that lose their state', () => {
   const experiment = parseExperiment({ time: '60s', rate: 1 });
   const laterCrashPoints = (name: string): number =>

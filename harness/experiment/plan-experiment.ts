@@ -77,7 +77,13 @@ function repeatedFaults(
   drawRound: (round: number) => Plan,
 ): FaultAction[] {
   const faults: FaultAction[] = [];
-  const minPeriodMs = Math.ceil(timeMs / (scenario.experiment?.maxFaultRounds ?? Infinity));
+  const { maxFaultRounds = Infinity } = scenario.experiment ?? {};
+  if (!(maxFaultRounds >= 1)) {
+    throw new PlanError(
+      `${scenario.name}: maxFaultRounds must be 1 or more, not ${maxFaultRounds}`,
+    );
+  }
+  const minPeriodMs = Math.ceil(timeMs / Math.floor(maxFaultRounds));
   for (let round = 1, startMs = 0; startMs < timeMs; round++) {
     const plan = drawRound(round);
     // A round's faults end with the round, as they would when its own run heals.
@@ -97,8 +103,8 @@ function repeatedFaults(
 }
 
 /**
- * Returns true for a crash point on nodes that lose their state. It hits whichever of them reaches
- * it, so repeating it would sooner or later end the service.
+ * Returns true for a crash point that names a node that loses its state. A crash point fires even
+ * if that node has the last copy by then, so repeating it would sooner or later end the service.
  */
 function risksLastCopy(fault: FaultAction, fragile: readonly string[]): boolean {
   if (fault.kind !== 'crash-point' || !isConcrete(fault.node)) return false;
