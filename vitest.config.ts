@@ -9,15 +9,15 @@ import { folders } from './cli/folders.mjs';
 const root = import.meta.dirname;
 /** Returns test patterns for the project's folders only, since a user may add other folders. */
 const named = (ending: string): string[] => [
-  `test-support/*${ending}`,
+  `tools/test-support/*${ending}`,
   `{${folders().join(',')}}/**/*${ending}`,
 ];
 /** The suites that have their own commands. */
 const special = '**/*.{deep,browser}.test.ts';
 /** The suites that compile Go code. `npm run test:slow` runs them too. */
 const go = [
-  'go/**/*.test.ts',
-  'grade/go/failure-log.test.ts',
+  'framework/go/**/*.test.ts',
+  'tools/grade/go/failure-log.test.ts',
   'cli/e2e/{course-tests,course-processes,course-tools,edit-loop,go,shared-options}.e2e.test.ts',
 ];
 /**
@@ -33,16 +33,16 @@ const smoke = 'cli/e2e/smoke.e2e.test.ts';
 /** The suites that run in every CI run, and with more cases or larger sizes as deep tests. */
 const scaled = [
   ...named('.prop.test.ts'),
-  'bench/explain/harmless.e2e.test.ts',
+  'tools/bench/explain/harmless.e2e.test.ts',
   'cli/e2e/demo.e2e.test.ts',
   'examples/gallery/gallery.test.ts',
   'scenarios/regressions/regressions.slow.test.ts',
-  'go/{record/library,wasm/observers}.test.ts',
-  'harness/search/twins.slow.test.ts',
+  'framework/go/{record/library,wasm/observers}.test.ts',
+  'framework/harness/search/twins.slow.test.ts',
   '{sim,porcupine-ts/online}/memory.slow.test.ts',
 ];
 /** Builds dist/ before the first test, and removes the copies of Go modules after the last. */
-const buildAndCleanUp = ['./cli/bootstrap.mjs', './go/testing/node-temporary.ts'];
+const buildAndCleanUp = ['./cli/bootstrap.mjs', './framework/go/testing/node-temporary.ts'];
 const isGitHub = process.env['GITHUB_ACTIONS'] === 'true';
 const deep = process.env['FAULTLAB_DEEP'] === '1';
 
@@ -64,10 +64,10 @@ const common = { testTimeout, maxWorkers: 0 };
  */
 const native = new RegExp(
   `^${root.replaceAll(/[^\w/]/g, String.raw`\$&`)}/` +
-    '(?!viewer/|examples/|go/testing/node-temporary)' +
+    '(?!tools/viewer/|examples/|framework/go/testing/node-temporary)' +
     String.raw`(${folders().join('|')})/.*(?<!\.test)\.ts$`,
 );
-const hooks = pathToFileURL(`${root}/test-support/native-loader.mjs`).href;
+const hooks = pathToFileURL(`${root}/tools/test-support/native-loader.mjs`).href;
 const register = `import { register } from 'node:module'; register('${hooks}');`;
 
 // Simulations create many short-lived objects, so a larger young generation (in MB) saves GC time.
@@ -79,24 +79,26 @@ export default defineConfig({
   // The examples import the package by name. Resolve that name to the sources.
   resolve: {
     alias: [
-      { find: /^faultlab$/, replacement: `${root}/harness/core.ts` },
+      { find: /^faultlab$/, replacement: `${root}/framework/harness/core.ts` },
+      { find: /^faultlab\/nodejs$/, replacement: `${root}/framework/nodejs/index.ts` },
+      { find: /^faultlab\/testing$/, replacement: `${root}/tools/testing/index.ts` },
       { find: /^faultlab\/([^/]+)$/, replacement: `${root}/$1/index.ts` },
       { find: /^faultlab\/(systems\/[^/]+)$/, replacement: `${root}/$1/contract.ts` },
-      { find: /^faultlab\/(.+\/.+)$/, replacement: `${root}/$1.ts` },
+      { find: /^faultlab\/(testing\/.+)$/, replacement: `${root}/tools/$1.ts` },
     ],
   },
   test: {
     pool: 'threads',
     reporters: [
       'default',
-      './test-support/cost-reporter.ts',
+      './tools/test-support/cost-reporter.ts',
       ...(isGitHub ? ['github-actions'] : []),
     ],
     // By default vitest leaves one core idle, which is half of a small machine.
     maxWorkers: '100%',
     // Hooks start processes and run simulations too, so the default of 10 s is too short.
     hookTimeout: testTimeout,
-    setupFiles: ['./test-support/setup.ts', './test-support/costs.ts'],
+    setupFiles: ['./tools/test-support/setup.ts', './tools/test-support/costs.ts'],
     server: { deps: { external: [native] } },
     execArgv: [`--import=data:text/javascript,${encodeURIComponent(register)}`],
     // Vite does not track natively loaded files, so rerun all watched tests if a source changes.
@@ -162,7 +164,7 @@ export default defineConfig({
           ...common,
           expect: { poll: { timeout: 60_000 } },
           // Build the viewer, and start one browser that all tests share.
-          globalSetup: ['./cli/bootstrap.mjs', './viewer/testing/browser-setup.ts'],
+          globalSetup: ['./cli/bootstrap.mjs', './tools/viewer/testing/browser-setup.ts'],
         },
       },
       {

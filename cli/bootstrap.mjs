@@ -133,7 +133,7 @@ function build(current = fingerprint()) {
     const args = [tsc, '-p', 'tsconfig.build.json', '--outDir', next];
     const result = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
     if (result.status !== 0) throw new Stop('The build failed; dist/ is unchanged.');
-    for (const part of ['cli', 'viewer']) {
+    for (const part of ['cli', 'tools/viewer']) {
       const script = path.join(root, part, 'node-build.mjs');
       const built = spawnSync(process.execPath, [script, next], { cwd: root, stdio: 'inherit' });
       if (built.status !== 0) throw new Stop(`Building ${part}/ failed; dist/ is unchanged.`);
@@ -184,7 +184,10 @@ function sources(folder) {
     .readdirSync(absolute, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && /(?<!\.test)\.(tsx?|[cm]js|css|html)$/.test(entry.name))
     .map((entry) => path.relative(root, path.join(entry.parentPath, entry.name)))
-    .filter((file) => !/^ide[\\/]app[\\/]|.[\\/](testing|node_modules)[\\/]/.test(file));
+    .filter(
+      (file) =>
+        !/^tools[\\/]ide[\\/]app[\\/]|(?<!^tools)[\\/](testing|node_modules)[\\/]/.test(file),
+    );
 }
 
 // --- deep tests ---------------------------------------------------------------------------------

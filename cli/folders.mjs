@@ -10,5 +10,5 @@ export function folders() {
   const lines = config.split('\n').filter((line) => !line.trimStart().startsWith('//'));
   const { include } = JSON.parse(lines.join('\n'));
   const trees = include.filter((pattern) => pattern.endsWith('/**/*.ts'));
-  return [...trees.map((pattern) => pattern.split('/')[0]), 'viewer'];
+  return [...trees.map((pattern) => pattern.split('/**')[0]), 'tools/viewer'];
 }

@@ -1,8 +1,8 @@
 import { Command, CommanderError } from 'commander';
-import { ExitCode } from '../harness/judge/exit-code.ts';
-import { visible } from '../report/text/fold.ts';
-import { VERSION } from '../harness/define/version.ts';
-import { onBuildProgress } from '../go/build/node-build-progress.ts';
+import { ExitCode } from '../framework/harness/judge/exit-code.ts';
+import { visible } from '../framework/report/text/fold.ts';
+import { VERSION } from '../framework/harness/define/version.ts';
+import { onBuildProgress } from '../framework/go/build/node-build-progress.ts';
 import { addBugs } from './definitions/bugs.ts';
 import { addCheck, addVerify } from './definitions/checking.ts';
 import { addDiff, addPlay, addReplay, addShrink, addView } from './definitions/debugging.ts';
@@ -15,7 +15,7 @@ import { projectVersionNote } from './options/project-version.ts';
 import type { PackOptions } from './options/target-options.ts';
 import { formatShortHelp, HELP_ALL } from './short-help.ts';
 import { forgetNotes, overrideProgress } from './terminal/output.ts';
-import { exitCodeOfError, isUsage, UsageError } from '../harness/judge/usage-error.ts';
+import { exitCodeOfError, isUsage, UsageError } from '../framework/harness/judge/usage-error.ts';
 import { drawRandomSeed } from './definitions/shared.ts';
 
 /** The commands, grouped as the help shows them. */
@@ -129,7 +129,7 @@ async function printError(error: unknown): Promise<number> {
   if (isUsage(error)) process.stderr.write(`faultlab: ${visible(error.message)}\n`);
   else {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    const { inOwnSources } = await import('../harness/workers/node-own-sources.ts');
+    const { inOwnSources } = await import('../framework/harness/workers/node-own-sources.ts');
     process.stderr.write(`faultlab: ${visible(inOwnSources(text))}\n`);
     process.stderr.write('This is a bug in Faultlab: please report it.\n');
   }

@@ -19,12 +19,12 @@ const parts = {
   // The next three are used by tests, which run many commands in one process.
   program: 'cli/main.ts',
   'loaded-packs': 'scenarios/loaded-packs.ts',
-  inputs: 'nodejs/load/inputs.ts',
+  inputs: 'framework/nodejs/load/inputs.ts',
   'node-on-demand': 'scenarios/node-on-demand.ts',
   'play-worker': 'cli/serve/play-worker.ts',
   'grade-process': 'cli/commands/grade/class/grade-process.ts',
-  'node-worker': 'harness/workers/node-worker.ts',
-  'node-alone': 'harness/workers/node-alone.ts',
+  'node-worker': 'framework/harness/workers/node-worker.ts',
+  'node-alone': 'framework/harness/workers/node-alone.ts',
 };
 
 const getters = Object.entries(parts).map(

@@ -1,12 +1,22 @@
-import { bugsOf } from '../harness/define/pack.ts';
-import { worldChoices } from '../harness/define/world-choices.ts';
-import type { KnownBug } from '../harness/define/known-bug.ts';
-import { staleBuildProblem } from '../harness/files/node-stale-build.ts';
-import type { RunResult } from '../harness/judge/result.ts';
-import { replayLine, reproLine } from '../report/repro.ts';
-import { limitsOfEnvironment, type SlowRun } from '../harness/workers/node-limits.ts';
-import { Workers, type SeedsOptions, type WorkerCount } from '../harness/workers/node-workers.ts';
-import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../harness/run/job.ts';
+import { bugsOf } from '../framework/harness/define/pack.ts';
+import { worldChoices } from '../framework/harness/define/world-choices.ts';
+import type { KnownBug } from '../framework/harness/define/known-bug.ts';
+import { staleBuildProblem } from '../framework/harness/files/node-stale-build.ts';
+import type { RunResult } from '../framework/harness/judge/result.ts';
+import { replayLine, reproLine } from '../framework/report/repro.ts';
+import { limitsOfEnvironment, type SlowRun } from '../framework/harness/workers/node-limits.ts';
+import {
+  Workers,
+  type SeedsOptions,
+  type WorkerCount,
+} from '../framework/harness/workers/node-workers.ts';
+import type {
+  CodeInfo,
+  Job,
+  JobReport,
+  TargetInfo,
+  TargetSpec,
+} from '../framework/harness/run/job.ts';
 import { blamingFaults, blamingNames } from './options/error-lines.ts';
 import type { TargetOptions } from './options/target-options.ts';
 import { planCode, targetSpec } from './options/target-spec.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nodeHost } from '../harness/run/node-host.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { World } from '../sim/index.ts';
 import type { AssignReply, Job } from './contract.ts';
 import { makeCoordinator } from './index.ts';

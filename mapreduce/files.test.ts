@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../harness/run/node-host.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { World, type Env, type WorldPlan } from '../sim/index.ts';
 import { fileServer, remoteFiles, sharedFiles, type Files } from './index.ts';
 

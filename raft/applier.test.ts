@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../harness/run/node-host.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { World, type Env } from '../sim/index.ts';
 import { applier, type ApplierOptions } from './applier.ts';
 import type { Apply, ApplyMessage } from './contract.ts';

@@ -1,6 +1,6 @@
 /** Tests the reference Raft with its own on-disk storage, in a small simulated cluster. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../harness/run/node-host.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { World, type FaultAction } from '../sim/index.ts';
 import type { ApplyMessage, Raft } from './contract.ts';
 import type { Durable } from './core/state.ts';

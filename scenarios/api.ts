@@ -1,8 +1,8 @@
 /** The exports of `faultlab/scenarios` that load no lab or system. */
 export { z } from 'zod';
-export * from '../harness/index.ts';
-export { type Phases } from '../harness/define/phases.ts';
-export { type ClientOptions } from '../harness/workload/clients.ts';
+export * from '../framework/harness/index.ts';
+export { type Phases } from '../framework/harness/define/phases.ts';
+export { type ClientOptions } from '../framework/harness/workload/clients.ts';
 export {
   keysOf,
   readBack,
@@ -10,28 +10,36 @@ export {
   type KeyedIntent,
   type KeyedOperations,
   type KeyedWork,
-} from '../harness/workload/keyed.ts';
-export type { FinishedRun, Probe } from '../harness/judge/check.ts';
-export { History } from '../harness/define/history.ts';
-export { ours, type Implementation } from '../harness/define/implementation.ts';
-export type { CourseFigure } from '../harness/define/pack.ts';
-export type { Decisions, Json, JsonObject, Plan } from '../harness/define/plan.ts';
-export { Registry, UnknownNameError } from '../harness/define/registry.ts';
-export { isAsExpected, type RunResult } from '../harness/judge/result.ts';
-export type { Edit } from '../harness/define/known-bug.ts';
-export { parseTrace, type TraceFile, type TraceHeader } from '../harness/files/trace-file.ts';
+} from '../framework/harness/workload/keyed.ts';
+export type { FinishedRun, Probe } from '../framework/harness/judge/check.ts';
+export { History } from '../framework/harness/define/history.ts';
+export { ours, type Implementation } from '../framework/harness/define/implementation.ts';
+export type { CourseFigure } from '../framework/harness/define/pack.ts';
+export type { Decisions, Json, JsonObject, Plan } from '../framework/harness/define/plan.ts';
+export { Registry, UnknownNameError } from '../framework/harness/define/registry.ts';
+export { isAsExpected, type RunResult } from '../framework/harness/judge/result.ts';
+export type { Edit } from '../framework/harness/define/known-bug.ts';
+export {
+  parseTrace,
+  type TraceFile,
+  type TraceHeader,
+} from '../framework/harness/files/trace-file.ts';
 export {
   signatureOf,
   type Finding,
   type Verdict,
   type ViolationClass,
-} from '../harness/judge/verdict.ts';
-export { VERSION } from '../harness/define/version.ts';
-export { type LinearizableOptions } from '../harness/judge/linearizable.ts';
-export { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
-export { nodeHost } from '../harness/run/node-host.ts';
-export { runPlan, type Run, type RunOptions } from '../harness/run/run-plan.ts';
-export type { PlanSize } from '../harness/shrink/plan-size.ts';
-export { shrink, type ShrinkOptions } from '../harness/shrink/shrink.ts';
-export { MAX_RUNS, type ShrinkProgress, type Shrunk } from '../harness/shrink/shrink-plan.ts';
+} from '../framework/harness/judge/verdict.ts';
+export { VERSION } from '../framework/harness/define/version.ts';
+export { type LinearizableOptions } from '../framework/harness/judge/linearizable.ts';
+export { makePlan, type PlanOverrides } from '../framework/harness/run/make-plan.ts';
+export { nodeHost } from '../framework/harness/run/node-host.ts';
+export { runPlan, type Run, type RunOptions } from '../framework/harness/run/run-plan.ts';
+export type { PlanSize } from '../framework/harness/shrink/plan-size.ts';
+export { shrink, type ShrinkOptions } from '../framework/harness/shrink/shrink.ts';
+export {
+  MAX_RUNS,
+  type ShrinkProgress,
+  type Shrunk,
+} from '../framework/harness/shrink/shrink-plan.ts';
 export type { FaultAction } from '../sim/index.ts';

@@ -1,10 +1,10 @@
 /** An experiment demands progress during the faults that a service tolerates, and only then. */
 import { describe, expect, test } from 'vitest';
-import type { Settings } from '../harness/experiment/settings.ts';
-import { parsePlan } from '../harness/files/plan-file.ts';
-import { nodeHost } from '../harness/run/node-host.ts';
-import { runPlan } from '../harness/run/run-plan.ts';
-import { summarise } from '../harness/sweep/tally.ts';
+import type { Settings } from '../framework/harness/experiment/settings.ts';
+import { parsePlan } from '../framework/harness/files/plan-file.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
+import { runPlan } from '../framework/harness/run/run-plan.ts';
+import { summarise } from '../framework/harness/sweep/tally.ts';
 import { makeReplicatedKvClerk, type MakeReplicatedKvClerk } from '../kvsrv/index.ts';
 import { makeCoordinator } from '../mapreduce/index.ts';
 import { makeRaft, raftOf, raftPorts, type MakeRaft } from '../raft/index.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { bugsOf } from '../harness/define/pack.ts';
+import { bugsOf } from '../framework/harness/define/pack.ts';
 import { packs } from './catalogue.ts';
-import { proveBug } from '../testing/index.ts';
+import { proveBug } from '../tools/testing/index.ts';
 
 /**
  * The maximum number of seeds for catching a bug. It is higher than in the other tests, which

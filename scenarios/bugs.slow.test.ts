@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { packageFile } from '../harness/files/node-package-file.ts';
-import { parseRegression } from '../harness/files/regression-file.ts';
-import { storedCheckName } from '../harness/judge/stored-check-names.ts';
+import { packageFile } from '../framework/harness/files/node-package-file.ts';
+import { parseRegression } from '../framework/harness/files/regression-file.ts';
+import { storedCheckName } from '../framework/harness/judge/stored-check-names.ts';
 import { RAFT_CHECKS } from '../raft/check-names.ts';
-import { regressionFiles } from '../report/store/node-regression-file.ts';
+import { regressionFiles } from '../framework/report/store/node-regression-file.ts';
 import { observers } from './stricter.ts';
 import { open, registry } from './testing/caught.ts';
 

@@ -8,8 +8,8 @@ import {
   type MakeShardCtrler,
   type ShardConfig,
 } from '../shardkv/index.ts';
-import { Registry } from '../harness/define/registry.ts';
-import { runScenario } from '../testing/run-scenario.ts';
+import { Registry } from '../framework/harness/define/registry.ts';
+import { runScenario } from '../tools/testing/run-scenario.ts';
 import { packs } from './catalogue.ts';
 
 const registry = new Registry(packs);

@@ -1,8 +1,8 @@
 /** No legal setting of an experiment blames the reference implementation, or passes emptily. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MAX_CLIENTS, MAX_SERVERS } from '../harness/define/experiment-support.ts';
-import type { Settings } from '../harness/experiment/settings.ts';
+import { MAX_CLIENTS, MAX_SERVERS } from '../framework/harness/define/experiment-support.ts';
+import type { Settings } from '../framework/harness/experiment/settings.ts';
 import { runExperiment } from './testing/run-experiment.ts';
 
 const isDeep = process.env['FAULTLAB_DEEP'] === '1';

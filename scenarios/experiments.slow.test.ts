@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { Plan } from '../harness/define/plan.ts';
-import { defineScenario } from '../harness/define/scenario.ts';
-import { parseExperiment, type Settings } from '../harness/experiment/settings.ts';
-import { parsePlan } from '../harness/files/plan-file.ts';
-import { makePlan, type PlanOverrides } from '../harness/run/make-plan.ts';
-import { nodeHost } from '../harness/run/node-host.ts';
-import { runPlan } from '../harness/run/run-plan.ts';
-import { summarise } from '../harness/sweep/tally.ts';
+import type { Plan } from '../framework/harness/define/plan.ts';
+import { defineScenario } from '../framework/harness/define/scenario.ts';
+import { parseExperiment, type Settings } from '../framework/harness/experiment/settings.ts';
+import { parsePlan } from '../framework/harness/files/plan-file.ts';
+import { makePlan, type PlanOverrides } from '../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
+import { runPlan } from '../framework/harness/run/run-plan.ts';
+import { summarise } from '../framework/harness/sweep/tally.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
 
 type Options = Settings & PlanOverrides;

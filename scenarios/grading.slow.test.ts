@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { RAFT_CHECKS } from '../raft/check-names.ts';
 import { packs } from './catalogue.ts';
-import { gradedTests, hintOn, labsOf, layersOf } from '../grade/grading.ts';
-import { worldHints } from '../grade/world-hints.ts';
-import { Registry } from '../harness/define/registry.ts';
-import { suiteOf } from '../grade/suite.ts';
+import { gradedTests, hintOn, labsOf, layersOf } from '../tools/grade/grading.ts';
+import { worldHints } from '../tools/grade/world-hints.ts';
+import { Registry } from '../framework/harness/define/registry.ts';
+import { suiteOf } from '../tools/grade/suite.ts';
 
 const scenario = (name: string): boolean =>
   packs.some(({ scenarios }) => scenarios.some((one) => one.name === name));
@@ -160,7 +160,7 @@ describe('hints', () => {
     const check = 'the leader and the term do not change while nothing fails';
 
     expect(hintOn(packs, 3, `premise: ${check}`)).toBe(hintOn(packs, 3, check));
-    const shared = ['../harness/define', '../harness/workload'];
+    const shared = ['../framework/harness/define', '../framework/harness/workload'];
     const folders = [...labs.map(({ name }) => name), ...shared];
     const ofWorld = worldHints.flatMap(({ checks }) => checks);
     const there = new Set([...folders.flatMap(checksIn), ...otherNames(), ...ofWorld]);
@@ -169,7 +169,7 @@ describe('hints', () => {
   });
 
   test('of the other systems refer only to checks that their sources name', () => {
-    const sources = ['../systems/', '../harness/'].flatMap((folder) => {
+    const sources = ['../systems/', '../framework/harness/'].flatMap((folder) => {
       const root = new URL(folder, import.meta.url);
       return readdirSync(root, { recursive: true, encoding: 'utf8' })
         .filter((file) => file.endsWith('.ts') && !/(hints|\.test)\.ts$/.test(file))

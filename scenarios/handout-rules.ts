@@ -4,11 +4,11 @@
  * that another component can make fail is therefore not listed under the rules of one component.
  */
 import { z } from 'zod';
-import type { HandoutRule } from '../harness/define/handout-rule.ts';
-import type { Hint } from '../harness/define/pack.ts';
-import type { Scenario } from '../harness/define/scenario.ts';
-import { CHECK_RULES } from '../harness/run/run-checks.ts';
-import { withSkippableFaults } from '../harness/workload/rpc-faults.ts';
+import type { HandoutRule } from '../framework/harness/define/handout-rule.ts';
+import type { Hint } from '../framework/harness/define/pack.ts';
+import type { Scenario } from '../framework/harness/define/scenario.ts';
+import { CHECK_RULES } from '../framework/harness/run/run-checks.ts';
+import { withSkippableFaults } from '../framework/harness/workload/rpc-faults.ts';
 import { observers } from './stricter.ts';
 import { checkClasses } from './check-classes.ts';
 

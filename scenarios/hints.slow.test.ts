@@ -13,11 +13,11 @@ import {
   type MakeShardCtrler,
   type ShardConfig,
 } from '../shardkv/index.ts';
-import type { Layers } from '../harness/define/scenario.ts';
-import { Registry } from '../harness/define/registry.ts';
-import type { RunResult } from '../harness/judge/result.ts';
-import { hintOn, hintToShow } from '../grade/grading.ts';
-import { runScenario } from '../testing/run-scenario.ts';
+import type { Layers } from '../framework/harness/define/scenario.ts';
+import { Registry } from '../framework/harness/define/registry.ts';
+import type { RunResult } from '../framework/harness/judge/result.ts';
+import { hintOn, hintToShow } from '../tools/grade/grading.ts';
+import { runScenario } from '../tools/testing/run-scenario.ts';
 import { packs } from './catalogue.ts';
 
 const registry = new Registry(packs);

@@ -1,4 +1,4 @@
-import type { LabComponent } from '../harness/define/lab-component.ts';
+import type { LabComponent } from '../framework/harness/define/lab-component.ts';
 
 /** The components of each lab. They are not in the packs' files, which take long to load. */
 export const labComponents: Readonly<Record<1 | 2 | 3 | 4 | 5, readonly LabComponent[]>> = {

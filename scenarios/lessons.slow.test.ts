@@ -5,24 +5,28 @@
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { Registry } from '../harness/define/registry.ts';
-import { attemptSpec, gradeAttempt, type Challenge } from '../harness/live/challenge.ts';
-import { executeSpec, type SpecOutcome } from '../harness/live/execute-spec.ts';
+import { Registry } from '../framework/harness/define/registry.ts';
+import { attemptSpec, gradeAttempt, type Challenge } from '../framework/harness/live/challenge.ts';
+import { executeSpec, type SpecOutcome } from '../framework/harness/live/execute-spec.ts';
 import {
   stepSpec,
   type Highlight,
   type Lesson,
   type LessonStep,
   type Shown,
-} from '../harness/live/lesson.ts';
-import type { Move } from '../harness/live/moves.ts';
-import { parseRunSpec } from '../harness/live/parse-run-spec.ts';
-import { isPlayable, playgroundSpec } from '../harness/live/playground-spec.ts';
-import type { RunSpec } from '../harness/live/run-spec.ts';
-import { nodeHost } from '../harness/run/node-host.ts';
-import { packageFile } from '../harness/files/node-package-file.ts';
-import { clusterData, finalState, type ClusterData } from '../report/cluster/cluster-data.ts';
-import { sliderBar } from '../report/cluster/slider-bar.ts';
+} from '../framework/harness/live/lesson.ts';
+import type { Move } from '../framework/harness/live/moves.ts';
+import { parseRunSpec } from '../framework/harness/live/parse-run-spec.ts';
+import { isPlayable, playgroundSpec } from '../framework/harness/live/playground-spec.ts';
+import type { RunSpec } from '../framework/harness/live/run-spec.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
+import { packageFile } from '../framework/harness/files/node-package-file.ts';
+import {
+  clusterData,
+  finalState,
+  type ClusterData,
+} from '../framework/report/cluster/cluster-data.ts';
+import { sliderBar } from '../framework/report/cluster/slider-bar.ts';
 import { Trace } from '../sim/index.ts';
 import { packs } from './catalogue.ts';
 import { lessonFacts } from './testing/lesson-facts.ts';

@@ -1,12 +1,12 @@
 /** Compares measurements with theory. The network adds up to 1 ms per message. */
 import { expect, test } from 'vitest';
-import { parseExperiment } from '../harness/experiment/settings.ts';
-import type { Measurements } from '../harness/measure/measurements.ts';
+import { parseExperiment } from '../framework/harness/experiment/settings.ts';
+import type { Measurements } from '../framework/harness/measure/measurements.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
-import { executeSpec } from '../harness/live/execute-spec.ts';
-import { specOfPlan } from '../harness/live/spec-of-plan.ts';
-import { parseRunSpec } from '../harness/live/parse-run-spec.ts';
-import { nodeHost } from '../harness/run/node-host.ts';
+import { executeSpec } from '../framework/harness/live/execute-spec.ts';
+import { specOfPlan } from '../framework/harness/live/spec-of-plan.ts';
+import { parseRunSpec } from '../framework/harness/live/parse-run-spec.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
 
 async function measured(...args: Parameters<typeof runExperiment>): Promise<Measurements> {
   return (await runExperiment(...args)).result.measured!;

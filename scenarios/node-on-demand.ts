@@ -1,7 +1,7 @@
-import { runnableScenarios } from '../harness/define/registry.ts';
-import { bugsOf, mainScenarioOf, type Pack } from '../harness/define/pack.ts';
-import { isPath, type PacksOfFile } from '../harness/user-code/node-load-target.ts';
-import type { CatalogueFor } from '../harness/workers/node-worker.ts';
+import { runnableScenarios } from '../framework/harness/define/registry.ts';
+import { bugsOf, mainScenarioOf, type Pack } from '../framework/harness/define/pack.ts';
+import { isPath, type PacksOfFile } from '../framework/harness/user-code/node-load-target.ts';
+import type { CatalogueFor } from '../framework/harness/workers/node-worker.ts';
 import { courseLayers } from './lab-components.ts';
 import { loaders, userModules } from './node-user-modules.ts';
 

@@ -1,13 +1,13 @@
-import { isGoCode } from '../go/wasm/node-loader.ts';
-import type { CodeLoader, UserModules } from '../harness/user-code/node-user-code.ts';
-import { vitestForBundle } from '../harness/user-code/node-vitest-module.ts';
+import { isGoCode } from '../framework/go/wasm/node-loader.ts';
+import type { CodeLoader, UserModules } from '../framework/harness/user-code/node-user-code.ts';
+import { vitestForBundle } from '../framework/harness/user-code/node-vitest-module.ts';
 import { systemNames } from './node-system-names.ts';
 
 const goLoader: CodeLoader = {
   takes: isGoCode,
   async load(path, wanted, log) {
     // Imported on demand, because most runs have no Go code and the import is slow.
-    const { loadGo } = await import('../go/wasm/node-load.ts');
+    const { loadGo } = await import('../framework/go/wasm/node-load.ts');
     const { watchRaft } = await import('./lab3-raft/node-go-watch.ts');
     return await loadGo(path, watchRaft, wanted, log);
   },
@@ -24,13 +24,13 @@ export const userModules: UserModules = {
   'faultlab/kvsrv': () => import('../kvsrv/index.ts'),
   'faultlab/shardkv': () => import('../shardkv/index.ts'),
   'faultlab/porcupine-ts': () => import('../porcupine-ts/index.ts'),
-  'faultlab/nodejs': () => import('../nodejs/index.ts'),
+  'faultlab/nodejs': () => import('../framework/nodejs/index.ts'),
   'faultlab/systems': () => import('../systems/index.ts'),
   ...Object.fromEntries(systemNames().map(contractModule)),
   // The export `packs` loads every system, so code that does not mention it gets the rest only.
   'faultlab/scenarios': ({ code }) =>
     /\bpacks\b/.test(code) ? import('./index.ts') : import('./api.ts'),
-  faultlab: () => import('../harness/core.ts'),
+  faultlab: () => import('../framework/harness/core.ts'),
   vitest: ({ folder }) => vitestForBundle(folder),
 };
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Env } from '../sim/index.ts';
 import { primary, type FarmMachine } from '../systems/farm/contract.ts';
-import { runScenario } from '../testing/index.ts';
+import { runScenario } from '../tools/testing/index.ts';
 import { packs, Registry } from './index.ts';
 
 const registry = new Registry(packs);

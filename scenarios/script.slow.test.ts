@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { Registry } from '../harness/define/registry.ts';
-import { exampleOperations, withScript } from '../harness/define/script.ts';
-import { makePlan } from '../harness/run/make-plan.ts';
-import { nodeHost } from '../harness/run/node-host.ts';
-import { runPlan } from '../harness/run/run-plan.ts';
+import { Registry } from '../framework/harness/define/registry.ts';
+import { exampleOperations, withScript } from '../framework/harness/define/script.ts';
+import { makePlan } from '../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
+import { runPlan } from '../framework/harness/run/run-plan.ts';
 import { packs } from './catalogue.ts';
 
 const registry = new Registry(packs);

@@ -1,15 +1,15 @@
-import type { TargetSpec } from '../harness/run/job.ts';
+import type { TargetSpec } from '../framework/harness/run/job.ts';
 import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
-import type { JsonObject } from '../harness/define/plan.ts';
-import { Registry } from '../harness/define/registry.ts';
-import type { RunResult } from '../harness/judge/result.ts';
+import type { JsonObject } from '../framework/harness/define/plan.ts';
+import { Registry } from '../framework/harness/define/registry.ts';
+import type { RunResult } from '../framework/harness/judge/result.ts';
 import { userModules } from './node-catalogue.ts';
-import type { SweepSummary } from '../harness/sweep/summary.ts';
-import { summarise } from '../harness/sweep/tally.ts';
-import { activityText } from '../report/text/run.ts';
-import { Target } from '../harness/run/node-target.ts';
-import { packageFile } from '../harness/files/node-package-file.ts';
+import type { SweepSummary } from '../framework/harness/sweep/summary.ts';
+import { summarise } from '../framework/harness/sweep/tally.ts';
+import { activityText } from '../framework/report/text/run.ts';
+import { Target } from '../framework/harness/run/node-target.ts';
+import { packageFile } from '../framework/harness/files/node-package-file.ts';
 
 const registry = new Registry(packs);
 

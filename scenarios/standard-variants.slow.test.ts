@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { DEPOSITIONS, type Plan } from '../harness/define/plan.ts';
-import { makePlan } from '../harness/run/make-plan.ts';
+import { DEPOSITIONS, type Plan } from '../framework/harness/define/plan.ts';
+import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { throughTheLog } from '../kvsrv/index.ts';
-import { runScenario } from '../testing/index.ts';
+import { runScenario } from '../tools/testing/index.ts';
 import { withGroup } from './lab5-shardkv/bugs/parts.ts';
 import { open, registry } from './testing/caught.ts';
 

@@ -4,12 +4,12 @@
  * the solutions.
  */
 import { expect, test } from 'vitest';
-import { Registry } from '../harness/define/registry.ts';
-import { gradedTests } from '../grade/grading.ts';
-import { loadUserCode, type UserCode } from '../harness/user-code/node-user-code.ts';
-import { packageFile } from '../harness/files/node-package-file.ts';
-import { findDiscrepancies } from '../testing/broken-code.ts';
-import { runScenario } from '../testing/run-scenario.ts';
+import { Registry } from '../framework/harness/define/registry.ts';
+import { gradedTests } from '../tools/grade/grading.ts';
+import { loadUserCode, type UserCode } from '../framework/harness/user-code/node-user-code.ts';
+import { packageFile } from '../framework/harness/files/node-package-file.ts';
+import { findDiscrepancies } from '../tools/testing/broken-code.ts';
+import { runScenario } from '../tools/testing/run-scenario.ts';
 import { packs } from './catalogue.ts';
 import { userModules } from './node-catalogue.ts';
 

@@ -1,11 +1,11 @@
 /** Tests that verdicts depend neither on the form of a value nor on the kind of a message. */
 import { expect, test } from 'vitest';
-import type { RunResult } from '../harness/judge/result.ts';
+import type { RunResult } from '../framework/harness/judge/result.ts';
 import {
   makeReplicatedKvServer as referenceServer,
   type MakeReplicatedKvServer,
 } from '../kvsrv/index.ts';
-import { runScenario } from '../testing/run-scenario.ts';
+import { runScenario } from '../tools/testing/run-scenario.ts';
 import type { Change } from './source-changes.ts';
 import { registry } from './testing/caught.ts';
 import { loadChanged } from './testing/node-changed-example.ts';

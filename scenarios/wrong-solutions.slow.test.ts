@@ -1,9 +1,9 @@
 /** Tests that a default grade finds every wrong solution, with the expected check. */
 import { expect, test } from 'vitest';
-import { weighted } from '../grade/grading.ts';
-import { DEFAULT_SEEDS } from '../grade/limits.ts';
-import type { RunResult } from '../harness/judge/result.ts';
-import { storedCheckName } from '../harness/judge/stored-check-names.ts';
+import { weighted } from '../tools/grade/grading.ts';
+import { DEFAULT_SEEDS } from '../tools/grade/limits.ts';
+import type { RunResult } from '../framework/harness/judge/result.ts';
+import { storedCheckName } from '../framework/harness/judge/stored-check-names.ts';
 import { partsOfRules } from './testing/rule-lists.ts';
 import { registry } from './testing/caught.ts';
 import { runGraded, testsOf } from './testing/graded-run.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { replicatedClerkRules, type WrongLeader } from '../kvsrv/index.ts';
-import { nodeHost } from '../harness/run/node-host.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { type Peer, World } from '../sim/index.ts';
 import type { GroupClerk, Tried } from './contract.ts';
 import { groupClerk, groupClerkPorts, makeGroupClerk } from './group-clerk.ts';

@@ -3,7 +3,7 @@
  * history.
  */
 import { expect, test, vi } from 'vitest';
-import { nodeHost } from '../harness/run/node-host.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { World, type FaultAction } from './index.ts';
 import { AleaRandom } from './random/random.ts';
 

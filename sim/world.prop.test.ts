@@ -1,7 +1,7 @@
 /** Checks determinism by running random programs with random faults in several configurations. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../harness/run/node-host.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
 import {
   Trace,
   World,

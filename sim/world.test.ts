@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nodeHost } from '../harness/run/node-host.ts';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { Trace, World } from './index.ts';
 
 test('a request crosses the network and its reply comes back', async () => {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Streams } from '../sim/index.ts';
 import { paxos } from './paxos/system.ts';
-import { runScenario } from '../testing/index.ts';
-import { drawReplacements } from '../harness/workload/awkward-inputs.ts';
-import { keysOf } from '../harness/workload/keyed.ts';
+import { runScenario } from '../tools/testing/index.ts';
+import { drawReplacements } from '../framework/harness/workload/awkward-inputs.ts';
+import { keysOf } from '../framework/harness/workload/keyed.ts';
 
 test('replacements are distinct and legal, and include inherited names and prefixes', () => {
   const random = new Streams('1').stream('inputs');

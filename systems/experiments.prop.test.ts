@@ -1,11 +1,11 @@
 /** Within its declared tolerance, each system passes any experiment and still serves at its end. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Scenario } from '../harness/define/scenario.ts';
-import { plannedTopology } from '../harness/experiment/scenario-nodes.ts';
-import { parseExperiment, type Settings } from '../harness/experiment/settings.ts';
-import type { Plan } from '../harness/index.ts';
-import { makePlan } from '../harness/run/make-plan.ts';
+import type { Scenario } from '../framework/harness/define/scenario.ts';
+import { plannedTopology } from '../framework/harness/experiment/scenario-nodes.ts';
+import { parseExperiment, type Settings } from '../framework/harness/experiment/settings.ts';
+import type { Plan } from '../framework/harness/index.ts';
+import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { registry, runExperiment } from '../scenarios/testing/run-experiment.ts';
 import { servedSince, systemNames } from './testing/experiments.ts';
 

@@ -1,7 +1,7 @@
 /** Tests the roles, sizes and delay limits that the systems declare. */
 import { expect, test } from 'vitest';
-import { parseExperiment } from '../harness/experiment/settings.ts';
-import { makePlan } from '../harness/run/make-plan.ts';
+import { parseExperiment } from '../framework/harness/experiment/settings.ts';
+import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { registry, runExperiment } from '../scenarios/testing/run-experiment.ts';
 import { servedSince, systemNames } from './testing/experiments.ts';
 

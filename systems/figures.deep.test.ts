@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { packs } from '../scenarios/catalogue.ts';
 import { measureFigure } from './testing/measure-figure.ts';
 import { testFiguresBreak } from './testing/system-tests.ts';
-import { isExpected } from '../report/figure/measured.ts';
+import { isExpected } from '../framework/report/figure/measured.ts';
 
 const packsWithFigures = packs.filter(({ figures = [] }) => figures.length > 0);
 

@@ -1,8 +1,8 @@
 /** Tests that what a crash or an outage leaves behind neither does harm nor stays forever. */
 import { expect, test } from 'vitest';
-import type { Pack, Plan } from '../harness/index.ts';
-import { makePlan } from '../harness/run/make-plan.ts';
-import { runScenario } from '../testing/index.ts';
+import type { Pack, Plan } from '../framework/harness/index.ts';
+import { makePlan } from '../framework/harness/run/make-plan.ts';
+import { runScenario } from '../tools/testing/index.ts';
 import { blockstack } from './blockstack/system.ts';
 import type { RegisterConfig } from './consistency/contract.ts';
 import { LogReplica } from './consistency/log-replica.ts';

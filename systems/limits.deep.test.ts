@@ -1,7 +1,7 @@
 /** Runs the experiments of each system with the longest time, and with the extreme sizes. */
 import { describe, expect, test } from 'vitest';
-import { parseExperiment } from '../harness/experiment/settings.ts';
-import { makePlan } from '../harness/run/make-plan.ts';
+import { parseExperiment } from '../framework/harness/experiment/settings.ts';
+import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { registry, runExperiment } from '../scenarios/testing/run-experiment.ts';
 import { PlanError } from '../sim/index.ts';
 import { servedSince, systemNames } from './testing/experiments.ts';

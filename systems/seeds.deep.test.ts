@@ -1,6 +1,6 @@
 import { test } from 'vitest';
 import { packs } from '../scenarios/catalogue.ts';
-import { overSeeds } from '../testing/index.ts';
+import { overSeeds } from '../tools/testing/index.ts';
 
 // Run 20 seeds of every scenario that should pass, because each system's own tests run only a few.
 const scenarios = packs

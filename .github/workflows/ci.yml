@@ -149,7 +149,7 @@ jobs:
           cache: false
       - run: npm ci --no-audit --no-fund
       - run: npm run build
-      - run: node cli/faultlab.js test go/testing/processes --lab 3A --count 3
+      - run: node cli/faultlab.js test framework/go/testing/processes --lab 3A --count 3
 
   # Simulated Node.js builds on the host's own modules, which differ between versions.
   nodejs:
@@ -168,7 +168,7 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm ci --no-audit --no-fund
-      - run: npx vitest run nodejs/
+      - run: npx vitest run framework/nodejs/
 
   # The test suites need Linux, for its signals and devices. The other systems build the command,
   # and must produce the same runs with it.

@@ -44,7 +44,7 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - run: >-
           FAULTLAB_DEEP=1 FAULTLAB_CHROMIUM=$(command -v google-chrome)
-          npm run test:browser -- viewer/lessons viewer/challenges
+          npm run test:browser -- tools/viewer/lessons tools/viewer/challenges
 
   # Fails when a new release of a peer is outside the range in package.json, or breaks a test.
   newest-peers:

@@ -1,16 +1,16 @@
 import pc from 'picocolors';
 import { listedPacks, packs, packsNamed } from '../../scenarios/loaded-packs.ts';
-import { bugsOf, courseCatchOf } from '../../harness/define/pack.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import type { KnownBug } from '../../harness/define/known-bug.ts';
-import { ExitCode } from '../../harness/judge/exit-code.ts';
-import { courseText } from '../../grade/matrix/words.ts';
-import { wrap } from '../../report/text/run.ts';
-import { quoted } from '../../report/shell-word.ts';
+import { bugsOf, courseCatchOf } from '../../framework/harness/define/pack.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
+import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { courseText } from '../../tools/grade/matrix/words.ts';
+import { wrap } from '../../framework/report/text/run.ts';
+import { quoted } from '../../framework/report/shell-word.ts';
 import type { PackOptions } from '../options/target-options.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../terminal/output.ts';
-import { textWidth } from '../../report/text/node-width.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
 
 export interface BugsOptions extends PackOptions {
   readonly json?: boolean;

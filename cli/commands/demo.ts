@@ -1,27 +1,27 @@
 import { join } from 'node:path';
 import pc from 'picocolors';
 import { packs } from '../../scenarios/catalogue.ts';
-import type { Pack } from '../../harness/define/pack.ts';
-import { packageFile } from '../../harness/files/node-package-file.ts';
-import { suiteOf } from '../../grade/suite.ts';
-import { VERSION } from '../../harness/define/version.ts';
-import { inOrder } from '../../harness/workers/in-order.ts';
-import { availableCores } from '../../harness/workers/node-cores.ts';
-import { OUTPUT, runFolder, writeRun } from '../../report/store/node-output-folder.ts';
-import { ExitCode, worstExitCode } from '../../harness/judge/exit-code.ts';
-import { MAX_RUNS } from '../../harness/shrink/shrink-plan.ts';
-import { seconds, sweepBlock, verdictText, wrap } from '../../report/text/run.ts';
-import type { SweepSummary } from '../../harness/sweep/summary.ts';
+import type { Pack } from '../../framework/harness/define/pack.ts';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { suiteOf } from '../../tools/grade/suite.ts';
+import { VERSION } from '../../framework/harness/define/version.ts';
+import { inOrder } from '../../framework/harness/workers/in-order.ts';
+import { availableCores } from '../../framework/harness/workers/node-cores.ts';
+import { OUTPUT, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
+import { ExitCode, worstExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { MAX_RUNS } from '../../framework/harness/shrink/shrink-plan.ts';
+import { seconds, sweepBlock, verdictText, wrap } from '../../framework/report/text/run.ts';
+import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { Digest, hashString } from '../../sim/index.ts';
 import { printExplainedOutcome } from '../terminal/print-outcome.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { print, ProgressLine } from '../terminal/output.ts';
-import { textWidth } from '../../report/text/node-width.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
 import { Runs } from '../runs.ts';
 import { shrinkRuns } from '../running/shrink-runs.ts';
 import { sweep, sweepEach, wholeRange, type SweepJob } from '../running/sweep-runs.ts';
 import type { Reporter } from '../reporters/reporter.ts';
-import { sum } from '../../harness/sum.ts';
+import { sum } from '../../framework/harness/sum.ts';
 
 export interface DemoOptions {
   /** Also runs the official tests, more seeds, and every system. */

@@ -1,21 +1,27 @@
 import { join } from 'node:path';
-import type { Plan } from '../../harness/define/plan.ts';
-import { everyWay, type RunAll, type Scope } from '../../harness/explore/every-way.ts';
-import { isAsExpected } from '../../harness/judge/result.ts';
-import type { JobReport } from '../../harness/run/job.ts';
-import { inOrder } from '../../harness/workers/in-order.ts';
-import { exitCodeOf, ExitCode } from '../../harness/judge/exit-code.ts';
-import { runFolder, writeRun } from '../../report/store/node-output-folder.ts';
-import { counted, failureBlock, gapLines, seconds, verdictText } from '../../report/text/run.ts';
-import { faultLine, overrideLine } from '../../report/text/shrink.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import { everyWay, type RunAll, type Scope } from '../../framework/harness/explore/every-way.ts';
+import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import type { JobReport } from '../../framework/harness/run/job.ts';
+import { inOrder } from '../../framework/harness/workers/in-order.ts';
+import { exitCodeOf, ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
+import {
+  counted,
+  failureBlock,
+  gapLines,
+  seconds,
+  verdictText,
+} from '../../framework/report/text/run.ts';
+import { faultLine, overrideLine } from '../../framework/report/text/shrink.ts';
 import { jobsFor, type JobsOption } from '../options/jobs.ts';
 import { forEachSeed, parseCount, parseDuration } from '../options/seeds.ts';
 import { blaming } from '../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../options/subject.ts';
 import { Runs } from '../runs.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { print, printJson, ProgressLine } from '../terminal/output.ts';
-import { textWidth } from '../../report/text/node-width.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
 
 export interface ExploreOptions extends SubjectOptions, JobsOption {
   readonly messages: string;

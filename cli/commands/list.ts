@@ -1,8 +1,8 @@
 import pc from 'picocolors';
-import { fieldsText } from '../../harness/value-text.ts';
-import { exampleOperations } from '../../harness/define/script.ts';
-import { bugsOf } from '../../harness/define/pack.ts';
-import { alignColumns } from '../../report/text/table.ts';
+import { fieldsText } from '../../framework/harness/value-text.ts';
+import { exampleOperations } from '../../framework/harness/define/script.ts';
+import { bugsOf } from '../../framework/harness/define/pack.ts';
+import { alignColumns } from '../../framework/report/text/table.ts';
 import {
   listedPacks,
   ownPacks,
@@ -11,14 +11,14 @@ import {
   scenarioPrefixes,
 } from '../../scenarios/loaded-packs.ts';
 import { matchesPattern } from '../options/scenario-names.ts';
-import { describeParams } from '../../harness/define/params.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { ExitCode } from '../../harness/judge/exit-code.ts';
-import { wrap } from '../../report/text/run.ts';
+import { describeParams } from '../../framework/harness/define/params.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { wrap } from '../../framework/report/text/run.ts';
 import { clockProfiles, diskProfiles, hardwareProfiles, profiles } from '../../sim/index.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../terminal/output.ts';
-import { pageWidth } from '../../report/text/node-width.ts';
+import { pageWidth } from '../../framework/report/text/node-width.ts';
 
 export interface ListOptions {
   readonly all?: boolean;

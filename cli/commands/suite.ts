@@ -1,27 +1,32 @@
 import { labPacks } from '../../scenarios/labs.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import { seedCount } from '../../harness/define/seed-range.ts';
-import type { KnownBug } from '../../harness/define/known-bug.ts';
-import { inOrder } from '../../harness/workers/in-order.ts';
-import { labsAndParts, ofLab, suiteOf, type SuiteTest } from '../../grade/suite.ts';
-import { besideStricter, suiteRow, summariseSuite, type SuiteRow } from '../../grade/suite-rows.ts';
-import { SuiteTable } from '../../grade/report/suite.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import { seedCount } from '../../framework/harness/define/seed-range.ts';
+import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
+import { inOrder } from '../../framework/harness/workers/in-order.ts';
+import { labsAndParts, ofLab, suiteOf, type SuiteTest } from '../../tools/grade/suite.ts';
+import {
+  besideStricter,
+  suiteRow,
+  summariseSuite,
+  type SuiteRow,
+} from '../../tools/grade/suite-rows.ts';
+import { SuiteTable } from '../../tools/grade/report/suite.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../options/jobs.ts';
 import { print, printJson, ProgressLine } from '../terminal/output.ts';
-import { pageWidth } from '../../report/text/node-width.ts';
+import { pageWidth } from '../../framework/report/text/node-width.ts';
 import { seedRange, parseBail } from '../options/seeds.ts';
 import { TestRunner } from '../running/test-runner.ts';
-import type { TestResults } from '../../grade/run-test.ts';
+import type { TestResults } from '../../tools/grade/run-test.ts';
 import type { CodeOptions } from '../options/target-options.ts';
-import { unlessClosed } from '../../harness/workers/node-workers.ts';
+import { unlessClosed } from '../../framework/harness/workers/node-workers.ts';
 import { parseLabs } from '../options/labs.ts';
 import { printsText, type ReporterOptions } from '../options/reporters.ts';
 import type { Reporter } from '../reporters/reporter.ts';
 import { withReporter } from '../reporters/with-reporter.ts';
-import { suiteCases } from '../../grade/report/test-cases.ts';
-import { ExitCode } from '../../harness/judge/exit-code.ts';
+import { suiteCases } from '../../tools/grade/report/test-cases.ts';
+import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
 
 export interface SuiteCommandOptions extends CodeOptions, JobsOption, ReporterOptions {
   readonly lab?: readonly string[];

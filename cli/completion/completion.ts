@@ -1,8 +1,8 @@
 import type { Command, Option } from 'commander';
-import { bugsOf } from '../../harness/define/pack.ts';
-import { schedules } from '../../harness/define/world-choices.ts';
+import { bugsOf } from '../../framework/harness/define/pack.ts';
+import { schedules } from '../../framework/harness/define/world-choices.ts';
 import { packs } from '../../scenarios/loaded-packs.ts';
-import { labsAndParts, suiteOf } from '../../grade/suite.ts';
+import { labsAndParts, suiteOf } from '../../tools/grade/suite.ts';
 import {
   clockProfiles,
   diskProfiles,

@@ -1,6 +1,6 @@
 /** Options and help of the commands that inspect a run. */
 import type { Command } from 'commander';
-import { SHIVIZ_REGEXP } from '../../report/export/shiviz-regexp.ts';
+import { SHIVIZ_REGEXP } from '../../framework/report/export/shiviz-regexp.ts';
 import { topics } from '../../sim/trace/topic.ts';
 import {
   collect,

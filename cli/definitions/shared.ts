@@ -1,10 +1,10 @@
 /** Options and help strings that several commands share. */
 import { Option, type Command } from 'commander';
 import { randomInt } from 'node:crypto';
-import { isSeedRange } from '../../harness/define/seed-range.ts';
+import { isSeedRange } from '../../framework/harness/define/seed-range.ts';
 import { GRADE_ONLY, gradescopeFile, parseReporters } from '../options/reporters.ts';
 import { collect } from '../options/target-options.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 export const SCENARIO =
   'a lab (mapreduce, kv, raft, kvraft, shardkv), a system, a scenario or an official test ' +

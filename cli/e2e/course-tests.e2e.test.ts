@@ -3,8 +3,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { TestResult } from '../../go/course/node-test-runner.ts';
-import { courseTests, edited, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
+import type { TestResult } from '../../framework/go/course/node-test-runner.ts';
+import {
+  courseTests,
+  edited,
+  hasGo,
+  withFiles,
+} from '../../framework/go/testing/node-solutions.ts';
 import { run } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-course-'));

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Grade } from '../../grade/grade-rows.ts';
+import type { Grade } from '../../tools/grade/grade-rows.ts';
 import { EXAMPLES, run, start } from '../testing/built-command.ts';
 
 let cwd = '';

@@ -6,7 +6,12 @@ import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { courseTests, fixedLeader, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
+import {
+  courseTests,
+  fixedLeader,
+  hasGo,
+  withFiles,
+} from '../../framework/go/testing/node-solutions.ts';
 import { EXAMPLES, run, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-loop-'));

@@ -9,7 +9,7 @@ import {
   labsOf2024,
   solutions,
   withFiles,
-} from '../../go/testing/node-solutions.ts';
+} from '../../framework/go/testing/node-solutions.ts';
 import { run, start } from '../testing/built-command.ts';
 
 test.skipIf(!hasGo)('grade says what fails first, and writes nothing there', async () => {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { Grade, GradeRow } from '../../grade/grade-rows.ts';
+import type { Grade, GradeRow } from '../../tools/grade/grade-rows.ts';
 import { run } from '../testing/built-command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-grade-system-'));

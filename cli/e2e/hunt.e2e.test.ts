@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { SweepSummary } from '../../harness/sweep/summary.ts';
+import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { run } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'faultlab-hunt-'));

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { MatrixRow, MatrixSummary } from '../../grade/matrix/kill-matrix.ts';
+import type { MatrixRow, MatrixSummary } from '../../tools/grade/matrix/kill-matrix.ts';
 import { run, type Outcome } from '../testing/built-command.ts';
 
 let folder = '';

@@ -2,9 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { courseTests, hasGo, unlockedServer, withFiles } from '../../go/testing/node-solutions.ts';
-import { temporaryFolder } from '../../go/testing/node-temporary.ts';
-import type { Grade } from '../../grade/grade-rows.ts';
+import {
+  courseTests,
+  hasGo,
+  unlockedServer,
+  withFiles,
+} from '../../framework/go/testing/node-solutions.ts';
+import { temporaryFolder } from '../../framework/go/testing/node-temporary.ts';
+import type { Grade } from '../../tools/grade/grade-rows.ts';
 import { EXAMPLES, run, start } from '../testing/built-command.ts';
 
 const RAFT = join(EXAMPLES, 'raft-async.ts');

@@ -5,9 +5,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { fixedLeader, hasGo, withFiles } from '../../go/testing/node-solutions.ts';
-import { packageFile } from '../../harness/files/node-package-file.ts';
-import { CONFIG_ID, scriptId, type PlaygroundConfig } from '../../report/page/playground-config.ts';
+import { fixedLeader, hasGo, withFiles } from '../../framework/go/testing/node-solutions.ts';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import {
+  CONFIG_ID,
+  scriptId,
+  type PlaygroundConfig,
+} from '../../framework/report/page/playground-config.ts';
 import { run, start } from '../testing/built-command.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-play-'));

@@ -3,11 +3,11 @@
  * The harness sees only parsed values, so its messages name the field but not where it came from.
  */
 import { statSync } from 'node:fs';
-import { kindOf, linePrefix, parseJson } from '../../harness/files/json-file.ts';
-import { lineOfField } from '../../harness/files/json-position.ts';
-import { readText } from '../../harness/files/node-read-text.ts';
-import type { ErrorDetails } from '../../harness/workers/node-protocol.ts';
-import { isUsage } from '../../harness/judge/usage-error.ts';
+import { kindOf, linePrefix, parseJson } from '../../framework/harness/files/json-file.ts';
+import { lineOfField } from '../../framework/harness/files/json-position.ts';
+import { readText } from '../../framework/harness/files/node-read-text.ts';
+import type { ErrorDetails } from '../../framework/harness/workers/node-protocol.ts';
+import { isUsage } from '../../framework/harness/judge/usage-error.ts';
 
 type ErrorHandler = (error: unknown) => never;
 

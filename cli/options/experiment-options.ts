@@ -1,8 +1,12 @@
-/** The options with which a user sets up an experiment; see `harness/experiment/`. */
+/** The options with which a user sets up an experiment; see `framework/harness/experiment/`. */
 import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
-import { changeSettings, faultSettings, type Settings } from '../../harness/experiment/settings.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import {
+  changeSettings,
+  faultSettings,
+  type Settings,
+} from '../../framework/harness/experiment/settings.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 const HELP: Readonly<Record<keyof Settings, readonly [value: string, help: string]>> = {
   servers: ['n', 'number of servers: per group in shardkv, and workers in mapreduce'],

@@ -9,9 +9,9 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import picomatch from 'picomatch';
-import { FileError } from '../../harness/files/file-error.ts';
-import { isUtf16, unreadable } from '../../harness/files/node-read-text.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { FileError } from '../../framework/harness/files/file-error.ts';
+import { isUtf16, unreadable } from '../../framework/harness/files/node-read-text.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /** An input file of a MapReduce job. */
 export interface InputFile {

@@ -1,8 +1,8 @@
 /** Parses `--lab`, which can be repeated and takes lists such as `3A,3B`. */
-import type { Pack } from '../../harness/define/pack.ts';
-import { systemNamed } from '../../grade/grading.ts';
-import { labsAndParts, suiteOf } from '../../grade/suite.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import type { Pack } from '../../framework/harness/define/pack.ts';
+import { systemNamed } from '../../tools/grade/grading.ts';
+import { labsAndParts, suiteOf } from '../../tools/grade/suite.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { numberOfLab } from './lab-names.ts';
 
 /** Returns the distinct names in the values of `--lab`. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { FileError } from '../../harness/files/file-error.ts';
-import { readSource } from '../../harness/user-code/node-source-text.ts';
-import { orFileError } from '../../report/store/node-file-errors.ts';
+import { FileError } from '../../framework/harness/files/file-error.ts';
+import { readSource } from '../../framework/harness/user-code/node-source-text.ts';
+import { orFileError } from '../../framework/report/store/node-file-errors.ts';
 
 /** The fields of a project's package.json that `init` changes. */
 export interface Manifest {

@@ -1,15 +1,15 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Trace } from '../../sim/index.ts';
-import { pairUnambiguousReplies } from '../../explain/trace/earlier-replies.ts';
-import { FileError } from '../../harness/files/file-error.ts';
-import type { HistoryLine } from '../../harness/define/history.ts';
-import { parseJson } from '../../harness/files/json-file.ts';
-import { parsePlan } from '../../harness/files/plan-file.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { parseTrace } from '../../harness/files/trace-file.ts';
-import type { ComparedRun } from '../../report/diff/compare-runs.ts';
-import { readText } from '../../harness/files/node-read-text.ts';
+import { pairUnambiguousReplies } from '../../framework/explain/trace/earlier-replies.ts';
+import { FileError } from '../../framework/harness/files/file-error.ts';
+import type { HistoryLine } from '../../framework/harness/define/history.ts';
+import { parseJson } from '../../framework/harness/files/json-file.ts';
+import { parsePlan } from '../../framework/harness/files/plan-file.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { parseTrace } from '../../framework/harness/files/trace-file.ts';
+import type { ComparedRun } from '../../framework/report/diff/compare-runs.ts';
+import { readText } from '../../framework/harness/files/node-read-text.ts';
 
 /** Returns true if the folder holds a saved run with its trace. */
 export function isRecorded(folder: string): boolean {

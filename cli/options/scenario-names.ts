@@ -1,4 +1,4 @@
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /** Returns true if the name matches a pattern in which `*` stands for any characters. */
 export function matchesPattern(name: string, pattern: string): boolean {

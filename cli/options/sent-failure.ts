@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { parseSentFailure } from '../../harness/files/sent-failure-file.ts';
-import { shortHash } from '../../harness/user-code/compile.ts';
-import { orFileError } from '../../report/store/node-file-errors.ts';
-import { makeFolder } from '../../report/store/node-make-folder.ts';
-import { OUTPUT } from '../../report/store/node-output-folder.ts';
+import { parseSentFailure } from '../../framework/harness/files/sent-failure-file.ts';
+import { shortHash } from '../../framework/harness/user-code/compile.ts';
+import { orFileError } from '../../framework/report/store/node-file-errors.ts';
+import { makeFolder } from '../../framework/report/store/node-make-folder.ts';
+import { OUTPUT } from '../../framework/report/store/node-output-folder.ts';
 
 /**
  * Writes a failure that was sent from the browser as a saved run, with its code in `code/`.

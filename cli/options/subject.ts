@@ -1,23 +1,23 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import type { Plan } from '../../harness/define/plan.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
 import {
   parsePlanOrRegression,
   type ExpectedFailure,
-} from '../../harness/files/regression-file.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { worldChoices } from '../../harness/define/world-choices.ts';
-import { kindOf, parseJson } from '../../harness/files/json-file.ts';
-import { OUTPUT, planHash } from '../../report/store/node-output-folder.ts';
-import type { Job } from '../../harness/run/job.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+} from '../../framework/harness/files/regression-file.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { worldChoices } from '../../framework/harness/define/world-choices.ts';
+import { kindOf, parseJson } from '../../framework/harness/files/json-file.ts';
+import { OUTPUT, planHash } from '../../framework/report/store/node-output-folder.ts';
+import type { Job } from '../../framework/harness/run/job.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import type { EachSeedOptions } from './seeds.ts';
 import { unpackSentFailure } from './sent-failure.ts';
 import type { TargetOptions } from './target-options.ts';
-import { readText } from '../../harness/files/node-read-text.ts';
-import type { CodeRuntime } from '../../harness/define/code-runtime.ts';
-import { codeOfPlan } from '../../harness/regression/node-code-paths.ts';
-import { settingNames } from '../../harness/experiment/settings.ts';
+import { readText } from '../../framework/harness/files/node-read-text.ts';
+import type { CodeRuntime } from '../../framework/harness/define/code-runtime.ts';
+import { codeOfPlan } from '../../framework/harness/regression/node-code-paths.ts';
+import { settingNames } from '../../framework/harness/experiment/settings.ts';
 
 /** The options of a command that takes one run as its argument. */
 export interface SubjectOptions extends TargetOptions, EachSeedOptions {}

@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { schedules, type WorldChoices } from '../../harness/define/world-choices.ts';
+import { schedules, type WorldChoices } from '../../framework/harness/define/world-choices.ts';
 import { courseComponents } from '../../scenarios/lab-components.ts';
-import { visible } from '../../report/text/fold.ts';
-import type { Settings } from '../../harness/experiment/settings.ts';
+import { visible } from '../../framework/report/text/fold.ts';
+import type { Settings } from '../../framework/harness/experiment/settings.ts';
 import { withExperimentOptions } from './experiment-options.ts';
 
 /** The options that select the code under test. */

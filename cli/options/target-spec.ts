@@ -1,19 +1,19 @@
-import { parseSettings } from '../../harness/define/params.ts';
+import { parseSettings } from '../../framework/harness/define/params.ts';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { FaultAction } from '../../sim/index.ts';
-import type { JsonObject, PlanCode } from '../../harness/define/plan.ts';
-import { readText } from '../../harness/files/node-read-text.ts';
-import { worldChoicesOf } from '../../harness/define/world-choices.ts';
-import { parseFaults } from '../../harness/files/plan-file.ts';
-import type { TargetSpec } from '../../harness/run/job.ts';
-import { userFile } from '../../harness/user-code/node-user-code.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import type { JsonObject, PlanCode } from '../../framework/harness/define/plan.ts';
+import { readText } from '../../framework/harness/files/node-read-text.ts';
+import { worldChoicesOf } from '../../framework/harness/define/world-choices.ts';
+import { parseFaults } from '../../framework/harness/files/plan-file.ts';
+import type { TargetSpec } from '../../framework/harness/run/job.ts';
+import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { inputFiles } from './input-files.ts';
 import { parseTimeout } from './seeds.ts';
 import type { TargetOptions } from './target-options.ts';
-import { rejectReferenceForGo } from '../../go/wasm/node-loader.ts';
-import { parseExperiment } from '../../harness/experiment/settings.ts';
+import { rejectReferenceForGo } from '../../framework/go/wasm/node-loader.ts';
+import { parseExperiment } from '../../framework/harness/experiment/settings.ts';
 
 /** Converts command-line options to a {@link TargetSpec}. */
 export function targetSpec(scenario: string, options: TargetOptions): TargetSpec {

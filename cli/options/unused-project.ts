@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import type { TargetInfo } from '../../harness/run/job.ts';
-import { projectSolution } from '../../harness/user-code/node-project.ts';
-import { exportsBelow } from '../../harness/user-code/node-source-folder.ts';
-import { quoted } from '../../report/shell-word.ts';
+import type { TargetInfo } from '../../framework/harness/run/job.ts';
+import { projectSolution } from '../../framework/harness/user-code/node-project.ts';
+import { exportsBelow } from '../../framework/harness/user-code/node-source-folder.ts';
+import { quoted } from '../../framework/report/shell-word.ts';
 import type { TargetOptions } from './target-options.ts';
 
 /**

@@ -1,8 +1,8 @@
-import type { ComparisonRow } from '../../harness/files/sweep-file.ts';
-import type { EndedSweep } from '../../harness/sweep/summary.ts';
-import { comparisonsOf, rowName } from '../../report/compare/comparison.ts';
-import { comparisonText } from '../../report/compare/text.ts';
-import { textWidth } from '../../report/text/node-width.ts';
+import type { ComparisonRow } from '../../framework/harness/files/sweep-file.ts';
+import type { EndedSweep } from '../../framework/harness/sweep/summary.ts';
+import { comparisonsOf, rowName } from '../../framework/report/compare/comparison.ts';
+import { comparisonText } from '../../framework/report/compare/text.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
 import { print, ProgressLine } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
 

@@ -1,8 +1,8 @@
-import type { SweepHeader } from '../../harness/files/sweep-file.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { quantitiesOf } from '../../harness/measure/quantities.ts';
-import { asName, csvText } from '../../report/export/csv.ts';
-import { storedReproLines } from '../../report/repro.ts';
+import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { quantitiesOf } from '../../framework/harness/measure/quantities.ts';
+import { asName, csvText } from '../../framework/report/export/csv.ts';
+import { storedReproLines } from '../../framework/report/repro.ts';
 import { writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
 

@@ -1,14 +1,18 @@
-import { groupBy } from '../../harness/group-by.ts';
-import { isAsExpected } from '../../harness/judge/result.ts';
-import { sum } from '../../harness/sum.ts';
-import { someTests } from '../../report/text/other-tests.ts';
-import { groupKey, type FailureGroup, type SweepSummary } from '../../harness/sweep/summary.ts';
-import { failureTitle } from '../../report/failed-check.ts';
-import { clean } from '../../report/text/fold.ts';
-import { groupShare, sweepBlock, wrap } from '../../report/text/run.ts';
+import { groupBy } from '../../framework/harness/group-by.ts';
+import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import { sum } from '../../framework/harness/sum.ts';
+import { someTests } from '../../framework/report/text/other-tests.ts';
+import {
+  groupKey,
+  type FailureGroup,
+  type SweepSummary,
+} from '../../framework/harness/sweep/summary.ts';
+import { failureTitle } from '../../framework/report/failed-check.ts';
+import { clean } from '../../framework/report/text/fold.ts';
+import { groupShare, sweepBlock, wrap } from '../../framework/report/text/run.ts';
 import { roughly } from '../terminal/estimate.ts';
 import { print, ProgressLine } from '../terminal/output.ts';
-import { textWidth } from '../../report/text/node-width.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
 import type { Reporter } from './reporter.ts';
 
 /**

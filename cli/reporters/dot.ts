@@ -1,11 +1,11 @@
 import pc from 'picocolors';
-import { isAsExpected } from '../../harness/judge/result.ts';
-import type { Verdict } from '../../harness/judge/verdict.ts';
-import { caseCounts } from '../../report/export/test-case.ts';
-import { clean, visible } from '../../report/text/fold.ts';
-import { inItsColour, sweepBlock } from '../../report/text/run.ts';
+import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import type { Verdict } from '../../framework/harness/judge/verdict.ts';
+import { caseCounts } from '../../framework/report/export/test-case.ts';
+import { clean, visible } from '../../framework/report/text/fold.ts';
+import { inItsColour, sweepBlock } from '../../framework/report/text/run.ts';
 import { print } from '../terminal/output.ts';
-import { textWidth } from '../../report/text/node-width.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
 import type { Ending, Reporter } from './reporter.ts';
 
 const LETTERS: Readonly<Record<Verdict, string>> = {

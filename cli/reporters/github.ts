@@ -6,14 +6,14 @@ import {
   casesMarkdown,
   limitAnnotations,
   markdown,
-} from '../../report/export/github.ts';
-import { orFileError } from '../../report/store/node-file-errors.ts';
-import { shortenMiddle } from '../../harness/shorten.ts';
-import { sweepBlock } from '../../report/text/run.ts';
+} from '../../framework/report/export/github.ts';
+import { orFileError } from '../../framework/report/store/node-file-errors.ts';
+import { shortenMiddle } from '../../framework/harness/shorten.ts';
+import { sweepBlock } from '../../framework/report/text/run.ts';
 import { print } from '../terminal/output.ts';
-import { textWidth } from '../../report/text/node-width.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
 import type { Reporter } from './reporter.ts';
-import { namedSummary } from '../../report/compare/comparison.ts';
+import { namedSummary } from '../../framework/report/compare/comparison.ts';
 
 /** GitHub drops a summary of more than 1 MiB, and a character has up to three bytes. */
 const MAX_SUMMARY_LENGTH = 340_000;

@@ -1,5 +1,5 @@
 /** Leaves results for Gradescope after an error, even one in the command's arguments. */
-import { unscoredResults } from '../../grade/report/node-gradescope.ts';
+import { unscoredResults } from '../../tools/grade/report/node-gradescope.ts';
 import { writeReport } from './report-file.ts';
 
 /** Never throws, because the command is about to report the first error. */

@@ -1,5 +1,5 @@
-import { REPORT_WIDTH as width } from '../../grade/class/student-report.ts';
-import { gradescopeResults, unscoredResults } from '../../grade/report/node-gradescope.ts';
+import { REPORT_WIDTH as width } from '../../tools/grade/class/student-report.ts';
+import { gradescopeResults, unscoredResults } from '../../tools/grade/report/node-gradescope.ts';
 import { studentReporter } from './grade/student.ts';
 import { writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';

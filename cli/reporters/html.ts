@@ -1,5 +1,9 @@
-import { sweepsPage, type SlowRun, type SweepOnPage } from '../../report/page/sweeps-page.ts';
-import { testsPage } from '../../report/page/tests-page.ts';
+import {
+  sweepsPage,
+  type SlowRun,
+  type SweepOnPage,
+} from '../../framework/report/page/sweeps-page.ts';
+import { testsPage } from '../../framework/report/page/tests-page.ts';
 import { writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
 

@@ -1,4 +1,4 @@
-import { statusOf } from '../../grade/grade-rows.ts';
+import { statusOf } from '../../tools/grade/grade-rows.ts';
 import { printJson, ProgressLine } from '../terminal/output.ts';
 import { gradeProgress } from './grade/progress.ts';
 import { together, type Reporter } from './reporter.ts';

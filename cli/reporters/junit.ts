@@ -4,11 +4,11 @@ import {
   junitSuite,
   junitSuites,
   otherTestCases,
-} from '../../report/export/junit.ts';
-import type { TestCase } from '../../report/export/test-case.ts';
+} from '../../framework/report/export/junit.ts';
+import type { TestCase } from '../../framework/report/export/test-case.ts';
 import { writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
-import { namedSummary } from '../../report/compare/comparison.ts';
+import { namedSummary } from '../../framework/report/compare/comparison.ts';
 
 /** Writes a JUnit XML file when the command ends. */
 export function junitReporter(file: string): Reporter {

@@ -1,9 +1,9 @@
 import { renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { makeFolder } from '../../report/store/node-make-folder.ts';
-import { FileError } from '../../harness/files/file-error.ts';
-import { orFileError } from '../../report/store/node-file-errors.ts';
-import { prepareFolder } from '../../report/store/node-output-folder.ts';
+import { makeFolder } from '../../framework/report/store/node-make-folder.ts';
+import { FileError } from '../../framework/harness/files/file-error.ts';
+import { orFileError } from '../../framework/report/store/node-file-errors.ts';
+import { prepareFolder } from '../../framework/report/store/node-output-folder.ts';
 
 /**
  * Checks that a report can be written. Call it before a sweep that may take long.

@@ -1,10 +1,10 @@
-import type { SavedGrade } from '../../grade/class/kept.ts';
-import type { Grade } from '../../grade/grade-rows.ts';
-import type { GradeListener } from '../../grade/solution/job.ts';
-import type { SweepHeader } from '../../harness/files/sweep-file.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import type { EndedSweep } from '../../harness/sweep/summary.ts';
-import type { TestCase } from '../../report/export/test-case.ts';
+import type { SavedGrade } from '../../tools/grade/class/kept.ts';
+import type { Grade } from '../../tools/grade/grade-rows.ts';
+import type { GradeListener } from '../../tools/grade/solution/job.ts';
+import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { EndedSweep } from '../../framework/harness/sweep/summary.ts';
+import type { TestCase } from '../../framework/report/export/test-case.ts';
 
 /** The progress of a sweep. */
 export interface Progress {

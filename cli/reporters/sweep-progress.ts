@@ -1,9 +1,9 @@
-import { parseSeedRange, seedCount } from '../../harness/define/seed-range.ts';
-import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
-import type { SweepHeader } from '../../harness/files/sweep-file.ts';
-import type { SweepSummary, EndedSweep } from '../../harness/sweep/summary.ts';
-import type { SweptSeed } from '../../harness/sweep/other-tests.ts';
-import { SweepTally } from '../../harness/sweep/tally.ts';
+import { parseSeedRange, seedCount } from '../../framework/harness/define/seed-range.ts';
+import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import type { SweepSummary, EndedSweep } from '../../framework/harness/sweep/summary.ts';
+import type { SweptSeed } from '../../framework/harness/sweep/other-tests.ts';
+import { SweepTally } from '../../framework/harness/sweep/tally.ts';
 import type { Reporter } from './reporter.ts';
 
 /** Summarizes a running or saved sweep, and forwards its results to a reporter. */

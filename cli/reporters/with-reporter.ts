@@ -1,8 +1,8 @@
 /** Implements `--reporter` for all commands. */
-import { ExitCode } from '../../harness/judge/exit-code.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
-import type { EndedSweep } from '../../harness/sweep/summary.ts';
-import { commandFailure, type TestCase } from '../../report/export/test-case.ts';
+import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import type { EndedSweep } from '../../framework/harness/sweep/summary.ts';
+import { commandFailure, type TestCase } from '../../framework/report/export/test-case.ts';
 import { describeThrown } from '../../sim/index.ts';
 import {
   parseReporters,

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { CodeRuntime } from '../../harness/define/code-runtime.ts';
-import { VERSION } from '../../harness/define/version.ts';
-import { parseSweepHeader, type SweepHeader } from '../../harness/files/sweep-file.ts';
-import type { JobReport } from '../../harness/run/job.ts';
-import { differencesOfParts } from '../../harness/sweep/same-sweep.ts';
+import type { CodeRuntime } from '../../framework/harness/define/code-runtime.ts';
+import { VERSION } from '../../framework/harness/define/version.ts';
+import { parseSweepHeader, type SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import type { JobReport } from '../../framework/harness/run/job.ts';
+import { differencesOfParts } from '../../framework/harness/sweep/same-sweep.ts';
 import { driftOf } from './drift.ts';
 
 const OLD: CodeRuntime = { version: 'go1.22.1', variables: { VERBOSE: '1' } };

@@ -1,6 +1,6 @@
-import { runtimeDifferences } from '../../harness/define/code-runtime.ts';
-import { VERSION } from '../../harness/define/version.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import { runtimeDifferences } from '../../framework/harness/define/code-runtime.ts';
+import { VERSION } from '../../framework/harness/define/version.ts';
+import type { JobReport } from '../../framework/harness/run/job.ts';
 import type { Recording } from '../options/subject.ts';
 
 /** Explains why a replay differs from the saved run, or returns undefined if it does not. */

@@ -1,11 +1,11 @@
 /** Runs the other graded tests of a lab or system between the seeds of a sweep. */
-import type { GradedTest } from '../../grade/grading.ts';
-import { unwrittenPart } from '../../grade/outcome.ts';
-import { costOf, roundsOfTurns } from '../../grade/test-order.ts';
-import { seedsIn, type SeedRange } from '../../harness/define/seed-range.ts';
-import { isAsExpected } from '../../harness/judge/result.ts';
-import { isUsage } from '../../harness/judge/usage-error.ts';
-import type { OtherRun, OtherTests, SweptSeed } from '../../harness/sweep/other-tests.ts';
+import type { GradedTest } from '../../tools/grade/grading.ts';
+import { unwrittenPart } from '../../tools/grade/outcome.ts';
+import { costOf, roundsOfTurns } from '../../tools/grade/test-order.ts';
+import { seedsIn, type SeedRange } from '../../framework/harness/define/seed-range.ts';
+import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import { isUsage } from '../../framework/harness/judge/usage-error.ts';
+import type { OtherRun, OtherTests, SweptSeed } from '../../framework/harness/sweep/other-tests.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import type { OtherTarget, RunOther, Runs } from '../runs.ts';
 

@@ -1,8 +1,11 @@
 import { existsSync } from 'node:fs';
-import type { Plan } from '../../harness/define/plan.ts';
-import { regressionFile, writeRegression } from '../../report/store/node-regression-file.ts';
-import type { JobReport } from '../../harness/run/job.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import {
+  regressionFile,
+  writeRegression,
+} from '../../framework/report/store/node-regression-file.ts';
+import type { JobReport } from '../../framework/harness/run/job.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /**
  * Returns the path for a new regression. Call it before shrinking, so that a bad name fails early.

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
-import { VERSION } from '../../harness/define/version.ts';
-import { FileError } from '../../harness/files/file-error.ts';
-import type { SweepHeader } from '../../harness/files/sweep-file.ts';
-import { StoredSweep, sweepPath } from '../../report/store/node-sweep-file.ts';
-import { differences } from '../../harness/sweep/same-sweep.ts';
-import { isAsExpected } from '../../harness/judge/result.ts';
+import { VERSION } from '../../framework/harness/define/version.ts';
+import { FileError } from '../../framework/harness/files/file-error.ts';
+import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import { StoredSweep, sweepPath } from '../../framework/report/store/node-sweep-file.ts';
+import { differences } from '../../framework/harness/sweep/same-sweep.ts';
+import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import type { Round } from './hunt.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /**
  * Finds the saved sweep among `paths` that matches the header. Undefined if no sweep is saved.

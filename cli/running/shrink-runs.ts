@@ -1,8 +1,8 @@
-import type { Plan } from '../../harness/define/plan.ts';
-import type { JobReport } from '../../harness/run/job.ts';
-import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
-import { shrinkRun, type Runs } from '../../harness/shrink/shrink-run.ts';
-import { sizeText } from '../../report/text/shrink.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { Shrunk } from '../../framework/harness/shrink/shrink-plan.ts';
+import { shrinkRun, type Runs } from '../../framework/harness/shrink/shrink-run.ts';
+import { sizeText } from '../../framework/report/text/shrink.ts';
 import { ProgressLine } from '../terminal/output.ts';
 
 /** Shrinks a failing plan in a worker. If interrupted, returns the smallest plan so far. */

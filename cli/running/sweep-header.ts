@@ -1,9 +1,13 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { rangeText, type SeedRange, type Shard } from '../../harness/define/seed-range.ts';
-import { SWEEP_FORMAT, type SweepHeader } from '../../harness/files/sweep-file.ts';
-import { VERSION } from '../../harness/define/version.ts';
-import { optionWords } from '../../report/repro.ts';
+import {
+  rangeText,
+  type SeedRange,
+  type Shard,
+} from '../../framework/harness/define/seed-range.ts';
+import { SWEEP_FORMAT, type SweepHeader } from '../../framework/harness/files/sweep-file.ts';
+import { VERSION } from '../../framework/harness/define/version.ts';
+import { optionWords } from '../../framework/report/repro.ts';
 import type { HuntPlan } from './hunt.ts';
 import type { Runs } from '../runs.ts';
 import { targetSpec } from '../options/target-spec.ts';

@@ -1,39 +1,39 @@
-import { identityOf } from '../../harness/judge/result.ts';
-import { seedCount, type SeedRange } from '../../harness/define/seed-range.ts';
-import type { SweepHeader } from '../../harness/files/sweep-file.ts';
+import { identityOf } from '../../framework/harness/judge/result.ts';
+import { seedCount, type SeedRange } from '../../framework/harness/define/seed-range.ts';
+import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import {
   type EndedSweep,
   drifted,
   groupKey,
   type FailureGroup,
   type SweepSummary,
-} from '../../harness/sweep/summary.ts';
-import { runFolder, writeRun } from '../../report/store/node-output-folder.ts';
-import { Lock } from '../../report/store/node-lock.ts';
+} from '../../framework/harness/sweep/summary.ts';
+import { runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
+import { Lock } from '../../framework/report/store/node-lock.ts';
 import {
   sideBySide,
   sweepName,
   sweepPath,
   SweepWriter,
   type StoredSweep,
-} from '../../report/store/node-sweep-file.ts';
+} from '../../framework/report/store/node-sweep-file.ts';
 import {
   unlessClosed,
   WorkersClosed,
   type WorkerCount,
-} from '../../harness/workers/node-workers.ts';
+} from '../../framework/harness/workers/node-workers.ts';
 import type { Reporter } from '../reporters/reporter.ts';
 import { earlierSweep, failedRounds } from './saved-sweep.ts';
-import { failureBlock } from '../../report/text/run.ts';
-import { tracedRun } from '../../report/text/node-explained-failure.ts';
+import { failureBlock } from '../../framework/report/text/run.ts';
+import { tracedRun } from '../../framework/report/text/node-explained-failure.ts';
 import { printExplainedOutcome } from '../terminal/print-outcome.ts';
 import { print } from '../terminal/output.ts';
-import { textWidth } from '../../report/text/node-width.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
 import { roundsOf, runRounds, targetOfTest, type HuntPlan, type Round } from './hunt.ts';
 import { Runs } from '../runs.ts';
 import { sweepHeader, type SweepPart } from './sweep-header.ts';
 import { SweepProgress } from '../reporters/sweep-progress.ts';
-import { takeWhile } from '../../harness/lists.ts';
+import { takeWhile } from '../../framework/harness/lists.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 
 /** The seeds and limits for sweeping one scenario. */

@@ -7,8 +7,8 @@ import {
   type TestHost,
   type TestResults,
   type TestSpec,
-} from '../../grade/run-test.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
+} from '../../tools/grade/run-test.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import { Runs } from '../runs.ts';
 import { sweep, wholeRange } from './sweep-runs.ts';

@@ -1,7 +1,7 @@
 /** Runs a user's code for a page, in a worker thread that is replaced after each edit. */
-import { limitPrinting } from '../../harness/workers/node-thread.ts';
-import { WorkersClosed, type Workers } from '../../harness/workers/node-workers.ts';
-import type { LocalRequest, WorkerReply } from '../../report/live/protocol.ts';
+import { limitPrinting } from '../../framework/harness/workers/node-thread.ts';
+import { WorkersClosed, type Workers } from '../../framework/harness/workers/node-workers.ts';
+import type { LocalRequest, WorkerReply } from '../../framework/report/live/protocol.ts';
 import { describeThrown } from '../../sim/index.ts';
 import { newWorkers } from '../runs.ts';
 import { FileWatch } from '../watch/file-watch.ts';

@@ -2,29 +2,32 @@
  * Runs a user's code for a page. This is the catalogue module of a supervised worker thread. A
  * thread serves one version of the user's files, so nothing that it caches can become stale.
  */
-import { limitGoOutput } from '../../go/wasm/flood-watch.ts';
-import { isGoCode } from '../../go/wasm/node-loader.ts';
-import { bugsOf, type Pack } from '../../harness/define/pack.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import type { LoadedCode } from '../../harness/live/execute-spec.ts';
-import { playedTarget } from '../../harness/live/played-target.ts';
-import { findStubs } from '../../harness/user-code/node-stubs.ts';
-import { partialPlaygroundSpec, playgroundSpec } from '../../harness/live/playground-spec.ts';
-import { RunSpecError, type RunSpec } from '../../harness/live/run-spec.ts';
-import { Target } from '../../harness/run/node-target.ts';
-import type { JobWatch } from '../../harness/run/target.ts';
-import { userFile } from '../../harness/user-code/node-user-code.ts';
-import { loadUserPack } from '../../harness/user-code/node-user-packs.ts';
-import type { WatchdogWriter } from '../../harness/workers/node-watchdog.ts';
-import { handleRequest } from '../../report/live/handle-request.ts';
-import type { LocalRequest, WorkerReply } from '../../report/live/protocol.ts';
-import { systemEntry, type SystemEntry } from '../../report/page/playground-config.ts';
+import { limitGoOutput } from '../../framework/go/wasm/flood-watch.ts';
+import { isGoCode } from '../../framework/go/wasm/node-loader.ts';
+import { bugsOf, type Pack } from '../../framework/harness/define/pack.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import type { LoadedCode } from '../../framework/harness/live/execute-spec.ts';
+import { playedTarget } from '../../framework/harness/live/played-target.ts';
+import { findStubs } from '../../framework/harness/user-code/node-stubs.ts';
+import {
+  partialPlaygroundSpec,
+  playgroundSpec,
+} from '../../framework/harness/live/playground-spec.ts';
+import { RunSpecError, type RunSpec } from '../../framework/harness/live/run-spec.ts';
+import { Target } from '../../framework/harness/run/node-target.ts';
+import type { JobWatch } from '../../framework/harness/run/target.ts';
+import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
+import { loadUserPack } from '../../framework/harness/user-code/node-user-packs.ts';
+import type { WatchdogWriter } from '../../framework/harness/workers/node-watchdog.ts';
+import { handleRequest } from '../../framework/report/live/handle-request.ts';
+import type { LocalRequest, WorkerReply } from '../../framework/report/live/protocol.ts';
+import { systemEntry, type SystemEntry } from '../../framework/report/page/playground-config.ts';
 import { loaders, packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { withBundler } from './bundler-process.ts';
 import { offeredPacks, playablePart, type PlayedCode } from './played-code.ts';
 import { withRunLimit } from './run-limit.ts';
-import { solutionExports } from '../../grade/grading.ts';
-import { inspectCode } from '../../harness/user-code/node-inspect.ts';
+import { solutionExports } from '../../tools/grade/grading.ts';
+import { inspectCode } from '../../framework/harness/user-code/node-inspect.ts';
 
 export { catalogueFor } from '../../scenarios/node-on-demand.ts';
 

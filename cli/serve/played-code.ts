@@ -1,12 +1,12 @@
 /** Decides which systems and scenarios the playground offers for a user's code. */
-import type { Pack } from '../../harness/define/pack.ts';
-import { nearest } from '../../harness/define/registry.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { labsOf } from '../../grade/grading.ts';
-import { isPlayable, packForExports } from '../../harness/live/playground-spec.ts';
-import type { TargetSpec } from '../../harness/run/job.ts';
+import type { Pack } from '../../framework/harness/define/pack.ts';
+import { nearest } from '../../framework/harness/define/registry.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { labsOf } from '../../tools/grade/grading.ts';
+import { isPlayable, packForExports } from '../../framework/harness/live/playground-spec.ts';
+import type { TargetSpec } from '../../framework/harness/run/job.ts';
 import { packs, scenarioPrefixes } from '../../scenarios/loaded-packs.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /** The user's files that a page runs. */
 export interface PlayedCode extends Pick<

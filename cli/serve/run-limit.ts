@@ -1,5 +1,5 @@
-import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
-import { HANG_MS } from '../../harness/workers/node-limits.ts';
+import { UserCodeError } from '../../framework/harness/user-code/user-code-error.ts';
+import { HANG_MS } from '../../framework/harness/workers/node-limits.ts';
 import { formatUs, type Monitor } from '../../sim/index.ts';
 
 /** The CPU time limit of one run, in ms. The main thread has validated the variable. */

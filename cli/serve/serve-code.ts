@@ -1,8 +1,12 @@
 /** Serves a page whose runs are computed by this process, with the user's code. */
 import { basename, resolve } from 'node:path';
-import { EDITS_PATH, REQUEST_PATH, type LocalRequest } from '../../report/live/protocol.ts';
-import { localPage } from '../../report/page/node-html-page.ts';
-import type { PlaygroundConfig } from '../../report/page/playground-config.ts';
+import {
+  EDITS_PATH,
+  REQUEST_PATH,
+  type LocalRequest,
+} from '../../framework/report/live/protocol.ts';
+import { localPage } from '../../framework/report/page/node-html-page.ts';
+import type { PlaygroundConfig } from '../../framework/report/page/playground-config.ts';
 import { servePage, type Endpoints } from './serve-page.ts';
 import { CodeRunner } from './code-runner.ts';
 import type { Survey } from './play-worker.ts';

@@ -1,8 +1,8 @@
-import { metricsFile } from '../../report/export/metrics-json.ts';
-import { metricsLines } from '../../report/text/metrics.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import { metricsFile } from '../../framework/report/export/metrics-json.ts';
+import { metricsLines } from '../../framework/report/text/metrics.ts';
+import type { JobReport } from '../../framework/harness/run/job.ts';
 import { print, printJson } from './output.ts';
-import { passDetails } from '../../report/text/pass.ts';
+import { passDetails } from '../../framework/report/text/pass.ts';
 
 /** Prints the metrics of a run, if they were collected, as tables or as one JSON object. */
 export function printMetrics({ metrics, result, overview }: JobReport, isJson: boolean): void {

@@ -1,4 +1,4 @@
-import { toJson } from '../../report/export/json.ts';
+import { toJson } from '../../framework/report/export/json.ts';
 
 /** Prints a line of results to stdout. Progress and warnings go to stderr instead. */
 export function print(text: string): void {

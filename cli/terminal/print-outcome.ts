@@ -1,8 +1,8 @@
-import type { JobReport } from '../../harness/run/job.ts';
-import { explainedOutcome } from '../../report/text/node-explained-failure.ts';
-import type { Shrinking } from '../../report/text/node-smaller-run.ts';
-import type { OutcomeOptions } from '../../report/text/outcome.ts';
-import { sizeText } from '../../report/text/shrink.ts';
+import type { JobReport } from '../../framework/harness/run/job.ts';
+import { explainedOutcome } from '../../framework/report/text/node-explained-failure.ts';
+import type { Shrinking } from '../../framework/report/text/node-smaller-run.ts';
+import type { OutcomeOptions } from '../../framework/report/text/outcome.ts';
+import { sizeText } from '../../framework/report/text/shrink.ts';
 import { Runs } from '../runs.ts';
 import { print, ProgressLine } from './output.ts';
 

@@ -1,17 +1,17 @@
 import { topics, type Topic, type Trace, type TraceRecord } from '../../sim/index.ts';
-import type { Recording } from '../../harness/record/recording.ts';
-import { periodicMessages } from '../../report/trace/periodic.ts';
-import { causesOf } from '../../report/trace/event-groups.ts';
-import { HeldState, type HeldGroup } from '../../report/trace/held-state.ts';
-import { statesAfter, type NodeState } from '../../report/trace/state-at.ts';
-import { eventLines, eventRecords } from '../../report/text/event.ts';
-import { stateLines } from '../../report/text/state.ts';
-import { tracePage } from '../../report/text/trace.ts';
-import { whyLines } from '../../report/text/why.ts';
-import { matches, type TraceFilter } from '../../report/trace/filter.ts';
-import { lastEventAt } from '../../report/step/run-events.ts';
-import { parseSpan } from '../../report/step/moment.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import type { Recording } from '../../framework/harness/record/recording.ts';
+import { periodicMessages } from '../../framework/report/trace/periodic.ts';
+import { causesOf } from '../../framework/report/trace/event-groups.ts';
+import { HeldState, type HeldGroup } from '../../framework/report/trace/held-state.ts';
+import { statesAfter, type NodeState } from '../../framework/report/trace/state-at.ts';
+import { eventLines, eventRecords } from '../../framework/report/text/event.ts';
+import { stateLines } from '../../framework/report/text/state.ts';
+import { tracePage } from '../../framework/report/text/trace.ts';
+import { whyLines } from '../../framework/report/text/why.ts';
+import { matches, type TraceFilter } from '../../framework/report/trace/filter.ts';
+import { lastEventAt } from '../../framework/report/step/run-events.ts';
+import { parseSpan } from '../../framework/report/step/moment.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /** The command-line options that select what to show of a trace. */
 export interface ViewOptions {

@@ -1,12 +1,12 @@
 /** The loop of `--watch`, which repeats a command after each change of the user's files. */
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
-import { findRoots } from '../../go/build/node-module.ts';
-import { isGoCode } from '../../go/wasm/node-loader.ts';
-import { reportEdit } from '../../harness/user-code/node-inputs.ts';
-import { userFile } from '../../harness/user-code/node-user-code.ts';
-import { clean, visible } from '../../report/text/fold.ts';
-import { exitCodeOfError, isUsage, UsageError } from '../../harness/judge/usage-error.ts';
+import { findRoots } from '../../framework/go/build/node-module.ts';
+import { isGoCode } from '../../framework/go/wasm/node-loader.ts';
+import { reportEdit } from '../../framework/harness/user-code/node-inputs.ts';
+import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
+import { clean, visible } from '../../framework/report/text/fold.ts';
+import { exitCodeOfError, isUsage, UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { FileWatch } from './file-watch.ts';
 import { stopProgress } from '../terminal/output.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type Peer } from '../../sim/index.ts';
 import type { ClerkOptions, KvClerk } from '../index.ts';
 import { makeReplicatedKvClerk, replicatedClerkRules } from './clerk.ts';

@@ -7,7 +7,7 @@ import {
   type Persister,
   type SubmitResult,
 } from '../../raft/index.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { LaterReply, World, type Env } from '../../sim/index.ts';
 import { makeReplicatedKvClerk } from './clerk.ts';
 import type { ReplicatedKvServer } from './contract.ts';

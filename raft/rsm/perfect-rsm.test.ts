@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type Env, type FaultAction } from '../../sim/index.ts';
 import { ListMachine } from '../testing/list-machine.ts';
 import { MemoryPersister } from '../testing/memory-persister.ts';

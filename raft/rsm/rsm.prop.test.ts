@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type Env } from '../../sim/index.ts';
 import { ListMachine } from '../testing/list-machine.ts';
 import { MemoryPersister } from '../testing/memory-persister.ts';

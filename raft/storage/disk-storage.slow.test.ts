@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskProfiles, World, type Env, type FaultAction } from '../../sim/index.ts';
 import type { Changes } from '../core/effects.ts';
 import { type Durable, NOTHING } from '../core/state.ts';

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import type { GetReply, KvClerk, PutOutcome } from '../../kvsrv/index.ts';
 import type { VersionedKvInput, VersionedKvOutput } from '../../porcupine-ts/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
-import { ScriptedNode } from '../../harness/workload/scripted-node.ts';
+import { MAX_CLIENTS } from '../../framework/harness/define/experiment-support.ts';
+import { ScriptedNode } from '../../framework/harness/workload/scripted-node.ts';
 import type { ClusterControls, Controls } from './controls.ts';
 import type { Session } from './session.ts';
 

@@ -1,11 +1,11 @@
 /** The faults and the clock, which the clusters of all labs have in common. */
 import { z } from 'zod';
 import type { Operation } from '../../porcupine-ts/index.ts';
-import type { Check } from '../../harness/judge/check.ts';
+import type { Check } from '../../framework/harness/judge/check.ts';
 import { toOperation } from '../../porcupine-ts/history/recorded.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { hashString, pack } from '../../sim/index.ts';
-import type { InjectedFault } from '../../harness/define/tester.ts';
+import type { InjectedFault } from '../../framework/harness/define/tester.ts';
 import { TestFaults, type Nodes } from './faults.ts';
 import type { Session } from './session.ts';
 

@@ -1,10 +1,13 @@
 /** Starts and ends the faults that a test asks for. `ClusterControls` documents the methods. */
-import { isCrash } from '../../harness/define/assumptions.ts';
-import type { InjectedFault } from '../../harness/define/tester.ts';
-import { resolveTargets, unknownTargetProblem } from '../../harness/experiment/targets.ts';
-import { groupsOf, otherSide, type Topology } from '../../harness/experiment/topology.ts';
-import { faultAction } from '../../harness/files/fault-file.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { isCrash } from '../../framework/harness/define/assumptions.ts';
+import type { InjectedFault } from '../../framework/harness/define/tester.ts';
+import {
+  resolveTargets,
+  unknownTargetProblem,
+} from '../../framework/harness/experiment/targets.ts';
+import { groupsOf, otherSide, type Topology } from '../../framework/harness/experiment/topology.ts';
+import { faultAction } from '../../framework/harness/files/fault-file.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { isConcrete, nodesOf } from '../../sim/faults/target.ts';
 import { PlanError, type FaultAction, type NodeTarget } from '../../sim/index.ts';
 import { checkArgument, type Session } from './session.ts';

@@ -1,16 +1,20 @@
 /** Defines the scenario `LAB/calls`, in which a test or its recording drives a lab's cluster. */
 import { z } from 'zod';
-import type { ParamsSchema } from '../../harness/define/params.ts';
-import { defineScenario, type Layers, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import type { ClusterDeclaration } from '../../harness/define/cluster.ts';
-import type { Check } from '../../harness/judge/check.ts';
+import type { ParamsSchema } from '../../framework/harness/define/params.ts';
+import {
+  defineScenario,
+  type Layers,
+  type Scenario,
+} from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { ClusterDeclaration } from '../../framework/harness/define/cluster.ts';
+import type { Check } from '../../framework/harness/judge/check.ts';
 import { withRules, type RuleList } from '../handout-rules.ts';
 import { enforceDeadlines, type Deadlines } from './deadlines.ts';
 import { Replay, type Recording } from './replay.ts';
 import { REVISION, Session, type Driver } from './session.ts';
-import { labWorld } from '../../harness/define/experiment-support.ts';
-import type { ScenarioTester } from '../../harness/run/scenario-tester.ts';
+import { labWorld } from '../../framework/harness/define/experiment-support.ts';
+import type { ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
 
 /** The result of a driven scenario's `setup`. */
 export interface Stage {

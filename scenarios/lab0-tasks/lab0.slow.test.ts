@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { labsOf } from '../../grade/grading.ts';
-import { packageFile } from '../../harness/files/node-package-file.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { labsOf } from '../../tools/grade/grading.ts';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 import { lab0 } from './pack.ts';
 import * as reference from './solutions.ts';

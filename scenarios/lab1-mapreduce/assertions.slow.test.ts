@@ -18,13 +18,13 @@ import { intermediateName } from '../../mapreduce/names.ts';
 import { encode } from '../../mapreduce/pairs.ts';
 import { packs } from '../catalogue.ts';
 import { lab1Edits } from '../testing/wrong-solutions/lab1.ts';
-import { Registry } from '../../harness/define/registry.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
 import {
   firstFailure,
   findDiscrepancies,
   withTitles,
   type BrokenCase,
-} from '../../testing/broken-code.ts';
+} from '../../tools/testing/broken-code.ts';
 import { bulkPorts } from './bulk.ts';
 
 const registry = new Registry(packs);

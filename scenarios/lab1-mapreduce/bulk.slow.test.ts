@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { World, type Env } from '../../sim/index.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { bulkApplication, bulkPorts, rack, replicated, storing } from './bulk.ts';
 
 const MB64 = 64_000_000;

@@ -1,6 +1,6 @@
 import { writeOnceRegisterModel } from '../../porcupine-ts/index.ts';
-import { linearizable } from '../../harness/judge/linearizable.ts';
-import type { Check } from '../../harness/judge/check.ts';
+import { linearizable } from '../../framework/harness/judge/linearizable.ts';
+import type { Check } from '../../framework/harness/judge/check.ts';
 
 /**
  * Exactly one attempt of a reduce task commits. A reader sees either no output or the complete one.

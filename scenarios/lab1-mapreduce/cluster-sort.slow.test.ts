@@ -3,9 +3,9 @@
  * such as the benefit of backup tasks, must also appear at this size.
  */
 import { describe, expect, test } from 'vitest';
-import type { JsonObject } from '../../harness/define/plan.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { runScenario } from '../../testing/index.ts';
+import type { JsonObject } from '../../framework/harness/define/plan.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { clusterSort } from './cluster-sort.ts';
 
 async function sorted(seed: number, params: JsonObject): Promise<RunResult> {

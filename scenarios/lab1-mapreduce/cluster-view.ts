@@ -12,7 +12,7 @@ import {
   type NodeState,
   type Panel,
   type RunSpec,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { AssignReply, Attempt } from '../../mapreduce/index.ts';
 import { dataPanel, MAX_TASKS } from './data-panel.ts';
 

@@ -1,5 +1,5 @@
-import { groupBy } from '../../harness/group-by.ts';
-import { byName } from '../../harness/lists.ts';
+import { groupBy } from '../../framework/harness/group-by.ts';
+import { byName } from '../../framework/harness/lists.ts';
 import {
   fileServer,
   makeCoordinator,
@@ -19,7 +19,7 @@ import {
   type WorkerHost,
 } from '../../mapreduce/index.ts';
 import type { Env, World } from '../../sim/index.ts';
-import type { Tester } from '../../harness/define/tester.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
 import { DirectOutputs } from './direct-outputs.ts';
 import { Timeline } from './timeline.ts';
 import { readOutput, recordedFiles } from './recorded-files.ts';

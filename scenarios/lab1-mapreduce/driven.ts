@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { invertedIndex, wordCount, type Application, type Split } from '../../mapreduce/index.ts';
 import { pairsOf } from '../../mapreduce/user-code.ts';
 import type { Env } from '../../sim/index.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { Controls, type ClusterControls } from '../driven/controls.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { checkArgument, type Session } from '../driven/session.ts';

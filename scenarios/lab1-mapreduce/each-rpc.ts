@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { lasting } from '../../harness/search/durations.ts';
-import { RPC_FAULTS, RpcFaults } from '../../harness/workload/rpc-faults.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { lasting } from '../../framework/harness/search/durations.ts';
+import { RPC_FAULTS, RpcFaults } from '../../framework/harness/workload/rpc-faults.ts';
 import { wordCount, type MakeApplication } from '../../mapreduce/index.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, mapReduceLayers } from './cluster.ts';

@@ -1,10 +1,13 @@
 /** Sizes a MapReduce job for the time of an experiment. */
 import { z } from 'zod';
-import { settableMs } from '../../harness/define/phases.ts';
-import { labWorld, type ExperimentSupport } from '../../harness/define/experiment-support.ts';
-import type { JsonObject } from '../../harness/define/plan.ts';
-import { sum } from '../../harness/sum.ts';
-import { MAX_TIME_MS } from '../../harness/experiment/settings.ts';
+import { settableMs } from '../../framework/harness/define/phases.ts';
+import {
+  labWorld,
+  type ExperimentSupport,
+} from '../../framework/harness/define/experiment-support.ts';
+import type { JsonObject } from '../../framework/harness/define/plan.ts';
+import { sum } from '../../framework/harness/sum.ts';
+import { MAX_TIME_MS } from '../../framework/harness/experiment/settings.ts';
 
 /** The maximum number of generated input files. A longer job gets longer tasks instead. */
 export const MAX_FILES = 5000;

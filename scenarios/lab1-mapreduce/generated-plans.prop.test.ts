@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import { bearableKinds, clientIntents, faultActions, plans } from '../../testing/index.ts';
-import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import { bearableKinds, clientIntents, faultActions, plans } from '../../tools/testing/index.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../../tools/testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const shared = registry.scenario('mapreduce/chaos-shared');

@@ -1,5 +1,5 @@
-import { throughPhases, type Phases } from '../../harness/define/phases.ts';
-import type { Tester } from '../../harness/define/tester.ts';
+import { throughPhases, type Phases } from '../../framework/harness/define/phases.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
 import type { Cluster } from './cluster.ts';
 
 /**

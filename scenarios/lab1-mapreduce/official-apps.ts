@@ -1,5 +1,9 @@
-import type { Tester } from '../../harness/define/tester.ts';
-import { AWKWARD_KEYS, AWKWARD_VALUES, labInput } from '../../harness/workload/awkward-inputs.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import {
+  AWKWARD_KEYS,
+  AWKWARD_VALUES,
+  labInput,
+} from '../../framework/harness/workload/awkward-inputs.ts';
 import {
   wordCount,
   type Application,

@@ -1,5 +1,5 @@
-import { definePack } from '../../harness/define/define-pack.ts';
-import type { Pack } from '../../harness/define/pack.ts';
+import { definePack } from '../../framework/harness/define/define-pack.ts';
+import type { Pack } from '../../framework/harness/define/pack.ts';
 import { anyDuration } from './any-duration.ts';
 import { growth } from './growth.ts';
 import { unsynced } from './unsynced.ts';
@@ -19,7 +19,7 @@ import { mapReduceViews } from './views.ts';
 import { withRules } from '../handout-rules.ts';
 import { lab1Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { isWorker } from './cluster.ts';
 import { isFinishedTask } from './timeline.ts';
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import type { Span } from '../../harness/define/span.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan } from '../../harness/run/run-plan.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import type { Span } from '../../framework/harness/define/span.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan } from '../../framework/harness/run/run-plan.ts';
 
 const scenario = new Registry(packs).scenario('mapreduce/chaos-local');
 

@@ -1,7 +1,7 @@
 import type { Application, Split } from '../../mapreduce/index.ts';
 import type { Env } from '../../sim/index.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import type { Span } from '../../harness/define/span.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { Span } from '../../framework/harness/define/span.ts';
 
 type Recorder = Pick<Tester<unknown, unknown>, 'span' | 'reveal' | 'world'>;
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Application } from '../../mapreduce/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan, type Run } from '../../harness/run/run-plan.ts';
-import type { ReadInput } from '../../harness/run/scenario-tester.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan, type Run } from '../../framework/harness/run/run-plan.ts';
+import type { ReadInput } from '../../framework/harness/run/scenario-tester.ts';
 
 const registry = new Registry(packs);
 

@@ -17,10 +17,10 @@ import {
 } from '../../mapreduce/index.ts';
 import { textLinesOf } from '../../mapreduce/apps/lines.ts';
 import { PlanError, type Env } from '../../sim/index.ts';
-import { phaseFields, settableMs } from '../../harness/define/phases.ts';
-import { withDefaults, type ParamsSchema } from '../../harness/define/params.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
+import { phaseFields, settableMs } from '../../framework/harness/define/phases.ts';
+import { withDefaults, type ParamsSchema } from '../../framework/harness/define/params.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
 import { drawJobChaos } from './chaos-plan.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, FILES, mapReduceLayers } from './cluster.ts';
@@ -34,9 +34,12 @@ import {
   WORKERS,
 } from './experiment.ts';
 import { throughJobPhases } from './job-phases.ts';
-import { assumptionsBrokenBy, type BrokenAssumption } from '../../harness/define/assumptions.ts';
-import type { ClusterDeclaration } from '../../harness/define/cluster.ts';
-import type { Plan } from '../../harness/define/plan.ts';
+import {
+  assumptionsBrokenBy,
+  type BrokenAssumption,
+} from '../../framework/harness/define/assumptions.ts';
+import type { ClusterDeclaration } from '../../framework/harness/define/cluster.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
 import { JOB_LIMIT_MS, jobCluster } from './declaration.ts';
 
 /** Only this many keys per worker take time, so that reduce tasks stay short for any input. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { keysOf } from '../../harness/workload/keyed.ts';
-import { runScenario } from '../../testing/index.ts';
+import { keysOf } from '../../framework/harness/workload/keyed.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { kvAnyRequest } from './any-request.ts';
 import { kvLayers } from './cluster.ts';
 

@@ -1,6 +1,6 @@
-import { finishWithoutStall } from '../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { putAtAnyVersion } from '../../harness/workload/versioned-kv.ts';
+import { finishWithoutStall } from '../../framework/harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { putAtAnyVersion } from '../../framework/harness/workload/versioned-kv.ts';
 import { kvIsLinearizable } from './checks.ts';
 import { addRecordedClerk, addServer, kvLayers } from './cluster.ts';
 

@@ -1,5 +1,5 @@
-import type { BrokenAssumption } from '../../harness/define/assumptions.ts';
-import type { Plan } from '../../harness/define/plan.ts';
+import type { BrokenAssumption } from '../../framework/harness/define/assumptions.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { FaultAction, NodeTarget } from '../../sim/index.ts';
 
 /**

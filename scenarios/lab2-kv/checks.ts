@@ -4,10 +4,10 @@ import {
   versionedKvLabModel,
   versionedKvModel,
 } from '../../porcupine-ts/index.ts';
-import { linearizable } from '../../harness/judge/linearizable.ts';
-import type { Check } from '../../harness/judge/check.ts';
-import { hasCourseRules } from '../../harness/define/params.ts';
-import { canGiveUp } from '../../harness/workload/clients.ts';
+import { linearizable } from '../../framework/harness/judge/linearizable.ts';
+import type { Check } from '../../framework/harness/judge/check.ts';
+import { hasCourseRules } from '../../framework/harness/define/params.ts';
+import { canGiveUp } from '../../framework/harness/workload/clients.ts';
 import { explainWrongError } from './wrong-error.ts';
 
 const inAll: Check = linearizable(versionedKvModel, {

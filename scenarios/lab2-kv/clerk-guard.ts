@@ -6,8 +6,8 @@ import type {
   PutOutcome,
 } from '../../kvsrv/index.ts';
 import type { Env, Peer } from '../../sim/index.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { checkedResult } from '../../harness/judge/checked-result.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
 
 type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'skipCheck' | 'world'>;
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { kvServer, serverPorts, serverRules } from '../../kvsrv/index.ts';
 import { crashPointsOf, type FaultAction } from '../../sim/index.ts';
-import type { Implementation } from '../../harness/define/implementation.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan, type Run, type RunOptions } from '../../harness/run/run-plan.ts';
+import type { Implementation } from '../../framework/harness/define/implementation.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan, type Run, type RunOptions } from '../../framework/harness/run/run-plan.ts';
 import { SERVER } from './cluster.ts';
 import { observers } from '../stricter.ts';
 import { kvChaos } from './kv-chaos.ts';

@@ -1,16 +1,16 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import { Registry } from '../../harness/define/registry.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
 import {
   bearableKinds,
   clientIntents,
   faultActions,
   plans,
   type CodeUnderTest,
-} from '../../testing/index.ts';
-import { drawing, eachKind, passing, ActivityTotals } from '../../testing/passing-plans.ts';
+} from '../../tools/testing/index.ts';
+import { drawing, eachKind, passing, ActivityTotals } from '../../tools/testing/passing-plans.ts';
 
 const registry = new Registry(packs);
 const kv = registry.scenario('kv/chaos');

@@ -1,6 +1,10 @@
 import type { Env } from '../../sim/index.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { expectBoundedGrowth, randomText, storedBytes } from '../../harness/workload/growth.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import {
+  expectBoundedGrowth,
+  randomText,
+  storedBytes,
+} from '../../framework/harness/workload/growth.ts';
 import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 
 const VALUE_BYTES = 1000;

@@ -3,12 +3,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Trace, traceLevels, type TraceRecord } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
-import { parsePlan } from '../../harness/files/plan-file.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan } from '../../harness/run/run-plan.ts';
+import { parsePlan } from '../../framework/harness/files/plan-file.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan } from '../../framework/harness/run/run-plan.ts';
 
 const registry = new Registry(packs);
 const chaos = fc.constantFrom('kv/chaos', 'lock/chaos');

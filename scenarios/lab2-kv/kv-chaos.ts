@@ -1,19 +1,23 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { oneRunIn, seen } from '../../harness/judge/probes.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { oneRunIn, seen } from '../../framework/harness/judge/probes.ts';
 import { kvIsLinearizable } from './checks.ts';
-import { finishAfterHealing, phaseFields, settableMs } from '../../harness/define/phases.ts';
-import { keysOf, readBack } from '../../harness/workload/keyed.ts';
+import {
+  finishAfterHealing,
+  phaseFields,
+  settableMs,
+} from '../../framework/harness/define/phases.ts';
+import { keysOf, readBack } from '../../framework/harness/workload/keyed.ts';
 import {
   addKvClient,
   drawGetsAndPuts,
   kvExperiment,
   readsField,
-} from '../../harness/workload/versioned-kv.ts';
+} from '../../framework/harness/workload/versioned-kv.ts';
 import { BUDGET, drawCrashPoints, drawKvChaos, drawWithoutCrashes } from './chaos-plan.ts';
 import { addRecordedClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
-import { MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
+import { MAX_CLIENTS } from '../../framework/harness/define/experiment-support.ts';
 import { kvCluster } from './declaration.ts';
 import { duplicatedPuts } from './assumptions.ts';
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { KvClerk, KvLayers } from '../../kvsrv/index.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { rulesField } from '../../harness/define/params.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { rulesField } from '../../framework/harness/define/params.ts';
 import { stricter } from '../stricter.ts';
 import { ClerkGuard } from './clerk-guard.ts';
 import { addServer, kvLayers, SERVER } from './cluster.ts';

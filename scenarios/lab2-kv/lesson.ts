@@ -5,7 +5,7 @@ import type {
   Lesson,
   Move,
   RunSpec,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { PutArgs, PutReply } from '../../kvsrv/index.ts';
 import { scriptedClient } from './cluster-view.ts';
 

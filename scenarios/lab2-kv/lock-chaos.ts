@@ -1,14 +1,18 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { finishAfterHealing, phaseFields, settableMs } from '../../harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import {
+  finishAfterHealing,
+  phaseFields,
+  settableMs,
+} from '../../framework/harness/define/phases.ts';
 import { BUDGET, drawKvChaos, drawWithoutCrashes } from './chaos-plan.ts';
-import type { Probe } from '../../harness/judge/check.ts';
+import type { Probe } from '../../framework/harness/judge/check.ts';
 import { chaosProbes, networkProbes } from './chaos-probes.ts';
 import { lockIsExclusive } from './checks.ts';
 import { addClerk, addServer, kvLayers, SERVER } from './cluster.ts';
 import { addHolders, drawHolderPauses, drawHolds } from './hold-in-turn.ts';
 import { holder } from './recorded-lock.ts';
-import { labWorld, MAX_CLIENTS } from '../../harness/define/experiment-support.ts';
+import { labWorld, MAX_CLIENTS } from '../../framework/harness/define/experiment-support.ts';
 import { kvCluster } from './declaration.ts';
 import { withLocks } from '../clusters.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { KvClerk, KvLayers, Lock, MakeLock } from '../../kvsrv/index.ts';
-import { hintOn } from '../../grade/grading.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { hintOn } from '../../tools/grade/grading.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 
 const registry = new Registry(packs);

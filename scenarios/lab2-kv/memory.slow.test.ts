@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { summarise } from '../../harness/sweep/tally.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan } from '../../harness/run/run-plan.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { summarise } from '../../framework/harness/sweep/tally.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan } from '../../framework/harness/run/run-plan.ts';
 
 const registry = new Registry(packs);
 const NAME = 'kv/memory-many-clerks';

@@ -1,6 +1,6 @@
-import { definePack } from '../../harness/define/define-pack.ts';
-import type { Pack } from '../../harness/define/pack.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
+import { definePack } from '../../framework/harness/define/define-pack.ts';
+import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { lockAnyOutcome } from './any-outcome.ts';
 import { kvAnyRequest } from './any-request.ts';
 import { kvGrowth } from './growth.ts';

@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest';
 import type { FaultAction } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { expectCompletePlan, planned } from '../testing/complete-plan.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan, type Run } from '../../harness/run/run-plan.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan, type Run } from '../../framework/harness/run/run-plan.ts';
 
 const registry = new Registry(packs);
 

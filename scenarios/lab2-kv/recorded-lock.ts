@@ -1,8 +1,8 @@
 import type { KvClerk, KvLayers, Lock } from '../../kvsrv/index.ts';
 import type { Env, World } from '../../sim/index.ts';
-import type { Selector } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { tracedResult } from '../../harness/record/layer-call.ts';
+import type { Selector } from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { tracedResult } from '../../framework/harness/record/layer-call.ts';
 
 /**
  * Creates a lock of the implementation under test, and records its use for the mutual exclusion

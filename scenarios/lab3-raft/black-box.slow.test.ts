@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { makeRaft, type MakeRaft, type RaftLayers } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
 import type { FaultAction, Peer } from '../../sim/index.ts';
-import type { Implementation } from '../../harness/define/implementation.ts';
+import type { Implementation } from '../../framework/harness/define/implementation.ts';
 import { userModules } from '../node-catalogue.ts';
-import { packageFile } from '../../harness/files/node-package-file.ts';
-import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
-import { overSeeds } from '../../testing/over-seeds.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { loadUserCode } from '../../framework/harness/user-code/node-user-code.ts';
+import { overSeeds } from '../../tools/testing/over-seeds.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { raftChaos } from './chaos/chaos.ts';
 
 const SLOW = { timeout: 600_000 };

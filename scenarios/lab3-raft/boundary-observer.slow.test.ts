@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { problemOf } from '../../harness/run/check-condition.ts';
+import { problemOf } from '../../framework/harness/run/check-condition.ts';
 import type { Persister, Raft, RaftView } from '../../raft/index.ts';
 import type { World } from '../../sim/index.ts';
 import { BoundaryObserver, type ObserverHost } from './boundary-observer.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ClusterState } from '../../harness/index.ts';
+import type { ClusterState } from '../../framework/harness/index.ts';
 import { electionPanel, type RaftFields } from './cluster-view.ts';
 import { raftWords } from './message-labels.ts';
 

@@ -11,7 +11,7 @@ import {
   type Panel,
   type QuorumCounter,
   type StoredEntry,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { RequestVoteArgs, RequestVoteReply, Role } from '../../raft/index.ts';
 
 /** The fields of a Raft server's state that are published for the cluster diagram. */

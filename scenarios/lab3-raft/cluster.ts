@@ -1,4 +1,4 @@
-import { describeStep } from '../../harness/define/view.ts';
+import { describeStep } from '../../framework/harness/define/view.ts';
 import {
   applier,
   DamagedState,
@@ -16,8 +16,8 @@ import {
   type StartResult,
 } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
-import type { Selector } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
+import type { Selector } from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
 import { beyondCourse } from '../stricter.ts';
 import { Watch, type Promises } from './invariants/watch.ts';
 import { BlackBoxJudge } from './black-box.ts';

@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import type { Command, ServerState, StartResult } from '../../raft/index.ts';
-import { MAX_SERVERS } from '../../harness/define/experiment-support.ts';
-import { TESTER } from '../../harness/run/scenario-tester.ts';
+import { MAX_SERVERS } from '../../framework/harness/define/experiment-support.ts';
+import { TESTER } from '../../framework/harness/run/scenario-tester.ts';
 import { Controls, knownNodes, type ClusterControls } from '../driven/controls.ts';
 import { unlessPaused, waitForLeader } from '../driven/leader.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 import { lab3Rules } from './rules.ts';
 import { raftCluster } from './declaration.ts';
-import { settableMs } from '../../harness/define/phases.ts';
+import { settableMs } from '../../framework/harness/define/phases.ts';
 import type { Session } from '../driven/session.ts';
 import { brokenTiming, timingFields } from './timing.ts';
 

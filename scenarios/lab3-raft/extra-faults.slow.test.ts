@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { raftOf, raftPorts, raftRules } from '../../raft/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import { isAsExpected, type RunResult } from '../../harness/judge/result.ts';
-import type { Layers } from '../../harness/define/scenario.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import type { Layers } from '../../framework/harness/define/scenario.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { ALSO, type Also } from './extra-faults.ts';
 
 const registry = new Registry(packs);

@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { makeRaft, type MakeRaft, type RaftLayers } from '../../raft/index.ts';
 import { Trace, type Env } from '../../sim/index.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { wordsOf } from '../../explain/trace/words.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { wordsOf } from '../../framework/explain/trace/words.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { Official } from './assertions.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan } from '../../harness/run/run-plan.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan } from '../../framework/harness/run/run-plan.ts';
 import { registry } from '../testing/caught.ts';
 
 // Version 0.4.0 printed these digests for `run <scenario> --seed 2 --clocks ntp`.

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { fleet } from '../../harness/define/fleet.ts';
-import { settableMs } from '../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
+import { fleet } from '../../framework/harness/define/fleet.ts';
+import { settableMs } from '../../framework/harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
 import {
   type AppendEntriesArgs,
   makeRaft,

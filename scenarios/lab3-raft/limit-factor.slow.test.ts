@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { makeRaft, type MakeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { lab3 } from './pack.ts';
 
 /** A Raft that neither admits to being the leader nor accepts commands for the first 20 s. */

@@ -1,4 +1,9 @@
-import type { LastEntry, MessagesView, MessageLabel, Sent } from '../../harness/define/view.ts';
+import type {
+  LastEntry,
+  MessagesView,
+  MessageLabel,
+  Sent,
+} from '../../framework/harness/define/view.ts';
 import type {
   AppendEntriesArgs,
   AppendEntriesReply,

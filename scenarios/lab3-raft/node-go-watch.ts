@@ -1,5 +1,5 @@
-import type { WatchInvariants } from '../../go/wasm/raft-fields/invariant-watch.ts';
-import { problemOf } from '../../harness/run/check-condition.ts';
+import type { WatchInvariants } from '../../framework/go/wasm/raft-fields/invariant-watch.ts';
+import { problemOf } from '../../framework/harness/run/check-condition.ts';
 import { checkClasses } from '../check-classes.ts';
 import { Watch } from './invariants/watch.ts';
 import { Voters } from './scripted/voters.ts';

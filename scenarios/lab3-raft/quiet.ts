@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { phaseFields, settableMs } from '../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import { viewField } from '../../harness/define/params.ts';
+import { phaseFields, settableMs } from '../../framework/harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import { viewField } from '../../framework/harness/define/params.ts';
 import { drawAppends } from './chaos/chaos-plan.ts';
 import { logIsLinearizable, throughChaos } from './chaos/chaos.ts';
 import { Cluster, leader, raftLayers } from './cluster.ts';

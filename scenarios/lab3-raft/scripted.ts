@@ -1,9 +1,13 @@
 import { z } from 'zod';
 import type { RaftLayers } from '../../raft/index.ts';
-import type { Decisions } from '../../harness/define/plan.ts';
-import { defineScenario, type DrawStream, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { viewField } from '../../harness/define/params.ts';
+import type { Decisions } from '../../framework/harness/define/plan.ts';
+import {
+  defineScenario,
+  type DrawStream,
+  type Scenario,
+} from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { viewField } from '../../framework/harness/define/params.ts';
 import { limitFactorField, Official } from './assertions.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 import { promises, type Promises } from './invariants/watch.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { makeRaft, type StartResult } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { lab3 } from './pack.ts';
 
 const rejoin = new Registry([lab3]).scenario('raft/rejoin');

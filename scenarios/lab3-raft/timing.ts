@@ -1,7 +1,7 @@
 /** The parameters that change the timeouts of the reference Raft. */
 import { z } from 'zod';
-import type { BrokenAssumption } from '../../harness/define/assumptions.ts';
-import type { Plan } from '../../harness/define/plan.ts';
+import type { BrokenAssumption } from '../../framework/harness/define/assumptions.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
 import { raftOf, raftPorts, type MakeRaft } from '../../raft/index.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { PlanError } from '../../sim/index.ts';

@@ -6,7 +6,7 @@ import type { Watch } from './invariants/watch.ts';
 import type { BlackBoxJudge } from './black-box.ts';
 import { BoundaryObserver, type ObserverHost } from './boundary-observer.ts';
 import type { StartCheck } from './start-check.ts';
-import { checkedResult } from '../../harness/judge/checked-result.ts';
+import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
 
 export interface Watchers {
   /** Receives all messages, and checks the invariants on servers that expose a view. */

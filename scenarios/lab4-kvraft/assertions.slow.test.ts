@@ -33,10 +33,10 @@ import {
 } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import type { Verdict } from '../../harness/judge/verdict.ts';
-import { findDiscrepancies, withTitles, type BrokenCase } from '../../testing/broken-code.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import type { Verdict } from '../../framework/harness/judge/verdict.ts';
+import { findDiscrepancies, withTitles, type BrokenCase } from '../../tools/testing/broken-code.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 
 const registry = new Registry(packs);
 

@@ -6,9 +6,9 @@ import { describe, expect, test } from 'vitest';
 import { makeRaft, type ApplyMessage, type MakeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import { overSeeds } from '../../testing/over-seeds.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import { overSeeds } from '../../tools/testing/over-seeds.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('kvraft/chaos-3');

@@ -5,7 +5,7 @@ import {
   type Panel,
   type RunSpec,
   type StoredEntry,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { clientLook, keyRequests, scriptedClient } from '../lab2-kv/cluster-view.ts';
 import { logGrid, narrateRaft, raftLook, type RaftFields } from '../lab3-raft/cluster-view.ts';
 

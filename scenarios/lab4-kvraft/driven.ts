@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { MAX_SERVERS } from '../../harness/define/experiment-support.ts';
+import { MAX_SERVERS } from '../../framework/harness/define/experiment-support.ts';
 import { clientsField, kvClients, type KvService } from '../driven/clients.ts';
 import { Controls } from '../driven/controls.ts';
 import { waitForLeader } from '../driven/leader.ts';

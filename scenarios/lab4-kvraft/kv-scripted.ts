@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { viewField, hasCourseRules, rulesField } from '../../harness/define/params.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { viewField, hasCourseRules, rulesField } from '../../framework/harness/define/params.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { addKvServers, type KvReplicas, replicatedKvLayers } from './cluster.ts';
 import { ScriptedClient } from './scripted-client.ts';

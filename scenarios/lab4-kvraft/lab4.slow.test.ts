@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { JsonObject } from '../../harness/define/plan.ts';
+import type { JsonObject } from '../../framework/harness/define/plan.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
 

@@ -1,9 +1,9 @@
 /** Observers of the contract between a replicated state machine and its state machine. */
-import type { Tester } from '../../harness/define/tester.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
 import type { MakeRaft, RsmHost, StateMachine } from '../../raft/index.ts';
 import { pack } from '../../sim/index.ts';
 import { excerptsAtDifference } from './quotes.ts';
-import { traceLayerCall } from '../../harness/record/layer-call.ts';
+import { traceLayerCall } from '../../framework/harness/record/layer-call.ts';
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'world'>;
 

@@ -1,7 +1,7 @@
-import { definePack } from '../../harness/define/define-pack.ts';
-import type { Pack } from '../../harness/define/pack.ts';
+import { definePack } from '../../framework/harness/define/define-pack.ts';
+import type { Pack } from '../../framework/harness/define/pack.ts';
 import { RAFT_NAMES } from '../../raft/rpc-names.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { rsmAnyRaft, rsmAnySnapshot } from './any-raft/any-raft.ts';
 import { kvRaftGrowth } from './scripted/growth.ts';
 import { kvStuckLeader } from './scripted/stuck-leader.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Trace } from '../../sim/index.ts';
-import { overSeeds, runScenario } from '../../testing/index.ts';
+import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { lab4 } from './pack.ts';
 
 const chaos = lab4.scenarios.find(({ name }) => name === 'kvraft/chaos-3')!;

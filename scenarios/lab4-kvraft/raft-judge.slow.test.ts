@@ -3,9 +3,9 @@ import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../kvsrv/index.ts';
 import { makeRaft } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { addKvServers, replicatedKvLayers, type KvReplicas } from './cluster.ts';
 
 type Run = Tester<unknown, ReplicatedKvLayers>;

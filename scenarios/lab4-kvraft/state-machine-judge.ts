@@ -1,4 +1,4 @@
-import { subjectOfRecords } from '../../harness/judge/subject.ts';
+import { subjectOfRecords } from '../../framework/harness/judge/subject.ts';
 import {
   carryOut,
   type MakeRsm,
@@ -8,14 +8,14 @@ import {
   type SubmitResult,
 } from '../../raft/index.ts';
 import { hashString, pack } from '../../sim/index.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import type { RowChange } from '../../harness/define/view.ts';
-import { traceLayerCall } from '../../harness/record/layer-call.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import type { RowChange } from '../../framework/harness/define/view.ts';
+import { traceLayerCall } from '../../framework/harness/record/layer-call.ts';
 import { MutationObserver, RestoreObserver } from './machine-contract.ts';
 import { brief, excerptsAtDifference } from './quotes.ts';
-import { jsonText, valueText } from '../../harness/value-text.ts';
+import { jsonText, valueText } from '../../framework/harness/value-text.ts';
 import { canonicalJson, isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
-import { checkedResult } from '../../harness/judge/checked-result.ts';
+import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,

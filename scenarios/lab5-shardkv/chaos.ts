@@ -1,13 +1,17 @@
 import { z } from 'zod';
 import { shardOf } from '../../shardkv/index.ts';
-import { phaseFields, settableMs, throughPhases } from '../../harness/define/phases.ts';
-import { DEPOSITIONS } from '../../harness/define/plan.ts';
-import { oneRunIn, withFault } from '../../harness/judge/probes.ts';
-import { defineScenario, type Scenario, type Selector } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { loadField } from '../../harness/workload/follow-faults.ts';
-import { keysOf } from '../../harness/workload/keyed.ts';
-import { addKvClient, readsField } from '../../harness/workload/versioned-kv.ts';
+import { phaseFields, settableMs, throughPhases } from '../../framework/harness/define/phases.ts';
+import { DEPOSITIONS } from '../../framework/harness/define/plan.ts';
+import { oneRunIn, withFault } from '../../framework/harness/judge/probes.ts';
+import {
+  defineScenario,
+  type Scenario,
+  type Selector,
+} from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { loadField } from '../../framework/harness/workload/follow-faults.ts';
+import { keysOf } from '../../framework/harness/workload/keyed.ts';
+import { addKvClient, readsField } from '../../framework/harness/workload/versioned-kv.ts';
 import { chaosIsLinearizable } from '../lab4-kvraft/chaos/chaos-check.ts';
 import {
   brokenStoreAssumptions,
@@ -30,7 +34,7 @@ import {
   MAX_CLIENTS,
   MAX_OPERATIONS,
   MAX_SERVERS,
-} from '../../harness/define/experiment-support.ts';
+} from '../../framework/harness/define/experiment-support.ts';
 import { shardCluster } from './declaration.ts';
 import { timingFields } from '../lab3-raft/timing.ts';
 import { shardExperiment } from './experiment.ts';

@@ -6,7 +6,7 @@ import {
   type OwnedShard,
   type RunSpec,
   type ShardOwners,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { shardOf, type Gid, type ShardView } from '../../shardkv/index.ts';
 import {
   clientLook,

@@ -26,8 +26,8 @@ import {
   SHARDS,
 } from '../../shardkv/index.ts';
 import type { Env } from '../../sim/index.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { recordedClerk } from '../../harness/workload/versioned-kv.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { recordedClerk } from '../../framework/harness/workload/versioned-kv.ts';
 import { ClerkGuard } from '../lab2-kv/clerk-guard.ts';
 import { type Booted, Replicas } from '../lab4-kvraft/replicas.ts';
 import { tracedClerk } from '../lab2-kv/recorded-lock.ts';
@@ -38,10 +38,10 @@ import { CtrlerObserver } from './ctrler-observer.ts';
 import { FirstConfigGate } from './first-config.ts';
 import { Ownership } from './ownership.ts';
 import type { StepsUnderWay } from './ctrler-steps.ts';
-import { describeStep } from '../../harness/define/view.ts';
+import { describeStep } from '../../framework/harness/define/view.ts';
 import type { ShardChange } from './cluster-view.ts';
 import { ShardTimeline } from './shard-timeline.ts';
-import { checkedResult } from '../../harness/judge/checked-result.ts';
+import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
 
 /** The layers of lab 5, plus those of labs 2 and 4 that store the configurations. */
 export type Lab5Layers = ShardLayers &

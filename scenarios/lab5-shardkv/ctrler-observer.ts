@@ -1,5 +1,5 @@
-import { tracedResult } from '../../harness/record/layer-call.ts';
-import type { Tester } from '../../harness/define/tester.ts';
+import { tracedResult } from '../../framework/harness/record/layer-call.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
 import {
   type ConfigNum,
   type CtrlerRequestListener,
@@ -9,7 +9,7 @@ import {
   type ShardConfig,
   type ShardCtrler,
 } from '../../shardkv/index.ts';
-import { valueText } from '../../harness/value-text.ts';
+import { valueText } from '../../framework/harness/value-text.ts';
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'skipCheck' | 'world'>;
 

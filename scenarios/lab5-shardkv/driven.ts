@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { gidsOf, joined, left, shardOf, SHARDS, type ShardConfig } from '../../shardkv/index.ts';
-import { UsageError } from '../../harness/judge/usage-error.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { kvClients, oneAtATime, type KvService } from '../driven/clients.ts';
 import { Controls } from '../driven/controls.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';

@@ -1,11 +1,11 @@
 /** The load and the reconfigurations of an experiment on lab 5. */
-import type { ExperimentSupport } from '../../harness/define/experiment-support.ts';
-import type { ClientPlan, Intent } from '../../harness/define/plan.ts';
-import { spreadOver } from '../../harness/experiment/load.ts';
-import type { NamedChange } from '../../harness/experiment/settings.ts';
-import { groupBy } from '../../harness/group-by.ts';
-import { fleet } from '../../harness/define/fleet.ts';
-import { isReader } from '../../harness/workload/versioned-kv.ts';
+import type { ExperimentSupport } from '../../framework/harness/define/experiment-support.ts';
+import type { ClientPlan, Intent } from '../../framework/harness/define/plan.ts';
+import { spreadOver } from '../../framework/harness/experiment/load.ts';
+import type { NamedChange } from '../../framework/harness/experiment/settings.ts';
+import { groupBy } from '../../framework/harness/group-by.ts';
+import { fleet } from '../../framework/harness/define/fleet.ts';
+import { isReader } from '../../framework/harness/workload/versioned-kv.ts';
 import { shardOf } from '../../shardkv/index.ts';
 import type { Random } from '../../sim/index.ts';
 import { replicatedExperiment, type StoreParams } from '../lab4-kvraft/chaos/chaos-run.ts';

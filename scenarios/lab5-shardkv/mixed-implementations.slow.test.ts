@@ -5,12 +5,12 @@
  */
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import type { Implementation } from '../../harness/define/implementation.ts';
-import { Registry } from '../../harness/define/registry.ts';
+import type { Implementation } from '../../framework/harness/define/implementation.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
 import { userModules } from '../node-catalogue.ts';
-import { packageFile } from '../../harness/files/node-package-file.ts';
-import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
-import { runScenario } from '../../testing/index.ts';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { loadUserCode } from '../../framework/harness/user-code/node-user-code.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 
 const registry = new Registry(packs);
 const code = loadUserCode(packageFile('examples/shardkv-async.ts'), userModules);

@@ -1,5 +1,5 @@
-import { definePack } from '../../harness/define/define-pack.ts';
-import type { Pack } from '../../harness/define/pack.ts';
+import { definePack } from '../../framework/harness/define/define-pack.ts';
+import type { Pack } from '../../framework/harness/define/pack.ts';
 import { RAFT_NAMES } from '../../raft/rpc-names.ts';
 import { shardChaos } from './chaos.ts';
 import { bugs } from './bugs/bugs.ts';

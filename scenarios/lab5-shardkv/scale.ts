@@ -1,14 +1,22 @@
 import { z } from 'zod';
 import { joined } from '../../shardkv/index.ts';
 import type { Env, Random } from '../../sim/index.ts';
-import { settableMs } from '../../harness/define/phases.ts';
-import type { ClientPlan, Intent } from '../../harness/define/plan.ts';
-import { defineScenario, type DrawStream, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { drawClients } from '../../harness/workload/clients.ts';
-import { runKeyed } from '../../harness/workload/keyed.ts';
-import { drawGetsAndPuts, getAndPut, kvIntent } from '../../harness/workload/versioned-kv.ts';
-import { oneRunIn } from '../../harness/judge/probes.ts';
+import { settableMs } from '../../framework/harness/define/phases.ts';
+import type { ClientPlan, Intent } from '../../framework/harness/define/plan.ts';
+import {
+  defineScenario,
+  type DrawStream,
+  type Scenario,
+} from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { drawClients } from '../../framework/harness/workload/clients.ts';
+import { runKeyed } from '../../framework/harness/workload/keyed.ts';
+import {
+  drawGetsAndPuts,
+  getAndPut,
+  kvIntent,
+} from '../../framework/harness/workload/versioned-kv.ts';
+import { oneRunIn } from '../../framework/harness/judge/probes.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { waitForConvergence } from './convergence.ts';
 import { isCtrler } from './chaos-plan.ts';

@@ -11,11 +11,11 @@ import {
   type ShardConfig,
   type ShardCtrler,
 } from '../../shardkv/index.ts';
-import type { Plan } from '../../harness/define/plan.ts';
-import { defineScenario, type Scenario } from '../../harness/define/scenario.ts';
-import type { Tester } from '../../harness/define/tester.ts';
-import { viewField, hasCourseRules, rulesField } from '../../harness/define/params.ts';
-import { ScriptedNode } from '../../harness/workload/scripted-node.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { viewField, hasCourseRules, rulesField } from '../../framework/harness/define/params.ts';
+import { ScriptedNode } from '../../framework/harness/workload/scripted-node.ts';
 import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import {
   type Attempt,
@@ -26,8 +26,8 @@ import {
   STORES,
 } from './cluster.ts';
 import { speedTestNetwork, stricter } from '../stricter.ts';
-import { valueText } from '../../harness/value-text.ts';
-import { checkedResult } from '../../harness/judge/checked-result.ts';
+import { valueText } from '../../framework/harness/value-text.ts';
+import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
 
 type Run = Tester<unknown, Lab5Layers>;
 

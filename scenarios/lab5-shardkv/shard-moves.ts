@@ -5,7 +5,7 @@ import {
   type GroupClerk,
   type ShardConfig,
 } from '../../shardkv/index.ts';
-import type { Tester } from '../../harness/define/tester.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
 
 /**
  * Counts shard moves. A move can be observed in a server's shard state, in a group's reply to a

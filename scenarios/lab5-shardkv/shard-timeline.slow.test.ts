@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { ShardView } from '../../shardkv/index.ts';
 import { packs } from '../catalogue.ts';
-import type { JsonObject } from '../../harness/define/plan.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import type { Span } from '../../harness/define/span.ts';
-import { timelineText } from '../../report/text/timeline.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan, type Run } from '../../harness/run/run-plan.ts';
+import type { JsonObject } from '../../framework/harness/define/plan.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import type { Span } from '../../framework/harness/define/span.ts';
+import { timelineText } from '../../framework/report/text/timeline.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan, type Run } from '../../framework/harness/run/run-plan.ts';
 import { ShardTimeline } from './shard-timeline.ts';
 
 const registry = new Registry(packs);

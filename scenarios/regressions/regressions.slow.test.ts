@@ -1,15 +1,15 @@
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/run/job.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { compareWithSaved } from '../../harness/regression/saved-failure.ts';
+import { compareWithSaved } from '../../framework/harness/regression/saved-failure.ts';
 import { describe, expect, test } from 'vitest';
-import { falseLines } from '../../explain/testing/false-lines.ts';
+import { falseLines } from '../../framework/explain/testing/false-lines.ts';
 import { packs } from '../catalogue.ts';
-import { parseRegression } from '../../harness/files/regression-file.ts';
-import { Registry } from '../../harness/define/registry.ts';
+import { parseRegression } from '../../framework/harness/files/regression-file.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
 import { userModules } from '../node-catalogue.ts';
-import { Target } from '../../harness/run/node-target.ts';
-import type { Plan } from '../../harness/define/plan.ts';
+import { Target } from '../../framework/harness/run/node-target.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
 
 const registry = new Registry(packs);
 

@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { parsePlan } from '../../harness/files/plan-file.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan } from '../../harness/run/run-plan.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { parsePlan } from '../../framework/harness/files/plan-file.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan } from '../../framework/harness/run/run-plan.ts';
 import { registry } from './caught.ts';
 
 /** Scenarios that the plan replay tests skip, because they measure the heap and are slow. */

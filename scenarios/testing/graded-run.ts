@@ -1,9 +1,9 @@
-import type { Implementation } from '../../harness/define/implementation.ts';
-import type { JsonObject } from '../../harness/define/plan.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { gradedTests, type GradedTest } from '../../grade/grading.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import type { Implementation } from '../../framework/harness/define/implementation.ts';
+import type { JsonObject } from '../../framework/harness/define/plan.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { gradedTests, type GradedTest } from '../../tools/grade/grading.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { packs } from '../catalogue.ts';
 import { courseLayers } from '../lab-components.ts';
 import { registry } from './caught.ts';

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { type Implementation, withBug } from '../../harness/define/implementation.ts';
-import type { KnownBug } from '../../harness/define/known-bug.ts';
-import type { Pack } from '../../harness/define/pack.ts';
-import { packageFile } from '../../harness/files/node-package-file.ts';
-import { loadUserCode } from '../../harness/user-code/node-user-code.ts';
-import { runScenario } from '../../testing/run-scenario.ts';
+import { type Implementation, withBug } from '../../framework/harness/define/implementation.ts';
+import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
+import type { Pack } from '../../framework/harness/define/pack.ts';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { loadUserCode } from '../../framework/harness/user-code/node-user-code.ts';
+import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { userModules } from '../node-catalogue.ts';
 import { type Change, withChanges } from '../source-changes.ts';
 

@@ -1,12 +1,12 @@
 /** Test helpers that run a lab scenario on a few seeds and check its results and activity. */
 import { expect } from 'vitest';
-import type { JsonObject } from '../../harness/define/plan.ts';
-import type { RunResult } from '../../harness/judge/result.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { Target } from '../../harness/run/node-target.ts';
-import type { SweepSummary } from '../../harness/sweep/summary.ts';
-import { summarise } from '../../harness/sweep/tally.ts';
-import { runReference } from '../../testing/broken-code.ts';
+import type { JsonObject } from '../../framework/harness/define/plan.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { Target } from '../../framework/harness/run/node-target.ts';
+import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
+import { summarise } from '../../framework/harness/sweep/tally.ts';
+import { runReference } from '../../tools/testing/broken-code.ts';
 import { userModules } from '../node-catalogue.ts';
 import { registry } from './caught.ts';
 

@@ -1,11 +1,11 @@
-import { withBug } from '../../harness/define/implementation.ts';
-import { Registry } from '../../harness/define/registry.ts';
-import type { Scenario } from '../../harness/define/scenario.ts';
-import { coverageOf } from '../../harness/experiment/coverage.ts';
-import { parseExperiment, type Settings } from '../../harness/experiment/settings.ts';
-import { makePlan, type PlanOverrides } from '../../harness/run/make-plan.ts';
-import { nodeHost } from '../../harness/run/node-host.ts';
-import { runPlan, type Run } from '../../harness/run/run-plan.ts';
+import { withBug } from '../../framework/harness/define/implementation.ts';
+import { Registry } from '../../framework/harness/define/registry.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { coverageOf } from '../../framework/harness/experiment/coverage.ts';
+import { parseExperiment, type Settings } from '../../framework/harness/experiment/settings.ts';
+import { makePlan, type PlanOverrides } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan, type Run } from '../../framework/harness/run/run-plan.ts';
 import { packs } from '../catalogue.ts';
 
 export const registry: Registry = new Registry(packs);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { clockProfile, clockProfiles, World, type ClockProfile } from '../index.ts';
 import type { Env, FaultAction } from '../index.ts';
 

@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskProfiles, World, type Content, type Disk } from '../index.ts';
 
 /** Number of cases that fast-check generates. Assertions on test coverage scale with it. */

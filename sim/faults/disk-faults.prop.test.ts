@@ -1,7 +1,7 @@
 /** Checks that removing one disk fault from a plan changes only the effects of that fault. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import {
   diskProfiles,
   nodesOf,

@@ -1,6 +1,6 @@
 /** Checks what a node observes under each disk fault, and that the effect ends with the fault. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import {
   describeFault,
   DiskError,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type Env, type FaultAction } from '../index.ts';
 
 /** Ways to wait for a timeout of 300 ms. */

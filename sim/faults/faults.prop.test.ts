@@ -1,7 +1,7 @@
 /** Properties of runs with arbitrary faults, and of pairs of runs that differ in one fault. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { Trace, World, type Env, type FaultAction, type Host, type NodeTarget } from '../index.ts';
 import type { TraceRecord, WorldOptions, WorldPlan } from '../index.ts';
 import { linksOf } from './message-rule.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { describeFault, PlanError, Trace, World, type FaultAction } from '../index.ts';
 
 function makeWorld(faults: readonly FaultAction[], trace?: Trace): World {

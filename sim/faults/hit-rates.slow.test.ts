@@ -1,6 +1,6 @@
 /** Checks the hit rates of probabilistic faults by counting over many messages with one seed. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
 
 const SENT = 20_000;

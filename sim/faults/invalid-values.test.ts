@@ -3,7 +3,7 @@
  * JavaScript or edited as JSON can have any value in any field.
  */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { faultKinds, PlanError, World, type FaultAction } from '../index.ts';
 
 /** One valid fault action of each kind, with all optional fields set. */

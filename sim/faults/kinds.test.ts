@@ -3,7 +3,7 @@
  * the fault from 25 to 65 ms, and with an open-ended fault that is healed or lifted at 65 ms.
  */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { faultKinds, hardwareByName, World, type Env, type FaultAction } from '../index.ts';
 
 /** Sets up nodes, and returns a function that reports what they observed. */

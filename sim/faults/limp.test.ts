@@ -3,7 +3,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { PlanError, World, type FaultAction, type WorldPlan } from '../index.ts';
 
 const limp = { id: 'l', kind: 'limp', atMs: 3, node: 'n0', factor: 30 } as const;

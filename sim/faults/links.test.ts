@@ -1,6 +1,6 @@
 /** Edge cases of link faults: partition shapes, held messages, and nodes added during a fault. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
 
 function makeWorld(faults: readonly FaultAction[]): World {

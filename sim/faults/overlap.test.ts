@@ -1,6 +1,6 @@
 /** Interactions of faults: two of a kind, a crash during a pause, and immune nodes. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
 
 function makeWorld(profile: string, faults: readonly FaultAction[]): World {

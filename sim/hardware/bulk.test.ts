@@ -1,6 +1,6 @@
 /** Tests bulk transfers: messages that declare an extra size in bytes without carrying the data. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { bulk, LaterReply, pack, Trace, World, type Env, type WorldPlan } from '../index.ts';
 
 const GIGABYTE = 1e9;

@@ -1,7 +1,7 @@
 /** Compares a node's steps and CPU work with a model that schedules them on k cores. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { IDEAL, type HardwareProfile } from './hardware-profile.ts';
 import { World } from '../index.ts';
 

@@ -1,6 +1,6 @@
 /** Tests the built-in hardware profiles, their validation, and that `ideal` has no effect. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { hardwareByName, hardwareProfiles, PlanError, Trace, World } from '../index.ts';
 import type { HardwareProfile, NodeOptions, WorldOptions } from '../index.ts';
 

@@ -1,6 +1,6 @@
 /** Tests how the hardware model delays and serialises a node's work. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import {
   bulk,
   diskProfiles,

@@ -1,6 +1,6 @@
 /** Tests the hardware metrics: wait times and utilisation. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import {
   RunMetrics,
   World,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { Kernel, World, type Env, type Owner, type RunLimits, type Timer } from '../index.ts';
 
 const owner = (id: string): Owner => ({

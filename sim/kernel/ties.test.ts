@@ -1,6 +1,6 @@
 /** Tests the order of simultaneous events, which is either FIFO or random. */
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type Ties } from '../index.ts';
 
 /** Each node sets three timers for each of ten instants. Returns the order in which they fire. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { describeFailure, World, type Env } from '../index.ts';
 
 async function failureOf(sleep: (env: Env) => unknown): Promise<string | undefined> {

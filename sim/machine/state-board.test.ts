@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { Trace, World, type Env, type Invariant } from '../index.ts';
 
 /** At most one leader in a term. */

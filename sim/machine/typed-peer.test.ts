@@ -1,6 +1,6 @@
 /** Tests type-checked calls. The type assertions are verified by `npm run check`. */
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { LaterReply, World } from '../index.ts';
 
 interface Shown {

@@ -2,7 +2,7 @@
  * Tests the `lan` profile, in which a failure is silent unless a machine refuses the connection.
  */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
 
 function makeWorld(faults: readonly FaultAction[] = []): World {

@@ -1,6 +1,6 @@
 /** Tests the labs' network from the caller's point of view. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import {
   LaterReply,
   pack,

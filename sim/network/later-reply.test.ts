@@ -1,6 +1,6 @@
 /** Tests handlers that reply in a later event without using promises. */
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { LaterReply, World, type FaultAction } from '../index.ts';
 
 /** Runs a server that replies after 50 ms, and a client that logs each outcome with its time. */

@@ -1,6 +1,6 @@
 /** Tests per-message overrides, and that messages share no memory. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { Trace, World, type MessageOverride, type WorldPlan } from '../index.ts';
 
 function makeWorld(plan: Partial<WorldPlan> = {}, trace?: Trace): World {

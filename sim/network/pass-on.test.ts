@@ -1,6 +1,6 @@
 /** Tests requests that are answered by a different node than the one that was called. */
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { type Env, type FaultAction, type ReplyToken, World, type WorldPlan } from '../index.ts';
 
 interface Told {

@@ -1,6 +1,6 @@
 /** Checks the statistics of each network profile over many messages with one seed. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { profiles, World } from '../index.ts';
 
 const SENT = 20_000;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type Env } from '../index.ts';
 
 /** Runs one node program and returns the lines that it logged. */

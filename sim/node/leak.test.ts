@@ -1,6 +1,6 @@
 import * as fs from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { describeFailure, InvariantViolation, World, type Env, type Program } from '../index.ts';
 
 const realTimeout = setTimeout;

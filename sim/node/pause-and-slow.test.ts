@@ -1,6 +1,6 @@
 /** Checks that the events of a paused or slow node wait, keep their order and run once. */
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type Env, type FaultAction, type Ties } from '../index.ts';
 
 const pause: FaultAction = { id: 'p', kind: 'pause', node: 'n', atMs: 15, untilMs: 60 };

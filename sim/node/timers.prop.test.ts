@@ -1,7 +1,7 @@
 /** Checks that no timer is lost, early or out of order under pauses, slowness and clock faults. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { World, type FaultAction } from '../index.ts';
 
 const anyTimes = fc

@@ -1,7 +1,7 @@
 /** Checks that removing a node or a fault from a run does not change any other random draws. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { Streams, Trace, World, type FaultAction } from '../index.ts';
 
 const clients = ['c0', 'c1', 'c2', 'c3'];

@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, type Scenario, type Tester } from '../../harness/index.ts';
+import {
+  defineScenario,
+  type Figure,
+  type Scenario,
+  type Tester,
+} from '../../framework/harness/index.ts';
 import type { AuroraEvent } from './contract.ts';
 import { CONTROL, serveControlPlane, serveInstance } from './instance.ts';
 import { type AuroraLayers, auroraLayers, peersOf, volumeOf, zoneOf } from './reference.ts';

@@ -15,8 +15,8 @@ import {
   type Transaction,
   transactionsAreSerializable,
   transfer,
-} from '../../harness/index.ts';
-import { oneRunIn } from '../../harness/judge/probes.ts';
+} from '../../framework/harness/index.ts';
+import { oneRunIn } from '../../framework/harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import type { AuroraEvent } from './contract.ts';
 import { runFailovers } from './failovers.ts';

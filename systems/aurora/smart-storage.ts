@@ -1,5 +1,11 @@
 /** The scenario of the part `smart-storage`, which measures what crosses the network (§3, §4.3). */
-import { expectBoundedGrowth, fleet, type Hint, type Step, Traffic } from '../../harness/index.ts';
+import {
+  expectBoundedGrowth,
+  fleet,
+  type Hint,
+  type Step,
+  Traffic,
+} from '../../framework/harness/index.ts';
 import { INITIAL_BALANCE, pageOf, type RedoRecord, type Volume } from './contract.ts';
 import { makeClient, REPLICAS, volumeOf, WRITERS } from './reference.ts';
 import type { AuroraScenario } from './scenarios.ts';

@@ -9,7 +9,7 @@ import {
   type Pack,
   refuseLong,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { maxRenewalMs } from '../parts/lease.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';

@@ -9,7 +9,7 @@ import {
   type FigurePoint,
   runsReference,
   type Scenario,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Block, Transaction } from './contract.ts';
 import { DishonestMiner } from './dishonest-miner.ts';

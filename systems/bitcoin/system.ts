@@ -7,8 +7,8 @@ import {
   type Pack,
   settableMs,
   type SystemEvent,
-} from '../../harness/index.ts';
-import { isTimedClient } from '../../harness/workload/follow-faults.ts';
+} from '../../framework/harness/index.ts';
+import { isTimedClient } from '../../framework/harness/workload/follow-faults.ts';
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { attack, attackFigure } from './attack.ts';
 import { bugs } from './bugs.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { makePlan } from '../../harness/run/make-plan.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { Trace } from '../../sim/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { IdealHash } from '../parts/ideal-hash.ts';
 import { Signatures } from '../parts/signatures.ts';
 import { testFake } from '../testing/fakes.ts';

@@ -4,7 +4,7 @@ import {
   type RunSpec,
   type Slider,
   multipleChoice,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
 import { challenge } from './challenge.ts';
 

@@ -1,7 +1,13 @@
 import { z } from 'zod';
-import { defineSystem, fleet, notFrom, type Pack, settableMs } from '../../harness/index.ts';
+import {
+  defineSystem,
+  fleet,
+  notFrom,
+  type Pack,
+  settableMs,
+} from '../../framework/harness/index.ts';
 import type { ShownBlock } from '../bitcoin/view.ts';
-import { hasAwkwardInputs } from '../../harness/workload/awkward-inputs.ts';
+import { hasAwkwardInputs } from '../../framework/harness/workload/awkward-inputs.ts';
 import { withBoundedChain } from '../bitcoin/long-runs.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints, type Resolver } from './contract.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Tester } from '../../harness/index.ts';
+import type { Tester } from '../../framework/harness/index.ts';
 import { Trace } from '../../sim/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { EMPTY_ROOT, hashChildren, type Sct, type TreeHead } from './contract.ts';
@@ -11,7 +11,7 @@ import { certificateTransparency } from './system.ts';
 import * as lazy from './testing/lazy.ts';
 import * as noGossip from './testing/no-gossip.ts';
 import { makeCaller } from './workload.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 
 testSystem(certificateTransparency);
 testFake(certificateTransparency, 'ct/split', noGossip);

@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, type Scenario, type Tester } from '../../harness/index.ts';
+import {
+  defineScenario,
+  type Figure,
+  type Scenario,
+  type Tester,
+} from '../../framework/harness/index.ts';
 import { hashLeaf } from './hashes.ts';
 import { MerkleTree } from './merkle.ts';
 import { type CtLayers, ctLayers } from './reference.ts';

@@ -7,7 +7,7 @@ import {
   type Pack,
   type Plan,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { clockProfileByName, type Env } from '../../sim/index.ts';
 import { bugs } from './bugs.ts';
 import type { AuditorConfig, Certificate, Sct } from './contract.ts';

@@ -3,7 +3,7 @@ import {
   clusterView,
   type MessagesView,
   type PackView,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 
 import type { Statements } from './auditor.ts';
 import type { Certificate, TreeHead } from './contract.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { overSeeds, runScenario } from '../../testing/index.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { throughput } from './figure.ts';
 import { chainReplication } from './system.ts';

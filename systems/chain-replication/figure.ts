@@ -6,7 +6,7 @@ import {
   fleet,
   runsReference,
   type Scenario,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { busy } from '../parts/busy.ts';
 import { firstMember, GroupClient, type Request } from '../parts/group-client.ts';

@@ -1,4 +1,9 @@
-import { CORRECT, type Lesson, longestWaitMs, multipleChoice } from '../../harness/index.ts';
+import {
+  CORRECT,
+  type Lesson,
+  longestWaitMs,
+  multipleChoice,
+} from '../../framework/harness/index.ts';
 import { challenge } from './challenge.ts';
 import { append, crashedMiddle, cutOffS2, run, slowLink } from './lesson-runs.ts';
 

@@ -11,7 +11,7 @@ import {
   settableMs,
   stringWorkload,
   textsAreLinearizable,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { maxRenewalMs } from '../parts/lease.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { GroupClient } from '../parts/group-client.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bugsOf } from '../../harness/define/pack.ts';
-import { overSeeds, runScenario } from '../../testing/index.ts';
+import { bugsOf } from '../../framework/harness/define/pack.ts';
+import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { hotKey, runTwice } from './figure.ts';

@@ -9,7 +9,7 @@ import {
   type SystemParams,
   type SystemScenario,
   type Transact,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { serveMachine } from '../parts/service.ts';
 import { partOf } from '../parts/transaction.ts';

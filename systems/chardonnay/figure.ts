@@ -6,7 +6,7 @@ import {
   type FigureCurve,
   type Scenario,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { ChardonnayClient } from './client.ts';
 import { layoutOf, replicasOf, startReplica, startStore } from './cluster.ts';

@@ -1,5 +1,11 @@
 /** Tests transactions whose keys depend on the values that they read. */
-import { bankModel, FIRST_BALANCE, fleet, linearizable, type Step } from '../../harness/index.ts';
+import {
+  bankModel,
+  FIRST_BALANCE,
+  fleet,
+  linearizable,
+  type Step,
+} from '../../framework/harness/index.ts';
 import type { ChardonnayScenario } from './cluster.ts';
 import type { Program } from './contract.ts';
 

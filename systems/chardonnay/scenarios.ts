@@ -5,8 +5,8 @@ import {
   seen,
   transactionsText,
   transfer,
-} from '../../harness/index.ts';
-import { oneRunIn } from '../../harness/judge/probes.ts';
+} from '../../framework/harness/index.ts';
+import { oneRunIn } from '../../framework/harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { type ChardonnayScenario, layoutOf, replicasOf } from './cluster.ts';
 import { clientCrashPoints, rangeCrashPoints } from './contract.ts';

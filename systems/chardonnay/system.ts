@@ -12,7 +12,7 @@ import {
   type Pack,
   roles,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import {

@@ -5,7 +5,7 @@ import {
   type FigureCurve,
   fleet,
   type Scenario,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { type Env, exponential } from '../../sim/index.ts';
 import type { RegisterConfig } from './contract.ts';
 import { registerLayers } from './reference.ts';

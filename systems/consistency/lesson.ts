@@ -5,7 +5,7 @@ import {
   multipleChoice,
   type RunSpec,
   type ClusterState,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 
 const run: RunSpec = { scenario: 'consistency/partition', seed: '1' };
 

@@ -5,7 +5,7 @@ import {
   type Intent,
   scriptedSessions,
   steadyRegions,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import { type CopsConfig, serverOf } from './contract.ts';
 import {

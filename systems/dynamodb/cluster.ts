@@ -12,7 +12,7 @@ import {
   type Tester,
   type Transact,
   type Witnessed,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import type { ServiceReplica } from '../parts/service.ts';
 import { partOf } from '../parts/transaction.ts';
@@ -21,7 +21,7 @@ import type { DynamoPartition, Outcome, ReadingEvent, Table } from './contract.t
 import { Ledger, type LedgerEvent, serveLedger } from './ledger.ts';
 import type { TableLayers } from './reference.ts';
 import { servePartition, type StorageEvent } from './storage-node.ts';
-import { checkedResult } from '../../harness/judge/checked-result.ts';
+import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
 
 /**
  * Any event that a node reports to the checks. A client reports `admitted` for each attempt that

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { makePlan } from '../../harness/run/make-plan.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import type { Env } from '../../sim/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { TableClient } from './client.ts';

@@ -7,7 +7,7 @@ import {
   inEachGroup,
   minorityOf,
   type Pack,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { serveTokens } from './admission.ts';
 import { decisionProblem } from './ledger.ts';

@@ -9,7 +9,7 @@ import {
   type MessagesView,
   type PackView,
   type Sent,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { PartitionSummary } from './contract.ts';
 import type { LedgerEvent } from './ledger.ts';
 import type {

@@ -12,7 +12,7 @@ import {
   type Transaction,
   transactionsAreSerializable,
   type Workload,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Random } from '../../sim/index.ts';
 import { isGet } from './cluster.ts';
 import { STALLED_MS } from './contract.ts';

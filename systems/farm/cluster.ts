@@ -6,7 +6,7 @@ import {
   type NodeContext,
   type Outage,
   type Transact,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { type Membership, nameOf, serveMembership } from '../parts/membership.ts';
 import { sumOf } from '../parts/transaction.ts';

@@ -3,9 +3,15 @@
  * A step that comes too early harms a client only if the right machines fail at that moment, but
  * these checks see it in every commit.
  */
-import { accounts, type Tester, Traffic, type Transaction, isRead } from '../../harness/index.ts';
+import {
+  accounts,
+  type Tester,
+  Traffic,
+  type Transaction,
+  isRead,
+} from '../../framework/harness/index.ts';
 import type { SentMessage } from '../../sim/index.ts';
-import { withReplacements } from '../../harness/workload/awkward-inputs.ts';
+import { withReplacements } from '../../framework/harness/workload/awkward-inputs.ts';
 import type { LockReply, WriteRecord } from './contract.ts';
 import type { Entry } from './logs.ts';
 import { initialReplicasOf, type Layout } from './manager.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { FIRST_BALANCE, type Tester } from '../../harness/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { FIRST_BALANCE, type Tester } from '../../framework/harness/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { type ClusterParams, connect, layoutOf } from './cluster.ts';
@@ -11,8 +11,8 @@ import type { FarmLayers } from './reference.ts';
 import { farm } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as noValidation from './testing/no-validation.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { bugsOf } from '../../harness/define/pack.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { bugsOf } from '../../framework/harness/define/pack.ts';
 
 const { scenarios, figures = [] } = farm;
 const quiet = scenarios.find(({ name }) => name === 'farm/quiet')!;

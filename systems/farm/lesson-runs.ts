@@ -1,5 +1,10 @@
 /** The runs, moves and helpers of the lesson and its challenge. */
-import { balanceRequest, type Lesson, type Move, transferRequest } from '../../harness/index.ts';
+import {
+  balanceRequest,
+  type Lesson,
+  type Move,
+  transferRequest,
+} from '../../framework/harness/index.ts';
 
 /**
  * In the lesson's run, key `k1` is in region r0 (on machines s0 and s1), and `k0` is in region r1

@@ -13,8 +13,8 @@ import {
   tellCrashes,
   Traffic,
   transfer,
-} from '../../harness/index.ts';
-import { oneRunIn } from '../../harness/judge/probes.ts';
+} from '../../framework/harness/index.ts';
+import { oneRunIn } from '../../framework/harness/judge/probes.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import { type ClusterParams, connectToSurvivor, layoutOf, outagesOf } from './cluster.ts';
 import {

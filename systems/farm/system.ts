@@ -8,7 +8,7 @@ import {
   type Pack,
   roles,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { maxRenewalMs } from '../parts/lease.ts';
 import { membershipProblem } from '../parts/membership.ts';
 import { bugs } from './bugs.ts';

@@ -10,7 +10,7 @@ import {
   type ShardOwners,
   type Tone,
   transfer,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { type ClusterParams, layoutOf } from './cluster.ts';
 import type {
   LockReply,

@@ -6,7 +6,7 @@ import {
   type Intent,
   nthMessage,
   Traffic,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { FaultAction, Random } from '../../sim/index.ts';
 import type { FileCall, FileReply } from './contract.ts';
 import { replayed, walk } from './fsck.ts';

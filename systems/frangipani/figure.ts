@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, fleet, type Scenario } from '../../harness/index.ts';
+import {
+  defineScenario,
+  type Figure,
+  fleet,
+  type Scenario,
+} from '../../framework/harness/index.ts';
 import { LOCKS } from './lock-service.ts';
 import { makeClient, serveMachine } from './machine.ts';
 import { PETAL } from './petal.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Env } from '../../sim/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import type { Block, Mount } from './contract.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Traffic } from '../../harness/system/traffic.ts';
-import { runScenario } from '../../testing/index.ts';
+import { Traffic } from '../../framework/harness/system/traffic.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { frangipani } from './system.ts';
 
 test("a server does not retransmit a write during its lease's margin", async () => {

@@ -8,7 +8,7 @@ import {
   type Pack,
   refuseLong,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import {

@@ -5,7 +5,7 @@ import {
   fleet,
   type Scenario,
   type Tester,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { GfsClient } from './client.ts';
 import type { GfsSettings } from './contract.ts';
 import { type GfsLayers, gfsLayers } from './reference.ts';

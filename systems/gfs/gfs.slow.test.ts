@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { defineScenario } from '../../harness/index.ts';
+import { defineScenario } from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { figure3 } from './figure.ts';
@@ -11,7 +11,7 @@ import { classifyRegions } from './regions.ts';
 import { gfs } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as noOrder from './testing/no-order.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 
 // The figure transfers 1 GB per client.
 testSystem(gfs, { seeds: 1, figures: { [figure3.name]: { set: { megabytes: 64 }, runs: 1 } } });

@@ -8,7 +8,7 @@ import {
   planChaos,
   type Scenario,
   throughPhases,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import {
   type Files,
   makeCoordinator,

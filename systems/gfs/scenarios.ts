@@ -10,8 +10,8 @@ import {
   seen,
   type SystemParams,
   type SystemScenario,
-} from '../../harness/index.ts';
-import { oneRunIn } from '../../harness/judge/probes.ts';
+} from '../../framework/harness/index.ts';
+import { oneRunIn } from '../../framework/harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import type { GfsEvent } from './contract.ts';
 import type { GfsObserver } from './invariants.ts';

@@ -10,7 +10,7 @@ import {
   settableMs,
   writesAreConsistent,
   writesAreDefined,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { families, REQUESTS_CHECK, rivalWrites } from './families.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { runScenario } from '../../testing/index.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { invariants } from './invariants.ts';
 import { grove } from './system.ts';

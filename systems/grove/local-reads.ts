@@ -1,5 +1,10 @@
 /** Checks from outside that a replica serves reads without any other node. */
-import { addTextClient, expectBoundedGrowth, type Hint, Traffic } from '../../harness/index.ts';
+import {
+  addTextClient,
+  expectBoundedGrowth,
+  type Hint,
+  Traffic,
+} from '../../framework/harness/index.ts';
 import type { GroveScenario } from './scenarios.ts';
 import { makeClient, serversOf } from './workload.ts';
 

@@ -8,7 +8,7 @@ import {
   replicatedKinds,
   settableMs,
   textsAreLinearizable,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { maxRenewalMs } from '../parts/lease.ts';
 import { clockProfile, type NodeOptions } from '../../sim/index.ts';
 import { bugs } from './bugs.ts';

@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, fleet, type Scenario } from '../../harness/index.ts';
+import {
+  defineScenario,
+  type Figure,
+  fleet,
+  type Scenario,
+} from '../../framework/harness/index.ts';
 import { lambdaLayers } from './reference.ts';
 import { type Code, FOUR_OF_FIVE, serveStripes, type Zone } from './zone.ts';
 

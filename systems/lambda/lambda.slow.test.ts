@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Tester } from '../../harness/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import type { Tester } from '../../framework/harness/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { callOrigin } from './call-origin.ts';

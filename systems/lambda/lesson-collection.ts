@@ -1,4 +1,4 @@
-import { CORRECT, type Lesson, type Move, multipleChoice } from '../../harness/index.ts';
+import { CORRECT, type Lesson, type Move, multipleChoice } from '../../framework/harness/index.ts';
 import { runOf } from './lesson-runs.ts';
 import { publish, start } from './workload.ts';
 

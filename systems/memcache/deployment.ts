@@ -5,7 +5,7 @@ import {
   regionNames,
   type Site,
   type SystemParams,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { MemcacheConfig, Region, WebServerConfig } from './contract.ts';
 
 export type MemcacheParams = SystemParams<

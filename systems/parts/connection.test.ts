@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { defineScenario } from '../../harness/index.ts';
+import { defineScenario } from '../../framework/harness/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { Connections } from './connection.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { type Env, World } from '../../sim/index.ts';
 import { type Member, participate } from './member.ts';
 import { serveMembership } from './membership.ts';

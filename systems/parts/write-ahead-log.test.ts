@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nodeHost } from '../../harness/run/node-host.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { type FaultAction, World } from '../../sim/index.ts';
 import { WriteAheadLog } from './write-ahead-log.ts';
 

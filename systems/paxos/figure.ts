@@ -6,7 +6,7 @@ import {
   runsReference,
   type Scenario,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { PaxosPeer } from './contract.ts';
 import { PaxosObserver } from './invariants.ts';

@@ -2,7 +2,7 @@
  * Checks the safety conditions of *Paxos Made Simple* §2.2 and §2.3 against the events that peers
  * report.
  */
-import type { EventInvariant, EventSource, Tester } from '../../harness/index.ts';
+import type { EventInvariant, EventSource, Tester } from '../../framework/harness/index.ts';
 import { isMajority } from './consensus.ts';
 import {
   compareProposalNumbers as compare,

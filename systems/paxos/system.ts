@@ -6,7 +6,7 @@ import {
   type Pack,
   stringWorkload,
   textsAreLinearizable,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { bugs } from './bugs.ts';
 import { CLIENT_TIMEOUT_MS, connectToStore, servePeer } from './clients.ts';
 import type { PaxosPeer } from './contract.ts';

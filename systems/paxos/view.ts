@@ -8,7 +8,7 @@ import {
   type PackView,
   type Sent,
   type Tone,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Messages, MessageType } from './consensus.ts';
 import {
   compareProposalNumbers as compare,

@@ -15,10 +15,10 @@ import {
   type Workload,
   remainingIntents,
   withSameValue,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { ILLEGAL, type Model } from '../../porcupine-ts/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { withReplacements } from '../../harness/workload/awkward-inputs.ts';
+import { withReplacements } from '../../framework/harness/workload/awkward-inputs.ts';
 import { connectToStore, proposeValue } from './clients.ts';
 import type { PaxosLayers } from './reference.ts';
 

@@ -5,7 +5,7 @@ import {
   runsReference,
   type Scenario,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { PbftObserver, replicasOf } from './cluster.ts';
 import { pbftLayers } from './reference.ts';

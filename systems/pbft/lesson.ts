@@ -4,7 +4,7 @@ import {
   type Lesson,
   type RunSpec,
   multipleChoice,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { challenge } from './challenge.ts';
 import type { Lie } from './liar.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { bugsOf } from '../../harness/define/pack.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { overSeeds, runScenario } from '../../testing/index.ts';
+import { bugsOf } from '../../framework/harness/define/pack.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import type { Signatures } from '../parts/signatures.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';

@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import { anyOf, defineSystem, type Pack, settableMs, stringWorkload } from '../../harness/index.ts';
+import {
+  anyOf,
+  defineSystem,
+  type Pack,
+  settableMs,
+  stringWorkload,
+} from '../../framework/harness/index.ts';
 import { bugs } from './bugs.ts';
 import { PbftObserver, replicasOf } from './cluster.ts';
 import { crashPoints } from './contract.ts';

@@ -1,4 +1,4 @@
-import type { Hint } from '../../harness/index.ts';
+import type { Hint } from '../../framework/harness/index.ts';
 import { MAJORITY_CHECK } from './episode-run.ts';
 import { RAFT_CHECKS } from '../../raft/check-names.ts';
 

@@ -1,4 +1,10 @@
-import type { Challenge, ClusterState, Lesson, RunSpec, Slider } from '../../harness/index.ts';
+import type {
+  Challenge,
+  ClusterState,
+  Lesson,
+  RunSpec,
+  Slider,
+} from '../../framework/harness/index.ts';
 import type { RequestVoteReply } from '../../raft/index.ts';
 import type { Outcome } from './contract.ts';
 import { START_MS } from './scenarios.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Tester } from '../../harness/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import type { Tester } from '../../framework/harness/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import type { Outcome } from './contract.ts';
@@ -9,7 +9,7 @@ import { lazyLayers } from './testing/lazy.ts';
 import * as plainRaft from './testing/plain-raft.ts';
 import { raftBeyond } from './system.ts';
 import { type ChangeRequest, EPISODES, makeAdministrator, type RaftParams } from './workload.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 
 testSystem(raftBeyond, { seeds: 1, firstSeeds: { RB15: 4 } });
 testFake(raftBeyond, 'raft-beyond/cheap-reads', plainRaft);

@@ -1,4 +1,9 @@
-import { CORRECT, type Lesson, type Slider, multipleChoice } from '../../harness/index.ts';
+import {
+  CORRECT,
+  type Lesson,
+  type Slider,
+  multipleChoice,
+} from '../../framework/harness/index.ts';
 import { challenge } from './challenge.ts';
 import { reuse, run } from './lesson-runs.ts';
 

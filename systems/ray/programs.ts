@@ -2,7 +2,12 @@
  * The application programs that run on Ray, and a sequential interpreter that computes their
  * expected results.
  */
-import { callTask, type Job, type JobOutcome, type JobPrograms } from '../../harness/index.ts';
+import {
+  callTask,
+  type Job,
+  type JobOutcome,
+  type JobPrograms,
+} from '../../framework/harness/index.ts';
 import type { Future, TaskContext, TaskSpec, Value } from './contract.ts';
 import { randomTask } from './random-program.ts';
 import type { Call, Steps } from './task-function.ts';

@@ -7,7 +7,7 @@ import {
   type PackView,
   taskGraphPanel,
   type TaskRun,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { TaskSpec } from './contract.ts';
 import { type Address, type Envelope, nodeOf } from './session.ts';
 

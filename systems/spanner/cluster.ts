@@ -9,7 +9,7 @@ import {
   type SystemScenario,
   type Tester,
   type Transact,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import { partOf, type Step } from '../parts/transaction.ts';
 import { type CommittedTransaction, SpannerClient } from './client.ts';

@@ -8,7 +8,7 @@ import {
   type Scenario,
   settableMs,
   type Tester,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { clockProfileByName, type Env } from '../../sim/index.ts';
 import { connect, replicasOf, startReplica, universeOf } from './cluster.ts';
 import { SpannerObserver } from './observer.ts';

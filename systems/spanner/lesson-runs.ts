@@ -1,5 +1,10 @@
 /** The runs, moves and helpers of the lesson and its challenge. */
-import { balanceRequest, type Lesson, type Move, transferRequest } from '../../harness/index.ts';
+import {
+  balanceRequest,
+  type Lesson,
+  type Move,
+  transferRequest,
+} from '../../framework/harness/index.ts';
 
 /**
  * The lesson's run has two groups of one replica each. With this seed, the clock of group g0 is

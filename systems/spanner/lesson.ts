@@ -1,4 +1,9 @@
-import { completedOperations, CORRECT, type Lesson, multipleChoice } from '../../harness/index.ts';
+import {
+  completedOperations,
+  CORRECT,
+  type Lesson,
+  multipleChoice,
+} from '../../framework/harness/index.ts';
 import { challenge } from './challenge.ts';
 import { lateOutcome, readK1, run, sendTransfer } from './lesson-runs.ts';
 

@@ -1,4 +1,9 @@
-import type { EventSource, Tester, TransactionState, Witnessed } from '../../harness/index.ts';
+import type {
+  EventSource,
+  Tester,
+  TransactionState,
+  Witnessed,
+} from '../../framework/harness/index.ts';
 import type { SpannerClient } from './client.ts';
 import type { Outcome, SpannerEvent, SpannerReplica, Universe } from './contract.ts';
 

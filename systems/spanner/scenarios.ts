@@ -10,8 +10,8 @@ import {
   seen,
   tellCrashes,
   transfer,
-} from '../../harness/index.ts';
-import { oneRunIn } from '../../harness/judge/probes.ts';
+} from '../../framework/harness/index.ts';
+import { oneRunIn } from '../../framework/harness/judge/probes.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { connect, type Params, replicasOf, type SpannerScenario, universeOf } from './cluster.ts';
 import { crashPoints } from './contract.ts';

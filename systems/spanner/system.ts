@@ -12,7 +12,7 @@ import {
   replicatedKinds,
   roles,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { figure5Reads, zoneFailure } from './availability.ts';
 import { bugs } from './bugs.ts';

@@ -1,5 +1,11 @@
 /** Draws the versions that each leader stores, and the time up to which it can serve reads. */
-import type { ClusterState, DataCell, DataRow, NodeState, Panel } from '../../harness/index.ts';
+import type {
+  ClusterState,
+  DataCell,
+  DataRow,
+  NodeState,
+  Panel,
+} from '../../framework/harness/index.ts';
 import type { CommitRequest } from './contract.ts';
 import type { Vote } from './coordinator.ts';
 import type { RevealedCommit } from './observer.ts';

@@ -1,5 +1,10 @@
 import { z } from 'zod';
-import { defineScenario, type Figure, fleet, type Scenario } from '../../harness/index.ts';
+import {
+  defineScenario,
+  type Figure,
+  fleet,
+  type Scenario,
+} from '../../framework/harness/index.ts';
 import type { Rdd, SparkDriver } from './contract.ts';
 import { computePartition } from './functions.ts';
 import { regression, runProgram } from './programs.ts';

@@ -5,7 +5,7 @@ import {
   type SystemScenario,
   type TaskMonitor,
   Traffic,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { SparkLayers } from './reference.ts';
 import type { SparkParams } from './scenarios.ts';
 

@@ -8,7 +8,7 @@ import {
   type SystemScenario,
   type TaskMonitor,
   type Tester,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { SparkConfig } from './contract.ts';
 import type { SparkLayers } from './reference.ts';
 

@@ -6,7 +6,7 @@ import {
   type PackView,
   type Panel,
   taskGraphPanel,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Location, Task, TaskResult } from './messages.ts';
 import { pagesPanel } from './pages-panel.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Tester } from '../../harness/index.ts';
-import { overSeeds, runScenario } from '../../testing/index.ts';
+import type { Tester } from '../../framework/harness/index.ts';
+import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { Client } from './client.ts';
 import type { Grant, SundrClientConfig } from './contract.ts';
@@ -8,7 +8,7 @@ import { sundrLayers, type SundrLayers } from './reference.ts';
 import { sundr } from './system.ts';
 import * as lazy from './testing/lazy.ts';
 import { makeApplication } from './workload.ts';
-import { bugsOf } from '../../harness/define/pack.ts';
+import { bugsOf } from '../../framework/harness/define/pack.ts';
 
 testSystem(sundr);
 

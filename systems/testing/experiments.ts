@@ -1,5 +1,5 @@
-import { healingMs } from '../../harness/experiment/load.ts';
-import type { Run } from '../../harness/run/run-plan.ts';
+import { healingMs } from '../../framework/harness/experiment/load.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 
 /** The names of the systems of the reading list. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Layers } from '../../harness/define/scenario.ts';
-import { hintOn } from '../../grade/grading.ts';
-import type { Pack } from '../../harness/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import type { Layers } from '../../framework/harness/define/scenario.ts';
+import { hintOn } from '../../tools/grade/grading.ts';
+import type { Pack } from '../../framework/harness/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 
 /**
  * Tests that a fake, which avoids the protocol, fails an essential check in a graded scenario.

@@ -1,6 +1,10 @@
-import type { Figure, Pack } from '../../harness/index.ts';
-import { type MeasuredCurve, measuredCurves, runsOf } from '../../report/figure/measured.ts';
-import { runScenario } from '../../testing/index.ts';
+import type { Figure, Pack } from '../../framework/harness/index.ts';
+import {
+  type MeasuredCurve,
+  measuredCurves,
+  runsOf,
+} from '../../framework/report/figure/measured.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 
 /**
  * Runs a figure's scenario in the current thread, with the seeds that `faultlab figure` uses, and

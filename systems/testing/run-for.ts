@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { defineScenario, type Tester } from '../../harness/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { defineScenario, type Tester } from '../../framework/harness/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 
 /** Runs the nodes that `setup` adds on a steady network, and asserts that none of them throws. */
 export async function runFor(

@@ -1,13 +1,13 @@
 /** Defines the standard tests for a system's scenarios, known bugs and figures. */
 import { expect, test } from 'vitest';
-import { bugsOf } from '../../harness/define/pack.ts';
-import type { JsonObject } from '../../harness/define/plan.ts';
-import type { Figure, FigureCurve, Pack, Scenario } from '../../harness/index.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import { overSeeds, runScenario } from '../../testing/index.ts';
-import { catchBug } from '../../testing/prove-bug.ts';
+import { bugsOf } from '../../framework/harness/define/pack.ts';
+import type { JsonObject } from '../../framework/harness/define/plan.ts';
+import type { Figure, FigureCurve, Pack, Scenario } from '../../framework/harness/index.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { overSeeds, runScenario } from '../../tools/testing/index.ts';
+import { catchBug } from '../../tools/testing/prove-bug.ts';
 import { measureFigure } from './measure-figure.ts';
-import { isExpected } from '../../report/figure/measured.ts';
+import { isExpected } from '../../framework/report/figure/measured.ts';
 
 /** Options of {@link testSystem}. Keep a system's tests under ten seconds. */
 export interface SystemTestOptions {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { compare } from './compare.ts';
 
 test('all systems execute the same transactions without violating an invariant', async () => {

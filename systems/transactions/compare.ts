@@ -15,7 +15,7 @@ import {
   type Tester,
   type TransactionState,
   transactionsAreSerializable,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { chardonnay } from '../chardonnay/system.ts';
 import { isGet, type TableObserver } from '../dynamodb/cluster.ts';

@@ -1,4 +1,8 @@
-import { type Challenge, type ClusterState, completedOperations } from '../../harness/index.ts';
+import {
+  type Challenge,
+  type ClusterState,
+  completedOperations,
+} from '../../framework/harness/index.ts';
 import { crashCoordinator, dropCommit, run, sendTransfer } from './lesson-runs.ts';
 
 /** Returns true if a worker has been in this state. */

@@ -7,7 +7,7 @@ import {
   type SystemParams,
   type SystemScenario,
   type Transact,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { sumOf } from '../parts/transaction.ts';
 import { TransactionClient } from './client.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { overSeeds, runScenario } from '../../testing/index.ts';
+import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { measureFigure } from '../testing/measure-figure.ts';

@@ -9,7 +9,7 @@ import {
   recordedTransact,
   type Scenario,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Disk, Env, FaultAction } from '../../sim/index.ts';
 import { connect, coordinatorGroups, startCoordinator, startWorker } from './cluster.ts';
 import { allOrNothing, CommitObserver } from './invariants.ts';

@@ -18,7 +18,7 @@ import {
   shardingHint,
   type Tester,
   transfer,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import {
   type ClusterParams,
   type CommitScenario,

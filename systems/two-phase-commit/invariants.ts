@@ -10,7 +10,7 @@ import {
   type TransactionState,
   witnessed,
   type Witnessed,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { CommitEvent, CommitWorker, Outcome } from './contract.ts';
 

@@ -1,5 +1,10 @@
 /** The runs, moves and helpers of the lesson and its challenge. */
-import { type ClusterState, type Lesson, type Move, transferRequest } from '../../harness/index.ts';
+import {
+  type ClusterState,
+  type Lesson,
+  type Move,
+  transferRequest,
+} from '../../framework/harness/index.ts';
 
 /**
  * The lesson's run has one coordinator and two workers. Worker `w1` stores key `k0`, and `w0`

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { repeatingClient, transfer } from '../../harness/index.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
+import { repeatingClient, transfer } from '../../framework/harness/index.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import type { FaultAction } from '../../sim/index.ts';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { twoPhaseCommit } from './system.ts';
 
 const paxosCommit = twoPhaseCommit.scenarios.find(({ name }) => name === '2pc/paxos-commit')!;

@@ -1,4 +1,4 @@
-import type { EventInvariant } from '../../harness/index.ts';
+import type { EventInvariant } from '../../framework/harness/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 import type { FtHost, HostEvent, HostRole } from './contract.ts';
 

@@ -11,7 +11,7 @@ import {
   roles,
   type SystemParams,
   type SystemScenario,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { AimedFaults, FaultAction } from '../../sim/index.ts';
 import { lossyChannel } from './bugs.ts';
 import { crashPoints, type HostEvent } from './contract.ts';

@@ -6,7 +6,7 @@ import {
   type Pack,
   refuseLong,
   settableMs,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { bugs } from './bugs.ts';
 import { makeClient, tokenWorkload } from './client.ts';
 import { crashPoints } from './contract.ts';

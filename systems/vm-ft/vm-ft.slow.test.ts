@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { vmFt } from './system.ts';
 import { testFake } from '../testing/fakes.ts';

@@ -6,7 +6,7 @@ import {
   runsReference,
   type Scenario,
   type Tester,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { processor } from '../parts/busy.ts';
 import { isInterrupted, ZooKeeper } from './client.ts';

@@ -1,5 +1,5 @@
 /** The runs, moves and helpers of the lesson and its challenge. */
-import { type Move, type RunSpec, textRequest } from '../../harness/index.ts';
+import { type Move, type RunSpec, textRequest } from '../../framework/harness/index.ts';
 
 /**
  * The lesson's run has three servers and one client, which reads without `sync` and appends to one

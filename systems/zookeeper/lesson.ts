@@ -1,4 +1,9 @@
-import { CORRECT, type Lesson, longestWaitMs, multipleChoice } from '../../harness/index.ts';
+import {
+  CORRECT,
+  type Lesson,
+  longestWaitMs,
+  multipleChoice,
+} from '../../framework/harness/index.ts';
 import { challenge } from './challenge.ts';
 import { crashS1, cutOffS0, expiryRun, hostNames, lockNames, lockRun, run } from './lesson-runs.ts';
 

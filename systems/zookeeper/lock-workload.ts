@@ -1,5 +1,5 @@
 /** Clients that update an external store under a ZooKeeper lock (§2.4). */
-import type { TextClerk } from '../../harness/index.ts';
+import type { TextClerk } from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { MarkedAppend, withoutMarks } from './marked-text.ts';
 import type { ZooKeeper } from './client.ts';

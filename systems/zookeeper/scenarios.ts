@@ -13,7 +13,7 @@ import {
   type SystemParams,
   type SystemScenario,
   type Tester,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { crashPoints } from './contract.ts';
 import type { ZooKeeperObserver } from './invariants.ts';

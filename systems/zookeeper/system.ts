@@ -6,7 +6,7 @@ import {
   type Pack,
   settableMs,
   stringWorkload,
-} from '../../harness/index.ts';
+} from '../../framework/harness/index.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';

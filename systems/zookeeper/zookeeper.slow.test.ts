@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runScenario } from '../../testing/index.ts';
+import { runScenario } from '../../tools/testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import type { MakeZooKeeperServer } from './contract.ts';
 import { Server, serverRules } from './server.ts';
@@ -7,8 +7,8 @@ import { zookeeper } from './system.ts';
 import { testFake } from '../testing/fakes.ts';
 import { lazy } from './testing/lazy.ts';
 import { type Entry, type Outcome, Tree, treeRules } from './tree.ts';
-import { makePlan } from '../../harness/run/make-plan.ts';
-import type { Cluster } from '../../harness/index.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import type { Cluster } from '../../framework/harness/index.ts';
 import type { ZooKeeperObserver } from './invariants.ts';
 
 testSystem(zookeeper, { seeds: 1, firstSeeds: { ZK4: 19 } });

@@ -12,13 +12,13 @@ import {
   type Operation,
   type VersionedKvOperation,
 } from '../../../porcupine-ts/index.ts';
-import { FileError } from '../../../harness/files/file-error.ts';
-import { checkHistory, levelsOf } from '../../../harness/judge/check-history.ts';
-import { duplicateWarnings } from '../../../harness/judge/history-messages.ts';
-import { ExitCode, exitCodeOfVerdict } from '../../../harness/judge/exit-code.ts';
-import type { PicturedHistory } from '../../../report/page/judged-page.ts';
-import { visible } from '../../../report/text/fold.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { checkHistory, levelsOf } from '../../../framework/harness/judge/check-history.ts';
+import { duplicateWarnings } from '../../../framework/harness/judge/history-messages.ts';
+import { ExitCode, exitCodeOfVerdict } from '../../../framework/harness/judge/exit-code.ts';
+import type { PicturedHistory } from '../../../framework/report/page/judged-page.ts';
+import { visible } from '../../../framework/report/text/fold.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { nameOfInput, openHistory } from './history-input.ts';
 import { withInitialState, modelNamed, modelOfFile } from './model.ts';

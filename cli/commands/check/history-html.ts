@@ -2,12 +2,12 @@
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Annotation } from '../../../porcupine-ts/index.ts';
-import { FileError } from '../../../harness/files/file-error.ts';
-import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
-import { judgedPage, type PicturedHistory } from '../../../report/page/judged-page.ts';
-import { htmlPage } from '../../../report/page/node-html-page.ts';
-import { spelled } from '../../../report/text/words.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { judgedPage, type PicturedHistory } from '../../../framework/report/page/judged-page.ts';
+import { htmlPage } from '../../../framework/report/page/node-html-page.ts';
+import { spelled } from '../../../framework/report/text/words.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { faultsBeside } from './history-faults.ts';
 import { nameOfInput } from './history-input.ts';
 

@@ -1,6 +1,6 @@
-import { TextPieces, textPieces } from '../../../harness/files/node-read-text.ts';
-import { FileError } from '../../../harness/files/file-error.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { TextPieces, textPieces } from '../../../framework/harness/files/node-read-text.ts';
+import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 
 /** Returns the name of a history file for use in messages. */
 export function nameOfInput(file: string): string {

@@ -2,7 +2,7 @@ import {
   isTransactional,
   lineOf,
   type HistoryOutcome,
-} from '../../../harness/judge/check-history.ts';
+} from '../../../framework/harness/judge/check-history.ts';
 import {
   checkOperations,
   rwRegisterModel,

@@ -13,9 +13,12 @@ import {
   type HistoryFormat,
   type Operation,
 } from '../../../porcupine-ts/index.ts';
-import { type HistoryRequest, isTransactional } from '../../../harness/judge/check-history.ts';
-import { defaultModelName } from '../../../harness/judge/model-of-format.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import {
+  type HistoryRequest,
+  isTransactional,
+} from '../../../framework/harness/judge/check-history.ts';
+import { defaultModelName } from '../../../framework/harness/judge/model-of-format.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 
 const BUILT_IN: Readonly<Record<string, AnyModel>> = { ...models, ...transactionModels };
 
@@ -43,7 +46,7 @@ function builtInModel(name: string): AnyModel {
 }
 
 async function ownModel(path: string): Promise<AnyModel> {
-  const { loadUserCode } = await import('../../../harness/user-code/node-user-code.ts');
+  const { loadUserCode } = await import('../../../framework/harness/user-code/node-user-code.ts');
   const { userModules } = await import('../../../scenarios/node-catalogue.ts');
   const exported = Object.values((await loadUserCode(path, userModules)).load());
   const found = [...new Set(exported)].filter(isModel);

@@ -11,17 +11,17 @@ import {
   type HistoryOutcome,
   isTransactional,
   lineOf,
-} from '../../../harness/judge/check-history.ts';
+} from '../../../framework/harness/judge/check-history.ts';
 import {
   describeBottleneck,
   describeStrongestLevel,
   describeUnknown,
   describeWarning,
   duplicateWarnings,
-} from '../../../harness/judge/history-messages.ts';
-import { visible } from '../../../report/text/fold.ts';
-import { counted, verdictText, wrap } from '../../../report/text/words.ts';
-import { textWidth } from '../../../report/text/node-width.ts';
+} from '../../../framework/harness/judge/history-messages.ts';
+import { visible } from '../../../framework/report/text/fold.ts';
+import { counted, verdictText, wrap } from '../../../framework/report/text/words.ts';
+import { textWidth } from '../../../framework/report/text/node-width.ts';
 
 /** The maximum number of warnings about the input file that the text output shows. */
 const MAX_WARNINGS = 10;

@@ -1,5 +1,5 @@
 import type { LevelLimits } from '../../../porcupine-ts/index.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { ProgressLine } from '../../terminal/output.ts';
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };

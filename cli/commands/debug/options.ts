@@ -1,6 +1,6 @@
-import { parseSpan } from '../../../report/step/moment.ts';
+import { parseSpan } from '../../../framework/report/step/moment.ts';
 import type { SubjectOptions } from '../../options/subject.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 
 /** The options of `replay` that `--debug` reads. */
 export interface DebugOptions extends SubjectOptions {

@@ -1,16 +1,16 @@
 /** Decides where `replay --debug` stops. */
-import { findStop, type Stop, type StopQuery } from '../../../harness/debug/node-stop.ts';
-import { Registry } from '../../../harness/define/registry.ts';
-import type { RunResult } from '../../../harness/judge/result.ts';
-import { Target } from '../../../harness/run/node-target.ts';
-import { causesOf } from '../../../report/trace/event-groups.ts';
+import { findStop, type Stop, type StopQuery } from '../../../framework/harness/debug/node-stop.ts';
+import { Registry } from '../../../framework/harness/define/registry.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import { Target } from '../../../framework/harness/run/node-target.ts';
+import { causesOf } from '../../../framework/report/trace/event-groups.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { Trace } from '../../../sim/index.ts';
 import { blaming } from '../../options/error-lines.ts';
 import type { Subject } from '../../options/subject.ts';
 import { targetSpec } from '../../options/target-spec.ts';
 import { Runs } from '../../runs.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { validateView, viewOf } from '../../terminal/trace-view.ts';
 import type { StopRequest } from './options.ts';
 

@@ -1,8 +1,8 @@
-import type { RunResult } from '../../../harness/judge/result.ts';
-import { seedsIn } from '../../../harness/define/seed-range.ts';
-import { sweepChanges, type SweepChanges } from '../../../report/diff/sweep-changes.ts';
-import { StoredSweep } from '../../../report/store/node-sweep-file.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import { seedsIn } from '../../../framework/harness/define/seed-range.ts';
+import { sweepChanges, type SweepChanges } from '../../../framework/report/diff/sweep-changes.ts';
+import { StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { jobsFor } from '../../options/jobs.ts';
 import { ProgressLine } from '../../terminal/output.ts';
 import { Runs } from '../../runs.ts';

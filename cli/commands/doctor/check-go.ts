@@ -1,8 +1,12 @@
 import { tmpdir } from 'node:os';
-import { deterministicRuntime } from '../../../go/course/node-runtime-patches.ts';
-import { patchedLibrary } from '../../../go/wasm/node-patches.ts';
-import { compareVersions, findToolchain, SUPPORTED_GO } from '../../../go/build/node-toolchain.ts';
-import { isUsage } from '../../../harness/judge/usage-error.ts';
+import { deterministicRuntime } from '../../../framework/go/course/node-runtime-patches.ts';
+import { patchedLibrary } from '../../../framework/go/wasm/node-patches.ts';
+import {
+  compareVersions,
+  findToolchain,
+  SUPPORTED_GO,
+} from '../../../framework/go/build/node-toolchain.ts';
+import { isUsage } from '../../../framework/harness/judge/usage-error.ts';
 
 /** The state of the Go installation. Go is optional, so a problem does not fail `doctor`. */
 export interface GoCheck {

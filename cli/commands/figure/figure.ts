@@ -1,26 +1,26 @@
-import { alignColumns } from '../../../report/text/table.ts';
-import type { Figure } from '../../../harness/define/figure.ts';
-import type { Pack } from '../../../harness/define/pack.ts';
-import { inOrder } from '../../../harness/workers/in-order.ts';
-import { WorkersClosed } from '../../../harness/workers/node-workers.ts';
-import { isAsExpected } from '../../../harness/judge/result.ts';
-import { ExitCode } from '../../../harness/judge/exit-code.ts';
+import { alignColumns } from '../../../framework/report/text/table.ts';
+import type { Figure } from '../../../framework/harness/define/figure.ts';
+import type { Pack } from '../../../framework/harness/define/pack.ts';
+import { inOrder } from '../../../framework/harness/workers/in-order.ts';
+import { WorkersClosed } from '../../../framework/harness/workers/node-workers.ts';
+import { isAsExpected } from '../../../framework/harness/judge/result.ts';
+import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import {
   isExpected,
   type FigureRuns,
   measuredCurves,
   runsOf,
-} from '../../../report/figure/measured.ts';
-import { figurePage } from '../../../report/figure/page.ts';
-import { figureSvg } from '../../../report/figure/svg.ts';
-import { figureCsv, figureText } from '../../../report/figure/text.ts';
-import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
+} from '../../../framework/report/figure/measured.ts';
+import { figurePage } from '../../../framework/report/figure/page.ts';
+import { figureSvg } from '../../../framework/report/figure/svg.ts';
+import { figureCsv, figureText } from '../../../framework/report/figure/text.ts';
+import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
 import { listedPacks, packs } from '../../../scenarios/loaded-packs.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { parseCount } from '../../options/seeds.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import { Runs } from '../../runs.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print, printJson, ProgressLine } from '../../terminal/output.ts';
 

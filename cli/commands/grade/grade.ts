@@ -1,42 +1,45 @@
 import { existsSync } from 'node:fs';
 import { resolve, join } from 'node:path';
 import pc from 'picocolors';
-import { isGoCode } from '../../../go/wasm/node-loader.ts';
+import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
 import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
-import { layersOf, solutionExports } from '../../../grade/grading.ts';
-import { DEFAULT_SEEDS } from '../../../grade/limits.ts';
-import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
-import { gradesCsv } from '../../../grade/report/grade-csv.ts';
+import { layersOf, solutionExports } from '../../../tools/grade/grading.ts';
+import { DEFAULT_SEEDS } from '../../../tools/grade/limits.ts';
+import { UserCodeError } from '../../../framework/harness/user-code/user-code-error.ts';
+import { gradesCsv } from '../../../tools/grade/report/grade-csv.ts';
 import {
   exitCodeOfGrades,
   unjudged,
   type Grade,
   type GradeRow,
-} from '../../../grade/grade-rows.ts';
-import { ExitCode } from '../../../harness/judge/exit-code.ts';
-import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
-import { limitPrinting } from '../../../harness/workers/node-thread.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+} from '../../../tools/grade/grade-rows.ts';
+import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { limitPrinting } from '../../../framework/harness/workers/node-thread.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { gradeClass, type ClassJob } from './class/grade-class.ts';
 import { listSubmissions } from './class/list-submissions.ts';
-import { findSolution } from '../../../grade/class/submissions.ts';
-import { keptFolder } from '../../../grade/class/kept.ts';
-import { grade } from '../../../grade/solution/grade-file.ts';
+import { findSolution } from '../../../tools/grade/class/submissions.ts';
+import { keptFolder } from '../../../tools/grade/class/kept.ts';
+import { grade } from '../../../tools/grade/solution/grade-file.ts';
 import { host } from './host.ts';
-import type { GradeJob } from '../../../grade/solution/job.ts';
+import type { GradeJob } from '../../../tools/grade/solution/job.ts';
 import { chooseMode, type GradeMode, type ModeOptions } from '../../options/grade-mode.ts';
-import { NO_STORED_FAILURE, type StoredFailure } from '../../../grade/solution/stored-failures.ts';
+import {
+  NO_STORED_FAILURE,
+  type StoredFailure,
+} from '../../../tools/grade/solution/stored-failures.ts';
 import { onInterrupt, printInterruption } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { print } from '../../terminal/output.ts';
-import { textWidth } from '../../../report/text/node-width.ts';
+import { textWidth } from '../../../framework/report/text/node-width.ts';
 import { parseBail, parseDuration, parseTimeout, seedRange } from '../../options/seeds.ts';
 import type { PackOptions } from '../../options/target-options.ts';
-import { projectSolution } from '../../../harness/user-code/node-project.ts';
+import { projectSolution } from '../../../framework/harness/user-code/node-project.ts';
 import { watchRounds } from '../../watch/watch-rounds.ts';
 import { wantsScreen } from './watch/wants-screen.ts';
 import { watchCourse } from './watch/watch.ts';
-import { storedFailures, storeFailures } from '../../../grade/solution/last-failures.ts';
+import { storedFailures, storeFailures } from '../../../tools/grade/solution/last-failures.ts';
 import { readManifest } from '../../options/manifest.ts';
 import { parseLabs } from '../../options/labs.ts';
 import { gradescopeFile, printsText, type ReporterOptions } from '../../options/reporters.ts';
@@ -46,8 +49,8 @@ import { terminalReporter } from '../../reporters/grade/table.ts';
 import { asTests } from '../../reporters/grade/tests.ts';
 import { together, type Reporter } from '../../reporters/reporter.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
-import { rangeText } from '../../../harness/define/seed-range.ts';
-import { clean } from '../../../report/text/fold.ts';
+import { rangeText } from '../../../framework/harness/define/seed-range.ts';
+import { clean } from '../../../framework/report/text/fold.ts';
 import { typeErrorLines, typeErrors } from './watch/type-errors.ts';
 
 export interface GradeOptions extends JobsOption, ModeOptions, PackOptions, ReporterOptions {

@@ -1,13 +1,13 @@
 import { basename, join, resolve } from 'node:path';
-import { quoted } from '../../../report/shell-word.ts';
-import { ExitCode } from '../../../harness/judge/exit-code.ts';
+import { quoted } from '../../../framework/report/shell-word.ts';
+import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { writeSkeleton } from './skeletons.ts';
 import { labsIn, OWN_SYSTEM, templateNames } from './template-names.ts';
 import { upgradeCommand } from './upgrade.ts';
-import { systemNamed } from '../../../grade/grading.ts';
+import { systemNamed } from '../../../tools/grade/grading.ts';
 
 export interface InitOptions {
   readonly json?: boolean;

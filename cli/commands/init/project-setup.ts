@@ -1,10 +1,10 @@
 /** The files that let a project from `init` find Faultlab on any machine. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { packageFile } from '../../../harness/files/node-package-file.ts';
-import { readSource } from '../../../harness/user-code/node-source-text.ts';
-import { orFileError } from '../../../report/store/node-file-errors.ts';
-import { makeFolder } from '../../../report/store/node-make-folder.ts';
+import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import { readSource } from '../../../framework/harness/user-code/node-source-text.ts';
+import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
+import { makeFolder } from '../../../framework/report/store/node-make-folder.ts';
 import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT, INSTALLATIONS } from '../../options/project-version.ts';
 

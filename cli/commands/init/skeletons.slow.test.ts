@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { packs } from '../../../scenarios/catalogue.ts';
-import { Registry } from '../../../harness/define/registry.ts';
-import type { RunResult } from '../../../harness/judge/result.ts';
+import { Registry } from '../../../framework/harness/define/registry.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { userModules } from '../../../scenarios/node-catalogue.ts';
-import { inspectCode } from '../../../harness/user-code/node-inspect.ts';
-import { Target } from '../../../harness/run/node-target.ts';
-import { gradedTests, hintOn, labsOf } from '../../../grade/grading.ts';
+import { inspectCode } from '../../../framework/harness/user-code/node-inspect.ts';
+import { Target } from '../../../framework/harness/run/node-target.ts';
+import { gradedTests, hintOn, labsOf } from '../../../tools/grade/grading.ts';
 import { systemNames } from '../../../scenarios/node-system-names.ts';
 import { writeSkeleton } from './skeletons.ts';
 

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { makeFolder } from '../../../report/store/node-make-folder.ts';
-import type { Pack } from '../../../harness/define/pack.ts';
-import { orFileError } from '../../../report/store/node-file-errors.ts';
-import { packageFile } from '../../../harness/files/node-package-file.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { makeFolder } from '../../../framework/report/store/node-make-folder.ts';
+import type { Pack } from '../../../framework/harness/define/pack.ts';
+import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
+import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { appendUnless, setUpProject } from './project-setup.ts';
 import { labsIn, OWN_SYSTEM, type LabTemplate } from './template-names.ts';
@@ -21,7 +21,7 @@ const SHARED_BY_SYSTEMS = `${FOLDER}/reading-list`;
 const VITEST_CONFIG = `// Without this file, vitest would use the configuration of a parent folder.
 export default {
   // If Faultlab is linked from a folder, vitest would otherwise compile all of it for each run.
-  test: { server: { deps: { external: [/\\/dist\\/(?!testing\\/matchers).*\\.js$/] } } },
+  test: { server: { deps: { external: [/\\/dist\\/(?!tools\\/testing\\/matchers).*\\.js$/] } } },
 };
 `;
 

@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ExitCode } from '../../../harness/judge/exit-code.ts';
-import { orFileError } from '../../../report/store/node-file-errors.ts';
+import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { readManifest } from '../../options/manifest.ts';
 import { INSTALL_SCRIPT } from '../../options/project-version.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print } from '../../terminal/output.ts';
 import { setUpProject } from './project-setup.ts';
 

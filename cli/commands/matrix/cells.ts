@@ -1,7 +1,7 @@
-import type { Pack } from '../../../harness/define/pack.ts';
-import type { Registry } from '../../../harness/define/registry.ts';
-import type { KnownBug } from '../../../harness/define/known-bug.ts';
-import { suiteOf } from '../../../grade/suite.ts';
+import type { Pack } from '../../../framework/harness/define/pack.ts';
+import type { Registry } from '../../../framework/harness/define/registry.ts';
+import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
+import { suiteOf } from '../../../tools/grade/suite.ts';
 
 /**
  * Selects the known bugs and the scenarios that `faultlab bugs matrix` tests against each other.

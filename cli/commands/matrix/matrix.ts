@@ -1,24 +1,24 @@
 import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
-import { Registry } from '../../../harness/define/registry.ts';
-import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
-import { summariseMatrix, type MatrixRow } from '../../../grade/matrix/kill-matrix.ts';
-import { markdownMatrix } from '../../../grade/matrix/markdown-matrix.ts';
-import { headline, MatrixTable } from '../../../grade/matrix/text-matrix.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { Registry } from '../../../framework/harness/define/registry.ts';
+import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { summariseMatrix, type MatrixRow } from '../../../tools/grade/matrix/kill-matrix.ts';
+import { markdownMatrix } from '../../../tools/grade/matrix/markdown-matrix.ts';
+import { headline, MatrixTable } from '../../../tools/grade/matrix/text-matrix.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import { cellsOf, type Cell } from './cells.ts';
 import { matrixRows } from './rows.ts';
 import { print, printJson, ProgressLine } from '../../terminal/output.ts';
-import { pageWidth } from '../../../report/text/node-width.ts';
+import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
 import { parseCount } from '../../options/seeds.ts';
-import { bugsOf } from '../../../harness/define/pack.ts';
+import { bugsOf } from '../../../framework/harness/define/pack.ts';
 import {
   RENAMED_CHECKS,
   RENAMED_COMMON_CHECKS,
-} from '../../../harness/judge/stored-check-names.ts';
+} from '../../../framework/harness/judge/stored-check-names.ts';
 
 export interface MatrixCommandOptions extends PackOptions, JobsOption {
   readonly lab?: string;

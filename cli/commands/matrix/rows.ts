@@ -1,5 +1,5 @@
-import { courseCatchOf, type Pack } from '../../../harness/define/pack.ts';
-import type { KnownBug } from '../../../harness/define/known-bug.ts';
+import { courseCatchOf, type Pack } from '../../../framework/harness/define/pack.ts';
+import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
 import {
   isKilled,
   killOf,
@@ -7,8 +7,8 @@ import {
   type Kill,
   type MatrixRow,
   type OfficialPass,
-} from '../../../grade/matrix/kill-matrix.ts';
-import { inOrder } from '../../../harness/workers/in-order.ts';
+} from '../../../tools/grade/matrix/kill-matrix.ts';
+import { inOrder } from '../../../framework/harness/workers/in-order.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import type { Cell } from './cells.ts';
 import type { SearchLimits } from './hunt.ts';

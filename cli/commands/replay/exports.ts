@@ -1,9 +1,9 @@
 import { Trace } from '../../../sim/index.ts';
-import { perfettoJson } from '../../../report/export/perfetto.ts';
-import { shivizText } from '../../../report/export/shiviz.ts';
-import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
-import type { JobReport } from '../../../harness/run/job.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { perfettoJson } from '../../../framework/report/export/perfetto.ts';
+import { shivizText } from '../../../framework/report/export/shiviz.ts';
+import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
+import type { JobReport } from '../../../framework/harness/run/job.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import type { ViewOptions } from '../../terminal/trace-view.ts';
 
 /** The options of `replay` that produce other output instead of the trace. */

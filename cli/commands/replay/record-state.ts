@@ -1,7 +1,7 @@
 import pc from 'picocolors';
-import { recordRun, type Repeatable } from '../../../harness/record/record-run.ts';
-import type { Recording } from '../../../harness/record/recording.ts';
-import type { StateRequest } from '../../../harness/record/state-log.ts';
+import { recordRun, type Repeatable } from '../../../framework/harness/record/record-run.ts';
+import type { Recording } from '../../../framework/harness/record/recording.ts';
+import type { StateRequest } from '../../../framework/harness/record/state-log.ts';
 import type { Runs } from '../../runs.ts';
 
 /**

@@ -1,26 +1,29 @@
-import { recordRun } from '../../../harness/record/record-run.ts';
+import { recordRun } from '../../../framework/harness/record/record-run.ts';
 import pc from 'picocolors';
 import { Trace } from '../../../sim/index.ts';
-import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
-import { isAsExpected } from '../../../harness/judge/result.ts';
+import { exitCodeOf, ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { isAsExpected } from '../../../framework/harness/judge/result.ts';
 import {
   counted,
   failureFoot,
   failureHead,
   failureHeadline,
   runLine,
-} from '../../../report/text/run.ts';
-import { timelineText } from '../../../report/text/timeline.ts';
-import { unmatchedTexts } from '../../../report/trace/unmatched.ts';
-import { ownLogLines } from '../../../report/text/own-log.ts';
+} from '../../../framework/report/text/run.ts';
+import { timelineText } from '../../../framework/report/text/timeline.ts';
+import { unmatchedTexts } from '../../../framework/report/trace/unmatched.ts';
+import { ownLogLines } from '../../../framework/report/text/own-log.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
-import type { Job, JobReport } from '../../../harness/run/job.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
-import { explainedLines, explanationOf } from '../../../report/text/node-explained-failure.ts';
+import type { Job, JobReport } from '../../../framework/harness/run/job.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import {
+  explainedLines,
+  explanationOf,
+} from '../../../framework/report/text/node-explained-failure.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print, printJson } from '../../terminal/output.ts';
-import { pageWidth, textWidth } from '../../../report/text/node-width.ts';
+import { pageWidth, textWidth } from '../../../framework/report/text/node-width.ts';
 import { printMetrics } from '../../terminal/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
 import { hasQuestion, printAnswer, type QuestionOptions } from './questions.ts';
@@ -36,13 +39,13 @@ import {
   type View,
   type ViewOptions,
 } from '../../terminal/trace-view.ts';
-import { savedLogFile, savedTestRun } from '../../../grade/go/saved-trace.ts';
+import { savedLogFile, savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { driftOf } from '../../running/drift.ts';
-import { recordingOfEvents } from '../../../report/trace/message-origins.ts';
-import type { TimelineOptions } from '../../../report/text/failure-timeline.ts';
+import { recordingOfEvents } from '../../../framework/report/trace/message-origins.ts';
+import type { TimelineOptions } from '../../../framework/report/text/failure-timeline.ts';
 
 export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions, QuestionOptions {
   readonly step?: boolean;

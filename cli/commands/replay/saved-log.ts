@@ -1,11 +1,11 @@
 /** `replay --log` for a test of the course whose whole log was saved. */
 import { once } from 'node:events';
-import type { LogLine } from '../../../go/course/trace/node-outline.ts';
-import { formatLogLine, logColumns, readLog } from '../../../grade/go/log-file.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
-import { visible } from '../../../report/text/fold.ts';
-import { pageWidth } from '../../../report/text/node-width.ts';
-import { counted } from '../../../report/text/run.ts';
+import type { LogLine } from '../../../framework/go/course/trace/node-outline.ts';
+import { formatLogLine, logColumns, readLog } from '../../../tools/grade/go/log-file.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { visible } from '../../../framework/report/text/fold.ts';
+import { pageWidth } from '../../../framework/report/text/node-width.ts';
+import { counted } from '../../../framework/report/text/run.ts';
 import { print } from '../../terminal/output.ts';
 import type { View } from '../../terminal/trace-view.ts';
 

@@ -2,11 +2,11 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { RunResult } from '../../../harness/judge/result.ts';
-import type { SweepHeader } from '../../../harness/files/sweep-file.ts';
-import { StoredSweep, SweepWriter } from '../../../report/store/node-sweep-file.ts';
-import { drifted } from '../../../harness/sweep/summary.ts';
-import { summarise } from '../../../harness/sweep/tally.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { SweepHeader } from '../../../framework/harness/files/sweep-file.ts';
+import { StoredSweep, SweepWriter } from '../../../framework/report/store/node-sweep-file.ts';
+import { drifted } from '../../../framework/harness/sweep/summary.ts';
+import { summarise } from '../../../framework/harness/sweep/tally.ts';
 import { mergeSweep, partsByScenario } from './merge.ts';
 
 let root = '';

@@ -1,16 +1,24 @@
 import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { makeFolder } from '../../../report/store/node-make-folder.ts';
-import { FileError } from '../../../harness/files/file-error.ts';
-import { parseSeedRange, rangeText, seedCount } from '../../../harness/define/seed-range.ts';
-import type { SweepHeader } from '../../../harness/files/sweep-file.ts';
-import { orFileError } from '../../../report/store/node-file-errors.ts';
-import { sweepName, sweepPath, type StoredSweep } from '../../../report/store/node-sweep-file.ts';
-import { differencesOfParts } from '../../../harness/sweep/same-sweep.ts';
-import { drifted, type SweepSummary } from '../../../harness/sweep/summary.ts';
+import { makeFolder } from '../../../framework/report/store/node-make-folder.ts';
+import { FileError } from '../../../framework/harness/files/file-error.ts';
+import {
+  parseSeedRange,
+  rangeText,
+  seedCount,
+} from '../../../framework/harness/define/seed-range.ts';
+import type { SweepHeader } from '../../../framework/harness/files/sweep-file.ts';
+import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
+import {
+  sweepName,
+  sweepPath,
+  type StoredSweep,
+} from '../../../framework/report/store/node-sweep-file.ts';
+import { differencesOfParts } from '../../../framework/harness/sweep/same-sweep.ts';
+import { drifted, type SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
-import { sum } from '../../../harness/sum.ts';
+import { sum } from '../../../framework/harness/sum.ts';
 
 /**
  * Groups shards by scenario and by row of a comparison, and sorts them by seed.

@@ -1,16 +1,16 @@
 import { readdirSync, statSync, existsSync, rmSync } from 'node:fs';
 import { join, basename, dirname } from 'node:path';
-import { worstExitCode } from '../../../harness/judge/exit-code.ts';
-import { runFolder } from '../../../report/store/node-output-folder.ts';
-import { StoredSweep } from '../../../report/store/node-sweep-file.ts';
-import { drifted, groupKey, type SweepSummary } from '../../../harness/sweep/summary.ts';
+import { worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { runFolder } from '../../../framework/report/store/node-output-folder.ts';
+import { StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
+import { drifted, groupKey, type SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import { mergeSweep, partsByScenario } from './merge.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
-import { FileError } from '../../../harness/files/file-error.ts';
-import { orFileError } from '../../../report/store/node-file-errors.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { GRADE_ONLY, gradescopeFile, type ReporterOptions } from '../../options/reporters.ts';
 
 /** `report show [file...]`: prints the results of saved sweeps. */

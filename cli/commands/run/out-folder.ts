@@ -11,9 +11,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { makeFolder } from '../../../report/store/node-make-folder.ts';
-import { FileError } from '../../../harness/files/file-error.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { makeFolder } from '../../../framework/report/store/node-make-folder.ts';
+import { FileError } from '../../../framework/harness/files/file-error.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 
 /**
  * Checks that the output folder can be written. Call it before a run that may take long.

@@ -1,17 +1,24 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import pc from 'picocolors';
-import type { ExpectedFailure } from '../../../harness/files/regression-file.ts';
-import type { JobReport } from '../../../harness/run/job.ts';
-import { checkFixed } from '../../../harness/regression/check-fixed.ts';
-import { exitCodeOf, ExitCode, worstExitCode } from '../../../harness/judge/exit-code.ts';
-import { quoted } from '../../../report/shell-word.ts';
-import { runFolder, writeRun } from '../../../report/store/node-output-folder.ts';
-import { regressionFiles, updateRegression } from '../../../report/store/node-regression-file.ts';
-import { counted } from '../../../report/text/run.ts';
+import type { ExpectedFailure } from '../../../framework/harness/files/regression-file.ts';
+import type { JobReport } from '../../../framework/harness/run/job.ts';
+import { checkFixed } from '../../../framework/harness/regression/check-fixed.ts';
+import { exitCodeOf, ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { quoted } from '../../../framework/report/shell-word.ts';
+import { runFolder, writeRun } from '../../../framework/report/store/node-output-folder.ts';
+import {
+  regressionFiles,
+  updateRegression,
+} from '../../../framework/report/store/node-regression-file.ts';
+import { counted } from '../../../framework/report/text/run.ts';
 import { parseCount } from '../../options/seeds.ts';
 import type { Runs } from '../../runs.ts';
-import { exitCodeOfError, isUsage, UsageError } from '../../../harness/judge/usage-error.ts';
+import {
+  exitCodeOfError,
+  isUsage,
+  UsageError,
+} from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';

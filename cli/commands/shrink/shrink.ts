@@ -1,21 +1,21 @@
 import { join } from 'node:path';
 import pc from 'picocolors';
-import type { Plan } from '../../../harness/define/plan.ts';
-import { failureKey } from '../../../harness/judge/failure-key.ts';
-import type { RunResult } from '../../../harness/judge/result.ts';
-import { exitCodeOf, ExitCode } from '../../../harness/judge/exit-code.ts';
+import type { Plan } from '../../../framework/harness/define/plan.ts';
+import { failureKey } from '../../../framework/harness/judge/failure-key.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import { exitCodeOf, ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import {
   ownFolder,
   prepareFolder,
   runFolder,
   writeOriginalPlan,
   writeRun,
-} from '../../../report/store/node-output-folder.ts';
-import { counted, runLine } from '../../../report/text/run.ts';
-import { shrunkBlock } from '../../../report/text/shrink.ts';
-import type { JobReport } from '../../../harness/run/job.ts';
-import { MAX_RUNS, type Shrunk } from '../../../harness/shrink/shrink-plan.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+} from '../../../framework/report/store/node-output-folder.ts';
+import { counted, runLine } from '../../../framework/report/text/run.ts';
+import { shrunkBlock } from '../../../framework/report/text/shrink.ts';
+import type { JobReport } from '../../../framework/harness/run/job.ts';
+import { MAX_RUNS, type Shrunk } from '../../../framework/harness/shrink/shrink-plan.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { print, printJson } from '../../terminal/output.ts';
@@ -25,7 +25,7 @@ import { selectedSeeds } from '../../options/seeds.ts';
 import { shrinkRuns } from '../../running/shrink-runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
-import { trySaving } from '../../../report/store/node-file-errors.ts';
+import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 
 export interface ShrinkOptions extends SubjectOptions {
   readonly maxRuns?: string;

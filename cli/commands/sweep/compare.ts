@@ -1,13 +1,13 @@
 /** `sweep --vary`: runs one ordinary sweep per row, each with the same seeds. */
-import { seedCount } from '../../../harness/define/seed-range.ts';
-import { shownValue } from '../../../harness/experiment/identity.ts';
-import { faultSettings } from '../../../harness/experiment/settings.ts';
-import type { ComparisonRow } from '../../../harness/files/sweep-file.ts';
-import { ExitCode, worstExitCode } from '../../../harness/judge/exit-code.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
-import { rowName } from '../../../report/compare/comparison.ts';
-import { optionWords } from '../../../report/repro.ts';
-import { planHash } from '../../../report/store/node-output-folder.ts';
+import { seedCount } from '../../../framework/harness/define/seed-range.ts';
+import { shownValue } from '../../../framework/harness/experiment/identity.ts';
+import { faultSettings } from '../../../framework/harness/experiment/settings.ts';
+import type { ComparisonRow } from '../../../framework/harness/files/sweep-file.ts';
+import { ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { rowName } from '../../../framework/report/compare/comparison.ts';
+import { optionWords } from '../../../framework/report/repro.ts';
+import { planHash } from '../../../framework/report/store/node-output-folder.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import type { SeedOptions } from '../../options/seeds.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
@@ -15,7 +15,7 @@ import type { Reporter } from '../../reporters/reporter.ts';
 import { placeOf, sweep, type SweepJob } from '../../running/sweep-runs.ts';
 import { Runs } from '../../runs.ts';
 import { combinationsOf, optionsOfRow, parseVariables, VARIED_OPTIONS } from './variables.ts';
-import { availableCores } from '../../../harness/workers/node-cores.ts';
+import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
 
 export interface CompareOptions extends TargetOptions, SeedOptions, JobsOption {
   readonly vary?: readonly string[] | undefined;

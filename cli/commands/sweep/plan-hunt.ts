@@ -1,9 +1,9 @@
 /** Chooses the graded tests that a sweep of a lab or system runs in addition to its scenario. */
-import { findModules } from '../../../go/build/node-module.ts';
-import { isGoCode } from '../../../go/wasm/node-loader.ts';
-import { stubOfPart } from '../../../grade/course-steps.ts';
-import { scenariosForGo } from '../../../grade/go/go-scenarios.ts';
-import { markUnstarted } from '../../../grade/go/unstarted-packages.ts';
+import { findModules } from '../../../framework/go/build/node-module.ts';
+import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
+import { stubOfPart } from '../../../tools/grade/course-steps.ts';
+import { scenariosForGo } from '../../../tools/grade/go/go-scenarios.ts';
+import { markUnstarted } from '../../../tools/grade/go/unstarted-packages.ts';
 import {
   gradedTests,
   layersOf,
@@ -11,12 +11,12 @@ import {
   scenarioNamed,
   solutionExports,
   type GradedTest,
-} from '../../../grade/grading.ts';
-import { planTests } from '../../../grade/plan.ts';
-import { mainScenariosOf, type Pack } from '../../../harness/define/pack.ts';
-import type { CodeInfo } from '../../../harness/run/job.ts';
-import { findStubs } from '../../../harness/user-code/node-stubs.ts';
-import { userFile } from '../../../harness/user-code/node-user-code.ts';
+} from '../../../tools/grade/grading.ts';
+import { planTests } from '../../../tools/grade/plan.ts';
+import { mainScenariosOf, type Pack } from '../../../framework/harness/define/pack.ts';
+import type { CodeInfo } from '../../../framework/harness/run/job.ts';
+import { findStubs } from '../../../framework/harness/user-code/node-stubs.ts';
+import { userFile } from '../../../framework/harness/user-code/node-user-code.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { cannotRun, notWritten, type HuntPlan } from '../../running/hunt.ts';
 import type { Runs } from '../../runs.ts';

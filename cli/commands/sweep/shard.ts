@@ -3,9 +3,9 @@ import {
   shardRange,
   type SeedRange,
   type Shard,
-} from '../../../harness/define/seed-range.ts';
-import { counted } from '../../../report/text/run.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+} from '../../../framework/harness/define/seed-range.ts';
+import { counted } from '../../../framework/report/text/run.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 
 /**
  * The environment variables from which each CI system's shard is read. `index` holds the job's

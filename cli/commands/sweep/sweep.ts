@@ -1,7 +1,7 @@
-import { seedCount } from '../../../harness/define/seed-range.ts';
-import { ExitCode, worstExitCode } from '../../../harness/judge/exit-code.ts';
-import { counted } from '../../../report/text/run.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { seedCount } from '../../../framework/harness/define/seed-range.ts';
+import { ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { counted } from '../../../framework/report/text/run.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { workerCount, type JobsOption } from '../../options/jobs.ts';
 import { inspectCode, Runs } from '../../runs.ts';
@@ -10,15 +10,15 @@ import { parseBail, parseDuration, seedRange, type SeedOptions } from '../../opt
 import { parseShard, seedsOfShard } from './shard.ts';
 import { placeOf, sweepEach, type SweepJob } from '../../running/sweep-runs.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
-import { scenarioLayers } from '../../../grade/grading.ts';
+import { scenarioLayers } from '../../../tools/grade/grading.ts';
 import { watchedPaths, watchRounds } from '../../watch/watch-rounds.ts';
 import type { ReporterOptions } from '../../options/reporters.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
-import { hasOnlyCodeOptions } from '../../../report/repro.ts';
-import { isPath } from '../../../harness/user-code/node-load-target.ts';
+import { hasOnlyCodeOptions } from '../../../framework/report/repro.ts';
+import { isPath } from '../../../framework/harness/user-code/node-load-target.ts';
 import type { HuntPlan } from '../../running/hunt.ts';
-import { unlessClosed } from '../../../harness/workers/node-workers.ts';
+import { unlessClosed } from '../../../framework/harness/workers/node-workers.ts';
 import { compare, withSameSeeds } from './compare.ts';
 import { parseVariables } from './variables.ts';
 

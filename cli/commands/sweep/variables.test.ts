@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { optionWords } from '../../../report/repro.ts';
+import { optionWords } from '../../../framework/report/repro.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 import { combinationsOf, optionsOfRow, parseVariables } from './variables.ts';
 

@@ -1,8 +1,8 @@
 /** Parses `--vary`, and turns each combination of its values into the options of a sweep. */
-import { worldChoices } from '../../../harness/define/world-choices.ts';
-import { settingNames } from '../../../harness/experiment/settings.ts';
-import type { ComparisonRow } from '../../../harness/files/sweep-file.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { worldChoices } from '../../../framework/harness/define/world-choices.ts';
+import { settingNames } from '../../../framework/harness/experiment/settings.ts';
+import type { ComparisonRow } from '../../../framework/harness/files/sweep-file.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 
 const MAX_ROWS = 1000;

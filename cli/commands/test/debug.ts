@@ -3,21 +3,25 @@ import { once } from 'node:events';
 import { closeSync, existsSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { findToolchain } from '../../../go/build/node-toolchain.ts';
-import { buildTests } from '../../../go/course/node-build-tests.ts';
-import { attachDelve, findDelve, runDelveClient } from '../../../go/course/node-debug.ts';
-import { stopVariables, waitingProcess, type DebugStop } from '../../../go/course/node-debug.ts';
-import { OUTPUT_FILE, runTest } from '../../../go/course/node-run-test.ts';
-import type { RunSettings, TestRun } from '../../../go/course/node-run-test.ts';
-import { makeWorkFolder } from '../../../go/course/node-test-runner.ts';
-import type { TestSuite } from '../../../go/course/node-test-suite.ts';
-import { RunTracer } from '../../../go/course/trace/node-trace-run.ts';
-import { describeWrongStep, mostSerious } from '../../../go/course/trace/wrong-step.ts';
-import { ExitCode } from '../../../harness/judge/exit-code.ts';
-import { clean, visible } from '../../../report/text/fold.ts';
+import { findToolchain } from '../../../framework/go/build/node-toolchain.ts';
+import { buildTests } from '../../../framework/go/course/node-build-tests.ts';
+import { attachDelve, findDelve, runDelveClient } from '../../../framework/go/course/node-debug.ts';
+import {
+  stopVariables,
+  waitingProcess,
+  type DebugStop,
+} from '../../../framework/go/course/node-debug.ts';
+import { OUTPUT_FILE, runTest } from '../../../framework/go/course/node-run-test.ts';
+import type { RunSettings, TestRun } from '../../../framework/go/course/node-run-test.ts';
+import { makeWorkFolder } from '../../../framework/go/course/node-test-runner.ts';
+import type { TestSuite } from '../../../framework/go/course/node-test-suite.ts';
+import { RunTracer } from '../../../framework/go/course/trace/node-trace-run.ts';
+import { describeWrongStep, mostSerious } from '../../../framework/go/course/trace/wrong-step.ts';
+import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { clean, visible } from '../../../framework/report/text/fold.ts';
 import { watchRaft } from '../../../scenarios/lab3-raft/node-go-watch.ts';
 import { parseDuration } from '../../options/seeds.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print } from '../../terminal/output.ts';
 
 /** The options that only `--debug` uses. */

@@ -1,15 +1,15 @@
 /** Finds the tests that the arguments of `faultlab test` select. */
-import { TEST_PACKAGES, type TestPackage } from '../../../go/course/course-packages.ts';
-import { missingTestFiles, whyUnsupported } from '../../../go/course/node-test-suite.ts';
-import type { CourseTest, TestSuite } from '../../../go/course/node-test-suite.ts';
-import { labNumberIn, type Edition } from '../../../go/build/edition.ts';
-import { assignLabs } from '../../../go/build/node-copies.ts';
-import { findModules } from '../../../go/build/node-module.ts';
-import { suiteOf } from '../../../grade/go/course-suite.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
+import { TEST_PACKAGES, type TestPackage } from '../../../framework/go/course/course-packages.ts';
+import { missingTestFiles, whyUnsupported } from '../../../framework/go/course/node-test-suite.ts';
+import type { CourseTest, TestSuite } from '../../../framework/go/course/node-test-suite.ts';
+import { labNumberIn, type Edition } from '../../../framework/go/build/edition.ts';
+import { assignLabs } from '../../../framework/go/build/node-copies.ts';
+import { findModules } from '../../../framework/go/build/node-module.ts';
+import { suiteOf } from '../../../tools/grade/go/course-suite.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { LAB_NAMES } from '../../options/lab-names.ts';
 import { currentLabName, splitLabs } from '../../options/labs.ts';
-import { quoted } from '../../../report/shell-word.ts';
+import { quoted } from '../../../framework/report/shell-word.ts';
 
 const LABS = [1, 2, 3, 4, 5];
 

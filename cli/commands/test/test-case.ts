@@ -1,11 +1,15 @@
-import { shortReason } from '../../../go/course/explain.ts';
-import type { TestResult } from '../../../go/course/node-test-runner.ts';
-import { plainFailure, runFailure, type TestCase } from '../../../report/export/test-case.ts';
+import { shortReason } from '../../../framework/go/course/explain.ts';
+import type { TestResult } from '../../../framework/go/course/node-test-runner.ts';
+import {
+  plainFailure,
+  runFailure,
+  type TestCase,
+} from '../../../framework/report/export/test-case.ts';
 import {
   isUnsuccessful,
   repeatCommand,
   type TestInvocation,
-} from '../../../grade/go/failure-report.ts';
+} from '../../../tools/grade/go/failure-report.ts';
 
 /**
  * Converts the result of one of the course's tests for the reporters.

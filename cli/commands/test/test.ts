@@ -1,20 +1,24 @@
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import pc from 'picocolors';
-import { shortReason } from '../../../go/course/explain.ts';
-import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../go/course/node-run-test.ts';
-import { runCourseTests } from '../../../go/course/node-test-runner.ts';
-import type { SeedOutcome, TestResult, TestSession } from '../../../go/course/node-test-runner.ts';
-import { missingTestFiles, type CourseTest } from '../../../go/course/node-test-suite.ts';
-import type { TestStatus } from '../../../go/course/test-output.ts';
-import { aboutOf } from '../../../go/build/node-module.ts';
-import { findToolchain, whyNoRaceDetector } from '../../../go/build/node-toolchain.ts';
-import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
-import { availableCores } from '../../../harness/workers/node-cores.ts';
-import { ExitCode } from '../../../harness/judge/exit-code.ts';
-import { quoted } from '../../../report/shell-word.ts';
-import { clean, visible } from '../../../report/text/fold.ts';
-import { seconds } from '../../../report/text/run.ts';
+import { shortReason } from '../../../framework/go/course/explain.ts';
+import { DEFAULT_TIMEOUT_MS, OUTPUT_FILE } from '../../../framework/go/course/node-run-test.ts';
+import { runCourseTests } from '../../../framework/go/course/node-test-runner.ts';
+import type {
+  SeedOutcome,
+  TestResult,
+  TestSession,
+} from '../../../framework/go/course/node-test-runner.ts';
+import { missingTestFiles, type CourseTest } from '../../../framework/go/course/node-test-suite.ts';
+import type { TestStatus } from '../../../framework/go/course/test-output.ts';
+import { aboutOf } from '../../../framework/go/build/node-module.ts';
+import { findToolchain, whyNoRaceDetector } from '../../../framework/go/build/node-toolchain.ts';
+import { UserCodeError } from '../../../framework/harness/user-code/user-code-error.ts';
+import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
+import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { quoted } from '../../../framework/report/shell-word.ts';
+import { clean, visible } from '../../../framework/report/text/fold.ts';
+import { seconds } from '../../../framework/report/text/run.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import {
   parseBail,
@@ -25,12 +29,12 @@ import {
 } from '../../options/seeds.ts';
 import { onInterrupt, printInterruption } from '../../terminal/interrupt.ts';
 import { print, printJson, ProgressLine } from '../../terminal/output.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
-import { limitsOfEnvironment } from '../../../harness/workers/node-limits.ts';
-import { LastFailures } from '../../../grade/solution/last-failures.ts';
-import { NO_STORED_FAILURE } from '../../../grade/solution/stored-failures.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { limitsOfEnvironment } from '../../../framework/harness/workers/node-limits.ts';
+import { LastFailures } from '../../../tools/grade/solution/last-failures.ts';
+import { NO_STORED_FAILURE } from '../../../tools/grade/solution/stored-failures.ts';
 import { debugTest, type DebugOptions } from './debug.ts';
-import { DETAIL_INDENT, wrapCommand, wrapDetail } from '../../../grade/go/detail-lines.ts';
+import { DETAIL_INDENT, wrapCommand, wrapDetail } from '../../../tools/grade/go/detail-lines.ts';
 import {
   failedRun,
   FailureRecorder,
@@ -39,7 +43,7 @@ import {
   unfinishedText,
   testCommandLine,
   type TestInvocation,
-} from '../../../grade/go/failure-report.ts';
+} from '../../../tools/grade/go/failure-report.ts';
 import { selectTests, type Selection, type TestFilter } from './select-tests.ts';
 import { watchRounds } from '../../watch/watch-rounds.ts';
 import { printsText, type ReporterOptions } from '../../options/reporters.ts';

@@ -2,25 +2,25 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import pc from 'picocolors';
 import { packs } from '../../../scenarios/loaded-packs.ts';
-import { Registry } from '../../../harness/define/registry.ts';
-import { spelled, titleOf } from '../../../report/text/run.ts';
-import { ExitCode } from '../../../harness/judge/exit-code.ts';
-import { prepareExport, writeExport } from '../../../report/store/node-export-file.ts';
+import { Registry } from '../../../framework/harness/define/registry.ts';
+import { spelled, titleOf } from '../../../framework/report/text/run.ts';
+import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
 import {
   ownFolder,
   prepareFolder,
   runFolder,
   SHRUNK,
   UNSHRUNK,
-} from '../../../report/store/node-output-folder.ts';
-import { specOfPlan } from '../../../harness/live/spec-of-plan.ts';
-import { htmlPage } from '../../../report/page/node-html-page.ts';
-import { failureKey } from '../../../harness/judge/failure-key.ts';
-import { recordedForPage } from '../../../report/page/page-recording.ts';
-import { MAX_RECORDS, runPage } from '../../../report/page/run-page.ts';
-import type { JobReport } from '../../../harness/run/job.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
-import { recordRun, withoutRecording } from '../../../harness/record/record-run.ts';
+} from '../../../framework/report/store/node-output-folder.ts';
+import { specOfPlan } from '../../../framework/harness/live/spec-of-plan.ts';
+import { htmlPage } from '../../../framework/report/page/node-html-page.ts';
+import { failureKey } from '../../../framework/harness/judge/failure-key.ts';
+import { recordedForPage } from '../../../framework/report/page/page-recording.ts';
+import { MAX_RECORDS, runPage } from '../../../framework/report/page/run-page.ts';
+import type { JobReport } from '../../../framework/harness/run/job.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { recordRun, withoutRecording } from '../../../framework/harness/record/record-run.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { canOpenBrowser, openInBrowser } from '../../serve/open-in-browser.ts';
 import { print, printJson } from '../../terminal/output.ts';
@@ -31,8 +31,8 @@ import { serveCode } from '../../serve/serve-code.ts';
 import { servePage } from '../../serve/serve-page.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
-import { savedTestRun } from '../../../grade/go/saved-trace.ts';
-import type { View } from '../../../harness/define/view.ts';
+import { savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
+import type { View } from '../../../framework/harness/define/view.ts';
 import { driftOf } from '../../running/drift.ts';
 import { parseWindow, runForPage } from './window.ts';
 

@@ -1,12 +1,12 @@
 /** Chooses the part of a run that a page draws. Its graphs always cover the whole run. */
-import { healingMs } from '../../../harness/experiment/load.ts';
-import { parseExperiment, timesOf } from '../../../harness/experiment/settings.ts';
-import { isAsExpected } from '../../../harness/judge/result.ts';
-import { UsageError } from '../../../harness/judge/usage-error.ts';
-import type { Interval } from '../../../harness/measure/outages.ts';
-import type { Job, JobReport } from '../../../harness/run/job.ts';
-import { MAX_RECORDS, windowRemark } from '../../../report/page/run-page.ts';
-import { duration } from '../../../report/text/measurements.ts';
+import { healingMs } from '../../../framework/harness/experiment/load.ts';
+import { parseExperiment, timesOf } from '../../../framework/harness/experiment/settings.ts';
+import { isAsExpected } from '../../../framework/harness/judge/result.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import type { Interval } from '../../../framework/harness/measure/outages.ts';
+import type { Job, JobReport } from '../../../framework/harness/run/job.ts';
+import { MAX_RECORDS, windowRemark } from '../../../framework/report/page/run-page.ts';
+import { duration } from '../../../framework/report/text/measurements.ts';
 import type { Runs } from '../../runs.ts';
 
 /** The number of trace records at which a window ends, by default and if the user has chosen it. */

@@ -1,10 +1,10 @@
-import { classHeading, classLines } from '../../../grade/report/grade.ts';
-import { sum } from '../../../harness/sum.ts';
-import { clean, widthOf } from '../../../report/text/fold.ts';
-import { counted } from '../../../report/text/run.ts';
+import { classHeading, classLines } from '../../../tools/grade/report/grade.ts';
+import { sum } from '../../../framework/harness/sum.ts';
+import { clean, widthOf } from '../../../framework/report/text/fold.ts';
+import { counted } from '../../../framework/report/text/run.ts';
 import { roughly } from '../../terminal/estimate.ts';
 import { print, ProgressLine } from '../../terminal/output.ts';
-import { pageWidth } from '../../../report/text/node-width.ts';
+import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { together, type Reporter } from '../reporter.ts';
 import { gradeProgress } from './progress.ts';
 

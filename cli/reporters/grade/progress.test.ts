@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { unloadable } from '../../../grade/grade-rows.ts';
+import { unloadable } from '../../../tools/grade/grade-rows.ts';
 import { ProgressLine } from '../../terminal/output.ts';
-import type { GradeJob } from '../../../grade/solution/job.ts';
+import type { GradeJob } from '../../../tools/grade/solution/job.ts';
 import { jsonReporter } from '../json.ts';
 import { together } from '../reporter.ts';
 import { classReporter } from './class.ts';

@@ -1,14 +1,19 @@
 import pc from 'picocolors';
-import { ExitCode } from '../../../harness/judge/exit-code.ts';
-import { statusOf, type Grade, type GradeRow, type RowStatus } from '../../../grade/grade-rows.ts';
-import { quoted } from '../../../report/shell-word.ts';
-import { clean, visible } from '../../../report/text/fold.ts';
-import { seconds, wrap } from '../../../report/text/run.ts';
+import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import {
+  statusOf,
+  type Grade,
+  type GradeRow,
+  type RowStatus,
+} from '../../../tools/grade/grade-rows.ts';
+import { quoted } from '../../../framework/report/shell-word.ts';
+import { clean, visible } from '../../../framework/report/text/fold.ts';
+import { seconds, wrap } from '../../../framework/report/text/run.ts';
 import { print, ProgressLine } from '../../terminal/output.ts';
-import { pageWidth } from '../../../report/text/node-width.ts';
-import type { GradedTest } from '../../../grade/grading.ts';
-import type { GradeJob } from '../../../grade/solution/job.ts';
-import type { CodeInfo } from '../../../harness/run/job.ts';
+import { pageWidth } from '../../../framework/report/text/node-width.ts';
+import type { GradedTest } from '../../../tools/grade/grading.ts';
+import type { GradeJob } from '../../../tools/grade/solution/job.ts';
+import type { CodeInfo } from '../../../framework/harness/run/job.ts';
 import type { Reporter } from '../reporter.ts';
 
 const STATUS_ORDER: readonly RowStatus[] = [

@@ -1,9 +1,9 @@
-import type { Grade } from '../../../grade/grade-rows.ts';
-import { GradeTable } from '../../../grade/report/grade.ts';
-import type { GradeJob } from '../../../grade/solution/job.ts';
-import { visible } from '../../../report/text/fold.ts';
+import type { Grade } from '../../../tools/grade/grade-rows.ts';
+import { GradeTable } from '../../../tools/grade/report/grade.ts';
+import type { GradeJob } from '../../../tools/grade/solution/job.ts';
+import { visible } from '../../../framework/report/text/fold.ts';
 import { print, ProgressLine } from '../../terminal/output.ts';
-import { pageWidth } from '../../../report/text/node-width.ts';
+import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { together, type Reporter } from '../reporter.ts';
 import { gradeProgress } from './progress.ts';
 

@@ -1,7 +1,7 @@
-import type { GradeRow } from '../../../grade/grade-rows.ts';
-import { authorshipText } from '../../../grade/report/authorship.ts';
-import { scoreText } from '../../../grade/report/grade.ts';
-import { gradeCases, solutionCases } from '../../../grade/report/test-cases.ts';
+import type { GradeRow } from '../../../tools/grade/grade-rows.ts';
+import { authorshipText } from '../../../tools/grade/report/authorship.ts';
+import { scoreText } from '../../../tools/grade/report/grade.ts';
+import { gradeCases, solutionCases } from '../../../tools/grade/report/test-cases.ts';
 import { startLaps } from '../laps.ts';
 import type { Reporter } from '../reporter.ts';
 

@@ -10,7 +10,7 @@ import {
   type Persister,
 } from '../../../raft/index.ts';
 import { LaterReply, type Env, type Peer } from '../../../sim/index.ts';
-import type { Tester } from '../../../harness/define/tester.ts';
+import type { Tester } from '../../../framework/harness/define/tester.ts';
 import type { Watch } from '../invariants/watch.ts';
 import { watchedRaft } from '../watched-raft.ts';
 import { applyPayment, type Account, type Payment } from './account.ts';

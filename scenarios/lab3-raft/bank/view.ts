@@ -11,7 +11,7 @@ import {
   type NodeLook,
   type NodeState,
   type StoredEntry,
-} from '../../../harness/index.ts';
+} from '../../../framework/harness/index.ts';
 import { electionPanel, logGrid, narrateRaft, raftLook, type RaftFields } from '../cluster-view.ts';
 import { paymentText, type Account, type Payment } from './account.ts';
 import type { PayReply, Progress, SavedState } from './server.ts';

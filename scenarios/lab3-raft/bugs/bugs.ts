@@ -1,4 +1,4 @@
-import type { KnownBug } from '../../../harness/define/known-bug.ts';
+import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
 import { disks } from './disks.ts';
 import { elections } from './elections.ts';
 import { messages } from './messages.ts';

@@ -14,11 +14,11 @@ import {
   type FaultBudget,
   type Window,
 } from '../../../sim/index.ts';
-import { chaosWindow, drawWorld } from '../../../harness/define/chaos.ts';
-import { phaseFields, settableMs, type Phases } from '../../../harness/define/phases.ts';
-import type { Decisions } from '../../../harness/define/plan.ts';
-import type { DrawStream } from '../../../harness/define/scenario.ts';
-import type { Tester } from '../../../harness/define/tester.ts';
+import { chaosWindow, drawWorld } from '../../../framework/harness/define/chaos.ts';
+import { phaseFields, settableMs, type Phases } from '../../../framework/harness/define/phases.ts';
+import type { Decisions } from '../../../framework/harness/define/plan.ts';
+import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../../framework/harness/define/tester.ts';
 import { drawServerFaults } from './chaos-plan.ts';
 import { serverIds } from '../cluster.ts';
 

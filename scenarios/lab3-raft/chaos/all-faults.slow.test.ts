@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { DamagedState, makeRaft, type MakeRaft } from '../../../raft/index.ts';
 import type { FaultAction } from '../../../sim/index.ts';
-import type { JsonObject } from '../../../harness/define/plan.ts';
-import type { RunResult } from '../../../harness/judge/result.ts';
-import type { Scenario } from '../../../harness/define/scenario.ts';
+import type { JsonObject } from '../../../framework/harness/define/plan.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { Scenario } from '../../../framework/harness/define/scenario.ts';
 import { kvEverything } from '../../lab4-kvraft/chaos/all-faults.ts';
-import { makePlan } from '../../../harness/run/make-plan.ts';
-import { runScenario } from '../../../testing/run-scenario.ts';
+import { makePlan } from '../../../framework/harness/run/make-plan.ts';
+import { runScenario } from '../../../tools/testing/run-scenario.ts';
 import { everything } from './all-faults.ts';
 
 const both = [

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { damagesDisks, type FaultAction } from '../../../sim/index.ts';
-import { settableMs, type Phases } from '../../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
-import type { Probe } from '../../../harness/judge/check.ts';
-import { oneRunIn, seen, withFault } from '../../../harness/judge/probes.ts';
-import type { Tester } from '../../../harness/define/tester.ts';
-import { viewField } from '../../../harness/define/params.ts';
+import { settableMs, type Phases } from '../../../framework/harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
+import type { Probe } from '../../../framework/harness/judge/check.ts';
+import { oneRunIn, seen, withFault } from '../../../framework/harness/judge/probes.ts';
+import type { Tester } from '../../../framework/harness/define/tester.ts';
+import { viewField } from '../../../framework/harness/define/params.ts';
 import { drawAppends } from './chaos-plan.ts';
 import { lighterParams, logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
 import { pollsField } from './waiter.ts';

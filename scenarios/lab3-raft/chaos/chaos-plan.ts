@@ -1,10 +1,10 @@
 import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
 import type { AimedFaults, FaultAction, Random } from '../../../sim/index.ts';
-import { drawChaos, drawWorld } from '../../../harness/define/chaos.ts';
-import type { Phases } from '../../../harness/define/phases.ts';
-import type { Decisions } from '../../../harness/define/plan.ts';
-import type { DrawStream } from '../../../harness/define/scenario.ts';
-import { drawClients } from '../../../harness/workload/clients.ts';
+import { drawChaos, drawWorld } from '../../../framework/harness/define/chaos.ts';
+import type { Phases } from '../../../framework/harness/define/phases.ts';
+import type { Decisions } from '../../../framework/harness/define/plan.ts';
+import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
+import { drawClients } from '../../../framework/harness/workload/clients.ts';
 import { serverIds } from '../cluster.ts';
 
 /** Network profiles on which a correct Raft makes progress once the faults end. */

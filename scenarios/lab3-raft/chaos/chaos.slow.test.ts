@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { defineScenario } from '../../../harness/define/scenario.ts';
+import { defineScenario } from '../../../framework/harness/define/scenario.ts';
 import { raftOf, raftPorts, raftRules } from '../../../raft/index.ts';
-import { runScenario } from '../../../testing/run-scenario.ts';
+import { runScenario } from '../../../tools/testing/run-scenario.ts';
 import { Official } from '../assertions.ts';
 import { agreeOnAll, raftChaos } from './chaos.ts';
 import { wrongClocks } from './all-faults.ts';

@@ -1,15 +1,19 @@
 import { z } from 'zod';
 import { logModel } from '../../../porcupine-ts/index.ts';
 import type { RaftLayers } from '../../../raft/index.ts';
-import { linearizable } from '../../../harness/judge/linearizable.ts';
-import type { Check, Probe } from '../../../harness/judge/check.ts';
-import { oneRunIn, seen } from '../../../harness/judge/probes.ts';
-import { NO_ANSWER, NO_EFFECT } from '../../../harness/define/history.ts';
-import { phaseFields, settableMs, throughPhases } from '../../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
-import type { ClientPlan } from '../../../harness/define/plan.ts';
-import type { Tester } from '../../../harness/define/tester.ts';
-import { viewField, withDefaults } from '../../../harness/define/params.ts';
+import { linearizable } from '../../../framework/harness/judge/linearizable.ts';
+import type { Check, Probe } from '../../../framework/harness/judge/check.ts';
+import { oneRunIn, seen } from '../../../framework/harness/judge/probes.ts';
+import { NO_ANSWER, NO_EFFECT } from '../../../framework/harness/define/history.ts';
+import {
+  phaseFields,
+  settableMs,
+  throughPhases,
+} from '../../../framework/harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
+import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
+import type { Tester } from '../../../framework/harness/define/tester.ts';
+import { viewField, withDefaults } from '../../../framework/harness/define/params.ts';
 import { drawRaftChaos, type ChaosParams, type Storage } from './chaos-plan.ts';
 import { pollsField, Waiter } from './waiter.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
@@ -20,14 +24,14 @@ import {
   MAX_CLIENTS,
   MAX_OPERATIONS,
   MAX_SERVERS,
-} from '../../../harness/define/experiment-support.ts';
-import { startField } from '../../../harness/workload/follow-faults.ts';
+} from '../../../framework/harness/define/experiment-support.ts';
+import { startField } from '../../../framework/harness/workload/follow-faults.ts';
 import { LeaderClient, type AppendResult } from './leader-client.ts';
-import { endingAt, endOf } from '../../../harness/workload/clients.ts';
-import { noteLateness } from '../../../harness/define/lateness.ts';
+import { endingAt, endOf } from '../../../framework/harness/workload/clients.ts';
+import { noteLateness } from '../../../framework/harness/define/lateness.ts';
 import { raftCluster, raftLimitMs } from '../declaration.ts';
 import { brokenTiming, timingFields, timingOf, type TimingParams } from '../timing.ts';
-import { MAX_TIME_MS } from '../../../harness/experiment/settings.ts';
+import { MAX_TIME_MS } from '../../../framework/harness/experiment/settings.ts';
 
 const intent = z.object({
   op: z.literal('append'),

@@ -1,9 +1,13 @@
 import { z } from 'zod';
 import type { AimedFaults, Kinds } from '../../../sim/index.ts';
-import { drawChaos, drawWorld } from '../../../harness/define/chaos.ts';
-import { phaseFields, settableMs, throughPhases } from '../../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
-import { viewField } from '../../../harness/define/params.ts';
+import { drawChaos, drawWorld } from '../../../framework/harness/define/chaos.ts';
+import {
+  phaseFields,
+  settableMs,
+  throughPhases,
+} from '../../../framework/harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
+import { viewField } from '../../../framework/harness/define/params.ts';
 import { Cluster, leader, raftLayers, serverIds } from '../cluster.ts';
 
 /** Network, clock and pause faults. There are no crashes, because lab 3A has no persistence. */

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { packs } from '../../catalogue.ts';
-import { Registry } from '../../../harness/define/registry.ts';
-import type { Plan } from '../../../harness/define/plan.ts';
+import { Registry } from '../../../framework/harness/define/registry.ts';
+import type { Plan } from '../../../framework/harness/define/plan.ts';
 import { userModules } from '../../node-catalogue.ts';
-import { makePlan } from '../../../harness/run/make-plan.ts';
-import { Target } from '../../../harness/run/node-target.ts';
-import { runScenario } from '../../../testing/index.ts';
+import { makePlan } from '../../../framework/harness/run/make-plan.ts';
+import { Target } from '../../../framework/harness/run/node-target.ts';
+import { runScenario } from '../../../tools/testing/index.ts';
 import { ADVERSARY, round, type Round } from './shifting-majority-plan.ts';
 
 const registry = new Registry(packs);

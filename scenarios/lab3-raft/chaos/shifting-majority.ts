@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { drawWorld } from '../../../harness/define/chaos.ts';
-import { phaseFields, settableMs } from '../../../harness/define/phases.ts';
-import type { ClientPlan } from '../../../harness/define/plan.ts';
-import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
-import { oneRunIn, seen } from '../../../harness/judge/probes.ts';
-import { viewField } from '../../../harness/define/params.ts';
+import { drawWorld } from '../../../framework/harness/define/chaos.ts';
+import { phaseFields, settableMs } from '../../../framework/harness/define/phases.ts';
+import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
+import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
+import { oneRunIn, seen } from '../../../framework/harness/judge/probes.ts';
+import { viewField } from '../../../framework/harness/define/params.ts';
 import { MajorityShifter } from './majority-shifter.ts';
 import { DISKS, drawAppends } from './chaos-plan.ts';
 import { lighterParams, logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { withBug } from '../../../harness/define/implementation.ts';
-import { Registry } from '../../../harness/define/registry.ts';
-import { makePlan } from '../../../harness/run/make-plan.ts';
-import { nodeHost } from '../../../harness/run/node-host.ts';
-import { runPlan, type Run } from '../../../harness/run/run-plan.ts';
-import { shrink } from '../../../harness/shrink/shrink.ts';
+import { withBug } from '../../../framework/harness/define/implementation.ts';
+import { Registry } from '../../../framework/harness/define/registry.ts';
+import { makePlan } from '../../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../../framework/harness/run/node-host.ts';
+import { runPlan, type Run } from '../../../framework/harness/run/run-plan.ts';
+import { shrink } from '../../../framework/harness/shrink/shrink.ts';
 import { makeRaft, type MakeRaft } from '../../../raft/index.ts';
 import type { FaultAction } from '../../../sim/index.ts';
-import { runScenario } from '../../../testing/run-scenario.ts';
+import { runScenario } from '../../../tools/testing/run-scenario.ts';
 import { packs } from '../../catalogue.ts';
 
 const registry = new Registry(packs);

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { TESTER } from '../../../harness/run/scenario-tester.ts';
+import { TESTER } from '../../../framework/harness/run/scenario-tester.ts';
 import { eventLabel } from '../../../sim/kernel/event.ts';
 import type { Cluster, ServerChange } from '../cluster.ts';
 

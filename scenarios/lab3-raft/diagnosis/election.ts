@@ -1,6 +1,6 @@
 /** Says why the connected servers of a Raft group have no lasting leader. */
-import type { Diagnosis } from '../../../harness/record/diagnosis.ts';
-import { groupBy, largestGroups } from '../../../harness/group-by.ts';
+import type { Diagnosis } from '../../../framework/harness/record/diagnosis.ts';
+import { groupBy, largestGroups } from '../../../framework/harness/group-by.ts';
 import { seconds, STUCK_US, type Exchange, type GroupHistory } from './group-history.ts';
 
 /** A leader that sends a follower nothing for this long risks an election. */

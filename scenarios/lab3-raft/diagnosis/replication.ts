@@ -1,5 +1,5 @@
 /** Says why a follower does not get the entries of a leader that it can reach. */
-import type { Diagnosis, Pointer } from '../../../harness/record/diagnosis.ts';
+import type { Diagnosis, Pointer } from '../../../framework/harness/record/diagnosis.ts';
 import {
   FLOOD_RPCS,
   seconds,

@@ -2,7 +2,7 @@
  * Finds the stage at which a Raft group was stuck at a missed deadline: the election, replication,
  * commit or apply. The first two need only the RPCs, and the others the servers' published state.
  */
-import type { Diagnosis } from '../../../harness/record/diagnosis.ts';
+import type { Diagnosis } from '../../../framework/harness/record/diagnosis.ts';
 import type { Subject, TraceRecord } from '../../../sim/index.ts';
 import {
   diagnoseElection,

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { raftOf, raftPorts, type RaftPorts, raftRules } from '../../../raft/index.ts';
-import type { JsonObject } from '../../../harness/define/plan.ts';
-import type { RunResult } from '../../../harness/judge/result.ts';
-import { makePlan } from '../../../harness/run/make-plan.ts';
-import { nodeHost } from '../../../harness/run/node-host.ts';
-import { collectedHeapBytes } from '../../../harness/run/node-target.ts';
-import { runPlan } from '../../../harness/run/run-plan.ts';
+import type { JsonObject } from '../../../framework/harness/define/plan.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import { makePlan } from '../../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../../framework/harness/run/node-host.ts';
+import { collectedHeapBytes } from '../../../framework/harness/run/node-target.ts';
+import { runPlan } from '../../../framework/harness/run/run-plan.ts';
 import { hour } from './hour.ts';
 
 /** Runs the scenario with heap measurement enabled, as the CLI does. */

@@ -7,10 +7,10 @@ import {
   type RaftPorts,
   type RaftRules,
 } from '../../../raft/index.ts';
-import { makePlan } from '../../../harness/run/make-plan.ts';
-import { nodeHost } from '../../../harness/run/node-host.ts';
-import { runPlan } from '../../../harness/run/run-plan.ts';
-import { runScenario } from '../../../testing/run-scenario.ts';
+import { makePlan } from '../../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../../framework/harness/run/node-host.ts';
+import { runPlan } from '../../../framework/harness/run/run-plan.ts';
+import { runScenario } from '../../../tools/testing/run-scenario.ts';
 import { hour } from './hour.ts';
 
 const params = { minutes: 1 };

@@ -1,9 +1,9 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { RaftView, ServerState } from '../../../raft/index.ts';
-import type { WatchInvariants } from '../../../go/wasm/raft-fields/invariant-watch.ts';
-import { CHECKED_FIELDS, type LogChange } from '../../../harness/define/view.ts';
-import type { Tester } from '../../../harness/define/tester.ts';
-import { fieldsText } from '../../../harness/value-text.ts';
+import type { WatchInvariants } from '../../../framework/go/wasm/raft-fields/invariant-watch.ts';
+import { CHECKED_FIELDS, type LogChange } from '../../../framework/harness/define/view.ts';
+import type { Tester } from '../../../framework/harness/define/tester.ts';
+import { fieldsText } from '../../../framework/harness/value-text.ts';
 import { commitRule } from './commit-rule.ts';
 import { Committed } from './committed.ts';
 import { conflictsOnly } from './conflicts-only.ts';

@@ -1,4 +1,10 @@
-import type { Challenge, ClusterState, Lesson, Move, RunSpec } from '../../../harness/index.ts';
+import type {
+  Challenge,
+  ClusterState,
+  Lesson,
+  Move,
+  RunSpec,
+} from '../../../framework/harness/index.ts';
 import { ANN, BOB, crash, CY, heal, names, partition, pay, restart, scripted } from './script.ts';
 import { S1, S2, S3, S4, S5, timeOut, type Script } from './script.ts';
 import { RAFT_CHECKS } from '../../../raft/check-names.ts';

@@ -1,4 +1,10 @@
-import type { ClusterState, Lesson, Move, RunSpec, Slider } from '../../../harness/index.ts';
+import type {
+  ClusterState,
+  Lesson,
+  Move,
+  RunSpec,
+  Slider,
+} from '../../../framework/harness/index.ts';
 import { ANN, crash, names, pay, restart, S1, S2, S3, scripted } from './script.ts';
 
 const CRASH_MS = 1200;

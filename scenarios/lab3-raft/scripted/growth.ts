@@ -1,4 +1,8 @@
-import { expectBoundedGrowth, randomText, storedBytes } from '../../../harness/workload/growth.ts';
+import {
+  expectBoundedGrowth,
+  randomText,
+  storedBytes,
+} from '../../../framework/harness/workload/growth.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 const SNAPSHOT_EVERY = 10;

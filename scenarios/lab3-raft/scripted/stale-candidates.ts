@@ -1,5 +1,5 @@
-import type { Decisions } from '../../../harness/define/plan.ts';
-import type { DrawStream } from '../../../harness/define/scenario.ts';
+import type { Decisions } from '../../../framework/harness/define/plan.ts';
+import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
 import type { ScriptedTest } from '../scripted.ts';
 
 const SERVERS = 5;

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { withBug, type Implementation } from '../../../harness/define/implementation.ts';
-import { storyOutcome, type Story } from '../../../harness/live/story.ts';
-import { makePlan } from '../../../harness/run/make-plan.ts';
-import { nodeHost } from '../../../harness/run/node-host.ts';
-import { runPlan } from '../../../harness/run/run-plan.ts';
+import { withBug, type Implementation } from '../../../framework/harness/define/implementation.ts';
+import { storyOutcome, type Story } from '../../../framework/harness/live/story.ts';
+import { makePlan } from '../../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../../framework/harness/run/node-host.ts';
+import { runPlan } from '../../../framework/harness/run/run-plan.ts';
 import { makeRaft, type MakeRaft } from '../../../raft/index.ts';
 import { lab3Bugs } from '../bugs/bugs.ts';
 import { raftStories } from './stories.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
-import type { Plan } from '../../../harness/define/plan.ts';
-import type { Scenario } from '../../../harness/define/scenario.ts';
-import { clientIntents, faultActions, plans } from '../../../testing/index.ts';
+import type { Plan } from '../../../framework/harness/define/plan.ts';
+import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import { clientIntents, faultActions, plans } from '../../../tools/testing/index.ts';
 
 /** Length of the fault phase, in ms. The phase overlaps the first election and the commands. */
 const CHAOS_MS = 2000;

@@ -1,5 +1,5 @@
-import type { Bug } from '../../../harness/define/define-pack.ts';
-import type { Edit } from '../../../harness/define/known-bug.ts';
+import type { Bug } from '../../../framework/harness/define/define-pack.ts';
+import type { Edit } from '../../../framework/harness/define/known-bug.ts';
 
 /**
  * Defines a bug as a text replacement in `examples/kvraft-async.ts`, a second solution to lab 4.

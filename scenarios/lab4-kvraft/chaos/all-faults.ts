@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { settableMs } from '../../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
-import { drawClients, drawPatience } from '../../../harness/workload/clients.ts';
-import { drawGetsAndPuts } from '../../../harness/workload/versioned-kv.ts';
+import { settableMs } from '../../../framework/harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
+import { drawClients, drawPatience } from '../../../framework/harness/workload/clients.ts';
+import { drawGetsAndPuts } from '../../../framework/harness/workload/versioned-kv.ts';
 import {
   budgetOf,
   drawEverything,

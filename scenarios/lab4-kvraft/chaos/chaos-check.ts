@@ -4,10 +4,10 @@ import {
   type VersionedKvOperation,
 } from '../../../porcupine-ts/index.ts';
 import { profileByName } from '../../../sim/index.ts';
-import { linearizable } from '../../../harness/judge/linearizable.ts';
-import type { ClientPlan } from '../../../harness/define/plan.ts';
-import type { Check } from '../../../harness/judge/check.ts';
-import { canGiveUp } from '../../../harness/workload/clients.ts';
+import { linearizable } from '../../../framework/harness/judge/linearizable.ts';
+import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
+import type { Check } from '../../../framework/harness/judge/check.ts';
+import { canGiveUp } from '../../../framework/harness/workload/clients.ts';
 
 /**
  * The linearizability check for chaos runs.

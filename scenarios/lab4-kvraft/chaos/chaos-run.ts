@@ -1,27 +1,27 @@
 import { z } from 'zod';
 import type { ReplicatedKvLayers } from '../../../kvsrv/index.ts';
-import type { Probe } from '../../../harness/judge/check.ts';
-import { oneRunIn, seen, withFault } from '../../../harness/judge/probes.ts';
+import type { Probe } from '../../../framework/harness/judge/check.ts';
+import { oneRunIn, seen, withFault } from '../../../framework/harness/judge/probes.ts';
 import {
   expectClientsDone,
   phaseFields,
   type Phases,
   settableMs,
   throughPhases,
-} from '../../../harness/define/phases.ts';
-import { DEPOSITIONS, type Plan } from '../../../harness/define/plan.ts';
-import type { Selector } from '../../../harness/define/scenario.ts';
-import type { Tester } from '../../../harness/define/tester.ts';
-import { keysOf, readBack } from '../../../harness/workload/keyed.ts';
+} from '../../../framework/harness/define/phases.ts';
+import { DEPOSITIONS, type Plan } from '../../../framework/harness/define/plan.ts';
+import type { Selector } from '../../../framework/harness/define/scenario.ts';
+import type { Tester } from '../../../framework/harness/define/tester.ts';
+import { keysOf, readBack } from '../../../framework/harness/workload/keyed.ts';
 import {
   addKvClient,
   kvExperiment,
   type ReadParams,
-} from '../../../harness/workload/versioned-kv.ts';
+} from '../../../framework/harness/workload/versioned-kv.ts';
 import { addKvServers, addRecordedClerk, type KvReplicas } from '../cluster.ts';
 import type { ChaosParams } from './chaos-plan.ts';
-import type { BrokenAssumption } from '../../../harness/define/assumptions.ts';
-import type { ExperimentSupport } from '../../../harness/define/experiment-support.ts';
+import type { BrokenAssumption } from '../../../framework/harness/define/assumptions.ts';
+import type { ExperimentSupport } from '../../../framework/harness/define/experiment-support.ts';
 import { duplicatedPuts } from '../../lab2-kv/assumptions.ts';
 import { brokenTiming, slowdownOf, timingOf, type TimingParams } from '../../lab3-raft/timing.ts';
 

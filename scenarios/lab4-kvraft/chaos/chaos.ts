@@ -1,15 +1,15 @@
 import { z } from 'zod';
 import { makeProductionRaft } from '../../../systems/raft-beyond/lab-adapter.ts';
-import { settableMs } from '../../../harness/define/phases.ts';
-import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import { settableMs } from '../../../framework/harness/define/phases.ts';
+import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
 import {
   busyAround,
   drawIsSteady,
   loadField,
   momentsOf,
-} from '../../../harness/workload/follow-faults.ts';
-import { drawGetsAndPuts, readsField } from '../../../harness/workload/versioned-kv.ts';
-import { oneRunIn } from '../../../harness/judge/probes.ts';
+} from '../../../framework/harness/workload/follow-faults.ts';
+import { drawGetsAndPuts, readsField } from '../../../framework/harness/workload/versioned-kv.ts';
+import { oneRunIn } from '../../../framework/harness/judge/probes.ts';
 import { chaosIsLinearizable } from './chaos-check.ts';
 import { drawReplicatedChaos } from './chaos-plan.ts';
 import {
@@ -28,7 +28,7 @@ import {
   MAX_CLIENTS,
   MAX_OPERATIONS,
   MAX_SERVERS,
-} from '../../../harness/define/experiment-support.ts';
+} from '../../../framework/harness/define/experiment-support.ts';
 import { kvRaftCluster } from '../declaration.ts';
 import { timingFields } from '../../lab3-raft/timing.ts';
 

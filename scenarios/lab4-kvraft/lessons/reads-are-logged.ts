@@ -1,4 +1,4 @@
-import type { Lesson, Move } from '../../../harness/index.ts';
+import type { Lesson, Move } from '../../../framework/harness/index.ts';
 import { names } from '../../lab3-raft/lessons/script.ts';
 import { quietService } from '../cluster-view.ts';
 

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
 import type { SubmitResult } from '../../../raft/index.ts';
-import type { Tester } from '../../../harness/define/tester.ts';
-import { viewField, hasCourseRules, rulesField } from '../../../harness/define/params.ts';
+import type { Tester } from '../../../framework/harness/define/tester.ts';
+import { viewField, hasCourseRules, rulesField } from '../../../framework/harness/define/params.ts';
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
 import { stricter } from '../../stricter.ts';
-import { valueText } from '../../../harness/value-text.ts';
+import { valueText } from '../../../framework/harness/value-text.ts';
 
 type Script = (cluster: RsmCluster, t: Tester<unknown, unknown>) => Promise<void>;
 

@@ -1,6 +1,6 @@
-import { finishWithoutStall } from '../../../harness/define/phases.ts';
-import type { Scenario } from '../../../harness/define/scenario.ts';
-import { putAtAnyVersion } from '../../../harness/workload/versioned-kv.ts';
+import { finishWithoutStall } from '../../../framework/harness/define/phases.ts';
+import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import { putAtAnyVersion } from '../../../framework/harness/workload/versioned-kv.ts';
 import { tryAnyRequests } from '../../lab2-kv/any-request.ts';
 import { addRecordedClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';

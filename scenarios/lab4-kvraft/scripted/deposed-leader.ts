@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { defineScenario, type Scenario } from '../../../harness/define/scenario.ts';
+import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
-import { valueText } from '../../../harness/value-text.ts';
+import { valueText } from '../../../framework/harness/value-text.ts';
 
 const ROUNDS = 4;
 /** Pause that lets all in-flight requests get their replies, in ms. */

@@ -1,7 +1,7 @@
-import type { Scenario } from '../../../harness/define/scenario.ts';
-import { RPC_FAULTS, RpcFaults } from '../../../harness/workload/rpc-faults.ts';
-import { writeInRounds } from '../../../harness/workload/rival-writers.ts';
-import { ScriptedNode } from '../../../harness/workload/scripted-node.ts';
+import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import { RPC_FAULTS, RpcFaults } from '../../../framework/harness/workload/rpc-faults.ts';
+import { writeInRounds } from '../../../framework/harness/workload/rival-writers.ts';
+import { ScriptedNode } from '../../../framework/harness/workload/scripted-node.ts';
 import { addRecordedClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 

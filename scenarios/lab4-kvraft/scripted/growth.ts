@@ -1,5 +1,9 @@
-import type { Scenario } from '../../../harness/define/scenario.ts';
-import { expectBoundedGrowth, randomText, storedBytes } from '../../../harness/workload/growth.ts';
+import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import {
+  expectBoundedGrowth,
+  randomText,
+  storedBytes,
+} from '../../../framework/harness/workload/growth.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 
 export const GROWTH_CHECK = 'snapshots keep the stored bytes independent of the history';

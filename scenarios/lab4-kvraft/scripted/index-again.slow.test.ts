@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { packageFile } from '../../../harness/files/node-package-file.ts';
-import { loadUserCode } from '../../../harness/user-code/node-user-code.ts';
-import { runScenario } from '../../../testing/index.ts';
+import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
+import { loadUserCode } from '../../../framework/harness/user-code/node-user-code.ts';
+import { runScenario } from '../../../tools/testing/index.ts';
 import { userModules } from '../../node-catalogue.ts';
 import { rsmIndexAgain } from './deposed-leader.ts';
 

@@ -4,8 +4,8 @@
  * Random faults rarely produce that timing, so each round of this scenario sets it up deliberately.
  * The linearizability check verifies the results.
  */
-import type { Scenario } from '../../../harness/define/scenario.ts';
-import { FaultSwitch } from '../../../harness/workload/fault-switch.ts';
+import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import { FaultSwitch } from '../../../framework/harness/workload/fault-switch.ts';
 import type { Random } from '../../../sim/index.ts';
 import { scriptedScenario, type ScriptRun } from '../kv-scripted.ts';
 import type { ScriptedClient } from '../scripted-client.ts';

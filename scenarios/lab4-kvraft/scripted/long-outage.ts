@@ -1,5 +1,5 @@
-import type { Scenario } from '../../../harness/define/scenario.ts';
-import { outlastOutage } from '../../../harness/workload/outage.ts';
+import type { Scenario } from '../../../framework/harness/define/scenario.ts';
+import { outlastOutage } from '../../../framework/harness/workload/outage.ts';
 import { addRecordedClerk } from '../cluster.ts';
 import { scriptedScenario } from '../kv-scripted.ts';
 

@@ -1,11 +1,11 @@
 /** Stops a controller after each of its steps in turn, and lets other controllers act meanwhile. */
-import { TESTER } from '../../../harness/run/scenario-tester.ts';
+import { TESTER } from '../../../framework/harness/run/scenario-tester.ts';
 import { configText, joined, moved, type Gid, type ShardConfig } from '../../../shardkv/index.ts';
 import { FIRST_GID, STORE_SERVER, type Attempt } from '../cluster.ts';
 import { expectNoLeftOver, expectServed } from '../convergence.ts';
 import { addGroup, ScriptedClient, ScriptedCtrler } from '../scripted.ts';
 import type { ScriptedTest, ScriptRun } from '../scripted.ts';
-import { jsonText } from '../../../harness/value-text.ts';
+import { jsonText } from '../../../framework/harness/value-text.ts';
 
 const SHARDS = 4;
 const KEYS = ['k0', 'k1', 'k2', 'k3'];

@@ -1,5 +1,9 @@
-import { TESTER } from '../../../harness/run/scenario-tester.ts';
-import { RPC_FAULTS, RpcFaults, type RpcTarget } from '../../../harness/workload/rpc-faults.ts';
+import { TESTER } from '../../../framework/harness/run/scenario-tester.ts';
+import {
+  RPC_FAULTS,
+  RpcFaults,
+  type RpcTarget,
+} from '../../../framework/harness/workload/rpc-faults.ts';
 import { type Gid, ownerOf, type ShardConfig } from '../../../shardkv/index.ts';
 import type { SentMessage } from '../../../sim/index.ts';
 import { FIRST_GID } from '../cluster.ts';

@@ -1,7 +1,7 @@
 /** Tests the Jepsen and VOPR fault generators, and faults that affect a whole zone. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeHost } from '../../../harness/run/node-host.ts';
+import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { drawJepsen, drawSwarm, drawVopr, Streams, World, type FaultAction } from '../../index.ts';
 
 const nodes = ['a', 'b', 'c', 'd', 'e'];

@@ -1,4 +1,9 @@
-import { CORRECT, type Lesson, type RunSpec, multipleChoice } from '../../../harness/index.ts';
+import {
+  CORRECT,
+  type Lesson,
+  type RunSpec,
+  multipleChoice,
+} from '../../../framework/harness/index.ts';
 
 const PANEL = 'Replicas of the file';
 

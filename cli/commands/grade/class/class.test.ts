@@ -15,12 +15,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { unloadable } from '../../../../grade/grade-rows.ts';
+import { unloadable } from '../../../../tools/grade/grade-rows.ts';
 import { tarOf, zipOf, type Packed } from '../../../testing/archives.ts';
 import { listSubmissions } from './list-submissions.ts';
-import { KeptGrades } from '../../../../grade/class/kept.ts';
-import { solutionIn } from '../../../../grade/class/solution.ts';
-import { unpack } from '../../../../grade/class/unpack.ts';
+import { KeptGrades } from '../../../../tools/grade/class/kept.ts';
+import { solutionIn } from '../../../../tools/grade/class/solution.ts';
+import { unpack } from '../../../../tools/grade/class/unpack.ts';
 
 let folder = '';
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'faultlab-class-'))));

@@ -5,10 +5,15 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { unjudged, unloadable, type Grade, type GradeRow } from '../../../../grade/grade-rows.ts';
-import type { GradeJob } from '../../../../grade/solution/job.ts';
+import {
+  unjudged,
+  unloadable,
+  type Grade,
+  type GradeRow,
+} from '../../../../tools/grade/grade-rows.ts';
+import type { GradeJob } from '../../../../tools/grade/solution/job.ts';
 import type { Reporter } from '../../../reporters/reporter.ts';
-import type { Submission } from '../../../../grade/class/grade-submission.ts';
+import type { Submission } from '../../../../tools/grade/class/grade-submission.ts';
 
 /** A message from the grading process. */
 export type Notice =

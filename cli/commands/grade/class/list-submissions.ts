@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
-import { isGoModule } from '../../../../go/wasm/node-loader.ts';
+import { isGoModule } from '../../../../framework/go/wasm/node-loader.ts';
 import { filesLike } from '../../../options/input-files.ts';
-import { isBeside } from '../../../../grade/class/unpack.ts';
+import { isBeside } from '../../../../tools/grade/class/unpack.ts';
 
 /**
  * Expands glob patterns to a list of distinct files, folders and archives. Leaves out metadata

@@ -1,9 +1,9 @@
 /** Saves which tests have passed, so that a restarted `grade --watch` does not repeat them. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PassedVersions } from '../../../../grade/course-progress.ts';
-import { prepareFolder } from '../../../../report/store/node-output-folder.ts';
-import { keptFolder } from '../../../../grade/class/kept.ts';
+import type { PassedVersions } from '../../../../tools/grade/course-progress.ts';
+import { prepareFolder } from '../../../../framework/report/store/node-output-folder.ts';
+import { keptFolder } from '../../../../tools/grade/class/kept.ts';
 
 const FILE = 'progress.json';
 

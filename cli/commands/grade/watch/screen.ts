@@ -1,8 +1,8 @@
 /** Draws the one screen of `grade --watch`. */
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
-import { visible, widthOf } from '../../../../report/text/fold.ts';
-import { textWidth } from '../../../../report/text/node-width.ts';
+import { visible, widthOf } from '../../../../framework/report/text/fold.ts';
+import { textWidth } from '../../../../framework/report/text/node-width.ts';
 import type { WatchScreen } from '../../../watch/watch-rounds.ts';
 import { typeErrorLines } from './type-errors.ts';
 

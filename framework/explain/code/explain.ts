@@ -1,0 +1,145 @@
+/**
+ * Explains a failure from its trace and the recording of its code, for any protocol and language.
+ * It finds the statement that broke the rule or destroyed the value, if there is one, and the trail
+ * of steps on which the failure depends. This module runs in a browser too.
+ */
+import { describeThrown, type TraceRecord } from '../../../sim/index.ts';
+import type { RunResult } from '../../harness/judge/result.ts';
+import { partsOfSubject } from '../../harness/judge/subject.ts';
+import type { JobReport } from '../../harness/run/job.ts';
+import { oldValues } from '../stall/old-values.ts';
+import { breakingSteps, failingSteps } from './breaking-steps.ts';
+import { Excerpts, type CitedStep } from './excerpts.ts';
+import type { Explanation } from '../../harness/record/explanation.ts';
+import { DependencyGraph } from './graph.ts';
+import { judgedSteps } from './judged-result.ts';
+import { lostValue } from './lost-value.ts';
+import { pendingCalls } from './pending-calls.ts';
+import { NO_RECORDING, type Recording } from '../../harness/record/recording.ts';
+import { followTrail, type Lead } from './trail.ts';
+
+/** Another replay is asked for the unrecorded sources of this many of the nearest steps. */
+const NEAREST_STEPS = 50;
+const MISSING_MAX = 10;
+
+/** The call that an excerpt shows may have started this many events before its statement. */
+const LEAD_EVENTS = 500;
+
+/**
+ * If a run of more than `whole` events misses a deadline, only its `last` events are recorded. They
+ * show where its pending calls wait.
+ */
+const STALL_EVENTS = { whole: 10_000, last: 4000 };
+
+/** A failed run. */
+export interface ExplainedRun {
+  readonly result: RunResult;
+  readonly trace: Iterable<TraceRecord>;
+  /** Without a recording, the explanation has no excerpts. */
+  readonly recording?: Recording | undefined;
+  readonly focus?: JobReport['focus'];
+}
+
+export function explain(run: ExplainedRun): Explanation {
+  const { result, trace, focus, recording = NO_RECORDING } = run;
+  const graph = new DependencyGraph(trace, recording, result.event);
+  const subject = partsOfSubject(result.subject, graph.index.nodes);
+  const isStall = result.class === 'liveness' || result.class === 'performance';
+  const given = (recording.starts ?? []).flatMap(({ step: id, remark }) => {
+    const step = graph.step(id);
+    return step === undefined ? [] : [{ step, remark }];
+  });
+  const lowerFiles = graph.filesHandling(focus?.lowerLayerNames);
+  const isAnyLayer =
+    result.verdict === 'crash' ||
+    subject.fields.length > 0 ||
+    graph.steps.every(({ site }) => lowerFiles.has(site.file));
+  // A lower layer runs in most events, so it is cited only for its own state, errors and calls.
+  const isCitable = ({ step }: CitedStep): boolean =>
+    isAnyLayer ||
+    !lowerFiles.has(step.site.file) ||
+    step.id === recording.rejectedStep ||
+    (recording.isInCall === true && step.id === recording.failedStep);
+  const breaking = isStall ? [] : breakingSteps(graph, result, subject).filter(isCitable);
+  const pending = result.class === 'liveness' ? pendingCalls(graph, subject) : [];
+  // The result of a client only reveals what has happened to the data.
+  const isRevealed = [...given, ...breaking].every(
+    ({ step }) => !graph.servers.has(step.event.node),
+  );
+  const trail = followTrail(graph, [
+    ...[...given, ...breaking].map(({ step }) => step),
+    ...pending.map(({ steps }) => steps[0]!),
+    ...(isRevealed || isStall ? failingSteps(graph, result, subject) : []),
+  ]);
+  const damage =
+    isRevealed && !isStall && result.verdict !== 'crash'
+      ? lostValue(graph, trail, result)
+      : undefined;
+  const cited = given.length > 0 ? given.slice(0, 2) : breaking;
+  const found = damage?.finding !== undefined || cited.length === 0 ? (damage?.steps ?? []) : cited;
+  const main = isStall || found.length > 0 ? found : judgedSteps(graph, result, subject, isCitable);
+  const excerpts = new Excerpts(graph);
+  const missing = found.length > 0 ? [] : missingSources(graph, trail);
+  const old = result.class === 'liveness' ? oldValues(graph, trace, lowerFiles) : [];
+  return {
+    oldValues: old,
+    findings: [...(recording.findings ?? []), ...[damage?.finding ?? []].flat()],
+    stacks: pending.map(({ title, steps }) => ({ title, frames: excerpts.framesOf(steps) })),
+    excerpts: main.map((cited) => excerpts.of(cited)),
+    trail: excerpts.ofTrail(trail, main),
+    missing,
+    limits: [...new Set(recording.problems)],
+    trailLimits: trailLimits(recording, missing),
+  };
+}
+
+/** Returns false if a violation is only about numbered items, which single out no statement. */
+export function mayHaveExcerpt({ class: kind, subject }: RunResult): boolean {
+  if (kind !== 'safety' || subject === undefined || 'event' in subject) return true;
+  return Object.values(subject)
+    .flat()
+    .some((value) => typeof value === 'string');
+}
+
+/**
+ * Returns the first event that must be recorded for the excerpts of a failure, without its trail.
+ * Returns undefined if the whole run matters, as for a value that may have been lost.
+ */
+export function excerptWindow(result: RunResult): number | undefined {
+  if (result.class === 'liveness') {
+    return result.events > STALL_EVENTS.whole ? result.events - STALL_EVENTS.last : undefined;
+  }
+  const { node: _, ...subject } = result.subject ?? {};
+  const { events, data } = partsOfSubject(subject, new Set());
+  const mayBeLost = data.some(([, value]) => typeof value === 'string');
+  if (mayBeLost) return undefined;
+  return Math.min(result.event ?? result.events, ...events) - LEAD_EVENTS;
+}
+
+/** Returns the explanation, or the reason why there is none. A run's verdict stands either way. */
+export function tryToExplain(run: ExplainedRun): Explanation | string {
+  try {
+    return explain(run);
+  } catch (error) {
+    return `of an internal error: ${describeThrown(error).message}`;
+  }
+}
+
+function missingSources(graph: DependencyGraph, trail: readonly Lead[]): number[] {
+  if (graph.recording.droppedUntil === undefined) return [];
+  const near = trail.filter(({ sought }) => sought !== 'ran').slice(0, NEAREST_STEPS);
+  const sources = near.flatMap(({ step }) => step.reads.flatMap(({ from }) => from ?? []));
+  return [...new Set(sources)].filter((id) => graph.step(id) === undefined).slice(0, MISSING_MAX);
+}
+
+function trailLimits({ packages = [] }: Recording, missing: readonly number[]): string[] {
+  const name = packages.at(-1);
+  return [
+    ...(missing.length > 0
+      ? ['the trail continues in earlier events, whose code was not kept']
+      : []),
+    ...(name === undefined
+      ? []
+      : [`packages are not recorded. To follow one, run replay with --package ${name}`]),
+  ];
+}

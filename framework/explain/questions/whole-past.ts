@@ -1,0 +1,25 @@
+/** Prepares a run for a question, which is not about any check, and may be about any time. */
+import { partsOfSubject } from '../../harness/judge/subject.ts';
+import { valueText } from '../../harness/value-text.ts';
+import { isEvent, type TraceRecord } from '../../../sim/index.ts';
+import type { Past } from '../timeline/fact.ts';
+
+export function wholePast(trace: Iterable<TraceRecord>): Past {
+  const records = [...trace];
+  return {
+    records,
+    events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
+    subject: partsOfSubject(undefined, new Set()),
+    lastEvent: Infinity,
+    // Only then does a request that is still open at the end say so.
+    isStall: true,
+    isShrunk: false,
+    overriddenEvents: new Set(),
+    isHidden: () => false,
+    dataFor: () => [],
+    mentions: () => 0,
+    otherKeys: [],
+    operationNames: {},
+    quote: (value, room) => valueText(value, room),
+  };
+}

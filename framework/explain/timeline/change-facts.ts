@@ -1,0 +1,256 @@
+/** Describes each event that has changed a node's state. */
+import { isComposite } from '../../harness/decoded.ts';
+import { groupBy } from '../../harness/group-by.ts';
+import type { TraceRecord } from '../../../sim/index.ts';
+import { DELETED, type Changes, type Part } from './changes.ts';
+import { isEqual, pathText } from './differences.ts';
+import type { Exchange, Exchanges } from './exchanges.ts';
+import { fitting, type Fact, type Past } from './fact.ts';
+import { placeOf } from './known-state.ts';
+import { isForKey, isNamedField, mentionsInChange } from './mentions.ts';
+import { lastTimeText } from './repeats.ts';
+
+/** A change that another node has made within this many changes is shown on the same line. */
+const FOLDED_MAX = 20;
+
+/** This many changes of published fields are listed even if they need a second row. */
+const PUBLISHED_MAX = 8;
+
+/** A node's consecutive steps of one kind share a line if they lie within this time, in µs. */
+const BURST_US = 5000;
+
+/** A line has room for about this many parts of a change. */
+const PLACES_MAX = 2;
+
+/** The text of a part, such as `a = 1, `, has at least this many characters. */
+const PART_LENGTH_MIN = 7;
+
+/** A change, or several that share a line. */
+interface ChangeLine {
+  /** The record of the first change. */
+  readonly record: TraceRecord;
+  readonly nodes: string[];
+  parts: readonly Part[];
+  /** The message, timer or restart that led to the first change. */
+  readonly trigger: TraceRecord | undefined;
+  /** The shortest description of the cause. */
+  readonly cause: string;
+  readonly isAboutSubject: boolean;
+  readonly isCited: boolean;
+  readonly laterEvents: number[];
+  lastUs: number;
+  /** The number of consecutive changes of each node. */
+  steps: number;
+}
+
+/**
+ * Returns one fact for each event that has changed a node's state. Equal changes of several nodes
+ * share a fact, and so does a burst of steps in which one node's counters advance.
+ * @param attempts the requests of the failing operations
+ */
+export function changeFacts(
+  past: Past,
+  changes: Changes,
+  exchanges: Exchanges,
+  attempts: ReadonlyMap<Exchange | undefined, unknown>,
+): Fact[] {
+  const lines: ChangeLine[] = [];
+  let foldsFrom = 0;
+  for (const { record, parts: all } of changes.changes) {
+    const { node = '', event, kind, label, timeUs } = record;
+    if (kind === 'crash') foldsFrom = lines.length;
+    const parts = distinctParts(all, changes.hasCrash);
+    if (parts.length === 0) continue;
+    const trigger = label === 'revert' ? undefined : exchanges.causeOf(event);
+    const line: ChangeLine = {
+      ...{ record, nodes: [node], parts, trigger, lastUs: timeUs, steps: 1, laterEvents: [] },
+      cause: label === 'revert' ? 'crash' : exchanges.causeText(trigger, 0),
+      isAboutSubject:
+        parts.some((part) => weightOf(past, node, part) > 0) ||
+        isForKey(past.subject.data, trigger?.payload) ||
+        (trigger?.kind === 'message' && attempts.has(exchanges.of(trigger))),
+      isCited: past.subject.events.includes(event),
+    };
+    const recent = lines.slice(Math.max(foldsFrom, lines.length - FOLDED_MAX));
+    if (line.isCited || !(joinsTwin(line, recent) || joinsBurst(line, recent.at(-1))))
+      lines.push(line);
+  }
+  return lines.map((line) => factOf(past, changes, exchanges, line));
+}
+
+/** Leaves out what has not changed in the end, and the copies of published fields on the disk. */
+function distinctParts(parts: readonly Part[], hasCrash: boolean): Part[] {
+  const changed = parts.filter(({ old, value }) => !isEqual(old, value));
+  return changed
+    .filter((part) => !changed.some((one) => isCopy(part, one)))
+    .map((part) => ({
+      ...part,
+      // Whether a field was saved matters only in a run with crashes.
+      isSaved: hasCrash && changed.some((one) => isCopy(one, part)),
+    }));
+}
+
+/**
+ * Adds a change to the line of an equal change of another node, and returns true if there is one.
+ */
+function joinsTwin(line: ChangeLine, recent: readonly ChangeLine[]): boolean {
+  const node = line.nodes[0]!;
+  const twin = recent.findLast(
+    (one) =>
+      one.cause === line.cause &&
+      one.steps === 1 &&
+      one.isAboutSubject === line.isAboutSubject &&
+      !one.nodes.includes(node) &&
+      isEqual(one.parts, line.parts),
+  );
+  // A line has the time of its first change, so it must not pass a later change of its nodes.
+  const nodes = [node, ...(twin?.nodes ?? [])];
+  const latest = recent.findLast((one) => one.nodes.some((id) => nodes.includes(id)));
+  if (twin === undefined || latest !== twin) return false;
+  twin.nodes.push(node);
+  twin.laterEvents.push(line.record.event);
+  twin.lastUs = line.lastUs;
+  return true;
+}
+
+/** Adds a change to the previous line, and returns true if it only continues that line's steps. */
+function joinsBurst(line: ChangeLine, last: ChangeLine | undefined): boolean {
+  if (last?.cause !== line.cause || !isEqual(last.nodes, line.nodes)) return false;
+  if (last.isAboutSubject || line.isAboutSubject || last.isCited) return false;
+  const parts = line.lastUs - last.record.timeUs < BURST_US && advanced(last.parts, line.parts);
+  if (!parts) return false;
+  last.parts = parts;
+  last.laterEvents.push(line.record.event);
+  last.steps++;
+  return true;
+}
+
+/** Returns how much of the subject a part mentions. */
+function weightOf(past: Past, node: string, part: Part): number {
+  return mentionsInChange(past.dataFor([node]), part).length + Number(isChecked(past, node, part));
+}
+
+/** A file of a node that the subject does not name may have a field of that name by chance. */
+function isChecked({ subject }: Past, node: string, { path, isOnDisk }: Part): boolean {
+  const isOwn = !isOnDisk || subject.nodes.length === 0 || subject.nodes.includes(node);
+  return isOwn && isNamedField(subject.fields, path);
+}
+
+function isSetback({ old, value }: Part): boolean {
+  const isLower = typeof old === 'number' && typeof value === 'number' && value < old;
+  return isLower || value === undefined || value === DELETED;
+}
+
+function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: ChangeLine): Fact {
+  const { record, nodes, parts, trigger, steps, isAboutSubject, isCited, laterEvents } = line;
+  const { event, timeUs } = record;
+  const weights = new Map(parts.map((part) => [part, weightOf(past, nodes[0]!, part)]));
+  // Published state comes before a disk's content, and the parts about the subject come first.
+  const ordered = parts.toSorted(
+    (a, b) =>
+      Number(a.isOnDisk) - Number(b.isOnDisk) ||
+      weights.get(b)! - weights.get(a)! ||
+      Number(isWholeList(a)) - Number(isWholeList(b)),
+  );
+  const own = ordered.filter((part) => weights.get(part)! > 0);
+  // A new file also has fields that only describe its format.
+  const replaced = ordered.filter(({ old }) => old !== undefined);
+  const main = [own, replaced, ordered].find(({ length }) => length > 0)!;
+  const published = parts.filter(({ isOnDisk }) => !isOnDisk).length;
+  const saved = Math.min(own.filter(({ isOnDisk }) => isOnDisk).length, PLACES_MAX);
+  const always = saved > 0 ? published + saved : Math.min(PUBLISHED_MAX, published);
+  const remarks = [steps > 1 ? `in ${steps} steps` : '', lastTimeText(timeUs, line.lastUs)];
+  // The changes that share a line may result from messages with different content.
+  const isSingle = trigger !== undefined && nodes.length === 1 && steps === 1;
+  const describe = (part: Part, room: number): string =>
+    partText(past, changes, record, part, room);
+  return {
+    ...{ type: 'change', record, event, timeUs, nodes, isAboutSubject, isCited, laterEvents },
+    mentions: new Set(parts.flatMap((part) => mentionsInChange(past.dataFor(nodes), part))).size,
+    causeValues: [line.cause, trigger?.payload],
+    values: ordered.flatMap(({ path, value }) => [pathText(path), value]),
+    isWrite: parts.some(({ isOnDisk, isSaved }) => isOnDisk || isSaved),
+    isSetback: parts.some((part) => (published === 0 || !part.isOnDisk) && isSetback(part)),
+    isAboutOtherKey: parts.every((part) => mentionsInChange(past.otherKeys, part).length > 0),
+    places: main.slice(0, PLACES_MAX).map(({ path }) => placeOf(path)),
+    text: (room) => partsText(ordered, always, room, describe),
+    cause: (room) =>
+      [isSingle ? exchanges.causeText(trigger, room) : line.cause, ...remarks]
+        .filter(Boolean)
+        .join(', '),
+  };
+}
+
+function partText(
+  { quote, subject }: Past,
+  changes: Changes,
+  record: TraceRecord,
+  part: Part,
+  room: number,
+): string {
+  const { path, old, value, isOnDisk, isInNewFile = false } = part;
+  const file = { path: path.slice(0, 1), old: undefined, value: undefined };
+  const isWhole = !isOnDisk || isInNewFile || mentionsInChange(subject.data, file).length > 0;
+  const name = isWhole ? pathText(path) : changes.stateOf(record.to ?? record.node!).nameOf(path);
+  if (value === DELETED) return `${name} is deleted, and held ${quote(old, room)}`;
+  const [before, after] = [quote(old, room), quote(value, room)];
+  // The old value of a list from which several elements were removed has only those elements.
+  if (value === undefined && Array.isArray(old) && record.label !== 'revert')
+    return `${before} removed from ${name}`;
+  if (value === undefined && (isOnDisk || path.length > 1)) return `${name} loses ${before}`;
+  const change = old === undefined || before === after ? ` = ${after}` : `: ${before} -> ${after}`;
+  if (part.landedIn !== undefined) return `${name}${change} (misdirected to ${part.landedIn})`;
+  return name + change + (part.isSaved === true ? ' (saved)' : '');
+}
+
+/** Returns true if a change on disk is the same as a published one, under any name. */
+function isCopy(saved: Part, published: Part): boolean {
+  const { path, old, value } = published;
+  if (!saved.isOnDisk || published.isOnDisk || !isEqual(saved.value, value)) return false;
+  if (saved.landedIn !== undefined) return false;
+  const [own, other] = [saved.path, path].map((one) => String(one.at(-1)).toLowerCase());
+  // Two counters may change in step by chance, so their names must be alike.
+  const isAlike = own!.includes(other!) || other!.includes(own!);
+  return isAlike || (typeof value !== 'number' && old !== undefined && isEqual(saved.old, old));
+}
+
+/**
+ * Returns the parts of two consecutive changes together, if both only raise the same published
+ * counters and add to the disk, as when a log grows. Otherwise returns undefined.
+ */
+function advanced(first: readonly Part[], next: readonly Part[]): Part[] | undefined {
+  const isGrowth = ({ isOnDisk, old, value }: Part): boolean =>
+    isOnDisk
+      ? old === undefined
+      : typeof old === 'number' && typeof value === 'number' && old < value;
+  const [before, after] = [first, next].map((parts) => parts.filter(({ isOnDisk }) => !isOnDisk));
+  const [paths, nextPaths] = [before!, after!].map((parts) => parts.map(({ path }) => path));
+  if (paths!.length === 0 || !isEqual(paths, nextPaths) || ![...first, ...next].every(isGrowth))
+    return undefined;
+  const counters = before!.map((part, i) => ({ ...after![i]!, old: part.old }));
+  return [...counters, ...[...first, ...next].filter(({ isOnDisk }) => isOnDisk)];
+}
+
+/** Such a part is too long to show what has changed in it. */
+function isWholeList({ old, value }: Part): boolean {
+  return isComposite(old) && isComposite(value);
+}
+
+/** Describes as many parts as fit, but at least `min`, and counts the rest. */
+function partsText(
+  parts: readonly Part[],
+  min: number,
+  room: number,
+  describePart: (part: Part, room: number) => string,
+): string {
+  const describe = (count: number, valueRoom: number): string => {
+    const places = groupBy(parts.slice(0, count), ({ isOnDisk }) => (isOnDisk ? 'disk ' : ''));
+    const texts = [...places].map(
+      ([place, own]) => place + own.map((part) => describePart(part, valueRoom)).join(', '),
+    );
+    return texts.join('; ') + (count < parts.length ? ` (+${parts.length - count})` : '');
+  };
+  let count = Math.min(parts.length, Math.max(min, Math.ceil(room / PART_LENGTH_MIN)));
+  while (count > Math.max(1, min) && describe(count, room / 3).length > room) count--;
+  return fitting(room, (valueRoom) => describe(count, valueRoom));
+}

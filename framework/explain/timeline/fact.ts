@@ -1,0 +1,137 @@
+/** The facts of which the timeline of a failure consists. */
+import type { SubjectParts } from '../../harness/judge/subject.ts';
+import type { TraceRecord } from '../../../sim/index.ts';
+
+export interface Fact {
+  readonly type: 'fault' | 'operation' | 'change' | 'request' | 'output' | 'call' | 'failure';
+  readonly event: number;
+  readonly timeUs: number;
+  /** Orders the facts of one event. An operation has none, and comes last. */
+  readonly record?: TraceRecord;
+  /** The events of the further steps that share the fact's line. Default: none. */
+  readonly laterEvents?: readonly number[];
+  /** The nodes to which the fact happened. Empty for a fault. */
+  readonly nodes: string[];
+  /** The node that has sent a request. */
+  readonly sender?: string | undefined;
+  /** The name of a request or an operation. */
+  readonly name?: string | undefined;
+  /** The values that the text shows. Undefined if the fact is never part of a loop. */
+  readonly values?: readonly unknown[];
+  /** The values that the cause shows, such as the sender and the content of a message. */
+  readonly causeValues?: readonly unknown[];
+  /** The time at which the reply that a request's text shows was sent, in µs. */
+  readonly repliedUs?: number | undefined;
+  /** The fields, lists and files that a change has touched, or only those that have the subject. */
+  readonly places?: readonly string[];
+  /** True if the fact contains data of the failure's subject, or is part of a failing operation. */
+  readonly isAboutSubject?: boolean;
+  /** How many values of the subject the fact contains. */
+  readonly mentions?: number;
+  /** True for a fault that only follows from another, such as a failed write or an exit. */
+  readonly isEffect?: boolean;
+  /** True for a change that lowers a number or removes a value. */
+  readonly isSetback?: boolean;
+  /** True for a change of a disk. */
+  readonly isWrite?: boolean;
+  /** The nodes that crash in a fault. */
+  readonly crashed?: readonly string[];
+  /** True if the subject is a key, and the fact contains another one. */
+  readonly isAboutOtherKey?: boolean;
+  /** True if the failed check has named the fact itself, or has failed in it. */
+  readonly isCited?: boolean;
+  /**
+   * True for a message between servers that was on time, and changed no published or saved state.
+   */
+  readonly isQuiet?: boolean;
+  /** True if the fact stands for a step that a stalled run repeats until its end. */
+  readonly isInLoop?: boolean;
+  /** Undefined if the fact is never folded. */
+  readonly repeats?: Repeats;
+  /** Returns the fact in about `room` characters. */
+  text(room: number): string;
+  /** Describes what led to the fact in about `room` characters, or as briefly as possible. */
+  cause?(room: number): string;
+}
+
+/** Facts that a timeline leaves out. */
+export interface Gap {
+  readonly facts: readonly Fact[];
+  /** True if they repeat the lines above them with other numbers. Default: false. */
+  readonly isLoop?: boolean;
+  /** True if the facts lie before and between the rows below. Default: false. */
+  readonly isScattered?: boolean;
+  /** Replaces the count of the facts, in the row that introduces the loop of a stall. */
+  readonly text?: string;
+}
+
+export type Row = Fact | Gap;
+
+/** The rows of a timeline, and the kinds of line that it leaves out without a gap. */
+export interface Selection {
+  readonly rows: readonly Row[];
+  readonly omissions: string[];
+}
+
+export function isFact(row: Row): row is Fact {
+  return 'type' in row;
+}
+
+/** Says which later facts can be counted on the line of a fact. */
+export interface Repeats {
+  /** Names the facts that are compared with each other, such as the requests on one link. */
+  readonly series: string;
+  isRepeatedBy(next: Fact): boolean;
+  /** Default: `3 times`. */
+  readonly countText?: (count: number) => string;
+}
+
+/** The part of a run that precedes its failure. */
+export interface Past {
+  readonly records: readonly TraceRecord[];
+  /** The records that are events, by their number. */
+  readonly events: ReadonlyMap<number, TraceRecord>;
+  readonly subject: SubjectParts;
+  /** The last event that can have caused the failure. A check may name an earlier one. */
+  readonly lastEvent: number;
+  /** True if the run has failed because it made no progress. */
+  readonly isStall: boolean;
+  /** See {@link TracedFailure.isShrunk}. */
+  readonly isShrunk: boolean;
+  /** The events with a message that the plan drops, delays or duplicates, or with its request. */
+  readonly overriddenEvents: ReadonlySet<number>;
+  /** Returns true for a message type, file or field of a layer that the timeline leaves out. */
+  isHidden(name: string): boolean;
+  /**
+   * Returns the data of the subject that a fact of these nodes can be about. Every node has its own
+   * indexes and terms, so a number counts only on the nodes that the subject names.
+   */
+  dataFor(nodes: readonly (string | undefined)[]): SubjectParts['data'];
+  /** Counts the values of the subject that a value in a fact of these nodes contains. */
+  readonly mentions: (value: unknown, nodes: readonly (string | undefined)[]) => number;
+  /** The keys of the run that the failure is not about. Empty unless it is about a key. */
+  readonly otherKeys: SubjectParts['data'];
+  /** See {@link Pack.operationNames}. */
+  readonly operationNames: Readonly<Record<string, string>>;
+  /** Formats a value in about `room` characters, and prefers the parts that have the subject. */
+  quote(value: unknown, room: number): string;
+}
+
+export function byTime(a: Fact, b: Fact): number {
+  return a.timeUs - b.timeUs || a.event - b.event;
+}
+
+/** Formats a time in µs as seconds, without the unit. */
+export function timeText(us: number): string {
+  return (us / 1e6).toFixed(3);
+}
+
+/** Returns the first of a few ever shorter descriptions that fits, or else the shortest. */
+export function fitting(room: number, describe: (valueRoom: number) => string): string {
+  let valueRoom = room;
+  while (valueRoom > VALUE_ROOM_MIN && describe(valueRoom).length > room)
+    valueRoom = valueRoom > 100 ? valueRoom >> 1 : valueRoom - (valueRoom > 40 ? 4 : 2);
+  return describe(valueRoom);
+}
+
+const VALUE_ROOM_MIN = 12;

@@ -1,0 +1,117 @@
+/** Describes what the nodes have printed or logged, and the calls between their layers. */
+import { groupBy } from '../../harness/group-by.ts';
+import { layerCallOf, layerCallText } from '../../harness/record/layer-call.ts';
+import { readableLine } from '../../harness/record/printed-line.ts';
+import type { TraceRecord } from '../../../sim/index.ts';
+import { isEqual, isResultOf } from './differences.ts';
+import { byTime, fitting, isFact, type Fact, type Past, type Row, type Selection } from './fact.ts';
+import { isExit, isFaultedCall } from './faults.ts';
+import { mentionsIn } from './mentions.ts';
+import { foldRepeats } from './repeats.ts';
+
+/** Matches the indented details of an error, and lines without words. */
+const NOISE = /^stderr: (\s|\W*$)|^\W*$/;
+
+/** Returns true for a printed or logged line, but not for a note that a tracer has added. */
+export function isOwnLine(record: TraceRecord): boolean {
+  const isAdded =
+    record.label === 'note' ||
+    isFaultedCall(record) ||
+    isExit(record) ||
+    layerCallOf(record) !== undefined;
+  return record.kind === 'log' && !isAdded;
+}
+
+export function outputFacts({ records, mentions }: Past): Fact[] {
+  // A line that a node prints again in another state or operation is not a mere repetition.
+  const lastSteps = new Map<string, number>();
+  return records.flatMap((record, i): Fact[] => {
+    const { kind, label, event, timeUs, node = '' } = record;
+    if (kind === 'state' || kind === 'invocation') lastSteps.set(node, i);
+    const text = readableLine(record.text);
+    if (!isOwnLine(record) || NOISE.test(text)) return [];
+    const shortened = (room: number): string => {
+      const part = text.length + 9 > room ? `${text.slice(0, room - 10)}…` : text;
+      // The simulator and the scenario may write to a node's log too.
+      return label === 'output' ? `prints "${part}"` : `log: ${part}`;
+    };
+    return [
+      {
+        ...{
+          type: 'output',
+          record,
+          event,
+          timeUs,
+          nodes: [node],
+          text: shortened,
+          values: [text],
+        },
+        isAboutSubject: mentions(text, [node]) > 0,
+        repeats: {
+          series: `output ${node} ${lastSteps.get(node)}`,
+          isRepeatedBy: (next) => next.record!.text === record.text,
+        },
+      },
+    ];
+  });
+}
+
+/** A program that prints much gets this many lines, and so do the entries of the nodes' logs. */
+const OUTPUT_LINES = 20;
+
+/**
+ * Adds printed lines to the rows of a timeline, which were chosen without them.
+ * @param all the facts of the run, in their order
+ * @param room the number of further lines that still leave the timeline small
+ * @param isStrict true if the timeline must not exceed that room
+ */
+export function withOutput(
+  { rows, omissions }: Selection,
+  all: readonly Fact[],
+  room: number,
+  isStrict: boolean,
+): Selection {
+  const output = foldRepeats(all.filter(({ type }) => type === 'output'));
+  const sources = [...groupBy(output, ({ record }) => record!.label).values()];
+  const count = Math.min(OUTPUT_LINES, isStrict ? Math.floor(room / sources.length) : Infinity);
+  const shown =
+    output.length <= room ? output : sources.flatMap((own) => (count > 0 ? own.slice(-count) : []));
+  const positions = new Map(all.map(({ record }, i) => [record, i])).set(undefined, all.length);
+  const firstOf = (row: Row): Fact => (isFact(row) ? row : row.facts[0]!);
+  const compare = (a: Row, b: Row): number =>
+    byTime(firstOf(a), firstOf(b)) ||
+    positions.get(firstOf(a).record)! - positions.get(firstOf(b).record)!;
+  // A gap that stands for all others remains the first row.
+  const heading = rows.filter((row) => !isFact(row) && row.isScattered === true);
+  const note =
+    shown.length === 0 ? 'without printed lines' : `only the last ${shown.length} printed lines`;
+  return {
+    rows: [...heading, ...[...rows.slice(heading.length), ...shown].toSorted(compare)],
+    omissions: shown.length < output.length ? [...omissions, note] : omissions,
+  };
+}
+
+/** Describes the calls between layers, except those that only pass on a reply that has a line. */
+export function layerCallFacts(past: Past, withRoutine: boolean): Fact[] {
+  return past.records.flatMap((record): Fact[] => {
+    const { event, timeUs, node = '' } = record;
+    const call = layerCallOf(record);
+    const { kind, payload } = past.events.get(event) ?? {};
+    if (call === undefined || (call.isRoutine === true && !withRoutine)) return [];
+    if (kind === 'answer' && payload && isResultOf(payload, call.result)) return [];
+    const mentions = past.mentions([call.args, call.result], [node]);
+    return [
+      {
+        ...{ type: 'call', record, event, timeUs, nodes: [node], mentions, values: [call] },
+        isAboutSubject: mentions > 0,
+        isAboutOtherKey: mentions === 0 && mentionsIn(past.otherKeys, call.args).length > 0,
+        repeats: {
+          series: `call ${node}`,
+          isRepeatedBy: (next) => isEqual(next.record!.payload, call),
+        },
+        text: (room) =>
+          fitting(room, (left) => layerCallText(call, (value) => past.quote(value, left))),
+      },
+    ];
+  });
+}

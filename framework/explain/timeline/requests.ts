@@ -1,0 +1,168 @@
+/** Describes requests together with their replies. */
+import type { TraceRecord } from '../../../sim/index.ts';
+import { isSegment } from '../trace/tcp-messages.ts';
+import { isEqual } from './differences.ts';
+import type { Exchange, Exchanges } from './exchanges.ts';
+import { fitting, type Fact, type Past } from './fact.ts';
+import { mentionsIn } from './mentions.ts';
+import type { Operations } from './operations.ts';
+
+/** A reply is abbreviated only beyond this length, because a refusal shows only there. */
+const REPLY_ROOM = 34;
+
+/** Says which requests the other lines of a timeline already show. */
+export interface RequestRoles extends Pick<Operations, 'attempts' | 'covered'> {
+  /** The requests or replies in whose handling a rule was broken. */
+  readonly cited: ReadonlySet<Exchange | undefined>;
+  /** The exchanges whose request or reply is the cause on the line of a change. */
+  readonly changing: ReadonlySet<Exchange | undefined>;
+  /** The nodes that publish or save state, so that the trace shows if a message changes it. */
+  readonly stateful: ReadonlySet<string | undefined>;
+  readonly clients: ReadonlySet<string | undefined>;
+}
+
+/** Returns one fact for each request, unless the line of a change or an operation stands for it. */
+export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRoles): Fact[] {
+  const { cited, attempts, covered, changing, stateful } = roles;
+  const requests = exchanges.all.map((exchange) => requestOf(past, exchanges, exchange, roles));
+  // A server may wait for a message that changes nothing, such as an acknowledgement, to reply.
+  const releasing = new Set(
+    requests
+      .filter(({ isOfClient, isAboutSubject, reply }) => isOfClient && isAboutSubject && reply)
+      .map(({ reply }) => exchanges.of(exchanges.causeOf(reply!.event))),
+  );
+  const requestOfFact = new Map<Fact, Request>();
+  /** For each link and pair of nodes, the last event in which another line shows a request. */
+  const shownAt = new Map<string, number>();
+  return exchanges.all.flatMap((exchange, i): Fact[] => {
+    const own = requests[i]!;
+    const { request, sent, reply, fate, remarks, isOfClient, isNamed, isAboutSubject } = own;
+    const { event, timeUs, from, to = '' } = request;
+    const link = linkOf(exchange);
+    const isWanted = cited.has(exchange) || attempts.has(exchange) || isNamed;
+    const isUsual = remarks === '' && (fate === '' || (isWithoutReply(fate) && !isOfClient));
+    const isChange =
+      changing.has(exchange) && (!isOfClient || (reply?.payload === undefined && isUsual));
+    const isShown = isChange || (isUsual && covered.has(exchange));
+    if (!isReadable(sent) || (isShown && !isWanted)) {
+      shownAt.set(link, event).set(`${from} ${to}`, event);
+      return [];
+    }
+    const isRoutine = isUsual && !isWanted && !isOfClient && !releasing.has(exchange);
+    // A server's lost and late messages that have changed nothing are counted, whatever they hold.
+    const isCounted = !isOfClient && (request.kind === 'lost' || remarks !== '');
+    // Equal responses over TCP are no repetition if another line shows a request between them.
+    const askedAt = isSegment(sent) && shownAt.get(`${to} ${from}`);
+    const fact: Fact = {
+      ...{ type: 'request', record: request, event, timeUs, nodes: [to], sender: from },
+      ...{ name: own.name, mentions: own.mentions, values: [own.content, reply?.payload, fate] },
+      ...{ isAboutSubject, isCited: cited.has(exchange), repliedUs: reply?.timeUs },
+      isAboutOtherKey: mentionsIn(past.otherKeys, own.content).length > 0,
+      causeValues: [from, remarks],
+      isQuiet: isRoutine && stateful.has(to),
+      repeats: {
+        series: `${link} ${shownAt.get(link)} ${askedAt} ${isAboutSubject}`,
+        isRepeatedBy(next) {
+          const other = requestOfFact.get(next)!;
+          if (other.name !== own.name || other.fate !== fate) return false;
+          if (isCounted) return (other.remarks === '') === (remarks === '');
+          return other.remarks === remarks && isRepetition(exchange, other);
+        },
+        ...(isCounted && { countText: (count) => `the first of ${count}` }),
+      },
+      text: (room) => fitting(room, (left) => exchangeText(past, exchange, left) + fate),
+      cause: () => `${from}${remarks}`,
+    };
+    requestOfFact.set(fact, own);
+    return [fact];
+  });
+}
+
+/** An exchange, with what the timeline has found out about it. */
+interface Request extends Exchange {
+  /** See {@link fateOf}. */
+  readonly fate: string;
+  /** See {@link Exchanges.remarksOn}. */
+  readonly remarks: string;
+  readonly isOfClient: boolean;
+  /** True if the subject names the request's type. */
+  readonly isNamed: boolean;
+  readonly mentions: number;
+  readonly isAboutSubject: boolean;
+}
+
+function requestOf(
+  past: Past,
+  exchanges: Exchanges,
+  exchange: Exchange,
+  { attempts, clients, cited }: RequestRoles,
+): Request {
+  const { request, sent, content, reply } = exchange;
+  const { from, to, label } = sent;
+  const isNamed = past.subject.data.some(([name, type]) => name === 'request' && type === label);
+  const mentions = past.mentions(
+    [isSegment(sent) && sent.payload, content, reply?.payload],
+    [from, to],
+  );
+  const fate = fateOf(exchanges, exchange, attempts.get(exchange) ?? Infinity);
+  // The receiver's failure has ended the run before it could reply.
+  const { node, incarnation } = past.events.get(past.records.at(-1)!.event) ?? {};
+  const hasFailed = !past.isStall && node === to && incarnation === request.incarnation;
+  const isCutShort = hasFailed || cited.has(exchange);
+  return {
+    ...exchange,
+    fate: isWithoutReply(fate) && isCutShort ? '' : fate,
+    remarks: exchanges.remarksOn(request),
+    isOfClient: clients.has(from) || clients.has(to),
+    isNamed,
+    mentions,
+    isAboutSubject: isNamed || mentions > 0 || attempts.has(exchange),
+  };
+}
+
+function linkOf({ sent: { from, to, label } }: Exchange): string {
+  return `${from} ${to} ${label}`;
+}
+
+/**
+ * Says what has gone wrong with a request or its reply, such as ` (reply lost)`, or returns `''`.
+ * @param end the event in which the request's operation has returned
+ */
+function fateOf(exchanges: Exchanges, exchange: Exchange, end: number): string {
+  if (exchange.request.kind === 'lost') {
+    if (exchange.isUnhandled) return ' (no handler)';
+    // A TCP segment may carry a reply, and its data may still arrive in a later segment.
+    return isSegment(exchange.sent) ? ' (packet lost)' : ' (message lost)';
+  }
+  if (exchange.isPartial) return ' (only a part arrived)';
+  if (exchanges.isReplyLost(exchange)) return ' (reply lost)';
+  if (exchanges.isUnanswered(exchange))
+    return exchanges.hasReceiverCrashed(exchange) ? ' (no reply)' : ' (no reply yet)';
+  if (exchange.reply !== undefined && end < Infinity && !exchanges.isAnsweredBy(exchange, end))
+    return ' (reply after the result)';
+  const remarks = exchanges.remarksOnReply(exchange);
+  return remarks === '' ? '' : ` (reply ${remarks})`;
+}
+
+function isWithoutReply(fate: string): boolean {
+  return fate.startsWith(' (no reply');
+}
+
+/** Describes a request with its reply, given the room for each value. */
+function exchangeText(past: Past, { name, content, reply }: Exchange, room: number): string {
+  const args = (content ?? '') === '' ? '' : ` ${past.quote(content, room)}`;
+  const result =
+    reply?.payload === undefined
+      ? ''
+      : ` returns ${past.quote(reply.payload, Math.max(room, REPLY_ROOM))}`;
+  return name + args + result;
+}
+
+function isRepetition(one: Exchange, next: Exchange): boolean {
+  return isEqual(one.content, next.content) && isEqual(one.reply?.payload, next.reply?.payload);
+}
+
+/** Returns false for a binary payload. */
+function isReadable({ payload }: TraceRecord): boolean {
+  return typeof payload !== 'string' || !payload.includes('\0');
+}

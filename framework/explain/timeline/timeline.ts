@@ -1,0 +1,341 @@
+/**
+ * Tells the run that led to a failure, as a model checker shows a counterexample. It lists every
+ * fault, change of state, lost or late message, reply to a client and printed line, and marks those
+ * that mention the check's subject. It needs only the trace, and knows no protocol.
+ */
+import type { HistoryLine } from '../../harness/define/history.ts';
+import { CHECKED_FIELDS } from '../../harness/define/view.ts';
+import { partsOfSubject } from '../../harness/judge/subject.ts';
+import { layerCallOf } from '../../harness/record/layer-call.ts';
+import type { JobReport } from '../../harness/run/job.ts';
+import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../../sim/index.ts';
+import { loopRows } from '../stall/loop-rows.ts';
+import { stallOf } from '../stall/repetitions.ts';
+import { isUnpairedReply } from '../trace/messages.ts';
+import { changeFacts } from './change-facts.ts';
+import { Changes } from './changes.ts';
+import { Exchanges } from './exchanges.ts';
+import { byTime, isFact, timeText, type Fact, type Past, type Selection } from './fact.ts';
+import { faultFacts, overriddenEvents } from './faults.ts';
+import { heightOf, linesOf, openableLinesOf, type TimelineLine } from './lines.ts';
+import { foldLoops } from './loops.ts';
+import {
+  distinctiveData,
+  fieldsIn,
+  itemsIn,
+  mentionsIn,
+  otherKeysIn,
+  quoteWithMentions,
+  relatedData,
+} from './mentions.ts';
+import { operationsOf } from './operations.ts';
+import { layerCallFacts, outputFacts, withOutput } from './output.ts';
+import { foldRepeats } from './repeats.ts';
+import { requestFacts } from './requests.ts';
+import { selectRows } from './selection.ts';
+import { statesOf, type TimelineState } from './states.ts';
+import { valueText } from '../../harness/value-text.ts';
+
+export type { TimelineLine, TimelineState };
+
+export interface FailureTimeline {
+  /** In the order of time. The loop of a stall comes last, with the times of its first round. */
+  readonly lines: readonly TimelineLine[];
+  /** Phrases for the heading, which say what kinds of line are left out without a gap. */
+  readonly omissions: readonly string[];
+  /** The time of `states` in µs: that of the failure, or of a later operation that it lists. */
+  readonly endUs: number;
+  /** The nodes that the failure is about come first. */
+  readonly states: readonly TimelineState[];
+  /** The number of nodes whose state is left out. */
+  readonly omittedNodes: number;
+}
+
+/** A failed run with its trace. */
+export type TracedFailure = Pick<JobReport, 'result' | 'trace' | 'focus'> &
+  Partial<Pick<JobReport, 'history' | 'limits' | 'checkedFields' | 'crashEvents' | 'plan'>> & {
+    /** True if the run's plan has been shrunk, so that each fault matters. Default: false. */
+    readonly isShrunk?: boolean;
+    /** True if the report shows the printed lines elsewhere. Default: false. */
+    readonly omitsOutput?: boolean;
+  };
+
+export interface TimelineSize {
+  /**
+   * The maximum number of lines and states together, which may be `Infinity`. Default: a small run
+   * is shown whole, and a long one with gaps.
+   */
+  readonly lines?: number | undefined;
+  /** The number of characters for the nodes, the text and the cause of a line. Default: 86. */
+  readonly room?: number | undefined;
+  /** The number of omitted lines that the gaps carry, so that a page can open them. Default: 0. */
+  readonly hiddenLines?: number | undefined;
+}
+
+/** To limit memory, messages and timers are read only from this many records before the failure. */
+const RECENT_RECORDS = 200_000;
+const TRANSIENT: ReadonlySet<Topic> = new Set(['network', 'timer']);
+
+/** A run that takes at most this many lines on a screen, after folding, is shown whole. */
+const WHOLE_LINES = 80;
+
+/** A timeline of at most this many lines also has its quiet messages, and its loops in full. */
+const PLAIN_LINES = 30;
+
+/** The number of lines for a stall that has a loop, and the number of steps of that loop. */
+const STALL_LINES = 36;
+const LOOP_LINES = 6;
+
+const ROOM = 86;
+const STATE_LINES = 5;
+
+/** A check fails in the handling of a message if that arrived at most this long ago, in µs. */
+const HANDLING_US = 50_000;
+
+export function failureTimeline(failure: TracedFailure, size: TimelineSize = {}): FailureTimeline {
+  const { room = ROOM } = size;
+  const past = pastOf(failure);
+  const changes = new Changes(past);
+  const all = factsOf(failure, past, changes, size.lines === Infinity);
+  // A service without clients has no facts of its own, so those of the layer below are shown.
+  if (
+    all.every(({ type }) => ['fault', 'failure', 'call', 'output'].includes(type)) &&
+    failure.focus !== undefined
+  )
+    return failureTimeline({ ...failure, focus: undefined }, size);
+  const maxStates =
+    size.lines === undefined
+      ? Math.max(STATE_LINES, past.subject.nodes.length)
+      : Math.floor(size.lines / 4);
+  const { rows, omissions } = rowsOf(all, past, size, Math.min(changes.states.size, maxStates));
+  const recentUs = failure.trace.numbers.timeUs[recentStart(Trace.from(failure.trace))];
+  if (past.isStall && recentUs !== undefined)
+    omissions.push(`without most messages before ${timeText(recentUs)}`);
+  if (past.records.some((record) => isUnpairedReply(record) && !past.isHidden(record.label)))
+    omissions.push('without replies that the trace links to no request');
+  if (size.lines !== Infinity && past.records.some((one) => layerCallOf(one)?.isRoutine))
+    omissions.push('without routine calls');
+  const later = past.records.filter(({ event }) => event > past.lastEvent);
+  if (later.some(({ kind }) => kind === 'fault' || kind === 'crash'))
+    omissions.push(`without the faults after ${timeText(all.at(-1)?.timeUs ?? 0)}`);
+  const states = statesOf(past, changes.states, rows.filter(isFact), room);
+  return {
+    lines: size.hiddenLines ? openableLinesOf(rows, room, size.hiddenLines) : linesOf(rows, room),
+    omissions,
+    endUs: past.records.at(-1)?.timeUs ?? 0,
+    states: states.slice(0, maxStates),
+    omittedNodes: states.slice(maxStates).flatMap(({ nodes }) => nodes).length,
+  };
+}
+
+/** Returns the time from which a stalled run did almost nothing new. Undefined for other runs. */
+export function stallStartUs(failure: TracedFailure): number | undefined {
+  if (failure.result.class !== 'liveness') return undefined;
+  const past = pastOf(failure);
+  return stallOf(factsOf({ ...failure, omitsOutput: true }, past, new Changes(past)), past).startUs;
+}
+
+/** Chooses the rows. A stall has the steps that have led into its loop, and then the loop once. */
+function rowsOf(
+  all: readonly Fact[],
+  past: Past,
+  size: TimelineSize,
+  stateLines: number,
+): Selection {
+  const evidence = all.filter(({ type }) => type !== 'output');
+  const stall = past.isStall && size.lines !== Infinity ? stallOf(evidence, past) : undefined;
+  const hasLoop = stall !== undefined && stall.loop.length > 0;
+  const { lines = hasLoop ? STALL_LINES : WHOLE_LINES } = size;
+  const loop = hasLoop ? loopRows(stall, past, Math.ceil(Math.min(LOOP_LINES, lines / 4))) : [];
+  const stemSize = hasLoop ? { ...size, lines: lines - loop.length } : size;
+  const stem = evidenceRows(stall?.stem ?? evidence, past, stemSize, stateLines);
+  const room = lines - stateLines - loop.length - stem.rows.length;
+  const { rows, omissions } = withOutput(stem, all, room, size.lines !== undefined);
+  return { rows: [...rows, ...loop], omissions };
+}
+
+/**
+ * Folds the facts. While they are too many, leaves out the messages that had no visible effect, the
+ * middle of each loop, and at last all but a few.
+ */
+function evidenceRows(
+  all: readonly Fact[],
+  past: Past,
+  { lines, room = ROOM }: TimelineSize,
+  stateLines: number,
+): Selection {
+  const wholeLines = (lines ?? WHOLE_LINES) - stateLines;
+  const plainLines = lines === undefined ? PLAIN_LINES : wholeLines;
+  const omissions: string[] = [];
+  let facts = foldRepeats(all);
+  // A quiet message may be decisive, like a read during recovery, so a small run folds loops first.
+  const shortest = facts.length <= wholeLines ? foldLoops(facts) : facts;
+  if (shortest.length > plainLines && all.some(({ isQuiet }) => isQuiet)) {
+    facts = foldRepeats(all.filter(({ isQuiet }) => isQuiet !== true));
+    omissions.push('without messages that changed no shown state');
+  }
+  if (facts.length <= plainLines) return { rows: facts, omissions };
+  const rows = foldLoops(facts);
+  if (rows.length <= wholeLines && heightOf(rows, room) <= wholeLines) return { rows, omissions };
+  return { rows: selectRows(facts, past, wholeLines), omissions };
+}
+
+/** Returns the facts up to the failure, in the order of time. */
+function factsOf(failure: TracedFailure, past: Past, changes: Changes, isFull = false): Fact[] {
+  const { history = [], result } = failure;
+  const exchanges = new Exchanges(past);
+  const operations = operationsOf(past, history, result, exchanges);
+  const cited = (past.isStall ? [] : past.subject.events).flatMap((event) => {
+    const [cause, timeUs = 0] = [exchanges.causeOf(event), past.events.get(event)?.timeUs];
+    return cause === undefined || timeUs - cause.timeUs > HANDLING_US ? [] : [exchanges.of(cause)];
+  });
+  const changed = changeFacts(past, changes, exchanges, operations.attempts);
+  const facts = [
+    ...faultFacts(past, new Set(failure.crashEvents?.values())),
+    ...changed,
+    ...operations.facts,
+    ...layerCallFacts(past, isFull),
+    ...(failure.omitsOutput === true ? [] : outputFacts(past)),
+    ...requestFacts(past, exchanges, {
+      ...operations,
+      cited: new Set(cited),
+      changing: new Set(changes.events().map((event) => exchanges.of(exchanges.causeOf(event)))),
+      stateful: new Set(changed.flatMap(({ nodes }) => nodes)),
+      clients: clientsOf(failure, exchanges, changes),
+    }),
+  ];
+  // A client's operation has no record, and returns before the client calls the next one.
+  const positions = new Map(past.records.map((record, i) => [record, i]));
+  const positionOf = ({ record }: Fact): number => positions.get(record!) ?? positions.size;
+  return [...facts, ...failureFacts(result, past, exchanges, facts)]
+    .filter(({ event, isCited }) => event <= past.lastEvent || isCited === true)
+    .toSorted((a, b) => byTime(a, b) || positionOf(a) - positionOf(b));
+}
+
+/** Describes the event in which a node has failed, unless that has a line already. */
+function failureFacts(
+  { event = -1, verdict, place }: TracedFailure['result'],
+  past: Past,
+  exchanges: Exchanges,
+  facts: readonly Fact[],
+): Fact[] {
+  const { node = 'tester', timeUs = 0 } = place ?? {};
+  const isCited = past.subject.events.includes(event) && !past.isStall;
+  const isShown = (fact: Fact): boolean =>
+    fact.isCited === true && fact.timeUs === timeUs && fact.nodes.includes(node);
+  if (!isCited || node === 'tester' || facts.some(isShown)) return [];
+  const text = (): string => (verdict === 'crash' ? 'the error occurs' : 'the check fails');
+  const cause = (room: number): string => exchanges.causeText(exchanges.causeOf(event), room);
+  return [{ type: 'failure', event, timeUs, nodes: [node], isCited, text, cause }];
+}
+
+/**
+ * Returns the scenario's clients, and the other nodes that send requests, but receive none and
+ * publish no state.
+ */
+function clientsOf(
+  { history = [], limits }: TracedFailure,
+  { all }: Exchanges,
+  { states }: Changes,
+): Set<string | undefined> {
+  const publishing = [...states].filter(([, { fields }]) => fields.size > 0).map(([node]) => node);
+  const servers = new Set([...all.map(({ request }) => request.to), ...publishing]);
+  return new Set([
+    ...history.map(({ client }) => client),
+    ...(limits?.nodes ?? []).filter(({ isClient }) => isClient).map(({ id }) => id),
+    ...all.map(({ request }) => request.from).filter((node) => !servers.has(node)),
+  ]);
+}
+
+/** Returns where the recent records before `end` start, or -1. Printed lines do not count. */
+function recentStart(trace: Trace, end: number = trace.length): number {
+  let left = RECENT_RECORDS;
+  for (let i = end - 1; i >= left - 1; i--)
+    if (trace.at(i).kind !== 'log' && --left === 0) return i;
+  return -1;
+}
+
+/** Returns the records up to the failure, with the fields that its check has read. */
+function recordsOf({ result, trace, checkedFields = [] }: TracedFailure): TraceRecord[] {
+  const all = Trace.from(trace);
+  const records: TraceRecord[] = [];
+  let end = all.length;
+  // A check of the history may cite operations that return after the one that fails.
+  const toldUs = Math.max(-1, ...(result.story ?? []).map(({ timeUs }) => timeUs));
+  const { event: numbers, timeUs: times } = trace.numbers;
+  while (end > 0 && numbers[end - 1]! > (result.event ?? Infinity) && times[end - 1]! > toldUs)
+    end--;
+  // A check may fail long after the event that it is about.
+  const { events, fields } = partsOfSubject(result.subject, new Set());
+  const citedEvent = Math.max(...events);
+  const citedEnd = numbers.findLastIndex((event) => event <= citedEvent) + 1;
+  const stuck = result.class === 'liveness' ? [result.subject?.['client'] ?? []].flat() : [];
+  const [citedStart, start] = [recentStart(all, citedEnd), recentStart(all, end)];
+  for (let i = 0; i < end; i++) {
+    const record = all.at(i);
+    const isRecent = i >= (i < citedEnd ? citedStart : start);
+    // The requests with which a stuck client has entered its loop may be much older.
+    const isOfStuck =
+      records.length < RECENT_RECORDS && stuck.some((id) => id === record.from || id === record.to);
+    if (isRecent || isOfStuck || !TRANSIENT.has(topicOf(record.kind))) records.push(record);
+  }
+  const checked = checkedFields.flatMap(({ event, timeUs, node, change }): TraceRecord[] => {
+    const named = Object.entries(change as object).filter(([name]) => fields.includes(name));
+    if (named.length === 0 || event > numbers[end - 1]!) return [];
+    const payload = Object.fromEntries(named);
+    return [{ kind: 'state', label: CHECKED_FIELDS, event, cause: event, timeUs, node, payload }];
+  });
+  return [...records, ...checked].toSorted((a, b) => a.event - b.event);
+}
+
+function pastOf(failure: TracedFailure): Past {
+  const { result, history = [], focus = {} } = failure;
+  const records = recordsOf(failure);
+  const citedEvent = Math.max(...partsOfSubject(result.subject, new Set()).events);
+  const named = { event: result.event ?? [], ...result.subject };
+  const nodes = new Set(records.map(({ node }) => node));
+  const subject = partsOfSubject(named, nodes);
+  const { relatedFields = [] } = focus;
+  const isGuessed = subject.data.length === 0 && result.verdict === 'violation';
+  const own = isGuessed
+    ? itemsIn(result.reason ?? '', nodes)
+    : distinctiveData(subject.data, relatedFields);
+  const data = [...own, ...relatedData(records, own, relatedFields)];
+  // An operation that has returned too late, or with too old a value, has not stalled.
+  const hasReturned = (line: HistoryLine): boolean => line.event === citedEvent;
+  const isStall = result.class === 'liveness' && !history.some(hasReturned);
+  const isLower = (name: string): boolean => focus.lowerLayerNames?.test(name) === true;
+  const isAboutLower = [...Object.keys(named), ...subject.fields].some(isLower);
+  const isHidden = (name: string): boolean => !isAboutLower && isLower(name);
+  const weigh = (name: string, part: unknown): number =>
+    isHidden(name)
+      ? -1
+      : mentionsIn(data, part, name).length +
+        Number(name === 'key' || subject.fields.includes(name));
+  const shared = data.filter(
+    ([name, value]) => typeof value === 'string' || relatedFields.includes(name),
+  );
+  const dataFor: Past['dataFor'] = (some) =>
+    subject.nodes.length === 0 || some.some((id) => subject.nodes.includes(id!)) ? data : shared;
+  return {
+    records,
+    events: new Map(records.filter(isEvent).map((record) => [record.event, record])),
+    subject: { ...subject, data },
+    isStall,
+    isShrunk: failure.isShrunk === true,
+    overriddenEvents: overriddenEvents(records, failure.plan?.overrides),
+    dataFor,
+    mentions: (value, some) => mentionsIn(dataFor(some), value).length,
+    otherKeys: otherKeysIn(records, own),
+    operationNames: focus.operationNames ?? {},
+    lastEvent:
+      isStall || (result.story ?? []).length > 0 || subject.events.length === 0
+        ? Infinity
+        : Math.max(...subject.events),
+    isHidden,
+    quote: (value, room) =>
+      quoteWithMentions(data, fieldsIn(result.reason ?? ''), value, room, (own) =>
+        valueText(value, own, weigh),
+      ),
+  };
+}

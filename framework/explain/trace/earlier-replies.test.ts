@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import type { RunResult } from '../../harness/judge/result.ts';
+import { Trace, type TraceRecord } from '../../../sim/index.ts';
+import { failureTimeline } from '../timeline/timeline.ts';
+import { pairRepliesByNumber, pairUnambiguousReplies } from './earlier-replies.ts';
+
+const request = (n: number, incarnation = 1) =>
+  ({ kind: 'message', label: 'get', from: 'c', to: 's', n, incarnation, payload: n }) as const;
+
+const reply = (n: number, payload: string) =>
+  ({ kind: 'send', label: 'get.reply', from: 's', to: 'c', n, payload }) as const;
+
+/** Returns the lines and omissions of a timeline that has one event per step. */
+function timelineOf(
+  pair: typeof pairRepliesByNumber,
+  steps: readonly Omit<TraceRecord, 'event' | 'cause' | 'timeUs'>[],
+): string[] {
+  const records = steps.map((step, i) => ({ event: i + 1, cause: 0, timeUs: i, ...step }));
+  const trace = new Trace();
+  for (const record of pair(records)) trace.record(record);
+  const result = { verdict: 'violation' } as RunResult;
+  const { lines, omissions } = failureTimeline({ result, trace: trace.toColumns() });
+  return [...lines.map(({ text }) => text), ...omissions];
+}
+
+const OVERLAPPING = [request(0), request(1), reply(1, 'b'), reply(0, 'a')];
+
+test('an earlier Go trace pairs replies that overtake each other', () => {
+  expect(timelineOf(pairRepliesByNumber, OVERLAPPING)).toEqual([
+    'get 0 returns a',
+    'get 1 returns b',
+  ]);
+});
+
+test('an earlier simulator trace neither guesses a reply nor calls it missing', () => {
+  expect(timelineOf(pairUnambiguousReplies, [...OVERLAPPING, request(2), reply(2, 'c')])).toEqual([
+    'get 0',
+    'get 1',
+    'get 2 returns c',
+    'without replies that the trace links to no request',
+  ]);
+});
+
+test('a reply does not belong to a request from before a restart', () => {
+  const crash = { kind: 'crash', label: 'crash', node: 's' } as const;
+  const steps = [request(0), crash, request(1, 2), reply(0, 'b')];
+
+  expect(timelineOf(pairUnambiguousReplies, steps)).toEqual([
+    'get 0 (no reply)',
+    'crash s',
+    'get 1 returns b',
+  ]);
+});

@@ -1,0 +1,20 @@
+/**
+ * @module The API for writing a protocol and a scenario of your own, imported as `faultlab`. It
+ *   loads several times faster than `faultlab/scenarios`, which also contains all built-in systems.
+ */
+export { z } from 'zod';
+export type { Env, FaultAction, Program, Random, Timer } from '../../sim/index.ts';
+export type { AutoFaults } from './define/auto-faults.ts';
+export { addFleet, fleet } from './define/fleet.ts';
+export type { ClientPlan, Intent, Plan } from './define/plan.ts';
+export { defineScenario, type ClusterInvariant, type Scenario } from './define/scenario.ts';
+export type {
+  Description,
+  HealthyNodes,
+  InjectedFault,
+  ScriptedFaultOptions,
+  Tester,
+} from './define/tester.ts';
+export { linearizable } from './judge/linearizable.ts';
+export { oneRunIn } from './judge/probes.ts';
+export { drawClients } from './workload/clients.ts';

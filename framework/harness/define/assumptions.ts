@@ -1,0 +1,61 @@
+/** Compares a plan's crashes with those that a system declares that it tolerates. */
+import type { FaultAction } from '../../../sim/index.ts';
+
+/** The crashes that a system is not designed to survive. */
+export interface CrashLimits {
+  /** The nodes that must never crash. */
+  readonly never: readonly string[];
+  /** The nodes whose state is in memory, so that their crashes must be `recoveryMs` apart. */
+  readonly fragile: readonly string[];
+  readonly recoveryMs: number;
+  readonly clientsRestart: boolean;
+}
+
+/** An assumption of a system that a plan breaks. */
+export interface BrokenAssumption {
+  /** Identifies the assumption, whichever nodes and times break it. */
+  readonly id: string;
+  readonly message: string;
+  /** True if breaking it does no lasting damage, so that the system must still recover. */
+  readonly endsWithFaults?: boolean;
+}
+
+/** Returns true if a fault makes a node lose its memory. */
+export function isCrash(
+  fault: FaultAction,
+): fault is Extract<FaultAction, { kind: 'crash' | 'crash-point' | 'terminate' }> {
+  return fault.kind === 'crash' || fault.kind === 'crash-point' || fault.kind === 'terminate';
+}
+
+/**
+ * Returns the assumptions that these faults break. A crash whose target is still a selector counts
+ * as a crash of a `one-at-a-time` role, if the system has one.
+ */
+export function assumptionsBrokenBy(
+  faults: readonly FaultAction[],
+  { never, fragile, recoveryMs, clientsRestart }: CrashLimits,
+  clients: readonly string[],
+): BrokenAssumption[] {
+  const crashes = faults.flatMap((fault) => {
+    if (!isCrash(fault)) return [];
+    const restarts = fault.kind === 'crash-point' || fault.untilMs !== undefined;
+    // Of the nodes that a crash point names, only one crashes.
+    const nodes = [fault.node].flat().slice(0, fault.kind === 'crash-point' ? 1 : undefined);
+    return nodes.map((node) => ({ node, atMs: fault.atMs, restarts }));
+  });
+  const crashOf = (id: string): (typeof crashes)[number] | undefined =>
+    crashes.find(({ node }) => node === id);
+  const times = crashes
+    .filter(({ node }) => (typeof node === 'string' ? fragile.includes(node) : fragile.length > 0))
+    .map(({ atMs }) => atMs)
+    .toSorted((a, b) => a - b);
+  const areTooClose = times.some((atMs, i) => i > 0 && atMs - times[i - 1]! < recoveryMs);
+  const restarted = clients.filter((id) => !clientsRestart && crashOf(id)?.restarts === true);
+  return [
+    ...never.filter(crashOf).map((id) => ({ id, message: `${id} never crashes` })),
+    ...(areTooClose
+      ? [{ id: 'spacing', message: `crashes of ${fragile.join(', ')} are ${recoveryMs} ms apart` }]
+      : []),
+    ...(restarted.length > 0 ? [{ id: 'clients', message: 'a client does not restart' }] : []),
+  ];
+}

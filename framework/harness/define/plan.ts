@@ -1,0 +1,115 @@
+import type { WorldPlan } from '../../../sim/index.ts';
+import type { CodeRuntime } from './code-runtime.ts';
+import type { WorldChoices } from './world-choices.ts';
+
+/** A JSON value. A plan may contain nothing else. */
+export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
+/** An object whose values can all be represented in JSON. */
+export interface JsonObject {
+  readonly [key: string]: Json;
+}
+
+/** An operation that a client plans to perform. The scenario defines its other fields. */
+export interface Intent extends JsonObject {
+  readonly op: string;
+}
+
+/** A client in a plan. IDs are never renumbered, because they name nodes and random streams. */
+export interface ClientPlan {
+  readonly id: string;
+  /** Scenario-specific settings of this client, such as how long it keeps retrying. */
+  readonly settings: JsonObject;
+  readonly intents: readonly Intent[];
+}
+
+/** The part of a plan that a scenario draws at random: profiles, faults and clients. */
+export interface Decisions extends Omit<WorldPlan, 'streamSeed'> {
+  readonly clients: readonly ClientPlan[];
+  /**
+   * If true, the run fails before its time limit if the script waits without a deadline for an
+   * operation that has been retried for 30 s. It has no effect if the plan has faults. Use it only
+   * if no operation can wait for another client, as one for a lock does. Default: false.
+   */
+  readonly endsAtStall?: boolean | undefined;
+  /**
+   * The network profiles from which `profile` was drawn. A check cannot rely on a slow network if
+   * one of these is fast, so shrinking may then replace it. Default: only `profile`.
+   */
+  readonly drawnFromProfiles?: readonly string[] | undefined;
+}
+
+/**
+ * The complete input of a run. Running a plan needs neither the scenario's random generators nor
+ * the seed that the plan was drawn from.
+ */
+export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
+  readonly format: 1;
+  readonly kind: 'plan';
+  /** Version of Faultlab that wrote the plan. */
+  readonly faultlab: string;
+  readonly scenario: string;
+  /**
+   * The seed that the plan was drawn from. It is only a label: the random choices during the run
+   * come from `streamSeed`.
+   */
+  readonly seed: string;
+  readonly streamSeed: string;
+  readonly params: JsonObject;
+  /** A limit of virtual time in ms, which applies if it is lower than the scenario's own. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * The faults and steps that the run leaves out, although its scenario would inject them while it
+   * runs. Shrinking adds them. A fault is named by its ID; see also {@link Tester.skips}.
+   */
+  readonly skipped?: readonly string[] | undefined;
+  /**
+   * If true, clients must be served while the faults are within the cluster's tolerance. They then
+   * outlast their phase until each waiting client has been answered. Default: false.
+   */
+  readonly checksProgress?: boolean | undefined;
+  /** True in new plans. Without it, the timeouts of calls do not back off. */
+  readonly adaptsTimeouts?: boolean | undefined;
+  /** The strategy with which a search has added faults to the plan, if it has. */
+  readonly strategy?: string | undefined;
+  /** True if a search has replaced the default disk profile with `disk`. */
+  readonly isDiskSearched?: boolean | undefined;
+  /** The experiment that the plan was drawn for. It labels the run, and does not change it. */
+  readonly experiment?: ExperimentIdentity | undefined;
+  /** The code that the plan was run with. A replay uses it unless other code is given. */
+  readonly code?: PlanCode | undefined;
+}
+
+/** The choices of the user who asked for an experiment. They give a plan for any other seed. */
+export interface ExperimentIdentity {
+  /** The lab, system or scenario, as the user named it. */
+  readonly name: string;
+  /** The values of each option, such as `{ loss: ['10%'] }`. */
+  readonly settings: Readonly<Record<string, readonly string[]>>;
+  /** The parameters that the user has set by name. */
+  readonly params: JsonObject;
+  readonly world: WorldChoices;
+  /** The faults of `--faults`, if it was given. */
+  readonly faults?: WorldPlan['faults'] | undefined;
+}
+
+/** Identifies the code of a run. All fields are unset for the reference implementation. */
+export interface PlanCode {
+  /** Path of the file that defines the scenario, if it is a user's scenario. */
+  readonly scenarioFile?: string | undefined;
+  /** Packs that were loaded with `--pack`; see {@link TargetSpec.packs}. */
+  readonly packs?: readonly string[] | undefined;
+  readonly impl?: string | undefined;
+  /** The lab components in which the reference ran instead of `impl`. */
+  readonly reference?: readonly string[] | undefined;
+  /** The ID of the known bug that was enabled. Plan files of all versions use this key. */
+  readonly specimen?: string | undefined;
+  /** True if a test passed the code under test as a value, and no file exports it. */
+  readonly isInline?: boolean | undefined;
+  /** Hash of the code under test. */
+  readonly hash?: string | undefined;
+  /** The Go toolchain version and environment variables. Set only for code in Go. */
+  readonly runtime?: CodeRuntime | undefined;
+}
+
+/** The ID of the entry among a plan's clients that lists the depositions of `deposed-server`. */
+export const DEPOSITIONS = 'depositions';

@@ -1,0 +1,243 @@
+/**
+ * Demands progress while tolerated faults last. Healing hides a stall that a fault has caused, so
+ * the faults that are in force when an experiment's time is over stay until every waiting client
+ * has been answered.
+ */
+import type { FaultAction } from '../../../sim/index.ts';
+import type { ClusterDeclaration, Tolerance } from '../define/cluster.ts';
+import {
+  periodOutcomes,
+  type Availability,
+  type FaultPeriod,
+  type PeriodOutcome,
+} from '../judge/availability.ts';
+import { byName } from '../lists.ts';
+import type { ClusterRun } from './topology.ts';
+import { conditionOf, type Condition } from './condition.ts';
+import { WaitingClients, WaitingJob, type Waiters } from './waiters.ts';
+
+/** The name of the check. */
+const PROGRESS_CHECK = 'the service keeps working while tolerated faults last';
+
+/** The faults of an instant have all started or ended this much later, in ms. */
+const SETTLE_MS = 1;
+
+/** The longest time between two looks at the clients after the experiment's time, in ms. */
+const MAX_POLL_MS = 500;
+
+/** A wait in a shorter period than this says nothing, because one retry takes as long, in ms. */
+const MIN_WAIT_MS = 100;
+
+/** A time in which the faults do not change. */
+interface Period extends Condition {
+  readonly fromMs: number;
+  /** The clients that have exceeded the limit, as their contract allows. */
+  readonly waived: Set<string>;
+  /** The number of operations that each group has served. */
+  readonly servedBy: Record<string, number>;
+}
+
+export class AvailabilityWatch {
+  /** True once the cluster has lost more nodes than it tolerates. */
+  hasLostTooMany = false;
+  private readonly t: ClusterRun;
+  private readonly cluster: ClusterDeclaration;
+  private readonly tolerance: Tolerance;
+  private readonly waiters: Waiters;
+  private readonly examples = new Map<PeriodOutcome, FaultPeriod>();
+  /** Undefined before the first period. */
+  private period: Period | undefined = undefined;
+  /** Set after a fault that may have done lasting damage. It says what that fault did. */
+  private damage: string | undefined = undefined;
+  /** Set once a party has exceeded the limit for a reason that the service is not to blame for. */
+  private excuse: string | undefined = undefined;
+
+  constructor(t: ClusterRun, cluster: ClusterDeclaration, tolerance: Tolerance) {
+    this.t = t;
+    this.cluster = cluster;
+    this.tolerance = tolerance;
+    if (cluster.jobProgress !== undefined) {
+      this.waiters = new WaitingJob(t.world, () => cluster.jobProgress!(t.cluster));
+      return;
+    }
+    const clients = new WaitingClients(t.world, tolerance.mayStarve === true, (client) => {
+      const group = cluster.servingGroup?.(t.cluster, client);
+      if (group !== undefined && this.period !== undefined) this.period.servedBy[group]!++;
+    });
+    t.history.observer = clients;
+    this.waiters = clients;
+  }
+
+  /** Undefined if the scenario has not called {@link watchUntil}. */
+  get availability(): Availability | undefined {
+    const periods = periodOutcomes.flatMap((outcome) => this.examples.get(outcome) ?? []);
+    return this.period && { limitMs: this.tolerance.limitMs, periods };
+  }
+
+  /**
+   * Checks each period until `endMs`, and then prolongs the last one. The caller ends the faults.
+   * @param excuse returns why the service need not work any more, such as lost data
+   */
+  async watchUntil(endMs: number, excuse: () => string | undefined): Promise<void> {
+    const { t, tolerance } = this;
+    const changesMs = t.plan.faults
+      .flatMap(({ atMs, untilMs = endMs }) => [
+        atMs,
+        untilMs,
+        untilMs + (tolerance.recoveryMs ?? 0),
+      ])
+      .filter((ms) => ms > t.now() && ms < endMs);
+    if (t.now() >= endMs) return;
+    for (const untilMs of [...new Set(changesMs), endMs].toSorted((a, b) => a - b)) {
+      const fromMs = t.now();
+      await t.sleep(Math.max(0, Math.min(SETTLE_MS, untilMs - fromMs) / 2));
+      const period = this.enter(fromMs);
+      while (t.now() < untilMs)
+        await t.sleep(Math.min(untilMs - t.now(), this.check(period, excuse)));
+    }
+    const last = this.period!;
+    const isOwed = (): boolean =>
+      [...this.waits(last).keys()].some((party) => this.waiters.isOwed(party, endMs));
+    // A hand-written fault may start or end after the experiment's time.
+    const nextChangeMs = Math.min(...t.plan.faults.flatMap(timesOf).filter((ms) => ms >= endMs));
+    for (let pollMs = 1; last.text !== '' && isOwed(); pollMs = Math.min(MAX_POLL_MS, 2 * pollMs)) {
+      if (t.now() >= nextChangeMs) break;
+      await t.sleep(Math.min(pollMs, this.check(last, excuse), nextChangeMs - t.now()));
+    }
+    this.record(last, t.now());
+    t.history.observer = undefined;
+  }
+
+  /** Returns the period that starts at `fromMs`, or the previous one if nothing has changed. */
+  private enter(fromMs: number): Period {
+    const { t, period: previous } = this;
+    const condition = this.condition();
+    const lossOf = ({ isTolerated, survivors }: Condition): string =>
+      JSON.stringify([isTolerated, survivors.down, survivors.cutOff]);
+    const hasSameLoss = previous !== undefined && lossOf(previous) === lossOf(condition);
+    if (hasSameLoss && previous.text === condition.text) return previous;
+    if (previous !== undefined) this.record(previous, fromMs);
+    const servedBy = Object.fromEntries(Object.keys(t.topology.groups).map((name) => [name, 0]));
+    // Only a change of the survivors can call for another election, and so for more time.
+    this.waiters.reset(hasSameLoss);
+    this.period = { ...condition, fromMs, waived: new Set(), servedBy };
+    return this.period;
+  }
+
+  private condition(): Condition {
+    const { world, topology } = this.t;
+    const condition = conditionOf(world, topology, this.tolerance);
+    const { survivors, isTolerated, text } = condition;
+    if (survivors.excused === undefined) {
+      this.hasLostTooMany = true;
+      const unsafe = [...topology.fragile, ...topology.neverCrash];
+      if (survivors.down.some((id) => unsafe.includes(id))) this.damage ??= text;
+    }
+    if (world.activeFaults.some(mayDamageDisk)) this.damage ??= text;
+    if (!isTolerated || this.damage === undefined) return condition;
+    return { survivors, isTolerated: false, text: text && `${text}, and earlier ${this.damage}` };
+  }
+
+  /** Returns the waits of the parties that must be served. */
+  private waits({ isTolerated, survivors, waived }: Period): Map<string, number> {
+    const waits = [...this.waiters.waits()];
+    if (!isTolerated || this.excuse !== undefined) return new Map();
+    return new Map(waits.filter(([id]) => !survivors.excused!.includes(id) && !waived.has(id)));
+  }
+
+  /** Fails the run if a party has waited too long. Returns the time until the next check, in ms. */
+  private check(period: Period, excuse: () => string | undefined): number {
+    const { t } = this;
+    const limitMs = this.tolerance.limitMs + graceMs(t.world.faultsStarted, period.fromMs);
+    for (const [id, ms] of this.waits(period)) {
+      if (ms < limitMs) continue;
+      if (this.mayWait(id, period)) period.waived.add(id);
+      else this.excuse ??= excuse();
+    }
+    const waits = this.waits(period);
+    const longestMs = Math.max(0, ...waits.values());
+    // A pass lists this check only if it has applied to a fault.
+    if (longestMs >= limitMs || (period.isTolerated && period.text !== ''))
+      t.expectInTime(PROGRESS_CHECK, longestMs < limitMs, () => this.failure(period, waits));
+    return Math.ceil(limitMs - longestMs);
+  }
+
+  private mayWait(client: string, { survivors: { cutOff, areLinked } }: Period): boolean {
+    const { t, cluster } = this;
+    const isServer = (id: string): boolean => !t.topology.clients.includes(id);
+    const mayUseCutOff = cutOff.some((id) => isServer(id) && areLinked(client, id));
+    return mayUseCutOff && cluster.mayWaitForServer?.(t) === true;
+  }
+
+  private failure(
+    { text, survivors }: Period,
+    waits: ReadonlyMap<string, number>,
+  ): { readonly kind: string; readonly message: string } {
+    // Clients that have stalled at almost the same time are named together.
+    const seconds = Math.floor(Math.max(...waits.values()) / 1000);
+    const stalled = [...waits].filter(([, ms]) => Math.round(ms / 1000) >= seconds);
+    const who = stalled.map(([id]) => id).toSorted(byName);
+    const healthy = survivors.healthy.filter((id) => this.t.topology.servers.includes(id));
+    const how = healthy.length === 1 ? 'was healthy' : 'were healthy and connected';
+    return {
+      kind: 'no progress during tolerated faults',
+      message:
+        `${who.join(', ')} made no progress for ${seconds} s while ` +
+        `${text || 'no fault was in force'}, although ${healthy.join(', ')} ${how}`,
+    };
+  }
+
+  private record(period: Period, untilMs: number): void {
+    const { text: condition, fromMs, isTolerated, survivors, waived, servedBy } = period;
+    const waits = this.waiters.waits();
+    const { asking, served } = this.waiters;
+    const due = [...asking].filter((id) => !isTolerated || !survivors.excused!.includes(id));
+    if (condition === '' || due.length === 0) return;
+    // A service that has stalled for most of the period has not kept working, whatever came before.
+    const isStuck = (id: string): boolean =>
+      !served.has(id) || 2 * (waits.get(id) ?? 0) > untilMs - fromMs;
+    const waiting = waived.size > 0 ? [...waived] : due.filter(isStuck);
+    let outcome: PeriodOutcome = waiting.length === 0 ? 'served' : 'unserved';
+    if (waived.size > 0) outcome = 'waived';
+    if (!isTolerated || (this.excuse !== undefined && waiting.length > 0)) outcome = 'excused';
+    const found = {
+      ...{ outcome, fromMs, untilMs, condition, waiting: waiting.toSorted(byName) },
+      longestWaitMs: this.waiters.longestWaitMs,
+      lostNodes: survivors.down.length + survivors.cutOff.length,
+      ...(this.cluster.servingGroup !== undefined && { servedBy: { ...servedBy } }),
+    };
+    if (outcome === 'unserved' && untilMs - fromMs < MIN_WAIT_MS) return;
+    const before = this.examples.get(outcome);
+    const example = before === undefined || isMoreTelling(found, before) ? found : before;
+    this.examples.set(outcome, { ...example, count: (before?.count ?? 0) + 1 });
+  }
+}
+
+/** Prefers the heaviest loss that a service has survived, and otherwise the longer period. */
+function isMoreTelling(a: Omit<FaultPeriod, 'count'>, b: FaultPeriod): boolean {
+  if (a.outcome === 'served' && a.lostNodes !== b.lostNodes) return a.lostNodes > b.lostNodes;
+  return a.untilMs - a.fromMs > b.untilMs - b.fromMs;
+}
+
+function timesOf({ atMs, untilMs }: FaultAction): number[] {
+  return untilMs === undefined ? [atMs] : [atMs, untilMs];
+}
+
+function mayDamageDisk(fault: FaultAction): boolean {
+  if (fault.kind === 'crash') return fault.wipe === true;
+  return ['bit-rot', 'misdirected-write', 'disk-error', 'disk-full'].includes(fault.kind);
+}
+
+/**
+ * Returns the time after `fromMs` for which faults can hold up a healthy cluster, in ms. A delayed
+ * message is still in flight after its fault, and a crash point takes a node down at any time.
+ */
+function graceMs(faults: readonly FaultAction[], fromMs: number): number {
+  let totalMs = 0;
+  for (const fault of faults) {
+    const { untilMs = Infinity } = fault;
+    if (fault.kind === 'crash-point' && untilMs > fromMs) totalMs += fault.downMs;
+    if (fault.kind === 'delay' && untilMs <= fromMs) totalMs += 2 * fault.extraMs[1];
+  }
+  return totalMs;
+}

@@ -1,0 +1,163 @@
+/** Turns an experiment into an ordinary plan, which needs no settings to be run or replayed. */
+import { PlanError, profileByName, withinBudget, type FaultAction } from '../../../sim/index.ts';
+import type { JsonObject, Plan } from '../define/plan.ts';
+import type { DrawStream, Scenario } from '../define/scenario.ts';
+import { healingMs, loadedClients, loadOf, type Load } from './load.ts';
+import { namedFaults } from './named-faults.ts';
+import { plannedTopology } from './scenario-nodes.ts';
+import { isTimed, type Experiment, type NamedChange } from './settings.ts';
+import { sizeParams } from './sizes.ts';
+import { withoutGivingUp } from '../workload/clients.ts';
+import { recoveryMsOf, type Topology } from './topology.ts';
+import { isConcrete, nodesOf, targetsOf } from '../../../sim/faults/target.ts';
+
+/** Draws a scenario's own plan with some parameters and random streams. */
+type DrawPlan = (params: JsonObject, stream: DrawStream, turn?: number) => Plan;
+
+/**
+ * Returns the plan of an experiment.
+ * @param given the parameters that the user has set by name
+ * @throws PlanError if the scenario cannot honour a setting
+ */
+export function planExperiment(
+  scenario: Scenario,
+  experiment: Experiment,
+  { given, stream, draw }: { given: JsonObject; stream: DrawStream; draw: DrawPlan },
+): Plan {
+  const params = { ...given, ...sizeParams(scenario, experiment, given) };
+  if (!isTimed(experiment)) return draw(params, stream);
+  rejectScripted(scenario, experiment);
+  const load = loadOf(scenario, experiment, params);
+  const hasNamedFaults = experiment.faults.length > 0 || experiment.changes !== undefined;
+  // The turns of a scenario would give some seeds another kind of load.
+  const drawn = draw(load?.params ?? params, stream, hasNamedFaults ? 0 : undefined);
+  const loaded = load ? loadedClients(scenario, drawn, load, stream) : drawn.clients;
+  const { profile = drawn.profile, ...world } = scenario.experiment?.world?.(drawn.params) ?? {};
+  const plan = { ...drawn, ...world, clients: reconfigured(scenario, experiment, drawn, loaded) };
+  if (hasNamedFaults) return withNamedFaults(scenario, experiment, { ...plan, profile }, stream);
+  const topology = plannedTopology(scenario, plan);
+  const faults = repeatedFaults(scenario, load!, topology, (round) =>
+    draw(load!.ofFaults, (name) => stream(`round ${round}/${name}`)),
+  ).filter(namesOnly(topology));
+  const budget = scenario.budget?.(plan.params);
+  return { ...plan, faults: budget === undefined ? faults : withinBudget(faults, budget) };
+}
+
+/** Replaces the random changes of membership among a plan's entries with the named ones. */
+function reconfigured(
+  { name, experiment: support }: Scenario,
+  { prefix, changes }: Experiment,
+  { params }: Plan,
+  clients: Plan['clients'],
+): Plan['clients'] {
+  if (changes === undefined) return clients;
+  const reject = ({ text }: NamedChange, problem: string): never => {
+    throw new PlanError(`${prefix}${text}: ${problem}`);
+  };
+  return (
+    support?.reconfigure?.(clients, changes, params, reject) ??
+    reject(changes[0]!, `${name} has no groups that join and leave; try shardkv`)
+  );
+}
+
+function rejectScripted(scenario: Scenario, { prefix, faults, changes, timeMs }: Experiment): void {
+  if (scenario.isBuiltIn !== true || scenario.experiment !== undefined) return;
+  const setting = (faults[0] ?? changes?.[0])?.kind ?? (timeMs === undefined ? 'rate' : 'time');
+  throw new PlanError(
+    `${prefix}${setting}: ${scenario.name} relies on its own faults and load; ` +
+      'name a lab or a system instead, such as raft or paxos',
+  );
+}
+
+/** Repeats a scenario's phase of faults, with new draws, for as long as the load lasts. */
+function repeatedFaults(
+  scenario: Scenario,
+  { timeMs }: Load,
+  { fragile }: Topology,
+  drawRound: (round: number) => Plan,
+): FaultAction[] {
+  const faults: FaultAction[] = [];
+  const { maxFaultRounds = Infinity } = scenario.experiment ?? {};
+  if (!(maxFaultRounds >= 1)) {
+    throw new PlanError(
+      `${scenario.name}: maxFaultRounds must be 1 or more, not ${maxFaultRounds}`,
+    );
+  }
+  const minPeriodMs = Math.ceil(timeMs / Math.floor(maxFaultRounds));
+  for (let round = 1, startMs = 0; startMs < timeMs; round++) {
+    const plan = drawRound(round);
+    // A round's faults end with the round, as they would when its own run heals.
+    const endMs = Math.min(timeMs, startMs + healingMs(plan.params)!);
+    for (const fault of plan.faults) {
+      if (round > 1 && risksLastCopy(fault, fragile)) continue;
+      const atMs = startMs + fault.atMs;
+      const untilMs = Math.min(endMs, startMs + (fault.untilMs ?? Infinity));
+      // The incarnation that a crash point names is long over in a later round.
+      const anyLife = fault.kind === 'crash-point' && round > 1 && { life: undefined };
+      if (atMs < endMs)
+        faults.push({ ...fault, ...anyLife, id: `${fault.id} #${round}`, atMs, untilMs });
+    }
+    startMs = Math.max(startMs + minPeriodMs, endMs + (recoveryMsOf(scenario, plan) ?? 0));
+  }
+  return faults;
+}
+
+/**
+ * Returns true for a crash point that names a node that loses its state. A crash point fires even
+ * if that node has the last copy by then, so repeating it would sooner or later end the service.
+ */
+function risksLastCopy(fault: FaultAction, fragile: readonly string[]): boolean {
+  if (fault.kind !== 'crash-point' || !isConcrete(fault.node)) return false;
+  return nodesOf(fault.node).some((id) => fragile.includes(id));
+}
+
+/** Returns a filter for the faults of a later round, which may have drawn further nodes. */
+function namesOnly({ servers, others, clients }: Topology): (fault: FaultAction) => boolean {
+  const known = new Set([...servers, ...others, ...clients]);
+  return (fault) =>
+    targetsOf(fault).every(
+      ({ target }) => !isConcrete(target) || nodesOf(target).every((id) => known.has(id)),
+    );
+}
+
+/** Replaces a plan's faults and its network with what the experiment names. */
+function withNamedFaults(
+  scenario: Scenario,
+  experiment: Experiment,
+  plan: Plan,
+  stream: DrawStream,
+): Plan {
+  const topology = plannedTopology(scenario, plan);
+  const endMs = healingMs(plan.params);
+  const keepsFaults = topology.tolerance !== undefined && endMs !== undefined;
+  const { crashPoints } = scenario.experiment ?? {};
+  const faults = namedFaults(experiment, { topology, stream, endMs, keepsFaults, crashPoints });
+  // A server's planned misbehavior, and a clerk that gives up, are faults that were not named.
+  const clients = plan.clients
+    .filter(({ id }) => !topology.servers.includes(id))
+    .map(withoutGivingUp);
+  const delayMs = Math.max(0, ...faults.map((one) => (one.kind === 'delay' ? one.extraMs[1] : 0)));
+  const { network: _, ...rest } = plan;
+  return {
+    ...rest,
+    ...reliableNetwork(scenario, plan, delayMs),
+    ...(delayMs > 0 && { flushOnHeal: true }),
+    ...(keepsFaults && { checksProgress: true }),
+    faults,
+    clients,
+    overrides: [],
+  };
+}
+
+/** Returns a network without loss, which reports a failed call as the plan's network does. */
+function reliableNetwork(
+  { lab }: Scenario,
+  { profile, network }: Plan,
+  delayMs: number,
+): Pick<Plan, 'profile' | 'network'> {
+  const { style, steady } = profileByName(profile);
+  if (lab !== undefined || style === 'labrpc') return { profile: 'lab-reliable' };
+  // The default timeout of a call must cover a round trip, or the latency would act as a loss.
+  const timeoutMs = network?.callTimeoutMs ?? profileByName(steady).callTimeoutMs;
+  return { profile: steady, network: { callTimeoutMs: timeoutMs + 2 * delayMs } };
+}

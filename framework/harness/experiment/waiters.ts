@@ -1,0 +1,154 @@
+/** Follows who is waiting for a service, and for how long. */
+import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
+import type { World } from '../../../sim/index.ts';
+
+/** The time within which a reply that is already on its way arrives, in µs. */
+const REPLY_US = 100_000;
+
+/** The parties that a service must serve: its clients, or a job. */
+export interface Waiters {
+  /** Forgets the service so far, because the faults have changed, and perhaps the waiting too. */
+  reset(keepsWaits: boolean): void;
+  /** The longest wait that an answer has ended since the reset, in ms. */
+  readonly longestWaitMs: number;
+  /** Returns how long each party that is waiting now has been without an answer, in ms. */
+  waits(): ReadonlyMap<string, number>;
+  /** Returns true for a party that still has to be answered when the time is over at `endMs`. */
+  isOwed(party: string, endMs: number): boolean;
+  /** The parties that have asked for something since the reset, or were waiting then. */
+  readonly asking: ReadonlySet<string>;
+  /** The parties for which work has both started and succeeded since the reset. */
+  readonly served: ReadonlySet<string>;
+}
+
+/**
+ * The clients of a history. An operation that its client gives up counts towards the wait for the
+ * next one, but a pause between the two does not.
+ */
+export class WaitingClients implements Waiters, HistoryWatcher {
+  readonly asking: Set<string> = new Set();
+  readonly served: Set<string> = new Set();
+  longestWaitMs = 0;
+  private readonly world: World;
+  private readonly mayStarve: boolean;
+  private readonly onServed: (client: string) => void;
+  /** The operations in progress, each with the incarnation of its node, if it has a node. */
+  private readonly open = new Map<HistoryLine, unknown>();
+  /** The time that each client has spent on operations without an answer, since its last one. */
+  private readonly wastedUs = new Map<string, number>();
+  private readonly answeredUs = new Map<string, number>();
+  private readonly nodes: ReadonlySet<string>;
+  private resetUs = 0;
+  /** The time before which no waiting counts. */
+  private countsFromUs = 0;
+
+  constructor(world: World, mayStarve: boolean, onServed: (client: string) => void) {
+    this.world = world;
+    this.mayStarve = mayStarve;
+    this.onServed = onServed;
+    this.nodes = new Set(world.nodeIds());
+  }
+
+  called(line: HistoryLine): void {
+    this.open.set(line, this.incarnationOf(line.client));
+    this.asking.add(line.client);
+  }
+
+  settled(line: HistoryLine): void {
+    const { client, completedUs, invokedUs, status } = line;
+    this.open.delete(line);
+    if (completedUs === undefined) {
+      this.wastedUs.set(client, this.waitUs(line));
+      return;
+    }
+    this.longestWaitMs = Math.max(this.longestWaitMs, this.waitUs(line) / 1000);
+    this.wastedUs.delete(client);
+    this.answeredUs.set(client, completedUs);
+    if (this.mayStarve) this.restartWaits();
+    if (status !== 'ok') return;
+    // An operation from before the reset may have needed nothing more than its reply.
+    if (invokedUs < this.resetUs && completedUs - this.resetUs < REPLY_US)
+      this.asking.delete(client);
+    else {
+      this.served.add(client);
+      this.onServed(client);
+    }
+  }
+
+  reset(keepsWaits: boolean): void {
+    this.resetUs = this.world.kernel.now;
+    this.longestWaitMs = 0;
+    if (!keepsWaits) this.restartWaits();
+    this.served.clear();
+    this.asking.clear();
+    for (const client of this.waits().keys()) this.asking.add(client);
+  }
+
+  waits(): Map<string, number> {
+    const waits = new Map<string, number>();
+    for (const [line, incarnation] of this.open) {
+      if (incarnation !== this.incarnationOf(line.client)) this.open.delete(line);
+      else if (!waits.has(line.client)) waits.set(line.client, this.waitUs(line) / 1000);
+    }
+    return waits;
+  }
+
+  isOwed(client: string, endMs: number): boolean {
+    return (this.answeredUs.get(client) ?? -1) < 1000 * endMs;
+  }
+
+  private restartWaits(): void {
+    this.countsFromUs = this.world.kernel.now;
+    this.wastedUs.clear();
+  }
+
+  private waitUs({ client, invokedUs }: HistoryLine): number {
+    const fromUs = Math.max(invokedUs, this.countsFromUs, this.answeredUs.get(client) ?? 0);
+    return (this.wastedUs.get(client) ?? 0) + this.world.kernel.now - fromUs;
+  }
+
+  private incarnationOf(client: string): unknown {
+    return this.nodes.has(client) ? this.world.machine(client).life : undefined;
+  }
+}
+
+const JOB = 'the job';
+
+/** A batch job, which waits from its start until it is done. */
+export class WaitingJob implements Waiters {
+  readonly asking: Set<string> = new Set();
+  readonly served: Set<string> = new Set();
+  /** A job is polled too rarely to measure its waits. */
+  readonly longestWaitMs = 0;
+  private readonly world: World;
+  private readonly progress: () => number | undefined;
+  /** The latest value of `progress`, and the time at which it was first seen. */
+  private latest: { readonly value: number | undefined; readonly atMs: number };
+
+  /** @param progress see `ClusterDeclaration.jobProgress` */
+  constructor(world: World, progress: () => number | undefined) {
+    this.world = world;
+    this.progress = progress;
+    this.latest = { value: 0, atMs: 0 };
+  }
+
+  reset(keepsWaits: boolean): void {
+    if (!keepsWaits) this.latest = { value: this.progress(), atMs: this.world.now() };
+    this.served.clear();
+    if (this.latest.value === undefined) this.asking.clear();
+    else this.asking.add(JOB);
+  }
+
+  waits(): Map<string, number> {
+    const [value, atMs] = [this.progress(), this.world.now()];
+    if (value !== this.latest.value) {
+      this.latest = { value, atMs };
+      this.served.add(JOB);
+    }
+    return new Map(value === undefined ? [] : [[JOB, atMs - this.latest.atMs]]);
+  }
+
+  isOwed(): boolean {
+    return true;
+  }
+}

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { checkOperations, lockModel, type LockInput } from '../../../porcupine-ts/index.ts';
+import { explainViolation } from './explain-violation.ts';
+
+/** Explains a sequential history of lock operations, each given as `OP OWNER`. */
+function explain(calls: readonly string[]): string {
+  const operations = calls.map((text, i) => {
+    const [op, owner] = text.split(' ') as [LockInput['op'], string];
+    const input = { op, name: 'l', owner };
+    return { clientId: owner, input, output: {}, call: 2 * i, return: 2 * i + 1 };
+  });
+  const { violation } = checkOperations(lockModel, operations);
+  return explainViolation(lockModel, operations, violation!);
+}
+
+test.each([
+  [['acquire a', 'acquire b'], 'b acquired lock "l" while a still held it'],
+  [['acquire a', 'acquire a'], 'a acquired lock "l" while it still held it'],
+  [['acquire a', 'release b'], 'b released lock "l" while a held it'],
+  [['acquire a', 'release a', 'release a'], 'a released lock "l", which was not held'],
+])('%j is explained as: %s', (calls, expected) => {
+  expect(explain(calls)).toBe(expected);
+});

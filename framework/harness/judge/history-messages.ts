@@ -1,0 +1,99 @@
+/** The sentences about a checked history that both the `check` command and the page show. */
+import {
+  describeLevel,
+  hasConsistencyLevels,
+  type HistoryWarning,
+  type LevelResult,
+} from '../../../porcupine-ts/index.ts';
+import {
+  type HistoryOutcome,
+  levelsOf,
+  lineOf,
+  MAX_OPERATIONS_FOR_LEVELS,
+} from './check-history.ts';
+
+const STOP_REASONS: Readonly<Record<NonNullable<LevelResult['reason']>, string>> = {
+  steps: 'the search reached --max-steps',
+  memory: 'the search reached its memory limit',
+  time: 'the search reached --timeout',
+  aborted: 'the search was aborted',
+  duplicates: 'a read returned a value that was written twice, so it may have seen either write',
+  untimed: 'the history has no :invoke events, so its real-time order is unknown',
+};
+
+/** Explains why the verdict is `unknown`. Returns undefined for any other verdict. */
+export function describeUnknown(outcome: HistoryOutcome): string | undefined {
+  const { verdict, result, levels } = outcome;
+  if (verdict !== 'unknown') return undefined;
+  return `inconclusive: ${STOP_REASONS[levels?.reason ?? result.reason ?? 'steps']}`;
+}
+
+/** Describes what made the linearizability search expensive. Undefined if it did not give up. */
+export function describeBottleneck({
+  result,
+  history,
+  levels,
+}: HistoryOutcome): string | undefined {
+  if (result.bottleneck === undefined || levels !== undefined) return undefined;
+  const { partition = '', operations, concurrency, pending, states } = result.bottleneck;
+  const { hasLargeStates, duplicate } = result.bottleneck;
+  const subject = partition === '' ? 'The history' : `Key ${JSON.stringify(partition)}`;
+  const sentences = [
+    `${subject} has ${operations} operations. Up to ${concurrency} completed ones overlap, ` +
+      `${pending} never returned, and the search reached ${states} different states.`,
+  ];
+  if (hasLargeStates)
+    sentences.push("The model's states are large, and they used most of the memory.");
+  if (duplicate !== undefined) {
+    const [first, second] = duplicate.map((index) => lineOf(history[index]!));
+    sentences.push(
+      `Lines ${first} and ${second} write the same value. With unique values, this model ` +
+        'usually needs no search.',
+    );
+  }
+  return sentences.join(' ');
+}
+
+/**
+ * Returns a sentence that names the strongest consistency or isolation level that the history
+ * satisfies. Returns undefined if that would add nothing to the verdict.
+ */
+export function describeStrongestLevel(outcome: HistoryOutcome): string | undefined {
+  const { levels, verdict, model, requested } = outcome;
+  if (verdict === 'vacuous' || (verdict === 'pass' && requested === levelsOf(model)[0]))
+    return undefined;
+  if (levels !== undefined) {
+    const { reason } = levels;
+    const isExplained = reason === undefined || verdict === 'unknown';
+    const why = isExplained ? '' : ` The check is incomplete because ${STOP_REASONS[reason]}.`;
+    return describeLevel(levels) + why;
+  }
+  if (verdict !== 'violation' || !hasConsistencyLevels(model)) return undefined;
+  return (
+    `The history has more than ${MAX_OPERATIONS_FOR_LEVELS} operations, so weaker levels were ` +
+    'not checked. Use --consistency to check one.'
+  );
+}
+
+/**
+ * Returns a warning for each value that was written twice. The warning names the lines of both
+ * writes in the history file.
+ */
+export function duplicateWarnings({ levels }: HistoryOutcome): HistoryWarning[] {
+  if (levels === undefined) return [];
+  const advice = levels.reason === 'duplicates' ? '; use unique values to decide every level' : '';
+  return levels.duplicates.map(({ operations: [first, second], description }) => {
+    const earlier =
+      first === undefined
+        ? 'which is also the initial value'
+        : `as line ${lineOf(levels.operations[first]!)} does`;
+    const message = `writes ${description}, ${earlier}${advice}`;
+    return { line: lineOf(levels.operations[second]!), message };
+  });
+}
+
+/** Formats a warning with its line or range of lines. */
+export function describeWarning({ line, lastLine = line, message }: HistoryWarning): string {
+  if (line === undefined) return message;
+  return `${line === lastLine ? `line ${line}` : `lines ${line}-${lastLine}`}: ${message}`;
+}

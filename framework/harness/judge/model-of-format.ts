@@ -1,0 +1,19 @@
+import { type HistoryFormat, transactionModelOf } from '../../../porcupine-ts/index.ts';
+
+/** The default model for a history file that names none, by file format. */
+const MODEL_OF_FORMAT: Readonly<Record<HistoryFormat, string>> = {
+  jsonl: 'versioned-kv',
+  jepsen: 'cas-register',
+  'porcupine-kv': 'append',
+  textbook: 'register',
+};
+
+/**
+ * Returns the name of the model for a history file that names none.
+ * @param start - the file's content, or its first chunk
+ */
+export function defaultModelName(start: string, format: HistoryFormat): string {
+  const mayHaveTransactions =
+    format === 'jepsen' || /"op"\s*:\s*"txn"/.test(start.slice(0, 20_000));
+  return (mayHaveTransactions ? transactionModelOf(start) : undefined) ?? MODEL_OF_FORMAT[format];
+}

@@ -1,0 +1,138 @@
+import type { UntriedFaults } from '../define/auto-faults.ts';
+import type { SearchExtent } from '../define/search-extent.ts';
+import { shortenMiddle } from '../shorten.ts';
+import type { Subject } from '../../../sim/index.ts';
+import type { HandoutRule } from '../define/handout-rule.ts';
+import type { Latencies } from '../define/latency.ts';
+import type { Place, StoryLine, Verdict, ViolationClass } from './verdict.ts';
+import type { IgnoredAdvice } from './check-class.ts';
+import type { Measurements } from '../measure/measurements.ts';
+import type { Availability } from './availability.ts';
+
+/**
+ * The activity counter that is set if many replies arrived after the network profile's default
+ * timeout. The caller may be unaware of that timeout, so reports print a warning.
+ */
+export const ANSWERED_LATE = 'answered after the time-out';
+
+/** One row of a result table, by column name. */
+export type TableRow = Readonly<Record<string, string>>;
+
+/** The result of a run as plain data. `--json` prints it as one line. */
+export interface RunResult {
+  readonly format: 1;
+  readonly scenario: string;
+  /** The name and the settings of the run's experiment, such as `kvraft --loss 10%`. */
+  readonly experiment?: string | undefined;
+  readonly seed: string;
+  readonly verdict: Verdict;
+  readonly expected: Verdict;
+  /** ID of the known bug that was enabled with `--bug`. Sweeps report it in their summary. */
+  readonly bug?: string | undefined;
+  readonly class?: ViolationClass | undefined;
+  /** The stable name of the check that failed, which stays the same if the check is reworded. */
+  readonly check?: string | undefined;
+  /** The current name of the check that failed, as reports print it. */
+  readonly checkTitle?: string | undefined;
+  /** The rule of a lab's handout that the failed check enforces, if there is exactly one. */
+  readonly rule?: HandoutRule | undefined;
+  readonly signature?: string | undefined;
+  /** The way in which the check has failed, if the check distinguishes several. */
+  readonly failureKind?: string | undefined;
+  readonly reason?: string | undefined;
+  /** The data that the failure is about, if the check has named it. */
+  readonly subject?: Subject | undefined;
+  /** Number of the event at which the failure was detected. */
+  readonly event?: number | undefined;
+  readonly place?: Place | undefined;
+  /** The place as text, such as `s4#2 at 1.500000 s`. */
+  readonly where?: string | undefined;
+  readonly stack?: string | undefined;
+  readonly story?: readonly StoryLine[] | undefined;
+  /** Background on the failure, such as the strongest consistency level that still holds. */
+  readonly note?: string | undefined;
+  /** The strategy with which a search has chosen the faults of a failed run. */
+  readonly strategy?: string | undefined;
+  readonly digest: string;
+  /** A hash of the lines that Node.js programs printed, which `digest` does not cover. */
+  readonly outputDigest?: string | undefined;
+  /**
+   * A hash of the Node.js programs and the copied files that nodes loaded during the run. The code
+   * hash in the plan covers only the code that is loaded before the run.
+   */
+  readonly programsHash?: string | undefined;
+  /** The advice that the code did not follow. Reports print it only if the run has failed. */
+  readonly advice?: readonly IgnoredAdvice[] | undefined;
+  /** Problems that did not decide the verdict, such as uncaught exceptions with their stacks. */
+  readonly warnings?: readonly string[] | undefined;
+  readonly events: number;
+  /** Virtual time at the end, in ms. */
+  readonly simMs: number;
+  /** Wall-clock duration in ms. This is the only field that differs between runs of one seed. */
+  readonly wallMs: number;
+  readonly operations: number;
+  /** Number of RPCs and one-way messages sent, including lost ones. */
+  readonly messages: number;
+  /** The number of `messages` and replies, which reports print. Absent before 0.12.0. */
+  readonly sent?: number | undefined;
+  /** Number of RPCs among `messages`. Replies are not counted. */
+  readonly calls: number;
+  /** Total size of RPC arguments, one-way messages and delivered replies. */
+  readonly bytes: number;
+  /**
+   * The call times of the operations that returned, by operation name. With `measured`, they cover
+   * the calls that started in the measured time.
+   */
+  readonly latency: Latencies;
+  /** How the service fared. Set only for an experiment that has passed. */
+  readonly measured?: Measurements | undefined;
+  /** Counters of crashes, lost messages and whatever the scenario counts. */
+  readonly activity: Readonly<Record<string, number>>;
+  /** The rows that the scenario added with {@link Tester.row}. */
+  readonly table?: readonly TableRow[] | undefined;
+  /** How often each probe was hit. */
+  readonly probes: Readonly<Record<string, number>>;
+  /**
+   * The names of the coverage probes that this run's plan is able to reach. Undefined if it can
+   * reach all probes.
+   */
+  readonly awaited?: readonly string[] | undefined;
+  /** The faults from `--faults` or an experiment that had no effect in this run. */
+  readonly idleFaults?: readonly string[] | undefined;
+  /** True if no fault, crash or lost message occurred. Not set for the labs' scripted tests. */
+  readonly isFaultless?: true | undefined;
+  /** True if the user chose the settings, and none of the run's faults met an operation. */
+  readonly isUndisturbed?: true | undefined;
+  /** True for an experiment in which no operation completed before the run healed. */
+  readonly isUnserved?: true | undefined;
+  /** The parameters that have shaped the figures of a passing experiment. */
+  readonly settings?: Readonly<Record<string, string | number>> | undefined;
+  /** The main checks of a passing experiment, and the number of all its checks and invariants. */
+  readonly checked?: { readonly main: readonly string[]; readonly count: number } | undefined;
+  /** How the service fared during its faults. Set only for a pass that has checked that. */
+  readonly availability?: Availability | undefined;
+  /** The reason why a passing run did not have to recover from its faults. */
+  readonly unrecovered?: string | undefined;
+  /** The assumptions of the protocol that a passing experiment has broken. */
+  readonly brokenAssumptions?: readonly string[] | undefined;
+  /** The reason why a pass proves nothing. A sweep in which every run has one is `vacuous`. */
+  readonly vacuity?: string | undefined;
+  /** The checks and layers that a passing run did not use, each with its reason. */
+  readonly unchecked?: readonly string[] | undefined;
+  /** The faults that a search has left out. Set only for a seed that has passed a search. */
+  readonly untried?: UntriedFaults | undefined;
+  /** How far the search of this seed got. Set only with `--faults auto`. */
+  readonly search?: SearchExtent | undefined;
+  /** The command that reproduces the run. */
+  readonly repro: string;
+}
+
+/** Returns true if the run's verdict is the one that its scenario expects. */
+export function isAsExpected(result: RunResult): boolean {
+  return result.verdict === result.expected;
+}
+
+/** Returns a string of the fields that must be identical every time a plan is run. */
+export function identityOf({ digest, verdict, check, reason, event }: RunResult): string {
+  return JSON.stringify([digest, verdict, check, reason && shortenMiddle(reason), event]);
+}

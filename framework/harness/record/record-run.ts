@@ -1,0 +1,66 @@
+/** Repeats a failed run with its code recorded. */
+import { describeThrown } from '../../../sim/index.ts';
+import type { Plan } from '../define/plan.ts';
+import { identityOf, type RunResult } from '../judge/result.ts';
+import type { Job, JobReport } from '../run/job.ts';
+import { NO_RECORDING } from './recording.ts';
+
+/** Only this many events before the failure are recorded in full, because recording is slow. */
+const RECORDED_EVENTS = 20_000;
+
+/** A run that can be repeated, from its plan or else from its seed. */
+export interface Repeatable {
+  readonly result: RunResult;
+  readonly plan?: Plan | undefined;
+}
+
+/**
+ * Repeats a run with its code recorded. Never throws, because the run's verdict stands either way.
+ * @returns the reason if the code cannot be recorded, or undefined if interrupted
+ */
+export async function recordRun(
+  runs: { run(job: Job): Promise<JobReport | undefined> },
+  { result, plan }: Repeatable,
+  more: Pick<
+    Job,
+    | 'isPictured'
+    | 'isExplained'
+    | 'recordsFrom'
+    | 'recordsSteps'
+    | 'recordsPackages'
+    | 'recordsState'
+    | 'recordsEvents'
+    | 'recordsSends'
+  > = {},
+): Promise<JobReport | string | undefined> {
+  try {
+    const from = plan === undefined ? { seed: result.seed } : { plan };
+    const again = await runs.run({
+      from,
+      isTraced: true,
+      isRecorded: true,
+      tracesConsole: true,
+      recordsFrom: (result.event ?? result.events) - RECORDED_EVENTS,
+      ...more,
+    });
+    if (again === undefined) return undefined;
+    if (again.result.digest === '') return 'the run exceeded a limit when its code was recorded';
+    // The message of a TypeError quotes the code, which the recording has rewritten.
+    const same = { ...again.result, reason: result.reason };
+    if (identityOf(same) === identityOf(result)) return { ...again, result: same };
+    // Only a run without the recorder can show which of the two is at fault.
+    const plain = await runs.run({ from, isTraced: true, tracesConsole: true });
+    if (plain === undefined) return undefined;
+    return identityOf(plain.result) === identityOf(result)
+      ? "Faultlab's recorder failed on it. The run itself repeats, so the failure stands"
+      : 'the run does not repeat';
+  } catch (error) {
+    return `Faultlab's recorder failed on it: ${describeThrown(error).message}`;
+  }
+}
+
+/** Returns the report for a page that has no source code, with the reason from `recordRun`. */
+export function withoutRecording(report: JobReport, reason: string): JobReport {
+  const problems = [`this page has no source code, because ${reason}`];
+  return { ...report, recording: { ...NO_RECORDING, problems } };
+}

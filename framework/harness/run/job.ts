@@ -1,0 +1,308 @@
+import {
+  RunMetrics,
+  Trace,
+  type CallTime,
+  type MessageOverride,
+  type MetricsData,
+  type TraceColumns,
+  type TraceLevel,
+} from '../../../sim/index.ts';
+import type { FaultLimits } from '../define/tolerance.ts';
+import type { HistoryLine } from '../define/history.ts';
+import type { Pack } from '../define/pack.ts';
+import type { Plan } from '../define/plan.ts';
+import type { Span } from '../define/span.ts';
+import type { Explanation } from '../record/explanation.ts';
+import type { Recording } from '../record/recording.ts';
+import type { StateRequest } from '../record/state-log.ts';
+import type { StepLog } from '../record/step-log.ts';
+import type { ProbeBound } from '../judge/check.ts';
+import type { RunResult } from '../judge/result.ts';
+import type { Finding, Verdict } from '../judge/verdict.ts';
+import type { CommandOverrides } from './make-plan.ts';
+import type { ModuleVariable } from '../user-code/module-state.ts';
+import { runPlan, type Run, type RunOptions } from './run-plan.ts';
+import { withConsoleIn } from './traced-console.ts';
+import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
+import type { Implementation } from '../define/implementation.ts';
+import type { Scenario } from '../define/scenario.ts';
+import { WindowedTrace, type WindowRequest } from './trace-window.ts';
+import type { Picture } from './picture.ts';
+
+/** Describes what to run. It is plain data, so that it can be sent to a worker. */
+export interface TargetSpec {
+  /** The name of a scenario or an official test, or the path of a scenario file. */
+  readonly scenario: string;
+  readonly overrides: CommandOverrides;
+  /** Whether to aim faults at the plan of each seed; see `searchRuns`. Default: false. */
+  readonly hasAutoFaults?: boolean | undefined;
+  /** Chooses among the scenarios that a scenario file exports. Default: the default export. */
+  readonly scenarioName?: string | undefined;
+  /** Files or packages that define the user's own packs. */
+  readonly packs?: readonly string[] | undefined;
+  /** Path of the implementation under test. */
+  readonly impl?: string | undefined;
+  /** The lab components in which the reference runs instead of `impl`. Default: none. */
+  readonly reference?: readonly string[] | undefined;
+  readonly bug?: string | undefined;
+  /** Enables the extra checks of {@link WorldOptions.isStrict}. Default: false. */
+  readonly isStrict?: boolean | undefined;
+  /**
+   * Turns on the logging of a solution in Go: true for the usual switches, or else `NAME` or
+   * `NAME=VALUE`. Default: the code runs as it is.
+   */
+  readonly log?: string | true | undefined;
+}
+
+/**
+ * Facts about a loaded scenario and its code under test, which the worker reports to the main
+ * thread.
+ */
+export interface TargetInfo {
+  readonly name: string;
+  readonly test?: string | undefined;
+  readonly lab?: number | undefined;
+  readonly once: boolean;
+  /** True for a built-in script, which rejects the faults and the load of an experiment. */
+  readonly isScripted?: boolean | undefined;
+  readonly probes: readonly ProbeBound[];
+  readonly atLeast: Readonly<Record<string, number>>;
+  readonly expect: Verdict;
+  /** Names of the parameters that set the number of nodes. */
+  readonly sizes: readonly string[];
+  readonly lighterParams?: Scenario['lighterParams'];
+  /** The layers for which the code under test was loaded. */
+  readonly layers?: readonly string[];
+  /** Hash of all user code in the target. Undefined if there is none. */
+  readonly codeHash?: string | undefined;
+  /** The Go toolchain version and environment variables. Set only for code in Go. */
+  readonly runtime?: CodeRuntime | undefined;
+  /** Notes to print for the user, such as disabled checks or a parameter that the code needs. */
+  readonly remarks?: readonly string[];
+}
+
+/** The file from which a solution exports a layer. */
+export interface LayerSource {
+  readonly layer: string;
+  readonly file: string;
+  /** A hash of the file and of everything that it imports. */
+  readonly hash: string;
+  /** The names that this code uses from Faultlab's modules. */
+  readonly imports: readonly string[];
+  /** Why the layer cannot be loaded, although others in its folder can. */
+  readonly error?: string;
+  /** True if `error` concerns only the runs that call the layer. */
+  readonly isDeferred?: boolean;
+}
+
+/** Facts about the code under test that are needed to choose scenarios for it. */
+export interface CodeInfo {
+  readonly hash: string;
+  /** A short description of the code; see {@link UserCode.about}. */
+  readonly about?: string | undefined;
+  /** The source of each export. Set only for TypeScript and JavaScript. */
+  readonly sources?: readonly LayerSource[] | undefined;
+  /** The names that the code exports. */
+  readonly exported: readonly string[];
+  /** The other files that a TypeScript or JavaScript file imports, directly or not. */
+  readonly imported?: readonly string[] | undefined;
+  /**
+   * For each component of each lab, whether the user's code or the reference implementation runs.
+   * Set only for a solution in Go.
+   */
+  readonly origins?: readonly LayerOrigin[] | undefined;
+  /** Module-level variables that the code appears to modify. */
+  readonly variables: readonly ModuleVariable[];
+}
+
+/** A request for one run. The options that it shares with `runPlan` are passed on unchanged. */
+export interface Job extends Pick<
+  RunOptions,
+  'recordFates' | 'isPictured' | 'stopsAt' | 'maxEvents' | 'maxMs' | 'hasBudget'
+> {
+  /** A seed to draw a plan from, or a plan. */
+  readonly from: { readonly seed: string } | { readonly plan: Plan; readonly file?: string };
+  /** Whether the reference implementation runs instead of the code under test. Default: false. */
+  readonly isReference?: boolean | undefined;
+  /** Whether to record the history and the trace. */
+  readonly isTraced: boolean;
+  /** The trace's level of detail, if it is recorded. Default: `full`. */
+  readonly traceLevel?: TraceLevel;
+  /** With `isPictured`, the part of the run to trace. Default: all of it. */
+  readonly traceWindow?: WindowRequest | undefined;
+  /** Whether to record the user's code. Requires a full trace. Default: false. */
+  readonly isRecorded?: boolean | undefined;
+  /**
+   * With `isRecorded`, returns the explanation instead of the trace and the recording. Copying
+   * those from a worker takes about as long as the run. Default: false.
+   */
+  readonly isExplained?: boolean;
+  /** The first event whose code is recorded. Default: the run's first. */
+  readonly recordsFrom?: number | undefined;
+  /** The first and the last of some earlier events to record too. Default: none. */
+  readonly recordsEvents?: readonly [number, number] | undefined;
+  /** True to also record which step has sent each message. Default: false. */
+  readonly recordsSends?: boolean | undefined;
+  /** The IDs of earlier steps to record too, with the steps that preceded them. Default: none. */
+  readonly recordsSteps?: readonly number[] | undefined;
+  /** The names of the packages whose code is recorded too. Default: none. */
+  readonly recordsPackages?: readonly string[] | undefined;
+  /** With `isRecorded`, the state of the nodes' objects to record. Default: none. */
+  readonly recordsState?: StateRequest | undefined;
+  /** Whether `console.log` writes to the trace instead of the terminal. Default: false. */
+  readonly tracesConsole?: boolean | undefined;
+  /** Whether to collect metrics. Default: false. */
+  readonly isMetered?: boolean;
+  /** Whether to record every env call of every node. Requires `recordFates`. Default: false. */
+  readonly recordCalls?: boolean | undefined;
+  /**
+   * If true, all nodes and incarnations share one evaluation of the code under test. The run then
+   * differs if the code keeps state in module-level variables, which is how such state is detected.
+   * Default: false.
+   */
+  readonly sharesModules?: boolean;
+  /** Whether to report properties that the code under test added to globalThis. Default: false. */
+  readonly seeksGlobals?: boolean;
+}
+
+/** A call from a node to its env, which is a point where the node could crash. */
+export interface EnvCall extends CallTime {
+  readonly node: string;
+  readonly life: number;
+  /** The 1-based number of the call within this incarnation. */
+  readonly call: number;
+}
+
+/** The result of a job, with the recordings that the job asked for. */
+export interface JobReport {
+  /** Undefined if the worker died before the plan was drawn. */
+  readonly plan: Plan | undefined;
+  readonly result: RunResult;
+  readonly unmatchedOverrides: number;
+  readonly unmatchedSkips?: Run['unmatchedSkips'];
+  /** IDs of the faults that had no effect. */
+  readonly idleFaults: readonly string[];
+  readonly prolongedFaults?: Run['prolongedFaults'];
+  readonly impact?: Run['impact'];
+  /** Set only if the run has passed and the job set `isTraced`. */
+  readonly overview?: Run['overview'];
+  readonly crashEvents?: Run['crashEvents'];
+  /** The names of all nodes at the end of the run. */
+  readonly nodeIds?: readonly string[];
+  /** The faults that the protocol tolerates. Undefined if the run was killed. */
+  readonly limits?: FaultLimits | undefined;
+  /** The client operations of the run. Empty unless the job set `isTraced`. */
+  readonly history: readonly HistoryLine[];
+  /** Name of the model that the history was checked against, if any. */
+  readonly model?: string | undefined;
+  readonly trace: TraceColumns;
+  readonly checkedFields?: Run['checkedFields'];
+  /** The pack's choice of what the timeline of a failure shows. */
+  readonly focus?: Pick<Pack, 'lowerLayerNames' | 'relatedFields' | 'operationNames'> | undefined;
+  /** The steps of the user's code. Set only if the job set `isRecorded`. */
+  readonly recording?: Recording | undefined;
+  /** With {@link Job.isExplained}, the explanation or the reason why there is none. */
+  readonly explanation?: Explanation | string;
+  /** The run's metrics. Set only if the job set `isMetered`. */
+  readonly metrics?: MetricsData | undefined;
+  /**
+   * Overrides that reproduce the delay, loss or duplication of every message in the run. Empty
+   * unless the job set `recordFates`.
+   */
+  readonly fates: readonly MessageOverride[];
+  readonly injected?: Run['injected'];
+  /** Every call that a node made to its env. Filled only if the job set `recordCalls`. */
+  readonly calls?: readonly EnvCall[] | undefined;
+  /** The scenario's output files, as pairs of name and content. */
+  readonly outputs: readonly (readonly [string, string])[];
+  /** The timeline of the run. */
+  readonly spans: readonly Span[];
+  /** The extra data that the viewer needs. Set only if the job set `isPictured`. */
+  readonly picture?: Picture | undefined;
+  /**
+   * Names added to globalThis since the code was loaded. Set only if the job set `seeksGlobals`.
+   */
+  readonly newGlobals?: readonly string[] | undefined;
+}
+
+/**
+ * Reports that the code under test killed its worker, with the cause and the plan that was running.
+ */
+export interface Killed {
+  readonly kind: 'killed';
+  readonly finding: Finding;
+  readonly plan: Plan | undefined;
+  /** Wall-clock time until the worker died, in ms. */
+  readonly wallMs: number;
+}
+
+/** The services that the environment (Node.js or a browser) provides to runs. */
+export interface Platform extends Pick<RunOptions, 'host' | 'heapBytes' | 'readInput'> {
+  /** Returns wall-clock time in ms. Used only for reports, never inside a run. */
+  readonly clockMs: () => number;
+}
+
+/** The scenario and code to run, and the callbacks that monitor the run. */
+export interface JobRun extends Pick<RunOptions, 'isStrict' | 'hasBudget' | 'monitor' | 'judging'> {
+  readonly scenario: Scenario;
+  readonly implementation: Implementation;
+  /** Receives the steps of instrumented code, and must be told which event is running. */
+  readonly steps?: StepLog | undefined;
+}
+
+/** Runs a plan on any platform, and returns the recordings that the job asks for. */
+export async function runJob(
+  { scenario, steps, ...code }: JobRun,
+  plan: Plan,
+  job: Omit<Job, 'from'>,
+  { clockMs, ...platform }: Platform,
+): Promise<JobReport & { readonly plan: Plan }> {
+  const { isTraced, isMetered, traceLevel = 'full', ...shared } = job;
+  const calls: EnvCall[] = [];
+  const trace = job.traceWindow
+    ? new WindowedTrace(job.traceWindow)
+    : new Trace(isTraced ? traceLevel : 'off');
+  const metrics = isMetered === true ? new RunMetrics() : undefined;
+  const startedAt = clockMs();
+  const options: RunOptions = {
+    ...shared,
+    ...code,
+    ...platform,
+    trace: trace.level === 'off' ? undefined : (steps?.following(trace) ?? trace),
+    metrics,
+    hasOverview: isTraced,
+    recordCalls:
+      job.recordCalls === true
+        ? (node, life, _name, call, time) => void calls.push({ node, life, call, ...time! })
+        : undefined,
+    // Do not measure the heap while tracing, because the trace's own memory would be counted.
+    heapBytes: isTraced ? () => undefined : platform.heapBytes,
+  };
+  const work = (): Promise<Run> => runPlan(scenario, plan, options);
+  const run = await (job.tracesConsole === true ? withConsoleIn(trace, work) : work());
+  const { unmatchedOverrides, idleFaults, fates, outputs, picture } = run;
+  return {
+    plan: run.plan,
+    result: { ...run.result, wallMs: Math.round(clockMs() - startedAt) },
+    unmatchedOverrides,
+    unmatchedSkips: run.unmatchedSkips,
+    idleFaults,
+    prolongedFaults: run.prolongedFaults,
+    impact: run.impact,
+    overview: run.overview,
+    crashEvents: run.crashEvents,
+    nodeIds: run.nodeIds,
+    limits: run.limits,
+    injected: run.injected,
+    history: isTraced ? run.history : [],
+    model: scenario.checks.find(({ model }) => model !== undefined)?.model,
+    trace: trace.toColumns(),
+    checkedFields: run.checkedFields,
+    metrics: metrics?.toData(),
+    fates,
+    calls,
+    outputs,
+    spans: isTraced ? run.spans : [],
+    picture,
+  };
+}

@@ -1,0 +1,30 @@
+/** Accounts for the assertions that a scenario makes with a library instead of `t.expect`. */
+import { describeThrown, isA } from '../../../sim/index.ts';
+import { UserCodeError } from '../user-code/user-code-error.ts';
+
+/** Follows the assertions of Vitest that the runs of this thread make. */
+export const libraryAssertions: {
+  /** Grows with each assertion. */
+  count: number;
+  /** If set, it is called with the promise of each `resolves` or `rejects`. */
+  onAsync?: ((promise: Promise<unknown>) => void) | undefined;
+} = { count: 0 };
+
+/** Ends a run without a verdict, because it uses a feature of a test runner that cannot work. */
+export class RunnerFeatureError extends UserCodeError {}
+
+/** The errors that code gets if it relies on a test runner's setup, and the advice for each. */
+const MISSING_SETUP: readonly (readonly [RegExp, string])[] = [
+  [/^(expect|vi) is not defined/, 'import it from "vitest"'],
+  [/^Invalid Chai property: \w+/, 'if that is your own matcher, import its file in the scenario'],
+  [/^'\w+' cannot be used without test context/, 'compare with toEqual instead'],
+];
+
+/** @throws UserCodeError if an error that has ended a run says nothing about the code under test */
+export function rejectRunnerError(thrown: unknown): void {
+  if (isA(thrown, RunnerFeatureError)) throw thrown;
+  for (const [pattern, advice] of MISSING_SETUP) {
+    const [problem] = pattern.exec(describeThrown(thrown).message) ?? [];
+    if (problem !== undefined) throw new UserCodeError(`${problem}; ${advice}`, { cause: thrown });
+  }
+}

@@ -1,0 +1,169 @@
+import {
+  clockProfileByName,
+  diskProfileByName,
+  guarded,
+  hardwareByName,
+  PlanError,
+  prioritySchedule,
+  profileByName,
+  Streams,
+  type FaultAction,
+  type Ties,
+} from '../../../sim/index.ts';
+import { parseParams } from '../define/params.ts';
+import type { Decisions, JsonObject, Plan } from '../define/plan.ts';
+import { hasDefaultDisk, type DrawStream, type Scenario } from '../define/scenario.ts';
+import { schedules, type WorldChoices } from '../define/world-choices.ts';
+import { VERSION } from '../define/version.ts';
+import { planExperiment } from '../experiment/plan-experiment.ts';
+import type { Experiment } from '../experiment/settings.ts';
+import { identityField } from '../experiment/identity.ts';
+
+/** Settings that the user fixes instead of leaving them to the seed. */
+export interface PlanOverrides extends WorldChoices {
+  readonly params?: JsonObject;
+  readonly faults?: readonly FaultAction[] | undefined;
+  /** See {@link Plan.timeoutMs}. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** The overrides of the command line, which can include an experiment. */
+export interface CommandOverrides extends PlanOverrides {
+  readonly experiment?: Experiment | undefined;
+  /** The name of the experiment, such as that of a lab. Default: the scenario's name. */
+  readonly name?: string | undefined;
+  /** Called before each call of a scenario's `plan`, so that many do not look like a hang. */
+  readonly onDraw?: (() => void) | undefined;
+}
+
+/**
+ * Draws the plan for a seed. Every draw uses a named stream that is separate from the streams of
+ * the run itself.
+ * @throws ParamsError if a parameter does not match the scenario's schema
+ * @throws PlanError if a profile does not exist, or the scenario cannot honour an experiment
+ */
+export function makePlan(scenario: Scenario, seed: string, overrides: CommandOverrides = {}): Plan {
+  const { params: given = {}, experiment, profile, disk, clocks, hardware } = overrides;
+  // Look up the profiles now, so that an unknown name fails before a sweep starts.
+  if (profile !== undefined) profileByName(profile);
+  if (disk !== undefined) diskProfileByName(disk);
+  if (clocks !== undefined) clockProfileByName(clocks);
+  if (hardware !== undefined) hardwareByName(hardware);
+  const streams = new Streams(seed);
+  const stream: DrawStream = (name) => streams.stream(`plan/${name}`);
+  const draw = (params: JsonObject, from: DrawStream, turn?: number): Plan => {
+    overrides.onDraw?.();
+    return ownPlan(scenario, seed, params, from, turn);
+  };
+  const { network, machines, endsAtStall, ...drawn } =
+    experiment === undefined
+      ? draw(given, stream)
+      : planExperiment(scenario, experiment, { given, stream, draw });
+  const schedule = scheduleOf(overrides.schedule, stream);
+  // A list of faults replaces the random ones, but not those that an experiment names.
+  const isKept = overrides.faults === undefined || (experiment?.faults.length ?? 0) > 0;
+  const faults = [...(overrides.faults ?? []), ...(isKept ? drawn.faults : []), ...schedule.faults];
+  return {
+    ...drawn,
+    profile: profile ?? drawn.profile,
+    // `network` adjusts the profile that was drawn. Omit it if the user chose the profile instead.
+    ...(profile === undefined && network !== undefined && { network }),
+    disk: disk ?? drawn.disk,
+    clocks: clocks ?? drawn.clocks,
+    hardware: hardware ?? drawn.hardware,
+    ...(hardware === undefined && machines !== undefined && { machines }),
+    ties: schedule.ties ?? drawn.ties,
+    faults,
+    ...(endsAtStall === true && faults.length === 0 && { endsAtStall }),
+    ...(overrides.timeoutMs !== undefined && { timeoutMs: overrides.timeoutMs }),
+    ...identityField(scenario.name, overrides),
+  };
+}
+
+/** Returns the plan as the scenario draws it. */
+function ownPlan(
+  scenario: Scenario,
+  seed: string,
+  given: JsonObject,
+  stream: DrawStream,
+  turn?: number,
+): Plan {
+  const params = parseParams(scenario, given);
+  const drawn = guarded('plan()', () =>
+    scenario.plan(stream, params, turn ?? turnOf(seed, stream)),
+  );
+  return {
+    format: 1,
+    kind: 'plan',
+    faultlab: VERSION,
+    scenario: scenario.name,
+    seed,
+    streamSeed: seed,
+    params,
+    profile: drawn.profile,
+    network: drawn.network,
+    disk: drawn.disk,
+    clocks: drawn.clocks,
+    hardware: drawn.hardware,
+    machines: drawn.machines,
+    ties: drawn.ties,
+    faults: drawn.faults,
+    clients: drawn.clients,
+    overrides: drawn.overrides,
+    endsAtStall: drawn.endsAtStall,
+    ...(drawn.flushOnHeal === true && { flushOnHeal: true }),
+    ...(drawn.endsOnTime === true && { endsOnTime: true }),
+    adaptsTimeouts: true,
+    fastSaves: drawn.fastSaves ?? true,
+  };
+}
+
+/** Returns true if the scenario or the overrides have chosen the disk profile of a seed's plan. */
+export function isDiskChosen(
+  scenario: Scenario,
+  plan: Pick<Plan, 'seed' | 'params'>,
+  overrides: PlanOverrides,
+): boolean {
+  return overrides.disk !== undefined || !hasDefaultDisk(decisionsOf(scenario, plan));
+}
+
+/** Returns what a scenario itself draws for the seed and the parameters of a plan. */
+export function decisionsOf(
+  scenario: Scenario,
+  { seed, params }: Pick<Plan, 'seed' | 'params'>,
+): Decisions {
+  const streams = new Streams(seed);
+  const stream: DrawStream = (name) => streams.stream(`plan/${name}`);
+  return guarded('plan()', () => scenario.plan(stream, params, turnOf(seed, stream)));
+}
+
+/** Returns consecutive numbers for consecutive seeds, and a drawn one for a seed that is text. */
+function turnOf(seed: string, stream: DrawStream): number {
+  return /^[1-9]\d{0,14}$/.test(seed) ? Number(seed) - 1 : stream('turn').uint32();
+}
+
+/**
+ * Four identical faults that make goroutines yield when they release a lock. Each fault is active
+ * in a quarter of the runs.
+ */
+const SWITCHES = Array.from({ length: 4 }, (_, i): FaultAction => {
+  return { id: `switches ${i}`, kind: 'buggify', atMs: 0, points: ['goroutine switches'] };
+});
+
+/** A fault that wakes the tasks of all nodes late, so that they overtake each other. */
+const LATE_WAKES: FaultAction = { id: 'late wakes', kind: 'late-wakes', atMs: 0, lateMs: [0, 5] };
+
+/** Translates a `--schedule` name into a tie-breaking rule and faults for the plan. */
+function scheduleOf(
+  name: string | undefined,
+  stream: DrawStream,
+): { readonly ties?: Ties; readonly faults: readonly FaultAction[] } {
+  if (name === undefined) return { faults: [] };
+  if (name === 'fifo' || name === 'random') return { ties: name, faults: [] };
+  if (name === 'switches') return { faults: SWITCHES };
+  if (name === 'late-wakes') return { faults: [LATE_WAKES] };
+  if (name !== 'priorities') {
+    throw new PlanError(`unknown schedule "${name}"; choose one of ${schedules.join(', ')}`);
+  }
+  return { ties: 'random', faults: prioritySchedule(stream('schedule'), 'schedule') };
+}

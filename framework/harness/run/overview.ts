@@ -1,0 +1,112 @@
+/** Collects the facts with which a pass says what ran, what hit it and what was checked. */
+import type { DescribedFault } from '../../../sim/faults/faults.ts';
+import type { FaultAction } from '../../../sim/index.ts';
+import type { Plan } from '../define/plan.ts';
+import type { Scenario } from '../define/scenario.ts';
+import { titleOfCheck } from '../judge/check-titles.ts';
+import type { ScenarioTester } from './scenario-tester.ts';
+import { serviceOf, workOf, type Service } from './service.ts';
+import type { RunResult } from '../judge/result.ts';
+import { measureRun } from '../measure/measure-run.ts';
+import type { Measurements } from '../measure/measurements.ts';
+
+/** A summary of a run that has passed. */
+export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'hardware'> {
+  readonly servers: number;
+  readonly clients: number;
+  /** The time at which the phase of faults ended, in ms. Undefined if there was no such phase. */
+  readonly healedMs?: number | undefined;
+  /** The faults that affected a node or a message, with the nodes that they picked. */
+  readonly faults: readonly (FaultAction & DescribedFault)[];
+  /** True if the scenario can demand progress during the faults that an experiment names. */
+  readonly hasTolerance?: boolean | undefined;
+  /** The number of the plan's overrides that have applied to a message. */
+  readonly messageFaults: number;
+  /** The number of requests, replies and one-way messages. */
+  readonly sent: number;
+  /** The checks of the history, and then the scenario's assertions, the latest first. */
+  readonly checks: readonly string[];
+  /** The invariants that were evaluated during the run. */
+  readonly invariants: readonly string[];
+  /** The counters that are part of the outcome, as in a scenario that measures something. */
+  readonly counters: readonly string[];
+  /** The kind of work that `service` counts. */
+  readonly unit: 'operation' | 'task';
+  /** Undefined if the run recorded no work. */
+  readonly measured?: Measurements | undefined;
+  /** Undefined if the run recorded no work. */
+  readonly service?: Service | undefined;
+}
+
+/** Summarizes a run that has passed. */
+export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview {
+  const { plan, world } = tester;
+  const { profile, disk, clocks, hardware, params } = plan;
+  const { servers, clients } = tester.topology;
+  const idle = new Set(world.idleFaults);
+  const healedMs = 'chaosMs' in params ? world.healedMs : undefined;
+  const planned = new Set(plan.clients.map(({ id }) => id));
+  // Raft's clients are part of the tester, so only the history knows them.
+  const recorded = tester.history.lines.map(({ client }) => client).filter((id) => planned.has(id));
+  const measured = measureRun(scenario, tester);
+  return {
+    servers: servers.length,
+    clients: new Set([...clients, ...recorded]).size,
+    healedMs,
+    profile,
+    disk,
+    clocks,
+    hardware,
+    faults: world.faultsStarted
+      .filter(({ id }) => !idle.has(id))
+      .map((fault) => ({ ...fault, ...world.describedFault(fault.id) })),
+    hasTolerance: scenario.experiment !== undefined && tester.topology.tolerance !== undefined,
+    messageFaults: world.network.overrides.total - world.network.overrides.unmatched,
+    sent: world.network.counters.sentWithReplies,
+    ...checksOf(scenario, tester),
+    counters: countersOf(scenario, tester),
+    unit: scenario.job === undefined ? 'operation' : 'task',
+    measured,
+    service: measured && serviceOf(workOf(scenario, tester), Math.round(1000 * measured.untilMs)),
+  };
+}
+
+/** Returns the fields with which the result of an experiment states its settings and checks. */
+export function experimentOverview(
+  scenario: Scenario,
+  tester: ScenarioTester,
+): Pick<RunResult, 'settings' | 'checked'> {
+  if (!tester.isTimed) return {};
+  const settings = scenario.experiment?.settings?.(tester);
+  const { checks, invariants } = checksOf(scenario, tester);
+  const all = [...checks, ...invariants];
+  return { ...(settings && { settings }), checked: { main: all.slice(0, 2), count: all.length } };
+}
+
+/** The counters of official tests and of built-in chaos only describe the activity of a run. */
+function countersOf(
+  { isBuiltIn, experiment, test, isChaos }: Scenario,
+  { activity }: ScenarioTester,
+): string[] {
+  const isActivity = isBuiltIn === true && ((experiment ?? test) !== undefined || isChaos === true);
+  return [...activity.keys()].filter((name) =>
+    isActivity ? experiment?.counters?.includes(name) : name !== 'under faults',
+  );
+}
+
+function checksOf(
+  scenario: Scenario,
+  { checks, evidence, cluster }: ScenarioTester,
+): Pick<Overview, 'checks' | 'invariants'> {
+  const titlesOf = (names: readonly string[]): string[] => {
+    const binding = names.filter((name) => checks.isBinding(name));
+    return [...new Set(binding.map((name) => titleOfCheck(name, scenario.checkTitles)))];
+  };
+  const judged = scenario.checks.filter((check) => check.unchecked?.(cluster) === undefined);
+  const invariants = [...evidence.invariants, ...evidence.observers.flatMap((list) => list())];
+  const asserted = [...(checks.asserted ?? [])].filter((name) => !invariants.includes(name));
+  return {
+    checks: titlesOf([...judged.map(({ name }) => name), ...asserted.toReversed()]),
+    invariants: titlesOf(invariants),
+  };
+}

@@ -1,0 +1,66 @@
+/** Finds the premises in a plan: the entries that its scenario supplies for its seed. */
+import { profileByName } from '../../../sim/index.ts';
+import { plainJson } from '../../../sim/network/canonical-json.ts';
+import type { Decisions, Plan } from '../define/plan.ts';
+import { entriesOf, entryName, type Premises } from '../define/premises.ts';
+import type { Scenario } from '../define/scenario.ts';
+import { decisionsOf } from './make-plan.ts';
+
+/**
+ * Returns the scenario's own entries that are not optional. The plan's other entries come from a
+ * search, the shrinker, an arbitrary or the command line.
+ * @param faults the faults that a test has put in place of the scenario's own
+ */
+export function plannedPremises(
+  scenario: Scenario,
+  plan: Plan,
+  faults?: Plan['faults'],
+): Omit<Premises, 'hasReference'> {
+  const own = ownDecisions(scenario, plan);
+  const declared = entriesOf({ ...own, faults: faults ?? own.faults })
+    .filter((entry) => 'link' in entry || entry.isOptional !== true)
+    .map(entryName);
+  const present = new Set(entriesOf(plan).map(entryName));
+  const { drawnFromProfiles: profiles = [own.profile] } = own;
+  const { steady } = profileByName(plan.profile);
+  const isBuiltIn = scenario.isBuiltIn === true;
+  return {
+    names: declared.filter((name) => present.has(name)),
+    missing: declared.filter((name) => !present.has(name)),
+    isBuiltIn,
+    hasOwnProfile: profiles.every((profile) => profile === plan.profile),
+    // A built-in scenario has a reference implementation to judge its smaller plans.
+    needsProfile:
+      !isBuiltIn && ![plan.profile, ...profiles].some((profile) => canBehaveAs(profile, steady)),
+  };
+}
+
+/** The parts of a scenario's decisions that can be premises. */
+type OwnDecisions = Pick<Decisions, 'faults' | 'overrides' | 'profile' | 'drawnFromProfiles'>;
+
+/** The latest decisions of each scenario. A search or a shrinker derives many plans from a seed. */
+const latest = new WeakMap<Scenario, { readonly key: string; readonly own: OwnDecisions }>();
+
+function ownDecisions(scenario: Scenario, plan: Plan): OwnDecisions {
+  const key = plainJson([plan.seed, plan.params]);
+  const known = latest.get(scenario);
+  if (known?.key === key) return known.own;
+  try {
+    const { clients: _, ...own } = decisionsOf(scenario, plan);
+    latest.set(scenario, { key, own });
+    return own;
+  } catch {
+    // A stored plan is complete, so it must run even if the generator no longer works.
+    return plan;
+  }
+}
+
+/** Returns true if every run on a steady network is also possible with a profile. */
+function canBehaveAs(name: string, steadyName: string): boolean {
+  const [profile, steady] = [profileByName(name), profileByName(steadyName)];
+  return (
+    profile.steady === steadyName &&
+    profile.callTimeoutMs === steady.callTimeoutMs &&
+    profile.latencyUs[0] <= steady.latencyUs[0]
+  );
+}

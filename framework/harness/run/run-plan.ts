@@ -1,0 +1,439 @@
+import {
+  checkBudget,
+  hashString,
+  PlanError,
+  YIELD_EVERY,
+  type CallRecorder,
+  type Host,
+  type Invariant,
+  type MessageOverride,
+  type Monitor,
+  type RunMetrics,
+  type TraceSink,
+  type World,
+} from '../../../sim/index.ts';
+import { releaseRun } from '../../nodejs/running-node.ts';
+import { titleOfCheck } from '../judge/check-titles.ts';
+import type { Probe } from '../judge/check.ts';
+import type { PlannedNode } from '../define/auto-faults.ts';
+import type { HistoryLine } from '../define/history.ts';
+import { ours } from '../define/implementation.ts';
+import { latencyOf } from '../define/latency.ts';
+import { parseParams } from '../define/params.ts';
+import { endRun } from '../define/per-run.ts';
+import type { Plan } from '../define/plan.ts';
+import { isPremise } from '../define/premises.ts';
+import { ANSWERED_LATE, type RunResult } from '../judge/result.ts';
+import type { Span } from '../define/span.ts';
+import type { Scenario } from '../define/scenario.ts';
+import type { FaultLimits } from '../define/tolerance.ts';
+import type { Revealed } from '../define/view.ts';
+import { identityOfFinding } from '../judge/failure-key.ts';
+import type { Finding } from '../judge/verdict.ts';
+import { stopAt, verdictOf } from './judge-run.ts';
+import { faultLimitsOf, withTargets, type LimitOptions } from './fault-limits.ts';
+import { withFaultNotes } from './fault-notes.ts';
+import { measureOperations, underFaults } from './operation-metrics.ts';
+import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
+import { type HostPorts, ScenarioTester, type ReadInput } from './scenario-tester.ts';
+import { isIdle } from './idle-run.ts';
+import { ScenarioWorld, type Injected } from './scenario-world.ts';
+import { runToLimit } from './time-limit.ts';
+import { rejectRunnerError } from './library-assertions.ts';
+import { experimentOverview, overviewOf, type Overview } from './overview.ts';
+import { impactOf, type Impact } from './service.ts';
+import { experimentFields } from '../measure/measure-run.ts';
+import { pictureOf, type Picture } from './picture.ts';
+import { WindowedTrace } from './trace-window.ts';
+
+/** Options of {@link runPlan}. */
+export interface RunOptions extends LimitOptions {
+  /** @deprecated Has no effect, because an import of assertions does not show that one ran. */
+  readonly mayAssert?: boolean | undefined;
+  readonly host: Host & Partial<Pick<HostPorts, 'retainedBytes'>>;
+  readonly trace?: TraceSink | undefined;
+  /** Collects the run's metrics, including operation latencies. Default: none are collected. */
+  readonly metrics?: RunMetrics | undefined;
+  readonly monitor?: Monitor | undefined;
+  /** Returns the heap size after garbage collection, if the host can measure it. */
+  readonly heapBytes?: (() => number | undefined) | undefined;
+  /** Reads the user's input files. By default, reading one throws. */
+  readonly readInput?: ReadInput | undefined;
+  /** Enables the extra checks of {@link WorldOptions.isStrict}. */
+  readonly isStrict?: boolean | undefined;
+  /** Whether to record the delay or loss of every message, as shrinking needs. Default: false. */
+  readonly recordFates?: boolean | undefined;
+  /** Whether to record the {@link Picture} for the viewer. Default: false. */
+  readonly isPictured?: boolean | undefined;
+  /** Whether a run that passes gets an {@link Overview}. Default: false. */
+  readonly hasOverview?: boolean | undefined;
+  /**
+   * The key or signature of a failure at which the run may end early. Shrinking only needs to know
+   * whether the failure recurs. By default the run continues to its end.
+   */
+  readonly stopsAt?: string | undefined;
+  /**
+   * The number of events after which the run ends as unfinished. Shrinking uses this, because it
+   * has no use for a longer run. Default: the limit for a run that never ends.
+   */
+  readonly maxEvents?: number | undefined;
+  /** Like `maxEvents`, in ms of virtual time. Default: the scenario's limit. */
+  readonly maxMs?: number | undefined;
+  /** Called for every env call; see {@link crashPointsOf}. */
+  readonly recordCalls?: CallRecorder | undefined;
+  /**
+   * Called with the world before its nodes are added, so that a search can follow the run. It is
+   * called again if the run has to be repeated, and must then act in the same way.
+   */
+  readonly attach?: ((world: World) => void) | undefined;
+  /** Called when the simulation has ended and the checks start. */
+  readonly judging?: (() => void) | undefined;
+}
+
+/** A finished run with its result and recordings. */
+export interface Run {
+  readonly plan: Plan;
+  /** The run's result. The caller must fill in `wallMs` and `repro`. */
+  readonly result: RunResult;
+  /** The value that the code threw, if that has failed the run. */
+  readonly thrown?: unknown;
+  readonly history: readonly HistoryLine[];
+  /**
+   * Number of the plan's message overrides (drops, delays, duplicates) whose message was never
+   * sent.
+   */
+  readonly unmatchedOverrides: number;
+  /** The names in {@link Plan.skipped} that the run has not reached. */
+  readonly unmatchedSkips?: readonly string[] | undefined;
+  /** IDs of the faults that never started or had no effect. */
+  readonly idleFaults: readonly string[];
+  /** The subset of `idleFaults` that did start, but matched no node or reached no crash point. */
+  readonly unmatchedTargets: readonly string[];
+  /** The faults that `t.keepHealthy` has kept past their planned end, with their real end. */
+  readonly prolongedFaults?: World['prolongedFaults'] | undefined;
+  /** The event in which each crash point has crashed its node, by the fault's ID. */
+  readonly crashEvents?: World['crashEvents'] | undefined;
+  /**
+   * Overrides that reproduce the delay, loss or duplication of every message in the run. Empty
+   * unless `recordFates` was set.
+   */
+  readonly fates: readonly MessageOverride[];
+  /** The faults and steps that the scenario has injected while it ran. */
+  readonly injected?: Injected | undefined;
+  /** The scenario's output files, as pairs of name and content. */
+  readonly outputs: readonly (readonly [string, string])[];
+  /** The timeline of the run. */
+  readonly spans: readonly Span[];
+  /** The fields that the checks have read. Empty unless the run is traced. */
+  readonly checkedFields?: readonly Revealed[] | undefined;
+  /** The extra data that the viewer needs. Set only if `isPictured` was set. */
+  readonly picture: Picture | undefined;
+  /** The nodes that the plan's faults can name. */
+  readonly nodes: readonly PlannedNode[];
+  /** The faults that the protocol tolerates. Undefined if the run was killed. */
+  readonly limits?: FaultLimits | undefined;
+  /** The names of all nodes at the end of the run. */
+  readonly nodeIds: readonly string[];
+  /** The time at which the scenario first healed the world, in ms. */
+  readonly healedMs: number | undefined;
+  /** True if no operation ran, so that a pass proves nothing. */
+  readonly isIdle: boolean;
+  /** Set only if the run has passed. */
+  readonly impact?: Impact | undefined;
+  /** Set only if the run has passed and `hasOverview` was set. */
+  readonly overview?: Overview | undefined;
+}
+
+/**
+ * Simulates a plan, runs the scenario's checks and returns the result.
+ * @throws PlanError if the plan has unknown nodes, impossible times, or more faults than the
+ *   scenario's budget allows
+ * @throws ParamsError if the plan's parameters are invalid
+ * @throws UserCodeError if the scenario rejects the user's input
+ */
+export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptions): Promise<Run> {
+  const params = parseParams(scenario, { ...scenario.formerDefaults, ...drawn.params });
+  const plan: Plan = { ...drawn, params };
+  const budget = options.hasBudget === false ? undefined : scenario.budget?.(plan.params);
+  if (budget !== undefined) checkBudget(plan.faults, budget);
+  let tester = await execute(scenario, plan, options, YIELD_EVERY);
+  if (tester.world.hasStrayRejection) {
+    // Node.js reports an unhandled rejection only when the simulator yields to the event loop, and
+    // does not say which simulated node caused it. Repeat the run and yield after every event, to
+    // find that node and the first failure. Yielding more often does not otherwise change the run.
+    (options.metrics ?? options.trace)?.restart?.();
+    tester = await execute(scenario, plan, options, 1);
+  }
+  if (tester.refusal !== undefined) throw tester.refusal;
+  const { history, world } = tester;
+  const hit = underFaults(history.lines, world.faultTimes);
+  if (hit.length > 0) tester.count('under faults', hit.length);
+  if (options.metrics !== undefined) measureOperations(options.metrics, history.lines, hit);
+  options.judging?.();
+  const found = verdictOf(scenario, tester);
+  if (found?.verdict === 'crash' && scenario.isBuiltIn !== true) rejectRunnerError(found.thrown);
+  const finding = found && (await explainStuckMutexes(found, scenario, tester, options));
+  const limits = faultLimitsOf(scenario, tester, options);
+  const started = asStarted(scenario, tester, limits);
+  const result = resultOf(
+    scenario,
+    tester,
+    finding && withFaultNotes(finding, scenario, started, tester),
+  );
+  const run: Run = {
+    plan: started,
+    result: finding === undefined ? withGaps(result, scenario, tester, options) : result,
+    ...(finding?.verdict === 'crash' && { thrown: finding.thrown }),
+    history: tester.history.lines,
+    unmatchedOverrides: tester.world.network.overrides.unmatched,
+    unmatchedSkips: [...world.unmatchedSkips],
+    idleFaults: tester.world.idleFaults,
+    unmatchedTargets: tester.world.unmatchedTargets,
+    prolongedFaults: tester.world.prolongedFaults,
+    crashEvents: world.crashEvents,
+    fates: tester.world.network.fates ?? [],
+    injected: world.injected,
+    outputs: [...tester.outputs],
+    spans: tester.timeline(),
+    checkedFields: tester.checkedFields,
+    picture: options.isPictured === true ? pictureOf(scenario, tester) : undefined,
+    nodes: tester.plannedNodes,
+    limits,
+    nodeIds: world.nodeIds(),
+    healedMs: world.healedMs,
+    isIdle: isIdle(scenario, tester),
+    ...(!finding && { impact: impactOf(scenario, tester) }),
+    ...(options.hasOverview === true && !finding && { overview: overviewOf(scenario, tester) }),
+  };
+  endRun(tester);
+  return run;
+}
+
+/**
+ * If tasks are stuck waiting for a mutex, adds their stack traces to the finding. Recording a stack
+ * at every `lock` would slow down all runs, so this function repeats the run to get the stacks.
+ */
+async function explainStuckMutexes(
+  finding: Finding,
+  scenario: Scenario,
+  { world, plan, hasFinished }: ScenarioTester,
+  options: RunOptions,
+): Promise<Finding> {
+  const isIdle = !hasFinished && world.failure === undefined && world.kernel.queue.size === 0;
+  if (stuckMutexes(world, isIdle).length === 0) return finding;
+  const unobserved = { ...options, trace: undefined, metrics: undefined, recordCalls: undefined };
+  const again = await execute(scenario, plan, unobserved, YIELD_EVERY, true);
+  return withMutexWaits(finding, stuckMutexes(again.world, isIdle));
+}
+
+/** Adds to a passing result what the run did not test. */
+function withGaps(
+  result: RunResult,
+  scenario: Scenario,
+  tester: ScenarioTester,
+  { implementation = ours }: RunOptions,
+): RunResult {
+  const code = implementation === ours ? undefined : implementation.name;
+  const { vacuity, unchecked } = tester.evidence.gaps(scenario, code, isIdle(scenario, tester));
+  // The reference implementation exposes all events and state that the checks need.
+  if (code !== undefined)
+    unchecked.push(...tester.skippedChecks, ...(scenario.unchecked?.(tester.cluster) ?? []));
+  return {
+    ...result,
+    ...experimentOverview(scenario, tester),
+    ...tester.faultPhase.passFields(),
+    ...(vacuity !== undefined && { vacuity }),
+    ...(unchecked.length > 0 && { unchecked }),
+  };
+}
+
+/**
+ * Returns the plan with each fault's selector replaced by the nodes that it actually targeted. A
+ * premise keeps its selector, which may pick other nodes in a derived run or after a fix. Outside a
+ * search, a built-in scenario stores the nodes, which lets its plan shrink further.
+ */
+function asStarted(
+  { isBuiltIn }: Scenario,
+  { plan, world }: ScenarioTester,
+  limits: FaultLimits,
+): Plan {
+  const resolvesAll = isBuiltIn === true && plan.strategy === undefined;
+  const resolved = world.faultsStarted.filter(
+    (one) => resolvesAll || !isPremise(one, limits.premises),
+  );
+  return withTargets(plan, resolved);
+}
+
+async function execute(
+  scenario: Scenario,
+  plan: Plan,
+  options: RunOptions,
+  yieldEvery: number,
+  recordsLockStacks = false,
+): Promise<ScenarioTester> {
+  const { host, trace, metrics, monitor, recordFates, recordCalls, isStrict } = options;
+  const { implementation = ours, heapBytes = unknownHeap, readInput = noInput } = options;
+  // The selectors need the tester, and those of the plan also need the cluster, so both come later.
+  const selectors = {};
+  const world: ScenarioWorld = new ScenarioWorld(plan, {
+    host,
+    trace,
+    metrics,
+    monitor,
+    recordFates,
+    isStrict,
+    recordCalls,
+    selectors,
+  });
+  world.kernel.recordsLockStacks = recordsLockStacks;
+  options.attach?.(world);
+  for (const invariant of scenario.invariants ?? []) {
+    const { name, watches } = invariant;
+    const check: Invariant['check'] = (state, change) => {
+      tester.evidence.invariants.add(name);
+      options.trace?.observing?.(true);
+      const violation = tester.checking(() => invariant.check(state, change, tester.cluster));
+      options.trace?.observing?.(false);
+      const isAdvice = violation !== undefined && tester.checks.noteAdvice(name, () => violation);
+      return isAdvice ? undefined : violation;
+    };
+    world.addInvariant({ name, watches, check });
+  }
+  const tester: ScenarioTester = new ScenarioTester(scenario, plan, world, implementation, {
+    heapBytes,
+    retainedBytes: host.retainedBytes ?? unknownHeap,
+    readInput,
+    isPictured: options.isPictured === true,
+    maxEvents: options.maxEvents ?? Infinity,
+    maxMs: options.maxMs ?? Infinity,
+  });
+  Object.assign(selectors, tester.selectors.ofScenario());
+  if (options.hasOverview === true || tester.isTimed) tester.checks.asserted = new Set();
+  if (trace instanceof WindowedTrace) tester.windowedTrace = trace;
+  if (options.stopsAt !== undefined) stopAt(options.stopsAt, scenario, tester);
+  monitor?.({ id: 'the set-up of the scenario', incarnation: 0 }, 0, 0);
+  try {
+    tester.begin();
+    Object.assign(selectors, tester.selectors.ofPlan());
+  } catch (error) {
+    if (error instanceof PlanError) throw error;
+    world.kernel.fail('crash', 'the scenario throws', error);
+    return tester;
+  }
+  try {
+    await runToLimit(tester, yieldEvery);
+  } finally {
+    // Undo what Node.js code has changed in shared objects, before the checks or another run start.
+    releaseRun(tester);
+  }
+  return tester;
+}
+
+function resultOf(
+  scenario: Scenario,
+  tester: ScenarioTester,
+  finding: Finding | undefined,
+): RunResult {
+  const { plan, world, history, activity } = tester;
+  const { digest } = world.kernel;
+  history.foldInto(digest);
+  const { counters } = world.network;
+  const { answeredLate, calls, unknown } = counters;
+  const isFaultless = world.faultsBegun + world.crashes + counters.lost === 0;
+  return {
+    format: 1,
+    scenario: scenario.name,
+    seed: plan.seed,
+    verdict: finding?.verdict ?? 'pass',
+    expected: scenario.expect,
+    ...(finding === undefined ? {} : failureFields(finding, scenario)),
+    digest: digest.hex(),
+    events: world.events,
+    simMs: world.now(),
+    wallMs: 0,
+    operations: history.completed,
+    messages: counters.messages,
+    sent: counters.sentWithReplies,
+    calls: counters.calls,
+    bytes: counters.bytes,
+    latency: latencyOf(history.lines),
+    ...experimentFields(scenario, tester, finding === undefined),
+    activity: {
+      lost: counters.lost,
+      late: counters.late,
+      crashes: world.crashes,
+      ...(unknown === 0 ? {} : { unknown }),
+      ...(answeredLate < Math.max(10, calls / 10) ? {} : { [ANSWERED_LATE]: answeredLate }),
+      ...Object.fromEntries(activity),
+    },
+    ...(isFaultless &&
+      (scenario.lab === undefined || scenario.isChaos === true) && { isFaultless }),
+    ...(tester.table.length === 0 ? {} : { table: tester.table }),
+    ...(tester.checks.advice.size > 0 && { advice: [...tester.checks.advice.values()] }),
+    ...(tester.warnings.size > 0 && { warnings: [...tester.warnings] }),
+    ...(tester.outputHash !== undefined && {
+      outputDigest: (tester.outputHash >>> 0).toString(16),
+    }),
+    ...(tester.loadedHashes.size > 0 && {
+      programsHash: (hashString([...tester.loadedHashes].toSorted().join()) >>> 0).toString(16),
+    }),
+    probes: hitProbes(scenario, tester),
+    awaited: scenario.probes.filter((probe) => appliesTo(probe, plan)).map((probe) => probe.name),
+    repro: '',
+  };
+}
+
+/**
+ * Counts the hits of each probe. A probe that throws, as after a failed setup, counts as not hit.
+ */
+function hitProbes({ probes }: Scenario, tester: ScenarioTester): Record<string, number> {
+  const seen = probes.filter((probe) => {
+    try {
+      return probe.seen?.(tester, tester.cluster) === true;
+    } catch {
+      return false;
+    }
+  });
+  return Object.fromEntries([
+    ...seen.map(({ name }) => [name, 1] as const),
+    ...tester.world.probes,
+  ]);
+}
+
+/**
+ * Returns true if a run of the plan is expected to reach the coverage probe. Also returns true if
+ * `probe.when` throws.
+ */
+function appliesTo(probe: Probe, plan: Plan): boolean {
+  try {
+    return probe.when?.(plan) !== false;
+  } catch {
+    return true;
+  }
+}
+
+function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult> {
+  const rule = scenario.ruleOf?.(finding.check, finding.subject);
+  return {
+    class: finding.class,
+    ...identityOfFinding(finding, scenario),
+    checkTitle: titleOfCheck(finding.check, scenario.checkTitles),
+    ...(rule !== undefined && { rule }),
+    reason: finding.message,
+    event: finding.event,
+    ...(finding.place !== undefined && { place: finding.place }),
+    where: finding.where,
+    story: finding.story,
+    ...(finding.subject !== undefined && { subject: finding.subject }),
+    ...(finding.note !== undefined && { note: finding.note }),
+    ...(finding.strategy !== undefined && { strategy: finding.strategy }),
+  };
+}
+
+function unknownHeap(): undefined {
+  return undefined;
+}
+
+function noInput(file: string): never {
+  throw new Error(`cannot read ${file}: this environment has no file system`);
+}

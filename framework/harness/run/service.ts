@@ -1,0 +1,86 @@
+/** Describes all calls of a run, including its start-up. `../measure/` measures its load. */
+import { summarizeLatency, type Latency } from '../define/latency.ts';
+import type { Scenario } from '../define/scenario.ts';
+import type { ScenarioTester } from './scenario-tester.ts';
+import { meetsFaults, type Work } from './operation-metrics.ts';
+
+/** The throughput, latency and availability of a service from the start of a run to `spanMs`. */
+export interface Service {
+  readonly spanMs: number;
+  /** The number of operations that completed in each of the equal parts of the span. */
+  readonly completed: readonly number[];
+  /** The times of the calls that started within the span. Only the JSON has it. */
+  readonly latency: Latency;
+  /** The number of operations that completed after the span. */
+  readonly afterwards: number;
+  /** The longest time in which a call was in progress and none completed. Only the JSON has it. */
+  readonly longestOutageMs: number;
+}
+
+const PARTS = 20;
+
+/** Returns the tasks of a job, or else the operations of the clients. */
+export function workOf({ job }: Scenario, tester: ScenarioTester): readonly Work[] {
+  if (job === undefined) return tester.history.lines;
+  const tasks = tester.timeline().filter((span) => job.isFinishedTask(span));
+  return tasks.map(({ fromMs, toMs }) => {
+    const [invokedUs, completedUs] = [Math.round(1000 * fromMs), Math.round(1000 * toMs)];
+    return { status: 'ok', invokedUs, completedUs };
+  });
+}
+
+/** Measures the work that started before `spanUs`. */
+export function serviceOf(all: readonly Work[], spanUs: number): Service {
+  const work = all.filter(({ invokedUs }) => invokedUs <= spanUs);
+  const done = work.filter(({ status }) => status === 'ok');
+  const completed = Array.from({ length: PARTS }, () => 0);
+  for (const { completedUs = Infinity } of done) {
+    if (completedUs <= spanUs) completed[Math.floor((PARTS * completedUs) / (spanUs + 1))]!++;
+  }
+  return {
+    spanMs: spanUs / 1000,
+    completed,
+    latency: summarizeLatency(done.map((one) => one.completedUs! - one.invokedUs)),
+    afterwards: all.filter((one) => one.status === 'ok' && one.completedUs! > spanUs).length,
+    longestOutageMs: longestOutageUs(work, spanUs) / 1000,
+  };
+}
+
+/** Goes through the completions backwards, and tracks since when any later one was awaited. */
+function longestOutageUs(work: readonly Work[], spanUs: number): number {
+  // A client may have given up on an operation that never returned, so that one counts as awaited
+  // only until the next completion.
+  const endUs = ({ invokedUs, completedUs = invokedUs }: Work): number => completedUs;
+  let [longestUs, nextUs, awaitedUs] = [0, spanUs, Infinity];
+  for (const one of work.toSorted((a, b) => endUs(b) - endUs(a))) {
+    if (one.status === 'ok') {
+      longestUs = Math.max(longestUs, nextUs - Math.max(awaitedUs, endUs(one)));
+      nextUs = endUs(one);
+    }
+    awaitedUs = Math.min(awaitedUs, one.invokedUs);
+  }
+  return Math.max(longestUs, nextUs - awaitedUs);
+}
+
+/** Says whether the faults of a run have met none of its work, or have blocked all of it. */
+export interface Impact {
+  /** True if the plan has faults, but none of them met an operation or a task. */
+  readonly isUndisturbed: boolean;
+  /** True if the run has work, but completed none before it healed. */
+  readonly isUnserved: boolean;
+}
+
+export function impactOf(scenario: Scenario, tester: ScenarioTester): Impact {
+  const { faultTimes, healedMs = Infinity } = tester.world;
+  const hasFaults = tester.plan.faults.length > 0;
+  const work = workOf(scenario, tester);
+  // Clients need not record their operations, so any fault that took effect may have met one.
+  if (work.length === 0)
+    return { isUndisturbed: hasFaults && faultTimes.length === 0, isUnserved: false };
+  // A job has tasks that wait for a worker from its start.
+  const waiting = scenario.job ? [{ ...work.at(-1)!, invokedUs: 0 }] : work;
+  return {
+    isUndisturbed: hasFaults && !meetsFaults(waiting, faultTimes),
+    isUnserved: !work.some((one) => one.status === 'ok' && one.completedUs! <= 1000 * healedMs),
+  };
+}

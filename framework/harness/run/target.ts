@@ -1,0 +1,252 @@
+import {
+  runJob,
+  type Job,
+  type JobReport,
+  type JobRun,
+  type Platform,
+  type TargetInfo,
+  type TargetSpec,
+} from './job.ts';
+import { describeThrown, PlanError, Trace, type Monitor } from '../../../sim/index.ts';
+import { withDiagnosis } from '../record/diagnosis.ts';
+import { ours, type Implementation } from '../define/implementation.ts';
+import { ParamsError } from '../define/params.ts';
+import type { Plan } from '../define/plan.ts';
+import type { ProbeBound } from '../judge/check.ts';
+import type { RunResult } from '../judge/result.ts';
+import type { Scenario } from '../define/scenario.ts';
+import { VERSION } from '../define/version.ts';
+import { builtins } from '../user-code/builtins.ts';
+import type { Runner } from '../search/runner.ts';
+import { SeedSearch, type SearchedSeed } from '../search/seed-search.ts';
+import { runPlan } from './run-plan.ts';
+import { isDiskChosen, makePlan, type CommandOverrides } from './make-plan.ts';
+import type { Recording } from '../record/recording.ts';
+import type { LoadedTarget } from '../user-code/bind-target.ts';
+import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
+import { UserCodeError } from '../user-code/user-code-error.ts';
+import { coverageOf } from '../experiment/coverage.ts';
+
+/** Callbacks that let the watchdog follow a job; see node-watchdog.ts. */
+export interface JobWatch {
+  /** Called with the drawn plan before it runs. */
+  planned(plan: Plan): void;
+  readonly monitor: Monitor;
+  readonly judging: () => void;
+}
+
+/** Records the code that runs in one replay. */
+interface Recorder extends RecordingSink {
+  during<T>(work: () => Promise<T>): Promise<T>;
+  finish(): Recording;
+}
+
+/** The services that Node.js or a web worker provides to a target. */
+export interface TargetPlatform extends Omit<Platform, 'host'> {
+  /** Returns the host for one run. */
+  readonly host: () => Platform['host'];
+  readonly newRecorder: (job: Job) => Promise<Recorder>;
+}
+
+/** The name under which the watchdog sees a scenario's `plan` function. */
+const PLANNER = { id: 'the plan of the scenario', incarnation: 0 };
+
+type Variation = (scenario: Scenario) => Scenario;
+
+/** A loaded scenario together with the code under test, ready to run seeds. */
+export class ScenarioTarget {
+  readonly scenario: Scenario;
+  readonly info: TargetInfo;
+  private readonly pack: LoadedTarget['pack'];
+  private readonly platform: TargetPlatform;
+  private readonly spec: TargetSpec;
+  private readonly implementation: Implementation;
+  private readonly code: readonly UserCode[];
+  private readonly reloadScenario: () => Scenario;
+  private readonly search = new SeedSearch((seed) => this.draw(seed));
+
+  constructor(spec: TargetSpec, loaded: LoadedTarget, platform: TargetPlatform) {
+    this.platform = platform;
+    const { scenario, implementation, code, remarks } = loaded;
+    this.reloadScenario = loaded.reloadScenario;
+    this.pack = loaded.pack;
+    this.spec = spec;
+    this.scenario = scenario;
+    this.implementation = implementation;
+    this.code = code;
+    const { name, test, lab, once = false, expect, sizes = [] } = scenario;
+    const uncounted = new Set(code.flatMap(({ neverCounts = [] }) => neverCounts));
+    const atLeast = Object.fromEntries(
+      Object.entries(scenario.atLeast ?? {}).filter(([counter]) => !uncounted.has(counter)),
+    );
+    const isAwaited = ({ name: probe }: ProbeBound): boolean =>
+      !code.some(({ neverHits = [] }) => neverHits.includes(probe));
+    // A user's implementation of a system need not call `env.probe`, so do not expect it to reach
+    // the probes that depend on such calls.
+    const isOwnSystem = scenario.contract !== undefined && spec.impl !== undefined;
+    const probes = scenario.probes
+      .filter((probe) => isAwaited(probe) && !(isOwnSystem && probe.seen === undefined))
+      .map(({ name: probe, within }) => ({ name: probe, within }));
+    const codeHash =
+      code.length === 0 ? undefined : [VERSION, ...code.map(({ hash }) => hash)].join('-');
+    const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
+    const identity = {
+      codeHash,
+      isScripted: scenario.isBuiltIn === true && scenario.experiment === undefined,
+      layers: loaded.layers,
+      lighterParams: scenario.lighterParams,
+      ...(runtime && { runtime }),
+    };
+    this.info = { name, test, lab, once, probes, atLeast, expect, sizes, ...identity, remarks };
+  }
+
+  /**
+   * Runs a seed or a plan.
+   * @param vary returns the scenario to run in place of the target's own
+   */
+  async run(
+    job: Job,
+    watch?: JobWatch,
+    vary: Variation = (scenario) => scenario,
+  ): Promise<JobReport & { readonly plan: Plan }> {
+    const { from, sharesModules = false, seeksGlobals = false } = job;
+    watch?.monitor(PLANNER, 0, 0);
+    const warnings: string[] = [];
+    const warn = (text: string): void => void warnings.push(text);
+    const { plan, ...searched } =
+      'plan' in from ? { plan: from.plan } : await this.planOf(from.seed, watch, warn);
+    if (!('plan' in from)) watch?.planned(plan);
+    const { spec } = this;
+    const scenario = vary(this.scenario);
+    const code = job.isReference === true ? ours : this.implementation;
+    const implementation = sharesModules ? evaluatedOnce(code) : code;
+    const run: JobRun = { scenario, implementation, isStrict: spec.isStrict, ...watch };
+    const report = await (job.isRecorded === true
+      ? this.record(run, plan, job, vary)
+      : this.runJob(run, plan, job));
+    for (const one of this.code) one.rejectUnsupported?.(report.result);
+    const coverage = 'seed' in from && coverageOf(scenario, spec.overrides, report);
+    warnings.push(...(report.result.warnings ?? []));
+    const warned = warnings.length > 0 ? { warnings } : {};
+    const { lowerLayerNames, relatedFields, operationNames } = this.pack ?? {};
+    const decoders = job.isTraced || job.isPictured === true ? this.code : [];
+    return {
+      ...report,
+      trace: decoders.reduce((trace, one) => one.decodeMessages?.(trace) ?? trace, report.trace),
+      result: {
+        ...report.result,
+        ...this.mapped(report.result),
+        ...coverage,
+        ...warned,
+        ...searched,
+      },
+      focus: job.isTraced ? { lowerLayerNames, relatedFields, operationNames } : undefined,
+      newGlobals: seeksGlobals ? builtins().newGlobals() : undefined,
+    };
+  }
+
+  private async record(
+    run: JobRun,
+    plan: Plan,
+    job: Job,
+    vary: Variation,
+  ): ReturnType<typeof runJob> {
+    const recorder = await this.platform.newRecorder(job);
+    const { log: steps } = recorder;
+    const judging = (): void => {
+      steps.pause();
+      run.judging?.();
+    };
+    const stop = await this.code.find(({ record }) => record !== undefined)?.record?.(recorder);
+    const report = await recorder
+      .during(() =>
+        this.runJob({ ...run, scenario: vary(this.reloadScenario()), steps, judging }, plan, job),
+      )
+      .finally(stop);
+    const { class: kind, subject = {} } = report.result;
+    const trace = Trace.from(report.trace);
+    // Whatever else has stopped during a deadlock is only its consequence.
+    const diagnoseStall = 'stuckMutexes' in subject ? undefined : this.pack?.diagnoseStall;
+    const diagnose = kind === 'liveness' ? diagnoseStall : this.pack?.diagnoseViolation;
+    const diagnosis = diagnose?.(trace, subject);
+    const hasLowerLayer = this.pack?.lowerLayerNames !== undefined;
+    const recording = withDiagnosis({ ...recorder.finish(), hasLowerLayer }, diagnosis);
+    if (job.isExplained !== true) return { ...report, recording };
+    const { tryToExplain } = await import('../../explain/code/explain.ts');
+    const explanation = tryToExplain({ ...report, trace, recording, focus: this.pack });
+    return { ...report, trace: new Trace().toColumns(), explanation };
+  }
+
+  private async runJob(run: JobRun, plan: Plan, job: Job): ReturnType<typeof runJob> {
+    try {
+      return await runJob(run, plan, job, this.platformOfRun());
+    } catch (error) {
+      if (!(error instanceof UserCodeError)) throw error;
+      throw new UserCodeError(this.mapStack(error.message), { cause: error });
+    } finally {
+      this.checkBuiltins();
+    }
+  }
+
+  /** Returns a seed's plan, which a search chooses if the target has automatic faults. */
+  private async planOf(
+    seed: string,
+    watch: JobWatch | undefined,
+    warn: Runner['warn'],
+  ): Promise<SearchedSeed | { readonly plan: Plan }> {
+    const { scenario, implementation, spec } = this;
+    const onDraw = (): void => watch?.monitor(PLANNER, 0, 0);
+    if (spec.hasAutoFaults !== true) return { plan: this.draw(seed, { onDraw }) };
+    const options = { ...watch, implementation, isStrict: spec.isStrict };
+    const planned = (plan: Plan): void => watch?.planned(plan);
+    const run: Runner['run'] = (plan, how) => {
+      planned(plan);
+      return runPlan(scenario, plan, { ...this.platformOfRun(), ...options, ...how });
+    };
+    const keepsDisk = (first: Plan): boolean => isDiskChosen(scenario, first, spec.overrides);
+    return await this.search.run(seed, { run, keepsDisk, planned, warn });
+  }
+
+  /** Draws the plan of a seed. The fields of `more` replace those of the target's overrides. */
+  draw(seed: string, more: CommandOverrides = {}): Plan {
+    const { overrides } = this.spec;
+    const params = { ...overrides.params, ...more.params };
+    // The name of a lab or system says more than that of its scenario, but a file's path does not.
+    const name = /^[\w-]+$/.test(this.spec.scenario) ? this.spec.scenario : undefined;
+    try {
+      return makePlan(this.scenario, seed, { name, ...overrides, ...more, params });
+    } catch (error) {
+      if (error instanceof ParamsError || error instanceof PlanError) throw error;
+      const { stack, message } = describeThrown(error);
+      const own = this.mapStack(stack ?? message);
+      const text = `${this.spec.scenario}: plan() threw an error for seed ${seed}\n${own}`;
+      throw new UserCodeError(text, { cause: error });
+    }
+  }
+
+  private platformOfRun(): Platform {
+    const { host, newRecorder: _, ...services } = this.platform;
+    return { ...services, host: host() };
+  }
+
+  /** Throws if user code modified a JavaScript builtin, regardless of the run's result. */
+  private checkBuiltins(): void {
+    for (const code of this.code) code.checkBuiltins();
+  }
+
+  private mapStack(stack: string): string {
+    return this.code.reduce((text, code) => code.mapStack(text), stack);
+  }
+
+  private mapped({ stack, note }: RunResult): { stack?: string; note?: string } {
+    return {
+      ...(stack !== undefined && { stack: this.mapStack(stack) }),
+      ...(note !== undefined && { note: this.mapStack(note) }),
+    };
+  }
+}
+
+function evaluatedOnce(implementation: Implementation): Implementation {
+  const layers = implementation.evaluate();
+  return { ...implementation, evaluate: () => layers };
+}

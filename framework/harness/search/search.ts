@@ -1,0 +1,351 @@
+import { PlanError, Streams } from '../../../sim/index.ts';
+import { checkAutoFaults } from '../define/auto-faults.ts';
+import type { Plan } from '../define/plan.ts';
+import type { SearchExtent } from '../define/search-extent.ts';
+import { aimedEntries } from '../define/tolerance.ts';
+import { groupBy } from '../group-by.ts';
+import { isAsExpected } from '../judge/result.ts';
+import type { Run, RunOptions } from '../run/run-plan.ts';
+import { drawKinds, withAimedFault } from './aim-fault.ts';
+import { MAX_CONDITIONS } from './conditions.ts';
+import { withVolatileDisk } from './disks.ts';
+import { exposedTargets, searchedKinds } from './exposure.ts';
+import { Injector, type Strategy } from './injector.ts';
+import { withConditions } from './lasting.ts';
+import { bareMajorities, scatteredBroadcasts } from './majorities.ts';
+import { movingCuts } from './moving-cuts.ts';
+import { Observer } from './observer.ts';
+import type { Origin } from './origin.ts';
+import { powerCuts } from './power-cuts.ts';
+import { interruptedRecoveries, interruptedTakeovers } from './recoveries.ts';
+import { observe, withoutStallCheck, type Runner, type SearchRun } from './runner.ts';
+import { Triggers } from './triggers.ts';
+
+/** The position of a round in its search, which selects the single faults that the round tries. */
+export interface RoundPosition {
+  readonly origin: Origin;
+  /** Counts from 1. Round 1 starts with the plan of `origin`, and round 0 has no single faults. */
+  readonly number: number;
+}
+
+type Runs = AsyncGenerator<SearchRun, void, void>;
+
+/**
+ * The number of faults that are aimed one after the other. No other strategy combines a crash in
+ * the middle of a broadcast, or a restart of all servers, with further faults.
+ */
+const AIMED_FAULTS = 4;
+
+/** The number of faults that are aimed in the turn of a strategy that has nothing to inject. */
+const SPARE_FAULTS = 2;
+
+/** The strategies that add faults while a run is in progress. */
+const LIVE_STRATEGIES = {
+  triggers: (injector) => new Triggers(injector),
+  'bare majorities': bareMajorities,
+  'interrupted recoveries': interruptedRecoveries,
+  'interrupted takeovers': interruptedTakeovers,
+  'moving cuts': movingCuts,
+  'scattered broadcasts': scatteredBroadcasts,
+  'power cuts': powerCuts,
+} satisfies Record<string, Strategy>;
+
+type MixedStrategy = keyof typeof LIVE_STRATEGIES | 'lasting conditions';
+
+/** The name of a strategy, as failures report it. */
+type StrategyName = MixedStrategy | 'single faults' | 'second faults' | 'aimed faults';
+
+export const strategyNames: readonly string[] = [
+  ...([
+    'single faults',
+    'second faults',
+    'aimed faults',
+    'lasting conditions',
+  ] satisfies StrategyName[]),
+  ...Object.keys(LIVE_STRATEGIES),
+];
+
+type Mix = readonly (readonly [runs: number, ...strategies: MixedStrategy[]])[];
+
+/**
+ * The number of runs in a round that use each combination of strategies.
+ * `npm run bench -- gallery --without NAME` shows what a strategy contributes.
+ */
+const MIX: Mix = [
+  [8, 'triggers'],
+  [4, 'lasting conditions'],
+  [5, 'bare majorities'],
+  [7, 'interrupted recoveries'],
+  [5, 'interrupted takeovers'],
+  [4, 'triggers', 'lasting conditions'],
+  [2, 'triggers', 'bare majorities'],
+  [1, 'bare majorities', 'lasting conditions'],
+  [1, 'interrupted recoveries', 'lasting conditions'],
+  [2, 'interrupted takeovers', 'lasting conditions'],
+  [4, 'scattered broadcasts'],
+  [6, 'moving cuts'],
+];
+
+/** The runs that a round adds if a crash can lose unsynced writes. */
+const DISK_MIX: Mix = [[16, 'power cuts']];
+
+/** Interleaves the runs of a mix, so that a search that ends early has tried each strategy. */
+function runsOf(mix: Mix): { place: number; strategies: MixedStrategy[] }[] {
+  return mix
+    .flatMap(([runs, ...strategies]) =>
+      Array.from({ length: runs }, (_, i) => ({ place: i / runs, strategies })),
+    )
+    .toSorted((a, b) => a.place - b.place);
+}
+
+/** The runs of a round. `variant` selects a run's random streams. */
+const ROUND = [...runsOf(MIX), ...runsOf(DISK_MIX)]
+  .map((one, variant) => ({ ...one, variant }))
+  .toSorted((a, b) => a.place - b.place);
+
+/** The number of single faults in a round. The other strategies have about as many runs. */
+const SINGLES_PER_ROUND = 45;
+
+/** After the plan itself, the odd parts are single faults and the even ones are variants. */
+export const ROUND_PARTS: number = 1 + 2 * (1 + ROUND.length);
+
+/** Runs one part of a round. The parts do not depend on each other, so threads can share them. */
+export type Round = (part: number) => Runs;
+
+/**
+ * Runs a plan, and then alternates between single faults and variants of the plan with many faults.
+ * Ends after the first run that fails. The runs depend only on the arguments, the scenario's limits
+ * and the code.
+ * @param position if undefined, the round has no single faults
+ * @throws PlanError if `autoFaults` is invalid
+ */
+export async function* searchRuns(first: Plan, runner: Runner, position?: RoundPosition): Runs {
+  const round = await startRound(first, runner, position);
+  for (let part = 0; part < ROUND_PARTS; part++) {
+    for await (const one of round(part)) {
+      yield one;
+      if (!isAsExpected(one.run.result)) return;
+    }
+  }
+}
+
+/** Returns the extent of a search that consists of one run. */
+export function extentOf({
+  plan,
+  run,
+  singleFaults = { tried: 0, total: 0 },
+}: SearchRun): SearchExtent {
+  return {
+    runs: 1,
+    singleFaults,
+    combinations: Number(aimedEntries(plan).length > 1),
+    ...(!isAsExpected(run.result) && { failedRun: 1 }),
+  };
+}
+
+/**
+ * Runs the first plan of a round, from which all of its parts start.
+ * @param position if undefined, the round has no single faults
+ * @throws PlanError if `autoFaults` is invalid
+ */
+export async function startRound(
+  first: Plan,
+  runner: Runner,
+  position?: RoundPosition,
+): Promise<Round> {
+  const observed = await observe(first, runner);
+  if (!isAsExpected(observed.run.result)) {
+    return async function* (part) {
+      if (part === 0) yield observed;
+    };
+  }
+  const { autoFaults, nodes } = observed.tolerance.limits;
+  checkAutoFaults(autoFaults, nodes);
+  const kinds = searchedKinds(observed, runner.keepsDisk?.(first) ?? false);
+  const base = { ...observed, plan: withoutStallCheck(observed), kinds };
+  const hasSingles = position !== undefined && runner.without !== 'single faults';
+  const origin = hasSingles ? await position.origin.run(runner, observed) : undefined;
+  async function* runsOfPart(part: number): Runs {
+    if (part === 0) {
+      yield { ...observed, kinds, singleFaults: origin?.singles?.count };
+      return yield* position?.number === 1 ? (origin?.runs ?? []) : [];
+    }
+    const turn = (part - 1) >> 1;
+    if (part % 2 === 0) return yield* variantsOf(base, turn, runner);
+    if (origin?.singles === undefined || turn >= SINGLES_PER_ROUND) return;
+    const index = (position!.number - 1) * SINGLES_PER_ROUND + turn;
+    const beyond = index - origin.singles.list.length;
+    const strategy: StrategyName = beyond < 0 ? 'single faults' : 'second faults';
+    const labels = { seed: first.seed, strategy };
+    if (beyond < 0) return yield* origin.singles.runs(index, labels, runner);
+    if (runner.without === strategy || base.tolerance.limits.autoFaults.maxFaults === 1) return;
+    const runs = await origin.seconds!.runs(beyond, labels, runner);
+    // A series of aimed faults takes several turns.
+    if (runs.length > 0) yield* runs;
+    else if (turn % AIMED_FAULTS === 0) yield* aimedRuns(base, `second faults/${turn}`, runner);
+  }
+  return async function* (part) {
+    for await (const one of runsOfPart(part)) {
+      // Faults leave operations pending, which can make a history too hard to check.
+      if (one.run.result.verdict === 'unknown' && !isAsExpected(one.run.result)) {
+        const { checkTitle, reason } = one.run.result;
+        const why = `"${checkTitle}" could not be decided: ${reason}`;
+        runner.warn?.(`a run of the search was left out, because ${why}`);
+        continue;
+      }
+      if (!isAsExpected(one.run.result) && !one.tolerance.allowsRun(one.run)) {
+        runner.warn?.(
+          "a run of the search was left out, because it breaks the scenario's assumptions",
+        );
+        continue;
+      }
+      yield one;
+      if (!isAsExpected(one.run.result)) return;
+    }
+  };
+}
+
+/** @param part 0 for the aimed faults, and otherwise the position in {@link ROUND}, from 1 */
+async function* variantsOf(base: SearchRun, part: number, runner: Runner): Runs {
+  const { strategies = [], variant = -1 } = ROUND[part - 1] ?? {};
+  const cutsPower = strategies.includes('power cuts');
+  const disks = new Streams(base.plan.seed).stream(`disks/${part}`);
+  // Some bugs need an unsynced write that survives, so a quarter of the runs keep a perfect disk.
+  const isVolatile = base.kinds!.on.includes('unsynced') && (cutsPower || disks.chance(3, 4));
+  const plan = isVolatile ? withVolatileDisk(base.plan, disks) : base.plan;
+  const { unsyncedWrites, hasVolatileWrites } = base.seen;
+  const canLose = isVolatile ? unsyncedWrites.length > 0 : hasVolatileWrites;
+  if (cutsPower && !(canLose && exposedTargets(base, 'crash').length > 0)) return;
+  const able = strategies.filter((name) => canInject(name, base));
+  if (able.length > 0) {
+    const used = able.filter((name) => name !== runner.without);
+    if (used.length > 0) yield await runWith(used, { ...base, plan }, variant, runner);
+  } else if (part > 0) {
+    yield* aimedRuns(base, `spare turn/${variant}`, runner, SPARE_FAULTS);
+  } else if (runner.without !== 'aimed faults') {
+    // An fsync takes longer on another disk, which moves everything that a fault can be aimed at.
+    const first = isVolatile ? await observe(plan, runner, base.tolerance) : base;
+    if (isVolatile) yield first;
+    yield* aimedRuns(first, 'auto faults', runner);
+  }
+}
+
+/** Returns false if a strategy would inject nothing, because it lacks its faults or messages. */
+function canInject(
+  name: MixedStrategy,
+  { kinds, seen, tolerance: { servers } }: SearchRun,
+): boolean {
+  const { on } = kinds!;
+  // Without any kind of fault, the variants still try other schedules.
+  if (on.length === 0) return true;
+  const canWithhold = on.includes('loss') || on.includes('delay');
+  const canCut = on.includes('partition');
+  const toServers = seen.messages.filter(({ to }) => servers.includes(to));
+  const hasBroadcast = (): boolean =>
+    [...groupBy(toServers, ({ type }) => type).values()].some((alike) =>
+      alike.some(({ to }) => to !== alike[0]!.to),
+    );
+  const needs: Partial<Record<MixedStrategy, () => boolean>> = {
+    'bare majorities': () => canWithhold && toServers.length > 0,
+    'scattered broadcasts': () => canWithhold && hasBroadcast(),
+    'interrupted recoveries': () => canCut && (servers.length > 1 || toServers.length > 0),
+    'interrupted takeovers': () => canCut && servers.length > 1,
+    'moving cuts': () =>
+      canCut && toServers.some(({ from, to }) => from !== to && servers.includes(from)),
+  };
+  return needs[name]?.() ?? true;
+}
+
+async function* aimedRuns(
+  first: SearchRun,
+  stream: string,
+  runner: Runner,
+  count: number = AIMED_FAULTS,
+): Runs {
+  if (runner.without === 'aimed faults') return;
+  const random = new Streams(first.plan.seed).stream(stream);
+  const kinds = drawKinds(first, random);
+  // Each fault is aimed at the previous run, so it can hit the recovery from an earlier fault.
+  for (let last = first, fromUs = 0, left = count; left > 0; left--) {
+    const aimed = withAimedFault(last, kinds, random, fromUs);
+    if (aimed === undefined) break;
+    fromUs = aimed.atUs;
+    last = await observe({ ...aimed.plan, strategy: 'aimed faults' }, runner, first.tolerance);
+    yield last;
+  }
+}
+
+/**
+ * Returns true if `setup` has drawn other nodes from other random streams. Such a run has to be
+ * repeated with the first run's streams, because the faults and limits name the first run's nodes.
+ */
+function hasOtherNodes({ nodes }: Run, first: Run): boolean {
+  // A run has no nodes if it hung or if `setup` threw. That failure must be reported.
+  const idsOf = (some: Run['nodes']): string =>
+    some
+      .map(({ id }) => id)
+      .sort()
+      .join();
+  return nodes.length > 0 && idsOf(nodes) !== idsOf(first.nodes);
+}
+
+/** Runs a plan, by default with other random streams, and lets the strategies add faults to it. */
+async function runWith(
+  names: readonly MixedStrategy[],
+  base: SearchRun,
+  variant: number,
+  runner: Runner,
+  keepsStreams: boolean = false,
+): Promise<SearchRun> {
+  const streamSeed = keepsStreams ? base.plan.streamSeed : `${base.plan.streamSeed}/${variant}`;
+  const stream = keepsStreams ? `search/${variant}` : 'search';
+  const strategies = names.flatMap((name) =>
+    name === 'lasting conditions' ? [] : LIVE_STRATEGIES[name],
+  );
+  const random = new Streams(base.plan.streamSeed).stream(`conditions/${variant}`);
+  // Other strategies need a protocol that still makes progress, so they get fewer conditions.
+  const count = random.between(1, strategies.length === 0 ? MAX_CONDITIONS : 2);
+  const drawn = names.includes('lasting conditions')
+    ? withConditions(base, count, random)
+    : base.plan;
+  const start: Plan = { ...drawn, streamSeed, flushOnHeal: true, strategy: names.join(' and ') };
+  let plan = start;
+  const attach: RunOptions['attach'] = (world) => {
+    const injector = new Injector(world, { ...base, plan: start }, world.streams.once(stream));
+    injector.onChange = runner.planned;
+    plan = injector.plan;
+    const listeners = strategies.map((strategy) => strategy(injector));
+    new Observer().attach(world, {
+      onStep(step) {
+        for (const listener of listeners) listener.onStep?.(step);
+      },
+      onMessage(message) {
+        let fate;
+        for (const listener of listeners) fate ??= listener.onMessage?.(message);
+        return fate;
+      },
+    });
+  };
+  const live = await runner.run(start, { attach }).catch((error: unknown) => {
+    // A condition may name a node that `setup` has not drawn from these streams.
+    if (keepsStreams || !(error instanceof PlanError)) throw error;
+  });
+  if (live === undefined || (!keepsStreams && hasOtherNodes(live, base.run)))
+    return await runWith(names, base, variant, runner, true);
+  // Report a failure from a run of the plan alone, so that its digest and events are a replay's.
+  const isFinal =
+    isAsExpected(live.result) ||
+    live.result.verdict === 'unknown' ||
+    ['hang', 'leak'].includes(live.result.check!);
+  const run = isFinal ? { ...live, plan } : await runner.run(plan, {});
+  if (!isFinal && isAsExpected(run.result)) {
+    const { verdict, checkTitle = verdict, reason = 'unexpected verdict' } = live.result;
+    runner.warn?.(
+      'a run of the search failed, but passed when it was replayed. Some state may outlive a ' +
+        'run, such as a module-level variable, or the replay may have reordered a fault and an ' +
+        'event of the same microsecond. A longer search may find a failure that repeats.\n' +
+        `The failure was: ${checkTitle}: ${reason}`,
+    );
+  }
+  return { plan, run, seen: new Observer(), tolerance: base.tolerance };
+}

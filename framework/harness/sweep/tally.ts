@@ -1,0 +1,297 @@
+import { Digest } from '../../../sim/index.ts';
+import { FailureNumbers } from '../judge/failure-key.ts';
+import type { ProbeBound } from '../judge/check.ts';
+import type { Latencies, Latency } from '../define/latency.ts';
+import { addExtents } from '../define/search-extent.ts';
+import { isAsExpected, type RunResult } from '../judge/result.ts';
+import type { Verdict } from '../judge/verdict.ts';
+import { OtherTestsTally, type OtherTests, type OtherRun } from './other-tests.ts';
+import { isTooRare } from './chance.ts';
+import { Distribution } from './distribution.ts';
+import { exitCodeOf, ExitCode, worstExitCode } from '../judge/exit-code.ts';
+import {
+  belowBounds,
+  mixHex,
+  worstVerdict,
+  type ActivityRow,
+  type FailureGroup,
+  type ProbeRow,
+  type SweepSummary,
+} from './summary.ts';
+import { MeasurementTally } from '../measure/quantities.ts';
+import { addSurvival } from './survival.ts';
+
+/** A sweep with fewer runs than this is not checked for a minimum median of activity. */
+const MIN_RUNS_FOR_MEDIANS = 20;
+
+const STATISTICS = ['count', 'p50', 'p90', 'p99', 'max'] as const;
+
+/** The coverage that a scenario requires of a sweep. */
+export interface SweepDemands {
+  readonly scenario: string;
+  readonly probes: readonly ProbeBound[];
+  /** The required median of each activity counter. A sweep with less gets the verdict `vacuous`. */
+  readonly atLeast: Readonly<Record<string, number>>;
+  readonly otherTests?: OtherTests | undefined;
+}
+
+/**
+ * Summarizes the results of a sweep.
+ * @param results the results in seed order
+ * @param atLeast minimum medians of activity counters, below which the sweep is vacuous
+ */
+export function summarise(
+  scenario: string,
+  results: readonly RunResult[],
+  probes: readonly ProbeBound[],
+  isInterrupted: boolean,
+  atLeast: Readonly<Record<string, number>> = {},
+): SweepSummary {
+  const tally = new SweepTally({ scenario, probes, atLeast });
+  for (const result of results) tally.add(result);
+  return tally.summary(isInterrupted);
+}
+
+/** Summarizes a sweep incrementally, without keeping its results in memory. */
+export class SweepTally {
+  readonly otherTests: OtherTestsTally | undefined;
+  private readonly demands: SweepDemands;
+  private readonly digest = new Digest();
+  private readonly numbers = new FailureNumbers();
+  private readonly groups = new Map<number, FailureGroup>();
+  private readonly verdicts = new Set<Verdict>();
+  private readonly codes = new Set<number>();
+  private readonly activity = new Map<string, Distribution>();
+  private readonly latency = new Map<string, Readonly<Record<keyof Latency, Distribution>>>();
+  private readonly probes: readonly { seeds: number; awaiting: number }[];
+  /** The faults that have had no effect in any run so far. Undefined before the first run. */
+  private idleFaults: readonly string[] | undefined = undefined;
+  /** The invariants that no passing run has checked so far. Undefined until a run has passed. */
+  private unchecked: readonly string[] | undefined = undefined;
+  private untried: RunResult['untried'] = undefined;
+  private search: RunResult['search'] = undefined;
+  private warning: SweepSummary['warning'] = undefined;
+  /** The reason why the latest run proves nothing, while that is true of all runs. */
+  private vacuity: string | undefined = undefined;
+  private experiment: string | undefined = undefined;
+  private readonly measured = new MeasurementTally();
+  private readonly sent = new Distribution();
+  private survival: SweepSummary['survival'] = undefined;
+  private seeds = 0;
+  private failures = 0;
+  private faultless = 0;
+  private undisturbed = 0;
+  private unserved = 0;
+  /** Total virtual time in µs. Integers add up without rounding errors. */
+  private simUs = 0;
+  private wallMs = 0;
+
+  constructor(demands: SweepDemands) {
+    this.demands = demands;
+    this.otherTests = demands.otherTests && new OtherTestsTally(demands.otherTests);
+    this.probes = demands.probes.map(() => ({ seeds: 0, awaiting: 0 }));
+  }
+
+  /** Adds a result. Results must be added in seed order. */
+  add(result: RunResult, otherRuns: readonly OtherRun[] = []): void {
+    for (const run of otherRuns) this.otherTests?.add(run);
+    if (this.seeds === 0 || this.vacuity !== undefined) this.vacuity = result.vacuity;
+    this.seeds++;
+    this.untried ??= result.untried;
+    if (result.search !== undefined) this.search = addExtents(this.search, result.search);
+    if (result.isFaultless === true) this.faultless++;
+    if (result.isUndisturbed === true) this.undisturbed++;
+    if (result.isUnserved === true) this.unserved++;
+    this.survival = addSurvival(this.survival, result);
+    mixHex(this.digest, result.digest);
+    this.simUs += Math.round(result.simMs * 1000);
+    this.wallMs += result.wallMs;
+    this.codes.add(exitCodeOf(result));
+    if (!isAsExpected(result)) this.addFailure(result);
+    this.addActivity(result);
+    this.addWarning(result);
+    this.addLatency(result.latency);
+    this.addMeasurements(result);
+    // A run that killed its worker has no digest and no information about faults.
+    if (result.digest !== '') {
+      const { idleFaults: idle = [] } = result;
+      this.idleFaults = this.idleFaults?.filter((id) => idle.includes(id)) ?? idle;
+    }
+    if (result.verdict === 'pass') {
+      const { unchecked = [] } = result;
+      this.unchecked = this.unchecked?.filter((name) => unchecked.includes(name)) ?? unchecked;
+    }
+    this.demands.probes.forEach(({ name }, i) => {
+      const row = this.probes[i]!;
+      if ((result.probes[name] ?? 0) > 0) row.seeds++;
+      if (result.awaited === undefined || result.awaited.includes(name)) row.awaiting++;
+    });
+  }
+
+  /** Returns the summary of the results so far. */
+  summary(isInterrupted: boolean): SweepSummary {
+    const { scenario } = this.demands;
+    const probes = this.probeRows();
+    const activity = this.activityRows();
+    const hasEnoughRuns = !isInterrupted && this.seeds >= MIN_RUNS_FOR_MEDIANS;
+    const tooLow = hasEnoughRuns ? this.describeLowActivity(activity) : [];
+    if (hasEnoughRuns && 2 * this.undisturbed >= this.seeds)
+      tooLow.push(`in ${this.undisturbed} of ${this.seeds} runs, the faults met no operation`);
+    if (this.vacuity !== undefined && tooLow.length === 0) tooLow.push(this.vacuity);
+    // The verdict `vacuous` means that too little happened. That includes a sweep without runs.
+    const isVacuous =
+      this.seeds === 0 || tooLow.length > 0 || probes.some((row) => row.status === 'never');
+    const others = this.otherTests?.failures.map(({ result }) => result) ?? [];
+    const verdicts = [...this.verdicts, ...others.map(({ verdict }) => verdict)];
+    const codes = [...this.codes, ...others.map(exitCodeOf)];
+    if (isVacuous) codes.push(ExitCode.undecided);
+    if (isInterrupted) codes.push(ExitCode.interrupted);
+    const { idleFaults = [], unchecked = [] } = this;
+    return {
+      format: 1,
+      scenario,
+      seeds: this.seeds,
+      verdict: worstVerdict(isVacuous ? [...verdicts, 'vacuous'] : verdicts),
+      failures: this.failures,
+      groups: [...this.sortedGroups(), ...(this.otherTests?.groups() ?? [])],
+      ...(this.otherTests && { otherTests: this.otherTests.summary() }),
+      activity,
+      latency: this.medianLatencies(),
+      ...this.measuredFields(),
+      probes,
+      tooLow,
+      ...(idleFaults.length > 0 && { idleFaults }),
+      ...(this.seeds > 0 && this.faultless === this.seeds && { isFaultless: true }),
+      ...(this.unserved > 0 && { unserved: this.unserved }),
+      ...(this.survival && { survival: this.survival }),
+      ...(unchecked.length > 0 && { unchecked }),
+      ...(this.untried && { untried: this.untried }),
+      ...(this.search && { search: this.search }),
+      ...(this.warning && { warning: this.warning }),
+      digest: this.digest.hex(),
+      simMs: this.simUs / 1000,
+      wallMs: this.wallMs,
+      isInterrupted,
+      exitCode: worstExitCode(codes),
+    };
+  }
+
+  /** The distribution of each activity counter over the seeds. The messages include replies. */
+  get distributions(): ReadonlyMap<string, Distribution> {
+    const { counters, sent } = this;
+    return sent.size === 0 ? counters : new Map(counters).set('messages', sent);
+  }
+
+  private get counters(): ReadonlyMap<string, Distribution> {
+    for (const distribution of this.activity.values()) this.fillUp(distribution);
+    return this.activity;
+  }
+
+  private addMeasurements({ experiment, sent, measured }: RunResult): void {
+    this.experiment ??= experiment;
+    if (sent !== undefined) this.sent.add(sent);
+    if (measured !== undefined) this.measured.add(measured);
+  }
+
+  private measuredFields(): Pick<SweepSummary, 'experiment' | 'sent' | 'measured'> {
+    const sent = this.sent.size === 0 ? undefined : this.sent.median();
+    return { experiment: this.experiment, sent, measured: this.measured.summary() };
+  }
+
+  private addWarning({ warnings: [text] = [], seed }: RunResult): void {
+    if (text === undefined) return;
+    this.warning = { text, seed, ...this.warning, seeds: (this.warning?.seeds ?? 0) + 1 };
+  }
+
+  private addFailure(failure: RunResult): void {
+    this.failures++;
+    // A pass counts as a violation if the scenario expected a failure.
+    this.verdicts.add(failure.verdict === 'pass' ? 'violation' : failure.verdict);
+    const key = this.numbers.of(failure);
+    const { count = 0, smallest = failure } = this.groups.get(key) ?? {};
+    const least = failure.events < smallest.events ? failure : smallest;
+    const signature = least.signature ?? least.verdict;
+    this.groups.set(key, { signature, count: count + 1, smallest: least });
+  }
+
+  private addActivity({ operations, messages, events, activity }: RunResult): void {
+    this.addCount('operations', operations);
+    this.addCount('messages', messages);
+    this.addCount('events', events);
+    // Avoid `Object.entries`, which allocates too much for a million results.
+    for (const name of Object.keys(activity)) this.addCount(name, activity[name] as number);
+  }
+
+  private addCount(name: string, count: number): void {
+    let seen = this.activity.get(name);
+    if (seen === undefined) {
+      seen = new Distribution();
+      this.activity.set(name, seen);
+    }
+    // Earlier runs that did not report this counter count as 0.
+    this.fillUp(seen, this.seeds - 1);
+    seen.add(count);
+  }
+
+  private fillUp(distribution: Distribution, size: number = this.seeds): void {
+    if (distribution.size < size) distribution.add(0, size - distribution.size);
+  }
+
+  /** Describes the counters whose medians are lower than chance can explain. */
+  private describeLowActivity(activity: readonly ActivityRow[]): string[] {
+    const { seeds, counters } = this;
+    return Object.entries(this.demands.atLeast).flatMap(([name, least]) => {
+      const reached = counters.get(name)?.countAtLeast(least) ?? 0;
+      return isTooRare(reached, seeds) ? belowBounds(activity, { [name]: least }) : [];
+    });
+  }
+
+  private activityRows(): ActivityRow[] {
+    return [...this.counters].map(([name, seen]) => {
+      return { name, median: seen.median(), total: seen.total };
+    });
+  }
+
+  private addLatency(latencies: Latencies): void {
+    for (const [name, latency] of Object.entries(latencies)) {
+      let seen = this.latency.get(name);
+      if (seen === undefined) {
+        seen = mapStatistics(() => new Distribution());
+        this.latency.set(name, seen);
+      }
+      for (const statistic of STATISTICS) seen[statistic].add(latency[statistic]);
+    }
+  }
+
+  /** Returns the median of each latency statistic over the runs that have the operation. */
+  private medianLatencies(): Latencies {
+    const rows = [...this.latency].map(([name, seen]): [string, Latency] => {
+      return [name, mapStatistics((statistic) => seen[statistic].median())];
+    });
+    return Object.fromEntries(rows.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+  }
+
+  /** Returns the failure groups, the most frequent first. Ties go to the shortest run. */
+  private sortedGroups(): FailureGroup[] {
+    return [...this.groups.values()].toSorted(
+      (a, b) => b.count - a.count || a.smallest.events - b.smallest.events,
+    );
+  }
+
+  private probeRows(): ProbeRow[] {
+    return this.demands.probes.map((probe, i) => {
+      const { seeds, awaiting } = this.probes[i]!;
+      const status = seeds > 0 ? 'hit' : awaiting < probe.within ? 'not yet' : 'never';
+      return {
+        ...probe,
+        seeds,
+        status,
+        ...(awaiting === 0 && this.seeds > 0 && { isOptional: true }),
+      };
+    });
+  }
+}
+
+function mapStatistics<T>(make: (statistic: keyof Latency) => T): Record<keyof Latency, T> {
+  return Object.fromEntries(STATISTICS.map((statistic) => [statistic, make(statistic)])) as never;
+}

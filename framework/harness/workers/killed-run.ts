@@ -1,0 +1,75 @@
+import { formatUs, Trace } from '../../../sim/index.ts';
+import { signatureOf, type Finding } from '../judge/verdict.ts';
+import type { JobReport, Killed, TargetInfo } from '../run/job.ts';
+import { shortenMiddle } from '../shorten.ts';
+
+/** The last event that entered the code under test. */
+export interface LastSeen {
+  readonly node: string;
+  readonly incarnation: number;
+  readonly timeUs: number;
+  /** Number of the event. */
+  readonly event: number;
+}
+
+/** Describes code that had to be ended, given the last event that entered it. */
+export function killedFinding(
+  { node, incarnation, timeUs, event }: LastSeen,
+  { check, what, kind }: Readonly<Record<'check' | 'what' | 'kind', string>>,
+  stack: string | undefined,
+): Finding {
+  const who = incarnation === 0 ? node : `${node}#${incarnation}`;
+  const where =
+    node === '' ? 'the code under test, while loading,' : `${who} at ${formatUs(timeUs)}`;
+  const message = `${where} ${shortenMiddle(what)}`;
+  return { verdict: 'crash', check, message, kind: `${where} ${kind}`, where, event, stack };
+}
+
+/**
+ * Builds the report of a run whose code killed its worker. It contains only the finding, because
+ * the history, trace and digest were lost with the worker.
+ */
+export function killedRun(
+  info: Pick<TargetInfo, 'name' | 'expect'>,
+  seed: string,
+  killed: Killed,
+): JobReport {
+  const { finding, plan, wallMs } = killed;
+  const { verdict, check, message: reason, where, stack, event } = finding;
+  return {
+    plan,
+    result: {
+      format: 1,
+      scenario: info.name,
+      seed,
+      verdict,
+      expected: info.expect,
+      check,
+      signature: signatureOf(finding),
+      reason,
+      where,
+      stack,
+      event,
+      digest: '',
+      events: event ?? 0,
+      simMs: 0,
+      wallMs,
+      operations: 0,
+      messages: 0,
+      calls: 0,
+      bytes: 0,
+      latency: {},
+      activity: {},
+      probes: {},
+      awaited: [],
+      repro: '',
+    },
+    unmatchedOverrides: 0,
+    idleFaults: [],
+    history: [],
+    trace: new Trace('off').toColumns(),
+    fates: [],
+    outputs: [],
+    spans: [],
+  };
+}

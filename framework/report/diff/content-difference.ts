@@ -1,0 +1,63 @@
+import type { TraceRecord } from '../../../sim/index.ts';
+import { toJson } from '../export/json.ts';
+import type { EventWithNotes } from '../trace/event-groups.ts';
+
+/** Describes how an event that happened in both runs differs. */
+export type ContentDifference =
+  /** The event has a different payload, or reached a different incarnation of its node. */
+  | { readonly kind: 'event'; readonly a: TraceRecord; readonly b: TraceRecord }
+  /** The event had different effects, such as the messages that it sent. */
+  | { readonly kind: 'notes' };
+
+/**
+ * Compares an event of one run with its counterpart, and returns undefined if they match. Message
+ * numbers are ignored, because one extra message shifts all later numbers.
+ */
+export function contentDifference(
+  a: EventWithNotes,
+  b: EventWithNotes,
+): ContentDifference | undefined {
+  if (!isSame(a.event, b.event)) return { kind: 'event', a: a.event, b: b.event };
+  const isAlike =
+    a.notes.length === b.notes.length &&
+    a.notes.every((note, i) => isSame(note, b.notes[i] as TraceRecord));
+  return isAlike ? undefined : { kind: 'notes' };
+}
+
+/** Returns true if two records are equal apart from their times and numbers. */
+export function isSame(a: TraceRecord, b: TraceRecord): boolean {
+  return (
+    a.kind === b.kind &&
+    a.node === b.node &&
+    a.label === b.label &&
+    a.from === b.from &&
+    a.to === b.to &&
+    a.incarnation === b.incarnation &&
+    comparableText(a) === comparableText(b) &&
+    // A fault's text describes its payload, which traces before version 0.5.0 lack.
+    ((a.kind === 'fault' && a.text !== undefined) ||
+      a.payload === b.payload ||
+      toJson(a.payload) === toJson(b.payload))
+  );
+}
+
+/** Traces before version 0.11.0 have another wording for a crash point. */
+function comparableText({ kind, text }: TraceRecord): string | undefined {
+  return kind === 'fault' ? text?.replace(/(\d+)[a-z]{2} call to env$/, 'env call $1') : text;
+}
+
+/**
+ * Returns the path to the first field in which two values differ, or [] if they differ as a whole.
+ */
+export function pathOf(a: unknown, b: unknown): string[] {
+  if (!isObject(a) || !isObject(b) || Array.isArray(a) !== Array.isArray(b)) return [];
+  const names = new Set([...Object.keys(a), ...Object.keys(b)]);
+  for (const name of names) {
+    if (toJson(a[name]) !== toJson(b[name])) return [name, ...pathOf(a[name], b[name])];
+  }
+  return [];
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
+}

@@ -1,0 +1,276 @@
+import { createHash } from 'node:crypto';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  cpSync,
+  existsSync,
+  lstatSync,
+  openSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
+import { threadId } from 'node:worker_threads';
+import { writeExport, writePieces } from './node-export-file.ts';
+import { orFileError, trySaving } from './node-file-errors.ts';
+import { makeFolder } from './node-make-folder.ts';
+import { Trace } from '../../../sim/index.ts';
+import { TRACE_FORMAT, type TraceHeader } from '../../harness/files/trace-file.ts';
+import { toJson } from '../export/json.ts';
+import { metricsFile } from '../export/metrics-json.ts';
+import { quoted } from '../shell-word.ts';
+import type { JobReport } from '../../harness/run/job.ts';
+import type { Plan } from '../../harness/define/plan.ts';
+
+/** The folder for results, relative to the working directory. */
+export const OUTPUT = '.faultlab';
+
+const TRACE = 'trace.ndjson';
+const METRICS = 'metrics.json';
+/** The plan of the smaller run that a report has shown, in the folder of the original run. */
+export const SHRUNK = 'shrunk.json';
+
+/** The plan from which `shrink` has made the run in a folder. */
+export const UNSHRUNK = 'original.json';
+
+/** A larger trace is not saved with its run, because a stuck run can produce gigabytes. */
+const MAX_TRACE_MB = 256;
+
+/** Returns the folder of one run. The seed is escaped, because it may contain any character. */
+export function runFolder(scenario: string, seed: string, root: string = OUTPUT): string {
+  const name = encodeURIComponent(seed.replace(/\p{Surrogate}/gu, '\uFFFD'))
+    .replace(/^\.+$/, (dots) => '%2E'.repeat(dots.length))
+    // Avoid a clash with the sweep files in the same folder.
+    .replace(/\.jsonl$/, '%2Ejsonl');
+  // Forward slashes work on Windows too, and need no quotes in a printed command.
+  return join(root, scenario, name).replaceAll(sep, '/');
+}
+
+/**
+ * Creates a folder and checks that it is writable. Call it before a run that may take long.
+ * @throws FileError if the folder is not writable
+ */
+export function prepareFolder(folder: string): void {
+  orFileError(folder, () => {
+    makeFolder(folder);
+    accessSync(folder, constants.W_OK);
+  });
+}
+
+/**
+ * Saves a run as `result.json`, `plan.json` and `history.jsonl`, plus `trace.ndjson` and
+ * `metrics.json` if they were recorded. Points the `latest` link in the root to the run. An
+ * experiment is saved in {@link ownFolder}, and `target` gets a copy of the newest one.
+ * @param maxTraceMb a larger trace is left out, which is noted on stderr and in `result.json`
+ * @returns the folder, or undefined if the run has no plan or could not be saved
+ */
+export function writeRun(
+  target: string,
+  report: JobReport,
+  root: string = OUTPUT,
+  maxTraceMb: number = MAX_TRACE_MB,
+): string | undefined {
+  const { plan } = report;
+  if (plan === undefined) return undefined;
+  const folder = ownFolder(target, plan);
+  if (!fillRunFolder(folder, () => writeRunFiles(folder, plan, report, maxTraceMb), root))
+    return undefined;
+  copyToSharedFolder(folder, ['result.json', 'plan.json', 'history.jsonl', TRACE, METRICS, SHRUNK]);
+  pointTo(folder, root);
+  return folder;
+}
+
+/** Appends a hash of an experiment's settings and code to a run's folder, as in `1@5d41402a`. */
+export function ownFolder(folder: string, plan: Plan | undefined): string {
+  if (plan?.experiment === undefined) return folder;
+  const { impl, reference, specimen } = plan.code ?? {};
+  return `${folder}@${planHash([plan.experiment, impl, reference, specimen]).slice(0, 8)}`;
+}
+
+/** Copies files of an experiment to the folder without a hash, and removes those that it lacks. */
+function copyToSharedFolder(folder: string, names: readonly string[]): void {
+  const shared = folder.replace(/@[\da-f]{8}$/, '');
+  if (shared === folder) return;
+  trySaving(shared, () => {
+    prepareFolder(shared);
+    for (const name of names) {
+      const [from, to] = [join(folder, name), join(shared, name)];
+      if (existsSync(from)) orFileError(to, () => cpSync(from, to));
+      else removeStale(to);
+    }
+  });
+}
+
+/**
+ * Creates a run's folder and calls `write`. If that fails, it prints a warning, returns false, and
+ * removes `latest`, which would otherwise open an older run as if it were this one.
+ */
+export function fillRunFolder(folder: string, write: () => void, root: string = OUTPUT): boolean {
+  const isSaved = trySaving(folder, () => {
+    prepareFolder(folder);
+    write();
+  });
+  if (!isSaved) trySaving(root, () => removeLatest(join(root, 'latest')));
+  return isSaved;
+}
+
+function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb: number): void {
+  const { result, history, model, trace, metrics } = report;
+  // Write atomically, because the plan may be the one from which this run was started.
+  const write = (name: string, text: string): void => writeExport(join(folder, name), [text]);
+  const stored = {
+    ...result,
+    planHash: planHash(plan),
+    look: `npx faultlab view ${quoted(folder)}`,
+  };
+  const writeResult = (traceOmitted?: string): void =>
+    write('result.json', `${JSON.stringify({ ...stored, traceOmitted }, undefined, 2)}\n`);
+  writeResult();
+  write('plan.json', `${JSON.stringify(plan, undefined, 2)}\n`);
+  const { scenario, seed } = plan;
+  const about = { format: 1, kind: 'history', scenario, seed, model };
+  writeLines(join(folder, 'history.jsonl'), about, history);
+  if (trace.level === 'off') removeStale(join(folder, TRACE));
+  else if (!writeTrace(folder, plan, Trace.from(trace), maxTraceMb * 2 ** 20)) {
+    const note =
+      `The trace was not saved, because it is larger than ${maxTraceMb} MB. ` +
+      `To compute it again from the saved plan: npx faultlab replay ${quoted(folder)}`;
+    writeResult(note);
+    process.stderr.write(`${note}\n`);
+  }
+  removeStale(join(folder, SHRUNK));
+  if (metrics === undefined) removeStale(join(folder, METRICS));
+  else write(METRICS, `${JSON.stringify(metricsFile(metrics, result))}\n`);
+}
+
+/**
+ * Saves a trace as `trace.ndjson` in a folder that exists.
+ * @returns false if the trace has more than `maxBytes`. The folder then has no trace
+ */
+export function writeTrace(
+  folder: string,
+  { scenario, seed }: Pick<TraceHeader, 'scenario' | 'seed'>,
+  trace: Trace,
+  maxBytes: number = Infinity,
+): boolean {
+  const { level } = trace;
+  const header: TraceHeader = { format: TRACE_FORMAT, kind: 'trace', level, scenario, seed };
+  return writeLines(join(folder, TRACE), header, trace, maxBytes);
+}
+
+/**
+ * Saves the plan of a smaller run next to the original one, which `latest` still names.
+ * @returns the file, or undefined if it could not be saved
+ */
+export function writeShrunkPlan(folder: string, plan: Plan): string | undefined {
+  return writeOtherPlan(folder, SHRUNK, plan);
+}
+
+/** Saves the plan of the original run next to a shrunk one, so that its page can link to it. */
+export function writeOriginalPlan(folder: string, plan: Plan): void {
+  writeOtherPlan(folder, UNSHRUNK, plan);
+}
+
+function writeOtherPlan(folder: string, name: string, plan: Plan): string | undefined {
+  const file = `${folder}/${name}`;
+  const isSaved = trySaving(folder, () => {
+    prepareFolder(folder);
+    writeExport(file, [`${JSON.stringify(plan, undefined, 2)}\n`]);
+  });
+  if (isSaved) copyToSharedFolder(folder, [name]);
+  return isSaved ? file : undefined;
+}
+
+/** Removes a file from an earlier run, which would be mistaken for part of this run. */
+function removeStale(file: string): void {
+  orFileError(file, () => rmSync(file, { force: true }));
+}
+
+/**
+ * Returns the hash of a plan. A saved result includes it, so that an edited plan can be detected.
+ */
+export function planHash(plan: unknown): string {
+  return createHash('sha256').update(JSON.stringify(plan)).digest('hex').slice(0, 12);
+}
+
+/** Writes JSON lines. If they exceed `maxBytes`, it removes the file and returns false. */
+function writeLines(
+  path: string,
+  header: object,
+  lines: Iterable<object>,
+  maxBytes = Infinity,
+): boolean {
+  let bytes = 0;
+  function* fitting(): Generator<string, undefined> {
+    for (const line of jsonLines(header, lines)) {
+      bytes += Buffer.byteLength(line);
+      if (bytes > maxBytes) return;
+      yield line;
+    }
+  }
+  orFileError(path, () => {
+    const file = openSync(path, 'w');
+    try {
+      writePieces(file, fitting());
+    } catch (error) {
+      // A file that is cut off would look like a shorter run, and would keep the disk full.
+      rmSync(path);
+      throw error;
+    } finally {
+      closeSync(file);
+    }
+    if (bytes > maxBytes) rmSync(path);
+  });
+  return bytes <= maxBytes;
+}
+
+function* jsonLines(header: object, lines: Iterable<object>): Generator<string, undefined> {
+  yield `${toJson(header)}\n`;
+  for (const line of lines) yield `${toJson(line)}\n`;
+}
+
+/**
+ * Points the `latest` link to a run's folder. On a file system without links, `latest` becomes a
+ * copy of the folder. If that fails too, it prints a warning.
+ */
+export function pointTo(folder: string, root: string = OUTPUT): void {
+  const latest = join(root, 'latest');
+  // Replace the link atomically, because two commands may run in the same folder at once.
+  const next = `${latest}-${process.pid}-${threadId}`;
+  trySaving(latest, () => {
+    try {
+      const isLinked = tryLink(relative(dirname(latest), folder), next);
+      // A rename cannot replace a folder, nor a junction on Windows.
+      if (!isLinked || process.platform === 'win32' || isCopiedRun(latest)) removeLatest(latest);
+      if (!isLinked) cpSync(folder, next, { recursive: true });
+      renameSync(next, latest);
+    } finally {
+      rmSync(next, { recursive: true, force: true });
+    }
+  });
+}
+
+function tryLink(target: string, link: string): boolean {
+  try {
+    // On Windows, creating a junction needs no privileges. Other systems ignore the type.
+    symlinkSync(target, link, 'junction');
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function removeLatest(latest: string): void {
+  rmSync(latest, { recursive: isCopiedRun(latest), force: true });
+}
+
+/**
+ * Returns true if `latest` is a real folder that holds a saved run. Tools that follow symlinks when
+ * they copy, such as `cp -RL` and CI artifact uploads, turn the link into such a folder.
+ */
+function isCopiedRun(latest: string): boolean {
+  const isFolder = lstatSync(latest, { throwIfNoEntry: false })?.isDirectory() === true;
+  return isFolder && ['result.json', 'output.txt'].some((name) => existsSync(join(latest, name)));
+}

@@ -1,0 +1,147 @@
+import fs, {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { quietPlan, Trace } from '../../../sim/index.ts';
+import type { HistoryLine } from '../../harness/define/history.ts';
+import type { Plan } from '../../harness/define/plan.ts';
+import type { RunResult } from '../../harness/judge/result.ts';
+import type { JobReport } from '../../harness/run/job.ts';
+import { prepareFolder, runFolder, writeRun } from './node-output-folder.ts';
+
+let root = '';
+beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'faultlab-output-'))));
+afterEach(() => rmSync(root, { recursive: true }));
+
+const plan: Plan = {
+  format: 1,
+  kind: 'plan',
+  faultlab: '0',
+  scenario: 'a/b',
+  seed: '1',
+  ...quietPlan('1'),
+  params: {},
+  clients: [],
+};
+const report: JobReport = {
+  plan,
+  result: {} as RunResult,
+  unmatchedOverrides: 0,
+  idleFaults: [],
+  history: [],
+  trace: new Trace('off').toColumns(),
+  fates: [],
+  outputs: [],
+  spans: [],
+};
+
+test('latest points to the last run, and no temporary link remains', () => {
+  for (const seed of ['1', '2']) writeRun(runFolder('a/b', seed, root), report, root);
+
+  expect(readlinkSync(join(root, 'latest'))).toMatch(/a.b.2$/);
+  expect(readdirSync(root).toSorted()).toEqual(['a', 'latest']);
+});
+
+test('a history of several megabytes is written line by line, and nothing is lost', () => {
+  const history = Array.from({ length: 3000 }, (_, id): HistoryLine => {
+    const input = { value: 'x'.repeat(1000) };
+    return { id, client: 'c', input, invoked: id, invokedUs: id, status: 'pending' };
+  });
+  const folder = runFolder('a/b', '1', root);
+  writeRun(folder, { ...report, history }, root);
+  const lines = readFileSync(join(folder, 'history.jsonl'), 'utf8').split('\n');
+
+  expect(JSON.parse(lines[0]!)).toMatchObject({ kind: 'history', seed: '1' });
+  expect(lines.slice(1, -1).map((line) => JSON.parse(line) as HistoryLine)).toEqual(history);
+  expect(lines.at(-1)).toBe('');
+});
+
+test('a trace above the limit is left out with a note, and the rest of the run is saved', () => {
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => stderr.mockRestore());
+  const trace = new Trace();
+  trace.record({ event: 1, cause: 0, timeUs: 0, kind: 'log', label: 'я'.repeat(600_000) });
+  const folder = runFolder('a/b', '1', root);
+  const noteWith = (maxMb: number): unknown => {
+    writeRun(folder, { ...report, trace: trace.toColumns() }, root, maxMb);
+    const text = readFileSync(join(root, 'latest/result.json'), 'utf8');
+    return (JSON.parse(text) as { traceOmitted?: string }).traceOmitted;
+  };
+
+  expect(noteWith(2)).toBeUndefined();
+  expect(readdirSync(folder)).toContain('trace.ndjson');
+  expect(noteWith(1)).toContain('larger than 1 MB');
+  expect(readdirSync(folder).toSorted()).toEqual(['history.jsonl', 'plan.json', 'result.json']);
+  expect(stderr.mock.calls).toEqual([[expect.stringMatching(/not saved.*faultlab replay/)]]);
+});
+
+test('an unrelated folder named latest is reported, and no temporary link remains', () => {
+  mkdirSync(join(root, 'latest', 'own'), { recursive: true });
+
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => stderr.mockRestore());
+  expect(writeRun(runFolder('a/b', '1', root), report, root)).toBeDefined();
+  expect(stderr.mock.calls).toEqual([[expect.stringContaining('latest: cannot be written')]]);
+  expect(readdirSync(root).toSorted()).toEqual(['a', 'latest']);
+});
+
+test('latest is replaced if a copy has turned the link into a folder', () => {
+  writeRun(runFolder('a/b', '1', root), report, root);
+  rmSync(join(root, 'latest'));
+  cpSync(runFolder('a/b', '1', root), join(root, 'latest'), { recursive: true });
+
+  writeRun(runFolder('a/b', '2', root), report, root);
+  expect(readlinkSync(join(root, 'latest'))).toMatch(/a.b.2$/);
+});
+
+test('latest is a copy of the last run on a file system without links', () => {
+  const link = vi.spyOn(fs, 'symlinkSync').mockImplementation(() => {
+    throw Object.assign(new Error('not supported'), { code: 'ENOTSUP' });
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    link.mockRestore();
+    syncBuiltinESMExports();
+  });
+  for (const seed of ['1', '2']) {
+    writeRun(runFolder('a/b', seed, root), { ...report, plan: { ...plan, seed } }, root);
+  }
+  expect(() => readlinkSync(join(root, 'latest'))).toThrow('EINVAL');
+  expect(readFileSync(join(root, 'latest/plan.json'), 'utf8')).toContain('"seed": "2"');
+});
+
+test('latest does not point to an older run after a run could not be saved', () => {
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => stderr.mockRestore());
+  writeRun(runFolder('a/b', '1', root), report, root);
+  const folder = runFolder('a/b', '2', root);
+  prepareFolder(folder);
+  symlinkSync('/dev/full', join(folder, 'history.jsonl'));
+
+  expect(writeRun(folder, report, root)).toBeUndefined();
+  expect(readdirSync(root)).toEqual(['a']);
+  expect(stderr.mock.calls).toEqual([[expect.stringMatching(/history\.jsonl.*ENOSPC/)]]);
+});
+
+test('a seed may contain a lone surrogate', () => {
+  expect(runFolder('a/b', '\uD800x', root)).toBe(runFolder('a/b', '\uFFFDx', root));
+});
+
+// Root may write anywhere.
+test.skipIf(process.getuid?.() === 0)('an existing read-only folder is rejected', () => {
+  const folder = runFolder('a/b', '1', root);
+  prepareFolder(folder);
+  chmodSync(folder, 0o555);
+  expect(() => prepareFolder(folder)).toThrow(/cannot be written/);
+});

@@ -1,0 +1,97 @@
+import pc from 'picocolors';
+import { codeLines } from '../../explain/code/code-lines.ts';
+import { layerCallOf } from '../../harness/record/layer-call.ts';
+import { NO_RECORDING, type Recording } from '../../harness/record/recording.ts';
+import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
+import { toJson } from '../export/json.ts';
+import { Messages } from '../../explain/trace/messages.ts';
+import { earlierWork, messageOrigins } from '../trace/message-origins.ts';
+import { codeText, fittedExcerpt } from './explanation.ts';
+import { fold } from './fold.ts';
+import { LineForm } from './lines.ts';
+
+/** The number of lines for the statement that built a message. */
+const ORIGIN_LINES = 16;
+
+interface EventOptions {
+  readonly recording?: Recording | undefined;
+  /** Default: the events of all nodes. */
+  readonly nodes?: readonly string[] | undefined;
+}
+
+/**
+ * Formats a range of events with all of their notes, their full payloads and their code. A single
+ * event also has the statements that built the message that it handles, and a later reply.
+ */
+export function eventLines(
+  trace: Trace,
+  first: number,
+  last: number,
+  width: number,
+  { recording = NO_RECORDING, nodes }: EventOptions = {},
+): string[] {
+  const records = eventRecords(trace, first, last, nodes);
+  if (records.length === 0 && nodes !== undefined)
+    return [`None of these events involves ${nodes.join(' or ')}.`];
+  const earlier = first === last ? earlierWork(trace, recording, first) : [];
+  const origins = first === last ? messageOrigins(trace, recording, first) : [];
+  const form = new LineForm(records, width, new Messages(trace));
+  return [
+    form.header(),
+    ...records.flatMap((record) => [
+      ...form.rows(record),
+      ...more(record, width),
+      ...(isEvent(record) ? code(recording, record.event, width) : []),
+    ]),
+    ...earlier.flatMap((event) => [
+      '',
+      `This continues event ${event}, which ran this code:`,
+      ...code(recording, event, width),
+    ]),
+    ...origins.flatMap(({ text, excerpt }) => [
+      '',
+      ...fold(text, width),
+      ...(excerpt === undefined ? [] : fittedExcerpt(excerpt, width, ORIGIN_LINES)),
+    ]),
+  ];
+}
+
+function code(recording: Recording, event: number, width: number): string[] {
+  const indent = ' '.repeat(8);
+  const own = recording.events.filter((recorded) => recorded.event === event);
+  if (own.length === 0 && event <= (recording.droppedUntil ?? 0)) {
+    return [pc.yellow(`${indent}To limit memory, the code of this event was not kept.`)];
+  }
+  return own.flatMap(({ steps, omitted }) => [
+    ...codeText(codeLines(recording, steps), indent, width),
+    ...(omitted ? [pc.yellow(`${indent}${omitted} steps in the middle were not kept.`)] : []),
+  ]);
+}
+
+/** Returns the records of a range of events, or of those events in it that involve some nodes. */
+export function eventRecords(
+  trace: Trace,
+  first: number,
+  last: number,
+  nodes?: readonly string[],
+): TraceRecord[] {
+  const records = [...trace].filter(({ event }) => event >= first && event <= last);
+  if (nodes === undefined) return records;
+  const own = records.filter(({ node, from }) => nodes.some((id) => id === node || id === from));
+  const events = new Set(own.map(({ event }) => event));
+  return records.filter(({ event }) => events.has(event));
+}
+
+/** Formats the details below a record: the event's cause, and the payload as JSON. */
+function more(record: TraceRecord, width: number): string[] {
+  const { event, cause } = record;
+  const call = layerCallOf(record);
+  const payload = call === undefined ? record.payload : { args: call.args, result: call.result };
+  const details = [
+    ...(cause === event
+      ? []
+      : [cause === 0 ? 'scheduled during setup' : `caused by event ${cause}`]),
+    ...(payload === undefined ? [] : [toJson(payload)]),
+  ];
+  return details.flatMap((text) => fold(text, width - 8).map((line) => pc.dim(`        ${line}`)));
+}

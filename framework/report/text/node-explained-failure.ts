@@ -1,0 +1,223 @@
+/** Reports a failure: what is wrong, which statement produced it, and what led there. */
+import { stripVTControlCharacters } from 'node:util';
+import pc from 'picocolors';
+import { excerptWindow, mayHaveExcerpt, tryToExplain } from '../../explain/code/explain.ts';
+import type { Explanation } from '../../harness/record/explanation.ts';
+import { recordRun, type Repeatable } from '../../harness/record/record-run.ts';
+import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
+import type { JobReport } from '../../harness/run/job.ts';
+import { needsShrinking, type Runs } from '../../harness/shrink/shrink-run.ts';
+import { quoted } from '../shell-word.ts';
+import { EXPLANATION_LINES, explanationLines } from './explanation.ts';
+import { failureTimelineLines, questionHint, type TimelineOptions } from './failure-timeline.ts';
+import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.ts';
+import { hasTimeline, outcomeText, type OutcomeOptions } from './outcome.ts';
+import { premisesText, shrinkingText } from './smaller-run.ts';
+import { failureFoot, failureHead, failureHeadline, wrap } from './run.ts';
+import type { TracedFailure } from '../../explain/timeline/timeline.ts';
+import { Trace } from '../../../sim/index.ts';
+import { textWidth } from './node-width.ts';
+
+/** If a report has a limit on its lines, the excerpt gets at most this share of them. */
+const CODE_SHARE = 0.4;
+
+/** A report shows the code of a longer run only on request, because recording it takes too long. */
+const MAX_RECORDED_EVENTS = { typescript: 50_000, go: 20_000 };
+
+/** A stall may be this many times as long, because only its end is recorded. */
+const STALL_FACTOR = 5;
+
+/**
+ * Yields the report of a run's outcome in parts. The failed check and the command come
+ * at once. The rest describes one run, which is the shrunk one if there is one.
+ */
+export async function* explainedOutcome(
+  runs: Runs,
+  report: JobReport,
+  options: Omit<OutcomeOptions, 'width'> & { readonly shrinking?: Shrinking } = {},
+): AsyncGenerator<string, void, void> {
+  const [{ result }, width] = [report, textWidth()];
+  const { folder, notes = [], shrinking } = options;
+  const isFound = shrinking !== undefined && isFailure(result) && hasTimeline(report);
+  const shrinks =
+    shrinking !== undefined && !isAsExpected(result) && needsShrinking(runs.info, report);
+  const rerun = isFound || shrinks ? [`   rerun    ${result.repro}`] : [];
+  if (rerun.length === 0 && !(isExplainable(runs, result) && hasTimeline(report))) {
+    yield outcomeText(report, { ...options, width });
+    return;
+  }
+  // The timeline has the operations that the check has listed.
+  const headOf = (shown: RunResult): string[] =>
+    failureHead({ ...shown, warnings: result.warnings, story: undefined }, width);
+  const first = shrinks ? failureHeadline(result, width) : headOf(result);
+  yield [...first, ...rerun, ''].join('\n');
+  const smaller = shrinks ? await smallerRun(runs, report, folder, shrinking) : undefined;
+  const shown = typeof smaller === 'object' ? smaller.report.result : result;
+  const rest = headOf(shown).filter((line) => !first.includes(line));
+  if (rest.length > 0) yield [...rest, ...(smaller === undefined ? [''] : [])].join('\n');
+  const body = await explanationOf(runs, report, { smaller, folder, width });
+  const premises = shrinking && premisesText(typeof smaller === 'object' ? smaller.report : report);
+  const foot = failureFoot(rerun.length > 0 ? { ...result, repro: '' } : result, folder, width, {
+    notes: [...notes, ...(premises === undefined ? [] : [premises])],
+    isShrunk: shown !== result,
+  });
+  if (runs.info.runtime !== undefined && folder !== undefined)
+    foot.push(`   your log npx faultlab replay ${quoted(folder)} --log`);
+  yield joined(body, foot).join('\n');
+}
+
+/** Repeats a failed run with a trace. Returns undefined if that does not work. */
+export async function tracedRun(
+  runs: Runs,
+  { result, plan }: Repeatable,
+): Promise<JobReport | undefined> {
+  if (runs.info.once || result.digest === '') return undefined;
+  const from = plan === undefined ? { seed: result.seed } : { plan };
+  const again = await runs.run({ from, isTraced: true, tracesConsole: true }).catch(() => {});
+  const isSame = again !== undefined && identityOf(again.result) === identityOf(result);
+  return isSame ? { ...again, result } : undefined;
+}
+
+interface ExplanationOptions extends Pick<TimelineOptions, 'filter'> {
+  /**
+   * With `Infinity`, the whole timeline and trail are shown. Default: a small run is shown whole.
+   */
+  readonly maxLines?: number | undefined;
+  /** The packages whose code the explanation follows too. Default: none. */
+  readonly recordsPackages?: readonly string[] | undefined;
+  /** True if the user has asked for the code, so that even a long run is recorded. */
+  readonly isRequested?: boolean;
+  /** The run to explain instead of the original, or why there is none. Default: neither. */
+  readonly smaller?: SmallerRun | 'out of time' | undefined;
+  /** The folder of the saved run. Without it, the report names no commands. */
+  readonly folder?: string | undefined;
+  readonly width?: number;
+}
+
+/** Returns the code and the timeline of a failure, for a report that has its own headline. */
+export async function explanationOf(
+  runs: Runs,
+  run: Repeatable | JobReport,
+  options: ExplanationOptions = {},
+): Promise<string[]> {
+  const { maxLines, smaller, folder, width = textWidth() } = options;
+  if (!isFailure(run.result) && smaller === undefined) return [];
+  const isShrunk = typeof smaller === 'object';
+  const shown = isShrunk ? smaller.report : run;
+  const note =
+    smaller === undefined
+      ? []
+      : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller), '   ', width);
+  const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
+  const code = await explainCode(runs, shown, options);
+  const body = withTimeline(traced && { ...traced, ...(isShrunk && { isShrunk }) }, code, {
+    width,
+    filter: options.filter,
+    maxLines: maxLines && maxLines - 2 * note.length,
+    folder: isShrunk ? folder && smaller.file : folder,
+  });
+  return joined(note.map(pc.dim), body);
+}
+
+function isTraced(run: Repeatable | JobReport): run is JobReport {
+  return 'trace' in run && run.trace.level === 'full';
+}
+
+function codeLinesWithin(maxLines: number | undefined): number {
+  if (maxLines === undefined || maxLines === Infinity) return maxLines ?? EXPLANATION_LINES;
+  return Math.min(EXPLANATION_LINES, Math.floor(maxLines * CODE_SHARE));
+}
+
+/**
+ * Adds a run's timeline below the lines about its code. It goes above them if they show where a
+ * stalled run waits, or include the whole trail.
+ */
+function withTimeline(
+  run: TracedFailure | undefined,
+  explanation: Explanation | string | undefined,
+  { maxLines, folder, filter, width = textWidth() }: ExplanationOptions,
+): string[] {
+  const code =
+    explanation === undefined ? [] : formatted(explanation, codeLinesWithin(maxLines), width);
+  const question = questionHint(folder);
+  if (run === undefined) return code;
+  const timeline = failureTimelineLines(run, width, {
+    maxLines: maxLines && maxLines - code.length - question.length - 1,
+    folder,
+    filter,
+  });
+  const isCodeLast = run.result.class === 'liveness' || maxLines === Infinity;
+  return [...(isCodeLast ? joined(timeline, code) : joined(code, timeline)), ...question];
+}
+
+function joined(first: readonly string[], second: readonly string[]): string[] {
+  return [...first, ...(first.length > 0 && second.length > 0 ? [''] : []), ...second];
+}
+
+/** Returns the explanation, the reason why there is none, or undefined if no code is concerned. */
+async function explainCode(
+  runs: Runs,
+  run: Repeatable,
+  { maxLines, recordsPackages = [], isRequested = false }: ExplanationOptions,
+): Promise<Explanation | string | undefined> {
+  if (!isExplainable(runs, run.result)) return undefined;
+  // No single statement exceeds a bound on a resource, so such a failure has only a trail.
+  if (!isRequested && run.result.class === 'performance') return undefined;
+  if (!isRequested && maxLines !== Infinity && !mayHaveExcerpt(run.result)) return undefined;
+  const { events } = run.result;
+  const maxEvents =
+    MAX_RECORDED_EVENTS[runs.info.runtime === undefined ? 'typescript' : 'go'] *
+    (run.result.class === 'liveness' ? STALL_FACTOR : 1);
+  // The code that has thrown or panicked is worth the wait.
+  if (!isRequested && events > maxEvents && run.result.verdict !== 'crash')
+    return `the run has ${events} events. To record it, use replay --explain`;
+  const window = isRequested || maxLines === Infinity ? undefined : excerptWindow(run.result);
+  const attempt = async (
+    recordsSteps: readonly number[],
+  ): Promise<Explanation | string | undefined> => {
+    const recorded = await recordRun(runs, run, {
+      isExplained: true,
+      recordsSteps,
+      recordsPackages,
+      ...(window !== undefined && { recordsFrom: window }),
+    });
+    return typeof recorded === 'object' ? recorded.explanation : recorded;
+  };
+  let explanation = await attempt([]);
+  // If the trail leaves the recorded end of a long run, record the earlier steps that it needs.
+  if (typeof explanation === 'object' && explanation.missing.length > 0 && window === undefined) {
+    explanation = await attempt(explanation.missing);
+  }
+  return explanation;
+}
+
+/** Like {@link explanationOf}, for a run that has been recorded already. Never throws. */
+export function explainedLines(
+  run: TracedFailure & Pick<JobReport, 'recording'>,
+  options: Pick<ExplanationOptions, 'maxLines' | 'folder' | 'width' | 'filter'> = {},
+): string[] {
+  const explanation = tryToExplain({ ...run, trace: Trace.from(run.trace) });
+  return withTimeline(run, explanation, options);
+}
+
+function isFailure(result: RunResult): boolean {
+  return (result.verdict === 'violation' || result.verdict === 'crash') && !isAsExpected(result);
+}
+
+/** Returns true if the user's code has failed in a run that can be repeated. */
+function isExplainable({ info }: Runs, result: RunResult): boolean {
+  // A run without a digest has hung or killed its worker, and would do so again.
+  const isRepeatable = !info.once && result.digest !== '';
+  return isFailure(result) && isRepeatable && info.codeHash !== undefined;
+}
+
+/** Removes the colors and the common indentation, for lines that become part of another report. */
+export function plainLines(lines: readonly string[]): string[] {
+  return lines.map((line) => stripVTControlCharacters(line).replace(/^ {3}/, ''));
+}
+
+/** @param explanation an explanation, or the reason why there is none */
+function formatted(explanation: Explanation | string, maxLines: number, width: number): string[] {
+  if (typeof explanation === 'object') return explanationLines(explanation, width, maxLines);
+  return wrap(`The code is not shown, because ${explanation}.`, '   ', width).map(pc.yellow);
+}

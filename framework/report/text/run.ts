@@ -1,0 +1,439 @@
+import pc from 'picocolors';
+import type { Latencies } from '../../harness/define/latency.ts';
+import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judge/result.ts';
+import { checkLabel, failureName } from '../failed-check.ts';
+import { quoted } from '../shell-word.ts';
+import { groupKey, type SweepSummary } from '../../harness/sweep/summary.ts';
+import { otherTestsTexts, someTests } from './other-tests.ts';
+import { clean, padded, visible, widthOf } from './fold.ts';
+import { extentText, FEW_RUNS, smallSearchText, untriedText } from './search.ts';
+import { alignColumns } from './table.ts';
+import { measuredSweepText } from './measurements.ts';
+import { assumptionTexts, runCaveats, sweepCaveats, sweepSurvivalTexts } from './survival.ts';
+import { counted, verdictText, WIDTH, wrap } from './words.ts';
+
+export { counted, inItsColour, spelled, verdictText, wrap } from './words.ts';
+
+/**
+ * Summarizes a run that ended as expected. For an expected failure, this includes the reason.
+ * @param body the lines that describe the run. Default: its counters
+ */
+export function runLine(
+  result: RunResult,
+  width: number = WIDTH,
+  body: readonly string[] = detailLines(result, width),
+): string {
+  const { seed, verdict, digest } = result;
+  const scenario = titleOf(result);
+  const heading =
+    verdict === 'pass'
+      ? [
+          `${verdictText(verdict)}  ${scenario}  seed ${seed}  ${pc.dim(`digest ${digest}`)}` +
+            caveatSuffix(runCaveats(result)),
+        ]
+      : [
+          `${verdictText(verdict)} (expected)  ${scenario}  seed ${seed}${nameSuffix(result)}`,
+          ...reasonLines(result, width),
+          '   This scenario demonstrates the failure on purpose, so the run counts as a success.',
+        ];
+  return [
+    ...heading,
+    ...bugLines(result.bug, '  '),
+    ...body,
+    ...lateLines(result.activity[ANSWERED_LATE], '  '),
+    ...gapLines(result, width),
+    ...(verdict === 'pass' ? [] : [`  digest ${digest}`]),
+    ...tableLines(result.table ?? []),
+  ].join('\n');
+}
+
+/** Returns the name and the settings of an experiment, or else the name of the scenario. */
+export function titleOf({
+  scenario,
+  experiment,
+}: Pick<RunResult, 'scenario' | 'experiment'>): string {
+  return experiment === undefined ? scenario : clean(experiment);
+}
+
+/** Lists a run's counters and latencies. */
+export function detailLines(result: RunResult, width: number = WIDTH): string[] {
+  const { operations, messages, sent = messages, events, simMs, wallMs } = result;
+  // Clients need not record their operations, so a count of 0 does not mean that they were idle.
+  const recorded = operations === 0 ? '' : `${counted(operations, 'operation')}, `;
+  const counts = `${recorded}${sent} messages, ${events} events`;
+  return [
+    `  ${counts}; ${seconds(simMs)} simulated in ${seconds(wallMs)}`,
+    ...wrap(activityText(Object.entries(result.activity)), '  ', width, AFTER_COMMA),
+    ...latencyLines(result.latency, 'call'),
+  ];
+}
+
+/** Lists the warnings of a run that passed, and what it did not test. */
+export function gapLines(result: RunResult, width: number = WIDTH): string[] {
+  return [
+    ...assumptionTexts(result).flatMap((text) => wrap(text, '  ', width).map(pc.yellow)),
+    ...uncheckedLines(result.unchecked),
+    ...extentLines(result, width),
+    ...untriedLines(result, width),
+    ...(result.vacuity === undefined ? [] : wrap(`warning: ${result.vacuity}`, '  ', width)).map(
+      pc.yellow,
+    ),
+    ...warningLines(result.warnings, '  '),
+  ];
+}
+
+function nameSuffix(result: RunResult): string {
+  const name = failureName(result);
+  return name === undefined ? '' : `  ${pc.bold(name)}`;
+}
+
+function extentLines({ search }: Pick<RunResult, 'search'>, width: number): string[] {
+  return search === undefined ? [] : wrap(extentText(search), '  ', width);
+}
+
+const NO_SINGLE_FAULT = 'no single fault was tried. The first seeds try them, so start at seed 1';
+
+function smallSearchLines({ search }: SweepSummary, width: number): string[] {
+  if (search === undefined) return [];
+  const { runs, singleFaults } = search;
+  const texts = [
+    ...(runs < FEW_RUNS ? [smallSearchText(runs, 'raise --count or --duration')] : []),
+    ...(singleFaults.tried === 0 && singleFaults.total > 0 ? [NO_SINGLE_FAULT] : []),
+  ];
+  return texts.flatMap((text) => wrap(`warning: ${text}`, '  ', width)).map(pc.yellow);
+}
+
+function untriedLines({ untried }: Pick<RunResult, 'untried'>, width: number): string[] {
+  const text = untried && untriedText(untried);
+  return text === undefined ? [] : wrap(text, '  ', width).map((line) => pc.yellow(line));
+}
+
+function caveatSuffix(caveats: readonly string[]): string {
+  return caveats.length === 0 ? '' : `  ${pc.yellow(`(${caveats.join(', and ')})`)}`;
+}
+
+function uncheckedLines(invariants: readonly string[] = []): string[] {
+  return invariants.map((invariant) => pc.yellow(`  not checked: ${clean(invariant)}`));
+}
+
+function warningLines(warnings: readonly string[] = [], indent: string): string[] {
+  const lines = warnings.flatMap((warning) => `warning: ${warning}`.split('\n'));
+  return lines.map((line) => pc.yellow(indent + visible(line)));
+}
+
+function sweepWarningLines({ warning }: SweepSummary): string[] {
+  if (warning === undefined) return [];
+  const { text, seed, seeds } = warning;
+  return warningLines([`in ${counted(seeds, 'seed')}, first in seed ${seed}: ${text}`], '  ');
+}
+
+function bugLines(bug: string | undefined, indent: string): string[] {
+  if (bug === undefined) return [];
+  return [pc.yellow(`${indent}Known bug ${clean(bug)} is enabled.`)];
+}
+
+/** Formats a failure: its reason and stack, the operations involved, and the check. */
+export function reasonLines(result: RunResult, width: number, maxFrames: number = 6): string[] {
+  const { reason, stack, story = [], note } = result;
+  const lines = reason === undefined ? [] : wrap(reason, '   ', width).map(pc.bold);
+  if (stack !== undefined) lines.push(...stackLines(visible(stack)).slice(0, maxFrames));
+  const whoWidth = Math.max(6, ...story.map(({ who }) => widthOf(clean(who))));
+  for (const { timeUs, who, text, isCulprit } of story) {
+    const when = seconds(timeUs / 1000).padStart(11);
+    const line = `   ${when}  ${padded(clean(who), whoWidth)}  ${clean(text)}`;
+    lines.push(isCulprit === true ? `${line}  ${pc.red('<- here')}` : line);
+  }
+  for (const line of note?.split('\n') ?? []) {
+    lines.push(...wrap(line.trimStart(), line.startsWith(' ') ? '     ' : '   ', width));
+  }
+  const label = checkLabel(result);
+  if (label !== undefined) lines.push(...wrap(label, '   ', width));
+  return [...lines, ...adviceLines(result, width)];
+}
+
+/** The maximum number of pieces of ignored advice in the report of a failure. */
+const MAX_ADVICE = 2;
+
+/** Lists the advice that the code ignored on its way to a violation. */
+export function adviceLines(
+  { verdict, check: failed, checkTitle, advice = [] }: RunResult,
+  width: number,
+): string[] {
+  if (verdict !== 'violation' && verdict !== 'crash') return [];
+  // A check may report a harmless case as advice before it fails.
+  const others = advice.filter(({ check }) => check !== failed && check !== checkTitle);
+  return others.slice(-MAX_ADVICE).flatMap(({ check, message, timeUs }) => {
+    const text = `ignored advice, which is no failure by itself: "${check}".`;
+    return wrap(`${text} At ${seconds(timeUs / 1000)}, ${message}`, '   ', width);
+  });
+}
+
+/** Says where a failure was detected. Results that were saved before 0.7.0 have only `where`. */
+function locationText({ place, where, reason }: RunResult): string {
+  if (where === undefined || reason?.includes(where) === true) return '';
+  if (place === undefined) return `detected: ${where}`;
+  const { node, incarnation = 1, timeUs } = place;
+  const on = node === undefined ? '' : ` on ${node}`;
+  const after =
+    incarnation > 1 ? `, after ${counted(incarnation - 1, 'restart')} of that node` : '';
+  return `detected${on} at ${(timeUs / 1e6).toFixed(6)} s${after}`;
+}
+
+/** Formats a scenario's result table, with each column as wide as its widest cell. */
+function tableLines(table: readonly TableRow[]): string[] {
+  if (table.length === 0) return [];
+  const columns = Object.keys(table[0]!);
+  const rows = [columns, ...table.map((row) => columns.map((column) => clean(row[column] ?? '')))];
+  const [heading = '', ...others] = alignColumns(rows).map((line) => `  ${line}`);
+  return ['', pc.dim(heading), ...others];
+}
+
+/**
+ * Formats a run that did not end as expected: the reason, the failed check, and the commands to
+ * investigate it.
+ * @param folder the folder of the saved run; undefined if the run was not saved
+ * @param notes paragraphs to print below the reason
+ */
+export function failureBlock(
+  result: RunResult,
+  folder: string | undefined,
+  width: number = WIDTH,
+  notes: readonly string[] = [],
+): string {
+  return [...failureHead(result, width), ...failureFoot(result, folder, width, { notes })].join(
+    '\n',
+  );
+}
+
+/** Returns the first lines of a failure's report: the verdict, the reason and the failed check. */
+export function failureHead(result: RunResult, width: number = WIDTH): string[] {
+  const lines = [
+    failureTitle(result),
+    ...reasonLines(result, width),
+    ...bugLines(result.bug, '   '),
+    ...warningLines(result.warnings, '   '),
+    ...lateLines(result.activity[ANSWERED_LATE], '   ', width),
+  ];
+  return lines.filter((line) => line.trim() !== '');
+}
+
+/** Says what has failed before the run is shrunk: its check, or its error. */
+export function failureHeadline(result: RunResult, width: number): string[] {
+  const label = checkLabel(result);
+  const what =
+    label === undefined
+      ? wrap(result.reason ?? '', '   ', width).map(pc.bold)
+      : wrap(label, '   ', width);
+  return [failureTitle(result), ...what];
+}
+
+/**
+ * Returns the last lines of a failure's report: what identifies the run, and the next command.
+ * @param more.isShrunk true if the report has shown a shrunk run, which has other times and events
+ */
+export function failureFoot(
+  result: RunResult,
+  folder: string | undefined,
+  width: number = WIDTH,
+  more: { readonly notes?: readonly string[] | undefined; readonly isShrunk?: boolean } = {},
+): string[] {
+  const { notes = [], isShrunk = false } = more;
+  const { event, events, digest, repro, strategy, search } = result;
+  const facts = [
+    isShrunk ? '' : locationText(result),
+    isShrunk || event === undefined ? '' : `at event ${event} of ${events}`,
+    `${isShrunk ? 'the original run has ' : ''}digest ${digest || '-'}`,
+    strategy === undefined ? '' : `search strategy "${strategy}"`,
+    search?.failedRun === undefined ? '' : `found at run ${search.failedRun} of this seed`,
+  ];
+  const view = `   view     npx faultlab view ${quoted(folder ?? '')}`;
+  const rerun = repro === '' ? [] : [`   rerun    ${repro}`];
+  return [
+    ...notes.flatMap((note) => wrap(note, '   ', width)),
+    ...wrap(facts.filter(Boolean).join(', '), '   ', width, AFTER_COMMA).map(pc.dim),
+    ...(folder === undefined ? rerun : [view]),
+  ];
+}
+
+function failureTitle(result: RunResult): string {
+  const { seed, verdict, expected } = result;
+  const scenario = titleOf(result);
+  const wanted = expected === 'pass' ? '' : ` (expected: ${expected})`;
+  return verdict === 'pass'
+    ? `${verdictText(verdict)}${wanted}  ${scenario}  seed ${seed}`
+    : `${verdictText(verdict)}  ${scenario}  seed ${seed}${nameSuffix(result)}${wanted}`;
+}
+
+/** Rare activity counters, which a sweep prints only if their median is above zero. */
+const RARE_COUNTERS: ReadonlySet<string> = new Set(['unknown', ANSWERED_LATE]);
+
+/** Formats the summary of a sweep, followed by the smallest failure of each kind. */
+export function sweepBlock(
+  summary: SweepSummary,
+  folders: ReadonlyMap<string, string> = new Map(),
+  width: number = WIDTH,
+): string {
+  const { seeds, failures, verdict, simMs, wallMs, digest } = summary;
+  const total = counted(seeds, 'seed');
+  const clear = summary.otherTests?.failed.length ? `${total} passed` : total;
+  // A seed of a search has many runs, but its result describes only one of them.
+  const isSearch = summary.search !== undefined;
+  const median = isSearch ? 'median of one run per seed' : 'median per run';
+  // An interrupted sweep is not a pass, because the remaining seeds might have failed.
+  const isOpen = summary.isInterrupted && (verdict === 'pass' || seeds === 0);
+  const medians = summary.activity
+    .filter(({ name, median }) => median > 0 || !RARE_COUNTERS.has(name))
+    .filter(({ name, total }) => total > 0 || name !== 'operations')
+    .map(
+      ({ name, median }) =>
+        [name, name === 'messages' ? (summary.sent ?? median) : median] as const,
+    );
+  const lines = [
+    `${isOpen ? pc.yellow('interrupted') : verdictText(verdict)}  ${titleOf(summary)}  ` +
+      `${failures === 0 ? clear : `${failures} of ${total} failed`}; ` +
+      `${isSearch ? 'took' : `${seconds(simMs)} simulated in`} ${seconds(wallMs)}` +
+      caveatSuffix(sweepCaveats(summary)),
+    ...otherTestsTexts(summary.otherTests).flatMap((text) => wrap(text, '  ', width)),
+    ...bugLines(summary.bug, '  '),
+    ...extentLines(summary, width),
+    ...(seeds === 0 ? [] : wrap(`${median}: ${activityText(medians)}`, '  ', width, AFTER_COMMA)),
+    ...serviceLines(summary, width),
+    ...probeLines(summary, width),
+    ...(summary.isFaultless === true
+      ? [pc.yellow('  no fault was injected in any seed; try --faults auto')]
+      : []),
+    ...sweepSurvivalTexts(summary).flatMap((text) => wrap(text, '  ', width)),
+    ...uncheckedLines(summary.unchecked),
+    ...(failures === 0
+      ? [...untriedLines(summary, width), ...smallSearchLines(summary, width)]
+      : []),
+    ...sweepWarningLines(summary),
+    ...lateLines(summary.activity.find((r) => r.name === ANSWERED_LATE)?.median, '  ', width),
+    `  digest ${digest}`,
+  ];
+  if (failures === 0) {
+    lines.push(
+      ...summary.tooLow.map((text) =>
+        pc.yellow(`  too little activity to trust the result: ${text}`),
+      ),
+    );
+  }
+  if (summary.idleFaults !== undefined) {
+    const text = `faults that had no effect in any seed: ${clean(summary.idleFaults.join(', '))}`;
+    lines.push(...wrap(text, '  ', width).map((line) => pc.yellow(line)));
+  }
+  if (summary.drift !== undefined) lines.push(...wrap(summary.drift, '  ', width));
+  if (summary.isBailed === true) lines.push(pc.yellow('  stopped early because of --bail'));
+  if (summary.isInterrupted)
+    lines.push(pc.yellow('  interrupted; to continue, run the same command with --resume'));
+  for (const group of summary.groups) {
+    const folder = folders.get(groupKey(group));
+    lines.push('', failureBlock(group.smallest, folder, width, [groupShare(group, seeds)]));
+  }
+  return lines.join('\n');
+}
+
+/** Says how many of a sweep's seeds ended in the same way as the smallest run of a group. */
+export function groupShare(
+  { smallest, count, tests }: SweepSummary['groups'][number],
+  seeds: number,
+): string {
+  if (tests) return `${counted(count, 'test')} failed in this way: ${someTests(tests)}`;
+  const how =
+    smallest.verdict === 'pass'
+      ? 'passed, although the scenario expects them to fail'
+      : `failed in this way${count > 1 ? '; this one has the shortest run' : ''}`;
+  return `${count} of ${counted(seeds, 'seed')} ${how}`;
+}
+
+/** Formats a duration, such as `1.234 s`, `45.0 s` or `12 min`. */
+export function seconds(ms: number): string {
+  if (ms < 10_000) return `${(ms / 1000).toFixed(3)} s`;
+  if (ms < 120_000) return `${(ms / 1000).toFixed(1)} s`;
+  return `${Math.round(ms / 60_000)} min`;
+}
+
+/** The printed wording of the built-in counters, whose stored names are terse. */
+const COUNTER_NOUNS: ReadonlyMap<string, readonly [one: string, many: string]> = new Map([
+  ['operations', ['operation', 'operations']],
+  ['leaders', ['leader', 'leaders']],
+  ['truncations', ['truncation', 'truncations']],
+  ['changes', ['change', 'changes']],
+  ['reconfigurations', ['reconfiguration', 'reconfigurations']],
+  ['lost', ['lost message', 'lost messages']],
+  ['late', ['late request', 'late requests']],
+  ['crashes', ['crash', 'crashes']],
+  ['unknown', ['message without a handler', 'messages without a handler']],
+  ['under faults', ['operation during a fault', 'operations during faults']],
+]);
+
+export function activityText(counts: readonly (readonly [string, number])[]): string {
+  return counts
+    .map(([name, count]) => `${count} ${COUNTER_NOUNS.get(name)?.[count === 1 ? 0 : 1] ?? name}`)
+    .join(', ');
+}
+
+function serviceLines({ measured, latency, failures }: SweepSummary, width: number): string[] {
+  if (measured === undefined) return latencyLines(latency, 'median call', width);
+  const what = `service${failures > 0 ? ' in the runs that passed' : ''}, median (range)`;
+  return wrap(`${what}: ${measuredSweepText(measured)}`, '  ', width, AFTER_COMMA);
+}
+
+/** Formats call times, such as `call p50/p99/max in ms: get 1.20/3.40/5.60`. */
+function latencyLines(latency: Latencies, what: string, width: number = WIDTH): string[] {
+  const rows = Object.entries(latency).map(
+    ([op, { p50, p99, max }]) => `${op} ${[p50, p99, max].map(shortMs).join('/')}`,
+  );
+  if (rows.length === 0) return [];
+  return wrap(`${what} p50/p99/max in ms: ${rows.join(', ')}`, '  ', width);
+}
+
+/** Warns about RPCs that timed out too early, which otherwise looks like heavy packet loss. */
+function lateLines(calls: number = 0, indent: string, width: number = WIDTH): string[] {
+  if (calls === 0) return [];
+  const text =
+    `warning: ${calls} replies arrived after their RPC had timed out. An RPC uses the ` +
+    "network profile's timeout unless it sets its own, as in { timeoutMs: 500 }";
+  return wrap(text, indent, width).map((line) => pc.yellow(line));
+}
+
+/** Formats ms with about three significant digits: `0.123`, `1.23`, `12.3`, `1234`. */
+export function shortMs(ms: number): string {
+  if (ms < 1) return ms.toFixed(3);
+  return ms.toFixed(ms < 10 ? 2 : ms < 100 ? 1 : 0);
+}
+
+/** Matches the space after a comma, so that the items of a list are not split across lines. */
+export const AFTER_COMMA: RegExp = /(?<=,) /;
+
+/** Returns the stack frames of the code under test, without the simulator's frames. */
+export function stackLines(stack: string): string[] {
+  const frames = stack.split('\n').filter((line) => /^\s+(at|in) /.test(line));
+  const own = frames.filter(
+    (line) =>
+      !/node:internal|(<faultlab>|faultlab\/dist)\/(framework\/)?nodejs\/|\/(sim|scenarios)\//.test(
+        line,
+      ),
+  );
+  return (own.length > 0 ? own : frames).map((line) => pc.dim(`   ${line.trim()}`));
+}
+
+function probeLines({ probes }: SweepSummary, width: number): string[] {
+  if (probes.length === 0) return [];
+  const hit = probes.filter((probe) => probe.status === 'hit').length;
+  const rest = probes
+    .filter((probe) => probe.status !== 'hit' && probe.isOptional !== true)
+    .map(
+      ({ name, status, within }) =>
+        `"${name}" ${status === 'never' ? 'never' : 'not yet'} reached (expected within ` +
+        `${within} seeds)`,
+    );
+  if (hit + rest.length < probes.length) rest.push('these plans need not reach the others');
+  const lines = wrap(
+    `coverage probes: ${[`${hit} of ${probes.length} reached`, ...rest].join('; ')}`,
+    '  ',
+    width,
+  );
+  const isWrong = probes.some((probe) => probe.status === 'never');
+  return isWrong ? lines.map((line) => pc.yellow(line)) : lines;
+}

@@ -1,0 +1,160 @@
+import pc from 'picocolors';
+import {
+  describeFault,
+  type FaultAction,
+  type MessageOverride,
+  profileByName,
+  Trace,
+} from '../../../sim/index.ts';
+import { crashPlaceText } from '../../explain/trace/crash-place.ts';
+import { entryName } from '../../harness/define/premises.ts';
+import { fieldsText } from '../../harness/value-text.ts';
+import type { Plan } from '../../harness/define/plan.ts';
+import type { JobReport } from '../../harness/run/job.ts';
+import type { PlanSize } from '../../harness/shrink/plan-size.ts';
+import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
+import { clean } from './fold.ts';
+import { counted, wrap } from './run.ts';
+import { keptPremises, premisesText } from './smaller-run.ts';
+import { alignColumns } from './table.ts';
+
+/** Maximum number of lines about clients. The plan file has the rest. */
+const MAX_CLIENT_LINES = 20;
+const MAX_SKIPPED_LINES = 6;
+
+/** The width of a sentence, which leaves room for a caller's indentation. */
+const NOTE_WIDTH = 96;
+
+const ROWS: readonly (readonly [noun: string, count: keyof PlanSize])[] = [
+  ['fault', 'faults'],
+  ['message fault', 'overrides'],
+  ['scripted fault', 'scriptedFaults'],
+  ['scripted step', 'scriptedSteps'],
+  ['client', 'clients'],
+  ['operation', 'intents'],
+  ['event', 'events'],
+];
+
+const ALWAYS_LISTED: ReadonlySet<keyof PlanSize> = new Set(['faults', 'overrides', 'events']);
+
+/**
+ * Returns the rows that apply to a plan. A plan does not list the clients and operations that are
+ * fixed in its scenario's code, so a count of 0 would wrongly suggest that the run has none.
+ */
+function sizeRows(size: PlanSize): typeof ROWS {
+  return ROWS.filter(([, count]) => ALWAYS_LISTED.has(count) || (size[count] ?? 0) > 0);
+}
+
+/** Formats the size of a plan in one line, such as `2 faults, 0 message faults, 80 events`. */
+export function sizeText(size: PlanSize): string {
+  return sizeRows(size)
+    .map(([noun, count]) => counted(size[count] ?? 0, noun))
+    .join(', ');
+}
+
+/** Formats the sizes of a plan before and after shrinking, and everything that remains in it. */
+export function shrunkBlock(
+  { plan, before, after, runs }: Shrunk,
+  maxRuns: number,
+  run: PlanRun = {},
+): string {
+  const rows = sizeRows(before).map(([noun, count]) => [
+    `  ${noun}s`,
+    `${before[count]}`,
+    `${after[count] ?? 0}`,
+  ]);
+  const table = [['', 'before', 'after'], ...rows];
+  const [heading = '', ...sizes] = alignColumns(table, { isRight: (column) => column > 0 });
+  const lines = [
+    `Shrunk ${plan.scenario} seed ${plan.seed} in ${counted(runs, 'run')} (limit: ${maxRuns})`,
+    pc.dim(heading),
+    ...sizes,
+    ...planLines(plan, run),
+  ];
+  return lines.join('\n');
+}
+
+/** The facts about a plan's faults that only its run shows. */
+type PlanRun = Partial<Pick<JobReport, 'prolongedFaults' | 'crashEvents' | 'limits' | 'trace'>>;
+
+/** Lists the network profile, the faults and the operations of a shrunk plan. */
+export function planLines(plan: Plan, run: PlanRun = {}): string[] {
+  const mark = (name: string): string => (keptPremises(run).includes(name) ? ' (premise)' : '');
+  const faults = plan.faults.map((action) => realFaultLine(action, plan, run) + mark(action.id));
+  const overrides = plan.overrides.map((one) => overrideLine(one) + mark(entryName(one)));
+  const premises = premisesText(run);
+  const clients = plan.clients.flatMap(clientLines);
+  const hidden = clients.splice(MAX_CLIENT_LINES).length;
+  const skipped = [...(plan.skipped ?? [])];
+  const { length: unlisted } = skipped.splice(MAX_SKIPPED_LINES);
+  if (unlisted > 0) skipped.push(`and ${unlisted} more in plan.json`);
+  return [
+    `  network profile: ${plan.profile}`,
+    ...section('Remaining faults:', faults),
+    ...section('Remaining message faults:', overrides),
+    ...section('Skipped steps:', skipped),
+    ...section('Remaining operations:', clients),
+    ...(hidden > 0 ? [`  and ${hidden} more in plan.json`] : []),
+    ...(premises === undefined ? [] : wrap(premises, '', NOTE_WIDTH)),
+  ];
+}
+
+/** Formats a fault as it happened in a run. */
+function realFaultLine(action: FaultAction, plan: Plan, run: PlanRun): string {
+  const real = run.prolongedFaults?.find(({ id }) => id === action.id);
+  const line = crashPointLine(action, plan, run) ?? faultLine({ ...action, ...real }, plan);
+  if (real === undefined) return line;
+  const end = real.untilMs === undefined ? 'the failure' : 'then';
+  return `${line}, kept until ${end} by keepHealthy`;
+}
+
+/** Formats a crash point as the crash that it has caused. Undefined if the trace has none. */
+function crashPointLine(
+  action: FaultAction,
+  plan: Plan,
+  { crashEvents, trace }: PlanRun,
+): string | undefined {
+  if (action.kind !== 'crash-point' || trace === undefined) return undefined;
+  const { id, point } = action;
+  const { records } = Trace.from(trace);
+  const crash = records.find(
+    ({ kind, event }) => kind === 'crash' && event === crashEvents?.get(id),
+  );
+  if (crash?.node === undefined) return undefined;
+  const { node, event, timeUs } = crash;
+  const restart = records.find(
+    (one) => one.kind === 'restart' && one.node === node && one.event > event,
+  );
+  const times = { atMs: timeUs / 1000, untilMs: restart && restart.timeUs / 1000 };
+  const place = point === undefined ? crashPlaceText(records, crash) : `at "${point}"`;
+  return `${faultLine({ id, kind: 'crash', node, ...times }, plan)} ${place}`;
+}
+
+/** Formats a fault, for example `crash1  405-509 ms  crash server`. */
+export function faultLine(action: FaultAction, { profile }: Plan): string {
+  const { id, atMs, untilMs } = action;
+  const time = untilMs === undefined ? `from ${atMs}` : `${atMs}-${untilMs}`;
+  const down = action.kind === 'crash-point' ? `, for ${action.downMs} ms` : '';
+  const { style } = profileByName(profile);
+  return `${id.padEnd(12)}  ${time} ms  ${describeFault(action, style)}${down}`;
+}
+
+function clientLines({ id, settings, intents }: Plan['clients'][number]): string[] {
+  const texts = intents.map((intent) => fieldsText(intent));
+  if (Object.keys(settings).length > 0) texts.unshift(`(settings: ${fieldsText(settings)})`);
+  return texts.map((text) => `${id.padEnd(12)}  ${text}`);
+}
+
+/** Formats a message override, for example `put #3 from c0 to server is dropped`. */
+export function overrideLine({ link, type, n, fate }: MessageOverride): string {
+  const { delayUs, and } = typeof fate === 'string' ? { delayUs: undefined, and: fate } : fate;
+  const laterUs = typeof fate === 'object' && and === 'duplicate' ? fate.copyLaterUs : undefined;
+  const outcome = and === 'drop' ? 'is dropped' : and === 'duplicate' ? 'arrives twice' : 'arrives';
+  const delay = delayUs === undefined ? '' : ` after ${delayUs / 1000} ms`;
+  const timing = laterUs === undefined ? delay : `, ${laterUs / 1000} ms apart`;
+  return `${type} #${n} from ${link.replace('>', ' to ')} ${outcome}${timing}`;
+}
+
+function section(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [pc.dim(title), ...lines.map((line) => `  ${clean(line)}`)];
+}

@@ -1,0 +1,131 @@
+/** Says where the message that an event handles came from, and where a later reply to it did. */
+import { Excerpts, type CitedStep } from '../../explain/code/excerpts.ts';
+import { DependencyGraph } from '../../explain/code/graph.ts';
+import { originIn } from '../../explain/code/judged-result.ts';
+import { wholePast } from '../../explain/questions/whole-past.ts';
+import { Exchanges } from '../../explain/timeline/exchanges.ts';
+import { messageName } from '../../explain/trace/event-words.ts';
+import { isArrival, Messages, REPLY } from '../../explain/trace/messages.ts';
+import type { Excerpt } from '../../harness/record/explanation.ts';
+import type { Recording } from '../../harness/record/recording.ts';
+import type { Job } from '../../harness/run/job.ts';
+import { captureValue } from '../../harness/value-text.ts';
+import type { Trace, TraceRecord } from '../../../sim/index.ts';
+
+interface MessageOrigin {
+  /** A sentence that names the event in which the message was sent. */
+  readonly text: string;
+  /** Undefined if no recorded statement is known to have built the message. */
+  readonly excerpt: Excerpt | undefined;
+}
+
+/** A message may have been built this many events before it was sent. */
+const LEAD_EVENTS = 500;
+
+const EARLIER_MAX = 2;
+
+/** Returns what a replay must record to show some events, with the origins of their messages. */
+export function recordingOfEvents(
+  trace: Trace,
+  [first, last]: readonly [number, number],
+): Pick<Job, 'recordsFrom' | 'recordsEvents' | 'recordsSends'> {
+  const events = [first, last, ...sendsAround(trace, first).map(({ event }) => event)];
+  const recordsFrom = Math.min(...events) - LEAD_EVENTS;
+  return { recordsFrom, recordsEvents: [recordsFrom, Math.max(...events)], recordsSends: true };
+}
+
+export function messageOrigins(trace: Trace, recording: Recording, event: number): MessageOrigin[] {
+  const sends = sendsAround(trace, event);
+  if (sends.length === 0) return [];
+  const graph = new DependencyGraph(trace, recording, Math.max(event, sends.at(-1)!.event));
+  const excerpts = new Excerpts(graph);
+  return sends.map((send) => {
+    const isReply = send.label.endsWith(REPLY);
+    const builder = isReply ? replyBuilder(graph, send) : requestBuilder(graph, send);
+    const cited =
+      builder ??
+      (send.event < event
+        ? (fieldWriter(graph, send, event) ?? lastBefore(graph, send))
+        : undefined);
+    const name = isReply ? 'the reply' : messageName(send.label);
+    return {
+      text: `${send.from} sent ${name} to ${send.to} in event ${send.event}.`,
+      excerpt: cited && excerpts.of(cited),
+    };
+  });
+}
+
+/** Returns the last events with code in which a node has done the work that an event continues. */
+export function earlierWork(trace: Trace, { events }: Recording, event: number): number[] {
+  const past = wholePast(trace);
+  const first = new Exchanges(past).causeOf(event)?.event ?? event;
+  const causes = new Set<number>();
+  for (let at = event; at > first; causes.add(at)) at = past.events.get(at)!.cause;
+  const withCode = events.map((one) => one.event).filter((one) => causes.has(one));
+  return [...new Set(withCode)].slice(-EARLIER_MAX);
+}
+
+/** Returns the sends of the message that led to an event, and of a reply in a later event. */
+function sendsAround(trace: Trace, event: number): TraceRecord[] {
+  const exchanges = new Exchanges(wholePast(trace));
+  const arrival = exchanges.causeOf(event);
+  if (arrival === undefined || !isArrival(arrival)) return [];
+  const reply = exchanges.of(arrival)?.reply;
+  const sends = [
+    new Messages(trace).sending(arrival),
+    (reply?.event ?? 0) > event ? reply : undefined,
+  ];
+  return sends.filter((send) => send !== undefined);
+}
+
+/** One event can send equal replies to several requests, so the request's own calls come first. */
+function replyBuilder(
+  graph: DependencyGraph,
+  { event, replyTo, payload }: TraceRecord,
+): CitedStep | undefined {
+  const steps = graph.stepsOf(graph.index.at(event));
+  const own = steps.filter(({ parent }) => graph.step(parent)?.event.record.event === replyTo);
+  return originIn(graph, own.length > 0 ? own : steps, payload, 'reply');
+}
+
+/** Follows the content of a request from the call that has sent it back to its first statement. */
+function requestBuilder(graph: DependencyGraph, send: TraceRecord): CitedStep | undefined {
+  const isSame = ({
+    event,
+    to,
+    label,
+    n,
+  }: Pick<TraceRecord, 'event' | 'to' | 'label' | 'n'>): boolean =>
+    event === send.event && to === send.to && label === send.label && n === send.n;
+  const call = graph.step(graph.recording.sends?.find(isSame)?.step);
+  if (call === undefined) return undefined;
+  const { text } = captureValue(send.payload);
+  for (let step = call; ;) {
+    const copied = step.reads.find(({ value }) => value === text);
+    const source = copied && graph.sourceOf(step, copied);
+    if (source === undefined || source.order >= step.order || source.event.node !== send.from)
+      return { step, remark: step === call ? 'sends the message' : 'builds the message' };
+    step = source;
+  }
+}
+
+/** Returns the sender's statement that has set the first value which an event reads from it. */
+function fieldWriter(
+  graph: DependencyGraph,
+  { from }: TraceRecord,
+  event: number,
+): CitedStep | undefined {
+  const step = graph
+    .stepsOf(graph.index.at(event))
+    .flatMap((reader) => reader.reads.map((read) => graph.sourceOf(reader, read)))
+    .find((source) => source?.event.node === from);
+  return step && { step, remark: 'sets a value in the message' };
+}
+
+/** A library may send a message in an event of its own, in which no recorded code runs. */
+function lastBefore(graph: DependencyGraph, { event, from }: TraceRecord): CitedStep | undefined {
+  const sent = graph.index.at(event);
+  const step = sent && graph.stepsOf(sent).length === 0 ? graph.triggerOf(sent) : undefined;
+  if (step === undefined || step.event.node !== from) return undefined;
+  return { step, remark: 'the last statement that led to the message' };
+}

@@ -1,0 +1,52 @@
+import type { JobReport } from '../../harness/run/job.ts';
+import type { FaultAction } from '../../../sim/index.ts';
+import { isConcrete, targetsOf } from '../../../sim/faults/target.ts';
+
+/** Maximum number of fault IDs to print. */
+const MAX_IDS = 8;
+
+/** Returns warnings about the overrides and faults of a plan that had no effect. */
+export function unmatchedTexts({
+  plan,
+  result,
+  unmatchedOverrides,
+  idleFaults,
+}: Pick<JobReport, 'plan' | 'result' | 'unmatchedOverrides' | 'idleFaults'>): string[] {
+  const texts: string[] = [];
+  if (unmatchedOverrides > 0) {
+    const total = plan?.overrides.length ?? unmatchedOverrides;
+    // Shrinking that stopped early can leave overrides that match nothing.
+    texts.push(`${unmatchedOverrides} of ${total} message faults matched no message`);
+  }
+  const count = idleFaults.length;
+  if (count > 0) {
+    const faults = plan?.faults ?? [];
+    const named = idleFaults.slice(0, MAX_IDS).map((id) => {
+      const why = reason(
+        faults.find((action) => action.id === id),
+        result.simMs,
+      );
+      return why === undefined ? id : `${id} (${why})`;
+    });
+    const more = count > MAX_IDS ? ` and ${count - MAX_IDS} more` : '';
+    const which = `${named.join(', ')}${more}`;
+    // The plan does not say how many faults the scenario's script has injected.
+    const isPlanned = idleFaults.every((id) => faults.some((action) => action.id === id));
+    const share = isPlanned ? `${count} of ${faults.length} faults` : `${count} of the faults`;
+    // Only state the fact. It does not prove that the code has changed, because the same faults may
+    // have had no effect in the recorded run either.
+    texts.push(`${share} had no effect: ${which}`);
+  }
+  return texts;
+}
+
+/** Returns the likely reason why a fault had no effect, if its fields suggest one. */
+function reason(action: FaultAction | undefined, endMs: number): string | undefined {
+  if (action === undefined) return undefined;
+  if (action.atMs >= endMs)
+    return `it was planned for ${action.atMs} ms, but the run ended at ${Math.round(endMs)} ms`;
+  if (targetsOf(action).some(({ target }) => isConcrete(target) && target.length === 0))
+    return `no node had that role at ${action.atMs} ms`;
+  if (!('types' in action) || action.types === undefined) return undefined;
+  return `no message had the type ${action.types.join(' or ')}`;
+}

@@ -1,0 +1,267 @@
+/** Saves the trace of a failed run of the course's tests, and reads it for `view` and `replay`. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { z } from 'zod';
+import { pairRepliesByNumber } from '../../../framework/explain/trace/earlier-replies.ts';
+import type { SeedOutcome } from '../../../framework/go/course/node-test-runner.ts';
+import type { CourseTest } from '../../../framework/go/course/node-test-suite.ts';
+import type { TracedRun } from '../../../framework/go/course/trace/node-trace-run.ts';
+import type { View } from '../../../framework/harness/define/view.ts';
+import type { Recording } from '../../../framework/harness/record/recording.ts';
+import { parseJson, validate } from '../../../framework/harness/files/json-file.ts';
+import { readText } from '../../../framework/harness/files/node-read-text.ts';
+import { parseTrace } from '../../../framework/harness/files/trace-file.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import type { JobReport } from '../../../framework/harness/run/job.ts';
+import { withKinds } from './earlier-recording.ts';
+import { LOG_FILE } from './log-file.ts';
+import { RAFT_NAMES } from '../../../raft/rpc-names.ts';
+import { writeExport } from '../../../framework/report/store/node-export-file.ts';
+import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
+import { prepareFolder, writeTrace } from '../../../framework/report/store/node-output-folder.ts';
+import { Trace } from '../../../sim/index.ts';
+import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+
+/** A saved run of one of the course's tests, in the form of a run of the simulator. */
+export interface SavedTestRun {
+  readonly report: JobReport;
+  loadViews(): Promise<readonly View[]>;
+  readonly remarks: readonly string[];
+}
+
+/** The file that holds everything but the trace. It marks a folder as that of a course test. */
+const TEST_FILE = 'test.json';
+
+/** The file with the recorded code. Runs that were saved before version 0.5.0 have none. */
+const RECORDING_FILE = 'recording.json';
+
+/** The subfolder in which versions up to 0.10.0 saved a second trace with the log. */
+const LOG_FOLDER = 'log';
+
+const count = z.int().min(0);
+const testFile = z.object({
+  format: z.literal(1),
+  /** The folder of the test's package. */
+  folder: z.string(),
+  test: z.string(),
+  seed: z.string(),
+  check: z.string(),
+  reason: z.string(),
+  /** The event that first broke an invariant or linearizability, or else the last event. */
+  event: count,
+  class: z.enum(['liveness', 'performance']).optional(),
+  /** True if the solution has panicked or exited. */
+  isCrash: z.boolean().optional(),
+  subject: z
+    .record(
+      z.string(),
+      z.union([z.string(), z.number(), z.array(z.union([z.string(), z.number()])).readonly()]),
+    )
+    .optional(),
+  advice: z.array(z.object({ check: z.string(), message: z.string(), timeUs: count })).optional(),
+  simMs: count,
+  digest: z.string(),
+  repro: z.string(),
+  remarks: z.array(z.string()),
+  revealed: z.array(
+    z.object({
+      event: count,
+      timeUs: count,
+      view: z.string(),
+      node: z.string(),
+      change: z.unknown(),
+    }),
+  ),
+});
+
+const recordingFile = z.object({
+  files: z.array(z.object({ path: z.string(), text: z.string() })),
+  sites: z.array(
+    z.looseObject({
+      kind: z.string(),
+      file: count,
+      line: count,
+      within: z.string(),
+      text: z.string(),
+    }),
+  ),
+  events: z.array(z.looseObject({ event: count, steps: z.custom(Array.isArray) })),
+});
+
+/** The inputs of {@link saveTrace}. */
+interface TracedFailure {
+  readonly test: CourseTest;
+  readonly outcome: SeedOutcome;
+  readonly traced: TracedRun;
+  readonly reason: string;
+  readonly repro: string;
+}
+
+/** Saves a traced run, and returns it in the form of a run of the simulator. */
+export function saveTrace(
+  folder: string,
+  failure: TracedFailure,
+): Pick<JobReport, 'result' | 'trace' | 'focus'> & { readonly isSaved: boolean } {
+  const { test, outcome, traced, reason, repro } = failure;
+  const { trace, revealed, remarks, facts, recording } = traced;
+  const { seed, digest = '' } = outcome;
+  const last = trace.length === 0 ? undefined : trace.at(trace.length - 1);
+  const content: z.output<typeof testFile> = {
+    format: 1,
+    folder: test.folder,
+    test: test.name,
+    seed,
+    check: facts.broken?.rule ?? "the course's test passes",
+    reason,
+    event: facts.event ?? last?.event ?? 0,
+    class: facts.class,
+    isCrash: facts.isCrash,
+    subject: facts.subject,
+    advice: [...traced.advice],
+    simMs: outcome.virtualMs ?? Math.ceil((last?.timeUs ?? 0) / 1000),
+    digest,
+    repro,
+    remarks: [...remarks],
+    revealed: [...revealed],
+  };
+  const isSaved = trySaving(folder, () => {
+    prepareFolder(folder);
+    writeTrace(folder, { scenario: test.name, seed }, trace);
+    writeExport(path.join(folder, RECORDING_FILE), recordingText(recording));
+    writeExport(path.join(folder, TEST_FILE), [JSON.stringify(content)]);
+  });
+  const focus = focusOf(test.folder);
+  return { result: resultOf(content, trace), trace: trace.toColumns(), focus, isSaved };
+}
+
+/**
+ * Reads a folder that {@link saveTrace} has written. Returns undefined for any other argument.
+ * @throws FileError if the files are damaged
+ * @throws UsageError if an option asks for another run, or the failure has no trace
+ */
+export function savedTestRun(folder: string, options: object): SavedTestRun | undefined {
+  const logFolder = path.join(folder, LOG_FOLDER);
+  if ('log' in options && existsSync(path.join(logFolder, TEST_FILE)))
+    return savedTestRun(logFolder, options);
+  const [file, traceFile] = [path.join(folder, TEST_FILE), path.join(folder, 'trace.ndjson')];
+  if (!existsSync(file)) {
+    if (!existsSync(path.join(folder, 'output.txt'))) return undefined;
+    throw new UsageError(
+      `${folder} has no trace. The test's output is in its file output.txt. If the test ` +
+        'failed like an earlier one, run its "Repeat" command to trace it.',
+    );
+  }
+  rejectChanges(options);
+  const saved = validate(testFile, parseJson(readText(file), file), file);
+  const trace = new Trace();
+  const { records } = parseTrace(readText(traceFile), traceFile);
+  for (const record of pairRepliesByNumber(records)) trace.record(record);
+  const report: JobReport = {
+    plan: undefined,
+    result: resultOf(saved, trace),
+    trace: trace.toColumns(),
+    recording: readRecording(path.join(folder, RECORDING_FILE)),
+    focus: focusOf(saved.folder),
+    picture: { revealed: saved.revealed, checked: [] },
+    unmatchedOverrides: 0,
+    idleFaults: [],
+    history: [],
+    fates: [],
+    outputs: [],
+    spans: [],
+  };
+  return {
+    report,
+    loadViews: async () =>
+      (await viewsOf(saved.folder)).map((view) => withFittingLabels(view, trace)),
+    remarks: saved.remarks,
+  };
+}
+
+/**
+ * Returns the file with the whole log of a saved test, or undefined if there is none.
+ * @throws UsageError if an option asks for another run
+ */
+export function savedLogFile(folder: string, options: object): string | undefined {
+  const file = path.join(folder, LOG_FILE);
+  if (!existsSync(file) || !existsSync(path.join(folder, 'output.txt'))) return undefined;
+  rejectChanges(options);
+  return file;
+}
+
+function rejectChanges(options: object): void {
+  const given = (['seed', 'impl', 'set', 'faults'] as const).find((name) => name in options);
+  if (given !== undefined) {
+    throw new UsageError(`--${given} cannot change a saved run of the course's tests`);
+  }
+}
+
+/** Returns JSON with one line per event, because `readText` limits the length of a line. */
+function* recordingText({ events, ...rest }: Recording): Iterable<string> {
+  yield `${JSON.stringify({ hasKinds: true, ...rest }).slice(0, -1)},"events":[\n`;
+  for (const [i, event] of events.entries())
+    yield `${i === 0 ? '' : ',\n'}${JSON.stringify(event)}`;
+  yield ']}';
+}
+
+function readRecording(file: string): Recording | undefined {
+  if (!existsSync(file)) return undefined;
+  const recording = parseJson(readText(file), file);
+  validate(recordingFile, recording, file);
+  const { hasKinds, ...stored } = recording as Recording & { readonly hasKinds?: boolean };
+  return hasKinds === true ? stored : withKinds(stored);
+}
+
+function resultOf(saved: z.output<typeof testFile>, trace: Trace): RunResult {
+  const { test: scenario, seed, check, reason, event, simMs, digest, repro } = saved;
+  const { records } = trace;
+  const calls = records.filter(({ kind, label }) => kind === 'send' && !label.endsWith('.reply'));
+  return {
+    format: 1,
+    ...{ scenario, seed, check, reason, event, simMs, digest, repro },
+    ...{ class: saved.class, subject: saved.subject, advice: saved.advice },
+    verdict: saved.isCrash === true ? 'crash' : 'violation',
+    expected: 'pass',
+    events: records.at(-1)?.event ?? 0,
+    messages: calls.length,
+    calls: calls.length,
+    ...{ wallMs: 0, operations: 0, bytes: 0, latency: {}, activity: {}, probes: {} },
+  };
+}
+
+/** The timeline of a service leaves out the Raft below it. Part 4A has no other layer to show. */
+function focusOf(folder: string): JobReport['focus'] {
+  return /^(raft|mr$|kvraft1\/rsm)/.test(folder)
+    ? {}
+    : { lowerLayerNames: RAFT_NAMES, relatedFields: ['shard'] };
+}
+
+/** Returns Raft's views. Its cluster diagram shows only one group, and no clients. */
+async function viewsOf(folder: string): Promise<readonly View[]> {
+  if (folder.startsWith('kvsrv') || folder === 'mr') return [];
+  const { views = [] } = (await import('../../../scenarios/lab3-raft/pack.ts')).lab3;
+  return folder.startsWith('raft') ? views : views.filter(({ kind }) => kind !== 'cluster');
+}
+
+/** The fields of the paper that the label of each type of message needs. */
+const LABELLED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  'RequestVote.reply': ['voteGranted'],
+  AppendEntries: ['prevLogIndex', 'entries'],
+  'AppendEntries.reply': ['success'],
+  InstallSnapshot: ['lastIncludedIndex'],
+};
+
+/** Removes the labels and the count of votes that would be wrong, because a field is unknown. */
+function withFittingLabels(view: View, trace: Trace): View {
+  const fits = (type: string): boolean => {
+    const sent = trace.records.find(({ kind, label }) => kind === 'send' && label === type);
+    const fields = sent === undefined ? [] : (LABELLED_FIELDS[type] ?? []);
+    return fields.every((field) => Object.hasOwn(sent!.payload ?? {}, field));
+  };
+  if (view.kind === 'cluster' && !fits('RequestVote.reply')) {
+    return { ...view, panels: view.panels?.filter(({ kind }) => kind !== 'quorum') ?? [] };
+  }
+  if (view.kind !== 'messages') return view;
+  const words = Object.entries(view.words).filter(([type]) => fits(type));
+  return { ...view, words: Object.fromEntries(words) };
+}

@@ -1,0 +1,306 @@
+import { CheckTable } from '../../framework/harness/define/check-table.ts';
+import {
+  appliesTo,
+  type Hint,
+  type HintedRun,
+  type Pack,
+} from '../../framework/harness/define/pack.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { seedCount, type SeedRange } from '../../framework/harness/define/seed-range.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { storedCheckName, PREMISE } from '../../framework/harness/judge/stored-check-names.ts';
+import { ofLab, suiteOf } from './suite.ts';
+import { worldHints } from './world-hints.ts';
+
+/** A limit on a unit's points in percent, and its reason as a clause that can follow "because". */
+export interface ScoreCap {
+  readonly score: number;
+  readonly reason: string;
+}
+
+/** A test that is part of a grade. */
+export interface GradedTest {
+  /** The name of the course test, or of the scenario followed by its settings. */
+  readonly name: string;
+  readonly scenario: string;
+  /** The lab number. Undefined for systems that are not labs. */
+  readonly lab?: number | undefined;
+  /** The lab part, such as `3C`, or the name of the system. */
+  readonly part: string;
+  /** The lab component, such as `lock`, or the system whose code the test grades. */
+  readonly component: string;
+  readonly isOfficial: boolean;
+  /** Set for a test from the course's Go files. It is `race` if it runs with the race detector. */
+  readonly goTest?: 'plain' | 'race' | undefined;
+  /**
+   * The checks of an extra scenario that cost no points, because only the course's rules bind the
+   * solution: those in {@link Scenario.observers}, or all of them. Default: every check counts.
+   */
+  readonly unscored?: 'observers' | 'all' | undefined;
+  /** See {@link Scenario.isBaseline}. */
+  readonly isBaseline?: boolean | undefined;
+  /** A limit on the points of the test's unit that is known before any test runs. */
+  readonly cap?: ScoreCap | undefined;
+  readonly set: readonly string[];
+  readonly schedule?: string | undefined;
+  /** `auto` if each seed is a search that adds faults to the scenario's own. */
+  readonly faults?: 'auto' | undefined;
+  readonly weight: number;
+  /** True if more seeds keep finding new bugs, so that `grade --duration` gives it more time. */
+  readonly isChaos?: boolean | undefined;
+  /** The names of the test's checks that depend on events that the solution reports. */
+  readonly eventChecks?: readonly string[] | undefined;
+  /** The optional exports that the test's part needs and the solution lacks. It then cannot run. */
+  readonly missingExports?: readonly string[] | undefined;
+  /** True if the test counts toward the score even if the solution lacks its part. */
+  readonly isRequired?: boolean | undefined;
+  /** Why the test can earn no points, as a clause that can follow "because". */
+  readonly unearned?: string | undefined;
+  /** Why one of the files that the test needs cannot be loaded. The test then fails unrun. */
+  readonly loadError?: string | undefined;
+}
+
+/** The introductory lab. The course has no tests for it, and it never changes another's score. */
+export const OPTIONAL_LAB = 0;
+
+/**
+ * Returns the labs and systems that a solution implements, given the names of its exports. An
+ * export such as `makeRaft` selects only the first lab that uses it, although later labs build on
+ * it too. {@link OPTIONAL_LAB} is selected only if the solution implements nothing else.
+ */
+export function labsOf(packs: readonly Pack[], exported: readonly string[]): readonly string[] {
+  const labs = exported.flatMap((layer) => {
+    const first = packs.find((pack) => pack.scenarios.some((one) => has(one, [layer])));
+    if (first?.lab !== undefined) return [String(first.lab)];
+    return packs.filter(({ contracts = {} }) => layer in contracts).map(({ name }) => name);
+  });
+  const names = [...new Set(labs)].toSorted();
+  return names.length > 1 ? names.filter((name) => name !== String(OPTIONAL_LAB)) : names;
+}
+
+/** The share of the seeds for each of {@link Pack.longTests}. */
+const LONG_TEST_WEIGHT = 0.2;
+
+/**
+ * Returns the tests that a solution must pass. For each lab, these are the course's tests that use
+ * one of its layers, in order, followed by Faultlab's extra scenarios.
+ * @param labs labs (`3`), lab parts (`3C`) or system names
+ */
+export function gradedTests(
+  packs: readonly Pack[],
+  labs: readonly string[],
+  exported: readonly string[],
+): readonly GradedTest[] {
+  return packs.flatMap((pack) => {
+    const { lab, scenarios, beyond = [], longTests = [] } = pack;
+    if (lab === undefined) return labs.includes(pack.name) ? systemTests(pack, exported) : [];
+    const tests = suiteOf([pack]);
+    const official = new Set(labs.flatMap((name) => ofLab(tests, name)));
+    const taken = scenarios.filter((scenario) => has(scenario, exported));
+    const isMeant = (part: string): boolean =>
+      labs.some((name) => name === String(lab) || name.toUpperCase() === part);
+    return [
+      ...[...official]
+        .filter(({ scenario }) => taken.includes(scenario))
+        .map(({ test, scenario, part }) => {
+          const fixed = {
+            component: componentOf(scenario.name),
+            isOfficial: true,
+            set: [],
+            weight: longTests.includes(test) ? LONG_TEST_WEIGHT : 1,
+          };
+          return { name: test, scenario: scenario.name, lab, part, ...fixed };
+        }),
+      ...beyond
+        .filter(({ scenario, part }) => isMeant(part) && taken.some((s) => s.name === scenario))
+        .map(({ scenario, part, set = [], schedule, weight = 1 }) => {
+          const name = [scenario, ...set, ...(schedule === undefined ? [] : [schedule])].join(' ');
+          const { isChaos } = taken.find((one) => one.name === scenario)!;
+          const place = { lab, part, component: componentOf(scenario) };
+          return { name, scenario, ...place, isOfficial: false, set, schedule, weight, isChaos };
+        }),
+    ];
+  });
+}
+
+/** Returns the lab component that a scenario grades; see `LabComponent.name`. */
+function componentOf(scenario: string): string {
+  return scenario.split('/')[0]!;
+}
+
+/**
+ * A scenario of a system is graded with this many times as many seeds as a course test, because its
+ * runs differ much more from seed to seed. That is not true of the baseline, which has no faults.
+ */
+const SYSTEM_WEIGHT = 4;
+
+/** Returns the tests for a system that is not a lab: its graded scenarios that should pass. */
+function systemTests(pack: Pack, exported: readonly string[]): GradedTest[] {
+  const { name: system, scenarios, requiredParts = [] } = pack;
+  const tests = scenarios
+    .filter(({ expect, isGraded = true }) => expect === 'pass' && isGraded)
+    .filter((scenario) => has(scenario, exported))
+    .flatMap((scenario) => {
+      const { name, contract, part, isChaos, isBaseline, seedFactor = 1 } = scenario;
+      const weight =
+        seedFactor * (contract === undefined || isBaseline === true ? 1 : SYSTEM_WEIGHT);
+      const missing = contract?.optional?.filter((layer) => !exported.includes(layer)) ?? [];
+      const test: GradedTest = {
+        name,
+        scenario: name,
+        part: part === undefined ? system : `${system} ${part}`,
+        component: system,
+        isOfficial: false,
+        set: [],
+        weight,
+        isChaos,
+        eventChecks: CheckTable.of(scenario).namesWith('event'),
+        ...(isBaseline && { isBaseline }),
+        ...(missing.length > 0 && { missingExports: missing }),
+        ...(requiredParts.includes(part ?? '') && { isRequired: true }),
+      };
+      return scenario.isSearched === true ? withSearch(test) : [test];
+    });
+  const parts = [...new Set([system, ...tests.map(({ part }) => part)])];
+  return tests.toSorted((a, b) => parts.indexOf(a.part) - parts.indexOf(b.part));
+}
+
+/** Replaces most of a test's seeds with a search, of which one seed takes about 95 runs. */
+function withSearch(test: GradedTest): GradedTest[] {
+  const search = {
+    name: `${test.name} search`,
+    faults: 'auto',
+    weight: 0.1,
+    isChaos: true,
+  } as const;
+  return [
+    { ...test, weight: test.weight / 4 },
+    { ...test, ...search },
+  ];
+}
+
+/**
+ * Returns the layers that a solution can export for the given labs, lab parts or systems. An empty
+ * list selects all labs.
+ */
+export function layersOf(packs: readonly Pack[], labs: readonly string[]): readonly string[] {
+  const tests = suiteOf(packs);
+  const chosen =
+    labs.length === 0
+      ? tests.map(({ scenario }) => scenario)
+      : labs.flatMap((lab) => [
+          ...ofLab(tests, lab).map(({ scenario }) => scenario),
+          ...packs.filter(({ name }) => name === lab).flatMap(({ scenarios }) => scenarios),
+        ]);
+  const hasOptional = labs.length === 0 || labs.some((lab) => parseInt(lab) === OPTIONAL_LAB);
+  const optional = packs.flatMap(({ lab, scenarios }) =>
+    hasOptional && lab === OPTIONAL_LAB ? scenarios : [],
+  );
+  return [...new Set([...chosen, ...optional].flatMap(({ layers }) => Object.keys(layers)))];
+}
+
+/** Returns the exports by which a solution of any system of the packs can be recognized. */
+function systemExports(packs: readonly Pack[]): readonly string[] {
+  return packs.flatMap(({ lab, contracts = {} }) =>
+    lab === undefined ? Object.keys(contracts) : [],
+  );
+}
+
+/**
+ * Returns the hint for a check that failed in a test of `lab`, or undefined if there is none.
+ * @param run details of the failed run, which can select a more specific hint
+ */
+export function hintOn(
+  packs: readonly Pack[],
+  lab: number | undefined,
+  name: string,
+  run: HintedRun = { scenario: '', activity: {} },
+): Hint | undefined {
+  const { stack = '' } = run;
+  const check = storedCheckName(name.startsWith(PREMISE) ? name.slice(PREMISE.length) : name);
+  const own = packs.filter((pack) =>
+    lab === undefined ? pack.scenarios.some((one) => one.name === run.scenario) : pack.lab === lab,
+  );
+  // Include the hints of earlier labs, because later labs build on them and run their checks.
+  const others = packs.filter((pack) => pack.lab !== undefined && pack.lab < (lab ?? 0));
+  const all = [...[...own, ...others].flatMap(({ hints = [] }) => hints), ...worldHints];
+  const isIn = (method: string): boolean => new RegExp(`[ .]${method} \\(`).test(stack);
+  return (
+    all.find(({ thrownIn = [] }) => thrownIn.some(isIn)) ??
+    all.find((hint) => hint.checks.map(storedCheckName).includes(check) && appliesTo(hint, run))
+  );
+}
+
+/**
+ * Returns the exports that mark a file in a folder as part of a solution.
+ * @param labs labs, lab parts or systems. Default: all of them
+ */
+export function solutionExports(packs: readonly Pack[], labs: readonly string[] = []): string[] {
+  const all = new Set([...layersOf(packs, []), ...systemExports(packs)]);
+  if (labs.length === 0) return [...all];
+  const layers = layersOf(packs, labs);
+  return layers.some((name) => all.has(name))
+    ? layers.filter((name) => all.has(name))
+    : [...layers];
+}
+
+export function packWithScenario(packs: readonly Pack[], scenario: string): Pack | undefined {
+  return packs.find(({ scenarios }) => scenarios.some(({ name }) => name === scenario));
+}
+
+export function scenarioNamed(packs: readonly Pack[], name: string): Scenario | undefined {
+  return packWithScenario(packs, name)?.scenarios.find((one) => one.name === name);
+}
+
+/** Returns the hint for a failed run, from the lab or system that its scenario belongs to. */
+export function hintForRun(packs: readonly Pack[], result: RunResult): Hint | undefined {
+  const { lab } = packWithScenario(packs, result.scenario) ?? {};
+  return hintOn(packs, lab, result.check ?? result.verdict, result);
+}
+
+/** Matches a question that presupposes a crash. */
+const ABOUT_CRASH = /\b(crash|restart)/i;
+
+/**
+ * Returns the hint for a failed run as reports print it. A hint is shared by several checks, so it
+ * is left out if it is about a later part of the lab than the test and the broken rule.
+ * @param part the lab part of the failed test
+ */
+export function hintToShow(
+  packs: readonly Pack[],
+  result: RunResult,
+  part: string,
+): Hint | undefined {
+  const hint = hintForRun(packs, result);
+  if (hint === undefined) return undefined;
+  const isLater = [part, result.rule?.part ?? ''].every((own) => (hint.part ?? '') > own);
+  if (isLater && hint.isEssential !== true) return undefined;
+  if (result.activity['crashes'] !== 0) return hint;
+  return { ...hint, questions: hint.questions.filter((one) => !ABOUT_CRASH.test(one)) };
+}
+
+/** Returns the names of a scenario's layers. Empty if no pack has the scenario. */
+export function scenarioLayers(packs: readonly Pack[], scenario: string): string[] {
+  return Object.keys(scenarioNamed(packs, scenario)?.layers ?? {});
+}
+
+/** Returns true if the scenario uses one of the named layers. */
+function has({ layers }: Scenario, names: readonly string[]): boolean {
+  return names.some((name) => name in layers);
+}
+
+/**
+ * Returns the name of the system whose scenarios have this prefix, such as `two-phase-commit` for
+ * `2pc`. Returns any other name unchanged.
+ */
+export function systemNamed(packs: readonly Pack[], name: string): string {
+  const owner = packs.find(
+    ({ lab, scenarios }) => lab === undefined && scenarios[0]?.name.startsWith(`${name}/`),
+  );
+  return owner?.name ?? name;
+}
+
+/** Returns the seeds of a test, which are a multiple of those in `range`. */
+export function weighted(range: SeedRange, { weight }: GradedTest): SeedRange {
+  return { ...range, last: range.first + Math.ceil(seedCount(range) * weight) - 1 };
+}

@@ -1,0 +1,14 @@
+import type { CourseStep } from '../course-progress.ts';
+import { placeIn, unwrittenPart } from '../outcome.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
+
+/** Says in one sentence what is missing for a test of a part that the student has not finished. */
+export function toDoText({ test, stub }: CourseStep, result: RunResult): string {
+  if (unwrittenPart(result) !== undefined) {
+    const place = placeIn(result.stack)?.replace(/:\d+$/, '');
+    const code = place === undefined ? 'code that' : `the code at ${place}, which`;
+    return `${test.name} needs ${code} is not written yet.`;
+  }
+  const place = `${stub!.file}:${stub!.line}`;
+  return `${test.name} does not pass yet. Write or remove the function at ${place}.`;
+}

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { defineScenario } from '../../framework/harness/define/scenario.ts';
+import type { TargetInfo } from '../../framework/harness/run/job.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { runPlan } from '../../framework/harness/run/run-plan.ts';
+import { onlySeed, runTest, type TestHost } from './run-test.ts';
+
+test.each(['violation', 'crash'] as const)(
+  "an official test passes if its %s does not occur by the course's rules",
+  async (verdict) => {
+    const idle = defineScenario({ name: 'idle', description: 'a test', setup() {} });
+    const { result } = await runPlan(idle, makePlan(idle, '1'), { host: nodeHost() });
+    const failed = { ...result, verdict, signature: 'too strict' };
+    const host: TestHost = {
+      open: async (_, options) => ({
+        options,
+        info: {} as TargetInfo,
+        run: async () => undefined,
+        async *results() {
+          yield options.set?.includes('rules=course') === true ? result : failed;
+        },
+      }),
+    };
+    const spec = { scenario: 'idle', options: {}, workers: 1, isOfficial: true, onResult() {} };
+
+    expect(await runTest(host, { ...spec, ...onlySeed('1') })).toMatchObject({
+      results: [{ verdict: 'pass' }],
+      stricter: { results: [{ verdict }] },
+    });
+  },
+);

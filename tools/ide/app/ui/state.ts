@@ -1,0 +1,200 @@
+/**
+ * The state of the page, and the facts that follow from it. Every result is stored with the code
+ * that it describes, so whether it still holds is computed, and never has to be updated.
+ */
+import { VERSION } from '../../../../framework/harness/define/version.ts';
+import type { HandoutRule } from '../../../../framework/harness/define/handout-rule.ts';
+import type { SentFailure } from '../../../../framework/harness/files/sent-failure-file.ts';
+import { fnv1a } from '../../../../sim/random/fnv-1a.ts';
+import type { Files, PageData, Unit } from '../../page-data.ts';
+import { folderOf, projectPath, spellingsOf } from '../paths.ts';
+import type {
+  CodeFrame,
+  Place,
+  RunInputs,
+  RunReport,
+  UnfinishedOutput,
+  UnitReport,
+} from '../reports.ts';
+import type { TypeProblem } from '../types/types.ts';
+
+export type Pane = 'handout' | 'code' | 'result';
+
+export interface UnitResult {
+  readonly report: UnitReport;
+  /** The {@link hashOfInputs} of the test. Undefined if version 0.7.0 has stored the result. */
+  readonly inputs: number | undefined;
+  /** The tested code. Undefined for a result of an earlier visit, which names no lines. */
+  readonly code?: Pick<RunInputs, 'files' | 'reference'>;
+  readonly typeErrors?: readonly TypeProblem[] | undefined;
+}
+
+/** A run whose code, values and output the page can show. */
+export interface ShownRun {
+  readonly inputs: RunInputs;
+  readonly report: RunReport;
+}
+
+/** A run that the student has asked for. */
+export interface SingleRun {
+  readonly inputs: RunInputs;
+  /** The report, or the reason why there is none. Undefined while the run is in progress. */
+  readonly outcome?: RunReport | string;
+}
+
+/** A statement that the student has reached, and the question that led there. */
+export interface Visit {
+  readonly frame: CodeFrame;
+  readonly question?: string;
+}
+
+/** The run that the cluster view opens at a time in ms, or else free play. */
+export interface ClusterRequest {
+  readonly run?: ShownRun;
+  readonly ms?: number;
+}
+
+/** A dialog. `at` is the position of the name to change in the open file. */
+export type OpenDialog =
+  | { readonly kind: 'history' | 'about' | 'new file' }
+  | { readonly kind: 'rename'; readonly name: string; readonly at: number };
+
+export interface IdeState {
+  readonly unit: Unit;
+  readonly part: string;
+  /** The handout on the screen. A link in the unit's handout can lead to another one. */
+  readonly handout: { readonly name: string; readonly anchor: string };
+  readonly files: Files;
+  readonly file: string;
+  /** The declarations that "go to definition" has opened. Their paths start with a slash. */
+  readonly declarations: Files;
+  /** The result of each unit's last test, by the unit's ID. */
+  readonly results: Readonly<Record<string, UnitResult>>;
+  readonly single: SingleRun | undefined;
+  readonly unfinished: UnfinishedOutput | undefined;
+  readonly onReference: readonly number[];
+  /** Describes the round of tests in progress. Undefined if none is. */
+  readonly status: string | undefined;
+  /** A path through a run. The editor shows its last entry if that run is the shown one. */
+  readonly path: { readonly run: RunKey; readonly visits: readonly Visit[] } | undefined;
+  /** The line to which the editor scrolls whenever this object is replaced. */
+  readonly place: EditorPlace | undefined;
+  /** The content of the result pane, unless it shows `cluster`. `run` is that of `single`. */
+  readonly tab: 'result' | 'tests' | 'run';
+  readonly cluster: ClusterRequest | undefined;
+  /** The pane that a narrow screen shows. */
+  readonly pane: Pane;
+  readonly hasConsole: boolean;
+  /** The sizes that the student has given the panes, in percent of the window. */
+  readonly layout: Readonly<Record<string, number>>;
+  readonly dialog: OpenDialog | undefined;
+  readonly notice: string | undefined;
+  readonly saveProblem: string | undefined;
+  /** Set if the page shows someone else's failure. Its code runs only once that `isAllowed`. */
+  readonly received: { name: string; failure: SentFailure; isAllowed: boolean } | undefined;
+}
+
+export interface EditorPlace extends Place {
+  /** The version of the files in which the line was counted. */
+  readonly files: Files;
+  readonly movesCursor: boolean;
+}
+
+/** Identifies a run and the text of its code. */
+export type RunKey = readonly [files: Files, test: string, digest: string];
+
+export function keyOf({ inputs, report }: ShownRun): RunKey {
+  return [inputs.files, report.test, report.result.digest];
+}
+
+export function isSameRun(key: RunKey | undefined, run: ShownRun | undefined): boolean {
+  return run !== undefined && keyOf(run).every((part, i) => part === key?.[i]);
+}
+
+export function referenceOf({ onReference }: IdeState, { lab, buildsOn }: Unit): readonly string[] {
+  return onReference.includes(lab!) ? buildsOn : [];
+}
+
+/** Returns the files that have a tab in a unit: its own, and in labs 1 to 5 the added ones. */
+export function ownFilesOf({ skeletons }: PageData, unit: Unit, files: Files): string[] {
+  const added = Object.keys(files).filter((path) => !Object.hasOwn(skeletons, path));
+  return [...unit.files, ...(isFullLab(unit) ? added : [])];
+}
+
+/** Returns true for labs 1 to 5, which have a score, free play and added files. */
+export function isFullLab({ lab = 0 }: Unit): boolean {
+  return lab > 0;
+}
+
+/** Returns the files that can affect a unit's tests, with all that they import. */
+export function inputsOf(data: PageData, unit: Unit, files: Files): Files {
+  const paths = new Set([...ownFilesOf(data, unit, files), ...unit.lowerFiles]);
+  for (const path of paths) {
+    for (const [, name] of files[path]!.matchAll(/['"](\.[\w./-]*)['"]/g)) {
+      const spellings = spellingsOf(projectPath(folderOf(path), name!));
+      for (const one of spellings) if (Object.hasOwn(files, one)) paths.add(one);
+    }
+  }
+  return Object.fromEntries([...paths].toSorted().map((path) => [path, files[path]!]));
+}
+
+export function hashOfInputs(
+  data: PageData,
+  state: IdeState,
+  unit: Unit,
+  version: string = VERSION,
+): number {
+  const inputs = [version, referenceOf(state, unit), inputsOf(data, unit, state.files)];
+  return fnv1a(JSON.stringify(inputs));
+}
+
+/** Returns true if a unit has a result, but for other code than the current one. */
+export function isOutdated(data: PageData, state: IdeState, unit: Unit): boolean {
+  const result = state.results[unit.id];
+  if (result === undefined) return false;
+  const { obstacle, parts } = result.report;
+  const isEmpty = !obstacle && Object.values(parts).every((part) => part.state === 'untested');
+  return !isEmpty && result.inputs !== hashOfInputs(data, state, unit);
+}
+
+/** Names what has changed since an outdated result: the student's code, or only Faultlab. */
+export function outdatedPart(
+  { data, state }: { readonly data: PageData; readonly state: IdeState },
+  unit: Unit,
+): string {
+  const { inputs } = state.results[unit.id]!;
+  // A saved result has its version only in its hash.
+  const [major, minor] = VERSION.split('.').map(Number);
+  const earlier = Array.from({ length: minor! + 1 }, (_, i) => `${major}.${i}.0`);
+  const isSameCode = earlier.some((version) => inputs === hashOfInputs(data, state, unit, version));
+  return inputs === undefined || isSameCode ? 'Faultlab' : 'your code';
+}
+
+/** Returns the failure at which the open unit's tests have stopped. */
+export function failureOf({ results, unit }: IdeState): ShownRun | undefined {
+  const { report: { obstacle } = {}, code } = results[unit.id] ?? {};
+  if (obstacle?.kind !== 'failed') return undefined;
+  const { test, result, details } = obstacle.run;
+  const inputs = { ...code!, unit: unit.id, test, seed: result.seed, plan: details?.plan };
+  return { inputs, report: obstacle.run };
+}
+
+/** Returns the run that the editor and the console show. It is the one in the result pane. */
+export function shownRunOf(state: IdeState): ShownRun | undefined {
+  const failure = failureOf(state);
+  if (state.single === undefined || (failure && state.tab === 'result')) return failure;
+  const { inputs, outcome } = state.single;
+  if (typeof outcome !== 'object') return undefined;
+  return { inputs: { ...inputs, plan: outcome.details?.plan }, report: outcome };
+}
+
+export function visitsOf(state: IdeState): readonly Visit[] {
+  return isSameRun(state.path?.run, shownRunOf(state)) ? state.path!.visits : [];
+}
+
+/** Returns the handout and the heading under which a rule is. */
+export function sectionOf({ handout, part }: HandoutRule, { lab }: Unit): IdeState['handout'] {
+  const [file = '', anchor = ''] = handout.split('#');
+  // Each step of lab 0 is a handout of its own.
+  return { name: lab === 0 ? part : file.replace(/^handouts\/|\.md$/g, ''), anchor };
+}

@@ -1,0 +1,148 @@
+import { ours } from '../../framework/harness/define/implementation.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { aimedEntries } from '../../framework/harness/define/tolerance.ts';
+import { FailureNumbers, isSameFailure } from '../../framework/harness/judge/failure-key.ts';
+import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
+import { shrinkPlan, type ShrinkProgress } from '../../framework/harness/shrink/shrink-plan.ts';
+import { trialRunOf, type RunPlan } from '../../framework/harness/shrink/trial-run.ts';
+import { storedCheckName } from '../../framework/harness/judge/stored-check-names.ts';
+import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
+import { visible } from '../../framework/report/text/fold.ts';
+import { counted } from '../../framework/report/text/run.ts';
+import { isAbandoned } from './node-repeat.ts';
+import { printNow, type InCall } from './node-test-runner.ts';
+import type { CodeUnderTest } from './node-code-under-test.ts';
+import { runInTest } from './node-run-plan.ts';
+
+/** The maximum number of failures that are shrunk and reported. */
+const MAX_FAILURES = 5;
+
+/** The number of events that shrinking may simulate for one failure. */
+const SHRINK_EVENTS = 10_000_000;
+
+/** The same limit for a run that never finishes, because no smaller plan makes that run shorter. */
+const ENDLESS_SHRINK_EVENTS = 400_000;
+
+/**
+ * A trial of such a run ends this many times sooner than the run itself, counted from its last
+ * fault. With the default limit of 600 s, that leaves 20 s to recover. A plan that is only slow
+ * cannot become the result, because the smallest plan is repeated with the full limit.
+ */
+const ENDLESS_SPEEDUP = 30;
+
+/** The interval between two lines of progress, in ms. */
+const PROGRESS_MS = 2000;
+
+type Options = CodeUnderTest & InCall & { readonly quiet?: boolean | undefined };
+
+/** Collects one run for each distinct failure, and shrinks each without losing its failure. */
+export class DistinctFailures {
+  /** True once a run has hung or exhausted memory. That takes seconds, so the search then ends. */
+  hasAbandonedRun = false;
+  /** True if a plan could be shrunk further with more events. */
+  isCutShort = false;
+  private readonly scenario: Scenario;
+  private readonly code: Options;
+  private readonly numbers = new FailureNumbers();
+  private readonly runs = new Map<number, Run>();
+
+  constructor(scenario: Scenario, code: Options) {
+    this.scenario = scenario;
+    this.code = code;
+  }
+
+  /**
+   * Stores a failure of the search. Prints the first at once, because shrinking takes time.
+   * @param seed the seed that repeats the search
+   */
+  addFound(run: Run, seed: string): void {
+    const { expected, reason = `expected a ${expected}` } = run.result;
+    if (this.runs.size === 0) this.print(`seed ${seed} fails (before shrinking): ${reason}`);
+    this.add(run);
+  }
+
+  private print(text: string): void {
+    if (this.code.quiet !== true) printNow(`${this.scenario.name} ${visible(text)}`);
+  }
+
+  /** Stores a failing run, unless a simpler one has the same failure. */
+  private add(run: Run): void {
+    const { result } = run;
+    this.hasAbandonedRun ||= isAbandoned(result);
+    // One bug can fail a check in several ways, so only one of them is reported.
+    const key = this.numbers.of({ ...result, failureKind: undefined });
+    const before = this.runs.get(key);
+    const isWanted = before === undefined ? this.runs.size < MAX_FAILURES : isSimpler(run, before);
+    if (isWanted) this.runs.set(key, run);
+  }
+
+  /** Returns the shrunk failures, including any others that shrinking has met. */
+  async shrinkAll(): Promise<Run[]> {
+    const smallest: Run[] = [];
+    // Iterating over a Map also visits the entries that are added meanwhile.
+    for (const run of this.runs.values()) smallest.push(await this.shrink(run));
+    return smallest;
+  }
+
+  private async shrink(failed: Run): Promise<Run> {
+    const { scenario } = this;
+    const { plan, result } = failed;
+    const { signature, check } = result;
+    // A run that does not repeat cannot be compared with a smaller one.
+    if (signature === undefined || check === 'leak' || this.mustEnd()) return failed;
+    const code = { ...this.code, repeat: false };
+    const isEndless = check === storedCheckName('the run finishes');
+    const tried = isEndless ? withShorterLimit(scenario, failed) : scenario;
+    let eventsLeft = isEndless ? ENDLESS_SHRINK_EVENTS : SHRINK_EVENTS;
+    let trial = failed;
+    const run: RunPlan = async (candidate, { isReference = false, ...how }) => {
+      const chosen = isReference ? { ...code, implementation: ours } : code;
+      trial = await runInTest(tried, candidate, chosen, how);
+      eventsLeft -= trial.result.events;
+      return trialRunOf(trial);
+    };
+    const metOther = (): void => {
+      if (tried === scenario && !isAsExpected(trial.result)) this.add(trial);
+    };
+    const { sizes = [], lighterParams } = scenario;
+    const failure = { plan, failed: trialRunOf(failed), run, sizes, lighterParams, metOther };
+    const isStopped = (): boolean => this.mustEnd();
+    const isExhausted = (): boolean => eventsLeft < result.events;
+    const shrunk = await shrinkPlan(failure, { isStopped, isExhausted, seen: this.progress() });
+    this.isCutShort ||= !shrunk.isMinimal && isExhausted();
+    const smallest = shrunk.runs === 1 ? failed : await runInTest(scenario, shrunk.plan, code);
+    // The plan may pass with the full time limit, or if the code has state outside the simulation.
+    return isSameFailure(smallest.result, result) ? smallest : failed;
+  }
+
+  private mustEnd(): boolean {
+    return this.hasAbandonedRun || this.code.call?.stopReason !== undefined;
+  }
+
+  private progress(): (progress: ShrinkProgress) => void {
+    let printedAt = realTimeMs();
+    return ({ runs, size }) => {
+      if (realTimeMs() - printedAt < PROGRESS_MS) return;
+      printedAt = realTimeMs();
+      const left = `${counted(size.faults + size.overrides, 'fault')} and ${size.events} events`;
+      this.print(`is shrinking: ${left} are left after ${counted(runs, 'run')}`);
+    };
+  }
+}
+
+/** Prefers the run with fewer added faults, because shrinking cannot remove all that shift time. */
+function isSimpler(run: Run, other: Run): boolean {
+  const moreFaults = aimedEntries(run.plan).length - aimedEntries(other.plan).length;
+  return (moreFaults || run.result.events - other.result.events) < 0;
+}
+
+/**
+ * Lowers the time limit for shrinking a run that has reached it, because every failing candidate
+ * runs up to the limit. The new limit still leaves time to recover from the plan's faults.
+ */
+function withShorterLimit(scenario: Scenario, { plan, result: { simMs } }: Run): Scenario {
+  const calmMs = Math.max(0, ...plan.faults.map(({ atMs, untilMs = atMs }) => untilMs));
+  const maxSimMs = Math.ceil(calmMs + simMs / ENDLESS_SPEEDUP);
+  return simMs >= scenario.maxSimMs && maxSimMs < simMs ? { ...scenario, maxSimMs } : scenario;
+}

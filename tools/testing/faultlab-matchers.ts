@@ -1,0 +1,57 @@
+import type { Model, Operation } from '../../porcupine-ts/index.ts';
+import type { HistoryLine } from '../../framework/harness/define/history.ts';
+import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import { judgeHistory } from './judge-history.ts';
+import { assertionOf } from './node-assertion.ts';
+import { failureText, passText, resultOf, type Judged } from './node-failure-text.ts';
+import { warnOnce } from './node-warning.ts';
+
+/** The result of a matcher, in the form that Vitest and Jest expect. */
+export interface MatcherResult {
+  readonly pass: boolean;
+  readonly message: () => string;
+  /** The values of the failed assertion that ended the run, of which the runner shows a diff. */
+  readonly expected?: unknown;
+  readonly actual?: unknown;
+}
+
+/**
+ * The matchers to pass to `expect.extend`. Importing `faultlab/testing/matchers` does this for you.
+ */
+export interface FaultlabMatchers {
+  toPass(received: Judged | Promise<Judged>): MatcherResult | Promise<MatcherResult>;
+  toBeLinearizable<S, I, O>(
+    received: readonly HistoryLine[] | readonly Operation<I, O>[],
+    model: Model<S, I, O>,
+    options?: { readonly maxSteps?: number | undefined },
+  ): MatcherResult;
+}
+
+/** The matchers `toPass` and `toBeLinearizable`, to be registered with `expect.extend`. */
+export const faultlabMatchers: FaultlabMatchers = {
+  toPass(received) {
+    return received instanceof Promise ? received.then(judge) : judge(received);
+  },
+
+  toBeLinearizable(received, model, { maxSteps } = {}) {
+    if (received.length === 0)
+      warnOnce('toBeLinearizable: the history is empty, because no operation was recorded.');
+    const { isLinearizable, isInconclusive, text } = judgeHistory(received, model, maxSteps);
+    // Returning `pass: false` would make the negated assertion succeed.
+    if (isInconclusive === true && (this as { isNot?: boolean } | undefined)?.isNot === true)
+      throw new Error(text);
+    return { pass: isLinearizable, message: () => text };
+  },
+};
+
+function judge(judged: Judged): MatcherResult {
+  if (typeof judged !== 'object' || resultOf(judged)?.expected === undefined) {
+    throw new TypeError('toPass expects one run from runScenario, or its result');
+  }
+  const pass = isAsExpected(resultOf(judged));
+  // Build the message eagerly, because that also saves the failing plan.
+  const text = pass ? passText(judged) : failureText(judged);
+  const assertion = pass || !('thrown' in judged) ? undefined : assertionOf(judged.thrown);
+  const values = assertion && { expected: assertion.expected, actual: assertion.actual };
+  return { pass, message: () => text, ...values };
+}

@@ -1,0 +1,65 @@
+import {
+  checkOperations,
+  describeOperation,
+  type Model,
+  type Operation,
+} from '../../porcupine-ts/index.ts';
+import { operationsOf } from '../../porcupine-ts/history/recorded.ts';
+import { MAX_STEPS } from '../../framework/harness/judge/linearizable.ts';
+import type { HistoryLine } from '../../framework/harness/define/history.ts';
+import { wrap } from '../../framework/report/text/run.ts';
+
+/** The result of {@link judgeHistory}. */
+export interface HistoryVerdict {
+  readonly isLinearizable: boolean;
+  /** True if the search gave up. */
+  readonly isInconclusive?: boolean;
+  readonly text: string;
+}
+
+/** Maximum number of operations to print per section of the explanation. */
+const MAX_SHOWN = 4;
+
+/**
+ * Checks whether a history is linearizable, and explains a violation with the operations involved.
+ * An inconclusive search counts as not linearizable.
+ * @param maxSteps maximum number of search steps. Default: 5,000,000
+ */
+export function judgeHistory<S, I, O>(
+  history: readonly HistoryLine[] | readonly Operation<I, O>[],
+  model: Model<S, I, O>,
+  maxSteps: number = MAX_STEPS,
+): HistoryVerdict {
+  const operations = operationsOf(history, model.name);
+  const { verdict, steps, violation } = checkOperations(model, operations, { maxSteps });
+  const count = `${operations.length} operations`;
+  if (verdict === 'ok') return { isLinearizable: true, text: `${count} are linearizable` };
+  if (violation === undefined) {
+    return {
+      isLinearizable: false,
+      isInconclusive: true,
+      text: `inconclusive: the search gave up after ${steps} steps on ${count}; raise maxSteps`,
+    };
+  }
+  const lineOf = (index: number): string => `     ${describeOperation(model, operations[index]!)}`;
+  const { operations: involved, attempt, index, reason } = violation;
+  const others = involved.filter((other) => other !== index).slice(0, MAX_SHOWN);
+  const lines = [`not linearizable for the model ${model.name}`, ...wrap(reason, '   ')];
+  if (attempt === undefined) {
+    const about = [...others, index].toSorted((a, b) => operations[a]!.call - operations[b]!.call);
+    return { isLinearizable: false, text: [...lines, ...about.map(lineOf)].join('\n') };
+  }
+  lines.push(
+    ...withHeading(
+      '   the longest valid order ends with:',
+      attempt.prefix.slice(-MAX_SHOWN).map(lineOf),
+    ),
+    ...withHeading('   this operation cannot come next:', [lineOf(index)]),
+    ...withHeading('   these concurrent operations cannot come next either:', others.map(lineOf)),
+  );
+  return { isLinearizable: false, text: lines.join('\n') };
+}
+
+function withHeading(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [title, ...lines];
+}

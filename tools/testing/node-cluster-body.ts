@@ -1,0 +1,159 @@
+/** Runs the body of `withCluster`, and notices the misuses that would make it hang or pass. */
+import { stripVTControlCharacters } from 'node:util';
+import { describeThrown } from '../../sim/index.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { shortenMiddle } from '../../framework/harness/shorten.ts';
+import {
+  describeCall,
+  END,
+  isTimer,
+  LINGER,
+  type Call,
+  type Driver,
+  type Session,
+} from '../../scenarios/driven/session.ts';
+import { libraryAssertions } from '../../framework/harness/run/library-assertions.ts';
+import { WatchedPromise } from './watched-promise.ts';
+
+/** The reason of a run whose body has returned false, which fails a property of fast-check. */
+export const RETURNED_FALSE = 'the test returned false';
+
+const FOREIGN_WAIT =
+  'the body waits for something other than its cluster, such as a real timer or a file. Use ' +
+  'cluster.sleep(ms), and do other asynchronous work before withCluster';
+
+/**
+ * The virtual time and the number of further calls that a body's background tasks get once it has
+ * returned. Without them, the assertions of a helper that lacks an `await` would never run.
+ */
+const LINGER_LIMITS = { ms: 3000, calls: 100 };
+
+/** Returns true for the errors with which `fc.pre` and Vitest's `skip` abandon a run. */
+function isSkip(error: unknown): boolean {
+  const { footprint, code } = Object(error) as { footprint?: unknown; code?: unknown };
+  return footprint === Symbol.for('fast-check/PreconditionFailure') || code === 'VITEST_PENDING';
+}
+
+/** Returns an error's message as one short line. The runner prints the whole error as a cause. */
+function summaryOf(error: unknown): string {
+  const text = stripVTControlCharacters(describeThrown(error).message);
+  return shortenMiddle(text.replaceAll(/\s*\n\s*/g, ' ').trim(), 300);
+}
+
+/** Drives a cluster with the body of a test. */
+export class ClusterBody<T> implements Driver {
+  readonly session: Session;
+  /** Set once the body has returned or thrown. */
+  ending: { readonly value: T } | { readonly error: unknown } | undefined = undefined;
+  /** Set if the body has broken a rule of `withCluster`, so that its run means nothing. */
+  misuse: UsageError | undefined = undefined;
+  private readonly body: () => T | Promise<T>;
+  private readonly promises = new Map<Call, WatchedPromise<unknown>>();
+  /** The number of `resolves` and `rejects` assertions whose promises have not settled. */
+  private openAssertions = 0;
+  /** The number of calls before the event in which the body returned. Undefined until then. */
+  private earlierCalls: number | undefined = undefined;
+  /** The index of the call that limits the time of background tasks, once it has been made. */
+  private lingerIndex: number | undefined = undefined;
+
+  constructor(session: Session, body: () => T | Promise<T>) {
+    this.session = session;
+    this.body = body;
+  }
+
+  /** The calls whose promises the body has ignored so far. */
+  get unawaited(): Call[] {
+    return [...this.promises].flatMap(([call, { isAwaited }]) => (isAwaited ? [] : [call]));
+  }
+
+  resuming(): void {
+    libraryAssertions.onAsync = (promise) => {
+      this.openAssertions++;
+      const close = (): number => this.openAssertions--;
+      void promise.then(close, close);
+    };
+  }
+
+  start(): void {
+    void new Promise<T>((resolve) => resolve(this.body()))
+      .then(
+        (value) => ({ value }),
+        (error: unknown) => ({ error }),
+      )
+      .then((ending) => {
+        this.ending = ending;
+        if (!this.session.isDriversTurn) this.reject(FOREIGN_WAIT);
+      });
+  }
+
+  calling(name: string): void {
+    const { hasEnded, isDriversTurn, t } = this.session;
+    if (hasEnded || t.world.kernel.stopped) {
+      throw new UsageError(
+        `${name} was called after its cluster had ended. Use a cluster and its clients only ` +
+          'inside the body of withCluster, and await every call',
+      );
+    }
+    if (!isDriversTurn) throw this.reject(FOREIGN_WAIT);
+  }
+
+  promise<R>(call: Call, result: Promise<R>): Promise<R> {
+    const promise = new WatchedPromise<R>((resolve) => resolve(result));
+    // The body may await a rejected call later. If it never does, that is reported at its end.
+    void Promise.prototype.then.call(promise, undefined, () => {});
+    this.promises.set(call, promise);
+    return promise;
+  }
+
+  waiting(): void {
+    const { session, ending } = this;
+    libraryAssertions.onAsync = undefined;
+    if (session.t.world.kernel.stopped) return;
+    if (ending === undefined) {
+      if (session.pending.size === 0) this.reject(FOREIGN_WAIT);
+    } else if ('error' in ending) {
+      const isFailure = !isSkip(ending.error) && !(ending.error instanceof UsageError);
+      const message = summaryOf(ending.error);
+      session.invoke(END, [isFailure ? `the test threw: ${message}` : null]);
+    } else if (ending.value === false) session.invoke(END, [RETURNED_FALSE]);
+    else this.finish();
+  }
+
+  /** Ends the run of a body that has returned, once its background tasks have had their time. */
+  private finish(): void {
+    const { session } = this;
+    const { calls, pending } = session;
+    if (this.earlierCalls === undefined) {
+      this.earlierCalls = calls.findLastIndex(({ after }) => after !== session.after) + 1;
+      const [call] = this.unawaited;
+      if (call !== undefined) {
+        this.reject(`the body returned without waiting for ${describeCall(call)}; add an await`);
+        return;
+      }
+    }
+    // Like Vitest, wait for an assertion for as long as it takes.
+    if (this.openAssertions > 0) {
+      if (pending.size === 0) this.reject(FOREIGN_WAIT);
+      return;
+    }
+    const { lingerIndex = calls.length } = this;
+    const isOver =
+      calls[lingerIndex]?.result !== undefined || calls.length > lingerIndex + LINGER_LIMITS.calls;
+    // A sleep from earlier is usually the timeout of a race, for which nothing waits any more.
+    const isBusy = [...pending].some(
+      (call) => call.name !== LINGER && (!isTimer(call) || calls.includes(call, this.earlierCalls)),
+    );
+    if (isOver || !isBusy) session.invoke(END, [null]);
+    else if (this.lingerIndex === undefined) {
+      this.lingerIndex = lingerIndex;
+      session.invoke(LINGER, [LINGER_LIMITS.ms]);
+    }
+  }
+
+  private reject(problem: string): UsageError {
+    const error = new UsageError(`withCluster: ${problem}`);
+    if (!this.session.hasEnded) this.misuse = error;
+    this.session.end();
+    return error;
+  }
+}

@@ -1,0 +1,92 @@
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { shortenedText } from '../../framework/harness/value-text.ts';
+import { describeCall, END, LINGER, type Call } from '../../scenarios/driven/session.ts';
+import { failureText } from './node-failure-text.ts';
+import type { ScenarioRun } from './run-scenario.ts';
+import type { VitestTask } from './node-vitest.ts';
+
+/** The number of calls that a report lists. */
+const MAX_CALLS = 15;
+
+/**
+ * The error of a failed `withCluster`. If the body has thrown, that error is the `cause`.
+ *
+ * The run is saved and explained when the message is first read. fast-check reads only the error of
+ * its final counterexample, so the attempts on the way cost no time and leave no files.
+ */
+export class ClusterFailed extends Error {
+  override readonly name: string = 'ClusterFailed';
+  /** The failed check. It is `the test passes` if only the body has thrown. */
+  readonly check: string;
+  /** One sentence that describes the failure. Reading it saves nothing. */
+  readonly reason: string;
+
+  /** @param site an error that was created where the test called `withCluster` */
+  constructor(result: RunResult, report: () => string, site: Error, options?: ErrorOptions) {
+    super('', options);
+    this.check = result.checkTitle ?? result.check!;
+    this.reason = result.reason!;
+    const frames = (): string[] => (site.stack ?? '').split('\n').slice(1);
+    // V8 would format the original stack before it redefines it, and that reads the message.
+    delete this.stack;
+    Object.defineProperties(this, {
+      message: lazyProperty(report),
+      stack: lazyProperty(() => [`${this.name}: ${this.message}`, ...frames()].join('\n')),
+    });
+  }
+}
+
+function lazyProperty(compute: () => string): PropertyDescriptor {
+  let value: string | undefined;
+  return {
+    configurable: true,
+    get: () => (value ??= compute()),
+    set: (given: string) => void (value = given),
+  };
+}
+
+/** Saves a failed run, and describes it with the last calls of its test. */
+export function clusterReport(
+  run: ScenarioRun,
+  calls: readonly Call[],
+  unawaited: readonly Call[],
+  testName: string,
+): string {
+  const listed = calls.filter(
+    ({ name }) => ![END, LINGER, 'client', 'history', 'now'].includes(name),
+  );
+  const lines = listed.slice(-MAX_CALLS).map((call) => {
+    const { atMs, result } = call;
+    const outcome =
+      result === undefined ? ' is pending' : result && ` -> ${shortenedText(result, 60, 0)}`;
+    const note = unawaited.includes(call) ? '  <- no await so far' : '';
+    return `   ${(atMs / 1000).toFixed(3)}   ${describeCall(call)}${outcome}${note}`;
+  });
+  const which = listed.length > MAX_CALLS ? `last ${MAX_CALLS} of ${listed.length} ` : '';
+  const heading = `   The test's ${which}calls:`;
+  return failureText(run, { name: testName, calls: lines.length === 0 ? [] : [heading, ...lines] });
+}
+
+/** The error that each running test adds to its own if it fails. */
+const deferred = new WeakMap<VitestTask, ClusterFailed>();
+
+/**
+ * Adds an error to a test's report if the test fails. Only the latest one is added, which for a
+ * property is that of its smallest counterexample. Returns false if the task takes no hook.
+ */
+export function reportIfTestFails(task: VitestTask, error: ClusterFailed): boolean {
+  if (task.context === undefined) return false;
+  const report = (): Promise<void> => {
+    const latest = deferred.get(task)!;
+    deferred.delete(task);
+    return task.result?.state === 'fail' ? Promise.reject(latest) : Promise.resolve();
+  };
+  try {
+    if (!deferred.has(task)) task.context.onTestFinished(report, Infinity);
+  } catch {
+    // The caller is itself such a hook, which cannot add another.
+    return false;
+  }
+  deferred.set(task, error);
+  return true;
+}

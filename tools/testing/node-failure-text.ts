@@ -1,0 +1,112 @@
+import { stripVTControlCharacters } from 'node:util';
+import { FileError } from '../../framework/harness/files/file-error.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { checkLabel } from '../../framework/report/failed-check.ts';
+import { replayLine } from '../../framework/report/repro.ts';
+import { failureFoot, failureHead, runLine, sweepBlock } from '../../framework/report/text/run.ts';
+import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
+import { familyOf } from './failure-keeping.ts';
+import { explanationOfFile, hasUserCode } from './node-explanation.ts';
+import { keepPlan, testName } from './node-kept-plan.ts';
+import { isAbandoned } from './node-repeat.ts';
+import { callingTask } from './node-vitest.ts';
+import type { ScenarioRun } from './run-scenario.ts';
+
+/** A run or its result, as the matchers accept it. */
+export type Judged = RunResult | Run | ScenarioRun;
+
+export function resultOf(judged: Judged): RunResult {
+  return 'result' in judged ? judged.result : judged;
+}
+
+/** Options of {@link failureText}. */
+interface FailureTextOptions {
+  /**
+   * The seed to show. A search passes its own, because the seed that it has derived for one plan
+   * does not repeat the added faults.
+   */
+  readonly seed?: string | undefined;
+  /** Shown if the command cannot explain the failure; see `timelineOf`. */
+  readonly timeline?: readonly string[];
+  /** True to leave out the command's explanation, which takes seconds. */
+  readonly isUrgent?: boolean;
+  /** The lines that list the calls of a test that drives its own cluster. */
+  readonly calls?: readonly string[];
+  /** The name under which the plan is saved. Default: its seed and the running test's name. */
+  readonly name?: string;
+}
+
+/**
+ * Describes a failure and how to reproduce it. The plan is saved to a file, to which
+ * `.faultlab/latest` then points. The text has no colours, because it may end up in a log.
+ */
+export function failureText(judged: Judged, options: FailureTextOptions = {}): string {
+  const { seed = resultOf(judged).seed, timeline = [], isUrgent = false, calls } = options;
+  const { repro, file } = saved(judged, options.name);
+  const result = { ...resultOf(judged), seed, repro };
+  // While fast-check shrinks, every candidate fails with a message, and most are never shown.
+  const isFinal = familyOf(judged) === undefined;
+  const hasPlan = file !== undefined && 'plan' in judged;
+  const isExplained = isFinal && !isUrgent && !isAbandoned(result);
+  // The report of a cluster is built synchronously, so only the command can compute its timeline.
+  const needsCommand = hasPlan && (calls !== undefined || hasUserCode(judged.plan));
+  const explained = isExplained && needsCommand ? explanationOfFile(file) : [];
+  // A single line only says why the command has no explanation.
+  const body = explained.length > 1 ? explained : [...timeline, ...explained];
+  const [title, ...head] = failureHead(body.length > 1 ? { ...result, story: undefined } : result);
+  // If the report shows the check's title, also print the check's stored name before the reason.
+  // Users' tests match the message against that name.
+  const name = checkLabel(result) === undefined ? '' : `  [${result.check}]`;
+  const parts = [calls ?? [], body].filter((part) => part.length > 0);
+  const middle = parts.length === 0 ? [] : ['', ...parts.flatMap((part) => [...part, ''])];
+  const lines = [title + name, ...head, ...middle, ...failureFoot(result, undefined)];
+  return withRelatives(judged, plain(lines.join('\n')));
+}
+
+/** Appends the other failures that a property has met while it shrank the same plan. */
+function withRelatives(judged: Judged, text: string): string {
+  const family = familyOf(judged);
+  const texts = family?.texts.set(family.numbers.of(resultOf(judged)), text) ?? [];
+  const others = [...texts.values()].filter((other) => other !== text);
+  return [text, ...others].join('\n\nShrinking also met this failure:\n');
+}
+
+/** Summarizes a run that passed. */
+export function passText(judged: Judged): string {
+  return plain(runLine(resultOf(judged)));
+}
+
+/** Describes a sweep that proves nothing, because it missed a probe or had too little activity. */
+export function sweepText(summary: SweepSummary): string {
+  return plain(sweepBlock(summary));
+}
+
+/** Saves the plan, and returns how to run it again. `file` is set if the command can replay it. */
+function saved(judged: Judged, name?: string): { readonly repro: string; readonly file?: string } {
+  const { repro } = resultOf(judged);
+  if (!('plan' in judged)) {
+    return { repro: repro || '(not available: the result does not include its plan)' };
+  }
+  try {
+    const file = keepPlan(
+      judged.plan,
+      judged.result,
+      name ?? `${judged.plan.seed}-${testName(callingTask(), judged)}`,
+    );
+    const isKnown = !('isKnownToCommand' in judged) || judged.isKnownToCommand;
+    // The command needs no `--impl` or `--bug`, because the plan records which code it was run
+    // with.
+    if (isKnown) return { repro: repro || replayLine(file, {}, judged.plan.code?.hash), file };
+    return { repro: repro || `runScenario(scenario, readPlan('${file.replaceAll('\\', '/')}'))` };
+  } catch (error) {
+    // Do not throw, because a full disk must not hide the test's real failure.
+    if (!(error instanceof FileError)) throw error;
+    return { repro: repro || `(could not save the plan: ${error.message})` };
+  }
+}
+
+/** Removes colours. */
+export function plain(text: string): string {
+  return stripVTControlCharacters(text);
+}

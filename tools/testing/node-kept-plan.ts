@@ -1,0 +1,63 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { FileError } from '../../framework/harness/files/file-error.ts';
+import { readText } from '../../framework/harness/files/node-read-text.ts';
+import { parsePlanOrRegression } from '../../framework/harness/files/regression-file.ts';
+import { FailureNumbers } from '../../framework/harness/judge/failure-key.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
+import {
+  planHash,
+  pointTo,
+  prepareFolder,
+  runFolder,
+} from '../../framework/report/store/node-output-folder.ts';
+import { familyOf } from './failure-keeping.ts';
+import type { VitestTask } from './node-vitest.ts';
+
+/**
+ * Returns a short name that no other test has. Only Vitest says which test is running. Elsewhere,
+ * the name stands for the run itself, or for all plans that one generated plan shrinks to.
+ */
+export function testName(task: VitestTask | undefined, run: Pick<Run, 'plan' | 'result'>): string {
+  const own = familyOf(run)?.id ?? [run.plan, run.result.digest, run.result.reason];
+  return planHash(task?.context === undefined ? [process.argv[1], own] : task.id).slice(0, 8);
+}
+
+/** The distinct failures that have been saved under each name. */
+const saved = new Map<string, FailureNumbers>();
+
+/**
+ * Saves the plan and result of a failed test run, so that it can be replayed. While a property
+ * shrinks, each smaller plan overwrites the previous one with the same failure.
+ * @param name distinguishes the run's folder from those of other tests; see {@link testName}
+ * @returns the path of the plan file
+ * @throws FileError if it cannot be written
+ */
+export function keepPlan(plan: Plan, result: RunResult, name: string): string {
+  const first = runFolder(plan.scenario, `test-${name}`);
+  if (!saved.has(first)) saved.set(first, new FailureNumbers());
+  const index = saved.get(first)!.of(result);
+  const folder = index === 0 ? first : `${first}-failure-${index + 1}`;
+  const file = join(folder, 'plan.json');
+  prepareFolder(folder);
+  try {
+    // An earlier replay may have left the trace of another plan.
+    rmSync(join(folder, 'trace.ndjson'), { force: true });
+    writeFileSync(join(folder, 'result.json'), `${JSON.stringify(result, undefined, 2)}\n`);
+    writeFileSync(file, `${JSON.stringify(plan, undefined, 2)}\n`);
+  } catch (error) {
+    throw new FileError(file, `cannot be written: ${(error as Error).message}`);
+  }
+  pointTo(folder);
+  return file;
+}
+
+/**
+ * Reads a plan file that a failing test saved, or the plan of a regression.
+ * @throws FileError that names the file and the invalid field
+ */
+export function readPlan(file: string): Plan {
+  return parsePlanOrRegression(readText(file), file).plan;
+}

@@ -1,0 +1,272 @@
+import { join } from 'node:path';
+import type * as fc from 'fast-check';
+import type { AutoFaults } from '../../framework/harness/define/auto-faults.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { worldChoicesOf } from '../../framework/harness/define/world-choices.ts';
+import { FileError } from '../../framework/harness/files/file-error.ts';
+import { fromHere, portablePath } from '../../framework/harness/regression/node-code-paths.ts';
+import type { PlanOverrides } from '../../framework/harness/run/make-plan.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
+import { hasAimedFaults } from '../../framework/harness/define/tolerance.ts';
+import { callerFile } from '../../framework/nodejs/runtime/call-sites.ts';
+import { quoted } from '../../framework/report/shell-word.ts';
+import { planHash } from '../../framework/report/store/node-output-folder.ts';
+import { writeRegression } from '../../framework/report/store/node-regression-file.ts';
+import { counted } from '../../framework/report/text/run.ts';
+import { extentText } from '../../framework/report/text/search.ts';
+import { planLines } from '../../framework/report/text/shrink.ts';
+import { Coverage, type PropertyReport } from './coverage.ts';
+import { DistinctFailures } from './distinct-failures.ts';
+import { causedBy } from './node-assertion.ts';
+import { timelineOf, tracedRunOf } from './node-explanation.ts';
+import { failureText, plain } from './node-failure-text.ts';
+import { candidatePaths } from './node-paths.ts';
+import { PropertyFailed, replayOwn, type RegressionOptions } from './node-regressions.ts';
+import { loadedFileOf } from './node-loader.ts';
+import { filesOf } from './node-regression-owner.ts';
+import { isAbandoned } from './node-repeat.ts';
+import { planInTest } from './node-run-plan.ts';
+import { Search } from './node-search.ts';
+import { trialsOf } from './node-search-threads.ts';
+import { SearchBudget } from './node-search-budget.ts';
+import { withCommand } from './run-scenario.ts';
+import { checkCall } from './node-check-call.ts';
+import { awaitedInTest, Stopped, type TestCall } from './node-test-runner.ts';
+import { warnOnce } from './node-warning.ts';
+
+/** Options of {@link testProperty}. */
+export interface PropertyOptions
+  extends Omit<RegressionOptions, 'scenarios' | 'autoFaults'>, PlanOverrides {
+  /**
+   * The number of runs of the search. Unless this or `durationMs` is set, the search ends after
+   * 1,500 runs or 800,000 events.
+   */
+  readonly runs?: number | undefined;
+  /**
+   * The time limit of the search, in ms of CPU time, so that a busy machine searches as much as an
+   * idle one. Default: none if `runs` is set, and otherwise 10,000 or most of vitest's timeout.
+   */
+  readonly durationMs?: number | undefined;
+  /**
+   * The number of cores that search. The runs of a seed do not depend on it, but each core gets the
+   * whole time limit. More than one needs a scenario from `loadScenario`, and neither `layers` nor
+   * `plans`. Default: up to 4 if that is possible, once the search has taken two seconds.
+   */
+  readonly jobs?: number | undefined;
+  /** Seeds the search. Default: `FAULTLAB_SEED` from the environment, or else a random seed. */
+  readonly seed?: string | number | undefined;
+  /**
+   * Limits the faults that are aimed at the runs. Each key that you set replaces the same key of
+   * the scenario's `autoFaults`, whose other keys still apply. False turns aimed faults off. By
+   * default they are on if the scenario sets `autoFaults`, or if it is not built in and its plans
+   * have no faults.
+   */
+  readonly autoFaults?: AutoFaults | boolean | undefined;
+  /** Generates the plans to start from, such as `plans(...)`. Default: the scenario draws them. */
+  readonly plans?: fc.Arbitrary<Plan> | undefined;
+  /** The folder of the regressions, or false to neither replay nor save. Default: `regressions`. */
+  readonly regressions?: string | URL | false | undefined;
+  /** If true, prints neither progress nor the report of a pass. Default: false. */
+  readonly quiet?: boolean | undefined;
+}
+
+/**
+ * Runs a whole property test. It replays the scenario's regressions, and then searches for new
+ * failures. Each distinct failure is shrunk, saved as a regression and explained. A pass prints
+ * what was covered.
+ * @throws PropertyFailed if a run fails, if no operation ran, or if a required probe was missed
+ * @example
+ * test('the lock is exclusive', () => testProperty(scenario), 60_000);
+ */
+export async function testProperty(
+  scenario: Scenario,
+  options: PropertyOptions = {},
+): Promise<PropertyReport> {
+  checkCall('testProperty', [scenario], options, options.plans !== undefined);
+  const { regressions = 'regressions' } = options;
+  const folders =
+    regressions === false ? [] : candidatePaths(regressions, callerFile(testProperty));
+  return await awaitedInTest('testProperty', options, (inCall) =>
+    runProperty(scenario, folders, inCall),
+  );
+}
+
+/** @param folders the folders whose regressions are replayed. New ones are saved in the first. */
+async function runProperty(
+  scenario: Scenario,
+  folders: readonly string[],
+  options: PropertyOptions & { readonly call: TestCall },
+): Promise<PropertyReport> {
+  const { runs, durationMs, call } = options;
+  const seed = String(options.seed ?? (process.env['FAULTLAB_SEED'] || call.randomSeed()));
+  const [folder] = folders;
+  const replayed = await replayOwn(scenario, folders, {
+    ...options,
+    autoFaults: settingsOf(scenario, options),
+  });
+  const coverage = new Coverage(scenario);
+  const failures = new DistinctFailures(scenario, options);
+  const autoFaults = options.autoFaults ?? (await needsAutoFaults(scenario, options));
+  const search = new Search(scenario, { ...options, seed, autoFaults }, (text) =>
+    warnOnce(`${scenario.name} seed ${seed}: ${text}`, scenario.name + text.replaceAll(/\d+/g, '')),
+  );
+  const budget = new SearchBudget(runs, durationMs, call);
+  let isStopped = false;
+  try {
+    for await (const trial of trialsOf(search, options.jobs, call)) {
+      coverage.add(trial);
+      if (options.quiet !== true) coverage.printProgress();
+      const { result, failed } = trial;
+      if (failed !== undefined) failures.addFound(failed, seed);
+      if (!budget.spend(result, failed !== undefined) || failures.hasAbandonedRun) break;
+    }
+  } catch (error) {
+    if (!(error instanceof Stopped)) throw error;
+    isStopped = true;
+  } finally {
+    budget.close();
+  }
+  call.isReporting = true;
+  const extent = `${counted(coverage.runs, 'run')} (seed ${seed})`;
+  const found = coverage.extent === undefined ? '' : `\n  ${extentText(coverage.extent)}`;
+  await throwFailures(scenario, failures, folder, extent + found, { ...options, seed });
+  if (isStopped) {
+    throw new Stopped(
+      `${scenario.name}: the search was stopped after ${extent}, because ${call.stopReason}. ` +
+        'No run had failed.',
+    );
+  }
+  const isLimited = coverage.runs !== runs;
+  const vacuity = coverage.vacuity(autoFaults !== false && isLimited);
+  if (vacuity !== undefined) throw new PropertyFailed(vacuity);
+  coverage.warn(
+    options.autoFaults !== false,
+    isLimited ? longerSearch(scenario, options, autoFaults !== false) : undefined,
+  );
+  const report = coverage.report(seed, replayed, budget.ending);
+  if (options.quiet !== true) console.log(report.text);
+  return report;
+}
+
+/**
+ * Shrinks, saves and reports the failures of a search, if it has found any.
+ * @param extent the number of runs, the seed, and the run that has failed first
+ */
+async function throwFailures(
+  scenario: Scenario,
+  failures: DistinctFailures,
+  folder: string | undefined,
+  extent: string,
+  options: PropertyOptions & { readonly seed: string; readonly call: TestCall },
+): Promise<void> {
+  const smallest = await failures.shrinkAll();
+  if (smallest.length === 0) return;
+  const { stopReason } = options.call;
+  const texts: string[] = [];
+  // The first failure is described last, so that `.faultlab/latest` points to it.
+  for (const run of smallest.toReversed())
+    texts.unshift(await describe(scenario, run, folder, options));
+  if (failures.isCutShort || stopReason !== undefined) {
+    const why = stopReason === undefined ? 'at its limit of events' : `because ${stopReason}`;
+    texts.push(`Shrinking stopped ${why}. "faultlab shrink" continues from a saved plan.`);
+  }
+  const heading = `${scenario.name}: ${counted(smallest.length, 'distinct failure')} in ${extent}`;
+  throw new PropertyFailed([heading, ...texts].join('\n\n'), causedBy(smallest));
+}
+
+/** Says how to search for longer. The command is offered only if it would run the same test. */
+function longerSearch(scenario: Scenario, options: PropertyOptions, addsFaults: boolean): string {
+  const inTest = 'pass { durationMs: 600_000 } to testProperty, with a longer timeout for the test';
+  const file = loadedFileOf(scenario)?.name;
+  const isPlain = Object.keys(options).every((name) => SEARCH_SIZES.has(name));
+  if (file === undefined || !isPlain || !addsFaults) return inTest;
+  const sweep = `npx faultlab sweep ${quoted(fromHere(file))} --faults auto --duration 10m`;
+  return `${inTest}, or run: ${sweep}`;
+}
+
+/** The options that do not change what is tested. */
+const SEARCH_SIZES = new Set([
+  'seed',
+  'runs',
+  'durationMs',
+  'jobs',
+  'regressions',
+  'quiet',
+  'signal',
+  'call',
+]);
+
+function settingsOf(scenario: Scenario, { autoFaults }: PropertyOptions): AutoFaults {
+  return { ...scenario.autoFaults, ...(typeof autoFaults === 'object' && autoFaults) };
+}
+
+/**
+ * Returns false if the scenario has its own faults, because its checks may assume that there are no
+ * others.
+ */
+async function needsAutoFaults(scenario: Scenario, options: PropertyOptions): Promise<boolean> {
+  if (scenario.autoFaults !== undefined) return true;
+  if (scenario.lab !== undefined || scenario.contract !== undefined) return false;
+  for (let seed = 1; seed <= 10; seed++)
+    if ((await planInTest(scenario, String(seed), options)).faults.length > 0) return false;
+  return true;
+}
+
+/** Explains a shrunk failure, and saves it as a regression. */
+async function describe(
+  scenario: Scenario,
+  found: Run,
+  folder: string | undefined,
+  options: PropertyOptions & { readonly seed: string; readonly call: TestCall },
+): Promise<string> {
+  const run = await withCommand(scenario, found, options);
+  const { plan, result } = run;
+  const isStopped = options.call.stopReason !== undefined;
+  const title = isStopped || isAbandoned(result) ? 'The plan:' : 'The shrunk plan:';
+  const traced = await tracedRunOf(scenario, run, options);
+  const shrunk = [title, ...planLines(plan, traced ?? run)].map((line) => `   ${plain(line)}`);
+  const timeline = timelineOf(traced, !isStopped);
+  const lines = [
+    failureText(run, { seed: options.seed, timeline, isUrgent: isStopped }),
+    '',
+    ...shrunk,
+  ];
+  if (hasAimedFaults(plan)) {
+    lines.push(
+      '   If the protocol need not tolerate such faults, set autoFaults (docs/testing.md).',
+    );
+  }
+  if (!run.isKnownToCommand) {
+    lines.push(
+      '   For an excerpt and a command, export the scenario and the code from files that',
+      '   define no tests. The command does not apply the mocks or the settings of a test.',
+    );
+  }
+  const { verdict, signature } = result;
+  if (folder === undefined || signature === undefined) return lines.join('\n');
+  const name = scenario.name.replaceAll(/[^\w.-]/g, '-');
+  const [origin] = plan.code?.scenarioFile === undefined ? filesOf(scenario) : [];
+  const test = {
+    params: options.params,
+    ...worldChoicesOf(options),
+    file: origin && portablePath(origin, join(folder, name)),
+  };
+  // Two tests may find the same plan, and neither may overwrite the other's regression.
+  const file = join(folder, `${name}-${planHash([plan, test]).slice(0, 6)}.json`);
+  try {
+    writeRegression(file, {
+      format: 1,
+      kind: 'regression',
+      plan,
+      expected: { verdict, signature },
+      test,
+    });
+    lines.push(`   Saved as ${file}, which this test replays first from now on.`);
+  } catch (error) {
+    // A read-only folder must not hide the failure.
+    if (!(error instanceof FileError)) throw error;
+    lines.push(`   The regression could not be saved: ${error.message}`);
+  }
+  return lines.join('\n');
+}

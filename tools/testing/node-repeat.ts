@@ -1,0 +1,153 @@
+/**
+ * Notices a seed that does not repeat. Code that a test imports is not bundled, so it can reach the
+ * host's modules, and the globals that it saved before the guards replaced them.
+ */
+import { createHook } from 'node:async_hooks';
+import { setTimeout } from 'node:timers';
+import { isDebugged } from '../../framework/nodejs/load/is-debugged.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { signatureOf } from '../../framework/harness/judge/verdict.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
+import { runningNode } from '../../framework/nodejs/running-node.ts';
+
+/** After its first run, a scenario is repeated once in this many runs. */
+const REPEAT_EVERY = 25;
+
+const ADVICE =
+  "Code that a test imports gets Node's real globals and modules. To simulate them, load " +
+  'the code with loadImplementation, loadScenario or nodeProgram from faultlab/testing ' +
+  '(see docs/node.md).';
+
+/** The host resources that a node must not create, with the name that the message gives them. */
+const RESOURCES: readonly (readonly [type: RegExp, name: string])[] = [
+  [/^(Timeout|Immediate)$/, 'a real timer'],
+  [/^(FSREQ|FILEHANDLE|FSEVENT|STATWATCHER)/, 'a real file operation'],
+  [/^(TCP|UDP|PIPECONNECT|GETADDRINFO|QUERY)/, 'a real socket'],
+  [/^(PROCESSWRAP|WORKER)$/, 'a real process or thread'],
+];
+
+/**
+ * Returns true for a run that was ended at a limit of time or memory. Such a run has no digest, and
+ * repeating it takes seconds.
+ */
+export function isAbandoned({ check, digest }: RunResult): boolean {
+  return digest === '' && (check === 'hang' || check === 'out of memory');
+}
+
+/** The runs of one scenario with one implementation. Each key of `next` is a part of the code. */
+interface RunCounts {
+  runs: number;
+  /** True once a run did not repeat. All later runs are then repeated. */
+  hasDiffered: boolean;
+  readonly next: WeakMap<object, RunCounts>;
+}
+
+const newCounts = (): RunCounts => ({ runs: 0, hasDiffered: false, next: new WeakMap() });
+const allCounts = newCounts();
+
+function countsOf(keys: readonly object[]): RunCounts {
+  return keys.reduce<RunCounts>(({ next }, key) => {
+    if (!next.has(key)) next.set(key, newCounts());
+    return next.get(key)!;
+  }, allCounts);
+}
+
+/** Options of {@link runRepeatably}. */
+export interface RepeatOptions {
+  readonly scenario: object;
+  /** The functions and objects that the test has passed as the code under test. */
+  readonly code: readonly object[];
+  /** True repeats this run, and false does not. By default a sample of the runs is repeated. */
+  readonly repeat: boolean | undefined;
+}
+
+/**
+ * Runs a plan, and sometimes runs it again. If the second run differs, or uses a real timer, file
+ * or socket, the result is a leak.
+ * @param execute runs the plan. The second run must not write to the caller's trace.
+ */
+export async function runRepeatably(
+  execute: (isRepetition: boolean) => Promise<Run>,
+  { scenario, code, repeat }: RepeatOptions,
+): Promise<Run> {
+  const first = await execute(false);
+  const { check, digest, seed } = first.result;
+  if (check === 'leak') return withAdvice(first);
+  if (isAbandoned(first.result)) return first;
+  const own = countsOf([scenario, ...code]);
+  const isSampled = own.runs++ % REPEAT_EVERY === 0;
+  // A node that waits for a real timer looks as if it were stuck.
+  const isSuspect = own.hasDiffered || check === 'deadlock';
+  const isDefault =
+    process.env['FAULTLAB_REPEAT'] !== '0' && (isSampled || isSuspect) && !isDebugged();
+  if (!(repeat ?? isDefault)) return first;
+  // Let the host's clock advance, so that code that reads it sees another value.
+  await new Promise((resolve) => setTimeout(resolve, 2));
+  const { result, used, drewRandom } = await watchingResources(() => execute(true));
+  if (used === undefined && result.digest === digest) return first;
+  own.hasDiffered = true;
+  const cause = drewRandom ? 'real randomness' : 'a real clock, real randomness, or earlier state';
+  const difference = `two runs of seed ${seed} differ, because the code uses ${cause}`;
+  const reason = `${used?.message ?? difference}. ${ADVICE}`;
+  // A mock may hold state on purpose, and be meant for one run. That cannot be distinguished from a
+  // leak until the test uses the mock again.
+  const mayBeSingleUse = code.length > 0 && own.runs === 1 && repeat === undefined;
+  if (used !== undefined || drewRandom || !mayBeSingleUse) {
+    return { ...first, result: asLeak(first.result, reason, used?.stack) };
+  }
+  process.emitWarning(
+    `${reason} If the code is meant for one run, pass repeat: false.`,
+    'Faultlab',
+  );
+  return first;
+}
+
+/** Mentions the loader if a guard has stopped the code at a global of the host. */
+function withAdvice(run: Run): Run {
+  const { subject, note = ADVICE } = run.result;
+  const isGuard = subject?.['global'] !== undefined;
+  return isGuard ? { ...run, result: { ...run.result, note } } : run;
+}
+
+async function watchingResources(
+  execute: () => Promise<Run>,
+): Promise<{ result: RunResult; used: Error | undefined; drewRandom: boolean }> {
+  let drewRandom = false;
+  let used: Error | undefined;
+  const hook = createHook({
+    init(_id, type) {
+      if (used !== undefined || type === 'PROMISE' || type === 'TickObject') return;
+      const node = runningNode();
+      drewRandom ||= node !== undefined && type === 'RANDOMBYTESREQUEST';
+      const [, name] = RESOURCES.find(([pattern]) => pattern.test(type)) ?? [];
+      if (node === undefined || name === undefined) return;
+      const error = new Error(`node ${node.env.id}#${node.env.incarnation} started ${name}`);
+      const frames = (error.stack ?? '').split('\n').slice(2);
+      // The console and the bundler may use the host.
+      if (frames.some((frame) => /console|spawnSync/i.test(frame))) return;
+      used = Object.assign(error, {
+        stack: frames.filter((at) => !at.includes('node:')).join('\n'),
+      });
+    },
+  }).enable();
+  try {
+    return { result: (await execute()).result, used, drewRandom };
+  } finally {
+    hook.disable();
+  }
+}
+
+function asLeak(result: RunResult, reason: string, stack: string | undefined): RunResult {
+  const {
+    class: _class,
+    checkTitle: _title,
+    rule: _rule,
+    story: _story,
+    note: _note,
+    ...rest
+  } = result;
+  const finding = { verdict: 'crash', check: 'leak', message: 'the seed does not repeat' } as const;
+  const signature = signatureOf(finding);
+  const place = { event: undefined, place: undefined, where: undefined, stack };
+  return { ...rest, ...place, verdict: 'crash', check: 'leak', signature, reason };
+}

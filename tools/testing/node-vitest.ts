@@ -1,0 +1,119 @@
+/**
+ * Reads the state of Vitest from its globals. Importing Vitest would make it a dependency of the
+ * users of other test runners.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
+import { runningVitest } from '../../framework/harness/user-code/node-vitest-module.ts';
+
+/** The parts of a test, suite or file that are used here. */
+export interface VitestTask {
+  /** Unique in the project, and the same in every run of an unchanged file. */
+  readonly id?: string;
+  readonly timeout?: number;
+  readonly concurrent?: boolean;
+  readonly suite?: VitestTask;
+  readonly result?: {
+    readonly state: string;
+    readonly repeatCount?: number;
+    /** Set once the task has ended. */
+    readonly duration?: number;
+  };
+  readonly context?: {
+    readonly signal: AbortSignal;
+    onTestFinished(hook: () => Promise<void>, timeoutMs: number): void;
+  };
+}
+
+/** A module as Vite has transformed it. */
+export interface FetchedModule {
+  readonly code?: string;
+  readonly sourceMap?: string;
+  /** The temporary file that contains the code, if it is not sent. */
+  readonly tmp?: string;
+}
+
+/** The parts of the state of Vitest's worker that are used here. */
+export interface VitestWorker {
+  readonly current?: VitestTask;
+  /** The running test file. */
+  readonly filepath?: string;
+  readonly config: {
+    readonly root: string;
+    readonly pool: string;
+    readonly watch: boolean;
+    readonly experimental?: { readonly viteModuleRunner?: boolean };
+    readonly coverage?: { readonly enabled: boolean; readonly provider: string };
+  };
+  readonly environment: { readonly name: string; readonly viteEnvironment?: string };
+  readonly moduleExecutionInfo: ReadonlyMap<string, { readonly startOffset: number }>;
+  readonly rpc: {
+    /** Makes a change of `file` rerun the test file `importer`. */
+    ensureModuleGraphEntry(file: string, importer: string): Promise<void>;
+    resolve(id: string, importer: string, environment: string): Promise<{ file: string } | null>;
+    fetch(url: string, importer: undefined, environment: string): Promise<FetchedModule>;
+  };
+}
+
+/** Returns undefined if the test runner is not Vitest. */
+export function vitestWorker(): VitestWorker | undefined {
+  return Reflect.get(globalThis, '__vitest_worker__') as VitestWorker | undefined;
+}
+
+/** Returns the modules that the running test file has mocked, as paths or built-in names. */
+export function mockedModules(): string[] {
+  const mocker = Reflect.get(globalThis, '__vitest_mocker__') as
+    | { getMockerRegistry?(): { readonly registryById?: ReadonlyMap<string, unknown> } }
+    | undefined;
+  return [...(mocker?.getMockerRegistry?.().registryById?.keys() ?? [])];
+}
+
+/**
+ * The concurrent test that the running code belongs to. Vitest's current test is only the one that
+ * started last. The storage slows down promises, so it is off during all other tests.
+ */
+const concurrentTests = new AsyncLocalStorage<VitestTask>();
+
+/** The start of each test's latest attempt. Vitest's own start time spans all retries. */
+const attemptStartsMs = new WeakMap<VitestTask, number>();
+
+/** Returns the running test or suite that the caller belongs to, if that is known. */
+export function callingTask(): VitestTask | undefined {
+  const current = vitestWorker()?.current;
+  const task = concurrentTests.getStore() ?? (isConcurrent(current) ? undefined : current);
+  return task?.result !== undefined && task.result.duration === undefined ? task : undefined;
+}
+
+/** Returns true if other tests may run at the same time as a task. */
+export function isConcurrent(task: VitestTask | undefined): boolean {
+  return task !== undefined && (task.concurrent === true || isConcurrent(task.suite));
+}
+
+/** Returns the time in ms until a test times out. Infinity if it has no timeout. */
+export function timeLeftMs(task: VitestTask): number {
+  const timeoutMs = task.timeout || Infinity;
+  const usedMs = realTimeMs() - (attemptStartsMs.get(task) ?? realTimeMs());
+  // An attempt starts with the `beforeEach` hooks, which have their own timeouts. If the test is
+  // still running after its timeout, they must have taken that time.
+  return usedMs < timeoutMs ? timeoutMs - usedMs : timeoutMs;
+}
+
+interface VitestRunner {
+  onBeforeTryTask?: (test: VitestTask, ...rest: unknown[]) => unknown;
+}
+
+/** Observes the start of each attempt of a test. A hook would apply to only one test file. */
+function followAttempts(): void {
+  const runner = (runningVitest() as { TestRunner?: { prototype: VitestRunner } } | undefined)
+    ?.TestRunner?.prototype;
+  const original = runner?.onBeforeTryTask;
+  if (runner === undefined || original === undefined) return;
+  runner.onBeforeTryTask = function (test, ...rest) {
+    attemptStartsMs.set(test, realTimeMs());
+    if (isConcurrent(test)) concurrentTests.enterWith(test);
+    else concurrentTests.disable();
+    return original.call(this, test, ...rest);
+  };
+}
+
+followAttempts();

@@ -1,0 +1,93 @@
+import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { worldChoices } from '../../framework/harness/define/world-choices.ts';
+import { parseSeedRange, seedsIn } from '../../framework/harness/define/seed-range.ts';
+import { belowBounds, type SweepSummary } from '../../framework/harness/sweep/summary.ts';
+import { summarise } from '../../framework/harness/sweep/tally.ts';
+import { counted } from '../../framework/report/text/run.ts';
+import { causedBy } from './node-assertion.ts';
+import { timelineOf, tracedRunOf } from './node-explanation.ts';
+import { failureText, sweepText } from './node-failure-text.ts';
+import { runUnchecked, type RunScenarioOptions } from './run-scenario.ts';
+import { checkCall } from './node-check-call.ts';
+import { awaitedInTest, type TestCall } from './node-test-runner.ts';
+import { warnOfGaps, warnOnce } from './node-warning.ts';
+
+/** Options of {@link overSeeds}. */
+export interface OverSeedsOptions extends Omit<RunScenarioOptions, 'trace'> {
+  /** A count (`50` means 1 to 50), a range such as `'7..20'` or `'prefix/1..20'`, or a list. */
+  readonly seeds: number | string | readonly (string | number)[];
+  /**
+   * The minimum for each activity counter, which the counter's median over all seeds must reach. By
+   * default the scenario's own minimums apply, but only with at least 20 seeds and the default
+   * settings.
+   */
+  readonly atLeast?: Readonly<Record<string, number>> | undefined;
+}
+
+/**
+ * Runs a scenario over many seeds as one test. It throws at the first seed that does not end as the
+ * scenario expects. It also throws if the sweep is vacuous, because a probe was never reached or a
+ * median is below its minimum.
+ *
+ * To add faults, shrink a failure and save it, use `testProperty` instead.
+ * @returns the summary of the sweep, for further assertions
+ * @throws SeedsFailed
+ */
+export async function overSeeds(
+  scenario: Scenario,
+  options: OverSeedsOptions,
+): Promise<SweepSummary> {
+  checkCall('overSeeds', [scenario], options);
+  if (options.seeds === undefined) throw new TypeError('overSeeds: "seeds" is missing');
+  const summary = await awaitedInTest('overSeeds', options, (inCall) => sweep(scenario, inCall));
+  warnOfGaps(summary);
+  if (summary.isFaultless === true && options.faults === undefined && scenario.once !== true) {
+    warnOnce(
+      `${scenario.name}: no fault was injected in any seed. ` +
+        'Use testProperty to add faults, or pass faults: [] to confirm.',
+    );
+  }
+  return summary;
+}
+
+async function sweep(
+  scenario: Scenario,
+  { seeds, atLeast, ...options }: OverSeedsOptions & { readonly call: TestCall },
+): Promise<SweepSummary> {
+  const results: RunResult[] = [];
+  for (const seed of listOf(seeds)) {
+    const run = await runUnchecked(scenario, seed, options);
+    results.push(run.result);
+    if (!isAsExpected(run.result)) {
+      options.call.isReporting = true;
+      const before = counted(results.length - 1, 'seed');
+      const text = failureText(run, {
+        timeline: timelineOf(await tracedRunOf(scenario, run, options)),
+      });
+      throw new SeedsFailed(`${text}\n   ${before} passed before this failure`, causedBy([run]));
+    }
+    // One run is enough, because the result of a `once` scenario does not depend on the seed.
+    if (scenario.once === true) break;
+  }
+  const isDrawn = worldChoices.every((choice) => options[choice] === undefined);
+  const hasOwnSettings = isDrawn && options.params === undefined && options.faults === undefined;
+  const bounds = atLeast === undefined && hasOwnSettings ? scenario.atLeast : {};
+  const summary = summarise(scenario.name, results, scenario.probes, false, bounds);
+  const tooLow = [...summary.tooLow, ...belowBounds(summary.activity, atLeast ?? {})];
+  if (summary.verdict === 'pass' && tooLow.length === 0) return summary;
+  throw new SeedsFailed(sweepText({ ...summary, verdict: 'vacuous', tooLow }));
+}
+
+/** Thrown if a seed fails, or if a sweep missed a probe or had too little activity. */
+export class SeedsFailed extends Error {
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.name = 'SeedsFailed';
+  }
+}
+
+function listOf(seeds: OverSeedsOptions['seeds']): Iterable<string | number> {
+  if (typeof seeds === 'object') return seeds;
+  return seedsIn(parseSeedRange(typeof seeds === 'number' ? `1..${seeds}` : seeds));
+}

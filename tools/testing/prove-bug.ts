@@ -1,0 +1,72 @@
+import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import { loadCode } from './node-loader.ts';
+import { SeedsFailed } from './over-seeds.ts';
+import { runUnchecked } from './run-scenario.ts';
+
+/** Describes how a scenario caught a known bug. */
+export interface CaughtBug {
+  readonly scenario: string;
+  /** Number of seeds that were run, including the one that failed. */
+  readonly seeds: number;
+  readonly check: string;
+}
+
+/**
+ * Verifies a known bug: each of its scenarios must catch it, and the reference implementation must
+ * pass the same plan.
+ * @param maxSeeds maximum number of seeds to try per scenario
+ * @param first the first seed to try, which lets a test skip seeds that are known to pass
+ * @throws SeedsFailed
+ */
+export async function proveBug(
+  pack: Pack,
+  bug: KnownBug,
+  maxSeeds: number,
+  first: number = 1,
+): Promise<CaughtBug[]> {
+  const caught = await catchBug(pack, bug, maxSeeds, first);
+  return caught.map(({ result, ...rest }) => ({ ...rest, check: result.check ?? '' }));
+}
+
+/** A failed run of a known bug. */
+interface BugFailure extends Omit<CaughtBug, 'check'> {
+  readonly result: RunResult;
+}
+
+/** Does the work of {@link proveBug}, and returns the whole result of each failed run. */
+export async function catchBug(
+  pack: Pack,
+  bug: KnownBug,
+  maxSeeds: number,
+  first: number = 1,
+): Promise<BugFailure[]> {
+  if (!(maxSeeds >= 1))
+    throw new RangeError(`proveBug: maxSeeds: expected at least 1, got ${maxSeeds}`);
+  if (bug.scenarios.length === 0) throw new SeedsFailed(`${bug.id} names no scenario`);
+  const caught: BugFailure[] = [];
+  for (const name of bug.scenarios) {
+    const own = pack.scenarios.find((one) => one.name === name);
+    const { scenario, implementation } = await loadCode({ scenario: own ?? name, bug });
+    for (let seed = first; ; seed++) {
+      if (seed >= first + maxSeeds)
+        throw new SeedsFailed(`${bug.id} was not caught in ${maxSeeds} seeds of ${name}`);
+      const { plan, result } = await runUnchecked(scenario, seed, { implementation });
+      if (result.verdict === 'pass') continue;
+      const what = `${bug.id}: seed ${seed} of ${name}`;
+      if (result.class !== bug.class) {
+        throw new SeedsFailed(`${what}: expected a ${bug.class} violation, got ${result.reason}`);
+      }
+      const reference = await runUnchecked(scenario, plan, {});
+      if (reference.result.verdict !== 'pass') {
+        throw new SeedsFailed(
+          `${what}: the reference implementation fails too: ${reference.result.reason}`,
+        );
+      }
+      caught.push({ scenario: name, seeds: seed - first + 1, result });
+      break;
+    }
+  }
+  return caught;
+}

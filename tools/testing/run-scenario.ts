@@ -1,0 +1,194 @@
+import type { Counters, TraceSink, World } from '../../sim/index.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { reproLine } from '../../framework/report/repro.ts';
+import { worldChoicesOf } from '../../framework/harness/define/world-choices.ts';
+import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import type { PlanOverrides } from '../../framework/harness/run/make-plan.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
+import { summarise } from '../../framework/harness/sweep/tally.ts';
+import { counted } from '../../framework/report/text/run.ts';
+import { recordOutcome } from './failure-keeping.ts';
+import { locateCode } from './node-locate-code.ts';
+import { partsOf, type CodeUnderTest } from './node-code-under-test.ts';
+import { planInTest, runInTest } from './node-run-plan.ts';
+import { checkCall } from './node-check-call.ts';
+import { awaitedInTest } from './node-test-runner.ts';
+import { warnOfGaps, warnOnce } from './node-warning.ts';
+
+/**
+ * Options of {@link runScenario}. Parameters, profiles and faults are used only when you pass a
+ * seed, because a plan already contains them.
+ */
+export interface RunScenarioOptions extends CodeUnderTest, PlanOverrides {
+  readonly trace?: TraceSink | undefined;
+}
+
+/** The run that {@link runScenario} returns. */
+export interface ScenarioRun extends Run {
+  /** True if the command line can find the scenario and the code, and so can reproduce the run. */
+  readonly isKnownToCommand: boolean;
+}
+
+/**
+ * Runs one seed or plan in the current thread and checks it. Only one world runs at a time, so a
+ * concurrent call waits for the first.
+ * @throws ParamsError, PlanError if the parameters or the plan are invalid for the scenario
+ */
+export async function runScenario(
+  scenario: Scenario,
+  from: Plan | string | number,
+  options: RunScenarioOptions = {},
+): Promise<ScenarioRun> {
+  checkCall('runScenario', [scenario], options, typeof from === 'object');
+  checkSource(scenario, from, options);
+  const run = await awaitedInTest('runScenario', options, (inCall) =>
+    runUnchecked(scenario, from, inCall),
+  );
+  warnOfPass(scenario, run.result, typeof from !== 'object');
+  return run;
+}
+
+/** Like {@link runScenario}, for callers that check the arguments and print warnings themselves. */
+export async function runUnchecked(
+  scenario: Scenario,
+  from: Plan | string | number,
+  options: RunScenarioOptions,
+): Promise<ScenarioRun> {
+  const isFromSeed = typeof from !== 'object';
+  const plan = isFromSeed ? await planInTest(scenario, String(from), options) : from;
+  let world: World | undefined;
+  const done = await runInTest(scenario, plan, options, {
+    trace: options.trace,
+    attach: (started) => (world = started),
+  });
+  if (world !== undefined) markAsChecked(scenario, done, world.network.counters);
+  // It is normal for a generated fault to have no effect, but not for one that the user wrote.
+  const { idleFaults } = done;
+  const hasIdleFaults = isFromSeed && options.faults !== undefined && idleFaults.length > 0;
+  const result = hasIdleFaults ? { ...done.result, idleFaults } : done.result;
+  const run = await withCommand(scenario, { ...done, result }, options, isFromSeed);
+  recordOutcome(plan, run);
+  return run;
+}
+
+/**
+ * Sets `checkedAs` on each line of the history, so that the checker gives the run's verdict. The
+ * field is not enumerable, and so is neither printed nor compared.
+ */
+function markAsChecked(
+  { checks }: Scenario,
+  { plan, history, result }: Run,
+  counters: Counters,
+): void {
+  const check = checks.find(({ operations }) => operations !== undefined);
+  if (check === undefined) return;
+  const activity = new Map(Object.entries(result.activity));
+  const run = { plan, history, activity, counters };
+  let operations: readonly unknown[] | undefined;
+  for (const [i, line] of history.filter(({ status }) => status !== 'failed').entries()) {
+    const get = (): unknown => ({
+      model: check.model,
+      operation: (operations ??= check.operations!(run))[i],
+    });
+    Object.defineProperty(line, 'checkedAs', { get });
+  }
+}
+
+function checkSource(
+  { name }: Scenario,
+  from: Plan | string | number,
+  options: CodeUnderTest,
+): void {
+  if (typeof from !== 'object') {
+    if (String(from).endsWith('.json'))
+      warnOnce(`runScenario takes "${from}" as a seed. To run that file, pass readPlan(file).`);
+    return;
+  }
+  if (!Array.isArray(from.faults) || from.streamSeed === undefined) {
+    throw new TypeError('runScenario: expected a seed or a plan as the second argument');
+  }
+  if (from.scenario !== name) warnOnce(`runScenario: ${name} runs a plan of ${from.scenario}`);
+  const { impl, isInline } = from.code ?? {};
+  if (
+    (impl ?? isInline) !== undefined &&
+    (options.layers ?? options.implementation) === undefined
+  ) {
+    warnOnce(
+      `runScenario: this plan of ${name} was saved with your code, but the reference ` +
+        'implementation runs now. Pass "layers" or "implementation", or layers: {} to confirm.',
+    );
+  }
+}
+
+/**
+ * Adds to a run what the command line needs to reproduce it.
+ * @param isFromSeed true if the plan was drawn from its seed with `options`
+ */
+export async function withCommand(
+  scenario: Scenario,
+  run: Run,
+  options: RunScenarioOptions,
+  isFromSeed: boolean = false,
+): Promise<ScenarioRun> {
+  const { code: given } = options;
+  const isCodeNamed =
+    partsOf(options).length === 0 || (given?.impl ?? given?.specimen) !== undefined;
+  const isGiven = (scenario.lab !== undefined || given?.scenarioFile !== undefined) && isCodeNamed;
+  // Inferring the files takes as long as many runs, so it is done only for a failure.
+  const isInferred = !isGiven && !isAsExpected(run.result);
+  const located = isInferred ? await locateCode(scenario, options, run) : undefined;
+  const isKnownToCommand = isGiven || located !== undefined;
+  // Without this mark, a replay of the saved plan would run the reference implementation, and pass.
+  const isInline = isInferred && !isCodeNamed;
+  const code = located ?? (isInline ? { ...given, isInline } : given);
+  // A file may export several scenarios, of which only a plan can name one.
+  const hasLine = isKnownToCommand && isFromSeed && (isGiven || !located?.scenarioFile);
+  const repro = hasLine ? lineFor(scenario, run.plan.seed, { ...options, code }) : '';
+  const plan = code === undefined ? run.plan : { ...run.plan, code };
+  return { ...run, plan, result: { ...run.result, repro }, isKnownToCommand };
+}
+
+/** A generated plan may be empty by chance, so a gap must occur in this many to be reported. */
+const PLANS_BEFORE_WARNING = 20;
+
+/** The runs of each scenario from plans, until there are {@link PLANS_BEFORE_WARNING}. */
+const firstRuns = new WeakMap<Scenario, RunResult[]>();
+
+/** Prints what the run of a seed, or the first runs of a property, did not test. */
+function warnOfPass(scenario: Scenario, result: RunResult, isFromSeed: boolean): void {
+  const { name } = scenario;
+  const [text] = result.verdict === 'pass' ? (result.warnings ?? []) : [];
+  if (text !== undefined)
+    warnOfGaps({ scenario: name, warning: { text, seed: result.seed, seeds: 1 } });
+  const results = isFromSeed ? [] : (firstRuns.get(scenario) ?? []);
+  if (results.length === PLANS_BEFORE_WARNING) return;
+  results.push(result);
+  if (!isFromSeed) firstRuns.set(scenario, results);
+  if (!isFromSeed && results.length < PLANS_BEFORE_WARNING) return;
+  const summary = summarise(name, results, [], false);
+  if (summary.failures > 0) return;
+  warnOfGaps(summary);
+  for (const why of summary.tooLow)
+    warnOnce(`${name}: ${counted(results.length, 'run')} passed, but ${why}`);
+}
+
+function lineFor(scenario: Scenario, seed: string, options: RunScenarioOptions): string {
+  const { code = {}, params = {}, faults } = options;
+  // Custom faults cannot be given as command-line options, so this run can only be reproduced from
+  // its saved plan.
+  if (faults !== undefined && faults.length > 0) return '';
+  const choices = {
+    scenario: code.scenarioFile ?? scenario.name,
+    set: Object.entries(params)
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => `${name}=${JSON.stringify(value)}`),
+    ...worldChoicesOf(options),
+    faults: faults === undefined ? undefined : 'none',
+    pack: code.packs,
+    impl: code.impl,
+    reference: code.reference,
+    bug: code.specimen,
+  };
+  return reproLine(choices, seed, code.hash);
+}

@@ -1,0 +1,281 @@
+import { isGuarded } from '../../sim/guard/guard.ts';
+import { describeFault, type World } from '../../sim/index.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
+import { TESTER } from '../../framework/harness/run/scenario-tester.ts';
+import { Replay } from '../../scenarios/driven/replay.ts';
+import { drive, type DrivenScenario, type Stage } from '../../scenarios/driven/scenario.ts';
+import type { Driver, Session } from '../../scenarios/driven/session.ts';
+import type { MapReduceCluster } from '../../scenarios/lab1-mapreduce/driven.ts';
+import type { KvCluster } from '../../scenarios/lab2-kv/driven.ts';
+import type { RaftCluster } from '../../scenarios/lab3-raft/driven.ts';
+import type { KvRaftCluster } from '../../scenarios/lab4-kvraft/driven.ts';
+import type { ShardKvCluster } from '../../scenarios/lab5-shardkv/driven.ts';
+import { ClusterBody, RETURNED_FALSE } from './node-cluster-body.ts';
+import { clusterPlan, type ClusterOptions } from './cluster-plan.ts';
+import { ClusterFailed, clusterReport, reportIfTestFails } from './node-cluster-failure.ts';
+import { keepPlan, testName } from './node-kept-plan.ts';
+import { loadCode } from './node-loader.ts';
+import type { CodeUnderTest } from './node-code-under-test.ts';
+import { runInTest } from './node-run-plan.ts';
+import { awaitedInTest, Stopped, type InCall } from './node-test-runner.ts';
+import { callingTask, type VitestTask } from './node-vitest.ts';
+import { warnOfGaps, warnOnce } from './node-warning.ts';
+import { withCommand } from './run-scenario.ts';
+import { idleNamedFaults } from '../../framework/harness/experiment/named-faults.ts';
+import { WatchedPromise } from './watched-promise.ts';
+
+/** The cluster of each lab, by the name that {@link withCluster} takes. */
+export interface LabClusters {
+  mapreduce: MapReduceCluster;
+  kv: KvCluster;
+  raft: RaftCluster;
+  kvraft: KvRaftCluster;
+  shardkv: ShardKvCluster;
+}
+
+/** The options that each lab has in addition to {@link ClusterOptions}. */
+export interface LabOptions {
+  mapreduce: {
+    /** The number of reduce tasks. Default: 3. */
+    readonly reduces?: number | undefined;
+    /** Where map tasks write: one disk per worker, or one for all. Default: `local`. */
+    readonly intermediate?: 'local' | 'shared' | undefined;
+    /** The timeout after which a task is reassigned, in ms. Default: 2000. */
+    readonly expiryMs?: number | undefined;
+    /** Whether stragglers get backup tasks. Default: true. */
+    readonly backups?: boolean | undefined;
+  };
+  kv: {
+    /** The number of clients in `cluster.clients`. Default: 0. */
+    readonly clients?: number | undefined;
+  };
+  raft: {
+    /** The election timeouts of the reference Raft, in ms. Default: `'400..800'`. */
+    readonly electionMs?: string | number | undefined;
+    /** The heartbeat interval of the reference Raft, in ms. Default: 100. */
+    readonly heartbeatMs?: number | undefined;
+    /** The longest time that the service takes to apply an entry, in ms. Default: 0. */
+    readonly applyMs?: number | undefined;
+    /** Whether Raft saves with the lab's persister, or to its own files. Default: `persister`. */
+    readonly storage?: 'persister' | 'disk' | undefined;
+    /** The number of log entries between two snapshots. Default: no snapshots. */
+    readonly snapshotEvery?: number | undefined;
+  };
+  kvraft: LabOptions['kv'] &
+    Pick<LabOptions['raft'], 'electionMs' | 'heartbeatMs'> & {
+      /** The size of Raft's state in bytes at which a server takes a snapshot. Default: never. */
+      readonly maxRaftState?: number | undefined;
+    };
+  shardkv: LabOptions['kvraft'] & {
+    /** The number of groups that can join. Default: 3. */
+    readonly groups?: number | undefined;
+    /** The number of shards. Default: 12. */
+    readonly shards?: number | undefined;
+    /** Whether the service of lab 2 or of lab 4 stores the configurations. Default: `single`. */
+    readonly store?: 'single' | 'replicated' | undefined;
+  };
+}
+
+/** Loads each lab's scenario without the rest of its pack, which would use up a test's time. */
+const LABS: Readonly<Record<keyof LabClusters, () => Promise<DrivenScenario>>> = {
+  mapreduce: async () => (await import('../../scenarios/lab1-mapreduce/driven.ts')).drivenMapReduce,
+  kv: async () => (await import('../../scenarios/lab2-kv/driven.ts')).drivenKv,
+  raft: async () => (await import('../../scenarios/lab3-raft/driven.ts')).drivenRaft,
+  kvraft: async () => (await import('../../scenarios/lab4-kvraft/driven.ts')).drivenKvRaft,
+  shardkv: async () => (await import('../../scenarios/lab5-shardkv/driven.ts')).drivenShardKv,
+};
+
+/**
+ * Starts a lab's cluster, runs `body` once in virtual time, and resolves with the body's value. The
+ * lab's invariants are checked throughout, and its history at the end. The same options and body
+ * always give the same run, so fast-check can generate and shrink their values.
+ *
+ * The body may use `expect`, `fc.pre` and `Promise.all`. It must await every asynchronous call of
+ * the cluster, and must not wait for anything else, such as a real timer.
+ * @throws ClusterFailed if the body throws, a check fails or a call never returns
+ * @example
+ * await withCluster('kvraft', { seed, servers: 3, loss: 0.1 }, async (cluster) => {
+ *   const client = cluster.client();
+ *   await client.put('k', value, 0);
+ *   cluster.crash(await cluster.leader());
+ *   expect((await client.get('k')).value).toBe(value);
+ * });
+ */
+export function withCluster<Lab extends keyof LabClusters, T>(
+  lab: Lab,
+  options: ClusterOptions & LabOptions[Lab],
+  body: (cluster: LabClusters[Lab]) => T | Promise<T>,
+): Promise<T> {
+  const site = new Error('the call of withCluster');
+  Error.captureStackTrace(site, withCluster);
+  const running = runInCall(
+    lab,
+    options,
+    body as (cluster: unknown) => T,
+    site,
+    () => promise.isAwaited,
+  );
+  const promise: WatchedPromise<T> = new WatchedPromise((resolve) => resolve(running));
+  return promise;
+}
+
+async function runInCall<T>(
+  lab: keyof LabClusters,
+  options: ClusterOptions,
+  body: (cluster: unknown) => T,
+  site: Error,
+  isAwaited: () => boolean,
+): Promise<T> {
+  if (!Object.hasOwn(LABS, lab)) {
+    const labs = Object.keys(LABS).join(', ');
+    throw new UsageError(`withCluster: unknown lab "${lab}"; use one of: ${labs}`);
+  }
+  if (typeof options !== 'object' || options === null || typeof body !== 'function')
+    throw new UsageError('withCluster: expected a lab, an object of options and a function');
+  if (isGuarded())
+    throw new UsageError('withCluster cannot be nested; run one cluster after the other');
+  const task = callingTask();
+  const started = (task && startedBodies.get(task)) ?? new Set<string>();
+  if (task !== undefined) startedBodies.set(task, started);
+  const work = (cluster: unknown): T => {
+    started.add(String(body));
+    return body(cluster);
+  };
+  return await awaitedInTest('withCluster', options, async ({ call }) => {
+    // fast-check leaves a run behind at its time limit, and so does `Promise.race`. A test may end
+    // then, but not if it has ignored the promise, or if it would pass without running this body.
+    call.isAbandoned = () => isAwaited() && started.has(String(body));
+    try {
+      return await runBody(lab, options, work, { call, task, site });
+    } catch (error) {
+      if (task !== undefined && error instanceof ClusterFailed) lastFailures.set(task, error);
+      throw (error instanceof Stopped && task && lastFailures.get(task)) || error;
+    }
+  });
+}
+
+/** The latest failure of each test, which is reported if the test times out while it shrinks. */
+const lastFailures = new WeakMap<VitestTask, ClusterFailed>();
+
+/** The source of each body that a test has started. A property makes a new function per run. */
+const startedBodies = new WeakMap<VitestTask, Set<string>>();
+
+/** Creates the driver of each running world. */
+const drivers = new WeakMap<World, (stage: Stage) => Driver>();
+
+/** The scenarios and the known bugs. The runner caches its work by their identity. */
+const scenarios = new Map<string, DrivenScenario>();
+const bugs = new Map<string, CodeUnderTest>();
+
+async function scenarioOf(lab: keyof LabClusters): Promise<DrivenScenario> {
+  if (!scenarios.has(lab)) {
+    scenarios.set(lab, {
+      ...(await LABS[lab]()),
+      run: (t, stage) => drive(stage.session, drivers.get(t.world)!(stage)),
+    });
+  }
+  return scenarios.get(lab)!;
+}
+
+async function codeOf({ name }: Scenario, options: ClusterOptions): Promise<CodeUnderTest> {
+  const { bug, implementation, layers } = options;
+  if (bug === undefined) return { implementation, layers };
+  const key = `${name} ${bug}`;
+  if (!bugs.has(key)) {
+    const { scenario, implementation: buggy } = await loadCode({ scenario: name, bug });
+    if (!Object.keys(buggy!.evaluate()).some((layer) => layer in scenario.layers))
+      throw new UsageError(`withCluster: the bug ${bug} is in code that this lab does not run`);
+    bugs.set(key, { implementation: buggy, code: { specimen: bug } });
+  }
+  return bugs.get(key)!;
+}
+
+async function runBody<T>(
+  lab: keyof LabClusters,
+  options: ClusterOptions,
+  work: (cluster: unknown) => T,
+  { call, task, site }: InCall & { readonly task: VitestTask | undefined; readonly site: Error },
+): Promise<T> {
+  const scenario = await scenarioOf(lab);
+  const plan = clusterPlan(scenario, options);
+  const code = { ...(await codeOf(scenario, options)), call, repeat: options.repeat };
+  let body = undefined as ClusterBody<T> | undefined;
+  // The runner repeats some runs. The body may have side effects, so those replay its calls.
+  const driverOf = ({ session, cluster }: Stage): Driver =>
+    body === undefined
+      ? (body = new ClusterBody(session, () => work(cluster)))
+      : new Replay(session, body.session);
+  const run = await runInTest(scenario, plan, code, {
+    attach: (world) => drivers.set(world, driverOf),
+  });
+  if (body !== undefined) rejectMisuse(body, run);
+  const { ending, unawaited = [] } = body ?? {};
+  if (run.result.verdict === 'pass') {
+    warnOfWeakPass(lab, options, run, body!.session);
+    if ('error' in ending!) throw ending.error;
+    return ending!.value;
+  }
+  const { calls = [], callbacks = [] } = body?.session ?? {};
+  const recorded = { ...run.plan, params: { ...run.plan.params, calls, callbacks } };
+  const failed = await withCommand(scenario, { ...run, plan: recorded }, code);
+  const report = (): string => clusterReport(failed, calls, unawaited, testName(task, failed));
+  const error = new ClusterFailed(
+    run.result,
+    report,
+    site,
+    ending && 'error' in ending ? { cause: ending.error } : {},
+  );
+  if (run.result.reason !== RETURNED_FALSE) throw error;
+  // Only the caller knows whether false means a failure. Without a test to ask, save the run now.
+  if (task === undefined || !reportIfTestFails(task, error))
+    keepPlan(failed.plan, failed.result, testName(task, failed));
+  return false as T;
+}
+
+/** Warns of the checks that a passing run has skipped, and of the faults that had no effect. */
+function warnOfWeakPass(
+  lab: string,
+  { faults = [] }: ClusterOptions,
+  run: Run,
+  { t: { world }, needNoEffect }: Session,
+): void {
+  const { unchecked = [], warnings = [], seed } = run.result;
+  warnOfGaps({ scenario: lab, unchecked });
+  for (const text of warnings) warnOfGaps({ scenario: lab, warning: { text, seed, seeds: 1 } });
+  const planned = new Set(run.plan.faults.map(({ id }) => id));
+  const own = [
+    ...run.plan.faults.slice(0, faults.length),
+    ...world.faultsStarted.filter(({ id }) => !planned.has(id) && !needNoEffect.has(id)),
+  ];
+  const idle = [
+    ...idleNamedFaults(run.plan.faults.slice(faults.length), run.idleFaults),
+    ...own
+      .filter(({ id }) => run.idleFaults.includes(id))
+      .map((one) => describeFault(one, 'labrpc')),
+  ];
+  for (const fault of idle) {
+    const text = `withCluster: in a run of ${lab}, "${fault}" had no effect before the body ended`;
+    warnOnce(text, `${lab} ${fault.split(' ')[0]}`);
+  }
+}
+
+/** Throws if the run has ended because of the body itself, in a way that no replay would show. */
+function rejectMisuse({ misuse, session }: ClusterBody<unknown>, { result }: Run): void {
+  const { failure, kernel, hasStrayRejection } = session.t.world;
+  const global = failure?.node === TESTER ? failure.subject?.['global'] : undefined;
+  if (global !== undefined) {
+    const error = new UsageError(
+      `withCluster: the body used ${String(global)}, which differs from run to run. Use ` +
+        'cluster.sleep(ms), cluster.now() and values from fast-check',
+    );
+    const frames = (failure!.stack ?? '').split('\n').slice(1);
+    throw Object.assign(error, { stack: [String(error), ...frames].join('\n') });
+  }
+  if (misuse !== undefined) throw misuse;
+  if (hasStrayRejection && failure?.rule === 'stray rejection' && result.verdict === 'pass') {
+    const problem = 'a promise of the body was rejected while nothing waited for it; add an await';
+    throw new Error(`withCluster: ${problem}`, { cause: kernel.failureCause });
+  }
+}

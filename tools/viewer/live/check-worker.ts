@@ -1,0 +1,77 @@
+/** The web worker that checks a pasted history, so that the page stays responsive. */
+import {
+  formatOf,
+  models,
+  openMaybe,
+  parseAnnotatedHistory,
+  transactionModels,
+} from '../../../porcupine-ts/index.ts';
+import { checkHistory, levelsOf } from '../../../framework/harness/judge/check-history.ts';
+import { duplicateWarnings } from '../../../framework/harness/judge/history-messages.ts';
+import { defaultModelName } from '../../../framework/harness/judge/model-of-format.ts';
+import { judgedPage } from '../../../framework/report/page/judged-page.ts';
+
+/** The worker's reply: the encoded page of the history, or the error that prevented the check. */
+export type Judged = { readonly page: Uint8Array } | { readonly why: string };
+
+/** Descriptions of operations and states are shortened to this many characters. */
+const MAX_TEXT_LENGTH = 400;
+
+/** The linearizability search gives up after this many steps, which takes a few seconds. */
+const MAX_STEPS = 20_000_000;
+
+/** A history to check. */
+export interface CheckRequest {
+  readonly text: string;
+  /** The name of the model, or `''` to infer it from the history. */
+  readonly model: string;
+  /** The consistency or isolation level, or `''` for the strongest one that the model has. */
+  readonly level: string;
+}
+
+function checkToPage({ text, model: chosen, level }: CheckRequest): Uint8Array {
+  const format = formatOf(text);
+  // The history of a Faultlab run names its model in the first line.
+  const [, name = ''] = /^\s*\{[^\n]*"model":"([\w-]+)"/.exec(text) ?? [];
+  const builtIn = new Map(Object.entries({ ...models, ...transactionModels }));
+  const model =
+    builtIn.get(chosen) ?? builtIn.get(name) ?? builtIn.get(defaultModelName(text, format))!;
+  const levels = levelsOf(model);
+  if (level !== '' && !levels.includes(level)) {
+    const advice = `Choose another model, or one of its levels: ${levels.join(', ')}.`;
+    throw new Error(`The model ${model.name} has no level "${level}". ${advice}`);
+  }
+  const parsed = parseAnnotatedHistory(text, format, model);
+  const { history: recorded, annotations, failed = [], warnings = [] } = parsed;
+  // A put that returned ErrMaybe may still take effect after it returned. Treat it as an operation
+  // that never returned, as `faultlab check` does.
+  const isOpen = model.name.startsWith('versioned-kv');
+  const history = isOpen ? openMaybe(recorded as Parameters<typeof openMaybe>[0]) : recorded;
+  const algorithm = 'auto';
+  const limits = (): { maxSteps: number } => ({ maxSteps: MAX_STEPS });
+  const outcome = checkHistory({
+    model,
+    history,
+    failed,
+    algorithm,
+    limits,
+    level: level || undefined,
+  });
+  const file = 'pasted history';
+  const allWarnings = [...warnings, ...duplicateWarnings(outcome)];
+  const encode = judgedPage(
+    { ...outcome, file, annotations, warnings: allWarnings, algorithm },
+    file,
+  );
+  return encode(MAX_TEXT_LENGTH);
+}
+
+addEventListener('message', ({ data }: MessageEvent<CheckRequest>) => {
+  let reply: Judged;
+  try {
+    reply = { page: checkToPage(data) };
+  } catch (error) {
+    reply = { why: error instanceof Error ? error.message : String(error) };
+  }
+  postMessage(reply);
+});

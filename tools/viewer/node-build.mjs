@@ -1,0 +1,245 @@
+// Builds the viewer's pages and the scripts of its web workers.
+//
+//   node tools/viewer/node-build.mjs OUT    writes OUT/tools/viewer/; OUT holds the library
+//
+// Each page is one HTML file with its style and script inside, but without data. The worker that
+// runs simulations is split into a core script and one script per pack of the catalogue, so that a
+// page loads only the system that it shows.
+
+import { createHash } from 'node:crypto';
+import * as fs from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { transform } from 'esbuild';
+import { build } from 'vite';
+
+// Force a production build, because tests also run this script and write to dist/.
+process.env.NODE_ENV = 'production';
+const folder = import.meta.dirname;
+const [out = ''] = process.argv.slice(2);
+const importBuilt = (file) =>
+  import(pathToFileURL(path.join(out, file.replace(/\.ts$/, '.js'))).href);
+
+/** Bundles entry points for a browser, and returns the chunks. */
+async function bundle(input, output) {
+  const result = await build({
+    root: folder,
+    configFile: false,
+    logLevel: 'error',
+    build: {
+      write: false,
+      target: 'es2022',
+      modulePreload: false,
+      rolldownOptions: {
+        input,
+        output,
+        // Vite passes this to its helper for dynamic imports, which does not use it here.
+        transform: { define: { 'import.meta': '{}' } },
+        preserveEntrySignatures: 'allow-extension',
+        onLog(_level, log, handler) {
+          if (/externalized for browser/.test(log.message)) throw new Error(log.message);
+          handler('error', log);
+        },
+      },
+    },
+    plugins: [rejectNodeImports, withoutUnlisted, withoutJsonSchema],
+  });
+  return [result].flat().flatMap(({ output: chunks }) => chunks);
+}
+
+/** Bundles one entry point into a single script. */
+async function bundleOne(entry, format) {
+  const [chunk, ...others] = await bundle(path.join(folder, entry), {
+    format,
+    codeSplitting: false,
+  });
+  if (others.length > 0) throw new Error(`${entry} produced more than one file`);
+  return chunk.code;
+}
+
+const rejectNodeImports = {
+  name: 'reject-node-imports',
+  enforce: 'pre',
+  resolveId(source, importer) {
+    if (source.startsWith('node:')) throw new Error(`${importer}: a browser cannot load ${source}`);
+  },
+};
+
+/** Leaves out the labs' unlisted scenarios, which only `withCluster` and the command run. */
+const withoutUnlisted = {
+  name: 'without-unlisted',
+  enforce: 'pre',
+  transform: {
+    filter: { id: /scenarios\/lab[^/]+\/pack\.ts$/ },
+    handler: (code) => code.replaceAll(/^(import .* '\.\/driven\.ts';| {2}unlisted: .*,)$/gm, ''),
+  },
+};
+
+/** Leaves out Zod's conversions to JSON Schema, which every schema refers to but no page uses. */
+const withoutJsonSchema = {
+  name: 'without-json-schema',
+  transform: {
+    filter: { id: /zod\/v4\/classic\/schemas\.js$/ },
+    handler: (code) => code.replaceAll(/^ +inst\._zod\.processJSONSchema = .*\);$/gm, ''),
+  },
+};
+
+function write(name, content) {
+  const file = path.join(out, 'tools/viewer', name);
+  fs.mkdirSync(path.dirname(file), { recursive: true });
+  fs.writeFileSync(file, content);
+}
+
+const hashOf = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+
+/** Returns a page's CSS. Only the page without a simulator shows histories and the checker. */
+async function styleOf(page) {
+  const { TOKENS } = await importBuilt('framework/report/page/tokens.ts');
+  const { SITE_BAR_STYLE } = await importBuilt('framework/report/page/site-links.ts');
+  const hasChecker = page === 'page';
+  const sheets = [
+    'page',
+    'parts/playback-bar',
+    'parts/code-pane',
+    'run/source',
+    'parts/operations',
+    'live/live',
+    ...(hasChecker ? ['history/history', 'live/check'] : []),
+    'cluster/cluster',
+    'play/play',
+  ];
+  const rules = sheets.map((name) => fs.readFileSync(path.join(folder, `${name}.css`), 'utf8'));
+  const { code: style } = await transform(TOKENS + SITE_BAR_STYLE + rules.join(''), {
+    loader: 'css',
+    minify: true,
+  });
+  return style;
+}
+
+async function writePages() {
+  const html = fs.readFileSync(path.join(folder, 'page.html'), 'utf8');
+  const { scriptId, TIMELINE_SCRIPT } = await importBuilt(
+    'framework/report/page/playground-config.ts',
+  );
+  const pages = { page: [await bundleOne('main.ts', 'es')], 'live-page': await bundleLivePage() };
+  for (const [name, codes] of Object.entries(pages)) {
+    const style = await styleOf(name);
+    // The scripts are inlined, so they must not contain a closing tag.
+    const scripts = codes.map((code) => code.replaceAll('</script', String.raw`<\/script`));
+    const [script, later] = scripts;
+    const timeline = later ? `<script id="${scriptId(TIMELINE_SCRIPT)}">${later}</script>` : '';
+    const policy = [
+      `default-src 'none'`,
+      `script-src ${scripts.map(hashOf).join(' ')}`,
+      `style-src ${hashOf(style)}`,
+      `img-src data:`,
+      // Workers are created from source code that the page holds.
+      `worker-src blob:`,
+      `base-uri 'none'`,
+      `form-action 'none'`,
+    ].join('; ');
+    const parts = { policy, style, script, timeline };
+    const page = html.replace(/<!--build:(\w+)-->/g, (_mark, part) => parts[part]);
+    write(`${name}.html`, page);
+  }
+}
+
+/**
+ * A CommonJS loader for chunks. Browsers load no module from a page on disk, so the worker is a
+ * classic script: the core script followed by one system's script. The page's timeline is one too.
+ */
+const FACTORIES = '(globalThis.faultlabChunks ??= {})';
+const LOADER = `const factories = ${FACTORIES}, modules = {};
+function load(name) {
+  if (!(name in modules)) {
+    const module = (modules[name] = { exports: {} });
+    factories[name](load, module, module.exports);
+  }
+  return modules[name].exports;
+}
+`;
+
+/** Returns the code that registers a chunk with the {@link LOADER}. */
+const defineChunk = ({ fileName, code }) =>
+  `${FACTORIES}['./${fileName}'] = (require, module, exports) => {'use strict';${code}\n};\n`;
+
+/** Returns the main script of the page that runs simulations, and the script of its timeline. */
+async function bundleLivePage() {
+  const names = { entryFileNames: '[name].js', chunkFileNames: '[name].js' };
+  const output = { format: 'cjs', dynamicImportInCjs: false, ...names };
+  const chunks = await bundle(path.join(folder, 'live-main.ts'), output);
+  const codeOf = (isLater) =>
+    chunks
+      .filter(({ isDynamicEntry }) => isDynamicEntry === isLater)
+      .map(defineChunk)
+      .join('');
+  return [`${LOADER}${codeOf(false)}load('./live-main.js');\n`, codeOf(true)];
+}
+
+/** Returns the name of the export through which the module `pack.file` provides `pack`. */
+async function exportOf(pack) {
+  const exported = pack.file === undefined ? {} : await importBuilt(pack.file);
+  const name = Object.keys(exported).find((key) => exported[key] === pack);
+  if (name !== undefined) return name;
+  throw new Error(`pack ${pack.name}: "file" must name the file that exports it, got ${pack.file}`);
+}
+
+/** Returns the chunk of an entry point, and all chunks that it imports. */
+function chunksOf(chunks, entry) {
+  const named = (file) => chunks.find(({ fileName }) => fileName === file);
+  const found = new Set([named(`${entry}.js`)]);
+  for (const { imports } of found) for (const file of imports) found.add(named(file));
+  return [...found];
+}
+
+/**
+ * Writes each chunk of the workers once, although many scripts contain it, and a table of the
+ * chunks that each script consists of.
+ */
+async function writeWorkerScripts() {
+  const { isPlayable } = await importBuilt('framework/harness/live/playground-spec.ts');
+  const packs = (await importBuilt('scenarios/catalogue.ts')).packs.filter(isPlayable);
+  const { CORE_SCRIPT, systemEntry } = await importBuilt(
+    'framework/report/page/playground-config.ts',
+  );
+  const exportNames = await Promise.all(packs.map(exportOf));
+  const input = Object.fromEntries([
+    [CORE_SCRIPT, path.join(folder, 'live', 'worker.ts')],
+    ...packs.map(({ name, file }) => [name, path.join(folder, '../..', file)]),
+  ]);
+  const output = {
+    format: 'cjs',
+    entryFileNames: '[name].js',
+    chunkFileNames: 'shared-[hash].js',
+    generatedCode: { symbols: false },
+  };
+  // The core script gets the worker, the code that nearly every system needs, and the checker's
+  // algorithms that many systems need. A first build finds these modules, and a second one joins
+  // them into one chunk, which is smaller than many chunks that import from each other.
+  const draft = await bundle(input, output);
+  const needed = packs.map(({ name }) => chunksOf(draft, name));
+  const shareOf = (chunk) =>
+    needed.filter((chunks) => chunks.includes(chunk)).length / packs.length;
+  const isChecker = ({ moduleIds }) => moduleIds.every((id) => id.includes('porcupine-ts'));
+  const isCommon = (chunk) => shareOf(chunk) > (isChecker(chunk) ? 1 / 3 : 0.9);
+  const common = [...chunksOf(draft, CORE_SCRIPT), ...draft.filter(isCommon)];
+  const modules = new Set(common.flatMap(({ moduleIds }) => moduleIds));
+  const groups = [{ name: 'common', test: (id) => modules.has(id) }];
+  const codeSplitting = { groups, includeDependenciesRecursively: false };
+  const chunks = await bundle(input, { ...output, codeSplitting });
+  for (const chunk of chunks) write(`chunks/${chunk.fileName}`, defineChunk(chunk));
+  const filesOf = (entry) => chunksOf(chunks, entry).map(({ fileName }) => fileName);
+  const core = filesOf(CORE_SCRIPT);
+  const scripts = { [CORE_SCRIPT]: { chunks: core, start: LOADER } };
+  for (const [i, { name }] of packs.entries()) {
+    const own = filesOf(name).filter((file) => !core.includes(file));
+    const start = `load('./${CORE_SCRIPT}.js').serve(load('./${name}.js').${exportNames[i]});\n`;
+    scripts[name] = { chunks: own, start };
+  }
+  write('scripts.json', JSON.stringify(scripts));
+  write('systems.json', JSON.stringify(packs.map(systemEntry)));
+}
+
+await writeWorkerScripts();
+await writePages();
+write('checker.js', await bundleOne('live/check-worker.ts', 'iife'));

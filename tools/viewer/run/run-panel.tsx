@@ -1,0 +1,60 @@
+import type { VNode } from 'preact';
+import { fieldsText } from '../../../framework/harness/value-text.ts';
+import type { RunApp } from './run-app.ts';
+import { Facts } from '../parts/facts.tsx';
+import { Verdict } from '../parts/verdict.tsx';
+import { clockText } from '../time/clock-text.ts';
+import { measuredText, recoveryTexts } from '../../../framework/report/text/measurements.ts';
+import { assumptionTexts, progressText } from '../../../framework/report/text/survival.ts';
+
+/** The tab with the run's settings, its result and the command that repeats it. */
+export function RunPanel({ app }: { readonly app: RunApp }): VNode {
+  const { data } = app.model;
+  const { result, world, params, remarks, measured } = data.about;
+  const { scenario, seed, verdict, events, simMs, operations, messages, digest, repro } = result;
+  const progress = progressText(result, false);
+  return (
+    <div class="column scroll details" tabIndex={0}>
+      <h2>
+        <Verdict verdict={verdict} /> {result.experiment ?? scenario}
+      </h2>
+      {[...remarks, ...assumptionTexts(result)].map((text) => (
+        <p key={text} class="odd">
+          {text}
+        </p>
+      ))}
+      <Facts
+        rows={[
+          ['seed', seed],
+          ['simulated', clockText(simMs * 1000)],
+          ['events', String(events)],
+          ['operations', String(operations)],
+          ['messages', String(result.sent ?? messages)],
+          ['digest', digest],
+          ['Faultlab', data.faultlab],
+        ]}
+      />
+      {measured && (
+        <>
+          <h3>Service</h3>
+          {[measuredText(measured), ...recoveryTexts(measured)].map((text) => (
+            <p key={text}>{text}</p>
+          ))}
+        </>
+      )}
+      {progress !== '' && <p>Progress: {progress}</p>}
+      {repro !== '' && (
+        <>
+          <h3>Command to repeat it</h3>
+          <pre>{repro.split('  # ')[0]}</pre>
+        </>
+      )}
+      <h3>Counters</h3>
+      <Facts rows={Object.entries(result.activity).map(([name, count]) => [name, String(count)])} />
+      <h3>Profiles</h3>
+      <Facts rows={Object.entries(world)} />
+      {Object.keys(params).length > 0 && <h3>Parameters</h3>}
+      <Facts rows={Object.entries(params).map(([name, value]) => [name, fieldsText(value, 80)])} />
+    </div>
+  );
+}

@@ -1,0 +1,191 @@
+import type { VNode } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
+import { ORIGINAL, type RunAbout } from '../../../framework/report/page/run-parts.ts';
+import { failureTitle } from '../../../framework/report/failed-check.ts';
+import type { PageMoment } from '../../../framework/report/page/page-explanation.ts';
+import { timeText } from '../../../framework/explain/timeline/fact.ts';
+import { withLines } from '../../../framework/explain/timeline/lines.ts';
+import {
+  namedValuesText,
+  OLD_VALUES_MAX,
+  OLD_VALUES_TITLE,
+  originText,
+} from '../../../framework/report/trace/code-words.ts';
+import { useStore } from '../app/hooks.ts';
+import { placedLine, type PlacedMoment } from '../model/moments.ts';
+import type { RunApp } from './run-app.ts';
+
+/** The maximum length of an old value with its name, in characters. */
+const VALUE_ROOM = 60;
+
+/** The violation, its timeline and its excerpt, as the terminal shows them. */
+export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
+  const { data, operations } = app.model;
+  const { result, explanation } = data.about;
+  const { reason, verdict } = result;
+  if (reason === undefined) return null;
+  const culprit = operations.get(operations.blames[0]?.culprit ?? -1);
+  return (
+    <div class="card violation" id="violation">
+      <h2>{verdict}</h2>
+      <p>
+        {app.named(reason)} <span class="dim">({failureTitle(result)})</span>
+      </p>
+      <OtherVersion about={data.about} />
+      {explanation.findings.map((finding) => (
+        <p key={finding} class="finding">
+          {app.named(finding)}
+        </p>
+      ))}
+      {explanation.stacks.map(({ title, frames }) => (
+        <p key={title}>
+          {app.named(title)}{' '}
+          <code>{frames.map(({ path, line }) => `${path}:${line}`).join(', called from ')}</code>
+        </p>
+      ))}
+      <OldValues app={app} />
+      <Moments app={app} />
+      {explanation.states.length > 0 && (
+        <details>
+          <summary>Final state</summary>
+          {explanation.states.map(({ nodes, text }) => (
+            <p key={text} class="final-state">
+              <b>{app.named(nodes.join(' '))}</b> {app.named(text)}
+            </p>
+          ))}
+        </details>
+      )}
+      {explanation.trail.length > 0 && (
+        <details>
+          <summary>The code on which the failure depends</summary>
+          <ol class="moments">
+            {explanation.trail.map((moment) => (
+              <Moment key={moment.step} app={app} moment={moment} isCurrent={false} />
+            ))}
+          </ol>
+        </details>
+      )}
+      {culprit !== undefined && (
+        <p class="actions">
+          <button type="button" onClick={() => app.selectOperation(culprit, 'Operations')}>
+            Show the operation
+          </button>
+        </p>
+      )}
+      {data.recording.problems?.map((problem) => (
+        <p key={problem} class="odd">
+          Note: {problem}.
+        </p>
+      ))}
+    </div>
+  );
+}
+
+/** Links a shrunk run to its original, and back. */
+function OtherVersion({ about: { version, result } }: { readonly about: RunAbout }): VNode | null {
+  if (version === undefined) return null;
+  const isShrunk = version === 'shrunk';
+  return (
+    <p class="dim">
+      This is the {version} run, with {result.events} events.{' '}
+      <a href={isShrunk ? `?${ORIGINAL}` : '?'}>Show the {isShrunk ? 'original' : 'shrunk'} run</a>
+    </p>
+  );
+}
+
+/** The values that hold a stall. Each leads to the statement that has set it. */
+function OldValues({ app }: { readonly app: RunApp }): VNode | null {
+  const { data, code } = app.model;
+  const { oldValues } = data.about.explanation;
+  if (oldValues.length === 0) return null;
+  return (
+    <details class="old-values" open={oldValues.length <= OLD_VALUES_MAX}>
+      <summary>{OLD_VALUES_TITLE}</summary>
+      {oldValues.map((one, i) => (
+        <button
+          key={i}
+          type="button"
+          class="link"
+          title={originText(one)}
+          onClick={() => app.showCode({ ...one, place: code.placeOf(one.writer) })}
+        >
+          <b>{app.named(one.nodes.join(' '))}</b>{' '}
+          <code>{namedValuesText([one.value], VALUE_ROOM)}</code>
+        </button>
+      ))}
+    </details>
+  );
+}
+
+/** The timeline, which opens at its end and keeps the selected line in view. */
+function Moments({ app }: { readonly app: RunApp }): VNode {
+  useStore(app.store, 'selected', 'place', 'unfolded');
+  const { model, state, selectedEvent } = app;
+  const opened = model.moments.filter((one) => one.hidden && state.unfolded.has(gapKey(one)));
+  const added = opened.flatMap(({ hidden }) => hidden!.map((one) => placedLine(model.data, one)));
+  const moments = withLines(
+    model.moments.filter((one) => !opened.includes(one)),
+    added,
+  );
+  const currentMoment = moments.includes(app.currentMoment!)
+    ? app.currentMoment
+    : added.find(({ event }) => event === selectedEvent);
+  const box = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const outer = box.current!.getBoundingClientRect();
+    const { top, bottom } =
+      box.current!.querySelector('.is-current')?.getBoundingClientRect() ?? outer;
+    box.current!.scrollTop += Math.min(top - outer.top, Math.max(0, bottom - outer.bottom));
+  }, [app.currentMoment, selectedEvent]);
+  return (
+    <div class="from-end" ref={box}>
+      <ol class="moments" aria-label="Timeline of the failure">
+        {moments.map((moment, i) => (
+          <Moment key={i} app={app} moment={moment} isCurrent={moment === currentMoment} />
+        ))}
+      </ol>
+    </div>
+  );
+}
+
+/** Returns the name of a gap among the parts that the user has unfolded. */
+function gapKey({ event, timeUs }: PageMoment): string {
+  return `gap ${event} ${timeUs}`;
+}
+
+interface MomentProps {
+  readonly app: RunApp;
+  readonly moment: PageMoment & Partial<PlacedMoment>;
+  readonly isCurrent: boolean;
+}
+
+function Moment({ app, moment, isCurrent }: MomentProps): VNode {
+  const { number, nodes, text, cause, timeUs, code, isGap, isMarked } = moment;
+  const choose = (): void => {
+    if (moment.hidden !== undefined) app.toggle('unfolded', gapKey(moment));
+    app.showCode(moment);
+  };
+  const sign = nodes.length > 0 ? isMarked && '*' : isGap ? '…' : '⚡';
+  return (
+    <li class={isCurrent ? 'is-current' : ''}>
+      <button type="button" class="moment" aria-expanded={moment.hidden && false} onClick={choose}>
+        <span class={number === undefined ? 'moment-number is-plain' : 'moment-number'}>
+          {number ?? <span aria-hidden="true">{sign}</span>}
+        </span>
+        <span>
+          <span class={isGap ? 'dim' : 'moment-words'}>
+            <b>{app.named(nodes.join(' '))}</b> {app.named(text)}
+          </span>
+          {code !== undefined && (
+            <span class="moment-code">
+              <code>{code.text}</code> <span class="code-values">{code.values}</span>
+            </span>
+          )}
+          <span class="dim" hidden={isGap}>
+            {timeText(timeUs)} s{cause !== '' && ` ← ${app.named(cause)}`}
+          </span>
+        </span>
+      </button>
+    </li>
+  );
+}

@@ -1,0 +1,33 @@
+import { packs } from '../../../scenarios/catalogue.ts';
+import { Registry } from '../../../framework/harness/define/registry.ts';
+import { specOfPlan } from '../../../framework/harness/live/spec-of-plan.ts';
+import { htmlPage, type PageExtras } from '../../../framework/report/page/node-html-page.ts';
+import { runPage } from '../../../framework/report/page/run-page.ts';
+import { Target } from '../../../framework/harness/run/node-target.ts';
+import type { JobReport } from '../../../framework/harness/run/job.ts';
+
+const registry = new Registry(packs);
+
+/** Runs a built-in scenario in this thread, and returns the HTML page that shows the run. */
+export async function pageOf(scenario: string, seed: string, bug?: string): Promise<string> {
+  return htmlOf(await runOf(scenario, seed, bug));
+}
+
+export async function runOf(scenario: string, seed: string, bug?: string): Promise<JobReport> {
+  const target = await Target.open(registry, { scenario, overrides: {}, bug }, {});
+  return await target.run({ from: { seed }, isTraced: true, isPictured: true });
+}
+
+export function htmlOf(report: JobReport, extras?: PageExtras): string {
+  const { scenario, seed } = report.result;
+  const data = runPage(report, registry.viewsOf(scenario));
+  return htmlPage(`${scenario} seed ${seed}`, data, extras);
+}
+
+/**
+ * Returns the HTML page that `faultlab view` writes for a built-in scenario, with the simulator.
+ */
+export async function livePageOf(scenario: string, seed: string): Promise<string> {
+  const report = await runOf(scenario, seed);
+  return htmlOf(report, { again: specOfPlan(registry, report.plan!) });
+}
