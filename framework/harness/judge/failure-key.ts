@@ -74,7 +74,10 @@ export class FailureNumbers {
 
 /** Matches the places in Node.js, in packages and in Faultlab, which throw for their callers. */
 const LIBRARY =
-  /^node:|(?:^|\/)node_modules\/|(?:\/dist|^<faultlab>)\/(?:cli|framework|raft|sim)\//;
+  /^node:|(?:^|\/)node_modules\/|(?:\/dist|^<faultlab>)\/(?:cli|go|harness|nodejs|raft|sim)\//;
+
+/** Matches the parent of one of Faultlab's folders. The stacks of earlier releases lack it. */
+const PARENT_FOLDER = /(?<=[\\/]dist|<faultlab>)[\\/](?:framework|tools)(?=[\\/])/g;
 
 const isOwn = (place: string): boolean => !LIBRARY.test(place.replaceAll('\\', '/'));
 
@@ -83,7 +86,8 @@ const isOwn = (place: string): boolean => !LIBRARY.test(place.replaceAll('\\', '
  * has called the code, because the frames beyond that depend on how the run was started.
  */
 function framesOf({ stack = '' }: FailureIdentity): string[] {
-  const places = [...stack.matchAll(/^\s+at (?:.*? \()?(.*:\d+)\)?$/gm)].map(([, place]) => place!);
+  const frames = stack.replaceAll(PARENT_FOLDER, '').matchAll(/^\s+at (?:.*? \()?(.*:\d+)\)?$/gm);
+  const places = Array.from(frames, ([, place]) => place!);
   const end = places.findIndex((place, i) => i > 0 && !isOwn(place) && isOwn(places[i - 1]!));
   return end < 0 ? places : places.slice(0, end);
 }

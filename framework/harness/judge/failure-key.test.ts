@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { isSameFailure, type FailureIdentity } from './failure-key.ts';
+
+function crash(signature: string, ...places: string[]): FailureIdentity {
+  const stack = places.map((place) => `    at f (${place})`).join('\n');
+  return { verdict: 'crash', check: 'exception', signature, stack };
+}
+
+test.each([
+  ['<faultlab>/harness/run/a.ts:1:2', '<faultlab>/framework/harness/run/a.ts:1:2'],
+  ['file:///x/dist/nodejs/a.js:1:2', 'file:///x/dist/framework/nodejs/a.js:1:2'],
+  ['file:///x/dist/testing/a.js:1:2', 'file:///x/dist/tools/testing/a.js:1:2'],
+])('a crash that 0.12.0 saved at %s is the same failure today', (before, now) => {
+  const saved = crash('old words', before, 'raft.ts:5:1');
+  expect(isSameFailure(saved, crash('new words', now, 'raft.ts:5:1'))).toBe(true);
+  expect(isSameFailure(saved, crash('new words', now, 'raft.ts:6:1'))).toBe(false);
+});
