@@ -17,17 +17,18 @@ export interface NodeRun {
   printed(line: string): void;
   /** Records the hash of code or data that a node has loaded from the host's files. */
   loaded(hash: string): void;
-  /** The version of Faultlab that wrote the run's plan. */
-  readonly plan: { readonly faultlab: string };
+  /** Returns true if the run's plan was stored before a change, and must run without it. */
+  predates(change: NodeChange): boolean;
 }
 
-/**
- * Returns true for a plan from before version 0.5.0. Such a plan keeps the message types and the
- * order of file operations with which it was stored, because its verdict depends on them.
- */
-export function isOldPlan({ plan }: NodeRun): boolean {
-  return /^0\.[1-4]\./.test(plan.faultlab);
-}
+/** The changes of the simulated Node.js that would alter a stored run. */
+export type NodeChange =
+  | 'files are written back'
+  | 'file operations overlap'
+  | 'TCP knows loopback and queries'
+  | 'HTTP requests time out'
+  | 'sockets need a directory'
+  | 'clock reads take time';
 
 /** One incarnation of a node. */
 export interface RunningNode {

@@ -12,7 +12,7 @@ import type { Check } from '../../framework/harness/judge/check.ts';
 import { withRules, type RuleList } from '../handout-rules.ts';
 import { enforceDeadlines, type Deadlines } from './deadlines.ts';
 import { Replay, type Recording } from './replay.ts';
-import { REVISION, Session, type Driver } from './session.ts';
+import { Session, type Driver } from './session.ts';
 import { labWorld } from '../../framework/harness/define/experiment-support.ts';
 import type { ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
 
@@ -84,7 +84,7 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
     params: params.extend({
       callTimeoutMs: limit.default(callTimeoutMs).describe('time within which a call must return'),
       limitsEachCall: z.boolean().default(false).describe('apply callTimeoutMs to each call'),
-      revision: z.int().min(1).max(REVISION).default(REVISION).describe('version of the methods'),
+      revision: z.int().default(2).describe('has no effect, but stored plans contain it'),
       timeoutMs: limit.default(600_000).describe('time within which the test must end'),
       calls: z.array(recordedCall).default([]).describe("the test's calls"),
       callbacks: z
@@ -92,7 +92,6 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
         .default([])
         .describe("the results of the test's own functions"),
     }),
-    formerDefaults: { revision: 1 },
     layers,
     world: labWorld(),
     brokenAssumptions: (plan) => definition.brokenAssumptions?.(plan) ?? [],

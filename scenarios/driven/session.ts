@@ -58,12 +58,6 @@ export const END = 'end';
 /** The call with which a test that has returned gives its pending calls some more time. */
 export const LINGER = 'linger';
 
-/**
- * The revision of new runs. In revision 1, equal commands can share a log entry, and the search for
- * a leader waits for every server.
- */
-export const REVISION = 2;
-
 /** Returns true for a call that only lets time pass. */
 export function isTimer({ name }: Call): boolean {
   return name === 'sleep' || name === LINGER;
@@ -78,8 +72,6 @@ export function describeCall({ name, args }: Pick<Call, 'name' | 'args'>): strin
 /** The methods of one cluster, and the calls that have been made so far. */
 export class Session {
   readonly t: ScenarioTester;
-  /** The version of the methods' behavior, which a stored plan keeps; see {@link REVISION}. */
-  readonly revision: number;
   readonly methods: Map<string, (...args: never[]) => unknown> = new Map();
   readonly calls: Call[] = [];
   readonly callbacks: Callback[] = [];
@@ -106,7 +98,6 @@ export class Session {
 
   constructor(t: ScenarioTester) {
     this.t = t;
-    this.revision = Number(t.plan.params['revision']);
     this.timer(LINGER);
     this.method(END, { error: z.string().nullable() }, (message: string | null) => {
       if (message === null) this.end();

@@ -34,7 +34,6 @@ export const eachRpc: Scenario = defineScenario({
       .describe('also crash workers between two keys of a reduce task')
       .default(true),
   }),
-  formerDefaults: { crashInReduce: false },
   sizes: ['tasks'],
   checks: [outputsAreWrittenOnce],
   atLeast: { [RPC_FAULTS]: 4 },

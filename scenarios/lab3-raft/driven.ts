@@ -76,7 +76,7 @@ async function commit(
     await raft.t.sleep(POLL_MS);
   }
   const { index } = applied()!;
-  if (session.revision >= 2) claimed.add(index);
+  if (!session.t.predates('equal commands get their own entries')) claimed.add(index);
   return index;
 }
 

@@ -50,7 +50,7 @@ export interface ScriptedTest {
   readonly mayForget?: boolean;
   /**
    * The descriptions of parameters that each turn on a part of the script. They are true by
-   * default, and false in a stored plan that lacks them.
+   * default. List a new one in `upgrade.ts`, so that it is false in stored plans.
    */
   readonly switches?: Readonly<Record<string, string>>;
   /**
@@ -91,9 +91,6 @@ export function scriptedScenario({
       view: viewField,
       promises: promisesField,
       limitFactor: limitFactorField,
-    }),
-    ...(fields.length > 0 && {
-      formerDefaults: Object.fromEntries(fields.map(([key]) => [key, false])),
     }),
     layers: raftLayers,
     atLeast,

@@ -141,7 +141,6 @@ export function shardChaos(groups: number): Scenario {
       warmUpMs: settableMs(0, 600, 'time before the first fault'),
       chaosMs: settableMs(1, 4000, 'duration of the fault phase'),
     }),
-    formerDefaults: { persister: 'files', load: 'steady' },
     layers: shardLayers,
     isDriver: isCtrler,
     brokenAssumptions: brokenStoreAssumptions,

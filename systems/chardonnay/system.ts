@@ -75,7 +75,6 @@ export const chardonnay: Pack = defineSystem({
     snapshotPauseMs: settableMs(1, 3, 'pause between two snapshots of the node `observer`'),
     usesLateEpochs: z.boolean().default(true).describe('renew a lease with an epoch that is late'),
   },
-  formerDefaults: { usesLateEpochs: false },
   defaults: { operations: 15, thinkMs: 60, warmUpMs: 500 },
   sizes: ['ranges', 'replicas'],
   layers: chardonnayLayers,

@@ -54,7 +54,6 @@ export const farm: Pack = defineSystem({
       .default(true)
       .describe('let a machine join again after a restart or a removal, and copy its regions'),
   },
-  formerDefaults: { rejoins: false },
   sizes: ['machines', 'regions', 'backups'],
   layers: farmLayers,
   contract: {

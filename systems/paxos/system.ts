@@ -53,7 +53,6 @@ export const paxos: Pack = defineSystem({
         'let a proposer keep its number until it is preempted, and wait longer on a slow network',
       ),
   },
-  formerDefaults: { adaptsRetries: false },
   defaults: { operations: 30 },
   sizes: ['servers'],
   layers: paxosLayers,

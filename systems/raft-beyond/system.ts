@@ -90,7 +90,6 @@ export const raftBeyond: Pack = defineSystem({
       .default(true)
       .describe('number the administrative requests, so that a late copy of one has no effect'),
   },
-  formerDefaults: { numbersChanges: false },
   defaults: { operations: 25, thinkMs: 120 },
   sizes: ['groups'],
   layers: raftNodeLayers,

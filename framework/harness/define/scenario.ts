@@ -16,6 +16,7 @@ import type { Tester } from './tester.ts';
 import type { Verdict } from '../judge/verdict.ts';
 import { rejectMisspelled } from './misspelled.ts';
 import type { ClusterDeclaration, Selector } from './cluster.ts';
+import { formerParams } from './upgrade.ts';
 
 /** The replaceable components of an implementation, by the names that a user's file exports. */
 export type Layers = object;
@@ -154,6 +155,7 @@ export function defineScenario<S extends ParamsSchema, L extends Layers, C = unk
     ...definition,
     ...(definition.isBuiltIn === true && { isBuiltIn: false }),
     params: withDefaults(params, defaults),
+    formerDefaults: { ...formerParams({ ...definition, params }), ...definition.formerDefaults },
     // If the definition has no layers, `L` is inferred as an empty type, so the cast is safe.
     layers: definition.layers ?? ({} as L),
     plan(stream: DrawStream, drawn: z.output<S>, turn: number = 0): Decisions {

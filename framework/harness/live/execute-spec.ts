@@ -5,6 +5,7 @@ import type { Plan } from '../define/plan.ts';
 import { UnknownNameError, type Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
+import { drawLinkedPlan } from '../define/upgrade.ts';
 import { runJob, type JobReport, type Platform } from '../run/job.ts';
 import { makePlan, type CommandOverrides } from '../run/make-plan.ts';
 import {
@@ -178,13 +179,14 @@ function bugOf(registry: Registry, { bug: id }: RunSpec, remarks: string[]): Kno
 }
 
 function planOf(code: LoadedCode, spec: RunSpec): Plan {
-  const { plan, seed, world = {}, hasFormerDefaults = false, fastSaves } = spec;
+  const { plan, seed, world = {} } = spec;
   if (plan !== undefined) return plan;
-  const params = { ...(hasFormerDefaults && code.scenario.formerDefaults), ...spec.params };
   try {
     const asked = spec.experiment && overridesOf(spec.experiment);
-    const drawn = code.draw(seed, { ...asked, ...world, params: { ...asked?.params, ...params } });
-    return { ...drawn, ...(fastSaves === false && { fastSaves, adaptsTimeouts: false }) };
+    return drawLinkedPlan(code.scenario, spec, (defaults) => {
+      const params = { ...defaults, ...asked?.params, ...spec.params };
+      return code.draw(seed, { ...asked, ...world, params });
+    });
   } catch (error) {
     throw new RunSpecError(error instanceof Error ? error.message : String(error));
   }

@@ -56,6 +56,7 @@ const schema: z.ZodType<RunSpec> = z.strictObject({
   experiment: experimentIdentity.optional(),
   bug: z.string().optional(),
   specimen: z.string().optional(),
+  faultlab: z.string().optional(),
   hasFormerDefaults: z.boolean().optional(),
   fastSaves: z.boolean().optional(),
   params: z.record(z.string(), z.json()).optional(),

@@ -1,10 +1,11 @@
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
 import type { ClientPlan, ExperimentIdentity, JsonObject, Plan } from '../define/plan.ts';
+import type { LinkOrigin } from '../define/upgrade.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
 import { keyOf, type Move } from './moves.ts';
 
 /** The inputs needed to reproduce a run. The same spec gives the same run on every machine. */
-export interface RunSpec {
+export interface RunSpec extends LinkOrigin {
   readonly scenario: string;
   readonly seed: string;
   /** The plan, if the seed alone does not produce it, as after shrinking. */
@@ -16,10 +17,6 @@ export interface RunSpec {
   /** @deprecated Use `bug`. */
   readonly specimen?: string | undefined;
   readonly params?: JsonObject | undefined;
-  /** True for a link of a version before 0.5.0. The scenario's `formerDefaults` then apply. */
-  readonly hasFormerDefaults?: boolean | undefined;
-  /** False for a link of a version before 0.12.0; see {@link Plan.fastSaves}. Default: true. */
-  readonly fastSaves?: boolean | undefined;
   readonly world?: WorldChoices | undefined;
   readonly edits?: Edits | undefined;
   /** The user's actions, in either view. They are applied after `edits`. */

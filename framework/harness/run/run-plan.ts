@@ -13,6 +13,7 @@ import {
   type World,
 } from '../../../sim/index.ts';
 import { releaseRun } from '../../nodejs/running-node.ts';
+import { upgradeParams } from '../define/upgrade.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
 import type { Probe } from '../judge/check.ts';
 import type { PlannedNode } from '../define/auto-faults.ts';
@@ -152,7 +153,7 @@ export interface Run {
  * @throws UserCodeError if the scenario rejects the user's input
  */
 export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptions): Promise<Run> {
-  const params = parseParams(scenario, { ...scenario.formerDefaults, ...drawn.params });
+  const params = parseParams(scenario, upgradeParams(scenario, drawn));
   const plan: Plan = { ...drawn, params };
   const budget = options.hasBudget === false ? undefined : scenario.budget?.(plan.params);
   if (budget !== undefined) checkBudget(plan.faults, budget);

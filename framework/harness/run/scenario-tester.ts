@@ -21,6 +21,7 @@ import type {
   ScriptedFaultOptions,
   Tester,
 } from '../define/tester.ts';
+import { predates, type ChangeName } from '../define/upgrade.ts';
 import { describeStep } from '../define/view.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 import { assignToRun } from '../define/per-run.ts';
@@ -167,6 +168,10 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   finish(): void {
     this.hasFinished = true;
     this.world.stop();
+  }
+
+  predates(change: ChangeName): boolean {
+    return predates(this.plan, change);
   }
 
   refuse(message: string, error?: Error): void {

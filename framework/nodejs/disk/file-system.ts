@@ -1,7 +1,6 @@
 import * as hostFs from 'node:fs';
 import { join, posix } from 'node:path';
 import { DiskError, withBytesAt, type Disk } from '../../../sim/index.ts';
-import { isOldPlan } from '../running-node.ts';
 import { perProcess } from '../runtime/current.ts';
 import { fileError, type SystemCode } from '../runtime/errors.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
@@ -155,7 +154,7 @@ export class FileSystem {
     this.install(posix.dirname(path));
     const name = content === undefined ? asPrefix(path) : path;
     const stored = content === undefined ? '' : new Uint8Array(content);
-    if (isOldPlan(this.owner.run)) this.disk.save(name, stored);
+    if (this.owner.run.predates('files are written back')) this.disk.save(name, stored);
     else this.store.writeBack(name, stored, this.owner.life.id);
     this.inodes.create(path, this.owner.nowMs);
   }
@@ -170,7 +169,7 @@ export class FileSystem {
       changed.ranges?.push([position, data.length]);
     } else if (typeof stored !== 'string' && stored.length === position)
       this.disk.append(path, data);
-    else if (typeof stored === 'string' || isOldPlan(this.owner.run)) {
+    else if (typeof stored === 'string' || this.owner.run.predates('files are written back')) {
       this.overwrite(path, withBytesAt(this.read(path), data, position, false));
     } else if (this.store.profile.unsynced === 'durable') this.disk.saveAt(path, position, data);
     else {

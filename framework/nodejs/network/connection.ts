@@ -1,5 +1,4 @@
 import type { Random } from '../../../sim/index.ts';
-import { isOldPlan } from '../running-node.ts';
 import type { Incarnation } from '../runtime/simulated-process.ts';
 import { databaseRequestOf } from './database-labels.ts';
 import type { NetworkInterface, Route } from './interface.ts';
@@ -234,7 +233,7 @@ export class Connection {
   private flush(): void {
     const { written, host } = this;
     this.written = [];
-    const isOld = isOldPlan(host.nic.owner.run);
+    const isOld = host.nic.owner.run.predates('TCP knows loopback and queries');
     // On loopback, the reader gets all that was written in one turn of the writer's event loop.
     const isRandom = isOld || !this.route.isLocal;
     let joined = '';

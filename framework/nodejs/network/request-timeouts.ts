@@ -1,6 +1,5 @@
 /** Follows the requests on a server's connection, for idle connections and for timeouts. */
 import type { IncomingMessage, Server } from 'node:http';
-import { isOldPlan } from '../running-node.ts';
 import { currentProcess } from '../runtime/current.ts';
 import { codedError } from '../runtime/errors.ts';
 import type { Scheduled } from '../runtime/event-loop.ts';
@@ -42,7 +41,7 @@ export function followRequests(server: Server, socket: Socket & { parser?: Parse
     if (latest !== undefined) latest.request = request;
     return onIncoming.call(parser, request, ...rest);
   };
-  if (!checks.has(server) && !isOldPlan(owner.run)) scheduleCheck(server);
+  if (!checks.has(server) && !owner.run.predates('HTTP requests time out')) scheduleCheck(server);
 }
 
 /** Enforces `headersTimeout` and `requestTimeout` periodically while the server has connections. */

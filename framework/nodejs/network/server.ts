@@ -2,7 +2,6 @@ import { EventEmitter } from 'node:events';
 import { isIP, type AddressInfo } from 'node:net';
 import { posix } from 'node:path';
 import { fileSystem } from '../disk/file-system.ts';
-import { isOldPlan } from '../running-node.ts';
 import { currentProcess } from '../runtime/current.ts';
 import {
   argumentError,
@@ -172,7 +171,11 @@ Object.assign(Server.prototype, {
 /** Returns the error of listening on a Unix domain socket whose directory does not exist. */
 function pathProblem(path: string | undefined): 'EACCES' | undefined {
   // A name that starts with a zero byte is abstract, and needs no directory.
-  if (path === undefined || path.startsWith('\0') || isOldPlan(currentProcess().run))
+  if (
+    path === undefined ||
+    path.startsWith('\0') ||
+    currentProcess().run.predates('sockets need a directory')
+  )
     return undefined;
   const files = fileSystem();
   return files.kindOf(posix.resolve(files.cwd, path, '..')) === 'directory' ? undefined : 'EACCES';

@@ -120,7 +120,7 @@ function createInertProcess(): SimulatedProcess {
     warn() {},
     printed() {},
     loaded() {},
-    plan: { faultlab: '' },
+    predates: () => false,
   };
   let created!: SimulatedProcess;
   world.addNode('localhost', (env) => void (created = new SimulatedProcess({ env, run }, 1)));

@@ -9,7 +9,7 @@ import {
   type Random,
   type World,
 } from '../../../sim/index.ts';
-import { isOldPlan, type NodeRun, type RunningNode } from '../running-node.ts';
+import type { NodeRun, RunningNode } from '../running-node.ts';
 import { EventLoop, type LoopOwner } from './event-loop.ts';
 
 /** One incarnation of a node, as the simulator represents it. */
@@ -118,7 +118,8 @@ export class SimulatedProcess implements LoopOwner {
   countClockRead(): void {
     const { kernel } = this.world;
     if (this.clockReads.event !== kernel.event) this.clockReads = { event: kernel.event, count: 0 };
-    if (++this.clockReads.count <= FREE_CLOCK_READS || isOldPlan(this.run)) return;
+    if (++this.clockReads.count <= FREE_CLOCK_READS || this.run.predates('clock reads take time'))
+      return;
     kernel.spentUs += CLOCK_READ_US;
     this.life.hold(kernel.stepNow);
   }

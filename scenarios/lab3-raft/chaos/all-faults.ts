@@ -104,7 +104,6 @@ function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scena
     checks: [logIsLinearizable],
     sizes: ['servers'],
     lighterParams,
-    formerDefaults: { polls: true },
     budget: budgetOf,
     plan: (stream, params) => ({
       ...drawEverything(stream, params),

@@ -143,7 +143,6 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
     experiment,
     sizes: ['servers'],
     lighterParams,
-    formerDefaults: { polls: true, persister: 'files' },
     selectors: { leader },
     plan: drawRaftChaos,
     setup: (t) => new Cluster(t, t.params),

@@ -62,7 +62,6 @@ export function raftHunt(servers: number): Scenario {
     ],
     sizes: ['servers'],
     lighterParams,
-    formerDefaults: { polls: true, persister: 'files' },
     selectors: { leader },
     plan: (stream, params) => ({
       ...drawWorld(stream, { profiles: PROFILES, disks: DISKS.persister }),

@@ -73,7 +73,6 @@ export function kvRaftChaos(servers: number): Scenario {
       ...chaosFields,
       persister: persisterField,
     }),
-    formerDefaults: { persister: 'files', load: 'steady' },
     layers: replicatedKvLayers,
     brokenAssumptions: brokenStoreAssumptions,
     checks: [chaosIsLinearizable],

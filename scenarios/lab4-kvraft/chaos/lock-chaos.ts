@@ -56,7 +56,6 @@ export const replicatedLockChaos: Scenario = defineScenario({
     ...chaosFields,
     convergeMs: settableMs(1, 60_000, 'time allowed to finish after the faults end'),
   }),
-  formerDefaults: { load: 'steady' },
   layers: replicatedKvLayers,
   checks: [lockIsExclusive],
   atLeast: { operations: 80, 'under faults': 40, crashes: 2, leaders: 3, acquired: 40 },

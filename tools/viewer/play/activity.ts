@@ -75,7 +75,7 @@ export function isSameSpec(a: RunSpec, b: RunSpec): boolean {
 
 function canonical(spec: RunSpec): string {
   // The version that has made a link does not count.
-  const { moves = [], hasFormerDefaults: _defaults, fastSaves: _saves, ...rest } = spec;
+  const { moves = [], faultlab: _version, ...rest } = spec;
   return JSON.stringify({ ...rest, moves }, (_key, value: unknown) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));

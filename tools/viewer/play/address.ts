@@ -1,4 +1,5 @@
 /** Reads and writes the fragment of the playground's URL, such as `#lesson=figure-8&step=3`. */
+import { upgradeLink } from '../../../framework/harness/define/upgrade.ts';
 import { VERSION } from '../../../framework/harness/define/version.ts';
 import { withCurrentNames, type RunSpec } from '../../../framework/harness/live/run-spec.ts';
 import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
@@ -95,14 +96,7 @@ export async function decodeRun(encoded: string): Promise<SharedRun> {
   ) {
     throw new Error('This link does not describe a run. Ask for a new link.');
   }
-  const minor = Number(/^0\.(\d+)\./.exec(faultlab)?.[1] ?? Infinity);
-  // A link omits the settings that have their default, and these versions changed some defaults.
-  const spec = {
-    ...wish,
-    ...(minor < 5 && { hasFormerDefaults: true }),
-    ...(minor < 12 && { fastSaves: false }),
-  };
-  return { faultlab, wish: withCurrentNames(spec), digest };
+  return { faultlab, wish: withCurrentNames(upgradeLink(wish, faultlab)), digest };
 }
 
 /** Returns a warning if the recomputed run's `digest` differs from the digest in a shared link. */

@@ -1,0 +1,143 @@
+/**
+ * Lists the changes that would alter a stored run, and upgrades the plans and links that were made
+ * before them. No other module orders the versions of Faultlab.
+ *
+ * To keep stored runs across a change, add an entry to {@link CHANGES}. If a new parameter selects
+ * the behaviour, give its earlier value there. Otherwise call {@link predates} where the scenario
+ * builds its nodes, and replace a rule or a class with one from a file named `earlier.ts`.
+ */
+import type { NodeChange } from '../../nodejs/running-node.ts';
+import type { JsonObject, Plan } from './plan.ts';
+
+interface Change {
+  /** The first release that has the change. */
+  readonly since: string;
+  /** The scenarios that got new parameters, and the values that give the earlier behaviour. */
+  readonly params?: readonly [scenarios: RegExp, values: JsonObject];
+  /** The fields of a plan that give the earlier behaviour. A stored plan simply lacks them. */
+  readonly fields?: Partial<Plan>;
+}
+
+/** The name of a change says what is true since its release. */
+export type ChangeName =
+  | NodeChange
+  | 'Raft is not polled'
+  | 'chaos uses a journal'
+  | 'load follows faults'
+  | 'saves are fast'
+  | 'timeouts back off'
+  | 'equal commands get their own entries'
+  | 'paused servers are skipped'
+  | 'reducers crash'
+  | 'Raft scripts allow lag'
+  | 'Paxos adapts its retries'
+  | 'FaRM machines rejoin'
+  | 'Chardonnay uses late epochs'
+  | 'membership changes are numbered';
+
+const CHANGES: Readonly<Record<ChangeName, Change>> = {
+  'files are written back': { since: '0.5.0' },
+  'file operations overlap': { since: '0.5.0' },
+  'TCP knows loopback and queries': { since: '0.5.0' },
+  'HTTP requests time out': { since: '0.5.0' },
+  'sockets need a directory': { since: '0.5.0' },
+  'clock reads take time': { since: '0.5.0' },
+  'Raft is not polled': { since: '0.5.0', params: [/^raft\//, { polls: true }] },
+  'chaos uses a journal': {
+    since: '0.5.0',
+    params: [/^(raft|kvraft|shardkv)\/(?!hour)/, { persister: 'files' }],
+  },
+  'load follows faults': { since: '0.8.0', params: [/^(kvraft|shardkv)\//, { load: 'steady' }] },
+  'saves are fast': { since: '0.12.0', fields: { fastSaves: false } },
+  'timeouts back off': { since: '0.12.0', fields: { adaptsTimeouts: false } },
+  'equal commands get their own entries': { since: '0.12.0' },
+  'paused servers are skipped': { since: '0.12.0' },
+  'reducers crash': { since: '0.12.0', params: [/^mapreduce\//, { crashInReduce: false }] },
+  'Raft scripts allow lag': {
+    since: '0.12.0',
+    params: [/^raft\//, { lateReplies: false, followerMayLag: false }],
+  },
+  'Paxos adapts its retries': { since: '0.12.0', params: [/^paxos\//, { adaptsRetries: false }] },
+  'FaRM machines rejoin': { since: '0.12.0', params: [/^farm\//, { rejoins: false }] },
+  'Chardonnay uses late epochs': {
+    since: '0.12.0',
+    params: [/^chardonnay\//, { usesLateEpochs: false }],
+  },
+  'membership changes are numbered': {
+    since: '0.12.0',
+    params: [/^raft-beyond\//, { numbersChanges: false }],
+  },
+};
+
+/** The parts of a scenario that an upgrade needs. */
+interface UpgradedScenario {
+  readonly name: string;
+  readonly params: { readonly shape: object };
+  readonly formerDefaults?: JsonObject | undefined;
+}
+
+/** Returns a number that orders releases. Text that is not a version counts as the newest. */
+function rankOf(version: string): number {
+  const [, major, minor] = /^(\d+)\.(\d+)\./.exec(version) ?? [];
+  return major === undefined ? Infinity : 1000 * Number(major) + Number(minor);
+}
+
+function changesAfter(version: string): Change[] {
+  return Object.values(CHANGES).filter(({ since }) => rankOf(version) < rankOf(since));
+}
+
+/** Returns true if a plan was made before a change, and must therefore run without it. */
+export function predates({ faultlab }: Pick<Plan, 'faultlab'>, change: ChangeName): boolean {
+  return rankOf(faultlab) < rankOf(CHANGES[change].since);
+}
+
+/** Returns the earlier values of the parameters that a scenario has gained since a version. */
+export function formerParams(scenario: UpgradedScenario, version = '0.0.0'): JsonObject {
+  const values = changesAfter(version).flatMap(({ params }) =>
+    params?.[0].test(scenario.name) === true ? Object.entries(params[1]) : [],
+  );
+  return Object.fromEntries(values.filter(([name]) => name in scenario.params.shape));
+}
+
+/** Returns the parameters of a stored plan, with the earlier values of those that it lacks. */
+export function upgradeParams(scenario: UpgradedScenario, { params }: Plan): JsonObject {
+  return { ...scenario.formerDefaults, ...params };
+}
+
+/** The fields in which the run spec of a link records the version that has first shared it. */
+export interface LinkOrigin {
+  /** The version whose behaviour the run keeps. Default: the current version. */
+  readonly faultlab?: string | undefined;
+  /** @deprecated Use `faultlab: '0.4.0'`. */
+  readonly hasFormerDefaults?: boolean | undefined;
+  /** @deprecated Instead of false, use `faultlab: '0.11.0'`. */
+  readonly fastSaves?: boolean | undefined;
+}
+
+/**
+ * Records in a link's spec whose behaviour it keeps, so that it can be shared again.
+ * @param sharedBy the version that has written the link
+ */
+export function upgradeLink<S extends LinkOrigin>(spec: S, sharedBy = ''): S {
+  const { hasFormerDefaults, fastSaves, ...others } = spec;
+  const flagged = hasFormerDefaults === true ? '0.4.0' : fastSaves === false ? '0.11.0' : undefined;
+  const faultlab = spec.faultlab ?? flagged ?? sharedBy;
+  return { ...others, ...(changesAfter(faultlab).length > 0 && { faultlab }) } as S;
+}
+
+/**
+ * Draws a link's plan as its version did. A link omits the settings that had their default.
+ * @param draw draws today's plan with the given defaults of parameters
+ */
+export function drawLinkedPlan(
+  scenario: UpgradedScenario,
+  spec: LinkOrigin,
+  draw: (defaults: JsonObject) => Plan,
+): Plan {
+  const { faultlab } = upgradeLink(spec);
+  if (faultlab === undefined) return draw({});
+  // A user's `formerDefaults` have no version, but none is older than that field.
+  const own = rankOf(faultlab) < rankOf('0.5.0') && scenario.formerDefaults;
+  const plan = { ...draw({ ...formerParams(scenario, faultlab), ...own }), faultlab };
+  return Object.assign(plan, ...changesAfter(faultlab).map(({ fields }) => fields)) as Plan;
+}
