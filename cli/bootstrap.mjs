@@ -7,26 +7,28 @@
 //   node cli/bootstrap.mjs start      install, then build if dist/ is missing or stale
 //   node cli/bootstrap.mjs build      install, then build in any case
 //   node cli/bootstrap.mjs prepare    build if stale; nothing where dev dependencies are absent
-//   node cli/bootstrap.mjs status     print whether dist/ is current or stale
 //   node cli/bootstrap.mjs deep ...   install, then the deep tests (arguments go to vitest)
 
 import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { folders } from './folders.mjs';
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
-const dist = path.join(root, 'dist');
-const fingerprintFile = path.join(dist, '.fingerprint');
 const tsc = path.join(root, 'node_modules', 'typescript', 'bin', 'tsc');
 const vite = path.join(root, 'node_modules', 'vite', 'package.json');
 const nodeMin = [20, 19];
 
-/** Vitest's globalSetup: the end-to-end tests run the built command. */
-export function setup() {
-  buildIfStale();
+const ALL_PARTS = ['command', 'library', 'viewer', 'playground'];
+
+/** The parts that a project of Vitest needs. The command builds a page when it first needs one. */
+const PARTS_OF_PROJECT = { own: ['library'], e2e: ['command'], browser: ALL_PARTS };
+
+/** Vitest's globalSetup. It also updates the build before each run of the watch mode. */
+export function setup(project) {
+  const update = () => build(PARTS_OF_PROJECT[project.name] ?? ['command', 'library']);
+  update();
+  project.onTestsRerun(update);
 }
 
 function main([mode, ...rest]) {
@@ -36,22 +38,19 @@ function main([mode, ...rest]) {
       return installIfNeeded(path.join(root, rest[0] ?? '.'));
     case 'start':
       installIfNeeded();
-      return buildIfStale();
+      return build();
     case 'build':
       installIfNeeded();
-      return build();
+      return build(['--force', ...ALL_PARTS]);
     case 'prepare':
-      return fs.existsSync(tsc) && fs.existsSync(vite) ? buildIfStale() : undefined;
-    case 'status':
-      return process.stdout.write(isBuilt(fingerprint()) ? 'current\n' : 'stale\n');
+      // `npx faultlab` runs this script too, but the command builds only what it needs.
+      if (process.env.npm_command === 'exec') return undefined;
+      return fs.existsSync(tsc) && fs.existsSync(vite) ? build() : undefined;
     case 'deep':
       installIfNeeded();
       return testDeep(rest);
     default:
-      throw new Stop(
-        `usage: node cli/bootstrap.mjs install | start | build | prepare | status | deep`,
-        64,
-      );
+      throw new Stop(`usage: node cli/bootstrap.mjs install | start | build | prepare | deep`, 64);
   }
 }
 
@@ -110,84 +109,11 @@ function readLock(file) {
 
 // --- build --------------------------------------------------------------------------------------
 
-function buildIfStale() {
-  const current = fingerprint();
-  if (!isBuilt(current)) build(current);
-}
-
-/** Returns true if dist/ has this fingerprint, and then marks dist/ as newer than its sources. */
-function isBuilt(current) {
-  const built = fs.existsSync(fingerprintFile) ? fs.readFileSync(fingerprintFile, 'utf8') : '';
-  // The mark only saves the next comparison, so it may fail in a read-only clone.
-  if (built === current) fs.utimes(fingerprintFile, new Date(), new Date(), () => {});
-  return built === current;
-}
-
-/**
- * Builds into a new folder and swaps it with dist/, so that no stale or half-built files are seen.
- */
-function build(current = fingerprint()) {
-  process.stderr.write('Building dist/ ...\n');
-  const next = `${dist}-${process.pid}`;
-  try {
-    const args = [tsc, '-p', 'tsconfig.build.json', '--outDir', next];
-    const result = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
-    if (result.status !== 0) throw new Stop('The build failed; dist/ is unchanged.');
-    for (const part of ['cli', 'tools/viewer']) {
-      const script = path.join(root, part, 'node-build.mjs');
-      const built = spawnSync(process.execPath, [script, next], { cwd: root, stdio: 'inherit' });
-      if (built.status !== 0) throw new Stop(`Building ${part}/ failed; dist/ is unchanged.`);
-    }
-    fs.chmodSync(path.join(next, 'cli', 'main.js'), 0o755);
-    fs.writeFileSync(path.join(next, '.fingerprint'), current);
-    swap(next);
-  } finally {
-    fs.rmSync(next, { recursive: true, force: true });
-  }
-}
-
-function swap(next) {
-  const old = `${next}-old`;
-  for (let attempt = 1; ; attempt++) {
-    try {
-      if (fs.existsSync(dist)) fs.renameSync(dist, old);
-      fs.renameSync(next, dist);
-      break;
-    } catch (error) {
-      // A concurrent build may have swapped at the same moment. Retry, and replace its result too.
-      if (attempt === 5) throw error;
-    } finally {
-      fs.rmSync(old, { recursive: true, force: true, maxRetries: 3 });
-    }
-  }
-}
-
-/** Returns a hash of all build inputs: sources, configuration and tool versions. */
-function fingerprint() {
-  const settings = ['package.json', 'tsconfig.json', 'tsconfig.build.json'];
-  const files = [...settings, ...folders().flatMap((folder) => sources(folder))];
-  const hash = createHash('sha256');
-  for (const tool of ['typescript', 'esbuild', 'vite', 'preact']) {
-    const file = path.join(root, 'node_modules', tool, 'package.json');
-    hash.update(JSON.parse(fs.readFileSync(file, 'utf8')).version);
-  }
-  for (const file of files.toSorted()) {
-    hash.update(`\0${file}\0`).update(fs.readFileSync(path.join(root, file)));
-  }
-  return hash.digest('hex');
-}
-
-function sources(folder) {
-  const absolute = path.join(root, folder);
-  if (!fs.existsSync(absolute)) return [];
-  return fs
-    .readdirSync(absolute, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && /(?<!\.test)\.(tsx?|[cm]js|css|html)$/.test(entry.name))
-    .map((entry) => path.relative(root, path.join(entry.parentPath, entry.name)))
-    .filter(
-      (file) =>
-        !/^tools[\\/]ide[\\/]app[\\/]|(?<!^tools)[\\/](testing|node_modules)[\\/]/.test(file),
-    );
+/** Builds those of the parts that are out of date. */
+function build(parts = ALL_PARTS) {
+  const args = [path.join(root, 'cli', 'build', 'build.mjs'), ...parts];
+  const { status } = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
+  if (status !== 0) throw new Stop('The build failed.');
 }
 
 // --- deep tests ---------------------------------------------------------------------------------

@@ -1,24 +1,33 @@
 #!/usr/bin/env node
 // The `faultlab` executable. It is committed, unlike dist/, so that npm can link it before the
 // first build. A link that npm creates to a missing file stays broken.
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { createRequire } from 'node:module';
+
+// Importing node:fs would also load its streams and promises.
+const require = createRequire(import.meta.url);
+const exists = (file) => require('node:fs').existsSync(new URL(file, import.meta.url));
 
 // On Windows, picocolors would write colour codes even into a file or a pipe.
 if (process.platform === 'win32' && !process.stdout.isTTY && !process.env.FORCE_COLOR) {
   process.env.NO_COLOR = '1';
 }
 
-const main = new URL('../dist/cli/main.js', import.meta.url);
-if (existsSync(main)) await import(main.href);
-else {
-  const root = fileURLToPath(new URL('..', import.meta.url));
+/** Returns the entry file of the built command. A clone first builds it if that is necessary. */
+function findCommand() {
+  if (exists('build/update.cjs')) return require('./build/update.cjs').currentCommand();
+  if (exists('../dist/cli/main.js')) return '../dist/cli/main.js';
   // An installed package has no sources. If its dist/ is missing, its scripts did not run.
-  const isClone = existsSync(new URL('bootstrap.mjs', import.meta.url));
-  const remedy = isClone
-    ? `run "npm install" in ${root}`
-    : 'reinstall the package and allow its scripts to run (npm install ' +
-      '--ignore-scripts=false ...)';
-  process.stderr.write(`faultlab: not built yet: ${remedy}\n`);
+  throw new Error(
+    'not built yet: reinstall the package and allow its scripts to run (npm install ' +
+      '--ignore-scripts=false ...)',
+  );
+}
+
+let command;
+try {
+  command = findCommand();
+} catch (error) {
+  process.stderr.write(`faultlab: ${error.message}\n`);
   process.exitCode = 64;
 }
+if (command !== undefined) require(command);

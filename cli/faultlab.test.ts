@@ -4,20 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 
-test.each([
-  ['a clone', ['faultlab.js', 'bootstrap.mjs'], 'run "npm install" in .*faultlab-unbuilt-'],
-  ['a package', ['faultlab.js'], 'reinstall the package and allow its scripts to run'],
-])('before %s is built, the command says what to do', (_what, files, remedy) => {
+test('in a package that was not built, the command says what to do', () => {
   const root = mkdtempSync(join(tmpdir(), 'faultlab-unbuilt-'));
   writeFileSync(join(root, 'package.json'), '{"type": "module"}');
-  for (const file of files) cpSync(join(import.meta.dirname, file), join(root, 'cli', file));
+  cpSync(join(import.meta.dirname, 'faultlab.js'), join(root, 'cli/faultlab.js'));
   const { status, stdout, stderr } = spawnSync(process.execPath, [join(root, 'cli/faultlab.js')], {
     encoding: 'utf8',
   });
   rmSync(root, { recursive: true });
 
   expect({ status, stdout }).toEqual({ status: 64, stdout: '' });
-  expect(stderr).toMatch(new RegExp(`^faultlab: not built yet: ${remedy}`));
+  expect(stderr).toMatch(/^faultlab: not built yet: reinstall the package and allow its scripts/);
 });
 
 test('the prepare script succeeds in a package that has no build scripts', () => {

@@ -1,7 +1,6 @@
 import { bugsOf } from '../framework/harness/define/pack.ts';
 import { worldChoices } from '../framework/harness/define/world-choices.ts';
 import type { KnownBug } from '../framework/harness/define/known-bug.ts';
-import { staleBuildProblem } from '../framework/harness/files/node-stale-build.ts';
 import type { RunResult } from '../framework/harness/judge/result.ts';
 import { replayLine, reproLine } from '../framework/report/repro.ts';
 import { limitsOfEnvironment, type SlowRun } from '../framework/harness/workers/node-limits.ts';
@@ -87,7 +86,6 @@ export class Runs {
     jobs: WorkerCount = 1,
   ): Promise<Runs> {
     const spec = targetSpec(scenario, options);
-    if (before === undefined) printNotes('faultlab', [staleBuildProblem() ?? []].flat());
     const workers = before?.workers ?? newWorkers(interrupted, jobs);
     const info = await workers.open(spec).catch(blamingNames(options.planFile));
     printNotes(options.impl ?? scenario, info.remarks ?? []);

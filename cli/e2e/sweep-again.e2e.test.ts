@@ -124,8 +124,3 @@ test('--watch follows imports and programs in other folders, even missing ones',
   save('src/print.js', "console.log('second')");
   await expect.poll(() => output, polling).toContain('saw second one');
 });
-
-test('--watch needs a file to watch', async () => {
-  const { code, err } = await run('sweep kv/chaos --watch', { cwd });
-  expect([code, err]).toEqual([64, expect.stringContaining('needs a file to watch')]);
-});

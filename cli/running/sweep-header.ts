@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { commandSources } from '../../framework/harness/files/node-clone.ts';
 import {
   rangeText,
   type SeedRange,
@@ -37,7 +37,7 @@ export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart
     format: SWEEP_FORMAT,
     kind: 'sweep',
     faultlab: VERSION,
-    build: buildOf(),
+    build: commandSources()?.id,
     scenario: info.name,
     target: scenario,
     code: info.codeHash,
@@ -55,14 +55,4 @@ export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart
       code: hunt.code,
     },
   };
-}
-
-/** Returns the fingerprint of this build's sources. A published package has none. */
-function buildOf(): string | undefined {
-  try {
-    const text = readFileSync(new URL('../.fingerprint', import.meta.url), 'utf8');
-    return text.slice(0, 12);
-  } catch {
-    return undefined;
-  }
 }

@@ -7,6 +7,7 @@ import { reportEdit } from '../../framework/harness/user-code/node-inputs.ts';
 import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
 import { clean, visible } from '../../framework/report/text/fold.ts';
 import { exitCodeOfError, isUsage, UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { watchClone } from './clone-watch.ts';
 import { FileWatch } from './file-watch.ts';
 import { stopProgress } from '../terminal/output.ts';
 
@@ -52,6 +53,16 @@ export async function watchRounds(
   interrupted: AbortSignal,
   round: (outdated: AbortSignal) => Promise<number>,
   screen: WatchScreen = plainScreen,
+): Promise<number> {
+  const watch = (ended: AbortSignal): Promise<number> => watchFiles(paths, ended, round, screen);
+  return await watchClone(watch, interrupted, plainScreen.restart);
+}
+
+async function watchFiles(
+  paths: readonly string[],
+  interrupted: AbortSignal,
+  round: (outdated: AbortSignal) => Promise<number>,
+  screen: WatchScreen,
 ): Promise<number> {
   const ended = new AbortController();
   const files = new FileWatch(watchedPaths(paths), AbortSignal.any([interrupted, ended.signal]));

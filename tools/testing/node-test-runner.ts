@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import { describeThrown } from '../../sim/index.ts';
-import { staleBuildProblem } from '../../framework/harness/files/node-stale-build.ts';
+import { updateLibrary } from './node-current-library.ts';
 import {
   adaptAssertions,
   runningVitest,
@@ -103,7 +103,7 @@ const pendingCalls = new WeakMap<VitestTask, Map<TestCall, PendingCall>>();
 let isSandboxUnreported = runInThisContext('globalThis') !== globalThis;
 
 /** Set if the test has imported a clone's dist/, which lacks the latest edits. */
-const staleBuild = import.meta.url.endsWith('.js') ? staleBuildProblem() : undefined;
+const staleBuild = updateLibrary();
 
 /** Prints at once. Runners buffer the console, and drop it if the test times out. */
 export function printNow(text: string): void {

@@ -1,7 +1,5 @@
 // Builds the viewer's pages and the scripts of its web workers.
 //
-//   node tools/viewer/node-build.mjs OUT    writes OUT/tools/viewer/; OUT holds the library
-//
 // Each page is one HTML file with its style and script inside, but without data. The worker that
 // runs simulations is split into a core script and one script per pack of the catalogue, so that a
 // page loads only the system that it shows.
@@ -16,9 +14,21 @@ import { build } from 'vite';
 // Force a production build, because tests also run this script and write to dist/.
 process.env.NODE_ENV = 'production';
 const folder = import.meta.dirname;
-const [out = ''] = process.argv.slice(2);
-const importBuilt = (file) =>
-  import(pathToFileURL(path.join(out, file.replace(/\.ts$/, '.js'))).href);
+
+/** The folder that the current build writes to, and the files that it has read. */
+let out;
+let inputs;
+
+/** Imports a source file from the compiled library. */
+function importBuilt(file) {
+  inputs.push(file);
+  return import(pathToFileURL(path.join(folder, '../../dist', file.replace(/\.ts$/, '.js'))).href);
+}
+
+function read(name) {
+  inputs.push(path.join(folder, name));
+  return fs.readFileSync(path.join(folder, name), 'utf8');
+}
 
 /** Bundles entry points for a browser, and returns the chunks. */
 async function bundle(input, output) {
@@ -42,7 +52,7 @@ async function bundle(input, output) {
         },
       },
     },
-    plugins: [rejectNodeImports, withoutUnlisted, withoutJsonSchema],
+    plugins: [listInputs, rejectNodeImports, withoutUnlisted, withoutJsonSchema],
   });
   return [result].flat().flatMap(({ output: chunks }) => chunks);
 }
@@ -56,6 +66,13 @@ async function bundleOne(entry, format) {
   if (others.length > 0) throw new Error(`${entry} produced more than one file`);
   return chunk.code;
 }
+
+const listInputs = {
+  name: 'list-inputs',
+  buildEnd() {
+    inputs.push(...[...this.getModuleIds()].filter((id) => path.isAbsolute(id)));
+  },
+};
 
 const rejectNodeImports = {
   name: 'reject-node-imports',
@@ -108,7 +125,7 @@ async function styleOf(page) {
     'cluster/cluster',
     'play/play',
   ];
-  const rules = sheets.map((name) => fs.readFileSync(path.join(folder, `${name}.css`), 'utf8'));
+  const rules = sheets.map((name) => read(`${name}.css`));
   const { code: style } = await transform(TOKENS + SITE_BAR_STYLE + rules.join(''), {
     loader: 'css',
     minify: true,
@@ -116,32 +133,29 @@ async function styleOf(page) {
   return style;
 }
 
-async function writePages() {
-  const html = fs.readFileSync(path.join(folder, 'page.html'), 'utf8');
+async function writePage(name, codes) {
+  const html = read('page.html');
   const { scriptId, TIMELINE_SCRIPT } = await importBuilt(
     'framework/report/page/playground-config.ts',
   );
-  const pages = { page: [await bundleOne('main.ts', 'es')], 'live-page': await bundleLivePage() };
-  for (const [name, codes] of Object.entries(pages)) {
-    const style = await styleOf(name);
-    // The scripts are inlined, so they must not contain a closing tag.
-    const scripts = codes.map((code) => code.replaceAll('</script', String.raw`<\/script`));
-    const [script, later] = scripts;
-    const timeline = later ? `<script id="${scriptId(TIMELINE_SCRIPT)}">${later}</script>` : '';
-    const policy = [
-      `default-src 'none'`,
-      `script-src ${scripts.map(hashOf).join(' ')}`,
-      `style-src ${hashOf(style)}`,
-      `img-src data:`,
-      // Workers are created from source code that the page holds.
-      `worker-src blob:`,
-      `base-uri 'none'`,
-      `form-action 'none'`,
-    ].join('; ');
-    const parts = { policy, style, script, timeline };
-    const page = html.replace(/<!--build:(\w+)-->/g, (_mark, part) => parts[part]);
-    write(`${name}.html`, page);
-  }
+  const style = await styleOf(name);
+  // The scripts are inlined, so they must not contain a closing tag.
+  const scripts = codes.map((code) => code.replaceAll('</script', String.raw`<\/script`));
+  const [script, later] = scripts;
+  const timeline = later ? `<script id="${scriptId(TIMELINE_SCRIPT)}">${later}</script>` : '';
+  const policy = [
+    `default-src 'none'`,
+    `script-src ${scripts.map(hashOf).join(' ')}`,
+    `style-src ${hashOf(style)}`,
+    `img-src data:`,
+    // Workers are created from source code that the page holds.
+    `worker-src blob:`,
+    `base-uri 'none'`,
+    `form-action 'none'`,
+  ].join('; ');
+  const parts = { policy, style, script, timeline };
+  const page = html.replace(/<!--build:(\w+)-->/g, (_mark, part) => parts[part]);
+  write(`${name}.html`, page);
 }
 
 /**
@@ -240,6 +254,22 @@ async function writeWorkerScripts() {
   write('systems.json', JSON.stringify(packs.map(systemEntry)));
 }
 
-await writeWorkerScripts();
-await writePages();
-write('checker.js', await bundleOne('live/check-worker.ts', 'iife'));
+/** Returns a function that builds below the folder in its argument, and returns its inputs. */
+const builder = (writeFiles) => async (target) => {
+  out = target;
+  inputs = [import.meta.filename, 'node_modules/vite'];
+  await writeFiles();
+  return inputs;
+};
+
+/** Builds the page that shows a recorded run or a history. It contains no lab or system. */
+export const buildViewer = builder(async () => {
+  await writePage('page', [await bundleOne('main.ts', 'es')]);
+  write('checker.js', await bundleOne('live/check-worker.ts', 'iife'));
+});
+
+/** Builds the page that runs simulations, and the scripts of its workers. */
+export const buildPlayground = builder(async () => {
+  await writeWorkerScripts();
+  await writePage('live-page', await bundleLivePage());
+});

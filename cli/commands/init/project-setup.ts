@@ -1,6 +1,7 @@
 /** The files that let a project from `init` find Faultlab on any machine. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { updateBuild } from '../../../framework/harness/files/node-clone.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
 import { readSource } from '../../../framework/harness/user-code/node-source-text.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
@@ -22,6 +23,8 @@ const HOOKS = ['postinstall', 'dependencies'];
  * @returns the files that belong in the project's repository
  */
 export function setUpProject(folder: string): string[] {
+  // The project imports the library, which a clone may not have built yet.
+  updateBuild('library');
   const manifest = readManifest(folder);
   delete manifest.dependencies?.['faultlab'];
   delete manifest.devDependencies?.['faultlab'];

@@ -1,4 +1,5 @@
 import { seedCount } from '../../../framework/harness/define/seed-range.ts';
+import { cloneBuild } from '../../../framework/harness/files/node-clone.ts';
 import { ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { counted } from '../../../framework/report/text/run.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
@@ -45,7 +46,7 @@ export async function sweepCommand(
   const impls = parseVariables(options.vary ?? [], options).find(({ name }) => name === 'impl');
   const varied = impls?.values.filter((value) => value !== 'reference') ?? [];
   const files = watchedPaths([...words, ...pack, ...varied, impl, faults]);
-  if (files.length === 0) {
+  if (files.length === 0 && cloneBuild() === undefined) {
     throw new UsageError(
       '--watch needs a file to watch: name a scenario file, or give --impl or --pack',
     );

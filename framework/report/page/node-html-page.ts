@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { RunSpec } from '../../harness/live/run-spec.ts';
 import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
+import { updateBuild } from '../../harness/files/node-clone.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
 import { escaped } from '../export/xml.ts';
 import {
@@ -180,6 +181,7 @@ function holder(id: string, base64: string): string {
 }
 
 function built(name: string): string {
+  updateBuild([TEMPLATE, CHECKER].includes(name) ? 'viewer' : 'playground');
   const file = packageFile(name);
   if (!existsSync(file)) throw new Error(`${file} is missing; run "npm run build"`);
   return readFileSync(file, 'utf8');

@@ -4,9 +4,10 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { extname, join } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { cloneBuild } from '../../../harness/files/node-clone.ts';
+import { packageFile } from '../../../harness/files/node-package-file.ts';
 import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
 import type { GoConfig } from './node-config.ts';
 import { withoutFields, type Inference } from './node-infer-fields.ts';
@@ -80,21 +81,18 @@ export async function cachedInference(
  */
 export function hashInferenceCode(root: string = moduleRoot()): string {
   const hash = createHash('sha256');
-  const extension = extname(import.meta.url);
   for (const folder of INFERENCE_FOLDERS) {
     const files = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' });
-    for (const file of files.filter((name) => name.endsWith(extension)).toSorted()) {
+    for (const file of files.filter((name) => /(?<!\.d|\.test)\.[jt]s$/.test(name)).toSorted()) {
       hash.update(`${folder}/${file}\0`).update(readFileSync(join(root, folder, file)));
     }
   }
   return hash.digest('hex');
 }
 
-/** Finds the folder with Faultlab's modules. This file has another path in the CLI's bundle. */
+/** Returns the folder with Faultlab's modules. A clone's compiled library may be out of date. */
 function moduleRoot(): string {
-  let url = new URL('.', import.meta.url);
-  while (url.pathname !== '/' && !existsSync(new URL('sim/kernel', url))) url = new URL('..', url);
-  return fileURLToPath(url);
+  return packageFile(cloneBuild() === undefined ? 'dist' : '.');
 }
 
 function asEntry(error: unknown): Entry {

@@ -1,5 +1,5 @@
 'use strict';
-// Loads the bundled command (see node-build.mjs). Compiling the bundle would take half of the
+// Loads the bundled command (see command.mjs). Compiling the bundle would take half of the
 // startup time, so the build caches the compiled code. A different V8 version rejects that cache
 // and compiles the script again.
 
@@ -28,7 +28,7 @@ const script = new Script(readFileSync(file, 'latin1'), {
 /** Loads what is not in the bundle: external packages, and files given by URL. */
 const others = (name) => require(name.startsWith('file:') ? fileURLToPath(name) : name);
 
-/** The entry points that node-build.mjs names. Each is evaluated on first access. */
+/** The entry points that command.mjs names. Each is evaluated on first access. */
 exports.parts = script.runInThisContext()(others, pathToFileURL(file).href);
 
 /** Returns the code cache of everything that has run so far. Used by the build. */

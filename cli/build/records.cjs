@@ -1,0 +1,86 @@
+'use strict';
+// Records the inputs from which each part of dist/ was built, and finds those that have changed.
+// Every command in a clone loads this file, and CommonJS loads faster than a module.
+
+const fs = require('node:fs');
+const path = require('node:path');
+
+/**
+ * @typedef {'command' | 'library' | 'viewer' | 'playground'} Part
+ * @typedef {[file: string, stamp: string, hash: string]} Input
+ * @typedef {{ id: string, builtMs: number, sourceNames: string, inputs: Input[] }} BuildRecord
+ */
+
+const root = path.resolve(__dirname, '../..');
+const dist = path.join(root, 'dist');
+const MISSING = 'missing';
+
+/** @type {(data: string | Buffer) => string} */
+const hashOf = (data) =>
+  require('node:crypto').createHash('sha256').update(data).digest('hex').slice(0, 12);
+
+/**
+ * Returns a file's metadata. While it stays the same, the file need not be read.
+ * @type {(file: string) => string}
+ */
+function stampOf(file) {
+  const stats = fs.statSync(`${root}/${file}`, { throwIfNoEntry: false });
+  return stats === undefined ? MISSING : `${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
+}
+
+/** @type {(file: string) => Input} */
+function readInput(file) {
+  const stamp = stampOf(file);
+  return [file, stamp, stamp === MISSING ? MISSING : hashOf(fs.readFileSync(`${root}/${file}`))];
+}
+
+/** @type {(input: Input) => Input} */
+const refreshInput = (input) => (stampOf(input[0]) === input[1] ? input : readInput(input[0]));
+
+/** @type {(part: Part) => string} */
+const recordFile = (part) => path.join(dist, `.${part}.json`);
+
+/** @type {(part: Part) => BuildRecord | undefined} */
+function readRecord(part) {
+  try {
+    return JSON.parse(fs.readFileSync(recordFile(part), 'utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+/** @type {(part: Part, record: BuildRecord) => void} */
+function writeRecord(part, record) {
+  fs.writeFileSync(`${recordFile(part)}.next`, JSON.stringify(record));
+  fs.renameSync(`${recordFile(part)}.next`, recordFile(part));
+}
+
+/**
+ * Returns the inputs as they are now, and the files whose content has changed.
+ * @type {(before: Input[]) => { inputs: Input[], changed: string[] }}
+ */
+function compareInputs(before) {
+  const inputs = before.map(refreshInput);
+  const changed = inputs.filter((input, i) => input[2] !== before[i][2]).map(([file]) => file);
+  return { inputs, changed };
+}
+
+/**
+ * Returns the folder of one build of the command. Its code never changes, so that a thread that
+ * starts after a later build still runs the same code as its process.
+ * @type {(id: string) => string}
+ */
+const commandFolder = (id) => path.join(dist, `.cli-${id}`);
+
+module.exports = {
+  root,
+  dist,
+  hashOf,
+  readInput,
+  refreshInput,
+  compareInputs,
+  recordFile,
+  readRecord,
+  writeRecord,
+  commandFolder,
+};
