@@ -8,7 +8,7 @@ import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { run, SHRINKING } from '../testing/built-command.ts';
 
-const UPDATE_COMMAND = 'UPDATE_DOCS=1 npx vitest run cli/e2e/manual.e2e.test.ts';
+const UPDATE_COMMAND = 'npm run refresh -- docs';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-manual-')));

@@ -1,9 +1,10 @@
-/** Tests the output and commands in the README. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+/** Tests the output and commands in the README. With UPDATE_DOCS=1, it updates the output. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { run, SHRINKING } from '../testing/built-command.ts';
+import { missingExcerpts, updatedSample } from '../testing/samples.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readme-'));
@@ -12,20 +13,26 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 test.each(['README.md', 'docs/experiments.md', 'docs/debugging.md', 'docs/node.md'])(
   'the commands print the lines that %s shows',
   async (page) => {
-    const text = readFileSync(path.join(root, page), 'utf8');
+    let text = readFileSync(path.join(root, page), 'utf8');
     const samples = [...text.matchAll(/^\$ npx faultlab (.*)\n([^]*?)^(?=```|\$ )/gm)];
     expect(samples).not.toEqual([]);
-    for (const [, line, shown = ''] of samples) {
+    for (const [whole, line, shown = ''] of samples) {
       const words = line!.split(' ').map((word) => word.replace(/^examples\//, `${root}/$&`));
       const { code, out } = await run(words, { cwd: folder, env: SHRINKING });
       // The example is outside the working directory, so the report gives a longer path.
       const relative = out.replaceAll(/\S+\/(?=examples\/)/g, '');
       // The samples leave out the version, which changes with every build.
-      const printed = relative.replace(/# faultlab \d.*/, '').replaceAll(/\s+/g, ' ');
+      const printed = relative.replace(/\s*# faultlab \d.*/, '');
 
       expect(code).toBe(shown.startsWith('pass') ? 0 : 1);
-      for (const part of shown.split(/ +\.\.\.\n/))
-        expect(printed).toContain(part.replaceAll(/\s+/g, ' ').trim());
+      const current = process.env['UPDATE_DOCS'] === '1' ? updatedSample(shown, printed) : shown;
+      expect(
+        missingExcerpts(current, printed),
+        `a sample of "${line}" is outdated.\n${printed}`,
+      ).toEqual([]);
+      if (current === shown) continue;
+      text = text.replace(whole, () => `$ npx faultlab ${line}\n${current}`);
+      writeFileSync(path.join(root, page), text);
     }
   },
 );

@@ -13,10 +13,12 @@ function read(name: string): string {
   return fs.readFileSync(path.join(folder, name), 'utf8');
 }
 
-/** To update the expected output, run `npx vitest run --project unit raft/transcripts -u`. */
+/** To update the expected output, run `npm run refresh -- transcripts`. */
 describe('the transcript', () => {
   test.each(files)('%s', async (name) => {
-    await expect(runTranscript(read(name))).toMatchFileSnapshot(path.join(folder, name));
+    const output = runTranscript(read(name));
+    expect(output.match(/VIOLATES.*/)?.[0]).toBeUndefined();
+    await expect(output).toMatchFileSnapshot(path.join(folder, name));
   });
 });
 
@@ -54,7 +56,6 @@ describe('with a wrong rule there is a violation in', () => {
   test.each(wrong)('%s', (name, change, violation) => {
     const lines = runTranscript(read(name), { ...rules, ...change }).split('\n');
     expect(lines.at(-2)).toContain(`VIOLATES ${violation}`);
-    expect(read(name)).not.toContain('VIOLATES');
   });
 });
 

@@ -10,6 +10,7 @@ import { Registry } from '../../framework/harness/define/registry.ts';
 import { userModules } from '../node-catalogue.ts';
 import { Target } from '../../framework/harness/run/node-target.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
+import { isReadable } from '../testing/readable-plan.ts';
 
 const registry = new Registry(packs);
 
@@ -52,8 +53,7 @@ describe('the stored regressions', () => {
   });
 
   test.each(stored)('$name is small enough to be read', ({ plan }) => {
-    expect(plan.faults.length).toBeLessThanOrEqual(3);
-    expect(plan.overrides.length).toBeLessThanOrEqual(20);
+    expect(plan).toSatisfy(isReadable);
   });
 
   test('every known bug of the labs has one', () => {

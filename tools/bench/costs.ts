@@ -5,6 +5,7 @@ import { RECORDED_EVENTS } from '../grade/recorded-events.ts';
 import { mainScenariosOf, type Pack } from '../../framework/harness/define/pack.ts';
 import { Registry } from '../../framework/harness/define/registry.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import type { TargetSpec } from '../../framework/harness/run/job.ts';
 import { Target } from '../../framework/harness/run/node-target.ts';
 import { sum } from '../../framework/harness/sum.ts';
@@ -23,8 +24,12 @@ const registry = new Registry(packs);
 async function meanEvents(spec: TargetSpec, seeds: number): Promise<number> {
   const target = await Target.open(registry, spec, userModules);
   let events = 0;
-  for (let seed = 1; seed <= seeds; seed++)
-    events += (await target.run({ from: { seed: String(seed) }, isTraced: false })).result.events;
+  for (let seed = 1; seed <= seeds; seed++) {
+    const { result } = await target.run({ from: { seed: String(seed) }, isTraced: false });
+    if (!isAsExpected(result))
+      throw new Error(`${spec.scenario} fails with seed ${seed}: ${result.reason}`);
+    events += result.events;
+  }
   return Number(Math.round(events / seeds).toPrecision(2));
 }
 

@@ -1,7 +1,4 @@
-/**
- * The expected digests of seed 1 of some scenarios. If a change alters these runs on purpose, copy
- * the new digests from the output of `faultlab doctor`.
- */
+/** The expected digests of seed 1 of some scenarios. `npm run refresh` updates them. */
 export const knownDigests: Readonly<Record<string, string>> = {
   'mapreduce/chaos-shared': 'a5a38012fd13a947',
   'kv/chaos': '25e5b8be981f6590',

@@ -1,0 +1,70 @@
+/** Finds a new plan for a known bug whose saved plan no longer shows it. */
+import { existsSync, readFileSync } from 'node:fs';
+import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import { parseRegression, type Regression } from '../../framework/harness/files/regression-file.ts';
+import { compareWithSaved } from '../../framework/harness/regression/saved-failure.ts';
+import { VERSION } from '../../framework/harness/define/version.ts';
+import { writeRegression } from '../../framework/report/store/node-regression-file.ts';
+import { isReadable } from '../../scenarios/testing/readable-plan.ts';
+import { packNamed, runCommand, runOnce } from './refresh-runs.ts';
+
+/** The search for one plan ends after this many seeds, or after it has shrunk this many runs. */
+const MAX_SEEDS = 300;
+const MAX_SHRINKS = 4;
+
+/**
+ * Replaces the plan of a regression if it belongs to a selected pack and no longer fails as
+ * expected. The expected failure never changes. A file of an earlier release shows that users'
+ * plans have changed too, so it stays, and the new plan is saved next to it.
+ * @returns the problems that need a person
+ */
+export async function refreshPlan(file: string, selected: readonly Pack[]): Promise<string[]> {
+  const saved = parseRegression(readFileSync(file, 'utf8'), file);
+  const { scenario, faultlab } = saved.plan;
+  if (!selected.includes(packNamed(scenario)!)) return [];
+  if (!(await passesWithoutBug(saved))) return [`the reference implementation fails ${file}`];
+  if (await failsAsExpected(saved)) return [];
+
+  const target =
+    faultlab === VERSION ? file : file.replace(/(@[\d.]+)?\.json$/, `@${VERSION}.json`);
+  if (target === file || !existsSync(target)) {
+    const found = await findAgain(saved);
+    if (found === undefined)
+      return [`${file} no longer fails as saved, and the search found no small plan that does`];
+    writeRegression(target, found);
+  }
+  if (target === file) return [];
+  return [
+    `${file} of release ${faultlab} no longer fails as saved. Keep the earlier behaviour for ` +
+      `stored plans, or delete the file in favour of ${target}`,
+  ];
+}
+
+async function passesWithoutBug({ plan }: Regression): Promise<boolean> {
+  return (await runOnce(plan.scenario, { plan })).result.verdict === 'pass';
+}
+
+async function failsAsExpected({ plan, expected }: Regression): Promise<boolean> {
+  const report = await runOnce(plan.scenario, { plan }, plan.code!.specimen);
+  const isSame = compareWithSaved(expected, report.result) === 'same failure';
+  return isSame && report.unmatchedOverrides === 0;
+}
+
+/** Searches the scenario's seeds for the saved failure, and returns it with a shrunk plan. */
+async function findAgain(saved: Regression): Promise<Regression | undefined> {
+  const { scenario, code } = saved.plan;
+  const bug = code!.specimen!;
+  for (let seed = 1, shrinks = 0; seed <= MAX_SEEDS && shrinks < MAX_SHRINKS; seed++) {
+    const { result } = await runOnce(scenario, { seed: String(seed) }, bug);
+    if (compareWithSaved(saved.expected, result) !== 'same failure') continue;
+    shrinks++;
+    const shrunk = await runCommand('shrink', scenario, `--seed=${seed}`, `--bug=${bug}`, '--json');
+    if (shrunk.stdout === '') throw new Error(`cannot shrink ${bug}: ${shrunk.stderr}`);
+    const { plan } = JSON.parse(shrunk.stdout) as { plan: Plan };
+    const found = { ...saved, plan: { ...plan, code: { specimen: bug } } };
+    if (isReadable(plan) && (await failsAsExpected(found)) && (await passesWithoutBug(found)))
+      return found;
+  }
+  return undefined;
+}
