@@ -18,17 +18,48 @@ export type Timed = Pick<FaultAction, 'id' | 'atMs' | 'untilMs'>;
 export type NodeFaultKind = 'crash' | 'partition';
 
 const OTHER_SIDE = 'other side of ';
-const SPARE = { crash: 'crashable ', partition: 'separable ' } as const;
+
+/** How one kind of named fault takes nodes away. */
+interface NodeFault {
+  /** The prefix of the selector of the nodes that the service can do without. */
+  readonly spare: string;
+  /** True if a node still has its memory after the fault. */
+  readonly keepsMemory: boolean;
+  onSelected(select: string, timed: Timed): FaultAction;
+  onNodes(nodes: readonly string[], topology: Topology, timed: Timed): FaultAction;
+}
+
+const NODE_FAULTS: Readonly<Record<NodeFaultKind, NodeFault>> = {
+  crash: {
+    spare: 'crashable ',
+    keepsMemory: false,
+    onSelected: (select, timed) => ({ ...timed, kind: 'crash', node: { select } }),
+    onNodes: (node, _, timed) => ({ ...timed, kind: 'crash', node }),
+  },
+  partition: {
+    spare: 'separable ',
+    keepsMemory: true,
+    onSelected: (select, timed) => ({
+      ...timed,
+      kind: 'cut',
+      between: [{ select }, { select: OTHER_SIDE + select }],
+    }),
+    onNodes: (nodes, topology, timed) => ({
+      ...timed,
+      kind: 'partition',
+      groups: [nodes, otherSide(nodes, topology)],
+    }),
+  },
+};
 
 /** Returns the selector of as many candidates, in order, as the service can then do without. */
 export function spareSelector(kind: NodeFaultKind, candidates: readonly string[]): string {
-  return SPARE[kind] + candidates.join();
+  return NODE_FAULTS[kind].spare + candidates.join();
 }
 
 /** Returns the action that crashes or separates the nodes of a selector. */
 export function faultOnSelected(kind: NodeFaultKind, select: string, timed: Timed): FaultAction {
-  if (kind === 'crash') return { ...timed, kind, node: { select } };
-  return { ...timed, kind: 'cut', between: [{ select }, { select: OTHER_SIDE + select }] };
+  return NODE_FAULTS[kind].onSelected(select, timed);
 }
 
 /** Returns the action that crashes or separates some nodes. */
@@ -38,8 +69,7 @@ export function faultOnNodes(
   topology: Topology,
   timed: Timed,
 ): FaultAction {
-  if (kind === 'crash') return { ...timed, kind, node: nodes };
-  return { ...timed, kind, groups: [nodes, otherSide(nodes, topology)] };
+  return NODE_FAULTS[kind].onNodes(nodes, topology, timed);
 }
 
 type Select = () => readonly string[];
@@ -93,8 +123,11 @@ export class RunSelectors {
       const inside = this.parse(selector.slice(OTHER_SIDE.length));
       return inside && (() => otherSide(inside(), tester.topology));
     }
-    const kind = (['crash', 'partition'] as const).find((one) => selector.startsWith(SPARE[one]));
-    const names = selector.slice(kind === undefined ? 0 : SPARE[kind].length).split(',');
+    const kinds = Object.keys(NODE_FAULTS) as NodeFaultKind[];
+    const kind = kinds.find((one) => selector.startsWith(NODE_FAULTS[one].spare));
+    const names = selector
+      .slice(kind === undefined ? 0 : NODE_FAULTS[kind].spare.length)
+      .split(',');
     if (unknownTargetProblem(names, tester.topology) !== undefined) return undefined;
     return kind === undefined ? () => this.named(names) : () => this.spare(kind, names);
   }
@@ -122,7 +155,7 @@ export class RunSelectors {
     const isRecoverable = (id: string): boolean =>
       !isTolerated([id], Infinity) &&
       [...down, ...cutOff].every((lost) => topology.clients.includes(lost)) &&
-      (kind === 'partition' || topology.fragile.join() !== id);
+      (NODE_FAULTS[kind].keepsMemory || topology.fragile.join() !== id);
     const chosen: string[] = [];
     for (const id of candidates.filter((one) => !down.includes(one))) {
       const nodes = [...chosen, id];

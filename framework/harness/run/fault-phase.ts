@@ -8,6 +8,8 @@ import type { ClusterRun } from '../experiment/topology.ts';
 
 /** Follows a run through its faults, and records how much a pass then means. */
 export class RunFaultPhase implements FaultPhase {
+  /** True once the scenario has started a phase of faults, which ends when it heals the world. */
+  hasStarted = false;
   /** Undefined unless the plan checks progress. */
   private watch: AvailabilityWatch | undefined = undefined;
   private readonly scenario: Scenario;
@@ -29,6 +31,7 @@ export class RunFaultPhase implements FaultPhase {
 
   waitUntil(endMs: number, excuse?: () => string | undefined): Promise<void> {
     const { t, watch } = this;
+    this.hasStarted = true;
     if (watch === undefined) return t.sleep(Math.max(0, endMs - t.now()));
     return watch.watchUntil(endMs, () => excuse?.() ?? this.excuse());
   }

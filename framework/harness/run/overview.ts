@@ -41,10 +41,10 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
 /** Summarizes a run that has passed. */
 export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview {
   const { plan, world } = tester;
-  const { profile, disk, clocks, hardware, params } = plan;
+  const { profile, disk, clocks, hardware } = plan;
   const { servers, clients } = tester.topology;
   const idle = new Set(world.idleFaults);
-  const healedMs = 'chaosMs' in params ? world.healedMs : undefined;
+  const healedMs = tester.faultPhase.hasStarted ? world.healedMs : undefined;
   const planned = new Set(plan.clients.map(({ id }) => id));
   // Raft's clients are part of the tester, so only the history knows them.
   const recorded = tester.history.lines.map(({ client }) => client).filter((id) => planned.has(id));
