@@ -23,7 +23,7 @@ describe('a Raft that cannot fail over', () => {
 
   test.for<Settings>([
     { crash: 's0@4s', time: '5s' },
-    { partition: 's0@4s..30s', loss: '1%@8s..9s' },
+    { partition: 's0@4s..30s', latency: '1ms@8s..9s' },
   ])('fails %j when the limit is reached', async (settings) => {
     const { result, plan } = await runExperiment('raft', { ...SMALL, ...settings, layers });
     const stored = parsePlan(JSON.stringify(plan), 'plan.json');
@@ -43,16 +43,59 @@ describe('a Raft that cannot fail over', () => {
   test.for<[Settings, string, string]>([
     [{ crash: 's0@2s..4s' }, 'unserved', 's0 was down'],
     [{ crash: 's0,s1@2s' }, 'excused', '2 of 3 servers were down'],
-    [
-      { crash: 's0', loss: '11%' },
-      'excused',
-      '11% of the messages were lost (progress is due up to 10%)',
-    ],
+    [{ crash: 's0', loss: '11%' }, 'excused', 's0 was down and 11% of the messages were lost'],
   ])('passes %j, but is not said to have kept working', async ([settings, outcome, condition]) => {
     const { result } = await runExperiment('raft', { ...SMALL, ...settings, time: '5s', layers });
 
     expect(result.availability!.periods).toMatchObject([{ outcome, condition }]);
   });
+
+  test.for<Settings>([{ latency: '50ms' }, { loss: '20%' }, { loss: '1%' }])(
+    'gets six times the limit with %j',
+    async (network) => {
+      const { result } = await runExperiment('raft', {
+        ...SMALL,
+        ...network,
+        crash: 's0@4s',
+        time: '5s',
+        layers,
+      });
+
+      expect(result.reason).toContain('no progress for 60 s while s0 was down');
+    },
+  );
+
+  test('still passes a stored plan with a slow network', async () => {
+    const { plan } = await runExperiment('raft', {
+      ...SMALL,
+      latency: 20,
+      crash: 's0@2s',
+      time: '3s',
+    });
+    const implementation = { name: 'fixed', evaluate: () => layers };
+    const stored = { ...plan, faultlab: '0.12.0' };
+    const { result } = await runPlan(registry.scenario('raft'), stored, {
+      host: nodeHost(),
+      implementation,
+    });
+
+    expect(result.verdict).toBe('pass');
+  });
+
+  test.for(['60ms', '20ms@1s', 's1=20ms'])(
+    'passes with its stall on record if the latency is %s',
+    async (latency) => {
+      const { result } = await runExperiment('raft', {
+        ...SMALL,
+        latency,
+        crash: 's0@2s',
+        time: '6s',
+        layers,
+      });
+
+      expect(result.availability!.stalledMs).toBeGreaterThan(3000);
+    },
+  );
 
   test('cannot obey the timeouts of the reference', async () => {
     const run = runExperiment('raft', { layers, params: { electionMs: 150 } });

@@ -6,12 +6,18 @@ import { profileByName } from '../sim/index.ts';
 /** The handouts' limits for committing a command, and for a get or put, in ms. */
 export const LIMITS_MS = { command: 10_000, operation: 30_000 };
 
+/**
+ * Elections can fail many times by chance on this network. Code without failover never recovers,
+ * so a long limit hides no bug.
+ */
+const SLOW_NETWORK = { maxLossPpm: 200_000, maxRoundTripMs: 100, factor: 6 };
+
 export const isClient = (node: string): boolean => /^c\d+$/.test(node);
 const minorityOf = (size: number): number => (size - 1) >> 1;
 
 /**
- * Tolerates the loss of any clients and of some servers of each group, on a network that is no
- * worse than the course's unreliable one.
+ * Tolerates the loss of any clients and of some servers of each group. `limitMs` applies on a
+ * network that is no worse than the course's unreliable one.
  */
 export function toleranceOf(
   limitMs: number,
@@ -24,6 +30,7 @@ export function toleranceOf(
     limitMs,
     maxLossPpm: requestLossPpm,
     maxRoundTripMs: requestDelayMs[1],
+    slowNetwork: SLOW_NETWORK,
     excused({ down, cutOff }) {
       const lost = [...down, ...cutOff];
       const isTolerated =

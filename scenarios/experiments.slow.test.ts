@@ -54,6 +54,12 @@ describe('the plan of an experiment', () => {
     );
   });
 
+  test('takes `leader` for the primary of a system that has no leader', () => {
+    expect(planOf('pbft', { crash: 'leader' }).faults).toEqual(
+      planOf('pbft', { crash: 'primary' }).faults,
+    );
+  });
+
   test('has no lying server unless the faults are left to the scenario', () => {
     const liars = ({ clients }: Plan): number => clients.filter(({ id }) => id[0] === 'r').length;
 
@@ -101,6 +107,8 @@ test.for<[string, Options, string]>([
   ['kv', { servers: 3 }, 'kv/chaos has no parameter for its number of servers'],
   ['kv', { time: '1h', rate: 1000 }, 'at most 400000 operations, not 3600000'],
   ['raft', { crash: 's5' }, 'choose from s0, s1, s2, s3, s4, or the roles leader, follower'],
+  ['raft', { loss: 'boss=0' }, 'unknown node "boss"; choose from s0'],
+  ['raft', { latency: '=5ms' }, 'expected nodes such as s0,s1'],
   ['raft', { servers: 16 }, 'runs with at most 15 servers, not 16'],
   ['raft', { servers: 3, params: { servers: 5 } }, '--servers already sets the parameter'],
   ['raft', { partition: 'all' }, 'no node is left on the other side'],

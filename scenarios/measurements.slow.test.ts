@@ -76,6 +76,20 @@ test.for([1, 3, 7])(
   },
 );
 
+test.for([
+  ['follower', 0, 10],
+  ['leader', 100, 110],
+] as const)('a latency on the %s gives calls of %i to %i ms', async ([role, least, most]) => {
+  const found = await measured('raft', {
+    servers: 3,
+    rate: 8,
+    time: '3s',
+    latency: `${role}=50ms`,
+  });
+
+  expectBetween(found.callTime.p50, least, most);
+});
+
 test('four workers finish a job almost four times as fast as one', async () => {
   const durationMs = async (servers: number): Promise<number> =>
     (await measured('mapreduce', { servers, loss: 0, time: '4s' })).untilMs;

@@ -64,6 +64,14 @@ export interface Tolerance {
   readonly maxLossPpm: number;
   /** The longest time that faults may add to a request and its reply together, in ms. */
   readonly maxRoundTripMs: number;
+  /**
+   * The limits of a worse network, on which a service must still survive the loss of nodes if it
+   * has started and answered there. It then gets `factor` times `limitMs`, and so does a cluster
+   * that loses messages and cannot spare another server. Default: no progress is due there.
+   */
+  readonly slowNetwork?:
+    | (Pick<Tolerance, 'maxLossPpm' | 'maxRoundTripMs'> & { readonly factor: number })
+    | undefined;
   /** The time for which a node still counts as lost after its fault, in ms. Default: 0. */
   readonly recoveryMs?: number | undefined;
   /** True if a client may wait beyond the limit while others are served. Default: false. */

@@ -33,6 +33,8 @@ export type ChangeName =
   | 'Paxos adapts its retries'
   | 'FaRM machines rejoin'
   | 'Chardonnay uses late epochs'
+  | 'failover is checked on slow networks'
+  | 'a job keeps its faults'
   | 'membership changes are numbered';
 
 const CHANGES: Readonly<Record<ChangeName, Change>> = {
@@ -67,6 +69,8 @@ const CHANGES: Readonly<Record<ChangeName, Change>> = {
     since: '0.12.0',
     params: [/^raft-beyond\//, { numbersChanges: false }],
   },
+  'failover is checked on slow networks': { since: '0.13.0' },
+  'a job keeps its faults': { since: '0.13.0' },
 };
 
 /** The parts of a scenario that an upgrade needs. */

@@ -15,6 +15,11 @@ import { byName } from '../lists.ts';
 import type { ClusterRun } from './topology.ts';
 import { conditionOf, type Condition } from './condition.ts';
 import { WaitingClients, WaitingJob, type Waiters } from './waiters.ts';
+import { predates } from '../define/upgrade.ts';
+import type { Interval } from '../measure/outages.ts';
+import { isNetworkFault } from './network-state.ts';
+import { MAX_TIME_MS } from './settings.ts';
+import { longestStallMs } from './stalls.ts';
 
 /** The name of the check. */
 const PROGRESS_CHECK = 'the service keeps working while tolerated faults last';
@@ -40,6 +45,12 @@ interface Period extends Condition {
 export class AvailabilityWatch {
   /** True once the cluster has lost more nodes than it tolerates. */
   hasLostTooMany = false;
+  /** The periods whose faults the service did not have to tolerate, even on a slow network. */
+  readonly intolerable: Interval[] = [];
+  /** The times with faults that left enough servers. Each has the same servers throughout. */
+  private readonly survivable: (Interval & { readonly healthy: string })[] = [];
+  /** True if the service has answered in an earlier period. */
+  private hasAnswered = false;
   private readonly t: ClusterRun;
   private readonly cluster: ClusterDeclaration;
   private readonly tolerance: Tolerance;
@@ -55,7 +66,9 @@ export class AvailabilityWatch {
   constructor(t: ClusterRun, cluster: ClusterDeclaration, tolerance: Tolerance) {
     this.t = t;
     this.cluster = cluster;
-    this.tolerance = tolerance;
+    this.tolerance = predates(t.plan, 'failover is checked on slow networks')
+      ? { ...tolerance, slowNetwork: undefined }
+      : tolerance;
     if (cluster.jobProgress !== undefined) {
       this.waiters = new WaitingJob(t.world, () => cluster.jobProgress!(t.cluster));
       return;
@@ -71,7 +84,11 @@ export class AvailabilityWatch {
   /** Undefined if the scenario has not called {@link watchUntil}. */
   get availability(): Availability | undefined {
     const periods = periodOutcomes.flatMap((outcome) => this.examples.get(outcome) ?? []);
-    return this.period && { limitMs: this.tolerance.limitMs, periods };
+    const isJob = this.waiters instanceof WaitingJob;
+    const stalledMs = isJob ? undefined : longestStallMs(this.t.history.lines, this.survivable);
+    return (
+      this.period && { limitMs: this.tolerance.limitMs, periods, ...(stalledMs && { stalledMs }) }
+    );
   }
 
   /**
@@ -97,6 +114,7 @@ export class AvailabilityWatch {
     }
     const last = this.period!;
     const isOwed = (): boolean =>
+      this.isJobAdvancing(last, endMs) ||
       [...this.waits(last).keys()].some((party) => this.waiters.isOwed(party, endMs));
     // A hand-written fault may start or end after the experiment's time.
     const nextChangeMs = Math.min(...t.plan.faults.flatMap(timesOf).filter((ms) => ms >= endMs));
@@ -106,6 +124,20 @@ export class AvailabilityWatch {
     }
     this.record(last, t.now());
     t.history.observer = undefined;
+  }
+
+  /**
+   * Returns true while a job advances under faults that it need not tolerate. Ending those faults
+   * on time would make the job faster than under milder ones.
+   */
+  private isJobAdvancing({ survivors }: Period, endMs: number): boolean {
+    const { t, waiters, tolerance } = this;
+    if (!(waiters instanceof WaitingJob) || predates(t.plan, 'a job keeps its faults'))
+      return false;
+    const [waitMs = Infinity] = waiters.waits().values();
+    return (
+      survivors.excused !== undefined && waitMs < tolerance.limitMs && t.now() < endMs + MAX_TIME_MS
+    );
   }
 
   /** Returns the period that starts at `fromMs`, or the previous one if nothing has changed. */
@@ -119,14 +151,24 @@ export class AvailabilityWatch {
     if (previous !== undefined) this.record(previous, fromMs);
     const servedBy = Object.fromEntries(Object.keys(t.topology.groups).map((name) => [name, 0]));
     // Only a change of the survivors can call for another election, and so for more time.
-    this.waiters.reset(hasSameLoss);
+    // A wait that a longer limit has allowed does not count against a shorter one.
+    this.waiters.reset(hasSameLoss && (condition.factor ?? 1) >= (previous.factor ?? 1));
     this.period = { ...condition, fromMs, waived: new Set(), servedBy };
     return this.period;
   }
 
   private condition(): Condition {
     const { world, topology } = this.t;
-    const condition = conditionOf(world, topology, this.tolerance);
+    this.hasAnswered ||= this.waiters.served.size > 0;
+    const isSameNetwork = world.faultsStarted
+      .filter(isNetworkFault)
+      .every(({ atMs, untilMs = Infinity }) => atMs === 0 && untilMs > world.now());
+    const condition = conditionOf(
+      world,
+      topology,
+      this.tolerance,
+      this.hasAnswered && isSameNetwork,
+    );
     const { survivors, isTolerated, text } = condition;
     if (survivors.excused === undefined) {
       this.hasLostTooMany = true;
@@ -148,7 +190,8 @@ export class AvailabilityWatch {
   /** Fails the run if a party has waited too long. Returns the time until the next check, in ms. */
   private check(period: Period, excuse: () => string | undefined): number {
     const { t } = this;
-    const limitMs = this.tolerance.limitMs + graceMs(t.world.faultsStarted, period.fromMs);
+    const limitMs =
+      (period.factor ?? 1) * this.tolerance.limitMs + graceMs(t.world.faultsStarted, period.fromMs);
     for (const [id, ms] of this.waits(period)) {
       if (ms < limitMs) continue;
       if (this.mayWait(id, period)) period.waived.add(id);
@@ -187,7 +230,26 @@ export class AvailabilityWatch {
     };
   }
 
+  private recordInterval(period: Period, untilMs: number): void {
+    const { fromMs, text, isTolerated, isOnlySlow = false, survivors } = period;
+    if (text === '') return;
+    const interval = { fromUs: 1000 * fromMs, untilUs: 1000 * untilMs };
+    if (!isTolerated && !isOnlySlow) this.intolerable.push(interval);
+    const { excused } = survivors;
+    const { clients } = this.t.topology;
+    if (
+      excused === undefined ||
+      (clients.length > 0 && clients.every((id) => excused.includes(id)))
+    )
+      return;
+    const [healthy, last] = [survivors.healthy.join(), this.survivable.at(-1)];
+    const continues = last?.healthy === healthy && last.untilUs === interval.fromUs;
+    const { fromUs } = continues ? this.survivable.pop()! : interval;
+    this.survivable.push({ ...interval, fromUs, healthy });
+  }
+
   private record(period: Period, untilMs: number): void {
+    this.recordInterval(period, untilMs);
     const { text: condition, fromMs, isTolerated, survivors, waived, servedBy } = period;
     const waits = this.waiters.waits();
     const { asking, served } = this.waiters;
@@ -199,7 +261,8 @@ export class AvailabilityWatch {
     const waiting = waived.size > 0 ? [...waived] : due.filter(isStuck);
     let outcome: PeriodOutcome = waiting.length === 0 ? 'served' : 'unserved';
     if (waived.size > 0) outcome = 'waived';
-    if (!isTolerated || (this.excuse !== undefined && waiting.length > 0)) outcome = 'excused';
+    const mayWait = period.isOnlySlow === true || (isTolerated && this.excuse !== undefined);
+    if (mayWait ? waiting.length > 0 : !isTolerated) outcome = 'excused';
     const found = {
       ...{ outcome, fromMs, untilMs, condition, waiting: waiting.toSorted(byName) },
       longestWaitMs: this.waiters.longestWaitMs,

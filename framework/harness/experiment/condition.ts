@@ -1,7 +1,7 @@
 /** Decides whether a service must work under the faults of the moment, and describes them. */
-import type { FaultAction, NetworkProfile, World } from '../../../sim/index.ts';
+import type { FaultAction, World } from '../../../sim/index.ts';
 import type { Tolerance } from '../define/cluster.ts';
-import { sum } from '../sum.ts';
+import { networkStateOf } from './network-state.ts';
 import { hasTargets, lingeringFaults, survivorsOf, type Survivors } from './survivors.ts';
 import type { Topology } from './topology.ts';
 
@@ -9,31 +9,63 @@ import type { Topology } from './topology.ts';
 export interface Condition {
   readonly survivors: Survivors;
   readonly isTolerated: boolean;
+  /** True if the only excuse is a network within {@link Tolerance.slowNetwork}. */
+  readonly isOnlySlow?: boolean | undefined;
+  /** The factor by which the limit for progress is extended. Default: 1. */
+  readonly factor?: number | undefined;
   /** Says what was wrong, as in `s4 was down`. It is empty if no fault is in force. */
   readonly text: string;
 }
 
-const MILLION = 1_000_000;
-
 /** With more lost nodes than this, a description only counts them. */
 const MAX_NAMED_NODES = 6;
 
-/** Returns the present condition of a cluster. */
-export function conditionOf(world: World, topology: Topology, tolerance: Tolerance): Condition {
+/**
+ * Returns the present condition of a cluster.
+ * @param isNetworkProven true if the service has started and answered on the present network
+ */
+export function conditionOf(
+  world: World,
+  topology: Topology,
+  tolerance: Tolerance,
+  isNetworkProven: boolean,
+): Condition {
   const active = world.activeFaults.filter(hasTargets);
   const present = survivorsOf(active, topology);
   const survivors = survivorsOf(lingeringFaults(world, topology), topology);
-  const network = networkFaults(active, world.network.profile, tolerance);
+  const network = networkStateOf(active, world.network.profile, tolerance);
   const unknown = active.find((fault) => !isUnderstood(fault, topology));
   const excuse =
-    (unknown && `the fault "${unknown.id}" was in force`) ??
-    network.find(({ isTolerated }) => !isTolerated)?.text ??
+    (unknown && `"${world.describedFault(unknown.id).text}" was in force`) ??
+    (network.quality === 'bad'
+      ? `the network was too poor (${network.texts.join(', and ')})`
+      : undefined) ??
     lossExcuse(present, topology);
   if (excuse !== undefined) return { survivors, isTolerated: false, text: excuse };
-  const text = [...lossTexts(present), ...network.map((one) => one.text)].join(' and ');
-  if (survivors.excused !== undefined) return { survivors, isTolerated: true, text };
-  const tooSoon = `${text}, less than ${tolerance.recoveryMs} ms after an earlier fault`;
-  return { survivors, isTolerated: false, text: text === '' ? '' : tooSoon };
+  const text = [...lossTexts(present), ...network.texts].join(' and ');
+  if (survivors.excused === undefined) {
+    const tooSoon = `${text}, less than ${tolerance.recoveryMs} ms after an earlier fault`;
+    return { survivors, isTolerated: false, text: text === '' ? '' : tooSoon };
+  }
+  const isSlow = network.quality === 'slow';
+  const hasLostServer = topology.servers.some((id) => !survivors.healthy.includes(id));
+  if (isSlow && !(hasLostServer && isNetworkProven))
+    return { survivors, isTolerated: false, isOnlySlow: true, text };
+  const needsLuck = isSlow || (network.isLossy && hasLostServer && isBare(survivors, topology));
+  return {
+    survivors,
+    isTolerated: true,
+    text,
+    factor: needsLuck ? tolerance.slowNetwork?.factor : 1,
+  };
+}
+
+/** Returns true if there is a healthy server that the service cannot do without. */
+function isBare(survivors: Survivors, { servers, tolerance }: Topology): boolean {
+  const { healthy, down } = survivors;
+  return servers.some(
+    (id) => healthy.includes(id) && !tolerance!.excused({ ...survivors, down: [...down, id] }),
+  );
 }
 
 /** Returns true for the faults whose effect a declared tolerance covers. */
@@ -53,33 +85,6 @@ function isUnderstood(fault: FaultAction, { fragile }: Topology): boolean {
       // The other kinds that do no harm only change the order in which tasks run.
       return ['delay', 'buggify', 'late-wakes', 'priorities'].includes(fault.kind);
   }
-}
-
-function networkFaults(
-  faults: readonly FaultAction[],
-  profile: NetworkProfile,
-  { maxLossPpm, maxRoundTripMs }: Tolerance,
-): Pick<Condition, 'isTolerated' | 'text'>[] {
-  const lossPpm = faults
-    .flatMap((fault) => (fault.kind === 'loss' ? fault.ppm : []))
-    .reduce(
-      (total, ppm) => total + ppm - Math.round((total * ppm) / MILLION),
-      Math.max(profile.requestLossPpm, profile.replyLossPpm),
-    );
-  const delayMs =
-    profile.requestDelayMs[1] +
-    2 * sum(faults, (fault) => (fault.kind === 'delay' ? fault.extraMs[1] : 0));
-  const measure = (value: number, max: number, text: string, maxText: string) => {
-    const excess = value > max && max > 0 ? ` (progress is due up to ${maxText})` : '';
-    return value === 0 ? [] : [{ isTolerated: value <= max, text: text + excess }];
-  };
-  const [lost, maxLost] = [lossPpm, maxLossPpm].map((ppm) => `${ppm / 10_000}%`);
-  const delayed = `round trips were delayed by up to ${delayMs} ms`;
-  return [
-    ...measure(lossPpm, maxLossPpm, `${lost} of the messages were lost`, maxLost!),
-    ...measure(delayMs, maxRoundTripMs, delayed, `${maxRoundTripMs} ms`),
-    ...measure(profile.longReplyPpm, 0, 'replies were seconds late', ''),
-  ];
 }
 
 /** Returns why the service need not work without some nodes, or undefined if it must. */

@@ -48,5 +48,8 @@ export function experimentTitle({ name, settings, params, world }: ExperimentIde
 /** Shows a loss as a percentage, because other tools read `1` as 1%. Other values stay as typed. */
 export function shownValue(option: string, value: string): string {
   if (option !== 'loss') return value;
-  return value.replace(/^[\d.e-]+(?=@|$)/, (share) => `${Math.round(1e6 * Number(share)) / 1e4}%`);
+  return value.replace(
+    /(?<=^|=)[\d.e-]+(?=@|$)/,
+    (share) => `${Math.round(1e6 * Number(share)) / 1e4}%`,
+  );
 }

@@ -1,5 +1,5 @@
 /** Keeps a scenario's clients busy at a steady rate, for the whole time of an experiment. */
-import { PlanError, type Random } from '../../../sim/index.ts';
+import { PlanError, type FaultAction, type Random } from '../../../sim/index.ts';
 import { MAX_OPERATIONS } from '../define/experiment-support.ts';
 import { parseParams } from '../define/params.ts';
 import type { ClientPlan, Intent, JsonObject, Plan } from '../define/plan.ts';
@@ -36,12 +36,14 @@ export function healingMs({ warmUpMs, chaosMs }: JsonObject): number | undefined
 /**
  * Returns an experiment's load, or undefined if the scenario decides when its run ends.
  * @param given the parameters that the user has set
+ * @param listed the faults of `--faults`
  * @throws PlanError if the scenario cannot have that time or rate
  */
 export function loadOf(
   scenario: Scenario,
   experiment: Experiment,
   given: JsonObject,
+  listed: readonly FaultAction[] = [],
 ): Load | undefined {
   const { prefix } = experiment;
   const own = parseParams(scenario, given);
@@ -52,7 +54,7 @@ export function loadOf(
         'itself how long it runs, because it lacks the parameters warmUpMs and chaosMs',
     );
   }
-  const timeMs = experiment.timeMs ?? defaultTimeMs(experiment);
+  const timeMs = experiment.timeMs ?? defaultTimeMs(experiment, listed);
   const phase = ['warmUpMs', 'chaosMs'].find((name) => name in given);
   if (phase !== undefined) {
     throw new PlanError(`an experiment sets ${phase} itself; use ${prefix}time instead`);
@@ -73,9 +75,19 @@ export function loadOf(
   return { ...work, timeMs, params, ofFaults: { ...adapted, ...given, ...fewest } };
 }
 
-function defaultTimeMs({ faults, changes = [] }: Experiment): number {
+function defaultTimeMs(
+  { faults, changes = [] }: Experiment,
+  listed: readonly FaultAction[],
+): number {
   const endsMs = faults.map(({ fromMs = 0, untilMs = fromMs }) => untilMs + AFTER_WINDOWS_MS);
-  endsMs.push(...changes.map(({ atMs }) => atMs + AFTER_WINDOWS_MS));
+  const timesMs = [
+    ...changes.map(({ atMs }) => atMs),
+    ...listed.flatMap(({ atMs, untilMs = atMs }) => [atMs, untilMs]),
+  ];
+  // A file may write a very late end for a fault that has none.
+  endsMs.push(
+    ...timesMs.filter((ms) => ms < MAX_TIME_MS).map((ms) => Math.ceil(ms) + AFTER_WINDOWS_MS),
+  );
   return Math.min(MAX_TIME_MS, Math.max(DEFAULT_TIME_MS, ...endsMs));
 }
 

@@ -5,7 +5,7 @@ import { groupBy } from '../group-by.ts';
 import { drawRandomFaults } from './random-faults.ts';
 import { faultOnNodes, faultOnSelected, type Timed } from './selectors.ts';
 import { faultSettings, type Experiment, type NamedFault } from './settings.ts';
-import { canonicalNames, fixedNodes, unknownTargetProblem } from './targets.ts';
+import { canonicalNames, fixedNodes, unknownTargetProblem, withRoleAlias } from './targets.ts';
 import { otherSide, type Topology } from './topology.ts';
 
 /** By default, a fault on a role starts at this time, when a cluster has elected its leader. */
@@ -33,7 +33,7 @@ type CanonicalFault = NamedFault & Timed & { readonly reject: (problem: string) 
  */
 export function namedFaults({ faults, prefix }: Experiment, context: FaultContext): FaultAction[] {
   const { endMs, keepsFaults = false } = context;
-  const all = faults.filter((one) => !isZero(one)).map((one) => canonical(one, prefix, context));
+  const all = faults.map((one) => canonical(one, prefix, context)).filter((one) => !isZero(one));
   const rank = ({ kind }: NamedFault): number => faultSettings.indexOf(kind);
   const distinct = [...new Map(all.map((fault) => [fault.id, fault])).values()].toSorted(
     (a, b) => rank(a) - rank(b) || a.atMs - b.atMs || (a.id < b.id ? -1 : 1),
@@ -80,17 +80,35 @@ function canonical(
   };
   const { untilMs = endMs } = named;
   let [fault, defaultMs] = [named, 0];
-  if ('who' in named && !isRandom(named)) {
-    const problem = unknownTargetProblem(named.who, topology);
-    if (problem !== undefined) reject(`${problem}, or write only random`);
-    fault = { ...named, who: canonicalNames(named.who, topology) };
-    if (named.who.some((name) => fixedNodes(name, topology) === undefined))
+  const names = ('who' in named ? named.who : named.target)?.map((name) =>
+    withRoleAlias(name, topology),
+  );
+  if (names !== undefined && !isRandom(named)) {
+    const problem = unknownTargetProblem(names, topology);
+    if (problem !== undefined)
+      reject('who' in named ? `${problem}, or write only random` : problem);
+    const who = canonicalNames(names, topology);
+    fault = 'who' in named ? { ...named, who } : { ...named, target: who };
+    if (allFixedNodes(names, topology) === undefined)
       defaultMs = Math.min(ROLES_FROM_MS, Math.floor((untilMs ?? Infinity) / 2));
   }
   const { fromMs: atMs = defaultMs } = named;
   const times = untilMs === endMs ? [atMs] : [atMs, untilMs!];
   const window = times.length === 1 && atMs === defaultMs ? '' : `@${timesText(times)}`;
-  return { ...fault, id: `${fault.kind} ${valueText(fault)}${window}`, atMs, untilMs, reject };
+  const target = fault.target === undefined ? '' : `${fault.target.join()}=`;
+  return {
+    ...fault,
+    id: `${fault.kind} ${target}${valueText(fault)}${window}`,
+    atMs,
+    untilMs,
+    reject,
+  };
+}
+
+/** Returns the nodes of a list of names, or undefined if one of them is a role that moves. */
+function allFixedNodes(names: readonly string[], topology: Topology): string[] | undefined {
+  const nodes = names.map((name) => fixedNodes(name, topology));
+  return nodes.every((some) => some !== undefined) ? nodes.flat() : undefined;
 }
 
 function valueText(fault: NamedFault): string {
@@ -108,10 +126,14 @@ function actionsOf(
   otherStartsMs: readonly number[],
 ): FaultAction[] {
   const { topology, stream, endMs, keepsFaults = false } = context;
-  const { id, atMs, untilMs, reject } = fault;
+  const { id, atMs, untilMs, target, reject } = fault;
   const timed = { id, atMs, untilMs };
-  if (fault.kind === 'loss') return [{ ...timed, kind: 'loss', ppm: fault.ppm }];
-  if (fault.kind === 'latency') return [{ ...timed, kind: 'delay', extraMs: fault.rangeMs }];
+  const links = target && {
+    between: [allFixedNodes(target, topology) ?? { select: target.join() }] as const,
+  };
+  if (fault.kind === 'loss') return [{ ...timed, ...links, kind: 'loss', ppm: fault.ppm }];
+  if (fault.kind === 'latency')
+    return [{ ...timed, ...links, kind: 'delay', extraMs: fault.rangeMs }];
   const { kind, who } = fault;
   if (isRandom(fault)) {
     const window = { ...timed, otherStartsMs, endsInFault: keepsFaults && untilMs === endMs };
@@ -127,7 +149,7 @@ function actionsOf(
   const kept = nodes.find((node) => topology.cannotRestart.includes(node));
   if (kind === 'crash' && kept !== undefined)
     reject(`${kept} is assumed not to crash; partition it instead`);
-  const isFixed = who.every((name) => fixedNodes(name, topology) !== undefined);
+  const isFixed = allFixedNodes(who, topology) !== undefined;
   const smallest = nodes.length > 0 ? nodes : topology.servers.slice(0, 1);
   if (kind === 'partition' && otherSide(smallest, topology).length === 0)
     reject('no node is left on the other side; name fewer nodes');

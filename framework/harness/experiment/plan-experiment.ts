@@ -10,31 +10,48 @@ import { sizeParams } from './sizes.ts';
 import { withoutGivingUp } from '../workload/clients.ts';
 import { recoveryMsOf, type Topology } from './topology.ts';
 import { isConcrete, nodesOf, targetsOf } from '../../../sim/faults/target.ts';
+import { distanceFaults } from './regions.ts';
 
 /** Draws a scenario's own plan with some parameters and random streams. */
 type DrawPlan = (params: JsonObject, stream: DrawStream, turn?: number) => Plan;
 
+/** The inputs of an experiment's plan, other than its settings. */
+interface Inputs {
+  /** The parameters that the user has set by name. */
+  readonly given: JsonObject;
+  /** The faults of `--faults`, which count as named ones. The caller adds them to the plan. */
+  readonly listed: readonly FaultAction[] | undefined;
+  /** The network profile that the user has chosen. */
+  readonly profile: string | undefined;
+  readonly stream: DrawStream;
+  readonly draw: DrawPlan;
+}
+
 /**
  * Returns the plan of an experiment.
- * @param given the parameters that the user has set by name
  * @throws PlanError if the scenario cannot honour a setting
  */
-export function planExperiment(
-  scenario: Scenario,
-  experiment: Experiment,
-  { given, stream, draw }: { given: JsonObject; stream: DrawStream; draw: DrawPlan },
-): Plan {
-  const params = { ...given, ...sizeParams(scenario, experiment, given) };
-  if (!isTimed(experiment)) return draw(params, stream);
+export function planExperiment(scenario: Scenario, experiment: Experiment, inputs: Inputs): Plan {
+  const { profile, stream, draw } = inputs;
+  const given = { ...inputs.given, ...sizeParams(scenario, experiment, inputs.given) };
+  if (!isTimed(experiment)) return draw(given, stream);
   rejectScripted(scenario, experiment);
-  const load = loadOf(scenario, experiment, params);
-  const hasNamedFaults = experiment.faults.length > 0 || experiment.changes !== undefined;
+  const plan = timedPlan(scenario, experiment, { ...inputs, given });
+  if (profile === undefined) return plan;
+  const distances = distanceFaults(profile, plannedTopology(scenario, plan));
+  return { ...plan, faults: [...plan.faults, ...distances] };
+}
+
+function timedPlan(scenario: Scenario, experiment: Experiment, inputs: Inputs): Plan {
+  const { given: params, listed, stream, draw } = inputs;
+  const load = loadOf(scenario, experiment, params, listed);
+  const hasNamedFaults = (experiment.faults[0] ?? experiment.changes ?? listed) !== undefined;
   // The turns of a scenario would give some seeds another kind of load.
   const drawn = draw(load?.params ?? params, stream, hasNamedFaults ? 0 : undefined);
   const loaded = load ? loadedClients(scenario, drawn, load, stream) : drawn.clients;
   const { profile = drawn.profile, ...world } = scenario.experiment?.world?.(drawn.params) ?? {};
   const plan = { ...drawn, ...world, clients: reconfigured(scenario, experiment, drawn, loaded) };
-  if (hasNamedFaults) return withNamedFaults(scenario, experiment, { ...plan, profile }, stream);
+  if (hasNamedFaults) return withNamedFaults(scenario, experiment, { ...plan, profile }, inputs);
   const topology = plannedTopology(scenario, plan);
   const faults = repeatedFaults(scenario, load!, topology, (round) =>
     draw(load!.ofFaults, (name) => stream(`round ${round}/${name}`)),
@@ -125,7 +142,7 @@ function withNamedFaults(
   scenario: Scenario,
   experiment: Experiment,
   plan: Plan,
-  stream: DrawStream,
+  { stream, listed = [] }: Inputs,
 ): Plan {
   const topology = plannedTopology(scenario, plan);
   const endMs = healingMs(plan.params);
@@ -136,7 +153,8 @@ function withNamedFaults(
   const clients = plan.clients
     .filter(({ id }) => !topology.servers.includes(id))
     .map(withoutGivingUp);
-  const delayMs = Math.max(0, ...faults.map((one) => (one.kind === 'delay' ? one.extraMs[1] : 0)));
+  const delays = [...listed, ...faults].filter((one) => one.kind === 'delay');
+  const delayMs = Math.max(0, ...delays.map(({ extraMs }) => extraMs[1]));
   const { network: _, ...rest } = plan;
   return {
     ...rest,

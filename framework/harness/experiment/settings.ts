@@ -18,9 +18,9 @@ export interface Settings {
   readonly time?: number | string | undefined;
   /** The number of operations that the clients together try to start per second. */
   readonly rate?: number | string | undefined;
-  /** The share of lost messages, such as `0.1` or `'10%'`. */
+  /** The share of lost messages, such as `0.1`, `'10%'`, or `'s0=10%'` for those of one node. */
   readonly loss?: OneOrMore<number | string> | undefined;
-  /** The delay of each message, such as `'20ms'` or `'5ms..50ms'`. */
+  /** The delay of each message, such as `'20ms'`, `'5ms..50ms'` or `'follower=200ms'`. */
   readonly latency?: OneOrMore<number | string> | undefined;
   /** The nodes and roles to crash, such as `'s0,s1'` or `'leader,follower'`, or `'random'`. */
   readonly crash?: OneOrMore<string> | undefined;
@@ -51,6 +51,8 @@ export type NamedFault = {
   readonly text: string;
   readonly fromMs?: number | undefined;
   readonly untilMs?: number | undefined;
+  /** The nodes and roles to whose messages a loss or latency applies. Default: all messages. */
+  readonly target?: readonly string[] | undefined;
 } & (
   | { readonly kind: 'loss'; readonly ppm: number }
   | { readonly kind: 'latency'; readonly rangeMs: readonly [number, number] }
@@ -189,19 +191,27 @@ function readFault(kind: NamedFault['kind'], value: string, reject: Reject): Nam
     text: `${kind} ${value}`,
     ...(at >= 0 && readWindow(value.slice(at + 1), reject)),
   };
+  if (kind !== 'loss' && kind !== 'latency')
+    return { ...timed, kind, who: readNames(what, reject) };
+  const equals = what.indexOf('=');
+  const amount = what.slice(equals + 1);
+  const aimed = {
+    ...timed,
+    ...(equals >= 0 && { target: readNames(what.slice(0, equals), reject) }),
+  };
   if (kind === 'loss') {
-    const ppm = sharePpm(what);
-    if (ppm !== undefined) return { ...timed, kind, ppm };
+    const ppm = sharePpm(amount);
+    if (ppm !== undefined) return { ...aimed, kind, ppm };
     return reject('a share of at most 100%, such as 20% or 0.2');
   }
-  if (kind === 'latency') {
-    const [minMs = NaN, maxMs = minMs] = timesOf(what);
-    if (minMs <= maxMs) return { ...timed, kind, rangeMs: [minMs, maxMs] };
-    return reject('a time or a rising range in whole ms, such as 20ms or 5ms..50ms');
-  }
-  const who = what.split(',').map((name) => name.trim());
-  if (!who.includes('')) return { ...timed, kind, who };
-  return reject('nodes such as s0,s1, a role such as leader, or random');
+  const [minMs = NaN, maxMs = minMs] = timesOf(amount);
+  if (minMs <= maxMs) return { ...aimed, kind, rangeMs: [minMs, maxMs] };
+  return reject('a time or a rising range in whole ms, such as 20ms or 5ms..50ms');
+}
+
+function readNames(text: string, reject: Reject): string[] {
+  const names = text.split(',').map((name) => name.trim());
+  return names.includes('') ? reject('nodes such as s0,s1, or a role such as leader') : names;
 }
 
 function readChanges(kind: NamedChange['kind'], value: string, reject: Reject): NamedChange[] {

@@ -67,13 +67,28 @@ function isFollower(role: string): boolean {
   return role === 'follower' || role === 'followers';
 }
 
+/** Lets `leader` stand for `primary` in a cluster that has only the latter. */
+export function withRoleAlias(name: string, topology: Topology): string {
+  const alias = name.replace(/(^|\.)leader$/, '$1primary');
+  return !isKnown(name, topology) && isKnown(alias, topology) ? alias : name;
+}
+
+function isKnown(name: string, topology: Topology): boolean {
+  return (fixedNodes(name, topology) ?? movingRole(name, topology)) !== undefined;
+}
+
 /** Describes the first name that is no node, group or role, and lists the valid names. */
 export function unknownTargetProblem(
   names: readonly string[],
   topology: Topology,
 ): string | undefined {
-  const unknown = names.find((name) => !fixedNodes(name, topology) && !movingRole(name, topology));
+  const unknown = names.find((name) => !isKnown(name, topology));
   if (unknown === undefined) return undefined;
+  return `unknown node "${unknown}"; choose from ${targetChoices(topology)}`;
+}
+
+/** Lists the nodes, groups and roles that a fault can name. */
+export function targetChoices(topology: Topology): string {
   const { servers, others, clients, fixedRoles } = topology;
   const groups = Object.keys(topology.groups);
   // A selector with spaces in its name exists for the scenario's own faults.
@@ -82,8 +97,7 @@ export function unknownTargetProblem(
   const nodes = [servers, others, clients, groups].flatMap(abridged).join(', ');
   const scoped =
     groups.length > 1 ? `, or a role in one group, as in ${groups[0]}.${moving[0]}` : '';
-  const choices = `${nodes}, or the roles ${[...roles].join(', ')}${scoped}`;
-  return `unknown node "${unknown}"; choose from ${choices}`;
+  return `${nodes}, or the roles ${[...roles].join(', ')}${scoped}`;
 }
 
 function abridged(names: readonly string[]): readonly string[] {

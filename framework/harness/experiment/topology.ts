@@ -13,6 +13,8 @@ export interface Topology {
   /** The declared groups. It is empty if all servers form one group. */
   readonly groups: NodeSets;
   readonly fixedRoles: NodeSets;
+  /** The label `region` of each node that has one. */
+  readonly regions: ReadonlyMap<string, string>;
   /** The names of the roles that move, such as `leader`. */
   readonly roles: readonly string[];
   /** The nodes that the protocol assumes not to crash. */
@@ -44,6 +46,7 @@ export function topologyOf(
   scenario: Scenario,
   plan: Plan,
   nodes: readonly PlannedNode[],
+  regionOf: (id: string) => string | undefined,
 ): Topology {
   const { cluster, experiment = {}, selectors, isBuiltIn = false, job } = scenario;
   const { params } = plan;
@@ -68,6 +71,9 @@ export function topologyOf(
     clients,
     groups: cluster?.groups?.(params) ?? {},
     fixedRoles: cluster?.fixedRoles?.(params) ?? {},
+    regions: new Map(
+      idsOf(({ id }) => regionOf(id) !== undefined).map((id) => [id, regionOf(id)!]),
+    ),
     roles: Object.keys({ ...cluster?.roles, ...selectors }),
     neverCrash: limits?.never ?? [],
     cannotRestart: [

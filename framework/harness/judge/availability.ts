@@ -32,8 +32,10 @@ export interface FaultPeriod {
 
 /** The result of checking progress during faults. */
 export interface Availability {
-  /** The time within which a waiting client had to be served, in ms. */
+  /** The time within which a waiting client had to be served on a good network, in ms. */
   readonly limitMs: number;
   /** One entry per outcome. Periods without a fault, or in which no client asked, have none. */
   readonly periods: readonly FaultPeriod[];
+  /** The longest outage in ms that filled most of a long fault, despite enough servers. */
+  readonly stalledMs?: number | undefined;
 }

@@ -5,11 +5,13 @@ import { groupBy } from '../group-by.ts';
 import type { ScenarioTester } from '../run/scenario-tester.ts';
 import { isTimedClient } from '../workload/follow-faults.ts';
 import { measure, type FaultWindow, type Measurements } from './measurements.ts';
-import { recordOfOperations, type WorkItem, type WorkRecord } from './work-record.ts';
+import { recordOfOperations, withGivenUp, type WorkItem, type WorkRecord } from './work-record.ts';
 import type { RunResult } from '../judge/result.ts';
 import { experimentTitle } from '../experiment/identity.ts';
 import { faultSettings } from '../experiment/settings.ts';
 import { latencyOf } from '../define/latency.ts';
+import { LONG_FAULT_MS } from '../experiment/stalls.ts';
+import type { FaultAction } from '../../../sim/index.ts';
 
 /** Returns the record of a job's tasks, or else of the operations of the run's load. */
 export function workRecordOf({ job }: Scenario, tester: ScenarioTester): WorkRecord {
@@ -20,21 +22,46 @@ export function workRecordOf({ job }: Scenario, tester: ScenarioTester): WorkRec
       const [startUs, endUs] = [Math.round(1000 * fromMs), Math.round(1000 * toMs)];
       return { client: 'job', name: 'task', dueUs: startUs, startUs, endUs, status: 'ok' };
     });
-    return { unit: 'task', items, fromUs: 0, untilUs: latest(items.map(({ endUs }) => endUs)) };
+    const untilUs = latest(items.map(({ endUs }) => endUs));
+    return { unit: 'task', items, fromUs: 0, untilUs, completed: { job: items.length } };
   }
   const phasesMs = healingMs(plan.params);
   const clients = plan.clients.filter(isTimedClient);
   const ids = new Set(clients.map(({ id }) => id));
   // In a run with phases, the other clients are the harness's own, such as its final reader.
   const load = phasesMs === undefined ? [] : history.lines.filter(({ client }) => ids.has(client));
-  const lines = load.length > 0 ? load : history.lines;
+  const lines = withGivenUp(load.length > 0 ? load : history.lines, plan.clients);
   const timesUs = lines.flatMap(({ status, completedUs }) => (status === 'ok' ? completedUs! : []));
   // A load with fixed times ends with the faults. The work that follows is only its backlog.
   const isTimed = tester.isTimed || clients.some(({ intents }) => 'atMs' in (intents[0] ?? {}));
   const endsWithFaults =
     phasesMs !== undefined && (isTimed || timesUs.every((us) => us > 1000 * phasesMs));
   const untilUs = endsWithFaults ? 1000 * phasesMs : latest(timesUs) || Infinity;
-  return recordOfOperations(lines, clients, Math.min(untilUs, world.kernel.now));
+  const endUs = Math.min(untilUs, world.kernel.now);
+  const firstUs = timesUs.reduce((a, b) => Math.min(a, b), Infinity);
+  return recordOfOperations(
+    lines,
+    clients,
+    endUs,
+    firstUs > endUs || !isStartBlocked(tester, firstUs),
+  );
+}
+
+/**
+ * Returns true if the wait for the first answer is an outage. That is so if a named fault exceeded
+ * the tolerance, and the answer came only after its end, or after far more than an election.
+ */
+function isStartBlocked(tester: ScenarioTester, firstUs: number): boolean {
+  const { intolerable = [{ fromUs: 0, untilUs: Infinity }] } = tester.faultPhase;
+  const isLate = firstUs >= 1000 * LONG_FAULT_MS;
+  return namedActions(tester).some(({ kind, atMs, untilMs = Infinity }) => {
+    const endUs = Math.min(firstUs, 1000 * untilMs);
+    const isExcessive = intolerable.some(
+      ({ fromUs, untilUs }) => Math.max(fromUs, 1000 * atMs) < Math.min(untilUs, endUs),
+    );
+    // A latency that lasts makes every call slow, and not only the first.
+    return isExcessive && (endUs < firstUs || (isLate && kind !== 'delay'));
+  });
 }
 
 function latest(timesUs: readonly number[]): number {
@@ -48,9 +75,13 @@ export function measureRun(scenario: Scenario, tester: ScenarioTester): Measurem
   const { history, world } = tester;
   if (record.unit === 'task') {
     const messagesPerOperation = world.network.counters.sentWithReplies / record.items.length;
-    return { ...measure(record), messagesPerOperation };
+    const { healedMs = Infinity } = world;
+    const isLifted =
+      1000 * healedMs < record.untilUs &&
+      namedActions(tester).some(({ untilMs = Infinity }) => untilMs > healedMs);
+    return { ...measure(record), messagesPerOperation, ...(isLifted && { liftedMs: healedMs }) };
   }
-  const sent = history.lines
+  const sent = withGivenUp(history.lines, tester.plan.clients)
     .filter(
       ({ status, completedUs }) =>
         status === 'ok' && completedUs! >= record.fromUs && completedUs! <= record.untilUs,
@@ -62,6 +93,18 @@ export function measureRun(scenario: Scenario, tester: ScenarioTester): Measurem
     messagesPerOperation:
       sent.length < 2 ? undefined : (sent.at(-1)! - sent[0]!) / (sent.length - 1),
   };
+}
+
+/** Measures each client alone, in the measured time of the whole run. */
+export function measureClients(record: WorkRecord): Record<string, Measurements> {
+  const clients = [...groupBy(record.items, ({ client }) => client)];
+  const requestedRate = record.requestedRate && record.requestedRate / clients.length;
+  return Object.fromEntries(
+    clients.map(([id, items]) => [
+      id,
+      measure({ ...record, items, requestedRate, completed: { [id]: record.completed[id]! } }),
+    ]),
+  );
 }
 
 /** Returns the fields that an experiment adds to its result, or replaces. */
@@ -81,19 +124,35 @@ export function experimentFields(
   return { experiment, measured, latency };
 }
 
-/** Returns the windows of the named faults that hit something, and last for a part of the time. */
-function namedWindows({ plan, world }: ScenarioTester, endUs: number): FaultWindow[] {
-  const options = faultSettings.filter((name) => name in (plan.experiment?.settings ?? {}));
+/** Returns the faults of an experiment's options and file that hit something, except `random`. */
+function namedActions({
+  plan,
+  world,
+  isTimed,
+}: ScenarioTester): (FaultAction & { readonly name: string })[] {
+  if (!isTimed) return [];
+  const { settings, faults: listed = [] } = plan.experiment!;
+  const options = faultSettings.filter((name) => name in settings);
   const idle = new Set(world.idleFaults);
-  const named = world.faultsStarted.filter(
-    ({ id }) =>
-      !idle.has(id) &&
-      options.some((option) => id.startsWith(`${option} `) && !id.startsWith(`${option} random`)),
-  );
-  return [...groupBy(named, ({ id }) => id.replace(/ #\d+$/, ''))]
-    .map(([fault, [first]]) => {
-      const { atMs, untilMs = Infinity } = first!;
-      return { fault, fromUs: 1000 * atMs, untilUs: 1000 * untilMs };
-    })
+  return world.faultsStarted.flatMap((fault) => {
+    const { id } = fault;
+    if (idle.has(id)) return [];
+    if (listed.some((one) => one.id === id))
+      return { ...fault, name: world.describedFault(id).text };
+    const isNamed = options.some(
+      (name) => id.startsWith(`${name} `) && !id.startsWith(`${name} random`),
+    );
+    return isNamed ? { ...fault, name: id } : [];
+  });
+}
+
+/** Returns the windows of the named faults that last for a part of the time. */
+function namedWindows(tester: ScenarioTester, endUs: number): FaultWindow[] {
+  return namedActions(tester)
+    .map(({ name, atMs, untilMs = Infinity }) => ({
+      fault: name,
+      fromUs: 1000 * atMs,
+      untilUs: 1000 * untilMs,
+    }))
     .filter(({ fromUs, untilUs }) => fromUs > 0 || untilUs < endUs);
 }

@@ -31,7 +31,7 @@ export interface Recovery {
 /** How a service fared in the measured time, as its clients saw it. */
 export interface Measurements {
   readonly unit: WorkRecord['unit'];
-  /** The start of the measured time: the service's first answer, or 0 for a job. */
+  /** The start of the measured time: the first answer, or 0 for a job or a blocked start. */
   readonly fromMs: number;
   /** The end of the measured time. For a job, that is its duration. */
   readonly untilMs: number;
@@ -55,6 +55,8 @@ export interface Measurements {
   readonly recoveries: readonly Recovery[];
   /** The messages with replies from the first answer to the last, per completed operation. */
   readonly messagesPerOperation?: number | undefined;
+  /** The time at which faults without an end were lifted, so that a job could finish. */
+  readonly liftedMs?: number | undefined;
 }
 
 /**
@@ -69,7 +71,7 @@ export function measure(record: WorkRecord, windows: readonly FaultWindow[] = []
   const calls = items.filter(({ status, startUs }) => status === 'ok' && startUs >= fromUs);
   const byName = [...groupBy(calls, ({ name }) => name)].toSorted(([a], [b]) => (a < b ? -1 : 1));
   const clients = [...groupBy(items, ({ client }) => client).values()];
-  const completed = sum(clients, (own) => completedBy(own, record, clients.length));
+  const completed = sum(Object.values(record.completed), (count) => count);
   const firstUs = items.reduce((us, { startUs }) => Math.min(us, startUs), fromUs);
   const outages = outagesOf(record);
   const withStartUp = [{ fromUs: firstUs, untilUs: fromUs }, ...outages];
@@ -97,30 +99,6 @@ export function measure(record: WorkRecord, windows: readonly FaultWindow[] = []
 
 function callUs({ startUs, endUs }: WorkItem): number {
   return endUs - startUs;
-}
-
-/**
- * Counts a client's completions in the measured time, without the start-up's backlog. A client that
- * never catches up is served as fast as possible, so its backlog counts in place of later work.
- */
-function completedBy(ofClient: readonly WorkItem[], record: WorkRecord, clients: number): number {
-  const { fromUs, untilUs, requestedRate } = record;
-  const done = ofClient.filter((one) => isCompleted(one, record) && one.endUs > fromUs);
-  const hasCaughtUp = ofClient.some(({ startUs }, i) => {
-    const idleFromUs = ofClient[i - 1]?.endUs ?? Infinity;
-    return idleFromUs >= fromUs && idleFromUs < startUs && startUs <= untilUs;
-  });
-  if (!hasCaughtUp && requestedRate !== undefined)
-    return Math.min(done.length, (requestedRate * (untilUs - fromUs)) / 1e6 / clients);
-  // A call of the usual length that the end cuts off stands for one that the start has cut off.
-  const usualUs = 2 * percentile(Float64Array.from(done, callUs).sort(), 50);
-  const served = ofClient.filter(
-    (one) =>
-      one.dueUs >= fromUs &&
-      one.status === 'ok' &&
-      (one.endUs <= untilUs || callUs(one) <= usualUs),
-  );
-  return Math.min(done.length, served.length);
 }
 
 /** Returns true if a client's mean call, without its slowest, is too long for its schedule. */

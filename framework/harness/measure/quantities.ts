@@ -29,7 +29,7 @@ export function quantitiesOf(measured: Measurements): Quantity[] {
   const callMs = callTime.count > 0 ? callTime.p50 : undefined;
   if (unit === 'task') {
     return [
-      ...quantity('durationMs', 'duration', measured.untilMs),
+      ...quantity('durationMs', 'duration', measured.untilMs, measured.liftedMs !== undefined),
       ...quantity('tasks', 'finished tasks', callTime.count),
       ...quantity('taskP50Ms', 'task p50', callMs),
       ...messages,

@@ -27,32 +27,89 @@ export interface WorkRecord {
   /** The start of the measured time, in µs. It is `untilUs` if the service never answered. */
   readonly fromUs: number;
   readonly untilUs: number;
+  /** The number of completions that count towards the throughput, by client. */
+  readonly completed: Readonly<Record<string, number>>;
   /** The planned operations per second. Undefined if operations have no due times. */
   readonly requestedRate?: number | undefined;
 }
 
-/** Returns the record of the operations that were due by `untilUs`, even if they never started. */
+/**
+ * Marks the writes that a clerk has given up as unanswered. Such a clerk returns `ErrMaybe` after
+ * its `patienceMs`, even if no server is running.
+ */
+export function withGivenUp(
+  history: readonly HistoryLine[],
+  clients: readonly ClientPlan[],
+): readonly HistoryLine[] {
+  const patienceMs = new Map(
+    clients
+      .filter(({ settings }) => 'patienceMs' in settings)
+      .map(({ id, settings }) => [id, Number(settings['patienceMs'])]),
+  );
+  if (patienceMs.size === 0) return history;
+  return history.map((line) => {
+    const { client, invokedUs, completedUs = invokedUs } = line;
+    const isOverdue = completedUs - invokedUs >= 1000 * (patienceMs.get(client) ?? Infinity);
+    if (!isOverdue || errorOf(line) !== 'ErrMaybe') return line;
+    return { ...line, status: 'pending', completedUs: undefined, abandonedUs: completedUs };
+  });
+}
+
+function errorOf({ output }: HistoryLine): string | undefined {
+  const { err } = (output ?? {}) as { readonly err?: unknown };
+  return typeof err === 'string' && err !== 'OK' ? err : undefined;
+}
+
+/**
+ * Returns the record of the operations that were due by `untilUs`, even if they never started.
+ * @param hasStartUp false if the time before the first answer is measured too
+ */
 export function recordOfOperations(
   history: readonly HistoryLine[],
   clients: readonly ClientPlan[],
   untilUs: number,
+  hasStartUp: boolean = true,
 ): WorkRecord {
   const lines = history.filter(({ invokedUs }) => invokedUs <= untilUs);
-  let fromUs = untilUs;
+  let fromUs = hasStartUp ? untilUs : 0;
   for (const { status, completedUs } of lines) {
     if (status === 'ok') fromUs = Math.min(fromUs, completedUs!);
   }
-  const startUpUs = fromUs - (lines[0]?.invokedUs ?? 0);
+  const startUpUs = Math.max(0, fromUs - (lines[0]?.invokedUs ?? 0));
   const isPaced = lines.some(({ dueUs }) => dueUs !== undefined);
   const byClient = groupBy(lines, ({ client }) => client);
   const schedules = new Map(isPaced ? clients.map((one) => [one.id, scheduleOf(one)]) : []);
-  const items = [...byClient]
-    .map(([id, own]) => [...own.map(itemOf), ...unstarted(schedules.get(id) ?? [], own, untilUs)])
+  const ofClients = [...byClient].map(([id, own]) => [
+    ...own.map(itemOf),
+    ...unstarted(schedules.get(id) ?? [], own, untilUs),
+  ]);
+  const completed = Object.fromEntries(
+    ofClients.map((own) => [own[0]!.client, countCompleted(own, fromUs, untilUs)]),
+  );
+  const items = ofClients
     .flatMap((own) => withoutStartUpLag(own, fromUs, startUpUs))
     .filter(({ dueUs }) => dueUs <= untilUs);
   const planned = [...schedules.values()].flat().filter(({ dueUs }) => dueUs <= untilUs).length;
   const requestedRate = isPaced ? (1e6 * planned) / untilUs : undefined;
-  return { unit: 'operation', items, fromUs, untilUs, requestedRate };
+  return { unit: 'operation', items, fromUs, untilUs, completed, requestedRate };
+}
+
+/**
+ * Counts a client's completions in the measured time. The start-up's backlog must not raise that
+ * number above the operations that became due while the client was being served.
+ */
+function countCompleted(ofClient: readonly WorkItem[], fromUs: number, untilUs: number): number {
+  const done = ofClient.filter(
+    ({ status, endUs }) => status === 'ok' && fromUs < endUs && endUs <= untilUs,
+  );
+  const lastUs = Math.max(
+    done.at(-1)?.endUs ?? 0,
+    ofClient.findLast(({ startUs }) => startUs <= untilUs)!.startUs,
+  );
+  return Math.min(
+    done.length,
+    ofClient.filter(({ dueUs }) => fromUs <= dueUs && dueUs <= lastUs).length,
+  );
 }
 
 function itemOf(line: HistoryLine, index: number, ofClient: readonly HistoryLine[]): WorkItem {
@@ -61,8 +118,7 @@ function itemOf(line: HistoryLine, index: number, ofClient: readonly HistoryLine
   // A client that has restarted no longer waits for the call that its crash interrupted.
   const restartUs = next?.incarnation === line.incarnation ? undefined : next?.invokedUs;
   const endUs = line.completedUs ?? line.abandonedUs ?? restartUs ?? Infinity;
-  const { err } = (line.output ?? {}) as { readonly err?: unknown };
-  const error = typeof err === 'string' && err !== 'OK' ? err : undefined;
+  const error = errorOf(line);
   return { client, name: operationName(line.input), dueUs, startUs, endUs, status, error };
 }
 
@@ -83,14 +139,16 @@ function scheduleOf({ id: client, intents }: ClientPlan): WorkItem[] {
   );
 }
 
-/** Returns the planned operations that wait behind a call which is in progress at `untilUs`. */
+/** Returns the planned operations that a client which is behind at `untilUs` has not started. */
 function unstarted(
   schedule: readonly WorkItem[],
   lines: readonly HistoryLine[],
   untilUs: number,
 ): WorkItem[] {
   const last = lines.at(-1)!;
-  if ((last.completedUs ?? last.abandonedUs ?? Infinity) < untilUs) return [];
+  const endUs = last.completedUs ?? last.abandonedUs ?? Infinity;
+  // The time can end between two calls. A client that is idle for longer than it lags has stopped.
+  if (untilUs - endUs > endUs - (last.dueUs ?? last.invokedUs)) return [];
   const duesMs = lines.flatMap(({ dueUs }) =>
     dueUs === undefined ? [] : Math.round(dueUs / 1000),
   );

@@ -16,7 +16,7 @@ import { hasDefaultDisk, type DrawStream, type Scenario } from '../define/scenar
 import { schedules, type WorldChoices } from '../define/world-choices.ts';
 import { VERSION } from '../define/version.ts';
 import { planExperiment } from '../experiment/plan-experiment.ts';
-import type { Experiment } from '../experiment/settings.ts';
+import { isTimed, type Experiment } from '../experiment/settings.ts';
 import { identityField } from '../experiment/identity.ts';
 
 /** Settings that the user fixes instead of leaving them to the seed. */
@@ -58,10 +58,17 @@ export function makePlan(scenario: Scenario, seed: string, overrides: CommandOve
   const { network, machines, endsAtStall, ...drawn } =
     experiment === undefined
       ? draw(given, stream)
-      : planExperiment(scenario, experiment, { given, stream, draw });
+      : planExperiment(scenario, experiment, {
+          given,
+          listed: overrides.faults,
+          profile,
+          stream,
+          draw,
+        });
   const schedule = scheduleOf(overrides.schedule, stream);
   // A list of faults replaces the random ones, but not those that an experiment names.
-  const isKept = overrides.faults === undefined || (experiment?.faults.length ?? 0) > 0;
+  const isKept =
+    overrides.faults === undefined || (experiment !== undefined && isTimed(experiment));
   const faults = [...(overrides.faults ?? []), ...(isKept ? drawn.faults : []), ...schedule.faults];
   return {
     ...drawn,

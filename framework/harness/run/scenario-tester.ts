@@ -141,7 +141,12 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
 
   /** The servers, clients and roles among {@link plannedNodes}. */
   get topology(): Topology {
-    this.classified ??= topologyOf(this.scenario, this.plan, this.plannedNodes);
+    this.classified ??= topologyOf(
+      this.scenario,
+      this.plan,
+      this.plannedNodes,
+      (id) => this.world.machine(id).labels['region'],
+    );
     return this.classified;
   }
 

@@ -3,6 +3,7 @@ import { summarizeLatency, type Latency } from '../define/latency.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { meetsFaults, type Work } from './operation-metrics.ts';
+import { withGivenUp } from '../measure/work-record.ts';
 
 /** The throughput, latency and availability of a service from the start of a run to `spanMs`. */
 export interface Service {
@@ -21,7 +22,7 @@ const PARTS = 20;
 
 /** Returns the tasks of a job, or else the operations of the clients. */
 export function workOf({ job }: Scenario, tester: ScenarioTester): readonly Work[] {
-  if (job === undefined) return tester.history.lines;
+  if (job === undefined) return withGivenUp(tester.history.lines, tester.plan.clients);
   const tasks = tester.timeline().filter((span) => job.isFinishedTask(span));
   return tasks.map(({ fromMs, toMs }) => {
     const [invokedUs, completedUs] = [Math.round(1000 * fromMs), Math.round(1000 * toMs)];

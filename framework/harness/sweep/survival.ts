@@ -17,6 +17,8 @@ export interface Survival extends Pick<RunResult, 'settings' | 'checked' | 'brok
   readonly periods: Partial<Record<PeriodOutcome, Occurrence>>;
   /** The limit for progress during faults, in ms. Undefined if that progress was not checked. */
   readonly limitMs?: number | undefined;
+  /** The number of runs that served something, but stalled for most of a long fault. */
+  readonly stalled?: number | undefined;
   readonly unrecovered?: Occurrence | undefined;
 }
 
@@ -35,8 +37,10 @@ export function addSurvival(before: Survival | undefined, result: RunResult): Su
   });
   // The run with the fewest checks speaks for the sweep, so that it claims none too many.
   const hasFewer = (checked?.count ?? Infinity) < (before?.checked?.count ?? Infinity);
+  const hasStalled = availability?.stalledMs !== undefined && result.isUnserved !== true;
   return {
     settings,
+    stalled: hasStalled ? (before?.stalled ?? 0) + 1 : before?.stalled,
     checked: hasFewer ? checked : before?.checked,
     limitMs: availability?.limitMs,
     periods: Object.fromEntries(periods),

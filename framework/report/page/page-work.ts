@@ -1,6 +1,7 @@
 import {
   latencyUs,
   recordOfOperations,
+  withGivenUp,
   type WorkItem,
   type WorkRecord,
 } from '../../harness/measure/work-record.ts';
@@ -18,8 +19,9 @@ export interface PageWork {
   readonly latencyUs?: readonly (number | null)[] | undefined;
 }
 
-export function pageWork({ history, picture }: JobReport): PageWork {
-  const record = picture?.tasks ?? recordOfOperations(history, [], Infinity);
+export function pageWork({ history, picture, plan }: JobReport): PageWork {
+  const lines = withGivenUp(history, plan?.clients ?? []);
+  const record = picture?.tasks ?? recordOfOperations(lines, [], Infinity, picture?.hasStartUp);
   const ended = record.items
     .filter(({ endUs }) => endUs < Infinity)
     .toSorted((a, b) => a.endUs - b.endUs);

@@ -15,9 +15,11 @@ const MAX_NAMED_CLIENTS = 5;
 const OWN_FAULTS = 'demanded only after healing; name a fault to demand it while that lasts';
 
 /** Returns the limits of a pass that belong in its first line. */
-export function runCaveats({ isUnserved, unrecovered }: RunResult): string[] {
+export function runCaveats({ isUnserved, unrecovered, availability }: RunResult): string[] {
+  const stalledMs = isUnserved === true ? undefined : availability?.stalledMs;
   return [
     ...(isUnserved === true ? ['nothing was served'] : []),
+    ...(stalledMs === undefined ? [] : [`the service stalled for ${duration(stalledMs)}`]),
     ...(unrecovered === undefined ? [] : ['recovery was not checked']),
   ];
 }
@@ -28,8 +30,10 @@ export function sweepCaveats({
   survival,
 }: Pick<SweepSummary, 'unserved' | 'survival'>): string[] {
   const unrecovered = survival?.unrecovered?.seeds;
+  const stalled = survival?.stalled;
   return [
     ...(unserved === undefined ? [] : [`nothing was served in ${seedsText(unserved)}`]),
+    ...(stalled === undefined ? [] : [`the service stalled in ${seedsText(stalled)}`]),
     ...(unrecovered === undefined ? [] : [`recovery was not checked in ${seedsText(unrecovered)}`]),
   ];
 }

@@ -1,0 +1,56 @@
+/** Compares the loss and the latency of the moment with what a service tolerates. */
+import type { FaultAction, NetworkProfile } from '../../../sim/index.ts';
+import type { Tolerance } from '../define/cluster.ts';
+import { longestDelayMs } from './regions.ts';
+
+export interface NetworkState {
+  /** A `slow` network is beyond the tolerance, but within its `slowNetwork`. */
+  readonly quality: 'good' | 'slow' | 'bad';
+  readonly isLossy: boolean;
+  /** Describes the loss and the latency, if there are any. */
+  readonly texts: readonly string[];
+}
+
+const MILLION = 1_000_000;
+
+export function isNetworkFault(
+  fault: FaultAction,
+): fault is Extract<FaultAction, { kind: 'loss' | 'delay' }> {
+  return fault.kind === 'loss' || fault.kind === 'delay';
+}
+
+export function networkStateOf(
+  active: readonly FaultAction[],
+  profile: NetworkProfile,
+  tolerance: Tolerance,
+): NetworkState {
+  const faults = active.filter(isNetworkFault);
+  const losses = faults.filter((fault) => fault.kind === 'loss');
+  const lossPpm = losses.reduce(
+    (total, { ppm }) => total + ppm - Math.round((total * ppm) / MILLION),
+    Math.max(profile.requestLossPpm, profile.replyLossPpm),
+  );
+  const delayMs = profile.requestDelayMs[1] + 2 * longestDelayMs(faults);
+  const isWithin = (limits: Tolerance | Tolerance['slowNetwork']): boolean =>
+    limits !== undefined &&
+    lossPpm <= limits.maxLossPpm &&
+    delayMs <= limits.maxRoundTripMs &&
+    profile.longReplyPpm === 0;
+  const isEverywhere = ({ from, to, between, types, typePpm }: (typeof faults)[number]): boolean =>
+    (from ?? to ?? between ?? types ?? typePpm) === undefined;
+  // An answer shows that timeouts suit the survivors' links only if all links are alike. The other
+  // style of profile has latencies of its own, which `delayMs` does not cover.
+  const isSlow =
+    isWithin(tolerance.slowNetwork) && faults.every(isEverywhere) && profile.style === 'labrpc';
+  const share = `${lossPpm / 10_000}%`;
+  const lost = losses.every(isEverywhere) ? `${share} of the` : `up to ${share} of some nodes'`;
+  return {
+    quality: isWithin(tolerance) ? 'good' : isSlow ? 'slow' : 'bad',
+    isLossy: lossPpm > 0,
+    texts: [
+      lossPpm > 0 && `${lost} messages were lost`,
+      delayMs > 0 && `round trips took up to ${delayMs} ms longer`,
+      profile.longReplyPpm > 0 && 'replies were seconds late',
+    ].filter((text) => text !== false),
+  };
+}
