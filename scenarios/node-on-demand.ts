@@ -1,4 +1,5 @@
 import { runnableScenarios } from '../framework/harness/define/registry.ts';
+import { withoutAlias } from '../framework/harness/define/lab-alias.ts';
 import { bugsOf, mainScenarioOf, type Pack } from '../framework/harness/define/pack.ts';
 import { isPath, type PacksOfFile } from '../framework/harness/user-code/node-load-target.ts';
 import type { CatalogueFor } from '../framework/harness/workers/node-worker.ts';
@@ -29,7 +30,8 @@ const systems: Readonly<Record<string, string>> = {
 /**
  * Loads the pack that defines `scenario`. Returns undefined if its prefix identifies no such pack.
  */
-export async function packWith(scenario: string): Promise<Pack | undefined> {
+export async function packWith(given: string): Promise<Pack | undefined> {
+  const scenario = withoutAlias(given);
   const [word = ''] = scenario.split('/');
   const lab = labs[word];
   try {

@@ -16,6 +16,7 @@ import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
 import { wrap } from '../../framework/report/text/run.ts';
 import { clockProfiles, diskProfiles, hardwareProfiles, profiles } from '../../sim/index.ts';
+import { withoutAlias } from '../../framework/harness/define/lab-alias.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../terminal/output.ts';
 import { pageWidth } from '../../framework/report/text/node-width.ts';
@@ -55,6 +56,7 @@ function selectScenarios(filter: string | undefined, lab: string | undefined): S
   const rules: readonly ((scenario: Scenario) => boolean)[] = [
     ({ name }) => name.toLowerCase().startsWith(`${wanted}/`),
     (scenario) => ofSystem.includes(scenario),
+    ({ name }) => name.startsWith(`${withoutAlias(wanted)}/`),
     ({ name, test = '' }) => `${name} ${test}`.toLowerCase().includes(wanted),
     ({ name }) => matchesPattern(name, filter),
   ];

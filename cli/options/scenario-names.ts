@@ -1,3 +1,4 @@
+import { withoutAlias } from '../../framework/harness/define/lab-alias.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /** Returns true if the name matches a pattern in which `*` stands for any characters. */
@@ -15,7 +16,9 @@ export async function scenariosLike(words: readonly string[]): Promise<readonly 
   const { packs } = await import('../../scenarios/loaded-packs.ts');
   const names = packs.flatMap((pack) => pack.scenarios.map(({ name }) => name));
   return words.flatMap((word) => {
-    const found = word.includes('*') ? names.filter((name) => matchesPattern(name, word)) : [word];
+    const matches = (name: string): boolean =>
+      matchesPattern(name, word) || matchesPattern(name, withoutAlias(word));
+    const found = word.includes('*') ? names.filter(matches) : [word];
     if (found.length > 0) return found;
     throw new UsageError(`no scenario matches "${word}". Run "faultlab list" to see the names.`);
   });

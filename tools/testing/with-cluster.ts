@@ -24,12 +24,15 @@ import { callingTask, type VitestTask } from './node-vitest.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';
 import { withCommand } from './run-scenario.ts';
 import { idleNamedFaults } from '../../framework/harness/experiment/named-faults.ts';
+import { withoutAlias } from '../../framework/harness/define/lab-alias.ts';
 import { WatchedPromise } from './watched-promise.ts';
 
 /** The cluster of each lab, by the name that {@link withCluster} takes. */
 export interface LabClusters {
   mapreduce: MapReduceCluster;
   kv: KvCluster;
+  /** Another name for `kv`. */
+  kvsrv: KvCluster;
   raft: RaftCluster;
   kvraft: KvRaftCluster;
   shardkv: ShardKvCluster;
@@ -51,6 +54,7 @@ export interface LabOptions {
     /** The number of clients in `cluster.clients`. Default: 0. */
     readonly clients?: number | undefined;
   };
+  kvsrv: LabOptions['kv'];
   raft: {
     /** The election timeouts of the reference Raft, in ms. Default: `'400..800'`. */
     readonly electionMs?: string | number | undefined;
@@ -78,8 +82,10 @@ export interface LabOptions {
   };
 }
 
+type LabName = Exclude<keyof LabClusters, 'kvsrv'>;
+
 /** Loads each lab's scenario without the rest of its pack, which would use up a test's time. */
-const LABS: Readonly<Record<keyof LabClusters, () => Promise<DrivenScenario>>> = {
+const LABS: Readonly<Record<LabName, () => Promise<DrivenScenario>>> = {
   mapreduce: async () => (await import('../../scenarios/lab1-mapreduce/driven.ts')).drivenMapReduce,
   kv: async () => (await import('../../scenarios/lab2-kv/driven.ts')).drivenKv,
   raft: async () => (await import('../../scenarios/lab3-raft/driven.ts')).drivenRaft,
@@ -111,7 +117,7 @@ export function withCluster<Lab extends keyof LabClusters, T>(
   const site = new Error('the call of withCluster');
   Error.captureStackTrace(site, withCluster);
   const running = runInCall(
-    lab,
+    withoutAlias(String(lab as unknown)) as LabName,
     options,
     body as (cluster: unknown) => T,
     site,
@@ -122,7 +128,7 @@ export function withCluster<Lab extends keyof LabClusters, T>(
 }
 
 async function runInCall<T>(
-  lab: keyof LabClusters,
+  lab: LabName,
   options: ClusterOptions,
   body: (cluster: unknown) => T,
   site: Error,
@@ -169,7 +175,7 @@ const drivers = new WeakMap<World, (stage: Stage) => Driver>();
 const scenarios = new Map<string, DrivenScenario>();
 const bugs = new Map<string, CodeUnderTest>();
 
-async function scenarioOf(lab: keyof LabClusters): Promise<DrivenScenario> {
+async function scenarioOf(lab: LabName): Promise<DrivenScenario> {
   if (!scenarios.has(lab)) {
     scenarios.set(lab, {
       ...(await LABS[lab]()),
@@ -193,7 +199,7 @@ async function codeOf({ name }: Scenario, options: ClusterOptions): Promise<Code
 }
 
 async function runBody<T>(
-  lab: keyof LabClusters,
+  lab: LabName,
   options: ClusterOptions,
   work: (cluster: unknown) => T,
   { call, task, site }: InCall & { readonly task: VitestTask | undefined; readonly site: Error },

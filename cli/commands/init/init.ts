@@ -2,6 +2,7 @@ import { basename, join, resolve } from 'node:path';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
+import { withoutAlias } from '../../../framework/harness/define/lab-alias.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { writeSkeleton } from './skeletons.ts';
@@ -33,7 +34,7 @@ export function initCommand(
       `missing required argument '${missing}', as in: faultlab init labs my-labs`,
     );
   }
-  const kind = systemNamed(packs, given);
+  const kind = systemNamed(packs, withoutAlias(given));
   if (!templateNames().includes(kind)) {
     throw new UsageError(
       `init: there is no lab "${given}"; choose one of ${templateNames().join(', ')}`,

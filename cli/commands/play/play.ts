@@ -9,6 +9,7 @@ import { prepareFolder } from '../../../framework/report/store/node-output-folde
 import type { TargetOptions } from '../../options/target-options.ts';
 import { targetSpec } from '../../options/target-spec.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
+import { withoutAlias } from '../../../framework/harness/define/lab-alias.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print } from '../../terminal/output.ts';
@@ -44,7 +45,7 @@ export async function playCommand(
   given: PlayCommandOptions,
 ): Promise<number> {
   const project = await projectFor(named, given);
-  const what = named ?? project?.lastEdited;
+  const what = (given.pack ? named : named && withoutAlias(named)) ?? project?.lastEdited;
   const options = { ...given, impl: given.impl ?? project?.impl };
   const { impl, reference, pack, out, serve = false, open = true } = options;
   if (options.seed === '') throw new UsageError('--seed is empty; give a number or a string');

@@ -6,6 +6,7 @@ import { labNumberIn, type Edition } from '../../../framework/go/build/edition.t
 import { assignLabs } from '../../../framework/go/build/node-copies.ts';
 import { findModules } from '../../../framework/go/build/node-module.ts';
 import { suiteOf } from '../../../tools/grade/go/course-suite.ts';
+import { withoutAlias } from '../../../framework/harness/define/lab-alias.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { LAB_NAMES } from '../../options/lab-names.ts';
 import { currentLabName, splitLabs } from '../../options/labs.ts';
@@ -86,7 +87,7 @@ export function selectTests(path: string, filter: TestFilter): Selection[] {
 
 /** Replaces a lab's name with its number in an edition, if the edition has that lab. */
 function numberIn(edition: Edition, name: string): string {
-  const lab = LAB_NAMES.indexOf(name) + 1;
+  const lab = LAB_NAMES.indexOf(withoutAlias(name)) + 1;
   const number = labNumberIn(edition, lab);
   // In an edition without today's lab 2, its number belongs to the next lab.
   return lab === 0 || number === labNumberIn(edition, lab + 1) ? name : String(number);

@@ -1,5 +1,6 @@
 import { distance } from 'fastest-levenshtein';
 import { checkPacks } from './check-packs.ts';
+import { withoutAlias } from './lab-alias.ts';
 import { bugsOf, mainScenarioOf, type Pack } from './pack.ts';
 import type { Scenario } from './scenario.ts';
 import type { KnownBug } from './known-bug.ts';
@@ -48,6 +49,7 @@ export class Registry {
     const found =
       this.byName.get(name) ?? this.packs.flatMap((pack) => mainScenarioOf(pack, name) ?? [])[0];
     if (found !== undefined) return found;
+    if (withoutAlias(name) !== name) return this.scenario(withoutAlias(name));
     const names = [...this.byName.keys()];
     const [prefix = ''] = name.split('/');
     const ofSystem = names.filter((known) => known.startsWith(`${prefix}/`));
