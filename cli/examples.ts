@@ -28,11 +28,11 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
     ['suite --lab 3C --impl my-raft.ts --count 20', 'test your Raft with 20 seeds per test'],
   ],
   replay: [
-    ['replay .faultlab/latest', 'print the trace of the last run'],
-    ['replay .faultlab/latest --step', 'step forwards and backwards, and try other faults'],
-    ['replay .faultlab/latest --debug', 'stop a debugger in your code, at the failure'],
+    ['replay', 'print the trace of the last run'],
+    ['replay --step', 'step forwards and backwards, and try other faults'],
+    ['replay --debug', 'stop a debugger in your code, at the failure'],
     ['replay kv/chaos --seed 7 --why 120', 'show the events that caused event 120'],
-    ['replay .faultlab/latest --node s0 --until 800', 'show what s0 holds after 800 ms'],
+    ['replay --node s0 --until 800', 'show what s0 holds after 800 ms'],
   ],
   play: [
     ['play', 'crash and partition a Raft cluster in the browser'],
@@ -47,7 +47,7 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
     ['view raft/late-votes --bug R9', 'see how a bug leads to two leaders in one term'],
   ],
   shrink: [
-    ['shrink .faultlab/latest', 'find the smallest plan that fails like the last run'],
+    ['shrink', 'find the smallest plan that fails like the last run'],
     ['shrink lock/chaos --seed 5 --bug LK1 --save', 'also save the result as a regression test'],
   ],
   diff: [

@@ -31,7 +31,7 @@ const DESCRIPTION = `Test distributed systems in a deterministic simulator that 
 
   Run an experiment:       faultlab run kvraft --loss 10% --partition random
   Write a property test:   withCluster, from faultlab/testing/labs
-  Replay a failing seed:   faultlab replay .faultlab/latest`;
+  Replay a failing seed:   faultlab replay`;
 
 /**
  * Builds the command-line parser. The files in `definitions/` declare only options and help. Each

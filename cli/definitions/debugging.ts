@@ -1,5 +1,5 @@
 /** Options and help of the commands that inspect a run. */
-import type { Command } from 'commander';
+import type { Command, OptionValues } from 'commander';
 import { SHIVIZ_REGEXP } from '../../framework/report/export/shiviz-regexp.ts';
 import { topics } from '../../sim/trace/topic.ts';
 import {
@@ -9,6 +9,8 @@ import {
   referenceOption,
 } from '../options/target-options.ts';
 import { RUN } from './shared.ts';
+
+const LAST_RUN = `${RUN} (default: the run that the last report showed)`;
 
 const SEED = 'seed, if the run is given as a scenario (default: 1)';
 
@@ -23,7 +25,7 @@ export function addReplay(root: Command): void {
   const command = root
     .command('replay')
     .description('repeat a run and print its trace')
-    .argument('<run>', RUN)
+    .argument('[run]', LAST_RUN)
     .option('--seed <seed>', SEED)
     .option('--from <ms>', 'hide the events before this simulated time')
     .option('--until <ms>', 'hide the events after this time, and print the state of the nodes')
@@ -74,27 +76,27 @@ export function addReplay(root: Command): void {
     .option('--shiviz <file>', 'export the trace for ShiViz, with vector clocks')
     .option('--json', 'print one line of JSON per event')
     .addHelpText('after', EXPORT_HELP);
-  withTargetOptions(command).action(async (what, options) => {
-    if ((options.debug ?? options.stopAt ?? options.server ?? options.listen) !== undefined) {
-      const { debugCommand } = await import('../commands/debug/debug.ts');
-      process.exitCode = await debugCommand(what, options);
-      return;
-    }
-    if (options.step === true) {
-      const { stepCommand } = await import('../commands/replay/step.ts');
-      process.exitCode = await stepCommand(what, options);
-      return;
-    }
-    const { replayCommand } = await import('../commands/replay/replay.ts');
-    process.exitCode = await replayCommand(what, options);
+  withTargetOptions(command).action(async (named, options) => {
+    process.exitCode = await replay(named, options);
   });
+}
+
+async function replay(named: string | undefined, options: OptionValues): Promise<number> {
+  const { namedOrLastRun, noteShrunkReport } = await import('../options/last-report.ts');
+  const what = namedOrLastRun(named);
+  noteShrunkReport(what);
+  if (['debug', 'stopAt', 'server', 'listen'].some((name) => options[name] !== undefined))
+    return await (await import('../commands/debug/debug.ts')).debugCommand(what, options);
+  if (options['step'] === true)
+    return await (await import('../commands/replay/step.ts')).stepCommand(what, options);
+  return await (await import('../commands/replay/replay.ts')).replayCommand(what, options);
 }
 
 export function addShrink(root: Command): void {
   const command = root
     .command('shrink')
     .description('reduce a failing run to the faults and operations that matter')
-    .argument('<run>', RUN)
+    .argument('[run]', LAST_RUN)
     .option('--seed <seed>', SEED)
     .option('--seeds <from..to>', 'shrink the first seed of this range that fails')
     .option('--count <n>', 'shrink the first of seeds 1 to n that fails')
@@ -103,7 +105,8 @@ export function addShrink(root: Command): void {
     .option('--json', 'print the sizes, the result and the plan as one line of JSON');
   withTargetOptions(command).action(async (what, options) => {
     const { shrinkCommand } = await import('../commands/shrink/shrink.ts');
-    process.exitCode = await shrinkCommand(what, options);
+    const { namedOrLastRun } = await import('../options/last-report.ts');
+    process.exitCode = await shrinkCommand(namedOrLastRun(what), options);
   });
 }
 

@@ -1,0 +1,29 @@
+/** Finds the run that the last report has shown. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { OUTPUT, SHRUNK } from '../../framework/report/store/node-output-folder.ts';
+
+const LATEST = `${OUTPUT}/latest`;
+const LATEST_SHRUNK = `${LATEST}/${SHRUNK}`;
+
+/**
+ * Returns the run that a command names, or else that of the last report.
+ * @throws UsageError if there is neither
+ */
+export function namedOrLastRun(named: string | undefined): string {
+  if (named !== undefined) return named;
+  if (existsSync(LATEST)) return existsSync(LATEST_SHRUNK) ? LATEST_SHRUNK : LATEST;
+  throw new UsageError(
+    `no run is saved in ${LATEST}; name a scenario or a plan, or use "faultlab run" first`,
+  );
+}
+
+/** Prints a note if `run` is the last run, but its report has shown a shrunk version. */
+export function noteShrunkReport(run: string): void {
+  if (resolve(run) !== resolve(LATEST) || !existsSync(LATEST_SHRUNK)) return;
+  process.stderr.write(
+    'Note: this is the original run. The report showed a shrunk run with other event numbers, ' +
+      'which "faultlab replay" opens without an argument.\n',
+  );
+}
