@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { basename, dirname, join, relative, sep } from 'node:path';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import {
   parsePlanOrRegression,
@@ -8,7 +8,9 @@ import {
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { worldChoices } from '../../framework/harness/define/world-choices.ts';
 import { kindOf, parseJson } from '../../framework/harness/files/json-file.ts';
-import { OUTPUT, planHash } from '../../framework/report/store/node-output-folder.ts';
+import { OUTPUT, planHash, SHRUNK } from '../../framework/report/store/node-output-folder.ts';
+import type { RunOrigin } from '../../framework/report/store/node-run-origin.ts';
+import type { FailureIdentity } from '../../framework/harness/judge/failure-key.ts';
 import type { Job } from '../../framework/harness/run/job.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import type { EachSeedOptions } from './seeds.ts';
@@ -39,11 +41,14 @@ export interface Subject {
   readonly expected?: ExpectedFailure | undefined;
 }
 
-type StoredResult = RunResult & { readonly planHash: string };
+type StoredResult = RunResult & RunOrigin & { readonly planHash: string };
 
 /** The digest of a saved run, and the version and code that produced it. */
 export interface Recording {
+  /** Empty if the run hung, or if only the result of the run before shrinking was saved. */
   readonly digest: string;
+  readonly outcome: FailureIdentity;
+  readonly build: RunOrigin['build'];
   readonly faultlab: string;
   readonly codeHash: string | undefined;
   readonly programsHash?: string | undefined;
@@ -115,7 +120,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
     // A regression holds its own expected failure, so ignore any result.json next to it.
     recorded:
       expected === undefined && existsSync(resultFile)
-        ? recordingOf(resultFile, plan, planHash(parseJson(text, file)))
+        ? recordingOf(resultFile, plan, planHash(parseJson(text, file)), basename(file) === SHRUNK)
         : undefined,
     expected,
   };
@@ -131,12 +136,19 @@ function savingAdvice(path: string): string {
 }
 
 /** Reads the result next to a plan. Returns undefined if the plan has been edited since. */
-function recordingOf(resultFile: string, plan: Plan, hash: string): Recording | undefined {
+function recordingOf(
+  resultFile: string,
+  plan: Plan,
+  hash: string,
+  isShrunk: boolean,
+): Recording | undefined {
   const result = (parseJson(readText(resultFile), resultFile) ?? {}) as Partial<StoredResult>;
   const { digest, programsHash, planHash: hashThen = hash } = result;
-  if (typeof digest !== 'string' || hashThen !== hash) return undefined;
+  if (typeof digest !== 'string' || (hashThen !== hash && !isShrunk)) return undefined;
   return {
-    digest,
+    digest: isShrunk ? '' : digest,
+    outcome: result as RunResult,
+    build: result.build,
     faultlab: plan.faultlab,
     codeHash: plan.code?.hash,
     programsHash,

@@ -1,12 +1,42 @@
 import { runtimeDifferences } from '../../framework/harness/define/code-runtime.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
+import { isCurrentBuild } from '../../framework/harness/files/node-clone.ts';
 import type { JobReport } from '../../framework/harness/run/job.ts';
 import type { Recording } from '../options/subject.ts';
+
+type NewRun = Pick<JobReport, 'result' | 'plan'>;
+
+function hasOtherCode({ faultlab, codeHash, build }: Recording, plan: NewRun['plan']): boolean {
+  return faultlab !== VERSION || codeHash !== plan?.code?.hash || !isCurrentBuild(build);
+}
+
+/** Says what has changed since a run was saved, and whether its failure is gone, or undefined. */
+export function changeText(recorded: Recording | undefined, run: NewRun): string | undefined {
+  if (recorded === undefined) return undefined;
+  const drift = driftOf(recorded, run);
+  const hadFailed = ['violation', 'crash'].includes(recorded.outcome.verdict);
+  if (!hadFailed || drift?.isSameCode === true) return drift?.text;
+  const isEdited =
+    hasOtherCode(recorded, run.plan) || recorded.programsHash !== run.result.programsHash;
+  if (drift === undefined && !isEdited) return undefined;
+  const cause = drift?.text ?? 'The code has changed since this run was saved.';
+  return `${cause}\n${outcomeText(recorded.outcome, run.result)}`;
+}
+
+function outcomeText(before: Recording['outcome'], now: NewRun['result']): string {
+  if (now.verdict === 'pass') return 'The failure is gone from this run. Sweep to try other seeds.';
+  if (now.verdict !== before.verdict)
+    return `Its verdict was ${before.verdict}, and is now ${now.verdict}.`;
+  if (now.verdict === 'crash') return 'The run still crashes.';
+  return now.check === before.check
+    ? 'The run still fails the same check.'
+    : 'The run now fails another check.';
+}
 
 /** Explains why a replay differs from the saved run, or returns undefined if it does not. */
 export function driftOf(
   recorded: Recording | undefined,
-  { result, plan }: JobReport,
+  { result, plan }: NewRun,
 ): { text: string; isSameCode: boolean } | undefined {
   if (recorded === undefined || recorded.digest === '') return undefined;
   if (recorded.digest === result.digest) return undefined;
@@ -19,15 +49,13 @@ export function driftOf(
     const advice = 'Restore these settings to reproduce the recorded run.';
     return { text: `${had}; ${changes.join('; ')}. ${advice}`, isSameCode: false };
   }
-  if (recorded.faultlab !== VERSION || recorded.codeHash !== plan?.code?.hash) {
+  if (hasOtherCode(recorded, plan)) {
     return { text: `${had}; the code has changed since then`, isSameCode: false };
   }
   if (recorded.programsHash !== result.programsHash) {
     const why = 'the Node.js programs or the files that they load have changed since then';
     return { text: `${had}; ${why}`, isSameCode: false };
   }
-  const why =
-    'the Faultlab version and your code are unchanged, so either the run is ' +
-    'nondeterministic or Faultlab itself was edited';
+  const why = 'Faultlab and your code are unchanged, so the run is nondeterministic';
   return { text: `${had}; ${why}`, isSameCode: true };
 }

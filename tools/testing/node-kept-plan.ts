@@ -13,6 +13,7 @@ import {
   prepareFolder,
   runFolder,
 } from '../../framework/report/store/node-output-folder.ts';
+import { runOrigin } from '../../framework/report/store/node-run-origin.ts';
 import { familyOf } from './failure-keeping.ts';
 import type { VitestTask } from './node-vitest.ts';
 
@@ -45,7 +46,8 @@ export function keepPlan(plan: Plan, result: RunResult, name: string): string {
   try {
     // An earlier replay may have left the trace of another plan.
     rmSync(join(folder, 'trace.ndjson'), { force: true });
-    writeFileSync(join(folder, 'result.json'), `${JSON.stringify(result, undefined, 2)}\n`);
+    const stored = { ...result, ...runOrigin(plan) };
+    writeFileSync(join(folder, 'result.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
     writeFileSync(file, `${JSON.stringify(plan, undefined, 2)}\n`);
   } catch (error) {
     throw new FileError(file, `cannot be written: ${(error as Error).message}`);

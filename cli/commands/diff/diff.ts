@@ -11,6 +11,7 @@ import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { pageWidth, textWidth } from '../../../framework/report/text/node-width.ts';
 import { recordedRun } from '../../options/recorded-run.ts';
+import { changeText } from '../../running/drift.ts';
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { type Subject } from '../../options/subject.ts';
@@ -50,6 +51,10 @@ export async function diffCommand(
   const comparison = compareRuns(a, b);
   if (options.json === true) printJson(comparisonData(comparison));
   else for (const line of comparisonLines(comparison, pageWidth())) print(line);
+  const [first, second] = sides;
+  const isRepeat = first.kind === 'recorded' && second.kind === 'run';
+  const change = isRepeat ? changeText(second.subject.recorded, b) : undefined;
+  if (change !== undefined) process.stderr.write(`${change}\n`);
   return comparison.isSame ? ExitCode.asExpected : ExitCode.violation;
 }
 

@@ -11,6 +11,8 @@ export type BuildPart = 'command' | 'library' | 'viewer' | 'playground';
 export type BuildInput = readonly [file: string, stamp: string, hash: string];
 
 export interface BuildRecord {
+  /** A hash of the inputs. */
+  readonly id: string;
   /** The time at which the build ended, in ms since 1970. */
   readonly builtMs: number;
   readonly inputs: readonly BuildInput[];
@@ -60,4 +62,18 @@ export function commandSources(): CommandSources | undefined {
   if (sources === undefined && existsSync(file))
     sources = JSON.parse(readFileSync(file, 'utf8')) as CommandSources;
   return sources;
+}
+
+/** Identifies the running command or library of a clone. Undefined in a package. */
+export function runningBuild(): string | undefined {
+  return commandSources()?.id ?? updated.get('library')?.id;
+}
+
+/** Returns true if a result of {@link runningBuild} stands for the running command's sources. */
+export function isCurrentBuild(id: string | undefined): boolean {
+  if (id === runningBuild()) return true;
+  const build = cloneBuild();
+  const library = build?.readRecord('library');
+  if (library === undefined || library.id !== id) return false;
+  return build!.compareInputs(library.inputs).changed.length === 0;
 }

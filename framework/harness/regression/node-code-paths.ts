@@ -3,6 +3,8 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import type { Plan, PlanCode } from '../define/plan.ts';
 import { FileError } from '../files/file-error.ts';
+import { parseJson } from '../files/json-file.ts';
+import { readText } from '../files/node-read-text.ts';
 import { userFile } from '../user-code/node-user-code.ts';
 import { filesDefining, isTestFile } from './node-moved-scenario.ts';
 
@@ -27,10 +29,21 @@ export function codeOfPlan(
     );
   }
   const wanted = isReplaced ? { scenarioFile: code.scenarioFile, packs: code.packs } : code;
-  const found = mapPaths(wanted, (path) => savedPath(path, file));
+  const found = mapPaths(wanted, (path) => copiedPath(path, file) ?? savedPath(path, file));
   const { scenarioFile: path } = found;
   if (path === undefined || existsSync(userFile(path))) return found;
   return { ...found, scenarioFile: movedScenarioFile(scenario, path, file, { warn }) ?? path };
+}
+
+/** If a run's project was copied after the run was saved, returns the copy of a file, if any. */
+function copiedPath(path: string, file: string): string | undefined {
+  const resultFile = join(dirname(file), 'result.json');
+  const isInStore = foldersAbove(file).some((folder) => basename(folder) === '.faultlab');
+  if (!isInStore || !isAbsolute(path) || !existsSync(resultFile)) return undefined;
+  const { savedIn } = (parseJson(readText(resultFile), resultFile) ?? {}) as { savedIn?: unknown };
+  if (typeof savedIn !== 'string') return undefined;
+  const copy = resolve(baseOf(file), relative(savedIn, path));
+  return copy !== path && existsSync(copy) ? fromHere(copy) : undefined;
 }
 
 interface MoveOptions {

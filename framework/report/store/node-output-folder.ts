@@ -16,6 +16,7 @@ import { threadId } from 'node:worker_threads';
 import { writeExport, writePieces } from './node-export-file.ts';
 import { orFileError, trySaving } from './node-file-errors.ts';
 import { makeFolder } from './node-make-folder.ts';
+import { runOrigin } from './node-run-origin.ts';
 import { Trace } from '../../../sim/index.ts';
 import { TRACE_FORMAT, type TraceHeader } from '../../harness/files/trace-file.ts';
 import { toJson } from '../export/json.ts';
@@ -122,6 +123,7 @@ function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb
   const write = (name: string, text: string): void => writeExport(join(folder, name), [text]);
   const stored = {
     ...result,
+    ...runOrigin(plan),
     planHash: planHash(plan),
     look: `npx faultlab view ${quoted(folder)}`,
   };

@@ -1,0 +1,15 @@
+import type { Plan } from '../../harness/define/plan.ts';
+import { runningBuild } from '../../harness/files/node-clone.ts';
+
+/** The fields of a saved `result.json` that tell a replay whether its code has moved or changed. */
+export interface RunOrigin {
+  /** The build of a clone; see `runningBuild`. */
+  readonly build?: string | undefined;
+  /** The working directory. Set only if the plan names files. */
+  readonly savedIn?: string | undefined;
+}
+
+export function runOrigin({ code = {} }: Plan): RunOrigin {
+  const hasFiles = (code.impl ?? code.scenarioFile ?? code.packs) !== undefined;
+  return { build: runningBuild(), savedIn: hasFiles ? process.cwd() : undefined };
+}
