@@ -41,6 +41,9 @@ export class Runs {
   private readonly workers: Workers;
   private readonly spec: TargetSpec;
   private readonly others = new WeakMap<TargetSpec, OtherTarget>();
+  /** Undefined until a run has ended. */
+  private hasOnlyPasses: boolean | undefined;
+  private warnsOfIdleBug = false;
 
   private constructor(
     workers: Workers,
@@ -85,6 +88,7 @@ export class Runs {
     interrupted: AbortSignal,
     jobs: WorkerCount = 1,
   ): Promise<Runs> {
+    await before?.warnOfIdleBug();
     const spec = targetSpec(scenario, options);
     const workers = before?.workers ?? newWorkers(interrupted, jobs);
     const info = await workers.open(spec).catch(blamingNames(options.planFile));
@@ -106,11 +110,12 @@ export class Runs {
   async run(job: Job): Promise<JobReport | undefined> {
     const report = await this.workers.run(job).catch(blamingFaults(this.options.faults));
     if (report === undefined) return undefined;
+    this.noteVerdict(report.result);
     const code = planCode(this.spec, this.info.codeHash);
     const { runtime } = this.info;
     const plan = report.plan && { ...report.plan, code: runtime ? { ...code, runtime } : code };
     const { bug: id } = this.options;
-    const bug = id === undefined ? {} : { bug: id.toUpperCase() };
+    const bug = id === undefined ? {} : { bug: id.toUpperCase(), bugDescription: this.info.bug };
     return { ...report, plan, result: { ...report.result, ...bug, repro: this.repro(job) } };
   }
 
@@ -131,12 +136,15 @@ export class Runs {
           followUp(result, async (target, seed) => {
             const spec = targetSpec(target.scenario, target.options);
             this.others.set(spec, target);
-            return { ...(await run(spec, seed)), repro: reproOf(target, seed) };
+            const other = await run(spec, seed);
+            this.noteVerdict(other);
+            return { ...other, repro: reproOf(target, seed) };
           }),
       }),
     };
     try {
       for await (const result of this.workers.results(seeds, mayBeLast, options)) {
+        if (result !== undefined) this.noteVerdict(result);
         yield result && { ...result, repro: this.reproOf(result.seed) };
       }
     } catch (error) {
@@ -178,22 +186,28 @@ export class Runs {
   }
 
   async close(): Promise<void> {
+    await this.warnOfIdleBug();
     await this.workers.release();
+  }
+
+  private noteVerdict({ verdict }: RunResult): void {
+    this.hasOnlyPasses = verdict === 'pass' && this.hasOnlyPasses !== false;
   }
 
   /** Warns if a pass may say nothing about the code that the user means to test. */
   async warnOfIdleCode(): Promise<void> {
     printNotes('Note', await unusedProjectNotes(this.info, this.options));
-    await this.warnOfIdleBug();
+    this.warnsOfIdleBug = true;
   }
 
   /**
-   * Warns if the enabled bug is not known to affect this scenario, because a pass would otherwise
-   * look as if the checks had missed it.
+   * Warns if all runs have passed with a bug that is not known to affect this scenario, which would
+   * otherwise look as if the checks had missed it.
    */
   private async warnOfIdleBug(): Promise<void> {
     const { bug: id } = this.options;
-    if (id === undefined) return;
+    if (id === undefined || !this.warnsOfIdleBug || this.hasOnlyPasses !== true) return;
+    this.warnsOfIdleBug = false;
     const { packWith } = await import('../scenarios/node-on-demand.ts');
     const isOfIt = (one: KnownBug): boolean =>
       one.id === id && one.scenarios.includes(this.info.name);

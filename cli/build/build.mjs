@@ -16,16 +16,16 @@ const next = path.join(root, 'dist-next');
 const pages = () => import('../../tools/viewer/node-build.mjs');
 
 /**
- * Each part's `build` writes to `next`, and returns the files that it has read. It receives the
- * edited inputs, or undefined if it must start from nothing. `install` moves the result to dist/.
+ * Each part's `build` writes to `next`, and returns the files that it has read. It receives all
+ * `sources`, and the `edited` ones unless it must start afresh. `install` moves the files to dist/.
  */
 const PARTS = {
   command: {
-    build: async () => (await import('./command.mjs')).buildCommand(next),
+    build: async ({ sources }) => (await import('./command.mjs')).buildCommand(next, sources),
     install: installCommand,
   },
   library: {
-    build: async (edited) => (await import('./library.mjs')).buildLibrary(next, edited),
+    build: async ({ edited }) => (await import('./library.mjs')).buildLibrary(next, edited),
     install: installLibrary,
   },
   viewer: {
@@ -66,7 +66,7 @@ async function update(part, isForced = false) {
   const sourceNames = hashOf(sources.join());
   const isEdit = !isForced && sourceNames === before?.sourceNames;
   remove(next);
-  const read = await build(isEdit ? now.changed : undefined);
+  const read = await build({ sources, edited: isEdit ? now.changed : undefined });
   const inputs = [...new Set([...settings, ...read.map(inputFileOf)])].toSorted().map(inputOf);
   if (inputs.some((input) => records.refreshInput(input) !== input)) return update(part, isForced);
 

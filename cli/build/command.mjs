@@ -25,6 +25,22 @@ const getters = Object.entries(parts).map(
   ([name, file]) => `get '${name}'() { return require('./${file}'); }`,
 );
 
+/**
+ * Returns the code of a table with the modules that the labs, the systems and their scenarios
+ * import. A replay that loads a pack from its sources uses these, and so gets no second simulator.
+ * @type {(sources: string[]) => string}
+ */
+function sharedModules(sources) {
+  const imported =
+    /^(?:import|export) (?!type)[^']*'(?:\.\.\/)+((?:sim|porcupine-ts|framework)\/.*)';$/gm;
+  const names = sources
+    .filter((file) => /^(scenarios|systems)\/.+\//.test(file) && !/\/(testing\/|node-)/.test(file))
+    .flatMap((file) => [...readFileSync(path.join(root, file), 'utf8').matchAll(imported)])
+    .map(([, name]) => name);
+  const rows = [...new Set(names)].map((name) => `'${name}': () => require('./${name}')`);
+  return `{ zod: () => import('zod'), ${rows.join(', ')} }`;
+}
+
 /** Removes Zod's messages in fifty other languages, which would be a quarter of the script. */
 const oneLanguage = {
   name: 'one-language',
@@ -36,7 +52,6 @@ const oneLanguage = {
 };
 
 const OPTIONS = {
-  stdin: { contents: `module.exports = { ${getters.join(', ')} };`, resolveDir: root },
   absWorkingDir: root,
   bundle: true,
   format: 'cjs',
@@ -61,28 +76,30 @@ const OPTIONS = {
 };
 
 /**
- * Writes the command to `out/cli/`, and returns its sources.
- * @type {(out: string) => Promise<string[]>}
+ * Writes the command to `out/cli/`, and returns those of the project's sources that it has read.
+ * @type {(out: string, sources: string[]) => Promise<string[]>}
  */
-export async function buildCommand(out) {
+export async function buildCommand(out, sources) {
   const folder = path.join(out, 'cli');
   const script = path.join(folder, 'script.js');
-  const { metafile } = await build({ ...OPTIONS, outfile: script });
+  const members = [...getters, `get 'shared-modules'() { return ${sharedModules(sources)}; }`];
+  const stdin = { contents: `module.exports = { ${members.join(', ')} };`, resolveDir: root };
+  const { metafile } = await build({ ...OPTIONS, stdin, outfile: script });
   // esbuild escapes other characters than ASCII, except in regular expressions. A single one would
   // double the script's memory in each thread, and make it five times as slow to read.
   const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
   writeFileSync(script, readFileSync(script, 'utf8').replaceAll(/[\u0080-\uffff]/g, escaped));
   writeFileSync(path.join(folder, 'package.json'), '{ "type": "commonjs" }\n');
   copyFileSync(path.join(import.meta.dirname, 'load.cjs'), path.join(folder, 'load.js'));
-  for (const name of Object.keys(parts)) {
+  for (const name of [...Object.keys(parts), 'shared-modules']) {
     const head = name === 'main' ? '#!/usr/bin/env node\n' : '';
     const text = `${head}module.exports = require('./load.js').parts['${name}'];\n`;
     writeFileSync(path.join(folder, `${name}.js`), text);
   }
   chmodSync(path.join(folder, 'main.js'), 0o755);
   await saveCodeCache(folder);
-  const sources = Object.keys(metafile.inputs).filter((file) => file !== '<stdin>');
-  return ['node_modules/esbuild', ...sources];
+  const read = Object.keys(metafile.inputs).filter((file) => file !== '<stdin>');
+  return ['node_modules/esbuild', ...read];
 }
 
 /**

@@ -4,6 +4,8 @@ import type { TracedFailure } from '../../framework/explain/timeline/timeline.ts
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { runningBuild } from '../../framework/harness/files/node-clone.ts';
+import { UNASKED } from '../../framework/harness/record/shown-code.ts';
 import { identityOf } from '../../framework/harness/judge/result.ts';
 import { failureTimelineLines } from '../../framework/report/text/failure-timeline.ts';
 import { Trace } from '../../sim/index.ts';
@@ -14,8 +16,9 @@ import type { RunScenarioOptions, ScenarioRun } from './run-scenario.ts';
 const WIDTH = 100;
 
 /** Returns true if a plan runs code of which a report can show an excerpt. */
-export function hasUserCode({ code }: Plan): boolean {
-  return (code?.impl ?? code?.scenarioFile ?? code?.packs) !== undefined;
+export function hasShownCode({ code }: Plan): boolean {
+  const isLabOfClone = runningBuild() !== undefined && code?.specimen === undefined;
+  return isLabOfClone || (code?.impl ?? code?.scenarioFile ?? code?.packs) !== undefined;
 }
 
 /**
@@ -24,7 +27,7 @@ export function hasUserCode({ code }: Plan): boolean {
  */
 export function explanationOfFile(file: string): string[] {
   const args = [packageFile('cli/faultlab.js'), 'replay', file, '--explain'];
-  const env = { ...process.env, NODE_OPTIONS: '' };
+  const env = { ...process.env, NODE_OPTIONS: '', [UNASKED]: '1' };
   // The command limits the CPU time of the code itself, so it needs no limit of wall time.
   const options = { encoding: 'utf8', env } as const;
   const { stdout, stderr, error } = spawnSync(process.execPath, args, options);

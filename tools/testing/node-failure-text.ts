@@ -7,7 +7,7 @@ import { failureFoot, failureHead, runLine, sweepBlock } from '../../framework/r
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { familyOf } from './failure-keeping.ts';
-import { explanationOfFile, hasUserCode } from './node-explanation.ts';
+import { explanationOfFile, hasShownCode } from './node-explanation.ts';
 import { keepPlan, testName } from './node-kept-plan.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { callingTask } from './node-vitest.ts';
@@ -50,7 +50,7 @@ export function failureText(judged: Judged, options: FailureTextOptions = {}): s
   const hasPlan = file !== undefined && 'plan' in judged;
   const isExplained = isFinal && !isUrgent && !isAbandoned(result);
   // The report of a cluster is built synchronously, so only the command can compute its timeline.
-  const needsCommand = hasPlan && (calls !== undefined || hasUserCode(judged.plan));
+  const needsCommand = hasPlan && (calls !== undefined || hasShownCode(judged.plan));
   const explained = isExplained && needsCommand ? explanationOfFile(file) : [];
   // A single line only says why the command has no explanation.
   const body = explained.length > 1 ? explained : [...timeline, ...explained];

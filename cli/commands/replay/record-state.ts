@@ -1,23 +1,25 @@
 import pc from 'picocolors';
 import { recordRun, type Repeatable } from '../../../framework/harness/record/record-run.ts';
 import type { Recording } from '../../../framework/harness/record/recording.ts';
+import { showsCode } from '../../../framework/harness/record/shown-code.ts';
 import type { StateRequest } from '../../../framework/harness/record/state-log.ts';
 import type { Runs } from '../../runs.ts';
 
 /**
- * Repeats a run, and records only what a question about its state needs. Returns undefined if none
- * of the user's code can answer it, and prints the reason if that is unexpected.
+ * Repeats a run, and records only what a question about its state needs. Returns undefined if no
+ * code can answer it, and prints the reason if that is unexpected.
  */
 export async function recordState(
   runs: Runs,
   run: Repeatable,
   request: StateRequest,
 ): Promise<Recording | undefined> {
-  const { codeHash, runtime, once } = runs.info;
+  const { runtime, once } = runs.info;
   // The objects of Go code cannot be read, but its assignments to one name can be traced.
   const isGo = runtime !== undefined;
   if (isGo && request.name === undefined) return undefined;
-  if (codeHash === undefined || once || run.result.digest === '') return undefined;
+  const isShown = showsCode(runs.info, run.result, request.name !== undefined);
+  if (!isShown || once || run.result.digest === '') return undefined;
   const job = { recordsFrom: isGo ? 0 : Infinity, recordsState: request };
   const recorded = await recordRun(runs, run, job);
   const recording = typeof recorded === 'object' ? recorded.recording : undefined;

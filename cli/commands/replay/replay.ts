@@ -1,5 +1,7 @@
 import { recordRun } from '../../../framework/harness/record/record-run.ts';
+import { showsCode, UNASKED } from '../../../framework/harness/record/shown-code.ts';
 import pc from 'picocolors';
+import { commandSources } from '../../../framework/harness/files/node-clone.ts';
 import { Trace } from '../../../sim/index.ts';
 import { exitCodeOf, ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { isAsExpected } from '../../../framework/harness/judge/result.ts';
@@ -43,7 +45,7 @@ import { savedLogFile, savedTestRun } from '../../../tools/grade/go/saved-trace.
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
-import { driftOf } from '../../running/drift.ts';
+import { changeText, driftOf } from '../../running/drift.ts';
 import { recordingOfEvents } from '../../../framework/report/trace/message-origins.ts';
 import type { TimelineOptions } from '../../../framework/report/text/failure-timeline.ts';
 
@@ -71,6 +73,14 @@ const TRACE_FILTERS = ['from', 'until', 'node', 'topic'] as const;
 function printsOnlyExplanation(options: ReplayOptions): boolean {
   return options.explain === true || options.more === true || options.package !== undefined;
 }
+
+function asksForCode({ field, event, explain }: ReplayOptions): boolean {
+  return (field ?? event ?? explain) !== undefined && process.env[UNASKED] === undefined;
+}
+
+const NO_SOURCES =
+  "Note: this package lacks the reference implementation's sources. In a clone of Faultlab, the " +
+  'answer also shows its statements and all its fields.';
 
 function isFullTimeline({ more, package: packages }: ReplayOptions): boolean {
   return more === true || packages !== undefined;
@@ -147,6 +157,8 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (report === undefined) return ExitCode.interrupted;
     const { result } = report;
     if (!isTraced) print(`${runs.info.name} is a single measurement, so it runs without a trace`);
+    if (asksForCode(options) && runs.info.codeHash === undefined && commandSources() === undefined)
+      process.stderr.write(`${NO_SOURCES}\n`);
     if (isQuestion)
       await printAnswer(report, view, options, (one) => recordState(runs, report, one));
     else if (options.log === undefined) await printRun(runs, report, view, options);
@@ -154,9 +166,9 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     const isLogged = options.log !== undefined && runs.info.runtime !== undefined;
     const plain = isLogged ? await runWithoutLog(report, scenario, choices, job) : report;
     const drift = isOtherCode ? undefined : driftOf(recorded, plain);
-    if (drift === undefined) return exitCodeOf(result);
-    process.stderr.write(`${pc.yellow(drift.text)}\n`);
-    return drift.isSameCode ? ExitCode.nondeterminism : exitCodeOf(result);
+    const change = isOtherCode ? undefined : changeText(recorded, plain);
+    if (change !== undefined) process.stderr.write(`${pc.yellow(change)}\n`);
+    return drift?.isSameCode === true ? ExitCode.nondeterminism : exitCodeOf(result);
   } finally {
     await runs.close();
   }
@@ -216,12 +228,13 @@ async function printRun(
       ...extentOf(report, view, options),
       recordsPackages: options.package,
       isRequested: true,
+      showsReference: asksForCode(options),
     });
     for (const line of lines) print(line);
     return;
   }
   const isText = options.json !== true && hasPage(options);
-  const hasCode = isText && view.events !== undefined && runs.info.codeHash !== undefined;
+  const hasCode = isText && view.events !== undefined && showsCode(runs.info, report.result, true);
   const recordsState = view.hasState
     ? { until: stateEventOf(Trace.from(report.trace), view) }
     : undefined;

@@ -21,6 +21,7 @@ import { MAX_RECORDS, runPage } from '../../../framework/report/page/run-page.ts
 import type { JobReport } from '../../../framework/harness/run/job.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { recordRun, withoutRecording } from '../../../framework/harness/record/record-run.ts';
+import { showsCode } from '../../../framework/harness/record/shown-code.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { canOpenBrowser, openInBrowser } from '../../serve/open-in-browser.ts';
 import { print, printJson } from '../../terminal/output.ts';
@@ -133,7 +134,7 @@ async function otherRun(
  */
 async function withRecording(runs: Runs, report: JobReport): Promise<JobReport | undefined> {
   // A run without a digest has hung or killed its worker, and would do so again.
-  if (runs.info.codeHash === undefined || report.result.digest === '') return report;
+  if (!showsCode(runs.info, report.result) || report.result.digest === '') return report;
   const recorded = report.picture?.window
     ? 'it draws only a part of the run'
     : await recordRun(runs, report, recordedForPage(report));

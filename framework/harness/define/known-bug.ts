@@ -22,6 +22,8 @@ export interface KnownBug {
   /** The number of the course lab. Unset if the bug belongs to no lab. */
   readonly lab?: number;
   readonly title: string;
+  /** The file that defines the bug. Default: `bugs.ts` next to the file of a built-in pack. */
+  readonly file?: string;
   /**
    * The part that the bug replaces: a pure decision function (`rule`), a function with an effect
    * such as saving state (`port`), or the implementation of a whole interface (`contract`).

@@ -29,6 +29,8 @@ export interface RunResult {
   readonly expected: Verdict;
   /** ID of the known bug that was enabled with `--bug`. Sweeps report it in their summary. */
   readonly bug?: string | undefined;
+  /** The title and the file of `bug`. */
+  readonly bugDescription?: BugDescription | undefined;
   readonly class?: ViolationClass | undefined;
   /** The stable name of the check that failed, which stays the same if the check is reworded. */
   readonly check?: string | undefined;
@@ -135,4 +137,11 @@ export function isAsExpected(result: RunResult): boolean {
 /** Returns a string of the fields that must be identical every time a plan is run. */
 export function identityOf({ digest, verdict, check, reason, event }: RunResult): string {
   return JSON.stringify([digest, verdict, check, reason && shortenMiddle(reason), event]);
+}
+
+/** Describes a known bug for a report. */
+export interface BugDescription {
+  readonly title: string;
+  /** The bug's file in Faultlab's repository. Undefined for a bug of a user's pack. */
+  readonly file?: string | undefined;
 }

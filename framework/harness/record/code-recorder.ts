@@ -171,14 +171,15 @@ export class CodeRecorder {
     return true;
   }
 
-  private fileOf({ folder, map }: BundleText, source: string): number | undefined {
+  private fileOf({ folder, map, recordedFiles }: BundleText, source: string): number | undefined {
     const key = `${folder}\n${source}`;
     if (this.indexes.has(key)) return this.indexes.get(key);
     // Source maps store their sources as URLs.
     const name = decodeURIComponent(source);
     const path = this.sources.pathOf(folder, name);
     let index: number | undefined = this.files.findIndex((known) => known.path === path);
-    if (GENERATED.test(name) || this.isSkippedPackage(name)) index = undefined;
+    const isLeftOut = GENERATED.test(name) || recordedFiles?.includes(name) === false;
+    if (isLeftOut || this.isSkippedPackage(name)) index = undefined;
     else if (index === -1) {
       index =
         this.files.push({ path, text: bundledText(map, name) ?? this.sources.read(path) }) - 1;

@@ -75,6 +75,10 @@ export interface TargetInfo {
   readonly layers?: readonly string[];
   /** Hash of all user code in the target. Undefined if there is none. */
   readonly codeHash?: string | undefined;
+  /** True if a recorded job records the reference implementation, from a clone's sources. */
+  readonly hasReferenceSource?: boolean | undefined;
+  /** The known bug that is enabled, if any. */
+  readonly bug?: RunResult['bugDescription'];
   /** The Go toolchain version and environment variables. Set only for code in Go. */
   readonly runtime?: CodeRuntime | undefined;
   /** Notes to print for the user, such as disabled checks or a parameter that the code needs. */

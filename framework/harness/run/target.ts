@@ -22,7 +22,7 @@ import { SeedSearch, type SearchedSeed } from '../search/seed-search.ts';
 import { runPlan } from './run-plan.ts';
 import { isDiskChosen, makePlan, type CommandOverrides } from './make-plan.ts';
 import type { Recording } from '../record/recording.ts';
-import type { LoadedTarget } from '../user-code/bind-target.ts';
+import type { LoadedTarget, ReferenceSource } from '../user-code/bind-target.ts';
 import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 import { coverageOf } from '../experiment/coverage.ts';
@@ -63,12 +63,15 @@ export class ScenarioTarget {
   private readonly implementation: Implementation;
   private readonly code: readonly UserCode[];
   private readonly reloadScenario: () => Scenario;
+  private readonly loadReferenceSource: LoadedTarget['loadReferenceSource'];
+  private referenceSource: ReferenceSource | undefined;
   private readonly search = new SeedSearch((seed) => this.draw(seed));
 
   constructor(spec: TargetSpec, loaded: LoadedTarget, platform: TargetPlatform) {
     this.platform = platform;
     const { scenario, implementation, code, remarks } = loaded;
     this.reloadScenario = loaded.reloadScenario;
+    this.loadReferenceSource = loaded.loadReferenceSource;
     this.pack = loaded.pack;
     this.spec = spec;
     this.scenario = scenario;
@@ -92,6 +95,8 @@ export class ScenarioTarget {
     const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
     const identity = {
       codeHash,
+      hasReferenceSource: loaded.loadReferenceSource !== undefined,
+      bug: loaded.bug,
       isScripted: scenario.isBuiltIn === true && scenario.experiment === undefined,
       layers: loaded.layers,
       lighterParams: scenario.lighterParams,
@@ -157,11 +162,14 @@ export class ScenarioTarget {
       steps.pause();
       run.judging?.();
     };
+    const source = (this.referenceSource ??= await this.loadReferenceSource?.());
+    const reloaded = (): JobRun => {
+      const fresh = source?.evaluate() ?? { scenario: this.reloadScenario() };
+      return { ...run, ...fresh, scenario: vary(fresh.scenario) };
+    };
     const stop = await this.code.find(({ record }) => record !== undefined)?.record?.(recorder);
     const report = await recorder
-      .during(() =>
-        this.runJob({ ...run, scenario: vary(this.reloadScenario()), steps, judging }, plan, job),
-      )
+      .during(() => this.runJob({ ...reloaded(), steps, judging }, plan, job))
       .finally(stop);
     const { class: kind, subject = {} } = report.result;
     const trace = Trace.from(report.trace);
@@ -235,7 +243,8 @@ export class ScenarioTarget {
   }
 
   private mapStack(stack: string): string {
-    return this.code.reduce((text, code) => code.mapStack(text), stack);
+    const own = this.referenceSource?.mapStack(stack) ?? stack;
+    return this.code.reduce((text, code) => code.mapStack(text), own);
   }
 
   private mapped({ stack, note }: RunResult): { stack?: string; note?: string } {

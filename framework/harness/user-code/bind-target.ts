@@ -1,6 +1,7 @@
 /** Combines a scenario with the code under test, on any platform. */
 import { withBug, type Implementation } from '../define/implementation.ts';
 import { componentsOf, layersOfComponents } from '../define/lab-component.ts';
+import type { BugDescription } from '../judge/result.ts';
 import type { Pack } from '../define/pack.ts';
 import type { Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
@@ -24,6 +25,15 @@ export interface LoadedTarget {
   readonly pack: Pack | undefined;
   /** Evaluates the user's scenario again, so that a recording sees its code too. */
   reloadScenario(): Scenario;
+  /** The known bug that is enabled, if any. */
+  readonly bug?: BugDescription | undefined;
+  /** Set if the target has no code of the user, and a clone has the sources of its pack. */
+  readonly loadReferenceSource?: (() => Promise<ReferenceSource>) | undefined;
+}
+
+/** A built-in scenario and the reference implementation, in a form that can be recorded. */
+export interface ReferenceSource extends Pick<UserCode, 'mapStack'> {
+  evaluate(): Pick<LoadedTarget, 'scenario' | 'implementation'>;
 }
 
 /**

@@ -151,6 +151,7 @@ async function bundle(
     ...bundleOptions(folder, marksGlobals),
     plugins: [
       resolution(Object.keys(modules), (path) => builtinModules.includes(path)),
+      runningCore(folder),
       ...(edit === undefined ? [] : [editing(file, edit)]),
     ],
   }).catch((error: unknown) => {
@@ -173,6 +174,27 @@ function ownFileTest(entry: string): (path: string) => boolean {
     const top = topFolderOf(resolve(folder, path));
     // A user may grade the examples themselves, or keep a project in a clone of Faultlab.
     return isInstalledFile(path) || (OWN_FOLDERS.includes(top) && top !== topFolderOf(folder));
+  };
+}
+
+/**
+ * Resolves an import such as `../sim/index.ts` to the running module, as if it were `faultlab/sim`.
+ * The labs' own folders import each other in that way, and a second simulator would not work.
+ * @param folder the folder of the entry, whose own index is bundled
+ */
+function runningCore(folder: string): Plugin {
+  const filter = /\/(sim|raft|kvsrv|mapreduce|shardkv)\/index\.ts$/;
+  return {
+    name: 'running-core',
+    setup({ onResolve }) {
+      onResolve({ filter }, ({ path, resolveDir, kind }) => {
+        const name = filter.exec(path)![1]!;
+        const own = resolve(realpathSync(packageFile('.')), name);
+        const isOwn = dirname(resolve(resolveDir, path)) === own;
+        const isNamed = kind === 'entry-point' || realpathSync(folder) === own;
+        return isOwn && !isNamed ? { path: `faultlab/${name}`, external: true } : undefined;
+      });
+    },
   };
 }
 

@@ -2,9 +2,11 @@
 import { existsSync } from 'node:fs';
 import { withBug } from '../define/implementation.ts';
 import type { KnownBug } from '../define/known-bug.ts';
-import type { Pack } from '../define/pack.ts';
+import { bugFileOf } from '../define/bug-file.ts';
+import { bugsOf, type Pack } from '../define/pack.ts';
 import { Registry } from '../define/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
+import { commandSources } from '../files/node-clone.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import type { TargetSpec } from '../run/job.ts';
 import { bindTarget, wantedLayers, type LoadedTarget } from './bind-target.ts';
@@ -64,16 +66,37 @@ export async function loadTarget(
       ? bug?.edit && (await loadUserCode(packageFile(bug.edit.file), modules, bug.edit))
       : await loadImplementation(impl, modules, loaders, layers, spec);
   const bound = bindTarget(registry, scenario, underTest, spec.reference);
+  const code = [...packs.map((one) => one.code), file, underTest].filter(
+    (one) => one !== undefined,
+  );
+  const bugPack = registry.packs.find((pack) => bug !== undefined && bugsOf(pack).includes(bug));
+  const isBuiltInBug = bugPack !== undefined && builtIn.packs.includes(bugPack);
   return {
     ...bound,
+    bug: bug && { title: bug.title, file: isBuiltInBug ? bugFileOf(bugPack, bug) : undefined },
+    loadReferenceSource: code.length === 0 ? referenceLoader(bound, bug, bugPack) : undefined,
     ...(underTest === undefined && { implementation: withBug(bug) }),
-    code: [...packs.map(({ code }) => code), file, underTest].filter((code) => code !== undefined),
+    code,
     remarks: [...bound.remarks, ...missingLayerRemarks(underTest, layers)],
     reloadScenario() {
       if (file !== undefined) return scenarioOf(file, scenarioName);
       const fresh = packs.flatMap(({ code }) => (code.load()['default'] as Pack).scenarios);
       return fresh.find(({ name }) => name === scenario.name) ?? scenario;
     },
+  };
+}
+
+/** Returns undefined unless the command of a clone runs one of the five labs or a system. */
+function referenceLoader(
+  { pack, scenario }: Pick<LoadedTarget, 'pack' | 'scenario'>,
+  bug: KnownBug | undefined,
+  bugPack: Pack | undefined,
+): LoadedTarget['loadReferenceSource'] {
+  if (pack?.file === undefined || pack.lab === 0 || commandSources() === undefined)
+    return undefined;
+  return async () => {
+    const { loadReferenceSource } = await import('./node-reference-source.ts');
+    return await loadReferenceSource(pack, scenario.name, bug?.id, bugPack);
   };
 }
 

@@ -9,6 +9,8 @@ export interface BundleText {
   readonly map: string;
   /** The folder that the source map's paths are relative to. */
   readonly folder: string;
+  /** The only sources whose code a replay records. Default: all but those of packages. */
+  readonly recordedFiles?: readonly string[] | undefined;
 }
 
 /** Code with the same line numbers as its original, which needs one more variable. */
@@ -53,7 +55,7 @@ export function bundleBody<Compiled>(
   const rewritten = new WeakMap<BundleRewriter, Compiled>();
   const rewrite = (using: BundleRewriter): Compiled =>
     compile((head, body) => {
-      const result = using({ code: body, map: bundle.map, folder: bundle.folder });
+      const result = using({ ...bundle, code: body });
       if (result === undefined) return plain(head, body);
       const bind = run(`(${result.variable}) => ${sourceOf(head, result.code)}`) as Body;
       return bind(result.value) as Body;

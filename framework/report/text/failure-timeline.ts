@@ -66,9 +66,10 @@ export function failureTimelineLines(
 }
 
 /** Returns the line that says how to ask about a timeline, or none if the run was not saved. */
-export function questionHint(folder: string | undefined): string[] {
+export function questionHint(folder: string | undefined, hasCode: boolean = true): string[] {
   if (folder === undefined) return [];
-  return [`${INDENT}Ask the run: ${replayCommand(folder)} --event N (or --field NAME)`];
+  const other = hasCode ? '--field NAME' : '--grep TEXT';
+  return [`${INDENT}Ask the run: ${replayCommand(folder)} --event N (or ${other})`];
 }
 
 function replayCommand(folder: string): string {

@@ -4,6 +4,7 @@ import pc from 'picocolors';
 import { excerptWindow, mayHaveExcerpt, tryToExplain } from '../../explain/code/explain.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
 import { recordRun, type Repeatable } from '../../harness/record/record-run.ts';
+import { showsCode } from '../../harness/record/shown-code.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { needsShrinking, type Runs } from '../../harness/shrink/shrink-run.ts';
@@ -43,7 +44,7 @@ export async function* explainedOutcome(
     shrinking !== undefined && !isAsExpected(result) && needsShrinking(runs.info, report);
   const rerun = isFound || shrinks ? [`   rerun    ${result.repro}`] : [];
   if (rerun.length === 0 && !(isExplainable(runs, result) && hasTimeline(report))) {
-    yield outcomeText(report, { ...options, width });
+    yield outcomeText(report, { ...options, width, hasCode: showsCode(runs.info, result, true) });
     return;
   }
   // The timeline has the operations that the check has listed.
@@ -78,7 +79,8 @@ export async function tracedRun(
   return isSame ? { ...again, result } : undefined;
 }
 
-interface ExplanationOptions extends Pick<TimelineOptions, 'filter'> {
+interface ExplanationOptions
+  extends Pick<TimelineOptions, 'filter'>, Pick<OutcomeOptions, 'hasCode'> {
   /**
    * With `Infinity`, the whole timeline and trail are shown. Default: a small run is shown whole.
    */
@@ -87,6 +89,8 @@ interface ExplanationOptions extends Pick<TimelineOptions, 'filter'> {
   readonly recordsPackages?: readonly string[] | undefined;
   /** True if the user has asked for the code, so that even a long run is recorded. */
   readonly isRequested?: boolean;
+  /** True if the user has asked for the code even if it is the reference implementation's. */
+  readonly showsReference?: boolean;
   /** The run to explain instead of the original, or why there is none. Default: neither. */
   readonly smaller?: SmallerRun | 'out of time' | undefined;
   /** The folder of the saved run. Without it, the report names no commands. */
@@ -113,6 +117,7 @@ export async function explanationOf(
   const body = withTimeline(traced && { ...traced, ...(isShrunk && { isShrunk }) }, code, {
     width,
     filter: options.filter,
+    hasCode: showsCode(runs.info, run.result, true),
     maxLines: maxLines && maxLines - 2 * note.length,
     folder: isShrunk ? folder && smaller.file : folder,
   });
@@ -135,11 +140,11 @@ function codeLinesWithin(maxLines: number | undefined): number {
 function withTimeline(
   run: TracedFailure | undefined,
   explanation: Explanation | string | undefined,
-  { maxLines, folder, filter, width = textWidth() }: ExplanationOptions,
+  { maxLines, folder, filter, hasCode, width = textWidth() }: ExplanationOptions,
 ): string[] {
   const code =
     explanation === undefined ? [] : formatted(explanation, codeLinesWithin(maxLines), width);
-  const question = questionHint(folder);
+  const question = questionHint(folder, hasCode);
   if (run === undefined) return code;
   const timeline = failureTimelineLines(run, width, {
     maxLines: maxLines && maxLines - code.length - question.length - 1,
@@ -158,9 +163,9 @@ function joined(first: readonly string[], second: readonly string[]): string[] {
 async function explainCode(
   runs: Runs,
   run: Repeatable,
-  { maxLines, recordsPackages = [], isRequested = false }: ExplanationOptions,
+  { maxLines, recordsPackages = [], isRequested = false, showsReference }: ExplanationOptions,
 ): Promise<Explanation | string | undefined> {
-  if (!isExplainable(runs, run.result)) return undefined;
+  if (!isExplainable(runs, run.result, showsReference)) return undefined;
   // No single statement exceeds a bound on a resource, so such a failure has only a trail.
   if (!isRequested && run.result.class === 'performance') return undefined;
   if (!isRequested && maxLines !== Infinity && !mayHaveExcerpt(run.result)) return undefined;
@@ -204,11 +209,11 @@ function isFailure(result: RunResult): boolean {
   return (result.verdict === 'violation' || result.verdict === 'crash') && !isAsExpected(result);
 }
 
-/** Returns true if the user's code has failed in a run that can be repeated. */
-function isExplainable({ info }: Runs, result: RunResult): boolean {
+/** Returns true if code that may be shown has failed in a run that can be repeated. */
+function isExplainable({ info }: Runs, result: RunResult, isAsked?: boolean): boolean {
   // A run without a digest has hung or killed its worker, and would do so again.
   const isRepeatable = !info.once && result.digest !== '';
-  return isFailure(result) && isRepeatable && info.codeHash !== undefined;
+  return isFailure(result) && isRepeatable && showsCode(info, result, isAsked);
 }
 
 /** Removes the colors and the common indentation, for lines that become part of another report. */

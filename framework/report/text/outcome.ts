@@ -9,12 +9,17 @@ export interface OutcomeOptions {
   readonly width: number;
   /** The folder of the saved run. If set, the command to inspect a failure is printed. */
   readonly folder?: string | undefined;
+  /** False if a replay cannot record the run's code. Default: true. */
+  readonly hasCode?: boolean | undefined;
   /** Sentences for the end of a failure's report. */
   readonly notes?: readonly string[] | undefined;
 }
 
 /** Formats the outcome of a traced run. A failure comes with its timeline. */
-export function outcomeText(run: TracedFailure, { width, folder, notes }: OutcomeOptions): string {
+export function outcomeText(
+  run: TracedFailure,
+  { width, folder, notes, hasCode }: OutcomeOptions,
+): string {
   const { result } = run;
   if (isAsExpected(result)) return passText(run, width, folder);
   const foot = failureFoot(result, folder, width, { notes });
@@ -22,7 +27,7 @@ export function outcomeText(run: TracedFailure, { width, folder, notes }: Outcom
   if (timeline.length === 0) return [...failureHead(result, width), ...foot].join('\n');
   // The timeline has the operations that the check has listed.
   const head = failureHead({ ...result, story: undefined }, width);
-  return [...head, '', ...timeline, ...questionHint(folder), '', ...foot].join('\n');
+  return [...head, '', ...timeline, ...questionHint(folder, hasCode), '', ...foot].join('\n');
 }
 
 export function hasTimeline({ result, trace }: TracedFailure): boolean {

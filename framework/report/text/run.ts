@@ -127,6 +127,12 @@ function sweepWarningLines({ warning }: SweepSummary): string[] {
   return warningLines([`in ${counted(seeds, 'seed')}, first in seed ${seed}: ${text}`], '  ');
 }
 
+function bugDescriptionLines({ bugDescription }: RunResult, width: number): string[] {
+  if (bugDescription === undefined) return [];
+  const { title, file } = bugDescription;
+  return wrap(`The bug: ${title}${file === undefined ? '' : ` (${file})`}`, '   ', width);
+}
+
 function bugLines(bug: string | undefined, indent: string): string[] {
   if (bug === undefined) return [];
   return [pc.yellow(`${indent}Known bug ${clean(bug)} is enabled.`)];
@@ -211,6 +217,7 @@ export function failureHead(result: RunResult, width: number = WIDTH): string[] 
     failureTitle(result),
     ...reasonLines(result, width),
     ...bugLines(result.bug, '   '),
+    ...bugDescriptionLines(result, width),
     ...warningLines(result.warnings, '   '),
     ...lateLines(result.activity[ANSWERED_LATE], '   ', width),
   ];

@@ -1,3 +1,4 @@
+import { bugsOfFiles } from '../../../framework/harness/define/bug-file.ts';
 import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
 import { disks } from './disks.ts';
 import { elections } from './elections.ts';
@@ -7,11 +8,11 @@ import { replication } from './replication.ts';
 import { snapshots } from './snapshots.ts';
 
 /** The known bugs of lab 3. Each was seen in a real solution or is missed by the course's tests. */
-export const lab3Bugs: readonly KnownBug[] = [
-  ...elections,
-  ...replication,
-  ...messages,
-  ...persistence,
-  ...snapshots,
-  ...disks,
-].map((entry) => ({ lab: 3, ...entry }));
+export const lab3Bugs: readonly KnownBug[] = bugsOfFiles('scenarios/lab3-raft/bugs', {
+  elections,
+  replication,
+  messages,
+  persistence,
+  snapshots,
+  disks,
+}).map((entry) => ({ lab: 3, ...entry }));

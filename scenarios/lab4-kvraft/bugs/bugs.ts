@@ -1,3 +1,4 @@
+import { bugsOfFiles } from '../../../framework/harness/define/bug-file.ts';
 import type { Bug } from '../../../framework/harness/define/define-pack.ts';
 import { clerks } from './clerks.ts';
 import { edits } from './edits.ts';
@@ -5,4 +6,9 @@ import { machines } from './machines.ts';
 import { replies } from './replies.ts';
 
 /** The known bugs of lab 4. Each was seen in a real solution or is missed by the course's tests. */
-export const bugs: readonly Bug[] = [...replies, ...machines, ...clerks, ...edits];
+export const bugs: readonly Bug[] = bugsOfFiles('scenarios/lab4-kvraft/bugs', {
+  replies,
+  machines,
+  clerks,
+  edits,
+});

@@ -1,0 +1,17 @@
+/** Decides whether a report, an answer or a page shows the code of a run. */
+import { isAsExpected, type RunResult } from '../judge/result.ts';
+import type { TargetInfo } from '../run/job.ts';
+
+/**
+ * A user's code is always shown. The reference implementation solves the labs, so it is shown only
+ * on request, or if it has failed without a known bug.
+ * @param isAsked true if the user has given `--field`, `--event` or `--explain`
+ */
+export function showsCode(info: TargetInfo, result: RunResult, isAsked: boolean = false): boolean {
+  if (info.codeHash !== undefined) return true;
+  const hasFailed = !isAsExpected(result) && ['violation', 'crash'].includes(result.verdict);
+  return info.hasReferenceSource === true && (isAsked || (hasFailed && info.bug === undefined));
+}
+
+/** The environment variable with which a test's report runs `--explain` without asking for code. */
+export const UNASKED = 'FAULTLAB_UNASKED';
