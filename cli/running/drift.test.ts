@@ -11,7 +11,14 @@ const NEW: CodeRuntime = { version: 'go1.26.0', variables: {} };
 
 function replay(recorded: CodeRuntime | undefined, now: CodeRuntime): ReturnType<typeof driftOf> {
   const report = { result: { digest: 'b' }, plan: { code: { hash: 'h', runtime: now } } };
-  const recording = { digest: 'a', faultlab: VERSION, codeHash: 'h', runtime: recorded };
+  const recording = {
+    digest: 'a',
+    faultlab: VERSION,
+    outcome: { verdict: 'pass' as const },
+    build: undefined,
+    codeHash: 'h',
+    runtime: recorded,
+  };
   return driftOf(recording, report as JobReport);
 }
 

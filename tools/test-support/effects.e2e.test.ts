@@ -7,7 +7,7 @@ import { run } from '../../cli/testing/built-command.ts';
 import type { HistoryLine } from '../../framework/harness/define/history.ts';
 import { withCluster, type LabClusters } from '../testing/labs.ts';
 
-type Lab = keyof LabClusters;
+type Lab = Exclude<keyof LabClusters, 'kvsrv'>;
 type Kind = 'crash' | 'partition' | 'latency' | 'loss';
 
 /** The client `c0`, or the job, is served or blocked, or needs this many one-way delays. */

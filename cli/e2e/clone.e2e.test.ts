@@ -1,0 +1,181 @@
+/** Edits a copy of this repository, and runs its command and its library without a manual build. */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { folders } from '../folders.mjs';
+import { run } from '../testing/built-command.ts';
+
+const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-clone-')));
+const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
+const SOURCE_LINE = /\b(raft|kvsrv|shardkv|mapreduce)\/[\w/-]+\.ts:\d/;
+const STALE_READ = 'kvraft --bug K11 --partition leader@1s..3s --time 3s --servers 3 --rate 10';
+const POLLING = { timeout: 300_000, interval: 100 };
+
+beforeAll(() => {
+  const filter = (file: string): boolean => !/node_modules$|\.claim-|\.test\.ts$/.test(file);
+  for (const name of [...folders(), ...SETTINGS, 'dist'])
+    fs.cpSync(packageFile(name), join(root, name), { recursive: true, filter });
+  fs.symlinkSync(packageFile('node_modules'), join(root, 'node_modules'));
+});
+afterAll(() => fs.rmSync(root, { recursive: true }));
+
+const edited = new Set<string>();
+
+function edit(file: string, find: string, replacement: string): void {
+  const parts = fs.readFileSync(join(root, file), 'utf8').split(find);
+  expect(parts).toHaveLength(2);
+  fs.writeFileSync(join(root, file), parts.join(replacement));
+  edited.add(file);
+}
+
+function undoEdits(): void {
+  for (const file of edited) fs.cpSync(packageFile(file), join(root, file));
+  edited.clear();
+}
+afterEach(undoEdits);
+
+/** Makes the edit that a lab's README suggests, and returns the arguments of its command. */
+function breakLab(lab: string): string {
+  const readme = fs.readFileSync(packageFile(`${lab}/README.md`), 'utf8');
+  const suggestion = /`(\S+)`:\n```diff\n- (.*)\n\+ (.*)\n[^]*?npx faultlab (.*)/;
+  const [, file, find, replacement, line] = suggestion.exec(readme)!;
+  edit(`${lab}/${file}`, find!, replacement!);
+  return line!;
+}
+
+interface Output {
+  out: string;
+  err: string;
+}
+
+function start(line: string): { child: ChildProcess; output: Output } {
+  const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1', FAULTLAB_NO_SHRINK: '0' };
+  const child = spawn(process.execPath, line.split(' '), { cwd: root, env });
+  onTestFinished(() => void child.kill());
+  const output = { out: '', err: '' };
+  child.stdout.on('data', (text) => (output.out += String(text)));
+  child.stderr.on('data', (text) => (output.err += String(text)));
+  return { child, output };
+}
+
+async function node(line: string): Promise<Output & { code: number | null }> {
+  const { child, output } = start(line);
+  await once(child, 'close');
+  return { ...output, code: child.exitCode };
+}
+
+const faultlab = (line: string): ReturnType<typeof node> => node(`cli/faultlab.js ${line}`);
+
+test('new file times rebuild nothing', async () => {
+  expect(await faultlab('run kvsrv')).toMatchObject({ code: 0, err: '' });
+});
+
+test("a known bug's report shows a lab's code only on request", async () => {
+  const { out, err } = await faultlab(`run ${STALE_READ}`);
+  expect(err).not.toContain('not known to affect');
+  expect(out).toContain('scenarios/lab4-kvraft/bugs/machines.ts');
+  expect(out).not.toMatch(SOURCE_LINE);
+  expect((await faultlab('replay --more')).out).not.toMatch(SOURCE_LINE);
+
+  // The event's number is that of the shrunk run.
+  const [, event] = /#(\d+) +\* s\d +get/.exec(out)!;
+  expect((await faultlab(`replay --event ${event}`)).out).toContain('readLocally');
+  const original = await faultlab('replay .faultlab/latest --field commitIndex');
+  expect(original.err).toMatch(/^Note: this is the original run/);
+  expect(original.out).toMatch(SOURCE_LINE);
+});
+
+test("the reference's code does not appear below a user's", async () => {
+  const own = 'kvraft --impl examples/kvraft-async.ts --loss 0 --time 1s --rate 5';
+  const { code, out } = await faultlab(`replay ${own} --field term`);
+  expect(code).toBe(0);
+  expect(out).not.toMatch(SOURCE_LINE);
+});
+
+test("a lab's folder works as --impl, and a system's source answers a question", async () => {
+  expect((await faultlab('run kvraft --impl kvsrv --loss 0 --time 1s --rate 5')).code).toBe(0);
+  const { out } = await faultlab('replay paxos --loss 0 --time 1s --rate 5 --field promised');
+  expect(out).toMatch(/systems\/paxos\/\S+\.ts:\d/);
+});
+
+test('a syntax error gives its place and no verdict', async () => {
+  edit('kvsrv/server-rules.ts', 'serverRules: ServerRules = {', 'serverRules = = {');
+  const { code, out, err } = await faultlab('run kv');
+  expect({ code, out }).toEqual({ code: 64, out: '' });
+  expect(err).toMatch(/kvsrv\/server-rules\.ts:\d+/);
+});
+
+test.each(['raft', 'mapreduce', 'shardkv'])(
+  'the edit in the README of %s is caught',
+  async (lab) => {
+    const { code, out } = await faultlab(`${breakLab(lab)} --jobs 1 --no-shrink`);
+    expect(code).toBe(1);
+    expect(out).toContain('VIOLATION');
+  },
+);
+
+test('two commands share one build of an edit, and a replay confirms its fix', async () => {
+  const line = breakLab('kvsrv');
+  const both = await Promise.all([faultlab(`${line} --jobs 1`), faultlab('--version')]);
+  expect(both.map(({ code }) => code)).toEqual([1, 0]);
+  expect(both.flatMap(({ err }) => err.match(/Building the \w+/g) ?? [])).toEqual([
+    'Building the command',
+  ]);
+  expect(both[0].out).toMatch(SOURCE_LINE);
+
+  undoEdits();
+  for (const replay of ['replay', 'replay .faultlab/latest']) {
+    const { code, err } = await faultlab(replay);
+    expect(code).toBe(0);
+    expect(err).toMatch(/code has changed.*\nThe failure is gone/);
+  }
+  expect((await faultlab('diff .faultlab/latest')).err).toContain('The failure is gone');
+});
+
+test('--watch restarts after an edit of a lab', async () => {
+  const { child, output } = start('cli/faultlab.js sweep kv/reliable-put --count 1 --watch');
+  const rounds = (): number => output.err.split('Waiting for a change').length - 1;
+  await expect.poll(rounds, POLLING).toBe(1);
+  breakLab('kvsrv');
+  await expect.poll(rounds, POLLING).toBe(2);
+  child.kill('SIGINT');
+  await once(child, 'close');
+  expect(output.out).toMatch(/^pass[^]*VIOLATION/);
+  expect(child.exitCode).toBe(1);
+});
+
+test('a program that imports the library runs an edited lab', async () => {
+  fs.writeFileSync(
+    join(root, 'stale-put.js'),
+    `import { withCluster } from 'faultlab/testing/labs';
+    await withCluster('kvsrv', { seed: 1 }, async (cluster) => {
+      const client = cluster.client();
+      await client.put('k', 'a', 0);
+      await client.put('k', 'b', 0);
+    }).catch((error) => console.log(error.message));`,
+  );
+  breakLab('kvsrv');
+  const { out } = await node('stale-put.js');
+  expect(out).toContain('VIOLATION');
+  expect(out).toMatch(SOURCE_LINE);
+  expect(await faultlab('replay --explain')).toMatchObject({ code: 1, err: '' });
+
+  // The simulator is loaded before the library can notice the edit.
+  edit('sim/world.ts', 'export class World', 'export const edited = 1;\nexport class World');
+  expect((await node('stale-put.js')).out).toMatch(/world\.js was rebuilt.*run the test again/);
+});
+
+test("a copied project replays its own code, and not the original's", async () => {
+  const source = fs.readFileSync(packageFile('examples/kv-async.ts'), 'utf8');
+  const [one, two] = [join(root, 'one'), join(root, 'two')];
+  fs.mkdirSync(one);
+  fs.writeFileSync(join(one, 'kv.ts'), source.replaceAll("'ErrVersion'", "'OK'"));
+  expect((await run('run kv/reliable-put --impl kv.ts', { cwd: one })).code).toBe(1);
+  fs.cpSync(one, two, { recursive: true, verbatimSymlinks: true });
+  fs.writeFileSync(join(two, 'kv.ts'), source);
+  expect((await run('replay', { cwd: two })).code).toBe(0);
+});
