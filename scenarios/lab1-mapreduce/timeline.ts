@@ -64,8 +64,9 @@ export class Timeline {
     this.open.set(worker, { ...kind, fromMs: this.t.world.now(), split });
   }
 
-  /** Wraps an application so that its calls start and end tasks on the timeline. */
+  /** Wraps an application so that its calls start and end tasks. A crash ends one too. */
   observe({ id }: Env, app: Application): Application {
+    this.t.world.machine(id).life?.crashListeners.add({ ownerDied: () => this.loseTask(id) });
     return {
       ...app,
       map: async (file, content) => {
