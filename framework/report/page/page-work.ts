@@ -13,7 +13,9 @@ export interface PageWork {
   readonly endUs: readonly number[];
   /** `OK`, an error code such as `ErrMaybe`, `failed` or `given up`. */
   readonly outcomes: readonly string[];
-  /** Null for a call that did not succeed. */
+  /** The time until which the start-up and its backlog have lasted. Default: 0. */
+  readonly startUpUs?: number | undefined;
+  /** Null for a call that did not succeed, or has waited for an experiment's start-up. */
   readonly callUs: readonly (number | null)[];
   /** Null for the backlog of the start-up. Undefined if operations have no due times. */
   readonly latencyUs?: readonly (number | null)[] | undefined;
@@ -27,13 +29,17 @@ export function pageWork({ history, picture, plan }: JobReport): PageWork {
     .toSorted((a, b) => a.endUs - b.endUs);
   const measured = (one: WorkItem): number | null =>
     one.dueUs < record.fromUs ? null : latencyUs(one, record);
+  const fromUs = record.requestedRate === undefined ? 0 : record.fromUs;
   return {
+    startUpUs: ended.findLast(({ dueUs }) => dueUs < fromUs)?.endUs,
     unit: record.unit,
     endUs: ended.map(({ endUs }) => endUs),
     outcomes: ended.map(
       ({ status, error = 'OK' }) => ({ ok: error, failed: 'failed', pending: 'given up' })[status],
     ),
-    callUs: ended.map(({ status, startUs, endUs }) => (status === 'ok' ? endUs - startUs : null)),
+    callUs: ended.map(({ status, startUs, endUs }) =>
+      status === 'ok' && startUs >= fromUs ? endUs - startUs : null,
+    ),
     latencyUs: record.requestedRate === undefined ? undefined : ended.map(measured),
   };
 }

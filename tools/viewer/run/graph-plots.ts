@@ -5,6 +5,7 @@ import { onTheme } from '../parts/theme.ts';
 import { clamp, toX, type TimeWindow } from '../time/time-window.ts';
 import type { RunApp } from './run-app.ts';
 import { scaleOf, tickText } from '../../../framework/report/figure/scale.ts';
+import { lowerBound } from '../../../framework/harness/lists.ts';
 
 /** The padding above a graph's highest tick and below its lowest, in px. */
 const FREE_PX = 8;
@@ -75,11 +76,16 @@ export class GraphPlots implements Painter {
     const { steps, values } = this.numbersOf(window, width);
     const edges = [...steps.fromUs, steps.untilUs.at(-1)!].map((us) => toX(us, window, width));
     const scales: Scale[] = [];
+    // The burst after the start-up is cut off, unless the start-up is most of what is shown.
+    const early = lowerBound(steps.fromUs, app.model.data.work.startUpUs ?? 0);
+    const skipped = 2 * early < steps.fromUs.length ? early : 0;
     let top = 0;
     for (const [i, graph] of graphs.entries()) {
       const isRate = graph.unit === '/s';
       const lines = isRate ? stacked(values[i]!) : values[i]!;
-      const known = lines.flat().filter((value) => value !== null);
+      const known = lines
+        .flatMap((line) => line.slice(isRate ? skipped : 0))
+        .filter((value) => value !== null);
       const scale = (isRate ? rateScale : timeScale)(
         known,
         top + FREE_PX,
@@ -127,7 +133,10 @@ function stacked(lines: readonly (readonly Value[])[]): Value[][] {
 function rateScale(values: readonly number[], top: number, height: number): Scale {
   const scale = scaleOf([0, ...values], Infinity, Math.floor(height / 13));
   const ticks = scale.ticks.map((tick) => [tick, `${tickText(tick, scale)}/s`] as const);
-  return { ticks, y: (value) => top + height * (1 - scale.shareOf(value)) };
+  return {
+    ticks,
+    y: (value) => top + height * (1 - Math.min(1 + FREE_PX / height, scale.shareOf(value))),
+  };
 }
 
 /** Returns a logarithmic scale for durations in ms, with ticks at powers of ten. */

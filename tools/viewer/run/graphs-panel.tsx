@@ -6,8 +6,9 @@ import { useStore } from '../app/hooks.ts';
 import { GraphPlots, heightOf } from './graph-plots.ts';
 import type { RunApp } from './run-app.ts';
 import { em, scaleOf } from '../canvas/scale.ts';
-import { measuredText } from '../../../framework/report/text/measurements.ts';
+import { duration, measuredText } from '../../../framework/report/text/measurements.ts';
 import { sum } from '../../../framework/harness/sum.ts';
+import type { Measurements } from '../../../framework/harness/measure/measurements.ts';
 
 interface Props {
   readonly app: RunApp;
@@ -32,7 +33,7 @@ function Plots({ app }: Props): VNode {
   }, [app]);
   return (
     <>
-      {measured && <p class="graph-summary">{measuredText(measured)}</p>}
+      {measured && <p class="graph-summary">{summaryOf(measured)}</p>}
       <Names app={app} />
       <canvas
         class="graphs"
@@ -42,6 +43,14 @@ function Plots({ app }: Props): VNode {
         style={{ height: em(sum(app.model.graphs, heightOf)) }}
       />
     </>
+  );
+}
+
+function summaryOf(measured: Measurements): string {
+  const { unit, startUpMs, outageMs } = measured;
+  const hasAnswers = unit === 'operation' && startUpMs !== undefined;
+  return (
+    measuredText(measured) + (hasAnswers ? `; at most ${duration(outageMs)} without an answer` : '')
   );
 }
 
