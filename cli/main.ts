@@ -89,6 +89,7 @@ export async function main(): Promise<void> {
     const root = program(given.includes(HELP_ALL));
     const words = given.map((word) => (word === HELP_ALL ? '--help' : word));
     rejectUnknownHelpTopic(root, words);
+    await addScenarioHelp(root, words);
     await root.parseAsync(words, { from: 'user' });
   } catch (error) {
     process.exitCode = await fail(error);
@@ -103,6 +104,18 @@ function rejectUnknownHelpTopic(root: Command, [first, name = 'help']: readonly 
   const names = root.commands.flatMap((command) => [command.name(), ...command.aliases()]);
   if (first !== 'help' || name.startsWith('-') || [...names, 'help'].includes(name)) return;
   throw new UsageError(`unknown command "${name}"; run "faultlab help" to list the commands`);
+}
+
+/** Extends the help of `run` and `sweep`. The scenarios are loaded only if one may be named. */
+async function addScenarioHelp(root: Command, [first, ...rest]: readonly string[]): Promise<void> {
+  const isHelp = rest.includes('--help') || rest.includes('-h');
+  if ((first !== 'run' && first !== 'sweep') || !isHelp || rest.length === 1) return;
+  const { scenarioHelp } = await import('./scenario-help.ts');
+  root.commands
+    .find((command) => command.name() === first)!
+    .addHelpText('after', ({ command }) =>
+      command.args.map(scenarioHelp).filter(Boolean).join('\n'),
+    );
 }
 
 async function fail(error: unknown): Promise<number> {
