@@ -13,7 +13,7 @@ const EXPERIMENT = 'servers clients time rate loss latency crash partition input
 /** The common options of each command that has too many to describe them all. */
 const COMMON_OPTIONS: Readonly<Record<string, string>> = {
   run: `seed out ${EXPERIMENT} impl pack set faults bug json`,
-  sweep: `count seeds duration ${EXPERIMENT} impl pack set faults bug reporter`,
+  sweep: `count seeds duration vary measure csv ${EXPERIMENT} impl pack set faults bug reporter`,
   shrink: 'seed save max-runs impl pack set bug',
   view: 'seed out serve no-source no-open impl pack',
   check: 'model consistency initial timeout json html',

@@ -70,6 +70,13 @@ test('throughput, counts and call times agree with the history and the network',
     },
   ));
 
+test('the end of a latency makes no call faster', () =>
+  forAll(fc.tuple(fc.integer({ min: 300, max: 450 }), fc.nat(1000)), 2, async ([latency, seed]) => {
+    const { result } = await runExperiment('kv', { time: 5 * latency, latency }, seed);
+
+    expect(result.measured!.callTime.p50).toBeGreaterThanOrEqual(2 * latency);
+  }));
+
 test('a fault that does nothing changes nothing', () =>
   forAll(experiments, 2, async ({ name, seed, latency, ...options }) => {
     const faults = [{ id: 'slow', kind: 'delay', atMs: 0, extraMs: [latency, latency] }] as const;

@@ -11,6 +11,7 @@ import {
   withSeedRange,
   withResultOptions,
 } from './shared.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 export function addRun(root: Command): void {
   const command = root
@@ -51,10 +52,16 @@ export function addSweep(root: Command): void {
     .addOption(noShrinkOption())
     .option(
       '--vary <name=a,b,c>',
-      'compare the values of an experiment option, a parameter, a profile, impl or bug, with 10 ' +
-        'seeds each by default (repeatable); write none for no fault or bug, reference for the ' +
-        'built-in code, and s0+s1 for several nodes',
+      'print a table with one row per value, each from the same 10 seeds (repeatable). The name ' +
+        'is an option such as servers, loss, faults, disk, impl or bug, or a parameter of --set. ' +
+        'Write none for no fault or bug, reference for the built-in code, and s0+s1 for two nodes',
       collect,
+    )
+    .option(
+      '--measure <names>',
+      'choose the columns and charts of --vary from the numbers of --csv, such as ' +
+        'throughput,callP99Ms,outageMs,bytesSent,bytesSaved,elections',
+      (text, before: string[] = []) => [...before, ...text.split(',').map((name) => name.trim())],
     )
     .option('--csv <file>', RUNS_CSV)
     .option('--only-failed', 'rerun only the seeds that failed in the last sweep')
@@ -66,6 +73,8 @@ export function addSweep(root: Command): void {
     );
   withResultOptions(command, 'print one line of JSON per seed, then a summary');
   withTargetOptions(command).action(async (scenarios, options) => {
+    if (options.measure !== undefined && options.vary === undefined)
+      throw new UsageError('--measure chooses the columns of a comparison, so it needs --vary');
     const { sweepCommand } = await import('../commands/sweep/sweep.ts');
     process.exitCode = await sweepCommand(scenarios, options);
   });

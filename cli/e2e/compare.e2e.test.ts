@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -24,6 +24,30 @@ test('a failing row sets the exit code and gives its command, also in the files'
   expect(read('runs.csv').trim().split('\r\n')).toHaveLength(9);
   expect(read('runs.csv')).toContain("\nkv,0%,KV1,'=x/2,pass,");
   expect(read('runs.html')).toMatch(/>outage, ms[^<]*<\/text>[^]*>bug=KV1<\/text>/);
+});
+
+test('--measure chooses numbers of the CSV file, and lists them after a typo', async () => {
+  writeFileSync(join(cwd, 'lent-é.json'), '[{"kind":"delay","atMs":0,"extraMs":[10,10]}]');
+  const sweep = `${SWEEP} --count 1 --vary faults=none,lent-é.json --vary loss=c0=5% --csv a.csv`;
+  const { out } = await faultlab(`${sweep} --measure callP50Ms,bytesSaved --reporter html=a.html`);
+  const csv = read('a.csv');
+  const typo = await faultlab(`${sweep} --measure bytes --resume`);
+  await faultlab(`${SWEEP} --crash boss --reporter html=a.html`);
+
+  expect(out).toMatch(/servers=1, clients=5[^]*bytes saved\n.*\n {2}lent-é.json .* 21 +[1-9]\d+$/m);
+  expect(csv).toMatch(/^\uFEFFscenario,.*,command,lossValue,.*,bytesSent,.*\r\n.*,0\.05,/);
+  expect([typo.code, typo.err]).toEqual([64, expect.stringMatching(/"bytes".*bytesSent/)]);
+  expect(read('a.html')).toContain('download="bytesSaved.svg"');
+});
+
+test('--metrics shows which client a partition has cut off', async () => {
+  const { out } = await faultlab('run kv --time 1s --clients 2 --partition c0@500ms --metrics');
+
+  expect(out).toMatch(/^c0 +2\d +0 .* [45]\d\d\nc1 +[45]\d +0 .* [12]\.\d+$/m);
+});
+
+test('the help of a lab lists its parameters and roles', async () => {
+  expect((await faultlab('run raft --help')).out).toMatch(/electionMs=[^]*roles leader, follower/);
 });
 
 test('merged shards and a resumed sweep give the table of the whole sweep', async () => {

@@ -17,8 +17,11 @@ const HELP: Readonly<Record<keyof Settings, readonly [value: string, help: strin
       '--rate or a fault, the default is 10s, or 2s after the last window)',
   ],
   rate: ['n', 'operations that the clients together try to start per second'],
-  loss: ['share', 'lose this share of the messages: 10% or 0.1'],
-  latency: ['time', 'delay each message: 20ms or 5ms..50ms'],
+  loss: [
+    'share',
+    'lose this share of the messages: 10%, 0.1, or s0=10% for those to and from a node',
+  ],
+  latency: ['time', 'delay each message: 20ms, 5ms..50ms, or follower=200ms for one node'],
   crash: [
     'who',
     'crash nodes, and restart them when the fault ends: a list of nodes and roles, such as ' +

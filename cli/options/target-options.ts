@@ -4,6 +4,7 @@ import { courseComponents } from '../../scenarios/lab-components.ts';
 import { visible } from '../../framework/report/text/fold.ts';
 import type { Settings } from '../../framework/harness/experiment/settings.ts';
 import { withExperimentOptions } from './experiment-options.ts';
+import type { FaultAction } from '../../sim/index.ts';
 
 /** The options that select the code under test. */
 export interface CodeOptions {
@@ -19,6 +20,8 @@ export interface CodeOptions {
 export interface TargetOptions extends CodeOptions, WorldChoices, PackOptions, Settings {
   readonly set?: readonly string[] | undefined;
   readonly faults?: string | undefined;
+  /** The fault files that were already read, by path. Default: the file is read at each use. */
+  readonly faultFiles?: Map<string, readonly FaultAction[]> | undefined;
   /** A limit of virtual time, such as `30s`. */
   readonly timeout?: string | undefined;
   readonly strict?: boolean | undefined;
@@ -91,7 +94,7 @@ export function withTargetOptions(command: Command): Command {
       'also fail if a node modifies a message after sending it, creates a promise although ' +
         'it is declared synchronous, or uses a global or a module of Node.js',
     )
-    .optionsGroup('Simulation settings (see "faultlab list --params" and "list --profiles"):')
+    .optionsGroup('Simulation settings (see "faultlab run LAB --help" and "list --profiles"):')
     .option('--set <key=value>', 'set a parameter of the scenario (repeatable)', collect)
     .option('--profile <name>', "override the scenario's network profile")
     .option('--disk <name>', "override the scenario's disk profile")
@@ -101,8 +104,8 @@ export function withTargetOptions(command: Command): Command {
     .option('--timeout <time>', 'fail a run after this much virtual time, such as 30s')
     .option(
       '--faults <file|none|auto>',
-      'replace the random faults with those in a JSON file, or with none; ' +
-        'auto searches for faults that make the run fail',
+      'replace the random faults with those in a JSON file, or with none (with --time, --rate ' +
+        'or a fault, they count as named faults); auto searches for faults that make the run fail',
     );
 }
 

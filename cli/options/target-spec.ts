@@ -41,7 +41,7 @@ export function targetSpec(scenario: string, options: TargetOptions): TargetSpec
     overrides: {
       ...worldChoicesOf(options),
       params,
-      faults: faults === undefined || faults === 'auto' ? undefined : faultsOf(faults),
+      faults: faults === undefined || faults === 'auto' ? undefined : faultsOf(faults, options),
       experiment: parseExperiment(options, '--'),
       timeoutMs: parseTimeout(options.timeout),
     },
@@ -81,6 +81,9 @@ function fileOr(name: string): string {
   return existsSync(name) ? resolve(name) : name;
 }
 
-function faultsOf(file: string): readonly FaultAction[] {
-  return file === 'none' ? [] : parseFaults(readText(file), file);
+function faultsOf(file: string, { faultFiles }: TargetOptions): readonly FaultAction[] {
+  if (file === 'none') return [];
+  const faults = faultFiles?.get(file) ?? parseFaults(readText(file), file);
+  faultFiles?.set(file, faults);
+  return faults;
 }

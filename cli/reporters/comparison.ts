@@ -1,10 +1,11 @@
 import type { ComparisonRow } from '../../framework/harness/files/sweep-file.ts';
 import type { EndedSweep } from '../../framework/harness/sweep/summary.ts';
-import { comparisonsOf, rowName } from '../../framework/report/compare/comparison.ts';
+import { comparisonsOf } from '../../framework/report/compare/comparison.ts';
 import { comparisonText } from '../../framework/report/compare/text.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import { print, ProgressLine } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
+import { rowName } from '../../framework/report/compare/row.ts';
 
 /** Prints the rows of each comparison as one table at the end. Other sweeps go to `printer`. */
 export function withComparisons(printer: Reporter): Reporter {

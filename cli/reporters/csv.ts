@@ -1,10 +1,11 @@
 import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { quantitiesOf } from '../../framework/harness/measure/quantities.ts';
-import { asName, csvText } from '../../framework/report/export/csv.ts';
+import { asName, csvText, markedIfUnicode } from '../../framework/report/export/csv.ts';
 import { storedReproLines } from '../../framework/report/repro.ts';
 import { writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
+import { NumberColumns } from '../../framework/report/export/number-columns.ts';
 
 /** Some cells of a row, by the names of their columns. */
 type Cells = ReadonlyMap<string, string | number | undefined>;
@@ -12,10 +13,14 @@ type Cells = ReadonlyMap<string, string | number | undefined>;
 /** Writes one row per seed of each sweep when the command ends. */
 export function csvReporter(file: string): Reporter {
   const rows: Cells[][] = [];
+  const numbers = new NumberColumns();
   let header: SweepHeader;
   return {
     onSweepStart: (started) => void (header = started),
-    onRun: (result) => void rows.push(sectionsOf(result, header)),
+    onRun(result) {
+      rows.push(sectionsOf(result, header));
+      numbers.add(result, header);
+    },
     onClose() {
       if (rows.length === 0) return;
       const names = rows[0]!.map((_, i) => [
@@ -24,7 +29,7 @@ export function csvReporter(file: string): Reporter {
       const cells = rows.map((row) =>
         row.flatMap((section, i) => names[i]!.map((name) => section.get(name) ?? '')),
       );
-      writeReport(file, csvText([names.flat(), ...cells]));
+      writeReport(file, markedIfUnicode(csvText(numbers.appendTo([names.flat(), ...cells]))));
     },
   };
 }

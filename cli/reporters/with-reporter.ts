@@ -36,6 +36,14 @@ const WRITING: Readonly<Record<FileFormat, (file: string) => Reporter>> = {
   gradescope: gradescopeReporter,
 };
 
+/** The errors that mean an invalid argument, if nothing has run yet. */
+const REFUSALS: ReadonlySet<string> = new Set([
+  'FileError',
+  'ParamsError',
+  'PlanError',
+  'UnknownNameError',
+]);
+
 /**
  * Runs a command with the reporters that its options select: one that prints, and any number that
  * write files. If the command ends early or does not succeed, the reports have a failure too,
@@ -66,7 +74,9 @@ export async function withReporter(
   } catch (error) {
     const ending = { sweeps: [], tests, notes: [], hasError: true };
     const failure = commandFailure(describeThrown(error).message);
-    if (error instanceof UsageError) printer.onClose?.({ ...ending, tests: [] });
+    const isRefused =
+      sweeps.length + tests.length === 0 && error instanceof Error && REFUSALS.has(error.name);
+    if (error instanceof UsageError || isRefused) printer.onClose?.({ ...ending, tests: [] });
     else reporter.onClose({ ...ending, tests: [...tests, failure] });
     throw error;
   }

@@ -10,5 +10,5 @@ export function printMetrics({ metrics, result, overview }: JobReport, isJson: b
   if (isJson) return printJson(metricsFile(metrics, result));
   print('');
   for (const line of passDetails({ result, overview })) print(line);
-  for (const line of metricsLines(metrics, result, overview?.measured)) print(line);
+  for (const line of metricsLines(metrics, result, overview)) print(line);
 }

@@ -59,6 +59,11 @@ export function storedReproLines(header: SweepHeader): (seed: string) => string 
   return (seed) => `${before} ${quoted(seed)}${after}`;
 }
 
+/** Returns the command that repeats a saved sweep. */
+export function sweepLine({ target, seeds, options, faultlab, code }: SweepHeader): string {
+  return line(['sweep', target, '--seeds', seeds, ...options], faultlab, code);
+}
+
 /** Returns the command that replays a plan file. The plan holds all settings except the code. */
 export function replayLine(file: string, code: CodeChoices, codeHash: string | undefined): string {
   return line(['replay', file, ...codeOptions(code).flat()], VERSION, codeHash);

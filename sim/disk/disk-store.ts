@@ -49,6 +49,8 @@ export class DiskStore implements CrashListener {
   version = 0;
   /** Number of times that changes have become durable. */
   flushes = 0;
+  /** Total length of the content that has been written, whether or not it became durable. */
+  bytesWritten = 0;
   /** True after a failed fsync, when `files` may contain changes that the next crash will undo. */
   private hasFailedFsync = false;
   private readonly readFiles = new Set<string>();
@@ -117,6 +119,7 @@ export class DiskStore implements CrashListener {
    * Applies a change. It stays unsynced unless the profile makes all changes durable immediately.
    */
   change(op: Operation): void {
+    this.bytesWritten += op.content.length;
     this.service?.changed(op);
     if (this.durableFiles === this.files) return this.flush([op]);
     apply(this.files, op);
@@ -127,6 +130,7 @@ export class DiskStore implements CrashListener {
 
   /** Applies a write and makes it durable, together with the file's earlier unsynced operations. */
   save(op: Operation): void {
+    this.bytesWritten += op.content.length;
     this.service?.changed(op);
     if (this.unsynced.size > 0 && this.unsynced.of(op.file).length > 0) {
       apply(this.files, op);

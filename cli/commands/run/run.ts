@@ -96,7 +96,10 @@ async function runOnce(
       if (isAsExpected(result) && !isTraced) print(`  saved in ${folder}`);
     }
     // The chart would push the report of a failure off the screen.
-    if (options.json !== true && report.spans.length > 0 && isAsExpected(result)) {
+    // A lab under random faults has it only on request, because its pass is meant to be short.
+    const hasChart =
+      report.spans.length > 0 && (isMetered || report.overview?.hasTolerance !== true);
+    if (options.json !== true && hasChart && isAsExpected(result)) {
       print(`\n${timelineText(report.spans, textWidth())}`);
     }
     if (options.json !== true) {

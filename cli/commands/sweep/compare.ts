@@ -2,10 +2,10 @@
 import { seedCount } from '../../../framework/harness/define/seed-range.ts';
 import { shownValue } from '../../../framework/harness/experiment/identity.ts';
 import { faultSettings } from '../../../framework/harness/experiment/settings.ts';
-import type { ComparisonRow } from '../../../framework/harness/files/sweep-file.ts';
+import type { ComparisonRow, SweepHeader } from '../../../framework/harness/files/sweep-file.ts';
 import { ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { rowName } from '../../../framework/report/compare/comparison.ts';
+import { rowName } from '../../../framework/report/compare/row.ts';
 import { optionWords } from '../../../framework/report/repro.ts';
 import { planHash } from '../../../framework/report/store/node-output-folder.ts';
 import { jobsFor, type JobsOption } from '../../options/jobs.ts';
@@ -16,9 +16,12 @@ import { placeOf, sweep, type SweepJob } from '../../running/sweep-runs.ts';
 import { Runs } from '../../runs.ts';
 import { combinationsOf, optionsOfRow, parseVariables, VARIED_OPTIONS } from './variables.ts';
 import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
+import type { SweepSummary } from '../../../framework/harness/sweep/summary.ts';
+import { sweepHeader } from '../../running/sweep-header.ts';
 
 export interface CompareOptions extends TargetOptions, SeedOptions, JobsOption {
   readonly vary?: readonly string[] | undefined;
+  readonly measure?: readonly string[] | undefined;
   readonly onlyFailed?: boolean | undefined;
 }
 
@@ -27,6 +30,9 @@ interface Row {
   readonly options: TargetOptions;
   readonly place: ComparisonRow;
 }
+
+/** A row, with the code and the settings that it had when it was checked. */
+type CheckedRow = Row & Pick<SweepHeader, 'code' | 'settings'>;
 
 /** Returns the options with a comparison's default seeds. */
 export function withSameSeeds<O extends CompareOptions>(options: O): O {
@@ -52,27 +58,59 @@ export async function compare(
   const jobs =
     options.jobs === undefined ? Math.min(seeds, availableCores()) : jobsFor(options, seeds);
   const opener = new RowOpener(interrupted, jobs);
-  const codes: number[] = [];
+  const summaries: SweepSummary[] = [];
   let { bail = Infinity } = job;
   try {
-    const rows: Row[] = [];
-    for (const row of rowsOf(scenarios, options)) rows.push(await checkRow(row, opener, job));
+    const rows: CheckedRow[] = [];
+    for (const row of rowsOf(scenarios, { ...options, faultFiles: new Map() }))
+      rows.push(await checkRow(row, opener, job));
     for (const row of rows) {
       if (bail <= 0 || interrupted.aborted) break;
       const runs = await opener.open(row);
+      rejectChanged(row, sweepHeader(runs, job));
       const { summary } = await sweep(
         runs,
         { ...job, bail, row: row.place },
         interrupted,
         reporter,
       );
-      codes.push(summary.exitCode);
+      summaries.push(summary);
       bail -= summary.failures;
     }
   } finally {
     await opener.close();
   }
-  return worstExitCode(interrupted.aborted ? [...codes, ExitCode.interrupted] : codes);
+  const codes = summaries.map(({ exitCode }) => exitCode);
+  const exitCode = worstExitCode(interrupted.aborted ? [...codes, ExitCode.interrupted] : codes);
+  const problem = unknownMeasureProblem(options.measure ?? [], summaries);
+  if (problem === undefined) return exitCode;
+  // Other seeds may record the number, and a failure must keep its exit code.
+  if (exitCode === ExitCode.asExpected && job.shard === undefined) throw new UsageError(problem);
+  process.stderr.write(`${problem}\n`);
+  return exitCode;
+}
+
+/** A scenario does not declare its counters, so only its runs show which names exist. */
+function unknownMeasureProblem(
+  names: readonly string[],
+  summaries: readonly SweepSummary[],
+): string | undefined {
+  const known = new Set(summaries.flatMap(({ numbers = [] }) => numbers.map(({ key }) => key)));
+  const unknown = names.find((name) => !known.has(name));
+  if (unknown === undefined || known.size === 0) return undefined;
+  return (
+    `--measure: no run recorded "${unknown}"; choose from ${[...known].join(', ')}. ` +
+    'To reuse the runs, add --resume.'
+  );
+}
+
+/** Guards the files that cannot be kept in memory, such as a job's input or a Go module. */
+function rejectChanged(row: CheckedRow, { code, settings }: SweepHeader): void {
+  if (row.code === code && row.settings === settings) return;
+  throw new UsageError(
+    `--vary ${rowName(row.place)}: the ${row.code === code ? 'input' : 'code'} has changed since ` +
+      'the comparison started; run it again',
+  );
 }
 
 function rowsOf(scenarios: readonly string[], options: CompareOptions): Row[] {
@@ -87,7 +125,14 @@ function rowsOf(scenarios: readonly string[], options: CompareOptions): Row[] {
   return pairs.map(({ given, scenario }, i) => {
     const values = given.map(([name, value]) => [name, shownValue(name, value)] as const);
     if (scenarios.length > 1) values.push(['scenario', scenario]);
-    const place = { comparison, title, number: i + 1, of: pairs.length, values };
+    const place = {
+      comparison,
+      title,
+      number: i + 1,
+      of: pairs.length,
+      values,
+      measures: options.measure,
+    };
     return { scenario, options: optionsOfRow(options, given), place };
   });
 }
@@ -96,7 +141,7 @@ function rowsOf(scenarios: readonly string[], options: CompareOptions): Row[] {
  * Opens a row, and returns it as it is to run.
  * @throws an error that names the row, if one of its values is invalid
  */
-async function checkRow(row: Row, opener: RowOpener, job: SweepJob): Promise<Row> {
+async function checkRow(row: Row, opener: RowOpener, job: SweepJob): Promise<CheckedRow> {
   const runs = await openAsExperiment(row, opener)
     .then(trySetUp)
     .catch((error: Error) => {
@@ -107,15 +152,16 @@ async function checkRow(row: Row, opener: RowOpener, job: SweepJob): Promise<Row
       error.message = `--vary ${rowName(row.place)}: ${error.message}${hint}`;
       throw error;
     });
-  placeOf(runs, { ...job, row: row.place });
+  const { code, settings } = placeOf(runs, { ...job, row: row.place }).header;
   if (row.place.number === 1 && !row.place.values.some(([name]) => name === 'impl'))
     await runs.warnOfIdleCode();
-  return { ...row, options: runs.options };
+  return { ...row, options: runs.options, code, settings };
 }
 
-/** Starts a run of a user's code, whose set-up rejects the parameters that it cannot obey. */
+/** Starts a run, whose set-up rejects invalid faults, and parameters that the code cannot obey. */
 async function trySetUp(runs: Runs): Promise<Runs> {
-  if (runs.options.impl !== undefined && runs.options.faults !== 'auto')
+  const { impl, faults } = runs.options;
+  if ((impl ?? faults) !== undefined && faults !== 'auto')
     await runs.run({ from: { seed: '1' }, isTraced: false, maxEvents: 1 });
   return runs;
 }

@@ -11,6 +11,7 @@ const MAX_ROWS = 1000;
 export const VARIED_OPTIONS: readonly string[] = [
   ...settingNames,
   ...worldChoices,
+  'faults',
   'input',
   'impl',
   'bug',
@@ -97,6 +98,7 @@ function withValue(options: TargetOptions, name: string, value: string): TargetO
     return value === 'reference'
       ? { ...options, reference: undefined }
       : { ...options, impl: value };
+  if (name === 'faults') return { ...options, faults: value };
   if (name === 'input') return { ...options, input: [value] };
   if (NEEDED.includes(name)) return { ...options, [name]: value };
   return value === 'none' ? options : { ...options, [name]: value.replaceAll('+', ',') };

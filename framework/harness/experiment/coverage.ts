@@ -5,8 +5,9 @@ import type { CommandOverrides } from '../run/make-plan.ts';
 import type { Run } from '../run/run-plan.ts';
 import { idleNamedFaults } from './named-faults.ts';
 import { isTimed } from './settings.ts';
+import { idleReason } from './idle-reason.ts';
 
-type Outcome = Pick<Run, 'plan' | 'idleFaults' | 'impact'>;
+type Outcome = Pick<Run, 'plan' | 'result' | 'idleFaults' | 'impact'>;
 
 /** Returns the fields of a result that depend on the overrides with which its plan was drawn. */
 export function coverageOf(
@@ -28,9 +29,21 @@ export function coverageOf(
   return {
     // A probe is calibrated for its scenario's own sizes and faults. Others may never reach it.
     ...((experiment !== undefined || isChangedLab) && { awaited: [] }),
-    ...(idleFaults.length > 0 && { idleFaults }),
+    ...(idleFaults.length > 0 && { idleFaults, idleReasons: reasonsOf(idleFaults, run) }),
     ...(isUndisturbed && { isUndisturbed }),
     ...(isOwnLoad && run.impact?.isUnserved === true && { isUnserved: true }),
     ...(isOwnLoad && isUndisturbed && { vacuity: 'the faults met no operation' }),
   };
+}
+
+function reasonsOf(
+  names: readonly string[],
+  { plan, result, impact }: Outcome,
+): Record<string, string> {
+  const reasons = names.flatMap((name) => {
+    const first = plan.faults.find(({ id }) => id === name || id.startsWith(`${name} #`));
+    const reason = first && idleReason(first, result.simMs, impact?.faultsEndMs);
+    return reason === undefined ? [] : [[name, reason] as const];
+  });
+  return Object.fromEntries(reasons);
 }

@@ -2,11 +2,12 @@
 import type { HistoryLine } from '../define/history.ts';
 import { lengthMs, outagesOf, type Interval } from '../measure/outages.ts';
 import { recordOfOperations } from '../measure/work-record.ts';
+import { sum } from '../sum.ts';
 
 /** An ordinary election can fill most of a fault that is shorter than this, in ms. */
 export const LONG_FAULT_MS = 3000;
 
-/** Returns the longest outage that fills most of a long fault, in ms, or undefined without one. */
+/** Returns the time in ms for which long outages filled most of a long fault, if they did. */
 export function longestStallMs(
   history: readonly HistoryLine[],
   faults: readonly Interval[],
@@ -16,13 +17,13 @@ export function longestStallMs(
   const outages = outagesOf(recordOfOperations(history, [], long.at(-1)!.untilUs, false)).filter(
     (outage) => 2 * lengthMs(outage) > LONG_FAULT_MS,
   );
-  const stallsMs = long.flatMap((fault) =>
-    outages
-      .map(
-        ({ fromUs, untilUs }) =>
-          (Math.min(untilUs, fault.untilUs) - Math.max(fromUs, fault.fromUs)) / 1000,
-      )
-      .filter((ms) => 2 * ms > lengthMs(fault)),
-  );
+  const stallsMs = long.flatMap((fault) => {
+    const ms = sum(
+      outages,
+      ({ fromUs, untilUs }) =>
+        Math.max(0, Math.min(untilUs, fault.untilUs) - Math.max(fromUs, fault.fromUs)) / 1000,
+    );
+    return 2 * ms > lengthMs(fault) ? ms : [];
+  });
   return stallsMs.length === 0 ? undefined : Math.max(...stallsMs);
 }

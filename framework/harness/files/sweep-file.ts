@@ -18,6 +18,8 @@ export interface ComparisonRow {
   readonly number: number;
   readonly of: number;
   readonly values: readonly (readonly [name: string, value: string])[];
+  /** The keys of the numbers that `--measure` has chosen. Default: the usual measurements. */
+  readonly measures?: readonly string[] | undefined;
 }
 
 /** The first line of a sweep file. One result per line follows, and the summary comes last. */
@@ -75,6 +77,7 @@ const header = z.strictObject({
       number: z.int(),
       of: z.int(),
       values: z.array(z.tuple([z.string(), z.string()])).min(1),
+      measures: z.array(z.string()).optional(),
     })
     .optional(),
   shard: z

@@ -36,6 +36,6 @@ export interface Availability {
   readonly limitMs: number;
   /** One entry per outcome. Periods without a fault, or in which no client asked, have none. */
   readonly periods: readonly FaultPeriod[];
-  /** The longest outage in ms that filled most of a long fault, despite enough servers. */
+  /** The time in ms for which outages filled most of a long fault, despite enough servers. */
   readonly stalledMs?: number | undefined;
 }

@@ -81,6 +81,8 @@ export interface RunResult {
   readonly calls: number;
   /** Total size of RPC arguments, one-way messages and delivered replies. */
   readonly bytes: number;
+  /** Total size of the writes to all disks. Set only for an experiment. */
+  readonly bytesSaved?: number | undefined;
   /**
    * The call times of the operations that returned, by operation name. With `measured`, they cover
    * the calls that started in the measured time.
@@ -101,6 +103,8 @@ export interface RunResult {
   readonly awaited?: readonly string[] | undefined;
   /** The faults from `--faults` or an experiment that had no effect in this run. */
   readonly idleFaults?: readonly string[] | undefined;
+  /** The known reasons why the `idleFaults` had no effect, by their names. */
+  readonly idleReasons?: Readonly<Record<string, string>> | undefined;
   /** True if no fault, crash or lost message occurred. Not set for the labs' scripted tests. */
   readonly isFaultless?: true | undefined;
   /** True if the user chose the settings, and none of the run's faults met an operation. */
@@ -109,6 +113,8 @@ export interface RunResult {
   readonly isUnserved?: true | undefined;
   /** The parameters that have shaped the figures of a passing experiment. */
   readonly settings?: Readonly<Record<string, string | number>> | undefined;
+  /** The sizes, time and profiles of a passing experiment, by the names of their options. */
+  readonly setup?: Readonly<Record<string, string | number>> | undefined;
   /** The main checks of a passing experiment, and the number of all its checks and invariants. */
   readonly checked?: { readonly main: readonly string[]; readonly count: number } | undefined;
   /** How the service fared during its faults. Set only for a pass that has checked that. */

@@ -12,6 +12,7 @@ import { faultSettings } from '../experiment/settings.ts';
 import { latencyOf } from '../define/latency.ts';
 import { LONG_FAULT_MS } from '../experiment/stalls.ts';
 import type { FaultAction } from '../../../sim/index.ts';
+import { sum } from '../sum.ts';
 
 /** Returns the record of a job's tasks, or else of the operations of the run's load. */
 export function workRecordOf({ job }: Scenario, tester: ScenarioTester): WorkRecord {
@@ -112,16 +113,18 @@ export function experimentFields(
   scenario: Scenario,
   tester: ScenarioTester,
   hasPassed: boolean,
-): Pick<Partial<RunResult>, 'experiment' | 'measured' | 'latency'> {
+): Pick<Partial<RunResult>, 'experiment' | 'measured' | 'latency' | 'bytesSaved'> {
   if (tester.plan.experiment === undefined) return {};
   const experiment = experimentTitle(tester.plan.experiment);
+  const disks = new Set(tester.world.nodeIds().map((id) => tester.world.disk(id)));
+  const bytesSaved = sum([...disks], ({ bytesWritten }) => bytesWritten);
   const measured = hasPassed && tester.isTimed ? measureRun(scenario, tester) : undefined;
-  if (measured?.unit !== 'operation') return { experiment, measured };
+  if (measured?.unit !== 'operation') return { experiment, bytesSaved, measured };
   // The backlog after healing has met none of the experiment's faults.
   const latency = latencyOf(
     tester.history.lines.filter(({ invokedUs }) => invokedUs <= 1000 * measured.untilMs),
   );
-  return { experiment, measured, latency };
+  return { experiment, bytesSaved, measured, latency };
 }
 
 /** Returns the faults of an experiment's options and file that hit something, except `random`. */

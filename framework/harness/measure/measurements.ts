@@ -45,7 +45,7 @@ export interface Measurements {
   readonly unsuccessful: number;
   /** True if a client missed the requested rate because it has only one call in flight. */
   readonly isClientBound: boolean;
-  /** From the start of a call to its result, for the calls that started in the measured time. */
+  /** From the start of a call to its result, for the calls that lie within the measured time. */
   readonly callTime: Percentiles;
   readonly callTimeByOperation: Readonly<Record<string, Percentiles>>;
   /** From an operation's due time to its result. Undefined if operations have no due times. */
@@ -68,7 +68,8 @@ export const TOLERANCE = 0.05;
 export function measure(record: WorkRecord, windows: readonly FaultWindow[] = []): Measurements {
   const { unit, items, fromUs, untilUs, requestedRate } = record;
   const due = items.filter(({ dueUs }) => dueUs >= fromUs);
-  const calls = items.filter(({ status, startUs }) => status === 'ok' && startUs >= fromUs);
+  // A call that ends later may have been cut short by the end of a latency.
+  const calls = items.filter((one) => isCompleted(one, record) && one.startUs >= fromUs);
   const byName = [...groupBy(calls, ({ name }) => name)].toSorted(([a], [b]) => (a < b ? -1 : 1));
   const clients = [...groupBy(items, ({ client }) => client).values()];
   const completed = sum(Object.values(record.completed), (count) => count);

@@ -12,10 +12,12 @@ export interface Quantity {
   readonly value: number;
   /** True if the value is only a lower bound. */
   readonly isAtLeast: boolean;
+  /** True for a counter, which a run omits if it is 0. */
+  readonly isCounter?: true | undefined;
 }
 
 /** The median and the range of a quantity over the runs that have it. */
-export interface Spread extends Pick<Quantity, 'key' | 'label' | 'unit' | 'isAtLeast'> {
+export interface Spread extends Omit<Quantity, 'value'> {
   readonly runs: number;
   readonly median: number;
   readonly min: number;
@@ -48,7 +50,13 @@ export function quantitiesOf(measured: Measurements): Quantity[] {
   ];
 }
 
-function quantity(key: string, label: string, value?: number, isAtLeast = false): Quantity[] {
+/** Returns a list with one quantity, or an empty list if there is no value. */
+export function quantity(
+  key: string,
+  label: string,
+  value?: number,
+  isAtLeast: boolean = false,
+): Quantity[] {
   const unit = key.endsWith('Ms') ? 'ms' : '';
   return value === undefined ? [] : [{ key, label, unit, value, isAtLeast }];
 }
@@ -71,17 +79,15 @@ export interface MeasuredSweep extends Pick<Measurements, 'requestedRate'> {
   readonly isClientBound: boolean;
 }
 
-/** Summarizes the measurements of a sweep's runs. */
-export class MeasurementTally {
+/** Finds the median and the range of each quantity of some runs. */
+export class SpreadTally {
   /** For each quantity, its values, and the same values with Infinity for each lower bound. */
   private readonly seen = new Map<string, [Quantity, Distribution, Distribution]>();
-  private readonly rates = new Distribution();
-  private clientBound = 0;
+  private runs = 0;
 
-  add(measured: Measurements): void {
-    if (measured.requestedRate !== undefined) this.rates.add(measured.requestedRate);
-    if (measured.isClientBound) this.clientBound++;
-    for (const one of quantitiesOf(measured)) {
+  add(ofRun: readonly Quantity[]): void {
+    this.runs++;
+    for (const one of ofRun) {
       if (!this.seen.has(one.key))
         this.seen.set(one.key, [one, new Distribution(), new Distribution()]);
       const [, values, upper] = this.seen.get(one.key)!;
@@ -90,15 +96,34 @@ export class MeasurementTally {
     }
   }
 
-  /** Returns undefined if no run was measured. */
-  summary(): MeasuredSweep | undefined {
-    if (this.seen.size === 0) return undefined;
-    const spreads = [...this.seen.values()].map(([{ key, label, unit }, values, upper]): Spread => {
+  spreads(): Spread[] {
+    return [...this.seen.values()].map(([{ key, label, unit, isCounter }, values, upper]) => {
+      const zeros = isCounter === true ? this.runs - values.size : 0;
+      if (zeros > 0) for (const one of [values, upper]) one.add(0, zeros);
       const [sorted, median] = [values.sorted(), values.median()];
       const range = { min: sorted[0]![0], max: sorted.at(-1)![0] };
-      const isAtLeast = upper.median() > (1 + TOLERANCE) * median;
-      return { key, label, unit, runs: values.size, median, ...range, isAtLeast };
+      const isAtLeast = upper.median() - median > TOLERANCE * Math.abs(median);
+      return { key, label, unit, runs: values.size, median, ...range, isAtLeast, isCounter };
     });
+  }
+}
+
+/** Summarizes the measurements of a sweep's runs. */
+export class MeasurementTally {
+  private readonly quantities = new SpreadTally();
+  private readonly rates = new Distribution();
+  private clientBound = 0;
+
+  add(measured: Measurements): void {
+    if (measured.requestedRate !== undefined) this.rates.add(measured.requestedRate);
+    if (measured.isClientBound) this.clientBound++;
+    this.quantities.add(quantitiesOf(measured));
+  }
+
+  /** Returns undefined if no run was measured. */
+  summary(): MeasuredSweep | undefined {
+    const spreads = this.quantities.spreads();
+    if (spreads.length === 0) return undefined;
     const { rates } = this;
     const requestedRate = rates.size === 0 ? undefined : rates.median();
     return { spreads, requestedRate, isClientBound: 2 * this.clientBound > rates.size };

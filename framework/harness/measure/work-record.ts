@@ -48,10 +48,11 @@ export function withGivenUp(
   );
   if (patienceMs.size === 0) return history;
   return history.map((line) => {
-    const { client, invokedUs, completedUs = invokedUs } = line;
+    const { completedUs = -Infinity, ...call } = line;
+    const { client, invokedUs } = call;
     const isOverdue = completedUs - invokedUs >= 1000 * (patienceMs.get(client) ?? Infinity);
     if (!isOverdue || errorOf(line) !== 'ErrMaybe') return line;
-    return { ...line, status: 'pending', completedUs: undefined, abandonedUs: completedUs };
+    return { ...call, status: 'pending', abandonedUs: completedUs };
   });
 }
 

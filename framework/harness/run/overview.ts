@@ -7,8 +7,11 @@ import { titleOfCheck } from '../judge/check-titles.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { serviceOf, workOf, type Service } from './service.ts';
 import type { RunResult } from '../judge/result.ts';
-import { measureRun } from '../measure/measure-run.ts';
+import { measureClients, measureRun, workRecordOf } from '../measure/measure-run.ts';
 import type { Measurements } from '../measure/measurements.ts';
+import { healingMs } from '../experiment/load.ts';
+import { isDistance, placementOf } from '../experiment/regions.ts';
+import { groupBy } from '../group-by.ts';
 
 /** A summary of a run that has passed. */
 export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'hardware'> {
@@ -36,29 +39,32 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
   readonly measured?: Measurements | undefined;
   /** Undefined if the run recorded no work. */
   readonly service?: Service | undefined;
+  /** The measurements of each client. Set only if the run's metrics were collected. */
+  readonly byClient?: Readonly<Record<string, Measurements>> | undefined;
+  /** True if any node was placed in a region. */
+  readonly hasRegions?: true | undefined;
 }
 
 /** Summarizes a run that has passed. */
-export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview {
+export function overviewOf(
+  scenario: Scenario,
+  tester: ScenarioTester,
+  isMetered: boolean,
+): Overview {
   const { plan, world } = tester;
   const { profile, disk, clocks, hardware } = plan;
-  const { servers, clients } = tester.topology;
   const idle = new Set(world.idleFaults);
   const healedMs = tester.faultPhase.hasStarted ? world.healedMs : undefined;
-  const planned = new Set(plan.clients.map(({ id }) => id));
-  // Raft's clients are part of the tester, so only the history knows them.
-  const recorded = tester.history.lines.map(({ client }) => client).filter((id) => planned.has(id));
   const measured = measureRun(scenario, tester);
   return {
-    servers: servers.length,
-    clients: new Set([...clients, ...recorded]).size,
+    ...sizesOf(tester),
     healedMs,
     profile,
     disk,
     clocks,
     hardware,
     faults: world.faultsStarted
-      .filter(({ id }) => !idle.has(id))
+      .filter((fault) => !idle.has(fault.id) && !isDistance(fault))
       .map((fault) => ({ ...fault, ...world.describedFault(fault.id) })),
     hasTolerance: scenario.experiment !== undefined && tester.topology.tolerance !== undefined,
     messageFaults: world.network.overrides.total - world.network.overrides.unmatched,
@@ -68,19 +74,70 @@ export function overviewOf(scenario: Scenario, tester: ScenarioTester): Overview
     unit: scenario.job === undefined ? 'operation' : 'task',
     measured,
     service: measured && serviceOf(workOf(scenario, tester), Math.round(1000 * measured.untilMs)),
+    ...(isMetered &&
+      measured?.unit === 'operation' && {
+        byClient: measureClients(workRecordOf(scenario, tester)),
+      }),
+    ...(placementOf(plan.faults, tester.topology).size > 0 && { hasRegions: true }),
   };
+}
+
+function sizesOf({
+  plan,
+  history,
+  topology,
+}: ScenarioTester): Pick<Overview, 'servers' | 'clients'> {
+  const planned = new Set(plan.clients.map(({ id }) => id));
+  // Raft's clients are part of the tester, so only the history knows them.
+  const recorded = history.lines.map(({ client }) => client).filter((id) => planned.has(id));
+  return {
+    servers: topology.servers.length,
+    clients: new Set([...topology.clients, ...recorded]).size,
+  };
+}
+
+/** Says where the nodes are, if the user has chosen a network with regions. */
+function placementText({ plan, topology, world }: ScenarioTester): string | undefined {
+  if (!plan.experiment?.world.profile || !world.network.profile.regionUs) return undefined;
+  const placement = placementOf(plan.faults, topology);
+  const { servers, others, clients } = topology;
+  const regions = groupBy([...servers, ...others, ...clients], (id) => placement.get(id) ?? 'us');
+  return [...regions]
+    .map(([region, ids]) => {
+      const hasAll = clients.length > 1 && clients.every((id) => ids.includes(id));
+      const names = hasAll
+        ? [...ids.filter((id) => !clients.includes(id)), 'and the clients']
+        : ids;
+      return `${names.join(' ')} in region ${region}`;
+    })
+    .join(', ');
 }
 
 /** Returns the fields with which the result of an experiment states its settings and checks. */
 export function experimentOverview(
   scenario: Scenario,
   tester: ScenarioTester,
-): Pick<RunResult, 'settings' | 'checked'> {
+): Pick<RunResult, 'settings' | 'setup' | 'checked'> {
   if (!tester.isTimed) return {};
-  const settings = scenario.experiment?.settings?.(tester);
+  const [own, placement] = [scenario.experiment?.settings?.(tester), placementText(tester)];
+  const settings = placement === undefined ? own : { ...own, placement };
+  const { profile, disk, clocks, hardware, params } = tester.plan;
+  const timeMs = healingMs(params);
+  const setup = {
+    ...sizesOf(tester),
+    ...(timeMs && { time: `${timeMs / 1000}s` }),
+    profile,
+    disk,
+    clocks,
+    hardware,
+  };
   const { checks, invariants } = checksOf(scenario, tester);
   const all = [...checks, ...invariants];
-  return { ...(settings && { settings }), checked: { main: all.slice(0, 2), count: all.length } };
+  return {
+    ...(settings && { settings }),
+    setup,
+    checked: { main: all.slice(0, 2), count: all.length },
+  };
 }
 
 /** The counters of official tests and of built-in chaos only describe the activity of a run. */

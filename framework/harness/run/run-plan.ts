@@ -204,7 +204,8 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     healedMs: world.healedMs,
     isIdle: isIdle(scenario, tester),
     ...(!finding && { impact: impactOf(scenario, tester) }),
-    ...(options.hasOverview === true && !finding && { overview: overviewOf(scenario, tester) }),
+    ...(options.hasOverview === true &&
+      !finding && { overview: overviewOf(scenario, tester, options.metrics !== undefined) }),
   };
   endRun(tester);
   return run;

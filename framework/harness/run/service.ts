@@ -69,19 +69,23 @@ export interface Impact {
   readonly isUndisturbed: boolean;
   /** True if the run has work, but completed none before it healed. */
   readonly isUnserved: boolean;
+  /** The time at which the run cancelled all faults or ended, in ms. */
+  readonly faultsEndMs?: number | undefined;
 }
 
 export function impactOf(scenario: Scenario, tester: ScenarioTester): Impact {
   const { faultTimes, healedMs = Infinity } = tester.world;
   const hasFaults = tester.plan.faults.length > 0;
   const work = workOf(scenario, tester);
+  const faultsEndMs = Math.min(healedMs, tester.world.now());
   // Clients need not record their operations, so any fault that took effect may have met one.
   if (work.length === 0)
-    return { isUndisturbed: hasFaults && faultTimes.length === 0, isUnserved: false };
+    return { isUndisturbed: hasFaults && faultTimes.length === 0, isUnserved: false, faultsEndMs };
   // A job has tasks that wait for a worker from its start.
   const waiting = scenario.job ? [{ ...work.at(-1)!, invokedUs: 0 }] : work;
   return {
     isUndisturbed: hasFaults && !meetsFaults(waiting, faultTimes),
     isUnserved: !work.some((one) => one.status === 'ok' && one.completedUs! <= 1000 * healedMs),
+    faultsEndMs,
   };
 }

@@ -8,7 +8,7 @@ import type { SweepHeader } from '../files/sweep-file.ts';
 import type { OtherTestsSummary } from './other-tests.ts';
 import type { Distribution } from './distribution.ts';
 import { percentile } from '../percentile.ts';
-import type { MeasuredSweep } from '../measure/quantities.ts';
+import type { MeasuredSweep, Spread } from '../measure/quantities.ts';
 import type { Survival } from './survival.ts';
 
 /** The runs of a sweep that fail in the same way. The signature is that of the shortest. */
@@ -56,6 +56,8 @@ export interface SweepSummary {
   readonly sent?: number | undefined;
   /** Set only for an experiment with a run that passed. */
   readonly measured?: MeasuredSweep | undefined;
+  /** All numbers of the runs that passed. Set only for a comparison with `--measure`. */
+  readonly numbers?: readonly Spread[] | undefined;
   /** The call times of client operations. Each statistic is the median over the seeds. */
   readonly latency: Latencies;
   readonly probes: readonly ProbeRow[];

@@ -12,7 +12,10 @@ export interface Occurrence {
 }
 
 /** The counterparts of a result's fields, over the runs that passed. */
-export interface Survival extends Pick<RunResult, 'settings' | 'checked' | 'brokenAssumptions'> {
+export interface Survival extends Pick<
+  RunResult,
+  'settings' | 'setup' | 'idleReasons' | 'checked' | 'brokenAssumptions'
+> {
   /** For each outcome, the seeds that had such a period, and the condition of the cluster. */
   readonly periods: Partial<Record<PeriodOutcome, Occurrence>>;
   /** The limit for progress during faults, in ms. Undefined if that progress was not checked. */
@@ -40,6 +43,8 @@ export function addSurvival(before: Survival | undefined, result: RunResult): Su
   const hasStalled = availability?.stalledMs !== undefined && result.isUnserved !== true;
   return {
     settings,
+    setup: result.setup,
+    idleReasons: before?.idleReasons ?? result.idleReasons,
     stalled: hasStalled ? (before?.stalled ?? 0) + 1 : before?.stalled,
     checked: hasFewer ? checked : before?.checked,
     limitMs: availability?.limitMs,

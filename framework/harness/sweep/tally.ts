@@ -18,8 +18,9 @@ import {
   type ProbeRow,
   type SweepSummary,
 } from './summary.ts';
-import { MeasurementTally } from '../measure/quantities.ts';
+import { MeasurementTally, SpreadTally } from '../measure/quantities.ts';
 import { addSurvival } from './survival.ts';
+import { numbersOf } from '../measure/numbers.ts';
 
 /** A sweep with fewer runs than this is not checked for a minimum median of activity. */
 const MIN_RUNS_FOR_MEDIANS = 20;
@@ -33,6 +34,8 @@ export interface SweepDemands {
   /** The required median of each activity counter. A sweep with less gets the verdict `vacuous`. */
   readonly atLeast: Readonly<Record<string, number>>;
   readonly otherTests?: OtherTests | undefined;
+  /** If a comparison has chosen its measurements, the summary has all numbers of the runs. */
+  readonly row?: { readonly measures?: readonly string[] | undefined } | undefined;
 }
 
 /**
@@ -75,6 +78,7 @@ export class SweepTally {
   private vacuity: string | undefined = undefined;
   private experiment: string | undefined = undefined;
   private readonly measured = new MeasurementTally();
+  private readonly recorded = new SpreadTally();
   private readonly sent = new Distribution();
   private survival: SweepSummary['survival'] = undefined;
   private seeds = 0;
@@ -187,15 +191,18 @@ export class SweepTally {
     return this.activity;
   }
 
-  private addMeasurements({ experiment, sent, measured }: RunResult): void {
+  private addMeasurements(result: RunResult): void {
+    const { experiment, sent, measured } = result;
+    if (this.demands.row?.measures && isAsExpected(result)) this.recorded.add(numbersOf(result));
     this.experiment ??= experiment;
     if (sent !== undefined) this.sent.add(sent);
     if (measured !== undefined) this.measured.add(measured);
   }
 
-  private measuredFields(): Pick<SweepSummary, 'experiment' | 'sent' | 'measured'> {
+  private measuredFields(): Pick<SweepSummary, 'experiment' | 'sent' | 'measured' | 'numbers'> {
     const sent = this.sent.size === 0 ? undefined : this.sent.median();
-    return { experiment: this.experiment, sent, measured: this.measured.summary() };
+    const numbers = this.demands.row?.measures && this.recorded.spreads();
+    return { experiment: this.experiment, sent, measured: this.measured.summary(), numbers };
   }
 
   private addWarning({ warnings: [text] = [], seed }: RunResult): void {

@@ -1,27 +1,61 @@
 /** Draws one quantity of a comparison against its first variable, with a line per other value. */
-import { durationMs } from '../../harness/experiment/settings.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { Spread } from '../../harness/measure/quantities.ts';
 import { scaleOf } from '../figure/scale.ts';
 import { dot, pointsOf, type Place } from '../figure/series.ts';
-import { CHAR_WIDTH, COLOURS, GREY, line, Sheet, type Axis } from '../figure/sheet.ts';
-import { rowName, type Comparison, type Row } from './comparison.ts';
+import { COLOURS, GREY, line, Sheet } from '../figure/sheet.ts';
+import { escaped } from '../export/xml.ts';
+import { sweepLine } from '../repro.ts';
+import { spreadText } from '../text/measurements.ts';
+import type { Comparison } from './comparison.ts';
+import { rowName, type Row } from './row.ts';
+import { LOGARITHMIC_FROM, variableAxis } from './variable-axis.ts';
 
 /** Lines are shifted by this many px against each other, so that equal values stay visible. */
 const SHIFT_PX = 5;
 
-/** A range that spans this factor gets a logarithmic scale. */
-const LOGARITHMIC_FROM = 100;
+type Column = Comparison['columns'][number];
 
-/** Renders the chart of one column as SVG for a page. */
-export function comparisonSvg(
-  { rows, variables }: Comparison,
-  { key, heading }: Comparison['columns'][number],
-  width: number,
-): string {
+/** Returns the ID of the element of a page that has a row's command. */
+export function commandId({ comparison, number, header }: Row): string {
+  return `row-${comparison}-${header.seeds.replaceAll(/\W/g, '-')}-${number}`;
+}
+
+/** Renders a chart as a file, which says what it shows and needs neither a page nor a browser. */
+export function comparisonFile(comparison: Comparison, column: Column): string {
+  const sheet = new Sheet(640);
+  sheet.paragraph(comparison.title, 'title');
+  drawChart(sheet, comparison, column, (_, mark) => mark);
+  sheet.paragraph(
+    `Median and range of seeds ${comparison.rows[0]!.header.seeds}, simulated by Faultlab`,
+    'axis',
+  );
+  // Programs for slides do not know the variables of CSS.
+  return sheet.toSvg(column.heading, false).replaceAll(/var\(--[\w-]+,(#\w+)\)/g, '$1');
+}
+
+/** Renders the chart of one column for a page. Each point links to its row's command. */
+export function comparisonSvg(comparison: Comparison, column: Column, width: number): string {
   const sheet = new Sheet(width);
+  drawChart(sheet, comparison, column, (row, mark) => {
+    const value = spreadText(row.spreads.get(column.key)!);
+    const tip = `${rowName(row)}: ${value}\n${sweepLine(row.header)}`;
+    return `<a href="#${commandId(row)}" tabindex="-1"><title>${escaped(tip)}</title>${mark}</a>`;
+  });
+  return sheet.toSvg(`${column.heading} by ${comparison.variables.join(' and ')}`, false);
+}
+
+/** Returns the element of a row's point, given its shapes. */
+type WrapMark = (row: Row, mark: string) => string;
+
+function drawChart(
+  sheet: Sheet,
+  { rows, variables }: Comparison,
+  { key, heading }: Column,
+  wrapMark: WrapMark,
+): void {
   const values = [...new Set(rows.map(firstValue))];
-  const { isNumeric, ...xs } = axisOf(variables[0]!, values, sheet.plotWidth);
+  const xs = variableAxis(variables[0]!, values, sheet.plotWidth);
   const spreads = rows.flatMap((row) => row.spreads.get(key) ?? []);
   const ys = {
     ...scaleOf(
@@ -42,18 +76,18 @@ export function comparisonSvg(
           const { x, y } = placeOf(values.indexOf(firstValue(row)), value);
           return { x: x + shift, y };
         };
-        sheet.series(COLOURS[i]!, drawLine(own, key, at, isNumeric));
+        sheet.series(COLOURS[i]!, drawLine(own, key, at, xs.isNumeric, wrapMark));
       }
     });
     if (lines.length > 1)
       sheet.legend(shown.map(([label], i) => ({ label, colour: COLOURS[i]!, sample: line })));
   }
+  for (const text of xs.key) sheet.paragraph(text, 'axis');
   if (spreads.some(({ isAtLeast }) => isAtLeast))
     sheet.legend([{ label: 'lower bound', colour: GREY, sample: triangle }]);
   const failing = rows.filter(({ summary }) => summary.failures > 0).map(rowName);
   if (failing.length > 0)
     sheet.paragraph(`Failed runs are not drawn: ${failing.join(', ')}`, 'axis');
-  return sheet.toSvg(`${heading} by ${variables.join(' and ')}`, false);
 }
 
 function firstValue({ values }: Row): string {
@@ -66,6 +100,7 @@ function drawLine(
   key: string,
   at: (row: Row, value: number) => Place,
   isJoined: boolean,
+  wrapMark: WrapMark,
 ): string {
   const points = rows.flatMap((row): [Row, Spread][] =>
     row.spreads.has(key) ? [[row, row.spreads.get(key)!]] : [],
@@ -73,7 +108,7 @@ function drawLine(
   const marks = points.map(([row, { min, median, max, isAtLeast }]) => {
     const [low, middle, high] = [at(row, min), at(row, median), at(row, max)];
     const bar = `<path stroke-width="1" d="M${low.x - 3} ${low.y}h6h-3V${high.y}h-3h6"/>`;
-    return bar + (isAtLeast ? triangle(middle) : dot(middle, 3.5));
+    return wrapMark(row, bar + (isAtLeast ? triangle(middle) : dot(middle, 4.5)));
   });
   const medians = points.map(([row, { median }]) => at(row, median)).toSorted((a, b) => a.x - b.x);
   return (isJoined ? `<polyline points="${pointsOf(medians)}"/>` : '') + marks.join('');
@@ -81,37 +116,4 @@ function drawLine(
 
 function triangle({ x, y }: Place): string {
   return `<path class="dot" d="M${x} ${y - 7}l6 11h-12z"/>`;
-}
-
-/** Returns an axis for the indexes of `values`. Numbers are placed to scale, and names evenly. */
-function axisOf(
-  title: string,
-  values: readonly string[],
-  width: number,
-): Axis & { readonly isNumeric: boolean } {
-  const numbers = values.map(numberOf);
-  const isNumeric = numbers.every(Number.isFinite) && new Set(numbers).size === values.length;
-  const least = Math.min(...numbers);
-  const isLogarithmic = isNumeric && least > 0 && Math.max(...numbers) >= LOGARITHMIC_FROM * least;
-  const places = isLogarithmic ? numbers.map(Math.log10) : isNumeric ? numbers : [...values.keys()];
-  const [low, high] = [Math.min(...places), Math.max(...places)];
-  const room = Math.max(isNumeric ? 12 : 6, Math.floor(width / values.length / CHAR_WIDTH) - 1);
-  const labels = values.map((value) => (value.length > room ? `…${value.slice(1 - room)}` : value));
-  const labelShare = (CHAR_WIDTH * Math.max(...labels.map(({ length }) => length))) / width;
-  const margin = isNumeric ? Math.max(0.03, labelShare / 3) : 0.5 / values.length;
-  const shareOf = (i: number): number =>
-    high === low ? 0.5 : margin + ((1 - 2 * margin) * (places[i]! - low)) / (high - low);
-  const ticks: number[] = [];
-  for (const i of values.keys()) {
-    if (ticks.every((other) => Math.abs(shareOf(i) - shareOf(other)) > labelShare)) ticks.push(i);
-  }
-  return { title, ticks, isLogarithmic, isNumeric, shareOf, label: (i) => labels[i]! };
-}
-
-/** Reads a number, a percentage, a duration or the middle of a range. NaN for anything else. */
-function numberOf(value: string): number {
-  const ends = value
-    .split('..')
-    .map((end) => durationMs(end) ?? Number(end.replace(/%$/, '') || NaN));
-  return (ends[0]! + ends.at(-1)!) / 2;
 }

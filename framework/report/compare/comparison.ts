@@ -1,5 +1,4 @@
 /** Collects the sweeps of `sweep --vary` into the table that the terminal and the page show. */
-import type { ComparisonRow } from '../../harness/files/sweep-file.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import { isOfKind, kindsDiffer, type Spread } from '../../harness/measure/quantities.ts';
 import type { EndedSweep, SweepSummary } from '../../harness/sweep/summary.ts';
@@ -7,12 +6,14 @@ import { failureLine } from '../failed-check.ts';
 import { storedReproLines } from '../repro.ts';
 import { CLIENT_BOUND, rounded } from '../text/measurements.ts';
 import { counted } from '../text/run.ts';
-import { assumptionTexts, progressOfSweep, settingsText, sweepCaveats } from '../text/survival.ts';
-
-export interface Row extends ComparisonRow, Pick<EndedSweep, 'summary' | 'header'> {
-  /** The measurements of the runs that passed, by their keys. */
-  readonly spreads: ReadonlyMap<string, Spread>;
-}
+import {
+  assumptionTexts,
+  idleFaultTexts,
+  progressOfSweep,
+  sweepCaveats,
+} from '../text/survival.ts';
+import { rowName, rowsName, type Row } from './row.ts';
+import { settingLines } from './settings.ts';
 
 export interface Comparison {
   readonly title: string;
@@ -29,12 +30,15 @@ export interface Comparison {
 /** Returns the comparisons to which any of the sweeps belong. */
 export function comparisonsOf(sweeps: readonly EndedSweep[]): Comparison[] {
   const all = sweeps.flatMap(({ header, summary }): Row[] => {
-    const spreads = new Map(summary.measured?.spreads.map((one) => [one.key, one]));
+    const chosen = header.row?.measures?.flatMap(
+      (key) => numberOf(key, { header, summary }, sweeps) ?? [],
+    );
+    const spreads = new Map((chosen ?? summary.measured?.spreads)?.map((one) => [one.key, one]));
     return header.row === undefined ? [] : [{ ...header.row, header, summary, spreads }];
   });
   const groups = groupBy(all, ({ comparison, header }) => `${comparison} ${header.seeds}`);
   return [...groups.values()].map((group) => {
-    const { title, values, of } = group[0]!;
+    const { title, values, of, measures } = group[0]!;
     const rows = group
       .filter(({ summary }) => !summary.isInterrupted || summary.failures > 0)
       .toSorted((a, b) => a.number - b.number);
@@ -42,7 +46,7 @@ export function comparisonsOf(sweeps: readonly EndedSweep[]): Comparison[] {
     const fullest = rows.toSorted((a, b) => b.spreads.size - a.spreads.size);
     const hasKinds = rows.some(({ spreads }) => kindsDiffer([...spreads.values()]));
     const columns = [...new Map(fullest.flatMap(({ spreads }) => [...spreads])).values()]
-      .filter((one) => hasKinds || !isOfKind(one))
+      .filter((one) => measures !== undefined || hasKinds || !isOfKind(one))
       .map(({ key, label, unit }) => ({ key, heading: unit === '' ? label : `${label}, ${unit}` }));
     return {
       title,
@@ -54,9 +58,21 @@ export function comparisonsOf(sweeps: readonly EndedSweep[]): Comparison[] {
   });
 }
 
-/** Names a row, as in `servers=3 loss=10%`. */
-export function rowName({ values }: Pick<ComparisonRow, 'values'>): string {
-  return values.map(([name, value]) => `${name}=${value}`).join(' ');
+/** Returns one of a row's numbers. A counter that only other rows of its code have is 0. */
+function numberOf(
+  key: string,
+  { header, summary }: Pick<EndedSweep, 'header' | 'summary'>,
+  all: readonly EndedSweep[],
+): Spread | undefined {
+  const find = ({ numbers }: SweepSummary): Spread | undefined =>
+    numbers?.find((one) => one.key === key);
+  const own = find(summary);
+  if (own !== undefined || summary.failures === summary.seeds) return own;
+  const counter = all
+    .filter(({ header: { target, code } }) => target === header.target && code === header.code)
+    .map((other) => find(other.summary))
+    .find((one) => one?.isCounter === true);
+  return counter && { ...counter, median: 0, min: 0, max: 0 };
 }
 
 /** Returns a sweep's summary, whose scenario also names the row if the sweep is one. */
@@ -77,31 +93,16 @@ function limitsOf(summary: SweepSummary): string[] {
   return [...sweepCaveats(summary), ...progress.map((text) => `progress was ${text}`)];
 }
 
-/** Returns the parameters that an experiment prints, as far as all rows agree on them. */
-function sharedSettings(rows: readonly Row[]): string[] {
-  const all = rows
-    .map(({ summary }) => summary.survival?.settings)
-    .filter((one) => one !== undefined);
-  const shared = Object.entries(all[0] ?? {})
-    .filter(([name, value]) => all.every((other) => other[name] === value))
-    .filter(([name]) => !rows[0]!.values.some(([varied]) => varied === name));
-  return shared.length === 0 ? [] : [settingsText({ settings: Object.fromEntries(shared) })];
-}
-
-/** Says what all rows have in common, and what the numbers are. */
-export function captionOf({ rows, columns }: Comparison): string {
-  if (rows.length === 0) return '';
-  const rates = requestedRates(rows);
-  const seeds = `seeds ${rows[0]!.header.seeds}`;
+/** Returns the lines that say what the numbers are, and which settings the rows have. */
+export function captionOf({ rows, columns }: Comparison): string[] {
+  if (rows.length === 0) return [];
   const hasFailures = rows.some(({ summary }) => summary.failures > 0);
+  const cells = `each cell is the median (min..max) of ${hasFailures ? 'the passes among ' : ''}`;
+  const faults = rows.every(({ summary }) => summary.isFaultless) ? '; no faults' : '';
   return [
-    columns.length === 0
-      ? seeds
-      : `median (range) of ${hasFailures ? 'the passes among ' : ''}${seeds}`,
-    ...(rows.every(({ summary }) => summary.isFaultless) ? ['no faults'] : []),
-    ...(rates.size === 0 ? [] : [`${[...rates].join(' or ')} operations/s requested`]),
-    ...sharedSettings(rows),
-  ].join('; ');
+    `${columns.length === 0 ? '' : cells}seeds ${rows[0]!.header.seeds}${faults}`,
+    ...settingLines(rows),
+  ];
 }
 
 function requestedRates(rows: readonly Row[]): Set<number> {
@@ -118,8 +119,15 @@ export function notesOf({ rows, missing, variables }: Comparison): string[] {
     );
     return `${where}: ${text}`;
   });
-  if (rows.some(({ spreads }) => [...spreads.values()].some(({ isAtLeast }) => isAtLeast)))
-    notes.push('≥ marks a lower bound, because operations were unfinished at the end or given up');
+  const bounds = rows
+    .flatMap(({ spreads }) => [...spreads.values()])
+    .filter(({ isAtLeast }) => isAtLeast);
+  const reasons = bounds.map(({ key }) =>
+    key === 'durationMs'
+      ? 'the job finished only after its faults were ended'
+      : 'some operations were still waiting at the end, or were given up',
+  );
+  for (const reason of new Set(reasons)) notes.push(`≥ marks a lower bound, because ${reason}`);
   if (requestedRates(rows).size > 1 && !variables.includes('rate'))
     notes.push('the rows request different rates; to give all the same load, add --rate');
   if (missing > 0)
@@ -127,23 +135,14 @@ export function notesOf({ rows, missing, variables }: Comparison): string[] {
   return notes;
 }
 
-/** Names some rows briefly: by one value if exactly these rows have it. */
-function rowsName(some: readonly Row[], all: readonly Row[]): string {
-  if (some.length === all.length) return 'every row';
-  const shared = some[0]!.values.find(([, value], i) =>
-    all.every((row) => some.includes(row) === (row.values[i]![1] === value)),
-  );
-  return shared === undefined ? some.map(rowName).join(', ') : rowName({ values: [shared] });
-}
-
 function caveatsOf({ summary }: Row): string[] {
-  const { measured, idleFaults = [], unchecked = [], warning, drift } = summary;
+  const { measured, unchecked = [], warning, drift } = summary;
   return [
     ...(measured?.isClientBound === true ? [CLIENT_BOUND] : []),
     ...limitsOf(summary).map((text) => `${text} (*)`),
     ...assumptionTexts({ brokenAssumptions: summary.survival?.brokenAssumptions }),
     ...(summary.failures === 0 ? summary.tooLow : []),
-    ...idleFaults.map((fault) => `${fault} had no effect in any seed`),
+    ...idleFaultTexts(summary),
     ...unchecked.map((check) => `not checked: ${check}`),
     ...(warning === undefined ? [] : [`warning: ${warning.text}`]),
     ...(drift === undefined ? [] : [drift]),

@@ -1,12 +1,14 @@
 import { chartByWidth } from '../figure/page.ts';
 import { html, type Markup } from '../page/document.ts';
 import { spreadText } from '../text/measurements.ts';
-import { comparisonSvg } from './chart.ts';
+import { commandId, comparisonFile, comparisonSvg } from './chart.ts';
 import { captionOf, failuresOf, notesOf, verdictCell, type Comparison } from './comparison.ts';
+import { sweepLine } from '../repro.ts';
+import { rowName } from './row.ts';
 
 /** Renders a comparison for a page: its table, its failures, and one chart per quantity. */
 export function comparisonSection(comparison: Comparison): Markup {
-  const { title, variables, columns } = comparison;
+  const { title, variables, rows, columns } = comparison;
   const failures = failuresOf(comparison).map(
     ({ text, command }) =>
       html`<div class="card bad-edge">
@@ -14,18 +16,31 @@ export function comparisonSection(comparison: Comparison): Markup {
         <pre>${command}</pre>
       </div>`,
   );
-  const charts = columns.map((column) =>
-    chartByWidth((width) => comparisonSvg(comparison, column, width)),
+  const charts = columns.map((column) => {
+    const file = `data:image/svg+xml,${encodeURIComponent(comparisonFile(comparison, column))}`;
+    return html`<div>
+      ${chartByWidth((width) => comparisonSvg(comparison, column, width))}
+      <a download="${column.key}.svg" href="${file}">Download as SVG</a>
+    </div>`;
+  });
+  const commands = rows.map(
+    (row) =>
+      html`<div class="card row-command" id="${commandId(row)}">
+        <p>${rowName(row)} <a href="#closed">Close</a></p>
+        <pre>${sweepLine(row.header)}</pre>
+      </div>`,
   );
   const key = html`<p class="dim">
-    Each point is the median over the seeds, and its bar is their range. Times are virtual.
+    Each point is the median over the seeds, and its bar is their range. Times are virtual. Click a
+    point or a row for its command.
   </p>`;
   return html`<section class="comparison">
     <h1>${title} <span class="dim">by ${variables.join(' and ')}</span></h1>
-    <p class="dim">${captionOf(comparison)}</p>
-    ${table(comparison)} ${notesOf(comparison).map((note) => html`<p class="odd">${note}</p>`)}
-    ${failures} ${charts.length > 0 ? key : undefined}
+    ${captionOf(comparison).map((line) => html`<p class="dim">${line}</p>`)} ${table(comparison)}
+    ${notesOf(comparison).map((note) => html`<p class="odd">${note}</p>`)} ${failures}
+    ${charts.length > 0 ? key : undefined}
     <div class="plots">${charts}</div>
+    ${commands}
   </section>`;
 }
 
@@ -36,7 +51,7 @@ function table({ variables, rows, columns }: Comparison): Markup {
     const kind = failures > 0 ? 'bad' : verdict === 'pass' ? 'good' : 'odd';
     const spreads = columns.map(({ key }) => row.spreads.get(key));
     return html`<tr>
-      ${row.values.map(([, value]) => html`<td>${value}</td>`)}
+      ${row.values.map(([, value]) => html`<td><a href="#${commandId(row)}">${value}</a></td>`)}
       <td class="${kind}">${verdictCell(row)}</td>
       ${spreads.map((one) => html`<td>${one === undefined ? '-' : spreadText(one)}</td>`)}
     </tr>`;

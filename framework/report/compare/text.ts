@@ -17,7 +17,7 @@ export function comparisonText(comparison: Comparison, width: number): string {
   const blocks = [
     [
       `${word}  ${clean(title)}`,
-      ...(rows.length === 0 ? [] : wrap(captionOf(comparison), '  ', width)),
+      ...captionOf(comparison).flatMap((line) => wrap(line, '  ', width)),
     ],
     ...(rows.length === 0 ? [] : tablesOf(comparison, width)),
     notesOf(comparison).flatMap((note) => wrap(note, '  ', width).map(pc.yellow)),

@@ -49,10 +49,10 @@ export interface LegendEntry {
   readonly sample: (at: Place) => string;
 }
 
-/** An axis with its title. `label` names a tick, which by default shows its number. */
+/** An axis with its title. `label` gives the lines of a tick, which by default is a number. */
 export interface Axis extends Scale {
   readonly title: string;
-  readonly label?: (tick: number) => string;
+  readonly label?: (tick: number) => readonly string[];
 }
 
 /** The elements of a chart, which are added from top to bottom. */
@@ -109,12 +109,16 @@ export class Sheet {
       this.elements.push(`<path class="grid" d="M${left} ${atY(y)}H${right}"/>`);
       this.text(left - 7, rounded(atY(y) + 4), tickText(y, ys), ' text-anchor="end"');
     }
+    this.bottom = bottom + 21;
     for (const x of xs.ticks) {
       this.elements.push(`<path class="grid" d="M${atX(x)} ${bottom}v5"/>`);
-      this.text(atX(x), bottom + 21, xs.label?.(x) ?? tickText(x, xs), ' text-anchor="middle"');
+      for (const [i, text] of (xs.label?.(x) ?? [tickText(x, xs)]).entries()) {
+        const y = bottom + 21 + 15 * i;
+        this.text(atX(x), y, text, ' text-anchor="middle"');
+        this.bottom = Math.max(this.bottom, y);
+      }
     }
     const drawn = draw((x, y) => ({ x: atX(x), y: atY(y) }));
-    this.bottom = bottom + 21;
     this.paragraph(titleOf(xs), 'axis', true);
     this.bottom += 6;
     return drawn;

@@ -50,6 +50,9 @@ figcaption b { color: var(--text); font-weight: 600; }
 .comparison p.odd { font-weight: 400; }
 .plots { display: grid; gap: 1rem; grid-template-columns: 1fr 1fr; margin-top: 1rem; }
 @media (width <= 60rem) { .plots { grid-template-columns: 1fr; } }
+.row-command { position: fixed; inset: auto 1rem 0; box-shadow: 0 0 1rem #0006; }
+.row-command:not(:target) { display: none; }
+.row-command a { float: right; }
 svg line { stroke: var(--line); }
 .row-culprit { color: var(--bad); font-weight: 600; }
 `;

@@ -6,6 +6,7 @@ import {
   type MeasuredSweep,
   type Spread,
 } from '../../harness/measure/quantities.ts';
+import { counted } from './words.ts';
 
 /** A gap between two answers is an interruption if it is this many times the median call. */
 const INTERRUPTION = 3;
@@ -13,28 +14,26 @@ const INTERRUPTION = 3;
 export const CLIENT_BOUND =
   'the clients fell behind, because each makes one call at a time; see --clients';
 
-/** Describes the throughput, the times and the longest outage of a run, separated by commas. */
+/** Describes the throughput and the times of a run, separated by commas. */
 export function measuredText(measured: Measurements): string {
-  const { unit, fromMs, untilMs, startUpMs, throughput, callTime, unsuccessful } = measured;
+  const { unit, untilMs, startUpMs, throughput, callTime, liftedMs } = measured;
   if (startUpMs === undefined)
     return `nothing was served: no ${unit} completed in the first ${duration(untilMs)}`;
   if (unit === 'task') {
     return (
       `the job took ${duration(untilMs)}, ${rounded(throughput)} tasks/s, ` +
-      `task p50 ${duration(callTime.p50)}`
+      `task p50 ${duration(callTime.p50)}` +
+      (liftedMs === undefined
+        ? ''
+        : `;\nit finished only after the faults were ended at ${duration(liftedMs)}`)
     );
   }
   if (callTime.count + (measured.latency?.count ?? 0) === 0)
     return `the first answer took ${duration(startUpMs)}, and no later call was measured`;
   const requested = shortfallText(throughput, measured.requestedRate);
   return (
-    [
-      `${rounded(throughput)} operations/s${requested}`,
-      ...(unsuccessful > 0 ? [`${unsuccessful} failed or given up`] : []),
-      ...timeTexts(measured),
-      `longest outage ${duration(measured.outageMs)}`,
-      `measured from the first answer at ${duration(fromMs)}`,
-    ].join(', ') + (measured.isClientBound ? `;\n${CLIENT_BOUND}` : '')
+    [`${rounded(throughput)} operations/s${requested}`, ...timeTexts(measured)].join(', ') +
+    (measured.isClientBound ? `;\n${CLIENT_BOUND}` : '')
   );
 }
 
@@ -52,20 +51,23 @@ function shortfallText(throughput: number, requestedRate: number = 0): string {
   return isShort ? ` of ${rounded(requestedRate)} requested` : '';
 }
 
-/** Says for each window of a named fault how soon the service answered again. */
-export function recoveryTexts({ recoveries, callTime, untilMs }: Measurements): string[] {
+/** Says how long each named fault has interrupted the service, and how many operations failed. */
+export function outageText(measured: Measurements, hasFaults: boolean): string {
+  const { unit, recoveries, callTime, startUpMs, outageMs: longestMs, unsuccessful } = measured;
+  if (unit === 'task' || startUpMs === undefined) return '';
+  const usualMs = INTERRUPTION * callTime.p50;
   const outcome = ({ outageMs, answeredAfterMs }: Recovery): string => {
-    if (outageMs <= INTERRUPTION * callTime.p50)
-      return `kept answering, with waits of up to ${duration(outageMs)} for the next answer`;
-    const outage = duration(outageMs);
-    if (answeredAfterMs === undefined)
-      return `no answer in the last ${outage} of the ${duration(untilMs)}`;
-    const beforeMs = answeredAfterMs - outageMs;
-    return beforeMs > outageMs / 2
-      ? `its longest outage was ${outage}, from ${duration(beforeMs)} after its start`
-      : `answered again after ${duration(answeredAfterMs)} (outage ${outage})`;
+    if (outageMs <= usualMs) return 'kept answering';
+    const when = answeredAfterMs === undefined ? 'in the last' : 'for';
+    return `no answer ${when} ${duration(outageMs)}`;
   };
-  return recoveries.map((one) => `${one.fault}: ${outcome(one)}`);
+  const isUnnamed =
+    hasFaults && longestMs > Math.max(usualMs, ...recoveries.map(({ outageMs }) => outageMs));
+  return [
+    ...recoveries.map((one) => `${one.fault}: ${outcome(one)}`),
+    ...(isUnnamed ? [`the longest time without an answer was ${duration(longestMs)}`] : []),
+    ...(unsuccessful > 0 ? [`${counted(unsuccessful, 'operation')} failed or got no answer`] : []),
+  ].join('; ');
 }
 
 /** Describes the medians and ranges of a sweep, separated by commas. */

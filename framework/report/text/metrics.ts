@@ -10,6 +10,9 @@ import {
   type PercentileName,
   type Percentiles,
 } from '../../harness/measure/measurements.ts';
+import type { Overview } from '../../harness/run/overview.ts';
+import { byName } from '../../harness/lists.ts';
+import { rounded } from './measurements.ts';
 
 /** A table whose first column holds names and whose other columns hold numbers. */
 interface Table {
@@ -39,13 +42,14 @@ const SPARKLINE_BUCKETS = 44;
 export function metricsLines(
   data: MetricsData,
   { simMs }: RunResult,
-  measured?: Measurements,
+  { measured, byClient = {} }: Pick<Overview, 'measured' | 'byClient'> = {},
 ): string[] {
   const tables = new MetricsTables(data);
   const all: readonly Table[] = [
     measured === undefined
       ? operationTable(tables, 'operation', 'operation, ms')
       : measuredTable(measured),
+    clientTable(byClient),
     operationTable(tables, 'operation under faults', 'under faults, ms'),
     rpcTable(tables),
     typeTable(tables),
@@ -75,6 +79,20 @@ function measuredTable({ unit, callTime, callTimeByOperation, latency }: Measure
       label,
       String(count),
       ...names.map((name) => (atLeast.includes(name) ? '≥' : '') + shortMs(ms[name])),
+    ]),
+  };
+}
+
+/** Returns one row per client, with its call times and its longest wait for an answer. */
+function clientTable(byClient: NonNullable<Overview['byClient']>): Table {
+  const clients = Object.entries(byClient).toSorted(([a], [b]) => byName(a, b));
+  return {
+    headings: ['client, ms', 'calls', 'failed', 'per s', 'p50', 'p99', 'outage'],
+    rows: clients.map(([id, { callTime, unsuccessful, throughput, outageMs }]) => [
+      id,
+      ...[callTime.count, unsuccessful, rounded(throughput)].map(String),
+      ...[callTime.p50, callTime.p99].map((ms) => (callTime.count === 0 ? '-' : shortMs(ms))),
+      shortMs(outageMs),
     ]),
   };
 }

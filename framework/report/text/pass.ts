@@ -3,11 +3,11 @@ import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Overview } from '../../harness/run/overview.ts';
 import type { DescribedFault } from '../../../sim/faults/faults.ts';
-import type { FaultAction } from '../../../sim/index.ts';
+import { diskProfileByName, profileByName, type FaultAction } from '../../../sim/index.ts';
 import { quoted } from '../shell-word.ts';
 import { activityText, AFTER_COMMA, counted, detailLines, runLine, seconds, wrap } from './run.ts';
 import { isCrash } from '../../harness/define/assumptions.ts';
-import { duration, measuredText, recoveryTexts, rounded } from './measurements.ts';
+import { duration, measuredText, outageText, rounded } from './measurements.ts';
 import { progressText, settingsText } from './survival.ts';
 
 /** A result with the overview that a traced run has if it passes. */
@@ -19,10 +19,12 @@ interface Outcome {
 /** With more faults than this, the report counts them by kind. */
 const MAX_LISTED_FAULTS = 4;
 
-/** With more checks than this, the report names the first ones. `--metrics` lists all. */
-const MAX_NAMED_CHECKS = 3;
-
 const INDENT = ' '.repeat(11);
+
+/** The report names as many checks as fit into this many characters. `--metrics` lists all. */
+const CHECKS_WIDTH = 100 - INDENT.length;
+
+const BETWEEN_ITEMS = /(?<=[,;]) /;
 
 /** The first character stands for no operation at all. */
 const BARS = '·▁▂▃▄▅▆▇█';
@@ -37,28 +39,42 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
       ? []
       : [`  ${label}`.padEnd(INDENT.length) + first.slice(INDENT.length), ...rest];
   };
-  const { hasTolerance = false, faults, healedMs } = overview;
+  const { hasTolerance = false, faults, healedMs, measured } = overview;
+  const hasFaults = faults.length > 0 || result.activity['crashes']! + result.activity['lost']! > 0;
   const hasOwnFaults = hasTolerance && faults.length > 0 && healedMs !== undefined;
   const rows = [
     ...row('ran', ranText(result, overview), / /),
-    ...row('settings', settingsText(result), AFTER_COMMA),
-    ...row('faults', faultsText(result, overview), AFTER_COMMA),
-    ...row('network', networkText(result, overview), AFTER_COMMA),
+    ...row(
+      'settings',
+      [settingsText(result), ...profileTexts(overview)].filter(Boolean).join(', '),
+      AFTER_COMMA,
+    ),
+    ...row('faults', faultsText(result, overview), BETWEEN_ITEMS),
     ...row('checked', checkedText(result, overview), / /),
     ...row('progress', progressText(result, hasOwnFaults), / /),
     ...row('service', serviceText(overview), AFTER_COMMA),
+    ...row('outage', measured ? outageText(measured, hasFaults) : '', BETWEEN_ITEMS),
     ...row('counted', countedText(result, overview), AFTER_COMMA),
   ];
   return [runLine(result, width, rows), ...view].join('\n');
 }
 
-/** Lists the counters and checks that {@link passText} leaves to `--metrics`. */
+/** Lists the profiles, counters and checks that {@link passText} leaves to `--metrics`. */
 export function passDetails({ result, overview }: Outcome, width: number = 80): string[] {
   if (overview === undefined) return [];
   const checks = [...overview.checks, ...overview.invariants];
+  const { profile, disk, clocks, hardware, measured, unit } = overview;
+  const each = measured?.messagesPerOperation;
   return [
+    'profiles',
+    `  network ${profile}, disk ${disk}, clocks ${clocks}, hardware ${hardware}`,
+    '',
     'counters',
     ...detailLines(result, width),
+    ...(each === undefined ? [] : [`  ${rounded(each)} messages per ${unit}`]),
+    ...(measured?.startUpMs === undefined
+      ? []
+      : [`  measured from ${moment(measured.fromMs)} to ${moment(measured.untilMs)}`]),
     '',
     ...(checks.length === 0
       ? []
@@ -67,23 +83,24 @@ export function passDetails({ result, overview }: Outcome, width: number = 80): 
 }
 
 function ranText(
-  { simMs, wallMs }: RunResult,
-  { servers, clients, healedMs, unit }: Overview,
+  { simMs, wallMs, activity: { lost = 0 } }: RunResult,
+  { servers, clients, healedMs = simMs, unit, sent }: Overview,
 ): string {
   const nodes = [
     ...(servers === 0 ? [] : [counted(servers, unit === 'task' ? 'worker' : 'server')]),
     ...(clients === 0 ? [] : [counted(clients, 'client')]),
   ];
-  const time =
-    healedMs === undefined
-      ? duration(simMs)
-      : `${duration(healedMs)}, and ${duration(simMs - healedMs)} after healing`;
-  return `${nodes.join(' and ')} for ${time}; simulated in ${seconds(wallMs)}`.trimStart();
+  // The final checks take a moment after any phase of faults, which is not worth a mention.
+  const time = duration(simMs > 1.1 * healedMs ? simMs : healedMs);
+  const messages =
+    lost === 0 ? counted(sent, 'message') : `${lost} of ${counted(sent, 'message')} lost`;
+  const what = `${nodes.join(' and ')} for ${time}`.trimStart();
+  return `${what}; ${messages}; simulated in ${seconds(wallMs)}`;
 }
 
 function faultsText(
   { activity, simMs, programsHash }: RunResult,
-  { faults, messageFaults, healedMs = simMs }: Overview,
+  { faults, messageFaults, disk, healedMs = simMs }: Overview,
 ): string {
   const kinds = [...groupBy(faults, ({ kind }) => kind)].toSorted(
     ([, a], [, b]) => b.length - a.length,
@@ -100,7 +117,8 @@ function faultsText(
   const exits = programsHash === undefined ? '' : ` or exit${crashes === 1 ? '' : 's'}`;
   if (crashes > 0 && !faults.some(isCrash)) texts.push(countedFaults(crashes, 'crash') + exits);
   if (messageFaults > 0) texts.push(counted(messageFaults, 'message fault'));
-  return texts.join(', ') || 'none';
+  const isLossy = crashes > 0 && diskProfileByName(disk).unsynced !== 'durable';
+  return (texts.join(', ') || 'none') + (isLossy ? '; a crash can lose unsynced writes' : '');
 }
 
 /** The kinds of fault whose names are nouns with a regular plural. */
@@ -123,39 +141,39 @@ function windowText({ fromUs, untilUs = Infinity }: DescribedFault, healedMs: nu
   const [from, until] = [moment(fromUs / 1000), moment(untilUs / 1000)];
   if (fromUs === 0 && untilUs / 1000 >= healedMs) return '';
   if (from === until) return ` at ${from}`;
-  return ` from ${from} to ${untilUs === Infinity ? 'the end' : until}`;
+  return ` from ${from} ${untilUs === Infinity ? 'on' : `to ${until}`}`;
 }
 
-function networkText({ activity }: RunResult, overview: Overview): string {
-  const { profile, sent, disk, clocks, hardware } = overview;
-  const others = Object.entries({ disk, clocks, hardware })
-    .filter(([, name]) => name !== 'perfect' && name !== 'ideal')
-    .map(([what, name]) => `${what} ${name}`);
-  const each = overview.measured?.messagesPerOperation;
-  const cost = each === undefined ? '' : `, ${rounded(each)} sent per ${overview.unit}`;
-  const lost = `${profile}, ${activity['lost'] ?? 0} of ${counted(sent, 'message')} lost${cost}`;
-  return others.length === 0 ? lost : `${lost}; ${others.join(', ')}`;
+/** Names the profiles that are not ideal. The disk matters beside a crash, and is named there. */
+function profileTexts(overview: Overview): string[] {
+  const { profile, clocks, hardware, hasRegions = false } = overview;
+  const { requestLossPpm, latencyUs, regionUs } = profileByName(profile);
+  const isIdeal = requestLossPpm === 0 && latencyUs[1] <= 1000;
+  const where = regionUs === undefined || hasRegions ? '' : ' with all nodes in one region';
+  return [
+    ...(isIdeal ? [] : [`network ${profile}${where}`]),
+    ...(clocks === 'perfect' ? [] : [`clocks ${clocks}`]),
+    ...(hardware === 'ideal' ? [] : [`hardware ${hardware}`]),
+  ];
 }
 
 function checkedText(
   { operations }: RunResult,
-  { checks, invariants, unit, service }: Overview,
+  { checks, invariants, unit, service, faults }: Overview,
 ): string {
-  const fits = checks.length + invariants.length <= MAX_NAMED_CHECKS;
-  const named = fits ? checks : checks.slice(0, MAX_NAMED_CHECKS - 1);
-  const rest = [
-    ...(fits || invariants.length === 0 ? [] : [counted(invariants.length, 'invariant')]),
-    ...(checks.length === named.length
-      ? []
-      : [counted(checks.length - named.length, 'other check')]),
-  ];
-  const texts = [...named, ...(fits ? invariants : [`${rest.join(' and ')} held`])];
+  const all = [...checks, ...invariants];
+  if (all.length === 0) return 'no error was thrown, and the run ended';
   // A few operations always read the final state, but a large backlog says less about the faults.
   const { afterwards = 0 } = service ?? {};
-  const late = 10 * afterwards > operations ? `, ${afterwards} of them after healing` : '';
+  const late =
+    faults.length > 0 && 10 * afterwards > operations ? ` (${afterwards} after the faults)` : '';
   const prefix =
     operations === 0 || unit === 'task' ? '' : `${counted(operations, 'operation')}${late}: `;
-  return texts.length === 0 ? 'no error was thrown, and the run ended' : prefix + texts.join('; ');
+  const texts = all.map((_, last) => {
+    const rest = last + 1 < all.length ? [counted(all.length - last - 1, 'more check')] : [];
+    return prefix + [...all.slice(0, last + 1), ...rest].join('; ');
+  });
+  return texts.findLast(({ length }) => length <= CHECKS_WIDTH) ?? texts[0]!;
 }
 
 function countedText({ activity }: RunResult, { counters }: Overview): string {
@@ -171,7 +189,7 @@ function serviceText({ service, measured }: Overview): string {
   const bars = service.completed.map(
     (count) => BARS[Math.ceil(((BARS.length - 1) * count) / peak)],
   );
-  return [`${bars.join('')}  ${measuredText(measured)}`, ...recoveryTexts(measured)].join('\n');
+  return `${bars.join('')}  ${measuredText(measured)}`;
 }
 
 function moment(ms: number): string {

@@ -363,8 +363,12 @@ export function seconds(ms: number): string {
 /** The printed wording of the built-in counters, whose stored names are terse. */
 const COUNTER_NOUNS: ReadonlyMap<string, readonly [one: string, many: string]> = new Map([
   ['operations', ['operation', 'operations']],
-  ['leaders', ['leader', 'leaders']],
-  ['truncations', ['truncation', 'truncations']],
+  ['leaders', ['leader elected', 'leaders elected']],
+  ['OK', ['put succeeded', 'puts succeeded']],
+  ['ErrVersion', ['put returned ErrVersion', 'puts returned ErrVersion']],
+  ['ErrMaybe', ['put returned ErrMaybe', 'puts returned ErrMaybe']],
+  ['ErrNoKey', ['put returned ErrNoKey', 'puts returned ErrNoKey']],
+  ['truncations', ['log truncation', 'log truncations']],
   ['changes', ['change', 'changes']],
   ['reconfigurations', ['reconfiguration', 'reconfigurations']],
   ['lost', ['lost message', 'lost messages']],

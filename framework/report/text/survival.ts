@@ -12,8 +12,6 @@ import { duration } from './measurements.ts';
 /** With more waiting clients than this, a report only counts them. */
 const MAX_NAMED_CLIENTS = 5;
 
-const OWN_FAULTS = 'demanded only after healing; name a fault to demand it while that lasts';
-
 /** Returns the limits of a pass that belong in its first line. */
 export function runCaveats({ isUnserved, unrecovered, availability }: RunResult): string[] {
   const stalledMs = isUnserved === true ? undefined : availability?.stalledMs;
@@ -49,6 +47,14 @@ export function assumptionTexts({
   ];
 }
 
+/** Names the faults that had no effect in any run of a sweep, with the first run's reasons. */
+export function idleFaultTexts({ idleFaults = [], survival }: SweepSummary): string[] {
+  return idleFaults.map((id) => {
+    const reason = survival?.idleReasons?.[id];
+    return `${id} had no effect in any seed${reason === undefined ? '' : ` (${reason})`}`;
+  });
+}
+
 /** Formats the parameters of an experiment as `--set` takes them. */
 export function settingsText({ settings = {} }: Pick<RunResult, 'settings'>): string {
   return Object.entries(settings)
@@ -60,22 +66,28 @@ export function settingsText({ settings = {} }: Pick<RunResult, 'settings'>): st
  * Says how the service fared while the faults of a run lasted.
  * @param hasOwnFaults true if a cluster ran under its scenario's random mix of faults
  */
-export function progressText({ availability }: RunResult, hasOwnFaults: boolean): string {
-  if (availability === undefined) return hasOwnFaults ? OWN_FAULTS : '';
-  return availability.periods.map((period) => periodText(period, availability.limitMs)).join('; ');
+export function progressText(
+  { availability, unrecovered }: RunResult,
+  hasOwnFaults: boolean,
+): string {
+  if (availability === undefined)
+    return hasOwnFaults && unrecovered === undefined
+      ? 'the service recovered after the faults'
+      : '';
+  return availability.periods.map(periodText).join('; ');
 }
 
-function periodText(period: FaultPeriod, limitMs: number): string {
+function periodText(period: FaultPeriod): string {
   const { outcome, count, fromMs, untilMs, condition, waiting, servedBy } = period;
   const who = waiting.length > MAX_NAMED_CLIENTS ? `${waiting.length} clients` : waiting.join(', ');
-  const length = outcome === 'served' ? '' : `for ${duration(untilMs - fromMs)} `;
-  const others = count === 1 ? '' : `, and in ${count - 1} other period${count === 2 ? '' : 's'}`;
+  const length =
+    outcome === 'served' ? '' : `for ${count > 1 ? 'up to ' : ''}${duration(untilMs - fromMs)} `;
   const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
   if (outcome === 'served' && 2 * period.longestWaitMs > untilMs - fromMs) {
     const wait = duration(period.longestWaitMs);
-    return `the service answered after a wait of up to ${wait} while ${condition}${others}`;
+    return `the service answered after a wait of up to ${wait} while ${condition}`;
   }
-  return sentence(outcome, who, `${length}while ${condition}${groups}${others}`, limitMs);
+  return sentence(outcome, who, `${length}while ${condition}${groups}`);
 }
 
 function groupsText(servedBy: Readonly<Record<string, number>>): string {
@@ -83,13 +95,12 @@ function groupsText(servedBy: Readonly<Record<string, number>>): string {
   return counts.length > 1 ? ` (operations served meanwhile: ${counts.join(', ')})` : '';
 }
 
-function sentence(outcome: PeriodOutcome, who: string, when: string, limitMs: number): string {
-  const limit = `the limit of ${duration(limitMs)}`;
+function sentence(outcome: PeriodOutcome, who: string, when: string): string {
   const sentences: Record<PeriodOutcome, string> = {
     served: `the service kept working ${when}`,
-    unserved: `not shown ${when}: ${who} waited, but the faults changed before ${limit}`,
-    waived: `not shown ${when}: ${who} waited, which is allowed while a server is cut off`,
-    excused: `not demanded ${when}`,
+    unserved: `not confirmed ${when}: ${who} waited, but not long enough to fail the run`,
+    waived: `not confirmed ${when}: ${who} waited, which is allowed while a server is cut off`,
+    excused: `not checked ${when}`,
   };
   return sentences[outcome];
 }
@@ -121,7 +132,7 @@ export function progressOfSweep(
 ): string[] {
   return outcomes.flatMap((outcome) => {
     const found = survival?.periods[outcome];
-    return found ? sentence(outcome, 'a client', occurrenceText(found), survival.limitMs!) : [];
+    return found ? sentence(outcome, 'a client', occurrenceText(found)) : [];
   });
 }
 

@@ -1,6 +1,5 @@
 import type { JobReport } from '../../harness/run/job.ts';
-import type { FaultAction } from '../../../sim/index.ts';
-import { isConcrete, targetsOf } from '../../../sim/faults/target.ts';
+import { idleReason } from '../../harness/experiment/idle-reason.ts';
 
 /** Maximum number of fault IDs to print. */
 const MAX_IDS = 8;
@@ -22,10 +21,8 @@ export function unmatchedTexts({
   if (count > 0) {
     const faults = plan?.faults ?? [];
     const named = idleFaults.slice(0, MAX_IDS).map((id) => {
-      const why = reason(
-        faults.find((action) => action.id === id),
-        result.simMs,
-      );
+      const fault = faults.find((action) => action.id === id);
+      const why = result.idleReasons?.[id] ?? (fault && idleReason(fault, result.simMs));
       return why === undefined ? id : `${id} (${why})`;
     });
     const more = count > MAX_IDS ? ` and ${count - MAX_IDS} more` : '';
@@ -38,15 +35,4 @@ export function unmatchedTexts({
     texts.push(`${share} had no effect: ${which}`);
   }
   return texts;
-}
-
-/** Returns the likely reason why a fault had no effect, if its fields suggest one. */
-function reason(action: FaultAction | undefined, endMs: number): string | undefined {
-  if (action === undefined) return undefined;
-  if (action.atMs >= endMs)
-    return `it was planned for ${action.atMs} ms, but the run ended at ${Math.round(endMs)} ms`;
-  if (targetsOf(action).some(({ target }) => isConcrete(target) && target.length === 0))
-    return `no node had that role at ${action.atMs} ms`;
-  if (!('types' in action) || action.types === undefined) return undefined;
-  return `no message had the type ${action.types.join(' or ')}`;
 }
