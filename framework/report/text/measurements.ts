@@ -6,7 +6,6 @@ import {
   type MeasuredSweep,
   type Spread,
 } from '../../harness/measure/quantities.ts';
-import { counted } from './words.ts';
 
 /** A gap between two answers is an interruption if it is this many times the median call. */
 const INTERRUPTION = 3;
@@ -66,7 +65,7 @@ export function outageText(measured: Measurements, hasFaults: boolean): string {
   return [
     ...recoveries.map((one) => `${one.fault}: ${outcome(one)}`),
     ...(isUnnamed ? [`the longest time without an answer was ${duration(longestMs)}`] : []),
-    ...(unsuccessful > 0 ? [`${counted(unsuccessful, 'operation')} failed or got no answer`] : []),
+    ...(unsuccessful > 0 ? [`${unsuccessful} of the calls failed or got no answer`] : []),
   ].join('; ');
 }
 

@@ -4,7 +4,7 @@ import type { RunApp } from './run-app.ts';
 import { Facts } from '../parts/facts.tsx';
 import { Verdict } from '../parts/verdict.tsx';
 import { clockText } from '../time/clock-text.ts';
-import { measuredText, recoveryTexts } from '../../../framework/report/text/measurements.ts';
+import { measuredText, outageText } from '../../../framework/report/text/measurements.ts';
 import { assumptionTexts, progressText } from '../../../framework/report/text/survival.ts';
 
 /** The tab with the run's settings, its result and the command that repeats it. */
@@ -37,7 +37,7 @@ export function RunPanel({ app }: { readonly app: RunApp }): VNode {
       {measured && (
         <>
           <h3>Service</h3>
-          {[measuredText(measured), ...recoveryTexts(measured)].map((text) => (
+          {[measuredText(measured), outageText(measured, true)].map((text) => (
             <p key={text}>{text}</p>
           ))}
         </>
