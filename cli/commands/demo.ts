@@ -1,24 +1,27 @@
-import { join } from 'node:path';
 import pc from 'picocolors';
 import { packs } from '../../scenarios/catalogue.ts';
 import type { Pack } from '../../framework/harness/define/pack.ts';
-import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { suiteOf } from '../../tools/grade/suite.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import { inOrder } from '../../framework/harness/workers/in-order.ts';
 import { availableCores } from '../../framework/harness/workers/node-cores.ts';
 import { OUTPUT, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
 import { ExitCode, worstExitCode } from '../../framework/harness/judge/exit-code.ts';
-import { MAX_RUNS } from '../../framework/harness/shrink/shrink-plan.ts';
-import { seconds, sweepBlock, verdictText, wrap } from '../../framework/report/text/run.ts';
+import {
+  failureHead,
+  seconds,
+  sweepBlock,
+  verdictText,
+  wrap,
+} from '../../framework/report/text/run.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { Digest, hashString } from '../../sim/index.ts';
-import { printExplainedOutcome } from '../terminal/print-outcome.ts';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
+import type { TargetOptions } from '../options/target-options.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
 import { print, ProgressLine } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import { Runs } from '../runs.ts';
-import { shrinkRuns } from '../running/shrink-runs.ts';
 import { sweep, sweepEach, wholeRange, type SweepJob } from '../running/sweep-runs.ts';
 import type { Reporter } from '../reporters/reporter.ts';
 import { sum } from '../../framework/harness/sum.ts';
@@ -52,11 +55,16 @@ const JOBS = 1;
  */
 const PACKS_AT_ONCE = 2;
 
-/**
- * The scenario in which the demo finds a bug, and the number of seeds to try. The explanation
- * quotes the code under test, so that code must not be a solution of a lab.
- */
-const EXAMPLE = { file: 'examples/orders/orders.scenario.ts', seeds: 10 };
+/** The experiment in which the demo finds a stale read. A known bug's report shows no solution. */
+const STALE_READ: TargetOptions = {
+  bug: 'K11',
+  partition: ['leader@1s..3s'],
+  time: '3s',
+  servers: '3',
+  clients: '2',
+  rate: '10',
+};
+const STALE_READ_SEEDS = 3;
 
 const CHECKED =
   " Every history was linearizable, Raft's invariants held, each job's output equalled that\n" +
@@ -64,11 +72,11 @@ const CHECKED =
 
 const NEXT_STEPS = `
 Next steps:
-  1. Ask this failure who set a value   npx faultlab replay .faultlab/latest --field writes
+  1. See the timeline of this failure   npx faultlab replay --more
   2. Run your own experiment            npx faultlab run kvraft --loss 10% --crash leader@2s..4s
   3. Run a fast-check property          npx vitest run examples/kvraft-property`;
 
-/** `demo` (`npm start`): tests the labs, and then finds, shrinks and explains a bug. */
+/** `demo` (`npm start`): tests the labs, and then finds and replays a stale read. */
 export async function demoCommand({ all = false }: DemoOptions): Promise<number> {
   const interrupted = onInterrupt();
   const labsText = all
@@ -129,7 +137,7 @@ async function printTable(
   seedsOf: (pack: Pack) => SeedCounts,
   interrupted: AbortSignal,
 ): Promise<SweepSummary[]> {
-  print(pc.dim(`${row([heading, 'tests', 'seeds', 'simulated', 'wall'])}   verdict`));
+  print(pc.dim(`${row([heading, 'runs', 'simulated', 'took'])}   verdict`));
   const all: SweepSummary[] = [];
   const lanes = Array.from({ length: Math.min(PACKS_AT_ONCE, availableCores()) }, (_, i) => i);
   const status = new ProgressLine();
@@ -171,7 +179,7 @@ async function runPack(
   return summaries;
 }
 
-const WIDTHS = [40, 7, 7, 11, 9];
+const WIDTHS = [40, 7, 11, 9];
 
 function row(cells: readonly string[]): string {
   const [first = '', ...rest] = cells;
@@ -181,15 +189,11 @@ function row(cells: readonly string[]): string {
 
 function packRow(pack: Pack, summaries: readonly SweepSummary[], isInterrupted: boolean): string {
   const total = (of: (summary: SweepSummary) => number): number => sum(summaries, of);
-  const official = suiteOf([pack]).map(({ scenario }) => scenario.name);
-  const tests = summaries.filter(({ scenario }) => official.includes(scenario)).length;
-  const chaos = total(({ seeds }) => seeds) - tests;
   const bad = summaries.find((summary) => summary.verdict !== 'pass');
   const verdict = verdictText(bad?.verdict ?? 'pass');
   return `${row([
     pack.lab === undefined ? pack.title : `${pack.lab} ${pack.title}`,
-    tests === 0 ? '-' : String(tests),
-    chaos === 0 ? '-' : String(chaos),
+    String(total(({ seeds }) => seeds)),
     seconds(total((summary) => summary.simMs)),
     seconds(total((summary) => summary.wallMs)),
   ])}   ${isInterrupted ? pc.yellow('interrupted') : verdict}`;
@@ -215,8 +219,8 @@ function printTotals(
     ` ${reached} of ${probes.length} coverage probes reached; ` +
     `${inconclusive} scenarios inconclusive\n`;
   print(
-    `\n ${count('operations')} operations ran under ${count('crashes')} crashes, ` +
-      `${count('lost')} lost messages and ${count('late')} late requests\n` +
+    `\n ${count('operations')} operations ran under ${count('crashes')} crashes and ` +
+      `${count('lost')} lost messages.\n` +
       (hasPassed ? CHECKED : '') +
       (isAll ? coverage : '') +
       (isInterrupted
@@ -226,45 +230,39 @@ function printTotals(
   );
 }
 
-/** Shrinks a seed's failure, and saves, prints and explains it. Returns false if interrupted. */
-async function printShrunk(runs: Runs, seed: string, interrupted: AbortSignal): Promise<boolean> {
-  const found = await runs.run({ from: { seed }, isTraced: false });
-  if (found?.plan === undefined) return false;
-  const failure = { ...found, plan: found.plan };
-  const { plan, before, after } = await shrinkRuns(runs, failure, MAX_RUNS, interrupted);
-  const folder = runFolder(runs.info.name, `${seed}-shrunk`);
-  const report = await runs.run({
-    from: { plan, file: join(folder, 'plan.json') },
-    isTraced: true,
-  });
-  if (report === undefined) return false;
-  writeRun(folder, report);
-  print(
-    `Shrinking seed ${seed} reduces the run from ${before.events} events to ${after.events}:\n`,
-  );
-  await printExplainedOutcome(runs, report);
-  return true;
+/** Runs a failing seed again, and saves and prints it. Returns the exit code of the demo. */
+async function replayFailure(runs: Runs, found: RunResult): Promise<number> {
+  const report = await runs.run({ from: { seed: found.seed }, isTraced: true });
+  if (report === undefined) return ExitCode.interrupted;
+  const { result } = report;
+  writeRun(runFolder(runs.info.name, found.seed), report);
+  print(failureHead(result, textWidth()).join('\n'));
+  if (result.digest !== found.digest) {
+    print(pc.red(`\nA replay of seed ${found.seed} gave another run. This is a bug in Faultlab.`));
+    return ExitCode.nondeterminism;
+  }
+  print(`\nA replay of seed ${found.seed} has repeated the same ${result.events} events.`);
+  print(NEXT_STEPS);
+  return ExitCode.asExpected;
 }
 
-/** Tests an example that has a bug, to show what a violation looks like. */
+/** Sweeps lab 4 with a known bug, to show a history that is not linearizable. */
 async function demonstrateBug(interrupted: AbortSignal): Promise<number> {
   const intro =
-    'Now Faultlab crashes an ordinary Node.js HTTP service while clients place orders. The ' +
-    'service has a bug: it keeps its idempotency keys only in memory.';
+    'Now Faultlab plants a bug in lab 4: the leader answers reads from its own copy of the data. ' +
+    'It then cuts that leader off from the other servers, which elect a new one.';
   print(wrap(intro, '', textWidth()).join('\n'));
-  const runs = await Runs.open(packageFile(EXAMPLE.file), {}, interrupted, JOBS);
+  const runs = await Runs.open('kvraft', STALE_READ, interrupted, JOBS);
   try {
-    const { summary } = await sweep(runs, firstSeeds(EXAMPLE.seeds), interrupted, {});
+    const { summary } = await sweep(runs, firstSeeds(STALE_READ_SEEDS), interrupted, {});
     if (interrupted.aborted) return ExitCode.interrupted;
     const [group] = summary.groups;
     if (group === undefined) {
-      print(pc.red(`No seed of ${EXAMPLE.file} failed. This is a bug in Faultlab.`));
+      print(pc.red('No seed has found the stale read. This is a bug in Faultlab.'));
       return ExitCode.violation;
     }
-    print(`${summary.failures} of ${summary.seeds} seeds failed.`);
-    if (!(await printShrunk(runs, group.smallest.seed, interrupted))) return ExitCode.interrupted;
-    print(NEXT_STEPS);
-    return ExitCode.asExpected;
+    print(`${summary.failures} of ${summary.seeds} seeds fail. This is the shortest run:\n`);
+    return await replayFailure(runs, group.smallest);
   } finally {
     await runs.close();
   }

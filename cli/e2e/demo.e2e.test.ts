@@ -10,14 +10,15 @@ import { run, start } from '../testing/built-command.ts';
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-demo-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-test('the demo passes the labs, and explains a bug in a service', async () => {
+test('the demo passes the labs, and shows a stale read without any code', async () => {
   const { code, out } = await run(process.env['FAULTLAB_DEEP'] === '1' ? 'demo --all' : 'demo', {
     cwd,
   });
 
   expect(out).toMatch(
-    /^ 5 Sharded.*pass$[^]*^ digest [^]*^VIOLATION [^]*orders\/server\.js:\d+[^]*^Next steps:/m,
+    /^ 5 Sharded.*pass$[^]*^ digest [^]*^VIOLATION [^]*put\([^]*get\([^]*^A replay /m,
   );
+  expect(out).not.toMatch(/\.ts:\d/);
   expect(code).toBe(0);
 });
 
@@ -26,7 +27,7 @@ test('--all adds the official tests and the probes, and stops on Ctrl-C', async 
   child.stdout?.on('data', (text: string) => text.includes('MapReduce') && child.kill('SIGINT'));
   const { code, out } = await done;
 
-  expect(out).toMatch(/^ 1 MapReduce +7 +20 .*pass$[^]*coverage probes reached[^]*^ Interrupted/m);
+  expect(out).toMatch(/^ 1 MapReduce +27 .*pass$[^]*coverage probes reached[^]*^ Interrupted/m);
   expect(code).toBe(130);
 });
 
