@@ -13,7 +13,7 @@ import * as records from './records.cjs';
 const { dist, hashOf, root } = records;
 const next = path.join(root, 'dist-next');
 
-const pages = () => import('../../tools/viewer/node-build.mjs');
+const pages = () => import('./pages.mjs');
 
 /**
  * Each part's `build` writes to `next`, and returns the files that it has read. It receives all

@@ -10,10 +10,11 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { transform } from 'esbuild';
 import { build } from 'vite';
+import { dist, root } from './records.cjs';
 
 // Force a production build, because tests also run this script and write to dist/.
 process.env.NODE_ENV = 'production';
-const folder = import.meta.dirname;
+const folder = path.join(root, 'tools/viewer');
 
 /** The folder that the current build writes to, and the files that it has read. */
 let out;
@@ -22,7 +23,7 @@ let inputs;
 /** Imports a source file from the compiled library. */
 function importBuilt(file) {
   inputs.push(file);
-  return import(pathToFileURL(path.join(folder, '../../dist', file.replace(/\.ts$/, '.js'))).href);
+  return import(pathToFileURL(path.join(dist, file.replace(/\.ts$/, '.js'))).href);
 }
 
 function read(name) {
@@ -219,7 +220,7 @@ async function writeWorkerScripts() {
   const exportNames = await Promise.all(packs.map(exportOf));
   const input = Object.fromEntries([
     [CORE_SCRIPT, path.join(folder, 'live', 'worker.ts')],
-    ...packs.map(({ name, file }) => [name, path.join(folder, '../..', file)]),
+    ...packs.map(({ name, file }) => [name, path.join(root, file)]),
   ]);
   const output = {
     format: 'cjs',
@@ -257,7 +258,7 @@ async function writeWorkerScripts() {
 /** Returns a function that builds below the folder in its argument, and returns its inputs. */
 const builder = (writeFiles) => async (target) => {
   out = target;
-  inputs = [import.meta.filename, 'node_modules/vite'];
+  inputs = ['node_modules/vite'];
   await writeFiles();
   return inputs;
 };
