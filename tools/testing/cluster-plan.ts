@@ -130,7 +130,10 @@ function namedIn(plan: Plan, planned: Topology, experiment: Experiment): FaultAc
 function experimentOf(options: ClusterOptions): Experiment | undefined {
   const experiment = parseExperiment({ ...options, clients: undefined });
   const fixedMs = (experiment?.faults ?? []).flatMap((fault) =>
-    fault.kind === 'latency' && fault.fromMs === undefined && new Set(fault.rangeMs).size === 1
+    fault.kind === 'latency' &&
+    fault.target === undefined &&
+    fault.fromMs === undefined &&
+    new Set(fault.rangeMs).size === 1
       ? fault.rangeMs[0]
       : [],
   );

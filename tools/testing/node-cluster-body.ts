@@ -69,8 +69,8 @@ export class ClusterBody<T> implements Driver {
   resuming(): void {
     libraryAssertions.onAsync = (promise) => {
       this.openAssertions++;
-      const close = (): number => this.openAssertions--;
-      void promise.then(close, close);
+      // A failure passes through, so it is an unhandled rejection unless the body awaits it.
+      return promise.finally(() => this.openAssertions--);
     };
   }
 

@@ -42,6 +42,8 @@ export class TestCall {
   isReporting = false;
   /** Returns true if the call's caller is known to have given up on it. Default: it is not. */
   isAbandoned: () => boolean = () => false;
+  /** True if the call is one run, which a property of fast-check may repeat. Default: false. */
+  isSingleRun = false;
   /** Set by the test's last hook. */
   hasTestEnded = false;
   private readonly task: VitestTask | undefined;
@@ -137,8 +139,7 @@ export async function awaitedInTest<Options extends { signal?: AbortSignal | und
   if (!call.isOrphaned) pending?.delete(call);
   // Nothing may be waiting for the call of a test that has returned, so a rejection would go
   // unhandled. If a single run rejected, fast-check would start to shrink during the next test.
-  else if (['runScenario', 'withCluster'].includes(name) || call.stopReason === 'the test ended')
-    await new Promise(() => {});
+  else if (call.isSingleRun || call.stopReason === 'the test ended') await new Promise(() => {});
   return await outcome;
 }
 

@@ -42,9 +42,10 @@ export async function runScenario(
 ): Promise<ScenarioRun> {
   checkCall('runScenario', [scenario], options, typeof from === 'object');
   checkSource(scenario, from, options);
-  const run = await awaitedInTest('runScenario', options, (inCall) =>
-    runUnchecked(scenario, from, inCall),
-  );
+  const run = await awaitedInTest('runScenario', options, (inCall) => {
+    inCall.call.isSingleRun = true;
+    return runUnchecked(scenario, from, inCall);
+  });
   warnOfPass(scenario, run.result, typeof from !== 'object');
   return run;
 }

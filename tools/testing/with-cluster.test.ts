@@ -136,3 +136,22 @@ describe('bad input', () => {
   test('the last group cannot leave', () =>
     withCluster('shardkv', {}, (cluster) => expect(cluster.leave(1)).rejects.toThrow('last one')));
 });
+
+type Slow = () => Promise<number>;
+
+/* oxlint-disable vitest/valid-expect, unicorn/no-thenable -- These are the mistakes under test. */
+test.each<[string, (slow: Slow) => unknown]>([
+  ['a promise', (slow) => expect(slow()).resolves.toBe(2)],
+  ['a negation', (slow) => expect(slow()).resolves.not.toBe(1)],
+  ['a soft assertion', (slow) => expect.soft(slow()).resolves.toBe(2)],
+  ['a function', (slow) => expect(slow).rejects.toThrow('no')],
+  ['a thenable', (slow) => expect({ then: (f: never) => slow().then(f) }).resolves.toBe(2)],
+  ['a settled promise', () => expect(Promise.resolve(1)).resolves.toBe(2)],
+])('an unawaited assertion on %s fails the test', async (_, assert) => {
+  const run = withCluster('kv', {}, async (cluster) => {
+    assert(() => cluster.sleep(5000).then(() => 1));
+    await cluster.sleep(1);
+  });
+
+  await expect(run).rejects.toThrow(/add an await/);
+});

@@ -150,6 +150,7 @@ async function runInCall<T>(
     return body(cluster);
   };
   return await awaitedInTest('withCluster', options, async ({ call }) => {
+    call.isSingleRun = true;
     // fast-check leaves a run behind at its time limit, and so does `Promise.race`. A test may end
     // then, but not if it has ignored the promise, or if it would pass without running this body.
     call.isAbandoned = () => isAwaited() && started.has(String(body));

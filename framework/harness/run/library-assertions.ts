@@ -6,8 +6,8 @@ import { UserCodeError } from '../user-code/user-code-error.ts';
 export const libraryAssertions: {
   /** Grows with each assertion. */
   count: number;
-  /** If set, it is called with the promise of each `resolves` or `rejects`. */
-  onAsync?: ((promise: Promise<unknown>) => void) | undefined;
+  /** If set, it gets the promise of each `resolves` or `rejects`, and returns its replacement. */
+  onAsync?: ((promise: Promise<unknown>) => Promise<unknown>) | undefined;
 } = { count: 0 };
 
 /** Ends a run without a verdict, because it uses a feature of a test runner that cannot work. */

@@ -114,15 +114,28 @@ export function adaptAssertions({ chai }: VitestModule): void {
       const test = chai.util.flag(assertion, 'vitest-test');
       chai.util.flag(assertion, 'vitest-test', undefined);
       const matchers = read();
-      const subject = chai.util.flag(assertion, 'object');
-      if (subject instanceof Promise) libraryAssertions.onAsync?.(subject);
       chai.util.flag(assertion, 'vitest-test', test);
       // Vitest takes a failure's stack from this error, which must start at the caller.
       const { get } = Object.getOwnPropertyDescriptor(prototype, name)!;
       Error.captureStackTrace(Object(chai.util.flag(assertion, 'error')) as object, get);
-      return matchers;
+      return reportingPromises(matchers as object);
     });
   }
+}
+
+/** Wraps the matchers of `resolves` or `rejects`, so that `onAsync` gets each one's promise. */
+function reportingPromises(matchers: object): object {
+  return new Proxy(matchers, {
+    get(_, name, wrapper): unknown {
+      const member: unknown = Reflect.get(matchers, name);
+      // A modifier, such as `not`, returns the same matchers.
+      if (typeof member !== 'function') return member === matchers ? wrapper : member;
+      return (...args: unknown[]): unknown => {
+        const promise = Reflect.apply(member, matchers, args) as Promise<unknown>;
+        return libraryAssertions.onAsync?.(promise) ?? promise;
+      };
+    },
+  });
 }
 
 /** Lets `intercept` handle each read of a property that happens during a run. */
