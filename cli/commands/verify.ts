@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { Trace, type TraceRecord } from '../../sim/index.ts';
-import { identityOf, isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import { identityOf, isAsExpected } from '../../framework/harness/judge/result.ts';
 import type { Verdict } from '../../framework/harness/judge/verdict.ts';
 import { ExitCode, exitCodeOfVerdict } from '../../framework/harness/judge/exit-code.ts';
 import { traceLine } from '../../framework/report/text/trace.ts';
@@ -44,8 +44,8 @@ async function verifySeed(
   options: VerifyOptions,
   interrupted: AbortSignal,
 ): Promise<number> {
-  const traced = { from: { seed }, isTraced: true };
-  const untraced = { from: { seed }, isTraced: false };
+  const traced = { from: { seed }, isTraced: true, hashesWrites: true };
+  const untraced = { ...traced, isTraced: false };
   const before = { from: { seed: `${seed}'` }, isTraced: false };
   // End the previous seed's workers, which may hold state left by the code under test.
   await endIdleThreads();
@@ -99,9 +99,9 @@ function runAlone(
   });
 }
 
-/** Returns a string of everything that must repeat, including the output of Node.js programs. */
-function outcomeOf(result: RunResult): string {
-  return `${identityOf(result)} ${result.outputDigest}`;
+/** Returns a string of everything that must repeat, including files and programs' output. */
+function outcomeOf({ result, writesDigest }: JobReport): string {
+  return `${identityOf(result)} ${result.outputDigest} ${writesDigest}`;
 }
 
 function printTrials(
@@ -112,8 +112,8 @@ function printTrials(
 ): number {
   const [first] = trials;
   if (first === undefined) return ExitCode.interrupted;
-  const wanted = outcomeOf(first.report.result);
-  const mismatch = trials.find(({ report }) => outcomeOf(report.result) !== wanted);
+  const wanted = outcomeOf(first.report);
+  const mismatch = trials.find(({ report }) => outcomeOf(report) !== wanted);
   const { result } = first.report;
   // A run that killed its worker was not repeated, so there is nothing to compare. Report that
   // run's verdict.
@@ -128,9 +128,11 @@ function printTrials(
   } else {
     print(`${verdictText(verdict)}  ${scenario}  seed ${seed}`);
     for (const { way, report } of trials) {
-      const mark = outcomeOf(report.result) === wanted ? '' : '   <- differs';
+      const mark = outcomeOf(report) === wanted ? '' : '   <- differs';
       print(`  ${report.result.digest || '-'.padEnd(16)}  ${report.result.verdict}  ${way}${mark}`);
     }
+    if (mismatch !== undefined && mismatch.report.writesDigest !== first.report.writesDigest)
+      print('the runs wrote different content to their disks');
     if (differs.length > 0) {
       print(
         `the first event that differs between the runs "${first.way}" and ` +
@@ -154,6 +156,6 @@ function firstDifference(first: Trial, mismatch: Trial): TraceRecord[] {
   const differing = wanted.flatMap((record, i) => (isDeepStrictEqual(record, got[i]) ? [] : [i]));
   const lineOf = (record: TraceRecord | undefined): string =>
     record === undefined ? '' : traceLine(record, Infinity);
-  const at = differing.find((i) => lineOf(wanted[i]) !== lineOf(got[i])) ?? differing[0] ?? 0;
+  const at = differing.find((i) => lineOf(wanted[i]) !== lineOf(got[i])) ?? differing[0] ?? -1;
   return [wanted[at], got[at]].filter((record) => record !== undefined);
 }

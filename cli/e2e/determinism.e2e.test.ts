@@ -140,3 +140,14 @@ test('the page quotes the message of the first leak', () => {
   const [command, , said] = LEAKS[0]!;
   expect(plain(page)).toContain(`$ faultlab ${command} ${plain(said).replace(' ...', '')}`);
 });
+
+test('verify compares a save that nothing reads, and that is too long for the trace', async () => {
+  const save = "env.disk.save('state', String(++served).padEnd(5000))";
+  const setup = `setup(t) { t.addClient('a', async (env) => ${save}); }`;
+  writeFileSync(path.join(folder, 'long-save.ts'), scenario('long-save', setup));
+
+  expect(await run('verify long-save.ts', { cwd: folder })).toMatchObject({
+    code: 3,
+    out: expect.stringMatching(/different content to their disks\n/),
+  });
+});

@@ -326,6 +326,7 @@ export class Disk {
       ? store.detailOf(id, file, to, kind === 'write' || kind === 'append' ? content : undefined)
       : undefined;
     const hash = store.unreadSaves?.hashOf(op, call === 'save', kernel.digest) ?? op.hash();
+    kernel.writesDigest?.mix(op.hash());
     kernel.note('save', id, incarnation, CHANGES[call], hash, detail);
   }
 

@@ -12,7 +12,7 @@ import {
 } from './event.ts';
 import { InvariantViolation, kindOfError, LeakError, type Failure } from './failure.ts';
 import { describeThrown, isA } from './thrown.ts';
-import { NotImplemented } from './not-implemented.ts';
+import { unwrittenSubject } from './not-implemented.ts';
 
 /**
  * Returns a random 32-bit number that orders an event among simultaneous events. `place` is the
@@ -84,6 +84,8 @@ export class Kernel {
   recordsLockStacks = false;
 
   readonly digest: Digest = new Digest();
+  /** If set, hashes every write in full. `digest` leaves out long saves that nothing reads. */
+  writesDigest: Digest | undefined = undefined;
   readonly queue: EventQueue<SimEvent> = new EventQueue();
   trace: TraceSink | undefined;
   /** Receives measurements that trace records do not contain. Undefined while metrics are off. */
@@ -414,7 +416,7 @@ export class Kernel {
       problemKind: isA(reason, InvariantViolation) ? reason.kind : uncaughtKind,
       ...(isA(reason, InvariantViolation) && reason.subject && { subject: reason.subject }),
       ...(isA(reason, LeakError) && reason.global && { subject: { global: reason.global } }),
-      ...(isA(reason, NotImplemented) && { subject: { unwrittenPart: reason.part } }),
+      ...unwrittenSubject(reason),
       node: owner?.id,
       incarnation: owner?.incarnation,
       timeUs: this.now,

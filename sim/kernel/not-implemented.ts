@@ -1,3 +1,5 @@
+import { isA } from './thrown.ts';
+
 /**
  * Thrown by each function of a lab's skeleton that the student has not written yet. It lets `grade`
  * distinguish a part that is not started from a part that is wrong.
@@ -11,4 +13,12 @@ export class NotImplemented extends Error {
     super(`lab ${part} is not implemented yet`);
     this.part = part;
   }
+}
+
+/** Names the part of the stub that has thrown. The labs wrap the errors of a state machine. */
+export function unwrittenSubject(thrown: unknown): { subject?: { unwrittenPart: string } } {
+  const cause: unknown =
+    isA(thrown, Error) && Object.getOwnPropertyDescriptor(thrown, 'cause')?.value;
+  const stub = [thrown, cause].find((one) => isA(one, NotImplemented));
+  return stub === undefined ? {} : { subject: { unwrittenPart: stub.part } };
 }

@@ -1,4 +1,5 @@
 import {
+  Digest,
   RunMetrics,
   Trace,
   type CallTime,
@@ -141,6 +142,8 @@ export interface Job extends Pick<
    * those from a worker takes about as long as the run. Default: false.
    */
   readonly isExplained?: boolean;
+  /** With `isExplained`, the result of the whole run, if `maxEvents` ends this one before it. */
+  readonly wholeResult?: RunResult;
   /** The first event whose code is recorded. Default: the run's first. */
   readonly recordsFrom?: number | undefined;
   /** The first and the last of some earlier events to record too. Default: none. */
@@ -155,6 +158,8 @@ export interface Job extends Pick<
   readonly recordsState?: StateRequest | undefined;
   /** Whether `console.log` writes to the trace instead of the terminal. Default: false. */
   readonly tracesConsole?: boolean | undefined;
+  /** Whether to compute {@link JobReport.writesDigest}. Default: false. */
+  readonly hashesWrites?: boolean;
   /** Whether to collect metrics. Default: false. */
   readonly isMetered?: boolean;
   /** Whether to record every env call of every node. Requires `recordFates`. Default: false. */
@@ -207,6 +212,8 @@ export interface JobReport {
   readonly recording?: Recording | undefined;
   /** With {@link Job.isExplained}, the explanation or the reason why there is none. */
   readonly explanation?: Explanation | string;
+  /** A hash of everything that the nodes have written to their disks, if the job asked for it. */
+  readonly writesDigest?: string | undefined;
   /** The run's metrics. Set only if the job set `isMetered`. */
   readonly metrics?: MetricsData | undefined;
   /**
@@ -267,6 +274,7 @@ export async function runJob(
     ? new WindowedTrace(job.traceWindow)
     : new Trace(isTraced ? traceLevel : 'off');
   const metrics = isMetered === true ? new RunMetrics() : undefined;
+  const writes = job.hashesWrites === true ? new Digest() : undefined;
   const startedAt = clockMs();
   const options: RunOptions = {
     ...shared,
@@ -274,6 +282,7 @@ export async function runJob(
     ...platform,
     trace: trace.level === 'off' ? undefined : (steps?.following(trace) ?? trace),
     metrics,
+    ...(writes && { attach: ({ kernel }) => void (kernel.writesDigest = writes) }),
     hasOverview: isTraced,
     recordCalls:
       job.recordCalls === true
@@ -302,6 +311,7 @@ export async function runJob(
     model: scenario.checks.find(({ model }) => model !== undefined)?.model,
     trace: trace.toColumns(),
     checkedFields: run.checkedFields,
+    writesDigest: writes?.hex(),
     metrics: metrics?.toData(),
     fates,
     calls,
