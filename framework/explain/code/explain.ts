@@ -25,6 +25,9 @@ const MISSING_MAX = 10;
 /** The call that an excerpt shows may have started this many events before its statement. */
 const LEAD_EVENTS = 500;
 
+/** In a service on a lower layer, a value is followed back through this many events. */
+const VALUE_EVENTS = 1000;
+
 /**
  * If a run of more than `whole` events misses a deadline, only its `last` events are recorded. They
  * show where its pending calls wait.
@@ -104,16 +107,22 @@ export function mayHaveExcerpt({ class: kind, subject }: RunResult): boolean {
 /**
  * Returns the first event that must be recorded for the excerpts of a failure, without its trail.
  * Returns undefined if the whole run matters, as for a value that may have been lost.
+ * @param hasLowerLayer true for a service on Raft, which rebuilds its values from the log
  */
-export function excerptWindow(result: RunResult): number | undefined {
+export function excerptWindow(
+  result: RunResult,
+  hasLowerLayer: boolean = false,
+): number | undefined {
   if (result.class === 'liveness') {
     return result.events > STALL_EVENTS.whole ? result.events - STALL_EVENTS.last : undefined;
   }
   const { node: _, ...subject } = result.subject ?? {};
   const { events, data } = partsOfSubject(subject, new Set());
   const mayBeLost = data.some(([, value]) => typeof value === 'string');
-  if (mayBeLost) return undefined;
-  return Math.min(result.event ?? result.events, ...events) - LEAD_EVENTS;
+  if (mayBeLost && !hasLowerLayer) return undefined;
+  return (
+    Math.min(result.event ?? result.events, ...events) - (mayBeLost ? VALUE_EVENTS : LEAD_EVENTS)
+  );
 }
 
 /** Returns the explanation, or the reason why there is none. A run's verdict stands either way. */

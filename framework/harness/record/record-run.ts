@@ -8,6 +8,9 @@ import { NO_RECORDING } from './recording.ts';
 /** Only this many events before the failure are recorded in full, because recording is slow. */
 const RECORDED_EVENTS = 20_000;
 
+/** Ending a recording at its failure takes a further run, so it pays only before this share. */
+const MAX_CUT_SHARE = 0.8;
+
 /** A run that can be repeated, from its plan or else from its seed. */
 export interface Repeatable {
   readonly result: RunResult;
@@ -35,6 +38,10 @@ export async function recordRun(
 ): Promise<JobReport | string | undefined> {
   try {
     const from = plan === undefined ? { seed: result.seed } : { plan };
+    // An explanation uses no event after the failure's, although a history is checked much later.
+    const { event = result.events } = result;
+    const isCut = more.isExplained === true && event < MAX_CUT_SHARE * result.events;
+    const part = isCut ? { maxEvents: event + 1, wholeResult: result } : undefined;
     const again = await runs.run({
       from,
       isTraced: true,
@@ -42,9 +49,15 @@ export async function recordRun(
       tracesConsole: true,
       recordsFrom: (result.event ?? result.events) - RECORDED_EVENTS,
       ...more,
+      ...part,
     });
     if (again === undefined) return undefined;
     if (again.result.digest === '') return 'the run exceeded a limit when its code was recorded';
+    if (part !== undefined) {
+      // The digest of a part is not known, so a run without the recorder has to provide it.
+      const start = await runs.run({ from, isTraced: false, tracesConsole: true, ...part });
+      if (start?.result.digest === again.result.digest) return { ...again, result };
+    }
     // The message of a TypeError quotes the code, which the recording has rewritten.
     const same = { ...again.result, reason: result.reason };
     if (identityOf(same) === identityOf(result)) return { ...again, result: same };

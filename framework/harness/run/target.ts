@@ -171,7 +171,8 @@ export class ScenarioTarget {
     const report = await recorder
       .during(() => this.runJob({ ...reloaded(), steps, judging }, plan, job))
       .finally(stop);
-    const { class: kind, subject = {} } = report.result;
+    const { wholeResult: result = report.result } = job;
+    const { class: kind, subject = {} } = result;
     const trace = Trace.from(report.trace);
     // Whatever else has stopped during a deadlock is only its consequence.
     const diagnoseStall = 'stuckMutexes' in subject ? undefined : this.pack?.diagnoseStall;
@@ -181,7 +182,7 @@ export class ScenarioTarget {
     const recording = withDiagnosis({ ...recorder.finish(), hasLowerLayer }, diagnosis);
     if (job.isExplained !== true) return { ...report, recording };
     const { tryToExplain } = await import('../../explain/code/explain.ts');
-    const explanation = tryToExplain({ ...report, trace, recording, focus: this.pack });
+    const explanation = tryToExplain({ result, trace, recording, focus: this.pack });
     return { ...report, trace: new Trace().toColumns(), explanation };
   }
 

@@ -113,7 +113,7 @@ export async function explanationOf(
       ? []
       : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller), '   ', width);
   const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
-  const code = await explainCode(runs, shown, options);
+  const code = await explainCode(runs, { ...shown, focus: traced?.focus }, options);
   const body = withTimeline(traced && { ...traced, ...(isShrunk && { isShrunk }) }, code, {
     width,
     filter: options.filter,
@@ -162,21 +162,23 @@ function joined(first: readonly string[], second: readonly string[]): string[] {
 /** Returns the explanation, the reason why there is none, or undefined if no code is concerned. */
 async function explainCode(
   runs: Runs,
-  run: Repeatable,
+  run: Repeatable & Pick<JobReport, 'focus'>,
   { maxLines, recordsPackages = [], isRequested = false, showsReference }: ExplanationOptions,
 ): Promise<Explanation | string | undefined> {
   if (!isExplainable(runs, run.result, showsReference)) return undefined;
   // No single statement exceeds a bound on a resource, so such a failure has only a trail.
   if (!isRequested && run.result.class === 'performance') return undefined;
   if (!isRequested && maxLines !== Infinity && !mayHaveExcerpt(run.result)) return undefined;
-  const { events } = run.result;
+  const { event: events = run.result.events } = run.result;
   const maxEvents =
     MAX_RECORDED_EVENTS[runs.info.runtime === undefined ? 'typescript' : 'go'] *
     (run.result.class === 'liveness' ? STALL_FACTOR : 1);
   // The code that has thrown or panicked is worth the wait.
   if (!isRequested && events > maxEvents && run.result.verdict !== 'crash')
-    return `the run has ${events} events. To record it, use replay --explain`;
-  const window = isRequested || maxLines === Infinity ? undefined : excerptWindow(run.result);
+    return `the run has ${run.result.events} events. To record it, use replay --explain`;
+  const hasLowerLayer = run.focus?.lowerLayerNames !== undefined;
+  const window =
+    isRequested || maxLines === Infinity ? undefined : excerptWindow(run.result, hasLowerLayer);
   const attempt = async (
     recordsSteps: readonly number[],
   ): Promise<Explanation | string | undefined> => {

@@ -117,7 +117,9 @@ export class StepRecorder<Frame> {
   /** Describes a write whose previous value is not known. */
   write(target: Named, after: unknown): Write {
     const { value, kind } = describeValue(after);
-    return { ...this.locationOf(target), value, kind };
+    // A spread would give writes many shapes, which slows down the recording and its analysis.
+    const { name, field, keys } = this.locationOf(target);
+    return { name, field, keys, value, kind };
   }
 
   /** Describes a write. Texts are short, so two different values can have the same one. */
@@ -125,7 +127,8 @@ export class StepRecorder<Frame> {
     const old = captureValue(before).text;
     const { value, kind, isWhole } = describeValue(after);
     const isReplaced = (!isWhole && value === old && !Object.is(before, after)) || undefined;
-    return { ...this.locationOf(target), value, kind, old, isReplaced };
+    const { name, field, keys } = this.locationOf(target);
+    return { name, field, keys, value, kind, old, isReplaced };
   }
 
   /** An element is named with the value of its key, so that one location always has one name. */
