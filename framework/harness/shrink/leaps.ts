@@ -12,7 +12,7 @@ import type { Pass } from './passes.ts';
 import { withoutInterval } from './retime.ts';
 
 /** A run with this many events is left to the passes that remove one item at a time. */
-const SHORT_EVENTS = 300;
+const SHORT_EVENTS = 400;
 
 /** A trial ends after this share of the events of the shortest run, and at the latest here. */
 const SHARE = 0.7;
@@ -38,6 +38,8 @@ export function leaps(lighterParams: readonly JsonObject[]): Pass {
     for (let n = 1; trials.budgetLeft > reserve && !trials.hasGivenUp; n++) {
       const { events, simMs = 0, injected } = trials.runOf(shortest);
       if (events <= SHORT_EVENTS || n > MAX_LEAPS) break;
+      // Leaps are independent draws, so a series of misses says little about the next one.
+      trials.startAfresh();
       const smaller: Plan = {
         ...smallerPlan(shortest, simMs, random),
         params: Object.assign({}, shortest.params, ...someOf(lighterParams, random)) as JsonObject,

@@ -12,6 +12,17 @@ export const fewerFaults: Pass = async (plan, { fails }) => ({
   faults: await minimise(plan.faults, (faults) => fails({ ...plan, faults })),
 });
 
+/** Removes the faults that start after the failure. It gets its one run despite any budget. */
+export const noLateFaults: Pass = async (plan, trials) => {
+  const { place, story = [], simMs = Infinity } = trials.runOf(plan);
+  // A history is checked at the end of its run, but its story has the operations that fail.
+  const timesUs =
+    story.length > 0 ? story.map(({ timeUs }) => timeUs) : [place?.timeUs ?? 1000 * simMs];
+  const faults = plan.faults.filter(({ atMs }) => 1000 * atMs <= Math.max(...timesUs));
+  if (faults.length === plan.faults.length) return plan;
+  return (await trials.failsBeyondBudget({ ...plan, faults })) ? { ...plan, faults } : plan;
+};
+
 /** Returns a pass that leaves out faults or steps that the scenario injects while it runs. */
 export function fewerInjections(kind: keyof Injected): Pass {
   return async (plan, trials) => {

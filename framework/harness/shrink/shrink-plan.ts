@@ -13,6 +13,7 @@ import {
   fewerIntents,
   fewerNodes,
   fewerOverrides,
+  noLateFaults,
   plainDisk,
   plainTies,
   reachedSkips,
@@ -45,7 +46,7 @@ export interface ShrinkLimits {
   readonly maxRuns?: number | undefined;
   /**
    * The number of events that all runs together may cost, including a fixed cost for each run.
-   * Default: no limit.
+   * With a budget, shrinking also ends once it has stopped gaining. Default: no limit.
    */
   readonly eventBudget?: number | undefined;
   /** @deprecated Has no effect, because every shrunk plan keeps the scenario's premises. */
@@ -133,10 +134,14 @@ export async function shrinkPlan(
   const first =
     eventBudget === Infinity ? [] : [onlyClients, leaps(lighterParams), fewerEvents(lighterParams)];
   let smallest = plan;
-  for (const pass of first) smallest = await pass(smallest, trials);
+  for (const pass of first) {
+    smallest = await pass(smallest, trials);
+    trials.startAfresh();
+  }
   if (trials.runOf(smallest).events * MIN_TRIALS > eventBudget) trials.hasGivenUp = true;
   smallest = await repeat(smallest, trials, passes);
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
+  smallest = await noLateFaults(smallest, trials);
   const last = trials.runOf(smallest);
   return {
     plan: smallest,
