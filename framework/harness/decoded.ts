@@ -35,12 +35,14 @@ export function decoded(text: string): unknown {
     // The persister's file may start with the length of a snapshot, and that snapshot.
     const [prefix = '', length] = /^(\d+) /.exec(text) ?? [];
     const end = prefix.length + Number(length);
-    const state = CHECKSUM.test(text.slice(end)) && end > 0 ? decoded(text.slice(end)) : undefined;
+    const [first = '', ...appended] = end > 0 ? text.slice(end).split('\n') : [];
+    const state = CHECKSUM.test(first) ? decoded(first) : undefined;
     if (isComposite(state)) {
       const snapshot = decoded(text.slice(prefix.length, end));
-      return Array.isArray(state) || 'snapshot' in state
-        ? { state, snapshot }
-        : { ...state, snapshot };
+      const isApart = Array.isArray(state) || 'snapshot' in state;
+      const saved = isApart ? { state, snapshot } : { ...state, snapshot };
+      // The first line keeps its form, so that an append changes nothing in it.
+      return appended.length === 0 ? saved : [saved, ...appended.map(decoded)];
     }
     if (BINARY.test(text)) return new Sized(text.length, text);
     return text.includes('\n') ? text.split('\n').map(decoded) : text;
@@ -65,4 +67,34 @@ function revived(_: string, part: unknown): unknown {
 export function isHousekeeping(diskCall: string, [file, field]: readonly unknown[]): boolean {
   if (diskCall === 'remove') return /^raft\/\d+$/.test(String(file));
   return field === 'first' && (file === 'raft/state' || file === 'raft/unfinished');
+}
+
+/**
+ * Puts a record of the reference Raft's storage into words, such as `entry 2 (term 1)`. Returns
+ * undefined for any other value.
+ */
+export function storageRecordText(file: unknown, value: unknown): string | undefined {
+  if (!String(file).startsWith('raft/') || !isComposite(value)) return undefined;
+  const { v: vote, s: base, l: log, snapshot: _, ...rest } = value;
+  const isPair = (one: unknown): one is [number, unknown] =>
+    Array.isArray(one) && one.length === 2 && typeof one[0] === 'number';
+  const fields = [vote, base, log].filter((one) => one !== undefined);
+  if (Object.keys(rest).length > 0 || fields.length === 0 || !fields.every(isPair))
+    return undefined;
+  return [
+    isPair(vote) && `term ${vote[0]}`,
+    isPair(vote) && typeof vote[1] === 'number' && `a vote for server ${vote[1]}`,
+    isPair(base) && base[0] > 0 && `a snapshot up to entry ${base[0]}`,
+    isPair(log) && entriesText(log[0], [log[1]].flat()),
+  ]
+    .filter(Boolean)
+    .join(' and ');
+}
+
+function entriesText(first: number, entries: readonly unknown[]): string {
+  if (entries.length === 0) return `no entries after ${first - 1}`;
+  const terms = [...new Set(entries.map((entry) => [entry].flat()[0]))];
+  const range =
+    entries.length === 1 ? `entry ${first}` : `entries ${first}..${first + entries.length - 1}`;
+  return `${range} (term${terms.length > 1 ? 's' : ''} ${terms.join(' ')})`;
 }

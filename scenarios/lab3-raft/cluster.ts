@@ -29,6 +29,7 @@ import { StartCheck } from './start-check.ts';
 import type { Supervisor } from './supervisor.ts';
 import { watchedRaft, type Watchers } from './watched-raft.ts';
 import { withTiming } from './timing.ts';
+import { traceLayerCall } from '../../framework/harness/record/layer-call.ts';
 
 /** The reference implementation of lab 3. */
 export const raftLayers: RaftLayers = { makeRaft };
@@ -388,6 +389,10 @@ export class Cluster {
 
   private take(env: Env, message: ApplyMessage): void {
     const { raft, service } = this.up.get(env.id)!;
+    if (message.kind === 'snapshot') {
+      const args = { index: message.index };
+      traceLayerCall(this.t.world, env.id, () => ({ name: 'Raft delivers a snapshot', args }));
+    }
     service.take(message);
     for (const listener of this.listeners) listener(env.id, 'applied');
     const { lastApplied } = service;

@@ -53,9 +53,13 @@ export class RaftJudge {
       // a snapshot, so the first entry that it applies may have any index.
       const last = persister.readSnapshot() === undefined ? 0 : undefined;
       const judgedApply = this.judgedApply(env.id, last, apply);
-      life.raft = watched(env, peers, me, persister, (message, taken) =>
-        life.raft?.view === undefined ? judgedApply(message, taken) : apply(message, taken),
-      );
+      life.raft = watched(env, peers, me, persister, (message, taken) => {
+        if (message.kind === 'snapshot') {
+          const args = { index: message.index, snapshot: message.snapshot };
+          traceLayerCall(this.t.world, env.id, () => ({ name: 'Raft delivers a snapshot', args }));
+        }
+        return life.raft?.view === undefined ? judgedApply(message, taken) : apply(message, taken);
+      });
       return this.t.hasReplacedLayers ? this.traced(env.id, life.raft) : life.raft;
     };
     return Object.assign(judged, { isSynchronous: make.isSynchronous === true });

@@ -1,5 +1,5 @@
 /** Describes each event that has changed a node's state. */
-import { isComposite } from '../../harness/decoded.ts';
+import { isComposite, storageRecordText } from '../../harness/decoded.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { DELETED, type Changes, type Part } from './changes.ts';
@@ -99,6 +99,7 @@ function joinsTwin(line: ChangeLine, recent: readonly ChangeLine[]): boolean {
     (one) =>
       one.cause === line.cause &&
       one.steps === 1 &&
+      !one.isCited &&
       one.isAboutSubject === line.isAboutSubject &&
       !one.nodes.includes(node) &&
       isEqual(one.parts, line.parts),
@@ -193,14 +194,19 @@ function partText(
   const isWhole = !isOnDisk || isInNewFile || mentionsInChange(subject.data, file).length > 0;
   const name = isWhole ? pathText(path) : changes.stateOf(record.to ?? record.node!).nameOf(path);
   if (value === DELETED) return `${name} is deleted, and held ${quote(old, room)}`;
-  const [before, after] = [quote(old, room), quote(value, room)];
+  // The words for a record leave out its commands, of which the check may have named one.
+  const named = subject.data.filter(([, one]) => typeof one === 'string');
+  const isWorded = isOnDisk && mentionsInChange(named, part).length === 0;
+  const [lost, added] = [old, value].map((one) => isWorded && storageRecordText(path[0], one));
+  if (added && old === undefined && part.landedIn === undefined) return `saves ${added}`;
+  const [before, after] = [lost || quote(old, room), added || quote(value, room)];
   // The old value of a list from which several elements were removed has only those elements.
   if (value === undefined && Array.isArray(old) && record.label !== 'revert')
     return `${before} removed from ${name}`;
   if (value === undefined && (isOnDisk || path.length > 1)) return `${name} loses ${before}`;
   const change = old === undefined || before === after ? ` = ${after}` : `: ${before} -> ${after}`;
   if (part.landedIn !== undefined) return `${name}${change} (misdirected to ${part.landedIn})`;
-  return name + change + (part.isSaved === true ? ' (saved)' : '');
+  return name + change + (part.isSaved === true ? ` (${name} saved)` : '');
 }
 
 /** Returns true if a change on disk is the same as a published one, under any name. */
@@ -236,7 +242,7 @@ function isWholeList({ old, value }: Part): boolean {
   return isComposite(old) && isComposite(value);
 }
 
-/** Describes as many parts as fit, but at least `min`, and counts the rest. */
+/** Describes as many parts as fit, but at least `min`, and marks the rest with an ellipsis. */
 function partsText(
   parts: readonly Part[],
   min: number,
@@ -248,7 +254,7 @@ function partsText(
     const texts = [...places].map(
       ([place, own]) => place + own.map((part) => describePart(part, valueRoom)).join(', '),
     );
-    return texts.join('; ') + (count < parts.length ? ` (+${parts.length - count})` : '');
+    return texts.join('; ') + (count < parts.length ? ', …' : '');
   };
   let count = Math.min(parts.length, Math.max(min, Math.ceil(room / PART_LENGTH_MIN)));
   while (count > Math.max(1, min) && describe(count, room / 3).length > room) count--;

@@ -39,3 +39,11 @@ test('each difference quotes parts that the two values have', () => {
     { numRuns: 500 },
   );
 });
+
+test('an append after a snapshot only adds a line', () => {
+  const file = '7 {"x":1}{"term":3}';
+
+  expect(differences(decoded(file), decoded(`${file}\n{"term":4}`), [])).toEqual([
+    { path: [1], old: undefined, value: { term: 4 } },
+  ]);
+});

@@ -34,6 +34,8 @@ export function selectRows(facts: readonly Fact[], past: Past, limit: number): R
     ...lastOfEachKind(marked, count).slice(0, 2 * count),
     // 4. The steps of the nodes that the check names, or else of all nodes.
     ...(own.length > 1 ? own : steps).slice(-count),
+    // A series of retries must not hide the last step of another type, such as a restore.
+    ...new Map(own.map((fact) => [fact.type, fact])).values(),
   ]);
   // A crash comes with the last write of each node, from which that node restarts.
   for (const crash of faults.filter((one) => one.crashed && shown.has(one)).slice(-count)) {

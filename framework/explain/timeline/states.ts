@@ -62,7 +62,7 @@ export function statesOf(
     }));
 }
 
-/** The longest values are abbreviated first, and then the fields of the last tiers are counted. */
+/** The longest values are abbreviated first, and then the fields of the last tiers are left out. */
 function stateText(
   past: Past,
   state: NodeState,
@@ -84,7 +84,7 @@ function stateText(
           const place = isOnDisk && listed[i - 1]?.isOnDisk !== true ? 'disk: ' : '';
           return `${place}${name}=${past.quote(value, valueRoom)}`;
         }),
-      ...(shown.length > 0 && shown.length < all.length ? [`(+${all.length - shown.length})`] : []),
+      ...(shown.length > 0 && shown.length < all.length ? ['…'] : []),
     ].join(' ');
   // The fields and values that the subject names may take a second row.
   const roomFor = (entry: StateEntry): number => (tiers.get(entry)! < 0 ? 2 * room : room);

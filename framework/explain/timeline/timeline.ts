@@ -8,7 +8,14 @@ import { CHECKED_FIELDS } from '../../harness/define/view.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import { layerCallOf } from '../../harness/record/layer-call.ts';
 import type { JobReport } from '../../harness/run/job.ts';
-import { isEvent, topicOf, Trace, type Topic, type TraceRecord } from '../../../sim/index.ts';
+import {
+  isEvent,
+  profileByName,
+  topicOf,
+  Trace,
+  type Topic,
+  type TraceRecord,
+} from '../../../sim/index.ts';
 import { loopRows } from '../stall/loop-rows.ts';
 import { stallOf } from '../stall/repetitions.ts';
 import { isUnpairedReply } from '../trace/messages.ts';
@@ -41,7 +48,7 @@ export type { TimelineLine, TimelineState };
 export interface FailureTimeline {
   /** In the order of time. The loop of a stall comes last, with the times of its first round. */
   readonly lines: readonly TimelineLine[];
-  /** Phrases for the heading, which say what kinds of line are left out without a gap. */
+  /** Phrases for the heading, which name what has neither a line nor a gap. */
   readonly omissions: readonly string[];
   /** The time of `states` in µs: that of the failure, or of a later operation that it lists. */
   readonly endUs: number;
@@ -86,6 +93,9 @@ const PLAIN_LINES = 30;
 const STALL_LINES = 36;
 const LOOP_LINES = 6;
 
+/** A lower rate of loss hardly ever explains a lost message of a short run. */
+const NOTICEABLE_LOSS_PPM = 1000;
+
 const ROOM = 86;
 const STATE_LINES = 5;
 
@@ -114,10 +124,11 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   if (past.records.some((record) => isUnpairedReply(record) && !past.isHidden(record.label)))
     omissions.push('without replies that the trace links to no request');
   if (size.lines !== Infinity && past.records.some((one) => layerCallOf(one)?.isRoutine))
-    omissions.push('without routine calls');
+    omissions.push('without routine calls inside servers');
   const later = past.records.filter(({ event }) => event > past.lastEvent);
   if (later.some(({ kind }) => kind === 'fault' || kind === 'crash'))
     omissions.push(`without the faults after ${timeText(all.at(-1)?.timeUs ?? 0)}`);
+  if (hasRandomLoss(failure, past)) omissions.push('this network loses messages at random');
   const states = statesOf(past, changes.states, rows.filter(isFact), room);
   return {
     lines: size.hiddenLines ? openableLinesOf(rows, room, size.hiddenLines) : linesOf(rows, room),
@@ -126,6 +137,16 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     states: states.slice(0, maxStates),
     omittedNodes: states.slice(maxStates).flatMap(({ nodes }) => nodes).length,
   };
+}
+
+/** Returns true if a run has lost messages on a network that does so without any fault. */
+function hasRandomLoss({ plan }: TracedFailure, { records }: Past): boolean {
+  if (plan === undefined || !records.some(({ kind }) => kind === 'lost')) return false;
+  const { requestLossPpm = 0, replyLossPpm = 0 } = {
+    ...profileByName(plan.profile),
+    ...plan.network,
+  };
+  return Math.max(requestLossPpm, replyLossPpm) >= NOTICEABLE_LOSS_PPM;
 }
 
 /** Returns the time from which a stalled run did almost nothing new. Undefined for other runs. */

@@ -11,12 +11,11 @@ const SIGNS: readonly (readonly [example: string, meaning: string])[] = [
   ['get returns 7', 'A request, and its reply.'],
   ['n: 1 -> 2', 'n changes from 1 to 2.'],
   ['disk n = 1', 'The node saves n on its disk.'],
-  ['(saved)', 'The new value is also on disk.'],
+  ['(n saved)', 'The new value of n is also on disk.'],
   ['{id:3}', 'An object whose field id is 3.'],
   ['← c0', 'The cause, such as a message from c0.'],
   ['*', 'The line is about the failed check.'],
-  ['(+2)', 'Two changes or fields are left out.'],
-  ['…', 'A part of a value, or some lines, are left out.'],
+  ['…', 'Some changes, fields or lines are left out.'],
 ];
 
 /** The explanation is open for the first failure that a student sees, and folded for later ones. */
