@@ -1,5 +1,10 @@
 import type { LabComponent } from '../framework/harness/define/lab-component.ts';
 
+const ON_RAFT: Pick<LabComponent, 'buildsOn' | 'snapshots'> = {
+  buildsOn: ['3A', '3B', '3C'],
+  snapshots: { parts: ['3D', '4C'], off: { param: 'maxRaftState', value: -1 } },
+};
+
 /** The components of each lab. They are not in the packs' files, which take long to load. */
 export const labComponents: Readonly<Record<1 | 2 | 3 | 4 | 5, readonly LabComponent[]>> = {
   1: [
@@ -13,13 +18,21 @@ export const labComponents: Readonly<Record<1 | 2 | 3 | 4 | 5, readonly LabCompo
     { name: 'kv', layers: ['makeKvServer', 'makeKvClerk'], builders: ['kvServer', 'kvClerk'] },
     { name: 'lock', layers: ['makeLock'], builders: ['lock'] },
   ],
-  3: [{ name: 'raft', layers: ['makeRaft'], builders: ['raftOf'] }],
+  3: [
+    {
+      name: 'raft',
+      layers: ['makeRaft'],
+      builders: ['raftOf'],
+      snapshots: { parts: ['3D'], off: { param: 'snapshotEvery', value: 0 } },
+    },
+  ],
   4: [
-    { name: 'rsm', layers: ['makeRsm'], builders: ['rsmOf', 'perfectRsm'] },
+    { name: 'rsm', layers: ['makeRsm'], builders: ['rsmOf', 'perfectRsm'], ...ON_RAFT },
     {
       name: 'kvraft',
       layers: ['makeReplicatedKvServer', 'makeReplicatedKvClerk'],
       builders: ['replicatedKvServer', 'replicatedKvClerk', 'kvMachine'],
+      ...ON_RAFT,
     },
   ],
   5: [
@@ -29,6 +42,7 @@ export const labComponents: Readonly<Record<1 | 2 | 3 | 4 | 5, readonly LabCompo
       // The skeleton of 0.5.0 left this layer to the reference implementation.
       optional: ['makeGroupClerk'],
       builders: ['shardGroup', 'groupClerk', 'shardCtrler', 'shardClerk', 'GroupMachine'],
+      ...ON_RAFT,
     },
   ],
 };

@@ -7,13 +7,7 @@ import { inOrder } from '../../framework/harness/workers/in-order.ts';
 import { availableCores } from '../../framework/harness/workers/node-cores.ts';
 import { OUTPUT, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
 import { ExitCode, worstExitCode } from '../../framework/harness/judge/exit-code.ts';
-import {
-  failureHead,
-  seconds,
-  sweepBlock,
-  verdictText,
-  wrap,
-} from '../../framework/report/text/run.ts';
+import { failureHead, seconds, verdictText, wrap } from '../../framework/report/text/run.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { Digest, hashString } from '../../sim/index.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
@@ -25,6 +19,7 @@ import { Runs } from '../runs.ts';
 import { sweep, sweepEach, wholeRange, type SweepJob } from '../running/sweep-runs.ts';
 import type { Reporter } from '../reporters/reporter.ts';
 import { sum } from '../../framework/harness/sum.ts';
+import { sweepBlock } from '../../framework/report/text/sweep.ts';
 
 export interface DemoOptions {
   /** Also runs the official tests, more seeds, and every system. */

@@ -26,7 +26,7 @@ import { printsText, type ReporterOptions } from '../options/reporters.ts';
 import type { Reporter } from '../reporters/reporter.ts';
 import { withReporter } from '../reporters/with-reporter.ts';
 import { suiteCases } from '../../tools/grade/report/test-cases.ts';
-import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { Bail } from '../../framework/harness/sweep/bail.ts';
 
 export interface SuiteCommandOptions extends CodeOptions, JobsOption, ReporterOptions {
   readonly lab?: readonly string[];
@@ -53,7 +53,7 @@ async function runSuite(
   reporter: Reporter,
 ): Promise<number> {
   const isText = printsText(options);
-  const bail = parseBail(options.bail);
+  const bail = new Bail(parseBail(options.bail));
   const { seeds, count = seeds === undefined ? '1' : undefined, json = false } = options;
   const { impl, reference, bug: id, set } = options;
   const bug = id === undefined ? undefined : await knownBug(id);
@@ -86,17 +86,17 @@ async function runSuite(
         },
       })
       .then((results) => rowOf(test, results), unlessClosed(undefined));
-  const countsForBail = (row: SuiteRow | undefined): boolean =>
-    bail !== undefined && row !== undefined && row.exitCode !== ExitCode.asExpected;
+  const mayBeLast = (row: SuiteRow | undefined): boolean =>
+    row !== undefined && bail.mayStopAt(row.exitCode);
   try {
-    for await (const row of inOrder(runners, tests, runTest, countsForBail)) {
+    for await (const row of inOrder(runners, tests, runTest, mayBeLast)) {
       if (row === undefined) continue;
       rows.push(row);
       status.clear();
       reporter.onTests?.(suiteCases(row));
       if (json) printJson(row);
       if (isText) print(table.add(row));
-      if (rows.filter(countsForBail).length === bail) break;
+      if (bail.add(row.exitCode).isReached) break;
     }
   } finally {
     status.stop();

@@ -63,6 +63,7 @@ export function addSweep(root: Command): void {
         'throughput,callP99Ms,outageMs,bytesSent,bytesSaved,elections',
       (text, before: string[] = []) => [...before, ...text.split(',').map((name) => name.trim())],
     )
+    .option('--metrics', 'also print all counters, measurements and probes, and the digest')
     .option('--csv <file>', RUNS_CSV)
     .option('--only-failed', 'rerun only the seeds that failed in the last sweep')
     .option('--watch', 'sweep again whenever one of your files changes, until Ctrl-C')

@@ -504,7 +504,7 @@ describe('sweep', () => {
     expect(code).toBe(2);
     expect(out).toMatch(/^vacuous/);
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
-      '"a put answered ErrMaybe" never reached (expected within 2 seeds)',
+      '"a put answered ErrMaybe" happened in no run, but should within 2 seeds',
     );
   });
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
-import { run } from '../testing/built-command.ts';
+import { run, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'faultlab-hunt-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -62,12 +62,24 @@ test('workers, shards and resuming do not change the result', async () => {
 });
 
 test('a failed test is in every report, with a command that repeats it', async () => {
-  const { out } = await run(`${SWEEP} --reporter junit=r.xml --reporter html=r.html`, { cwd });
-  const [, command] = /npx faultlab (run .*?) +#/.exec(out)!;
+  const files = '--reporter junit=r.xml --reporter html=r.html --csv r.csv';
+  const { out } = await run(`${SWEEP} ${files}`, { cwd });
+  const [, runs, command] = /of (\d+) runs failed[^]*?npx faultlab (run .*?) +#/.exec(out)!;
+  const read = (file: string): string => readFileSync(join(cwd, file), 'utf8');
 
   expect((await run(command!, { cwd })).code).toBe(1);
-  for (const file of ['r.xml', 'r.html'])
-    expect(readFileSync(join(cwd, file), 'utf8')).toContain(command);
+  for (const file of ['r.xml', 'r.html', 'r.csv']) expect(read(file)).toContain(command);
+  expect(read('r.csv').match(/npx faultlab run/g)).toHaveLength(Number(runs));
+  expect(read('r.xml').match(/<testcase[^>]*seed \d/g)).toHaveLength(Number(runs));
+});
+
+test('the first failure is printed while the sweep runs, and Ctrl-C explains it', async () => {
+  const { child, done } = start('sweep kv --impl bad-lock.ts --count 100000 --jobs 1', { cwd });
+  child.stdout!.once('data', () => child.kill('SIGINT'));
+  const { code, out } = await done;
+
+  expect(out).toMatch(/^VIOLATION.*\n +failed check[^]*rerun.*\n +The sweep continues[^]*Timeline/);
+  expect(code).toBe(130);
 });
 
 test.each([
@@ -77,6 +89,6 @@ test.each([
   const { code, out } = await run(`sweep kv --impl ${file} --count 12`, { cwd });
 
   expect(out).toMatch(new RegExp(`skipped tests: \\d+ because ${reason}`));
-  expect(out.trim().split('\n').length).toBeLessThanOrEqual(10);
+  expect(out.trim().split('\n').length).toBeLessThanOrEqual(6);
   expect(code).toBe(0);
 });

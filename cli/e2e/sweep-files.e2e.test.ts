@@ -137,7 +137,7 @@ test('a changed scenario file counts as a different scenario', async () => {
   const { code, err } = await on('a', 'sweep ./own.scenario.ts --count 1 --resume');
 
   expect(code).toBe(64);
-  expect(err).toMatch(/its options differ: code under test: \S+, but now \S+\. Omit/);
+  expect(err).toMatch(/the code has changed\. Omit/);
 });
 
 test('--bail stops at the n-th failure for any number of workers', async () => {

@@ -16,6 +16,8 @@ export type FileFormat = (typeof FILE_FORMATS)[number] | 'csv';
 export interface ReporterOptions {
   readonly reporter?: readonly string[] | undefined;
   readonly json?: boolean;
+  /** Whether the summary of a sweep has all counters and measurements. */
+  readonly metrics?: boolean | undefined;
   /** The file that receives one row of CSV per run. */
   readonly runsCsv?: string | undefined;
 }

@@ -6,13 +6,15 @@ import { storedReproLines } from '../../framework/report/repro.ts';
 import { writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
 import { NumberColumns } from '../../framework/report/export/number-columns.ts';
+import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';
 
 /** Some cells of a row, by the names of their columns. */
 type Cells = ReadonlyMap<string, string | number | undefined>;
 
-/** Writes one row per seed of each sweep when the command ends. */
+/** Writes one row per seed, and then one per run of another test, when the command ends. */
 export function csvReporter(file: string): Reporter {
   const rows: Cells[][] = [];
+  const otherRows: Cells[][] = [];
   const numbers = new NumberColumns();
   let header: SweepHeader;
   return {
@@ -21,17 +23,36 @@ export function csvReporter(file: string): Reporter {
       rows.push(sectionsOf(result, header));
       numbers.add(result, header);
     },
+    onOtherRun: (run) => void otherRows.push(sectionsOfTest(run)),
     onClose() {
-      if (rows.length === 0) return;
-      const names = rows[0]!.map((_, i) => [
-        ...new Set(rows.flatMap((row) => [...row[i]!.keys()])),
-      ]);
-      const cells = rows.map((row) =>
+      const seeds = rows.length;
+      const all = rows.concat(otherRows);
+      if (all.length === 0) return;
+      const names = all[0]!.map((_, i) => [...new Set(all.flatMap((row) => [...row[i]!.keys()]))]);
+      const cells = all.map((row) =>
         row.flatMap((section, i) => names[i]!.map((name) => section.get(name) ?? '')),
       );
-      writeReport(file, markedIfUnicode(csvText(numbers.appendTo([names.flat(), ...cells]))));
+      const table = numbers.appendTo([names.flat(), ...cells.slice(0, seeds)]);
+      const others = cells.slice(seeds).map((row) => table[0]!.map((_, i) => row[i] ?? ''));
+      writeReport(file, markedIfUnicode(csvText([...table, ...others])));
     },
   };
+}
+
+/** Returns the cells of a run between the seeds, of which a sweep keeps no measurements. */
+function sectionsOfTest({
+  test,
+  scenario = test,
+  seed,
+  failure,
+  skipped,
+  repro,
+}: OtherRun): Cells[] {
+  return [
+    { scenario: valueCell('scenario', scenario), seed: valueCell('seed', seed) },
+    { verdict: failure?.verdict ?? (skipped === undefined ? 'pass' : 'skipped') },
+    { failure: failure?.reason, command: repro ?? failure?.repro },
+  ].map((cells) => new Map(Object.entries(cells)));
 }
 
 /** Returns a run's cells in sections, so that a column of only some runs keeps its place. */

@@ -9,11 +9,12 @@ import {
 } from '../../framework/harness/sweep/summary.ts';
 import { failureTitle } from '../../framework/report/failed-check.ts';
 import { clean } from '../../framework/report/text/fold.ts';
-import { groupShare, sweepBlock, wrap } from '../../framework/report/text/run.ts';
+import { wrap } from '../../framework/report/text/run.ts';
 import { roughly } from '../terminal/estimate.ts';
 import { print, ProgressLine } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import type { Reporter } from './reporter.ts';
+import { firstFailureText, groupShare, sweepBlock } from '../../framework/report/text/sweep.ts';
 
 /**
  * A sweep with at least this many seeds is assumed to be limited by `--duration` instead, so its
@@ -22,7 +23,7 @@ import type { Reporter } from './reporter.ts';
 const ENDLESS = 10_000_000;
 
 /** Shows a progress line on a terminal, and prints a summary when each sweep ends. */
-export function defaultReporter(): Reporter {
+export function defaultReporter(hasMetrics: boolean = false): Reporter {
   const status = new ProgressLine();
   let name = '';
   let of = 0;
@@ -52,11 +53,15 @@ export function defaultReporter(): Reporter {
       const work = runs > 0 ? `${runs} runs` : `${Math.round(perMs * 1000)}/s`;
       status.show(`${name}  ${share}, ${work}${left}, ${failures} failures${bad}`);
     },
+    onFirstFailure(result) {
+      status.clear();
+      print(firstFailureText(result, textWidth()));
+    },
     onSweepEnd({ summary, folders }, explained = []) {
       status.stop();
       deferred = summary.groups.filter(({ smallest }) => explained.includes(smallest));
       const groups = summary.groups.filter((group) => !deferred.includes(group));
-      print(sweepBlock({ ...summary, groups }, folders, textWidth()));
+      print(sweepBlock({ ...summary, groups }, folders, textWidth(), hasMetrics));
     },
     async onExplain({ summary, folders }, explain) {
       // One bug often fails a check in several ways, so each check is reported once.

@@ -3,10 +3,11 @@ import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import type { Verdict } from '../../framework/harness/judge/verdict.ts';
 import { caseCounts } from '../../framework/report/export/test-case.ts';
 import { clean, visible } from '../../framework/report/text/fold.ts';
-import { inItsColour, sweepBlock } from '../../framework/report/text/run.ts';
+import { inItsColour } from '../../framework/report/text/run.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import type { Ending, Reporter } from './reporter.ts';
+import { firstFailureText, sweepBlock } from '../../framework/report/text/sweep.ts';
 
 const LETTERS: Readonly<Record<Verdict, string>> = {
   // A pass is normally printed as a dot. `P` marks a pass where the scenario expected a failure.
@@ -38,14 +39,18 @@ class Dots {
 }
 
 /** Prints a dot per seed or test, or a letter if it did not end as expected, and then a summary. */
-export function dotReporter(): Reporter {
+export function dotReporter(hasMetrics: boolean = false): Reporter {
   const dots = new Dots();
   return {
     onSweepStart: ({ scenario, seeds }) => print(`${scenario}  ${seeds}`),
     onRun: (result) => dots.add(isAsExpected(result) ? undefined : result.verdict),
+    onFirstFailure(result) {
+      dots.end();
+      print(firstFailureText(result, textWidth()));
+    },
     onSweepEnd({ summary, folders }) {
       dots.end();
-      print(sweepBlock(summary, folders, textWidth()));
+      print(sweepBlock(summary, folders, textWidth(), hasMetrics));
     },
     onTests(tests) {
       for (const { failure, skipped } of tests)

@@ -9,11 +9,11 @@ import {
 } from '../../framework/report/export/github.ts';
 import { orFileError } from '../../framework/report/store/node-file-errors.ts';
 import { shortenMiddle } from '../../framework/harness/shorten.ts';
-import { sweepBlock } from '../../framework/report/text/run.ts';
 import { print } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import type { Reporter } from './reporter.ts';
 import { namedSummary } from '../../framework/report/compare/comparison.ts';
+import { firstFailureText, sweepBlock } from '../../framework/report/text/sweep.ts';
 
 /** GitHub drops a summary of more than 1 MiB, and a character has up to three bytes. */
 const MAX_SUMMARY_LENGTH = 340_000;
@@ -21,10 +21,12 @@ const MAX_SUMMARY_LENGTH = 340_000;
 /**
  * Prints GitHub Actions annotations, and writes the job summary if the workflow provides a file.
  */
-export function githubReporter(): Reporter {
+export function githubReporter(hasMetrics: boolean = false): Reporter {
   const resume = suspendWorkflowCommands();
   return {
-    onSweepEnd: (sweep) => print(sweepBlock(namedSummary(sweep), sweep.folders, textWidth())),
+    onFirstFailure: (result) => print(firstFailureText(result, textWidth())),
+    onSweepEnd: (sweep) =>
+      print(sweepBlock(namedSummary(sweep), sweep.folders, textWidth(), hasMetrics)),
     onClose({ sweeps, tests, notes }) {
       resume();
       const summaries = sweeps.map(namedSummary);

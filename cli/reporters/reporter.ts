@@ -5,6 +5,7 @@ import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import type { EndedSweep } from '../../framework/harness/sweep/summary.ts';
 import type { TestCase } from '../../framework/report/export/test-case.ts';
+import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';
 
 /** The progress of a sweep. */
 export interface Progress {
@@ -34,6 +35,10 @@ export interface Reporter extends GradeListener {
   onSweepResume?(done: number): void;
   /** Called with each result of a sweep, in seed order. */
   onRun?(result: RunResult, progress: Progress): void;
+  /** Called with each run of another test, after the seed that it has followed. */
+  onOtherRun?(run: OtherRun): void;
+  /** Called with the first failure of a running sweep, unless the sweep ends with it. */
+  onFirstFailure?(result: RunResult): void;
   /** @param explained the failures that `onExplain` can explain afterwards. Default: none */
   onSweepEnd?(sweep: EndedSweep, explained?: readonly RunResult[]): void;
   /**
@@ -75,6 +80,8 @@ export function together(...reporters: readonly Reporter[]): Hooks {
     onSweepStart: forward('onSweepStart'),
     onSweepResume: forward('onSweepResume'),
     onRun: forward('onRun'),
+    onOtherRun: forward('onOtherRun'),
+    onFirstFailure: forward('onFirstFailure'),
     onSweepEnd: forward('onSweepEnd'),
     async onExplain(sweep, explain) {
       for (const one of reporters) await one.onExplain?.(sweep, explain);

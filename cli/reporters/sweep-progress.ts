@@ -2,14 +2,21 @@ import { parseSeedRange, seedCount } from '../../framework/harness/define/seed-r
 import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
 import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import type { SweepSummary, EndedSweep } from '../../framework/harness/sweep/summary.ts';
-import type { SweptSeed } from '../../framework/harness/sweep/other-tests.ts';
+import {
+  notWritten,
+  OWN_SEEDS,
+  type OtherRun,
+  type SweptSeed,
+} from '../../framework/harness/sweep/other-tests.ts';
 import { SweepTally } from '../../framework/harness/sweep/tally.ts';
 import type { Reporter } from './reporter.ts';
+import { unwrittenPart } from '../../tools/grade/outcome.ts';
 
 /** Summarizes a running or saved sweep, and forwards its results to a reporter. */
 export class SweepProgress {
   done = 0;
-  private failedSeeds = 0;
+  /** The number of seeds and other tests that have failed. */
+  private failures = 0;
   readonly header: SweepHeader;
   private readonly reporter: Reporter;
   private readonly tally: SweepTally;
@@ -26,22 +33,32 @@ export class SweepProgress {
     reporter.onSweepStart?.(header, count);
   }
 
-  /** The number of seeds and other tests that have failed. */
-  get failures(): number {
-    return this.failedSeeds + (this.tally.otherTests?.failures.length ?? 0);
-  }
-
   /** Returns true if one of the other tests needs no more runs. */
   hasEnded(test: string): boolean {
     return this.tally.otherTests?.hasEnded(test) === true;
   }
 
-  /** Adds a result. Results must be added in seed order. */
-  add({ otherRuns, ...result }: SweptSeed): void {
-    this.tally.add(result, otherRuns);
+  /** Adds a seed and its other runs, and returns those that failed. Add the seeds in order. */
+  add({ otherRuns = [], ...result }: SweptSeed): RunResult[] {
+    const { seed, scenario, events, repro } = result;
+    // In the sweep of a half-finished lab, a seed that calls a stub is skipped like any other test.
+    const part = this.header.otherTests?.parts && unwrittenPart(result);
+    const stubbed: OtherRun[] = part
+      ? [{ test: OWN_SEEDS, seed, scenario, events, repro, skipped: notWritten(part) }]
+      : [];
+    const others = [...stubbed, ...otherRuns].filter((run) => this.tally.otherTests?.add(run));
+    const failed = [
+      ...(part || isAsExpected(result) ? [] : [result]),
+      ...others.flatMap(({ failure }) => failure ?? []),
+    ];
     this.done++;
-    if (!isAsExpected(result)) this.failedSeeds++;
-    this.reporter.onRun?.(result, { done: this.done, failures: this.failures });
+    this.failures += failed.length;
+    if (!part) {
+      this.tally.add(result);
+      this.reporter.onRun?.(result, { done: this.done, failures: this.failures });
+    }
+    for (const run of others) this.reporter.onOtherRun?.(run);
+    return failed;
   }
 
   /** Notifies the reporter that the results so far came from a resumed sweep. */

@@ -22,9 +22,9 @@ import { together, type Reporter } from './reporter.ts';
 import { csvReporter } from './csv.ts';
 import { withComparisons } from './comparison.ts';
 
-const PRINTING: Readonly<Record<Printer, () => Reporter>> = {
-  default: () => withComparisons(defaultReporter()),
-  dot: () => withComparisons(dotReporter()),
+const PRINTING: Readonly<Record<Printer, (hasMetrics?: boolean) => Reporter>> = {
+  default: (hasMetrics) => withComparisons(defaultReporter(hasMetrics)),
+  dot: (hasMetrics) => withComparisons(dotReporter(hasMetrics)),
   json: jsonReporter,
   github: githubReporter,
 };
@@ -59,7 +59,7 @@ export async function withReporter(
   const choice = parseReporters(options);
   for (const { file } of choice.files) prepareReport(file);
   const writers = choice.files.map(({ format, file }) => WRITING[format](file));
-  const printer = PRINTING[choice.printer]();
+  const printer = PRINTING[choice.printer](options.metrics);
   const sweeps: EndedSweep[] = [];
   const tests: TestCase[] = [];
   const notes: string[] = [];

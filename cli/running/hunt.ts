@@ -5,7 +5,12 @@ import { costOf, roundsOfTurns } from '../../tools/grade/test-order.ts';
 import { seedsIn, type SeedRange } from '../../framework/harness/define/seed-range.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import { isUsage } from '../../framework/harness/judge/usage-error.ts';
-import type { OtherRun, OtherTests, SweptSeed } from '../../framework/harness/sweep/other-tests.ts';
+import {
+  notWritten,
+  type OtherRun,
+  type OtherTests,
+  type SweptSeed,
+} from '../../framework/harness/sweep/other-tests.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import type { OtherTarget, RunOther, Runs } from '../runs.ts';
 
@@ -14,6 +19,14 @@ export interface HuntPlan extends Omit<OtherTests, 'planned'> {
   readonly tests: readonly GradedTest[];
   /** The tests that are single measurements, and so run only once. */
   readonly measurements: readonly GradedTest[];
+  /** True if every test needs unwritten code, so that not even the seeds run. */
+  readonly isEmpty?: boolean;
+}
+
+/** The scenario whose seeds a sweep runs, and the tests between those seeds. */
+export interface Hunted {
+  readonly runs: Runs;
+  readonly hunt?: HuntPlan | undefined;
 }
 
 /** A seed of a sweep's scenario, and the runs of other tests that follow it. */
@@ -45,7 +58,7 @@ export function* roundsOf(
 
 /** Returns the scenario and the options with which a sweep runs one of its other tests. */
 export function targetOfTest(
-  { tests }: HuntPlan,
+  { tests }: Pick<HuntPlan, 'tests'>,
   name: string,
   options: TargetOptions,
 ): OtherTarget {
@@ -99,7 +112,7 @@ async function runTurn(
 ): Promise<OtherRun> {
   try {
     const result = await run(target, turn.seed);
-    const done = { ...turn, events: result.events };
+    const done = { ...turn, events: result.events, scenario: result.scenario, repro: result.repro };
     const part = unwrittenPart(result);
     if (part !== undefined) return { ...done, skipped: notWritten(part) };
     return isAsExpected(result) ? done : { ...done, failure: result };
@@ -107,10 +120,6 @@ async function runTurn(
     if (!isUsage(error)) throw error;
     return { ...turn, events: 0, skipped: cannotRun(error.message) };
   }
-}
-
-export function notWritten(part: string): string {
-  return `lab ${part} is not written yet`;
 }
 
 export function cannotRun(message: string): string {

@@ -22,6 +22,22 @@ export function earlierSweep(
   const [first] = saved;
   const same = saved.find((one) => differences(one.header, header).length === 0);
   if (same !== undefined || first === undefined) return same;
+  const { build, code, otherTests } = first.header;
+  const isEdited =
+    build !== header.build ||
+    code !== header.code ||
+    (otherTests && header.otherTests && otherTests.code !== header.otherTests.code);
+  if (isEdited && differences(first.header, { ...header, build, code, otherTests }).length === 0) {
+    const hasFailed = Array.from(first.results()).some(
+      (result) => !isAsExpected(result) || result.otherRuns?.some(({ failure }) => failure),
+    );
+    const check = ' To see whether its failures are gone, use --only-failed without any seeds.';
+    throw new FileError(
+      first.path,
+      'cannot be resumed because the code has changed. Omit --resume to start again.' +
+        (hasFailed ? check : ''),
+    );
+  }
   const why = differences(first.header, header).join('; ');
   const message =
     `cannot be resumed because its options differ: ${why}. ` +

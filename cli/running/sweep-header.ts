@@ -53,6 +53,7 @@ export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart
       planned: hunt.tests.map(({ name }) => name),
       skipped: hunt.skipped,
       code: hunt.code,
+      parts: hunt.parts,
     },
   };
 }

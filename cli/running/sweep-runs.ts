@@ -1,14 +1,6 @@
-import { identityOf } from '../../framework/harness/judge/result.ts';
 import { seedCount, type SeedRange } from '../../framework/harness/define/seed-range.ts';
 import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
-import {
-  type EndedSweep,
-  drifted,
-  groupKey,
-  type FailureGroup,
-  type SweepSummary,
-} from '../../framework/harness/sweep/summary.ts';
-import { runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
+import type { EndedSweep, SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { Lock } from '../../framework/report/store/node-lock.ts';
 import {
   sideBySide,
@@ -17,31 +9,29 @@ import {
   SweepWriter,
   type StoredSweep,
 } from '../../framework/report/store/node-sweep-file.ts';
-import {
-  unlessClosed,
-  WorkersClosed,
-  type WorkerCount,
-} from '../../framework/harness/workers/node-workers.ts';
+import { WorkersClosed, type WorkerCount } from '../../framework/harness/workers/node-workers.ts';
 import type { Reporter } from '../reporters/reporter.ts';
 import { earlierSweep, failedRounds } from './saved-sweep.ts';
-import { failureBlock } from '../../framework/report/text/run.ts';
-import { tracedRun } from '../../framework/report/text/node-explained-failure.ts';
-import { printExplainedOutcome } from '../terminal/print-outcome.ts';
-import { print } from '../terminal/output.ts';
-import { textWidth } from '../../framework/report/text/node-width.ts';
-import { roundsOf, runRounds, targetOfTest, type HuntPlan, type Round } from './hunt.ts';
+import { roundsOf, runRounds, type Hunted, type Round } from './hunt.ts';
 import { Runs } from '../runs.ts';
 import { sweepHeader, type SweepPart } from './sweep-header.ts';
 import { SweepProgress } from '../reporters/sweep-progress.ts';
 import { takeWhile } from '../../framework/harness/lists.ts';
 import type { TargetOptions } from '../options/target-options.ts';
+import { Bail } from '../../framework/harness/sweep/bail.ts';
+import { exitCodeOf } from '../../framework/harness/judge/exit-code.ts';
+import type { SweptSeed } from '../../framework/harness/sweep/other-tests.ts';
+import { wasCtrlC } from '../terminal/interrupt.ts';
+import { explainAfterCtrlC, explainGroup, recordFailures } from './sweep-failures.ts';
 
 /** The seeds and limits for sweeping one scenario. */
 export interface SweepJob extends SweepPart {
   /** The `performance.now()` time after which no new seed starts. Default: no limit. */
   readonly untilMs?: number | undefined;
-  /** Stops the sweep after this many failures. Default: no limit. */
-  readonly bail?: number | undefined;
+  /** Counts the sweep's failures, and stops it at their limit. Default: no limit. */
+  readonly bail?: Bail | undefined;
+  /** Whether Ctrl-C ends only the seeds, and the failures are still explained. Default: false. */
+  readonly explainsAfterCtrlC?: boolean | undefined;
   /** Runs only these rounds, and writes no sweep file. Default: the whole range. */
   readonly rounds?: readonly Round[] | undefined;
   /** Whether to continue a saved sweep with the same settings. Default: start again. */
@@ -89,21 +79,31 @@ export async function sweep(
   reporter: Reporter,
 ): Promise<EndedSweep> {
   const { part, path, header, before } = placeOf(runs, job);
-  const { untilMs = Infinity, bail = Infinity } = job;
-  const { rounds, hunt } = job;
+  const { untilMs = Infinity, bail = new Bail() } = job;
+  const { hunt } = job;
+  const rounds = hunt?.isEmpty === true ? [] : job.rounds;
   const count = rounds?.length ?? seedCount(part.range);
   // If only selected seeds run, do not require coverage probes or a minimum of activity, because a
   // few seeds cannot be expected to reach them.
   const demands = rounds === undefined ? header : { ...header, probes: [], atLeast: {} };
   const progress = new SweepProgress(demands, reporter, count);
   const startedMs = performance.now();
-  const isBailed = (): boolean => progress.failures >= bail;
+  let hasFailed = false;
+  const add = (result: SweptSeed): void => {
+    const failed = progress.add(result);
+    bail.add(...failed.map(exitCodeOf));
+    if (hasFailed || failed.length === 0) return;
+    hasFailed = true;
+    // A comparison lists its failures below its table.
+    if (!bail.isReached && progress.done < count && job.row === undefined)
+      reporter.onFirstFailure?.(failed[0]!);
+  };
   // Count all saved results, even those past the --bail limit, so that no work is lost.
-  for (const result of before?.results() ?? []) progress.add(result);
+  for (const result of before?.results() ?? []) add(result);
   progress.goOn();
   const file = rounds === undefined ? openFile(path, header, before) : undefined;
   const shouldContinue = (): boolean =>
-    !isBailed() && !interrupted.aborted && performance.now() <= untilMs;
+    !bail.isReached && !interrupted.aborted && performance.now() <= untilMs;
   const left = { ...part.range, first: part.range.first + progress.done };
   const planned = rounds ?? roundsOf(runs.info.name, hunt, left, part.whole);
   const results = runRounds(runs, takeWhile(planned, shouldContinue), {
@@ -116,46 +116,43 @@ export async function sweep(
     // An undefined result always means that the sweep was interrupted.
     if (result === undefined) break;
     file?.add(result);
-    progress.add(result);
+    add(result);
     // Once --bail stops the sweep, discard the seeds that other workers are still running, so that
     // the result does not depend on --jobs.
-    if (isBailed()) break;
+    if (bail.isReached) break;
   }
   const sum: SweepSummary = {
     ...progress.summary(interrupted.aborted),
     wallMs: Math.round(performance.now() - startedMs),
-    ...(isBailed() && progress.done < count && { isBailed: true }),
+    ...(bail.isReached && progress.done < count && { isBailed: true }),
   };
-  const open = groupOpener(runs, hunt);
   const { summary, folders } = interrupted.aborted
     ? { summary: sum, folders: new Map<string, string>() }
-    : await recordFailures(open, sum);
+    : await recordFailures({ runs, hunt }, sum);
   file?.end(summary);
-  const explained = summary.groups
+  return await report(runs, job, { summary, folders }, progress, reporter);
+}
+
+/** Reports the summary of a sweep, and then explains its failures. */
+async function report(
+  runs: Runs,
+  { hunt, explainsAfterCtrlC = false }: SweepJob,
+  { summary, folders }: Pick<EndedSweep, 'summary' | 'folders'>,
+  progress: SweepProgress,
+  reporter: Reporter,
+): Promise<EndedSweep> {
+  const { aborted } = runs.interrupted;
+  const explained = (!aborted || (explainsAfterCtrlC && wasCtrlC()) ? summary.groups : [])
     .map(({ smallest }) => smallest)
-    .filter((result) => !interrupted.aborted && result.verdict !== 'pass');
+    .filter(({ verdict }) => verdict !== 'pass');
   const ended = progress.end(summary, folders, explained);
   await reporter.onExplain?.(ended, async (result, folder, notes) => {
-    const own = await open(summary.groups.find(({ smallest }) => smallest === result)!);
-    const traced = own && (await tracedRun(own, { result }));
-    if (traced === undefined) print(failureBlock(result, folder, textWidth(), notes));
-    else await printExplainedOutcome(own!, traced, { folder, notes });
+    const group = summary.groups.find(({ smallest }) => smallest === result)!;
+    if (aborted) await explainAfterCtrlC({ runs, hunt }, group, notes);
+    else await explainGroup({ runs, hunt }, group, folder, notes);
   });
   runs.reportInterruptedSeeds();
   return ended;
-}
-
-/** Opens the target in which a group's smallest run has failed. Undefined if interrupted. */
-type OpenGroup = (group: FailureGroup) => Promise<Runs | undefined>;
-
-function groupOpener(runs: Runs, hunt: HuntPlan | undefined): OpenGroup {
-  return async ({ tests }) => {
-    if (hunt === undefined) return runs;
-    const { scenario, options } = tests ? targetOfTest(hunt, tests[0]!, runs.options) : runs;
-    return await Runs.next(runs, scenario, options, runs.interrupted).catch(
-      unlessClosed(undefined),
-    );
-  };
 }
 
 function openFile(path: string, header: SweepHeader, before: StoredSweep | undefined): SweepWriter {
@@ -174,13 +171,13 @@ export interface Sweeps {
   readonly isOnlyFailed?: boolean | undefined;
   /** Called after each scenario is opened. */
   opened?(runs: Runs): Promise<void> | void;
-  /** Returns the tests to run between the seeds of a scenario. */
-  huntOf?(runs: Runs): Promise<HuntPlan | undefined>;
+  /** Returns the tests to run between the seeds. It may open another scenario for the seeds. */
+  huntOf?(runs: Runs): Promise<Hunted>;
 }
 
 /**
  * Sweeps scenarios one after another in the same workers, until interrupted. A scenario in which no
- * seed finished yields nothing.
+ * seed finished yields nothing, unless it is a half-finished lab.
  */
 export async function* sweepEach(
   sweeps: Sweeps,
@@ -193,8 +190,9 @@ export async function* sweepEach(
     for (const scenario of scenarios) {
       runs = await Runs.next(runs, scenario, options, interrupted, jobs);
       await sweeps.opened?.(runs);
-      const hunt = await sweeps.huntOf?.(runs);
-      const job = { ...sweeps.job(scenario), hunt };
+      const hunted: Hunted = (await sweeps.huntOf?.(runs)) ?? { runs };
+      runs = hunted.runs;
+      const job = { ...sweeps.job(scenario), hunt: hunted.hunt };
       // A scenario that needs only one run is run by the first shard, and skipped by the others.
       if (runs.info.once && (job.shard?.index ?? 1) > 1) {
         process.stderr.write(`Skipping ${runs.info.name}: it runs only once, in the first shard\n`);
@@ -207,38 +205,11 @@ export async function* sweepEach(
         continue;
       }
       const ended = await sweep(runs, { ...job, rounds }, interrupted, reporter);
-      if (ended.summary.seeds > 0) yield ended;
+      if (ended.summary.seeds > 0 || job.hunt?.parts !== undefined) yield ended;
     }
   } catch (error) {
     if (!(error instanceof WorkersClosed)) throw error;
   } finally {
     await runs?.close();
   }
-}
-
-/**
- * Reruns the smallest failure of each kind with a trace, and saves it. This also checks
- * determinism: if a failure does not repeat, the sweep is marked as nondeterministic.
- */
-async function recordFailures(
-  open: OpenGroup,
-  summary: SweepSummary,
-): Promise<Pick<EndedSweep, 'summary' | 'folders'>> {
-  const folders = new Map<string, string>();
-  for (const group of summary.groups) {
-    const { smallest, tests } = group;
-    const { seed, digest } = smallest;
-    if (digest === '') continue;
-    const runs = await open(group);
-    if (runs?.info.once === true) continue;
-    const again = await runs?.run({ from: { seed }, isTraced: true });
-    if (again === undefined) break;
-    const folder = writeRun(runFolder(summary.scenario, groupKey(group)), again);
-    if (folder !== undefined) folders.set(groupKey(group), folder);
-    const isSame = identityOf(again.result) === identityOf(smallest);
-    const run = tests === undefined ? `seed ${seed}` : `seed ${seed} of ${tests[0]}`;
-    const drift = `${run} (digest ${digest}) gave a different result when it was run again`;
-    if (!isSame) return { summary: drifted(summary, drift), folders };
-  }
-  return { summary, folders };
 }

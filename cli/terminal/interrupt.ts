@@ -1,13 +1,21 @@
 /** The signal of the latest call of {@link onInterrupt}. */
 let latest: AbortSignal | undefined;
 
+let lastSignal: NodeJS.Signals | undefined;
+
+/** Returns true if the user has interrupted the command, and false if a supervisor is ending it. */
+export function wasCtrlC(): boolean {
+  return lastSignal === 'SIGINT';
+}
+
 /**
  * Returns a signal that the first Ctrl-C aborts. The command then saves and prints its results so
  * far, and exits with 130. A second Ctrl-C exits immediately.
  */
 export function onInterrupt(): AbortSignal {
   const controller = new AbortController();
-  const interrupt = (): void => {
+  const interrupt = (signal: NodeJS.Signals): void => {
+    lastSignal = signal;
     if (controller.signal.aborted) process.exit(130);
     controller.abort();
   };

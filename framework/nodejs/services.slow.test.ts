@@ -1,9 +1,10 @@
 /** Tests the faults and reports that matter to services: deployments, resets and exceptions. */
 import { describe, expect, test } from 'vitest';
 import { summarise } from '../harness/sweep/tally.ts';
-import { runLine, sweepBlock } from '../report/text/run.ts';
+import { runLine } from '../report/text/run.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { simulatorOf, writeSources } from './testing/run-sources.ts';
+import { sweepBlock } from '../report/text/sweep.ts';
 
 const MAIN = String.raw`
 const fs = require('fs'), http = require('http'), net = require('net');

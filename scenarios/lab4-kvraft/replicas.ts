@@ -7,7 +7,7 @@ import {
   type RsmLayers,
   type ServerState,
 } from '../../raft/index.ts';
-import type { Env } from '../../sim/index.ts';
+import { isA, NotImplemented, type Env } from '../../sim/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { serverIds } from '../lab3-raft/cluster.ts';
 import { plannedPersister } from '../lab3-raft/persister.ts';
@@ -250,9 +250,21 @@ export class Replicas<B extends Booted> {
     const behind = ids.filter((id) => !answers.hasAll(id));
     if (behind.length > 0) return `${behind.join(', ')} have not carried out all requests`;
     const states: (string | undefined)[] = [];
-    for (const id of ids) states.push(await t.enter(id, () => answers.stateOf(id)));
+    for (const id of ids) states.push(await t.enter(id, () => this.comparedState(id)));
     const other = states.findIndex((state) => !isSameState(state, states[0]));
     return other < 0 ? undefined : `${ids[0]} and ${ids[other]} are in different states`;
+  }
+
+  /** Returns undefined if a run without snapshots finds that `snapshot` is not written yet. */
+  private comparedState(id: string): string | undefined {
+    try {
+      return this.answers.stateOf(id);
+    } catch (error) {
+      const { maxRaftState } = this.t.params as { maxRaftState?: number };
+      if (maxRaftState !== -1 || !isA(error, NotImplemented)) throw error;
+      this.t.skipCheck(`that the servers end in the same state, which needs lab ${error.part}`);
+      return undefined;
+    }
   }
 
   /**

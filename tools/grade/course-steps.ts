@@ -17,7 +17,7 @@ import { unwrittenPart } from './outcome.ts';
 import type { TestPlan, TestSelection } from './plan.ts';
 import { GradeRunner, type Attempt, type Schedule } from './run-graded.ts';
 import { onlySeed, type TestHost, type TestOptions } from './run-test.ts';
-import { cheapestFirst } from './test-order.ts';
+import { partByPart } from './test-order.ts';
 
 /** The settings on which the result of a step depends. */
 export interface CourseSettings extends Pick<TestSelection, 'reference'> {
@@ -36,7 +36,7 @@ export function courseSteps(
   { range, timeoutMs, reference = [] }: CourseSettings,
   stubs: readonly Stub[],
 ): CourseStep[] {
-  return cheapestFirst(tests.filter(({ lab }) => lab !== undefined)).map((test) => {
+  return partByPart(tests.filter(({ lab }) => lab !== undefined)).map((test) => {
     const own = componentsIn(packs, test).filter(({ name }) => !reference.includes(name));
     const sources = code.sources!.filter(({ layer }) =>
       own.some(({ layers }) => layers.includes(layer)),
@@ -54,7 +54,7 @@ export function courseSteps(
 }
 
 /** Returns the first stub of a test's own part. */
-export function stubOfPart(test: GradedTest, stubs: readonly Stub[]): Stub | undefined {
+function stubOfPart(test: GradedTest, stubs: readonly Stub[]): Stub | undefined {
   // In a lab with one part, all stubs are reached by a test, and need not concern this one.
   return stubs.find(({ part }) => part === test.part && part !== String(test.lab));
 }

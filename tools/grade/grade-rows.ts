@@ -1,6 +1,10 @@
 /** The results of a grade in the form that `grade --json` prints and the reports read. */
 import type { Hint } from '../../framework/harness/define/pack.ts';
-import { ExitCode, worstExitCode } from '../../framework/harness/judge/exit-code.ts';
+import {
+  exitCodeOfVerdict,
+  ExitCode,
+  worstExitCode,
+} from '../../framework/harness/judge/exit-code.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import type { Verdict } from '../../framework/harness/judge/verdict.ts';
 import type { Authorship } from './authorship.ts';
@@ -257,9 +261,11 @@ export function exitCodeOfGrades(grades: readonly Grade[]): number {
   return ran === ExitCode.asExpected && codes.includes(ExitCode.usage) ? ExitCode.usage : ran;
 }
 
-/** Returns true if a test has failed, if only by a stricter check. */
-export function countsForBail(row: GradeRow): boolean {
-  return [row, row.stricter].some(
-    (one) => one?.verdict !== 'unknown' && one?.failed[0] !== undefined,
+/** Returns the exit code of a test's failed seeds, including those that fail a stricter check. */
+export function exitCodeOfSeeds(row: GradeRow): number {
+  return worstExitCode(
+    [row, row.stricter ?? row]
+      .filter(({ failed }) => failed.length > 0)
+      .map(({ verdict }) => exitCodeOfVerdict(verdict)),
   );
 }

@@ -3,7 +3,7 @@ import { sum } from '../../framework/harness/sum.ts';
 import { labPacks } from '../../scenarios/labs.ts';
 import { gradedTests, layersOf } from './grading.ts';
 import { RECORDED_EVENTS } from './recorded-events.ts';
-import { cheapestFirst, costOf, roundsOfTurns, type Turn } from './test-order.ts';
+import { cheapestFirst, costOf, partByPart, roundsOfTurns, type Turn } from './test-order.ts';
 
 const all = gradedTests(labPacks, ['1', '2', '3', '4', '5'], layersOf(labPacks, []));
 const raft = all.filter(({ lab }) => lab === 3);
@@ -18,8 +18,14 @@ test('every test of the labs has a cost, which "npm run bench -- costs" records'
   expect(all.filter(({ scenario }) => !(scenario in RECORDED_EVENTS))).toEqual([]);
 });
 
-test('a grade goes part by part, and starts each part with its cheapest tests', () => {
-  const keys = cheapestFirst(raft).map(
+test('a grade runs the cheap tests of the last part before the costly ones of the first', () => {
+  const parts = cheapestFirst(raft).map(({ part }) => part);
+
+  expect(parts.indexOf('3D')).toBeLessThan(parts.lastIndexOf('3A'));
+});
+
+test('the watch screen goes part by part, and starts each part with its cheapest tests', () => {
+  const keys = partByPart(raft).map(
     (one) => one.part + String(Math.max(800, costOf(one))).padStart(9),
   );
 

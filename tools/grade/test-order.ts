@@ -21,14 +21,22 @@ export function costOf({ scenario, faults }: Pick<GradedTest, 'scenario' | 'faul
 }
 
 /**
- * Sorts tests by part, and puts the cheapest tests of each part first. Very cheap tests keep the
- * course's order, so that a student sees the most basic failure.
+ * Puts the cheapest tests first, whatever their part. Very cheap tests keep the course's order, so
+ * that a student sees the most basic failure.
  */
 export function cheapestFirst(tests: readonly GradedTest[]): GradedTest[] {
   const rankOf = (test: GradedTest): number => Math.max(CHEAP_EVENTS, costOf(test));
-  return tests.toSorted(
-    (a, b) => Number(a.part > b.part) - Number(a.part < b.part) || rankOf(a) - rankOf(b),
-  );
+  return tests.toSorted((a, b) => rankOf(a) - rankOf(b) || byPart(a, b));
+}
+
+/** Sorts tests by part, and puts the cheapest tests of each part first. */
+export function partByPart(tests: readonly GradedTest[]): GradedTest[] {
+  return cheapestFirst(tests).toSorted(byPart);
+}
+
+/** Compares two tests by the order of their parts in the course. */
+export function byPart(a: GradedTest, b: GradedTest): number {
+  return Number(a.part > b.part) - Number(a.part < b.part);
 }
 
 /** One run of a test. `index` is the number of its earlier runs. */
@@ -48,7 +56,7 @@ export function* roundsOfTurns(
   budget: number,
   needsOneRun: (test: GradedTest) => boolean,
 ): Generator<Turn[], never, void> {
-  const queue = cheapestFirst(tests).map((test) => ({ test, cost: costOf(test), runs: 0 }));
+  const queue = partByPart(tests).map((test) => ({ test, cost: costOf(test), runs: 0 }));
   const rankOf = ({ test, cost, runs }: (typeof queue)[number]): number => {
     // A grade gives a test few seeds if its runs are alike, or slower than their events suggest.
     const seeds = 1 + runs / Math.min(1, test.weight);

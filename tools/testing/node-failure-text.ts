@@ -3,7 +3,7 @@ import { FileError } from '../../framework/harness/files/file-error.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { checkLabel } from '../../framework/report/failed-check.ts';
 import { replayLine } from '../../framework/report/repro.ts';
-import { failureFoot, failureHead, runLine, sweepBlock } from '../../framework/report/text/run.ts';
+import { failureFoot, failureHead, runLine } from '../../framework/report/text/run.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { familyOf } from './failure-keeping.ts';
@@ -12,6 +12,7 @@ import { keepPlan, testName } from './node-kept-plan.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { callingTask } from './node-vitest.ts';
 import type { ScenarioRun } from './run-scenario.ts';
+import { sweepBlock } from '../../framework/report/text/sweep.ts';
 
 /** A run or its result, as the matchers accept it. */
 export type Judged = RunResult | Run | ScenarioRun;
@@ -79,7 +80,7 @@ export function passText(judged: Judged): string {
 
 /** Describes a sweep that proves nothing, because it missed a probe or had too little activity. */
 export function sweepText(summary: SweepSummary): string {
-  return plain(sweepBlock(summary));
+  return plain(sweepBlock(summary, undefined, undefined, true));
 }
 
 /** Saves the plan, and returns how to run it again. `file` is set if the command can replay it. */

@@ -59,23 +59,16 @@ export async function compare(
     options.jobs === undefined ? Math.min(seeds, availableCores()) : jobsFor(options, seeds);
   const opener = new RowOpener(interrupted, jobs);
   const summaries: SweepSummary[] = [];
-  let { bail = Infinity } = job;
   try {
     const rows: CheckedRow[] = [];
     for (const row of rowsOf(scenarios, { ...options, faultFiles: new Map() }))
       rows.push(await checkRow(row, opener, job));
     for (const row of rows) {
-      if (bail <= 0 || interrupted.aborted) break;
+      if (job.bail?.isReached === true || interrupted.aborted) break;
       const runs = await opener.open(row);
       rejectChanged(row, sweepHeader(runs, job));
-      const { summary } = await sweep(
-        runs,
-        { ...job, bail, row: row.place },
-        interrupted,
-        reporter,
-      );
+      const { summary } = await sweep(runs, { ...job, row: row.place }, interrupted, reporter);
       summaries.push(summary);
-      bail -= summary.failures;
     }
   } finally {
     await opener.close();

@@ -1,7 +1,7 @@
 /** Chooses the graded tests that a sweep of a lab or system runs in addition to its scenario. */
+import { relative } from 'node:path';
 import { findModules } from '../../../framework/go/build/node-module.ts';
 import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
-import { stubOfPart } from '../../../tools/grade/course-steps.ts';
 import { scenariosForGo } from '../../../tools/grade/go/go-scenarios.ts';
 import { markUnstarted } from '../../../tools/grade/go/unstarted-packages.ts';
 import {
@@ -15,20 +15,28 @@ import {
 import { planTests } from '../../../tools/grade/plan.ts';
 import { mainScenariosOf, type Pack } from '../../../framework/harness/define/pack.ts';
 import type { CodeInfo } from '../../../framework/harness/run/job.ts';
-import { findStubs } from '../../../framework/harness/user-code/node-stubs.ts';
 import { userFile } from '../../../framework/harness/user-code/node-user-code.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
-import { cannotRun, notWritten, type HuntPlan } from '../../running/hunt.ts';
-import type { Runs } from '../../runs.ts';
+import { cannotRun, targetOfTest, type Hunted, type HuntPlan } from '../../running/hunt.ts';
+import { Runs, type OtherTarget } from '../../runs.ts';
+import {
+  notWritten,
+  OWN_SEEDS,
+  type SweptPart,
+} from '../../../framework/harness/sweep/other-tests.ts';
+import { groupBy } from '../../../framework/harness/group-by.ts';
+import { byPart, costOf } from '../../../tools/grade/test-order.ts';
+import { unwrittenPart } from '../../../tools/grade/outcome.ts';
+import { neededStubs } from '../../../tools/grade/solution/unwritten-parts.ts';
 
 /** A test, and the reason why it is skipped, if it is. */
 interface Candidate {
   readonly test: GradedTest;
-  readonly reason?: string | undefined;
+  reason?: string | undefined;
 }
 
-/** Returns undefined if the scenario's pack has no other graded test. */
-export async function planHunt(runs: Runs): Promise<HuntPlan | undefined> {
+/** Plans the sweep of the lab or system that `runs` has opened. It may open another scenario. */
+export async function planHunt(runs: Runs): Promise<Hunted> {
   const { impl } = runs.options;
   const main = runs.info.name;
   const { packs } = await (runs.options.pack === undefined
@@ -47,19 +55,84 @@ export async function planHunt(runs: Runs): Promise<HuntPlan | undefined> {
   }
   // A pack's second name, such as `lock` or `craq`, stands only for the tests with that prefix.
   const isWhole = mainScenariosOf(pack)[0]!.name === main;
-  const others = candidates.filter(
-    ({ test }) => test.name !== main && (isWhole || prefixOf(test.scenario) === prefixOf(main)),
+  const own = candidates.filter(
+    ({ test }) => isWhole || prefixOf(test.scenario) === prefixOf(main),
   );
-  if (others.length === 0) return undefined;
+  if (own.every(({ test }) => test.name === main)) return { runs };
+  const hasStubs = code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));
+  if (hasStubs !== true || pack.lab === undefined)
+    return { runs, hunt: { ...huntWithout(main, own, packs), code: code?.hash } };
+  const { swept, opened } = await openWrittenTest(runs, own, packs);
+  const parts = partsOf(own, swept);
+  const hunt = { ...huntWithout(swept, own, packs), code: code?.hash, parts };
+  return { runs: opened, hunt: { ...hunt, isEmpty: swept === undefined } };
+}
+
+/** @param swept the name of the test whose seeds the sweep runs */
+function huntWithout(
+  swept: string | undefined,
+  candidates: readonly Candidate[],
+  packs: readonly Pack[],
+): HuntPlan {
+  const others = candidates.filter(({ test }) => test.name !== swept);
   const tests = others.flatMap(({ test, reason }) => (reason === undefined ? test : []));
   return {
     tests,
-    measurements: tests.filter(({ scenario }) => scenarioNamed(packs, scenario)?.once === true),
+    measurements: tests.filter((test) => isMeasurement(packs, test)),
     skipped: others.flatMap(({ test, reason }) =>
       reason === undefined ? [] : { test: test.name, reason },
     ),
-    code: code?.hash,
   };
+}
+
+/**
+ * Opens the test whose seeds a sweep of a half-finished lab runs: the lab's usual chaos, or else
+ * the chaos of its last written part, or else any test. A candidate whose first seed calls a stub
+ * gets a reason. `swept` is undefined if no test is left.
+ */
+async function openWrittenTest(
+  runs: Runs,
+  candidates: readonly Candidate[],
+  packs: readonly Pack[],
+): Promise<{ readonly swept?: string; readonly opened: Runs }> {
+  const open = ({ scenario, options }: OtherTarget): Promise<Runs> =>
+    Runs.next(runs, scenario, options, runs.interrupted);
+  const runnable = candidates
+    .filter(({ test, reason }) => reason === undefined && !isMeasurement(packs, test))
+    .map(({ test }) => test);
+  const rankOf = ({ name, isChaos }: GradedTest): number =>
+    name === runs.info.name ? 0 : isChaos === true ? 1 : 2;
+  // The cost of a seed is also the budget of the other tests, so it should be about as usual.
+  const distanceOf = (test: GradedTest): number =>
+    Math.abs(costOf(test) - costOf({ scenario: runs.info.name }));
+  const tests = runnable.toSorted(
+    (a, b) => rankOf(a) - rankOf(b) || byPart(b, a) || distanceOf(a) - distanceOf(b),
+  );
+  for (const { name } of tests) {
+    const opened = await open(
+      name === runs.info.name ? runs : targetOfTest({ tests }, name, runs.options),
+    );
+    const report = await opened.run({ from: { seed: '1' }, isTraced: false, tracesConsole: true });
+    const part = report && unwrittenPart(report.result);
+    if (part === undefined) return { swept: name, opened };
+    candidates.find(({ test }) => test.name === name)!.reason = notWritten(part);
+  }
+  return { opened: await open(runs) };
+}
+
+function partsOf(candidates: readonly Candidate[], swept: string | undefined): SweptPart[] {
+  const parts = groupBy(
+    candidates.map(({ test }) => test).toSorted(byPart),
+    ({ lab, part, component }) => (part === String(lab) ? component : part),
+  );
+  return Array.from(parts, ([part, tests]) => ({
+    name: part,
+    tests: tests.map(({ name }) => (name === swept ? OWN_SEEDS : name)),
+  }));
+}
+
+function isMeasurement(packs: readonly Pack[], { scenario }: GradedTest): boolean {
+  return scenarioNamed(packs, scenario)?.once === true;
 }
 
 function scriptCandidates(
@@ -70,12 +143,13 @@ function scriptCandidates(
 ): Candidate[] {
   const selection = { labs, requiresLabs: true, reference: options.reference };
   const { tests, missing, authorship } = planTests(packs, code, selection);
-  const stubs = findStubs(code.sources!.map(({ file }) => userFile(file)));
+  const stubs = neededStubs(packs, tests, code, options.reference);
   const whySkipped = (test: GradedTest): string | undefined => {
-    const { missingExports, loadError, component, part } = test;
+    const { missingExports, loadError, component } = test;
     if (missingExports) return `the solution does not export ${missingExports.join(', ')}`;
     if (loadError !== undefined) return cannotRun(loadError);
-    if (stubOfPart(test, stubs) !== undefined) return notWritten(part);
+    const stub = stubs.get(test);
+    if (stub) return `${notWritten(stub.part)} (${relative('.', stub.file)}:${stub.line})`;
     // The component that the user has named runs in any case, to test the layers below it.
     if (component === prefixOf(info.name)) return undefined;
     return authorship.find((one) => one.component === component && one.author === 'reference')

@@ -18,10 +18,11 @@ import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { hasOnlyCodeOptions } from '../../../framework/report/repro.ts';
 import { isPath } from '../../../framework/harness/user-code/node-load-target.ts';
-import type { HuntPlan } from '../../running/hunt.ts';
+import type { Hunted } from '../../running/hunt.ts';
 import { unlessClosed } from '../../../framework/harness/workers/node-workers.ts';
 import { compare, withSameSeeds } from './compare.ts';
 import { parseVariables } from './variables.ts';
+import { Bail } from '../../../framework/harness/sweep/bail.ts';
 
 export interface SweepCommandOptions
   extends TargetOptions, SeedOptions, JobsOption, ReporterOptions {
@@ -78,13 +79,11 @@ async function sweepScenarios(
   const scenarios = await skipIncompatible(named, words, options.impl, interrupted);
   await validateScenarios(scenarios, options, newJob(), interrupted);
   const exitCodes: number[] = [];
-  // The --bail limit counts the failures of all scenarios together.
-  const { bail: maxFailures = Infinity } = newJob();
-  let failures = 0;
+  const { bail } = newJob();
   const sweeps = {
     jobs: workerCount(options, seedCount(newJob().range)),
     scenarios,
-    job: () => ({ ...newJob(), bail: maxFailures - failures }),
+    job: newJob,
     options,
     isOnlyFailed: options.onlyFailed,
     opened: (runs: Runs) => runs.warnOfIdleCode(),
@@ -92,18 +91,17 @@ async function sweepScenarios(
   };
   for await (const { summary } of sweepEach(sweeps, interrupted, reporter)) {
     exitCodes.push(summary.exitCode);
-    failures += summary.failures + (summary.otherTests?.failed.length ?? 0);
-    if (failures >= maxFailures) break;
+    if (bail?.isReached === true) break;
   }
   if (interrupted.aborted) exitCodes.push(ExitCode.interrupted);
   return worstExitCode(exitCodes);
 }
 
 /** Returns the other tests to run, if the user has named a lab or system and chosen no settings. */
-async function huntOf(runs: Runs): Promise<HuntPlan | undefined> {
+async function huntOf(runs: Runs): Promise<Hunted> {
   const { scenario, info, options } = runs;
   const isScenario = [info.name, info.test].includes(scenario) || isPath(scenario);
-  if (isScenario || !hasOnlyCodeOptions(options)) return undefined;
+  if (isScenario || !hasOnlyCodeOptions(options)) return { runs };
   const { planHunt } = await import('./plan-hunt.ts');
   return await planHunt(runs);
 }
@@ -177,7 +175,7 @@ function jobOf(options: SweepCommandOptions): () => SweepJob {
   const whole = seedRange(options);
   const shard = which === undefined ? undefined : parseShard(which);
   const range = shard === undefined ? whole : seedsOfShard(whole, shard);
-  const maxFailures = parseBail(bail);
+  const sharedBail = new Bail(parseBail(bail));
   const forMs = duration === undefined ? Infinity : parseDuration(duration);
   return () => {
     return {
@@ -185,8 +183,9 @@ function jobOf(options: SweepCommandOptions): () => SweepJob {
       whole,
       shard,
       untilMs: performance.now() + forMs,
-      bail: maxFailures,
+      bail: sharedBail,
       isResumed,
+      explainsAfterCtrlC: options.watch !== true,
     };
   };
 }
@@ -203,7 +202,8 @@ async function validateScenarios(
   try {
     for (const scenario of scenarios) {
       runs = await Runs.next(runs, scenario, options, interrupted);
-      placeOf(runs, { ...job, hunt: await huntOf(runs) });
+      const hunted = await huntOf(runs);
+      placeOf(hunted.runs, { ...job, hunt: hunted.hunt });
     }
   } finally {
     await runs?.close();

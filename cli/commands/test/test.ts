@@ -51,6 +51,7 @@ import { startLaps } from '../../reporters/laps.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import { testCaseOf } from './test-case.ts';
+import { Bail } from '../../../framework/harness/sweep/bail.ts';
 
 export interface TestOptions
   extends TestFilter, EachSeedOptions, JobsOption, DebugOptions, ReporterOptions {
@@ -159,10 +160,10 @@ async function testOnce(
   // A student may keep one copy of the code per lab.
   if (!json)
     ordered.sort((a, b) => Number(b.tests.some(hasFailed)) - Number(a.tests.some(hasFailed)));
-  let remaining = parseBail(options.bail) ?? Infinity;
+  const bail = new Bail(parseBail(options.bail));
   const bailed = new AbortController();
   const ended = AbortSignal.any([interrupted, bailed.signal]);
-  const onFailure = (): void => void (--remaining === 0 && bailed.abort());
+  const onFailure = (): void => void (bail.add(ExitCode.violation).isReached && bailed.abort());
   const startedMs = performance.now();
   const results: TestResult[] = [];
   for (const selection of ordered) {

@@ -10,6 +10,13 @@ export interface LabComponent {
   readonly optional?: readonly string[];
   /** Faultlab's other exports that create the reference implementation of one of the layers. */
   readonly builders: readonly string[];
+  /** The parts of earlier labs that all tests of the component need. Default: none. */
+  readonly buildsOn?: readonly string[];
+  /** The parts that add snapshots, and the parameter with which a run takes none. */
+  readonly snapshots?: {
+    readonly parts: readonly string[];
+    readonly off: { readonly param: string; readonly value: number };
+  };
 }
 
 /** Returns the components of all labs, in course order. */

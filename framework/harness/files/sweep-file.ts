@@ -91,6 +91,7 @@ const header = z.strictObject({
       planned: z.array(z.string()),
       skipped: z.array(z.strictObject({ test: z.string(), reason: z.string() })),
       code: z.string().optional(),
+      parts: z.array(z.strictObject({ name: z.string(), tests: z.array(z.string()) })).optional(),
     })
     .optional(),
 });

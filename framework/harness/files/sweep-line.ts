@@ -80,6 +80,8 @@ const otherRuns = z.object({
       test: z.string(),
       seed: z.string(),
       events: z.number(),
+      scenario: z.string().optional(),
+      repro: z.string().optional(),
       skipped: z.string().optional(),
       failure: otherFields
         .extend({ scenario: z.string(), repro: z.string() })

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { parseParams } from '../define/params.ts';
 import type { Registry } from '../define/registry.ts';
 import { loadTarget, type PacksOfFile } from '../user-code/node-load-target.ts';
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
@@ -11,6 +10,7 @@ import type { TargetSpec } from './job.ts';
 import { nodeHost } from './node-host.ts';
 import { readInput } from './node-input.ts';
 import { ScenarioTarget, type TargetPlatform } from './target.ts';
+import { neededParam } from './node-needed-params.ts';
 
 /** A target whose scenario and code come from files. */
 export class Target extends ScenarioTarget {
@@ -28,15 +28,8 @@ export class Target extends ScenarioTarget {
     packsOfFile?: PacksOfFile,
   ): Promise<Target> {
     const loaded = await loadTarget(ours, spec, modules, loaders, packsOfFile);
-    const { scenario } = loaded;
-    const { needs } = loaded.underTest ?? {};
-    const { params = {} } = spec.overrides;
-    const isChosen =
-      needs !== undefined &&
-      needs.param in scenario.params.shape &&
-      !(needs.param in params) &&
-      parseParams(scenario, {})[needs.param] !== needs.value;
-    const target = isChosen
+    const needs = neededParam(spec, loaded);
+    const target = needs
       ? new Target(
           withParam(spec, needs.param, needs.value),
           {

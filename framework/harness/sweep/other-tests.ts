@@ -9,6 +9,19 @@ export interface SkippedTest {
   readonly reason: string;
 }
 
+/** A part of a lab, such as `3B`, or a component of a lab that has only one part. */
+export interface SweptPart {
+  readonly name: string;
+  /** The names of its tests. The sweep's own seeds count as the test {@link OWN_SEEDS}. */
+  readonly tests: readonly string[];
+}
+
+export const OWN_SEEDS = 'the seeds of the sweep';
+
+/** A part is skipped if any of its tests is, unless one has failed. */
+export const PART_OUTCOMES = ['failed', 'passed', 'not reached', 'skipped'] as const;
+type PartOutcome = (typeof PART_OUTCOMES)[number];
+
 /** The other tests of a sweep, as they are known before it starts. */
 export interface OtherTests {
   /** The names of the tests that take turns. */
@@ -16,6 +29,8 @@ export interface OtherTests {
   readonly skipped: readonly SkippedTest[];
   /** A hash of their code under test, which may have more files than that of the sweep's seeds. */
   readonly code?: string | undefined;
+  /** The parts of the lab in course order. Set only if the code still has a stub. */
+  readonly parts?: readonly SweptPart[] | undefined;
 }
 
 /** One run of another test. It has passed unless `failure` or `skipped` is set. */
@@ -23,6 +38,9 @@ export interface OtherRun {
   readonly test: string;
   readonly seed: string;
   readonly events: number;
+  /** The test's scenario, and the command that repeats the run. Sweeps before 0.13.0 lack both. */
+  readonly scenario?: string | undefined;
+  readonly repro?: string | undefined;
   readonly failure?: RunResult | undefined;
   /** Why the test cannot run with this code, as a clause that can follow "because". */
   readonly skipped?: string | undefined;
@@ -50,6 +68,8 @@ export interface OtherTestsSummary {
   readonly skipped: readonly SkippedTest[];
   readonly runs: number;
   readonly events: number;
+  /** Set only if some part of the lab was skipped. */
+  readonly parts?: readonly { readonly name: string; readonly outcome: PartOutcome }[];
 }
 
 /** Summarizes the runs of the other tests. A test ends with its first run that does not pass. */
@@ -70,23 +90,25 @@ export class OtherTestsTally {
     return (failure ?? skipped) !== undefined;
   }
 
-  /** Ignores a run of a test that has ended, which another worker or shard could not know. */
-  add(run: OtherRun): void {
+  /** Ignores a run and returns false if its test has ended, which its worker may not know. */
+  add(run: OtherRun): boolean {
     const { test, failure, skipped, events } = run;
-    if (this.hasEnded(test)) return;
+    if (this.hasEnded(test)) return false;
     this.lastRuns.set(test, run);
-    if (skipped !== undefined) return;
+    if (skipped !== undefined) return true;
     this.runs++;
     this.events += events;
     if (failure !== undefined) this.failures.push({ test, result: failure });
+    return true;
   }
 
-  summary(): OtherTestsSummary {
+  /** @param own the numbers of the sweep's own seeds, and of those that have failed */
+  summary(own: { readonly seeds: number; readonly failures: number }): OtherTestsSummary {
     const { lastRuns, runs, events } = this;
     const skipped = [...lastRuns.values()].flatMap(({ test, skipped: reason }) =>
       reason === undefined ? [] : { test, reason },
     );
-    return {
+    const summary = {
       passed: [...lastRuns.keys()].filter((test) => !this.hasEnded(test)),
       failed: this.failures.map(({ test }) => test),
       notReached: this.tests.planned.filter((test) => !lastRuns.has(test)),
@@ -94,6 +116,16 @@ export class OtherTestsTally {
       runs,
       events,
     };
+    const outcomes: readonly (readonly [PartOutcome, readonly string[]])[] = [
+      ['failed', summary.failed.concat(own.failures > 0 ? OWN_SEEDS : [])],
+      ['skipped', summary.skipped.map(({ test }) => test)],
+      ['passed', summary.passed.concat(own.seeds > 0 ? OWN_SEEDS : [])],
+    ];
+    const parts = (this.tests.parts ?? []).map(({ name, tests }) => {
+      const found = outcomes.find(([, some]) => some.some((test) => tests.includes(test)));
+      return { name, outcome: found?.[0] ?? 'not reached' };
+    });
+    return parts.some(({ outcome }) => outcome === 'skipped') ? { ...summary, parts } : summary;
   }
 
   /** Returns one group per kind of failure, the one with the shortest run first. */
@@ -106,4 +138,9 @@ export class OtherTestsTally {
       return { signature, count: group.length, smallest, tests: group.map(({ test }) => test) };
     });
   }
+}
+
+/** Returns the reason for skipping a test that needs an unwritten part. */
+export function notWritten(part: string): string {
+  return `lab ${part} is not written yet`;
 }

@@ -5,7 +5,7 @@ import type { Latencies, Latency } from '../define/latency.ts';
 import { addExtents } from '../define/search-extent.ts';
 import { isAsExpected, type RunResult } from '../judge/result.ts';
 import type { Verdict } from '../judge/verdict.ts';
-import { OtherTestsTally, type OtherTests, type OtherRun } from './other-tests.ts';
+import { OtherTestsTally, type OtherTests } from './other-tests.ts';
 import { isTooRare } from './chance.ts';
 import { Distribution } from './distribution.ts';
 import { exitCodeOf, ExitCode, worstExitCode } from '../judge/exit-code.ts';
@@ -97,8 +97,7 @@ export class SweepTally {
   }
 
   /** Adds a result. Results must be added in seed order. */
-  add(result: RunResult, otherRuns: readonly OtherRun[] = []): void {
-    for (const run of otherRuns) this.otherTests?.add(run);
+  add(result: RunResult): void {
     if (this.seeds === 0 || this.vacuity !== undefined) this.vacuity = result.vacuity;
     this.seeds++;
     this.untried ??= result.untried;
@@ -142,9 +141,12 @@ export class SweepTally {
     if (hasEnoughRuns && 2 * this.undisturbed >= this.seeds)
       tooLow.push(`in ${this.undisturbed} of ${this.seeds} runs, the faults met no operation`);
     if (this.vacuity !== undefined && tooLow.length === 0) tooLow.push(this.vacuity);
+    const otherTests = this.otherTests?.summary({ seeds: this.seeds, failures: this.failures });
     // The verdict `vacuous` means that too little happened. That includes a sweep without runs.
     const isVacuous =
-      this.seeds === 0 || tooLow.length > 0 || probes.some((row) => row.status === 'never');
+      (otherTests?.parts?.every(({ outcome }) => outcome !== 'passed') ?? this.seeds === 0) ||
+      tooLow.length > 0 ||
+      probes.some((row) => row.status === 'never');
     const others = this.otherTests?.failures.map(({ result }) => result) ?? [];
     const verdicts = [...this.verdicts, ...others.map(({ verdict }) => verdict)];
     const codes = [...this.codes, ...others.map(exitCodeOf)];
@@ -158,7 +160,7 @@ export class SweepTally {
       verdict: worstVerdict(isVacuous ? [...verdicts, 'vacuous'] : verdicts),
       failures: this.failures,
       groups: [...this.sortedGroups(), ...(this.otherTests?.groups() ?? [])],
-      ...(this.otherTests && { otherTests: this.otherTests.summary() }),
+      ...(otherTests && { otherTests }),
       activity,
       latency: this.medianLatencies(),
       ...this.measuredFields(),

@@ -38,6 +38,8 @@ export interface UserCode {
   readonly faultlabImports?: readonly string[] | undefined;
   /** Returns the other files of the bundle, with the paths that messages show. */
   imported?(): readonly string[];
+  /** Like `imported`, but with the entry too. */
+  files?(): readonly string[];
   /** True if the code's events take a lot of real time. */
   readonly isSlow?: boolean;
   /** Evaluates the code with fresh module state and returns its exports. */
@@ -169,7 +171,9 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
     hash,
     ...(compiled.notes.length > 0 && { remarks: compiled.notes }),
     faultlabImports: compiled.faultlabImports,
-    imported: () => importedFiles(new TraceMap(map), paths),
+    // A bundler lists the entry after the files that it imports.
+    imported: () => filesOf(new TraceMap(map), paths).slice(0, -1),
+    files: () => filesOf(new TraceMap(map), paths),
     evaluate,
     load,
     mapStack,
@@ -179,9 +183,8 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
   };
 }
 
-/** A bundler lists the entry after the files that it imports. */
-function importedFiles({ sources }: TraceMap, paths: SourcePaths): string[] {
-  return sources.slice(0, -1).map((source) => paths(decodeURIComponent(source ?? '')));
+function filesOf({ sources }: TraceMap, paths: SourcePaths): string[] {
+  return sources.map((source) => paths(decodeURIComponent(source ?? '')));
 }
 
 /** Returns true if an unmapped stack frame belongs to bundled user code. */

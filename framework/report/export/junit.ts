@@ -5,6 +5,7 @@ import { sum } from '../../harness/sum.ts';
 import { plainFailure, runFailure, type TestCase } from './test-case.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import { failureOf } from '../../harness/judge/run-failure.ts';
+import type { OtherRun } from '../../harness/sweep/other-tests.ts';
 
 /** Converts one seed of a sweep to a test case. */
 export function junitCase(result: RunResult): TestCase {
@@ -23,7 +24,7 @@ export function junitCase(result: RunResult): TestCase {
  * nondeterministic sweep gets an extra failing test case.
  */
 export function junitSuite(
-  { scenario, tooLow, probes, drift, isInterrupted }: SweepSummary,
+  { scenario, tooLow, probes, drift, isInterrupted, otherTests }: SweepSummary,
   seeds: readonly TestCase[],
 ): string {
   const never = probes.filter(({ status }) => status === 'never');
@@ -32,6 +33,7 @@ export function junitSuite(
     ...never.map(
       ({ name, within }) => `probe "${name}" was never reached; expected within ${within} seeds`,
     ),
+    ...(otherTests?.parts?.every(({ outcome }) => outcome !== 'passed') ? ['no part passed'] : []),
     ...(drift === undefined ? [] : [drift]),
     ...(isInterrupted ? ['the sweep was interrupted'] : []),
   ];
@@ -40,15 +42,21 @@ export function junitSuite(
   return suiteElement(scenario, [...seeds, { suite: scenario, name: 'all seeds', failure }]);
 }
 
-/** Returns one test case for each test that a sweep was to run between its seeds. */
-export function otherTestCases({ scenario, otherTests, groups }: SweepSummary): TestCase[] {
-  const { passed = [], notReached = [], skipped = [] } = otherTests ?? {};
+/** Returns one test case for each run between a sweep's seeds, and for each test without a run. */
+export function otherTestCases(
+  { scenario, otherTests }: SweepSummary,
+  runs: readonly OtherRun[],
+): TestCase[] {
+  const { notReached = [], skipped = [] } = otherTests ?? {};
   const suite = `${scenario}: other tests`;
   return [
-    ...groups.flatMap(({ tests = [], smallest }) =>
-      tests.map((name) => ({ suite, name, failure: runFailure(failureOf(smallest)) })),
-    ),
-    ...passed.map((name) => ({ suite, name })),
+    ...runs
+      .filter((run) => run.skipped === undefined)
+      .map(({ test, seed, failure }) => ({
+        suite,
+        name: `${test}, seed ${seed}`,
+        failure: failure && runFailure(failureOf(failure)),
+      })),
     ...notReached.map((name) => ({ suite, name, skipped: 'the sweep ended before its turn' })),
     ...skipped.map(({ test, reason }) => ({ suite, name: test, skipped: `because ${reason}` })),
   ];

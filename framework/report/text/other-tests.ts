@@ -1,5 +1,6 @@
 import { groupBy } from '../../harness/group-by.ts';
-import type { OtherTestsSummary } from '../../harness/sweep/other-tests.ts';
+import { PART_OUTCOMES, type OtherTestsSummary } from '../../harness/sweep/other-tests.ts';
+import { counted } from './words.ts';
 
 const MAX_NAMES = 3;
 
@@ -12,19 +13,35 @@ export function someTests(names: readonly string[]): string {
 /** Says how many of a sweep's other tests have run, and why the rest have not. */
 export function otherTestsTexts(summary: OtherTestsSummary | undefined): string[] {
   if (summary === undefined) return [];
-  const { passed, failed, notReached, skipped, runs } = summary;
+  const { passed, failed, runs } = summary;
   const failures = failed.length > 0 ? `${failed.length} failed and ` : '';
-  const counts = [
-    `${failures}${passed.length} passed in ${runs} ${runs === 1 ? 'run' : 'runs'}`,
-    ...(notReached.length > 0 ? [`${notReached.length} not run (a longer sweep runs more)`] : []),
-    ...(notReached.length + skipped.length === 0 ? ['none left out'] : []),
+  return [
+    ...partsTexts(summary),
+    `other tests: ${failures}${passed.length} passed in ${counted(runs, 'run')}`,
+    ...omittedTestsTexts(summary),
   ];
+}
+
+/** Says how each part of a half-finished lab has ended, as in `3A passed; 3B, 3C skipped`. */
+export function partsTexts(summary: OtherTestsSummary | undefined): string[] {
+  const groups = groupBy(summary?.parts ?? [], ({ outcome }) => outcome);
+  const texts = PART_OUTCOMES.flatMap((outcome) => {
+    const names = groups.get(outcome)?.map(({ name }) => name);
+    return names === undefined ? [] : `${names.join(', ')} ${outcome}`;
+  });
+  return texts.length === 0 ? [] : [texts.join('; ')];
+}
+
+/** Counts the other tests that did not run, and says why. */
+export function omittedTestsTexts(summary: OtherTestsSummary | undefined): string[] {
+  const { notReached = [], skipped = [] } = summary ?? {};
   const reasons = Array.from(
     groupBy(skipped, ({ reason }) => reason),
     ([reason, { length }]) => `${length} because ${reason}`,
   );
+  const rest = `not run: ${counted(notReached.length, 'more test')}, which a longer sweep reaches`;
   return [
-    `other tests: ${counts.join('; ')}`,
+    ...(notReached.length > 0 ? [rest] : []),
     ...(skipped.length > 0 ? [`skipped tests: ${reasons.join('; ')}`] : []),
   ];
 }

@@ -3,13 +3,10 @@ import type { Latencies } from '../../harness/define/latency.ts';
 import { ANSWERED_LATE, type RunResult, type TableRow } from '../../harness/judge/result.ts';
 import { checkLabel, failureName } from '../failed-check.ts';
 import { quoted } from '../shell-word.ts';
-import { groupKey, type SweepSummary } from '../../harness/sweep/summary.ts';
-import { otherTestsTexts, someTests } from './other-tests.ts';
 import { clean, padded, visible, widthOf } from './fold.ts';
-import { extentText, FEW_RUNS, smallSearchText, untriedText } from './search.ts';
+import { extentText, untriedText } from './search.ts';
 import { alignColumns } from './table.ts';
-import { measuredSweepText } from './measurements.ts';
-import { assumptionTexts, runCaveats, sweepCaveats, sweepSurvivalTexts } from './survival.ts';
+import { assumptionTexts, runCaveats } from './survival.ts';
 import { counted, verdictText, WIDTH, wrap } from './words.ts';
 
 export { counted, inItsColour, spelled, verdictText, wrap } from './words.ts';
@@ -87,44 +84,26 @@ function nameSuffix(result: RunResult): string {
   return name === undefined ? '' : `  ${pc.bold(name)}`;
 }
 
-function extentLines({ search }: Pick<RunResult, 'search'>, width: number): string[] {
+export function extentLines({ search }: Pick<RunResult, 'search'>, width: number): string[] {
   return search === undefined ? [] : wrap(extentText(search), '  ', width);
 }
 
-const NO_SINGLE_FAULT = 'no single fault was tried. The first seeds try them, so start at seed 1';
-
-function smallSearchLines({ search }: SweepSummary, width: number): string[] {
-  if (search === undefined) return [];
-  const { runs, singleFaults } = search;
-  const texts = [
-    ...(runs < FEW_RUNS ? [smallSearchText(runs, 'raise --count or --duration')] : []),
-    ...(singleFaults.tried === 0 && singleFaults.total > 0 ? [NO_SINGLE_FAULT] : []),
-  ];
-  return texts.flatMap((text) => wrap(`warning: ${text}`, '  ', width)).map(pc.yellow);
-}
-
-function untriedLines({ untried }: Pick<RunResult, 'untried'>, width: number): string[] {
+export function untriedLines({ untried }: Pick<RunResult, 'untried'>, width: number): string[] {
   const text = untried && untriedText(untried);
   return text === undefined ? [] : wrap(text, '  ', width).map((line) => pc.yellow(line));
 }
 
-function caveatSuffix(caveats: readonly string[]): string {
+export function caveatSuffix(caveats: readonly string[]): string {
   return caveats.length === 0 ? '' : `  ${pc.yellow(`(${caveats.join(', and ')})`)}`;
 }
 
-function uncheckedLines(invariants: readonly string[] = []): string[] {
+export function uncheckedLines(invariants: readonly string[] = []): string[] {
   return invariants.map((invariant) => pc.yellow(`  not checked: ${clean(invariant)}`));
 }
 
-function warningLines(warnings: readonly string[] = [], indent: string): string[] {
+export function warningLines(warnings: readonly string[] = [], indent: string): string[] {
   const lines = warnings.flatMap((warning) => `warning: ${warning}`.split('\n'));
   return lines.map((line) => pc.yellow(indent + visible(line)));
-}
-
-function sweepWarningLines({ warning }: SweepSummary): string[] {
-  if (warning === undefined) return [];
-  const { text, seed, seeds } = warning;
-  return warningLines([`in ${counted(seeds, 'seed')}, first in seed ${seed}: ${text}`], '  ');
 }
 
 function bugDescriptionLines({ bugDescription }: RunResult, width: number): string[] {
@@ -133,7 +112,7 @@ function bugDescriptionLines({ bugDescription }: RunResult, width: number): stri
   return wrap(`The bug: ${title}${file === undefined ? '' : ` (${file})`}`, '   ', width);
 }
 
-function bugLines(bug: string | undefined, indent: string): string[] {
+export function bugLines(bug: string | undefined, indent: string): string[] {
   if (bug === undefined) return [];
   return [pc.yellow(`${indent}Known bug ${clean(bug)} is enabled.`)];
 }
@@ -271,88 +250,6 @@ function failureTitle(result: RunResult): string {
     : `${verdictText(verdict)}  ${scenario}  seed ${seed}${nameSuffix(result)}${wanted}`;
 }
 
-/** Rare activity counters, which a sweep prints only if their median is above zero. */
-const RARE_COUNTERS: ReadonlySet<string> = new Set(['unknown', ANSWERED_LATE]);
-
-/** Formats the summary of a sweep, followed by the smallest failure of each kind. */
-export function sweepBlock(
-  summary: SweepSummary,
-  folders: ReadonlyMap<string, string> = new Map(),
-  width: number = WIDTH,
-): string {
-  const { seeds, failures, verdict, simMs, wallMs, digest } = summary;
-  const total = counted(seeds, 'seed');
-  const clear = summary.otherTests?.failed.length ? `${total} passed` : total;
-  // A seed of a search has many runs, but its result describes only one of them.
-  const isSearch = summary.search !== undefined;
-  const median = isSearch ? 'median of one run per seed' : 'median per run';
-  // An interrupted sweep is not a pass, because the remaining seeds might have failed.
-  const isOpen = summary.isInterrupted && (verdict === 'pass' || seeds === 0);
-  const medians = summary.activity
-    .filter(({ name, median }) => median > 0 || !RARE_COUNTERS.has(name))
-    .filter(({ name, total }) => total > 0 || name !== 'operations')
-    .map(
-      ({ name, median }) =>
-        [name, name === 'messages' ? (summary.sent ?? median) : median] as const,
-    );
-  const lines = [
-    `${isOpen ? pc.yellow('interrupted') : verdictText(verdict)}  ${titleOf(summary)}  ` +
-      `${failures === 0 ? clear : `${failures} of ${total} failed`}; ` +
-      `${isSearch ? 'took' : `${seconds(simMs)} simulated in`} ${seconds(wallMs)}` +
-      caveatSuffix(sweepCaveats(summary)),
-    ...otherTestsTexts(summary.otherTests).flatMap((text) => wrap(text, '  ', width)),
-    ...bugLines(summary.bug, '  '),
-    ...extentLines(summary, width),
-    ...(seeds === 0 ? [] : wrap(`${median}: ${activityText(medians)}`, '  ', width, AFTER_COMMA)),
-    ...serviceLines(summary, width),
-    ...probeLines(summary, width),
-    ...(summary.isFaultless === true
-      ? [pc.yellow('  no fault was injected in any seed; try --faults auto')]
-      : []),
-    ...sweepSurvivalTexts(summary).flatMap((text) => wrap(text, '  ', width)),
-    ...uncheckedLines(summary.unchecked),
-    ...(failures === 0
-      ? [...untriedLines(summary, width), ...smallSearchLines(summary, width)]
-      : []),
-    ...sweepWarningLines(summary),
-    ...lateLines(summary.activity.find((r) => r.name === ANSWERED_LATE)?.median, '  ', width),
-    `  digest ${digest}`,
-  ];
-  if (failures === 0) {
-    lines.push(
-      ...summary.tooLow.map((text) =>
-        pc.yellow(`  too little activity to trust the result: ${text}`),
-      ),
-    );
-  }
-  if (summary.idleFaults !== undefined) {
-    const text = `faults that had no effect in any seed: ${clean(summary.idleFaults.join(', '))}`;
-    lines.push(...wrap(text, '  ', width).map((line) => pc.yellow(line)));
-  }
-  if (summary.drift !== undefined) lines.push(...wrap(summary.drift, '  ', width));
-  if (summary.isBailed === true) lines.push(pc.yellow('  stopped early because of --bail'));
-  if (summary.isInterrupted)
-    lines.push(pc.yellow('  interrupted; to continue, run the same command with --resume'));
-  for (const group of summary.groups) {
-    const folder = folders.get(groupKey(group));
-    lines.push('', failureBlock(group.smallest, folder, width, [groupShare(group, seeds)]));
-  }
-  return lines.join('\n');
-}
-
-/** Says how many of a sweep's seeds ended in the same way as the smallest run of a group. */
-export function groupShare(
-  { smallest, count, tests }: SweepSummary['groups'][number],
-  seeds: number,
-): string {
-  if (tests) return `${counted(count, 'test')} failed in this way: ${someTests(tests)}`;
-  const how =
-    smallest.verdict === 'pass'
-      ? 'passed, although the scenario expects them to fail'
-      : `failed in this way${count > 1 ? '; this one has the shortest run' : ''}`;
-  return `${count} of ${counted(seeds, 'seed')} ${how}`;
-}
-
 /** Formats a duration, such as `1.234 s`, `45.0 s` or `12 min`. */
 export function seconds(ms: number): string {
   if (ms < 10_000) return `${(ms / 1000).toFixed(3)} s`;
@@ -384,14 +281,8 @@ export function activityText(counts: readonly (readonly [string, number])[]): st
     .join(', ');
 }
 
-function serviceLines({ measured, latency, failures }: SweepSummary, width: number): string[] {
-  if (measured === undefined) return latencyLines(latency, 'median call', width);
-  const what = `service${failures > 0 ? ' in the runs that passed' : ''}, median (range)`;
-  return wrap(`${what}: ${measuredSweepText(measured)}`, '  ', width, AFTER_COMMA);
-}
-
 /** Formats call times, such as `call p50/p99/max in ms: get 1.20/3.40/5.60`. */
-function latencyLines(latency: Latencies, what: string, width: number = WIDTH): string[] {
+export function latencyLines(latency: Latencies, what: string, width: number = WIDTH): string[] {
   const rows = Object.entries(latency).map(
     ([op, { p50, p99, max }]) => `${op} ${[p50, p99, max].map(shortMs).join('/')}`,
   );
@@ -400,7 +291,7 @@ function latencyLines(latency: Latencies, what: string, width: number = WIDTH): 
 }
 
 /** Warns about RPCs that timed out too early, which otherwise looks like heavy packet loss. */
-function lateLines(calls: number = 0, indent: string, width: number = WIDTH): string[] {
+export function lateLines(calls: number = 0, indent: string, width: number = WIDTH): string[] {
   if (calls === 0) return [];
   const text =
     `warning: ${calls} replies arrived after their RPC had timed out. An RPC uses the ` +
@@ -427,24 +318,4 @@ export function stackLines(stack: string): string[] {
       ),
   );
   return (own.length > 0 ? own : frames).map((line) => pc.dim(`   ${line.trim()}`));
-}
-
-function probeLines({ probes }: SweepSummary, width: number): string[] {
-  if (probes.length === 0) return [];
-  const hit = probes.filter((probe) => probe.status === 'hit').length;
-  const rest = probes
-    .filter((probe) => probe.status !== 'hit' && probe.isOptional !== true)
-    .map(
-      ({ name, status, within }) =>
-        `"${name}" ${status === 'never' ? 'never' : 'not yet'} reached (expected within ` +
-        `${within} seeds)`,
-    );
-  if (hit + rest.length < probes.length) rest.push('these plans need not reach the others');
-  const lines = wrap(
-    `coverage probes: ${[`${hit} of ${probes.length} reached`, ...rest].join('; ')}`,
-    '  ',
-    width,
-  );
-  const isWrong = probes.some((probe) => probe.status === 'never');
-  return isWrong ? lines.map((line) => pc.yellow(line)) : lines;
 }

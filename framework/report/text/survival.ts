@@ -108,21 +108,31 @@ function sentence(outcome: PeriodOutcome, who: string, when: string): string {
 /** Returns the paragraphs in which a sweep says what its passing runs have shown. */
 export function sweepSurvivalTexts({ survival }: Pick<SweepSummary, 'survival'>): string[] {
   if (survival === undefined) return [];
-  const { checked, unrecovered, brokenAssumptions } = survival;
   const progress = progressOfSweep({ survival }, periodOutcomes);
-  const others = checked === undefined ? 0 : checked.count - checked.main.length;
   const rows = {
     settings: settingsText(survival),
-    checked: [...(checked?.main ?? []), ...(others > 0 ? [`${others} more`] : [])].join('; '),
+    checked: checkedOfSweep({ survival }),
     progress: progress.join('; '),
   };
   return [
     ...Object.entries(rows).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`)),
-    ...assumptionTexts({
-      unrecovered: unrecovered && `${unrecovered.text} (first in seed ${unrecovered.seed})`,
-      brokenAssumptions,
-    }),
+    ...sweepAssumptionTexts({ survival }),
   ];
+}
+
+/** Names the main checks of a sweep's passing runs, and counts the others. */
+export function checkedOfSweep({ survival }: Pick<SweepSummary, 'survival'>): string {
+  const { main = [], count = 0 } = survival?.checked ?? {};
+  return [...main, ...(count > main.length ? [`${count - main.length} more`] : [])].join('; ');
+}
+
+/** Like {@link assumptionTexts}, for a sweep. */
+export function sweepAssumptionTexts({ survival }: Pick<SweepSummary, 'survival'>): string[] {
+  const { unrecovered, brokenAssumptions } = survival ?? {};
+  return assumptionTexts({
+    unrecovered: unrecovered && `${unrecovered.text} (first in seed ${unrecovered.seed})`,
+    brokenAssumptions,
+  });
 }
 
 /** Describes the periods of faults that had one of these outcomes in a sweep's passing runs. */

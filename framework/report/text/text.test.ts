@@ -5,7 +5,8 @@ import { VERSION } from '../../harness/define/version.ts';
 import { runFolder } from '../store/node-output-folder.ts';
 import { reproLine } from '../repro.ts';
 import { summarise } from '../../harness/sweep/tally.ts';
-import { adviceLines, failureBlock, runLine, seconds, sweepBlock, wrap } from './run.ts';
+import { adviceLines, failureBlock, runLine, seconds, wrap } from './run.ts';
+import { sweepBlock } from './sweep.ts';
 
 describe('the rerun command', () => {
   test('includes every option, the version and the code under test', () => {
@@ -147,11 +148,11 @@ describe('the printed result of a run', () => {
     const bad = { ...FAILURE, signature: 'uncaught error: TypeError' };
     const probes = [{ name: 'a crash', within: 2 }];
     const summary = summarise('kv/chaos', [RESULT, bad, bad], probes, true);
-    const text = stripVTControlCharacters(sweepBlock(summary, new Map()));
+    const text = stripVTControlCharacters(sweepBlock(summary, new Map(), 100, true));
 
     expect(text).toContain('CRASH  kv/chaos  2 of 3 seeds failed');
     expect(text).toContain('median per run: 200 operations');
-    expect(text).toContain('"a crash" never reached (expected within 2 seeds)');
+    expect(text).toContain('not reached: "a crash"');
     expect(text).toContain('interrupted; to continue, run the same command with --resume');
     expect(text).toContain('2 of 3 seeds failed in this way; this one has the shortest run');
     for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(100);

@@ -1,6 +1,6 @@
 import { unlessClosed, WorkersClosed } from '../../../framework/harness/workers/node-workers.ts';
 import {
-  countsForBail,
+  exitCodeOfSeeds,
   rowOf,
   unjudged,
   unloadable,
@@ -18,6 +18,7 @@ import { ScenarioRunner } from './scenario-stage.ts';
 import { withStoredFailures } from './rerun-plan.ts';
 import { findSharedState } from './shared-state.ts';
 import { explainFailures, withLayerAdvice } from './explain-failures.ts';
+import { Bail } from '../../../framework/harness/sweep/bail.ts';
 
 /** Grades one solution. A solution that cannot be loaded gets a grade that holds the error. */
 export async function grade(
@@ -28,7 +29,7 @@ export async function grade(
 ): Promise<Grade> {
   listener.onGradeStart?.(job);
   const startedMs = performance.now();
-  const bailed = new AbortController();
+  const [bail, bailed] = [new Bail(job.bail), new AbortController()];
   const ended = AbortSignal.any([interrupted, bailed.signal]);
   const scenarios = new ScenarioRunner(host, job, ended, listener);
   const rows: GradeRow[] = [];
@@ -50,7 +51,8 @@ export async function grade(
         : scenarios.run(stage, rows);
     for await (const outcome of outcomesOf(plan.stages, run, ended)) {
       add(outcome);
-      if (rows.length === tests.length || rows.filter(countsForBail).length !== job.bail) continue;
+      if (!bail.add(exitCodeOfSeeds(rows.at(-1)!)).isReached || rows.length === tests.length)
+        continue;
       // Release the idle workers before the abort kills them, because they explain the failure.
       await scenarios.close();
       bailed.abort();

@@ -37,6 +37,7 @@ import { testsOf, type CourseStage, type GradePlan, type ScenarioStage } from '.
 import { authorshipOf } from '../authorship.ts';
 import { planTests } from '../plan.ts';
 import { markUnstarted, unstartedTests } from '../go/unstarted-packages.ts';
+import { neededStubs } from './unwritten-parts.ts';
 
 const PORTS = "Faultlab's ports of the course's tests";
 
@@ -56,7 +57,11 @@ export async function planGrade(
     throw new UsageError(`--tests is for Go, but ${file} is not Go code`);
   const code = await inspectSolution(host, file, interrupted, solutionExports(packs, labs));
   const { tests, ...plan } = planTests(packs, code, job);
-  if (tests.length > 0) return { ...plan, stages: [{ file, tests }], notes: [] };
+  if (tests.length > 0) {
+    const stubs = neededStubs(packs, tests, code, job.reference);
+    const unwritten = [...stubs.keys()].map(({ name }) => name);
+    return { ...plan, stages: [{ file, tests, unwritten }], notes: [] };
+  }
   const { exported } = plan.code;
   if (exported.length < code.exported.length)
     throw new UsageError('--reference replaces all of your code in the selected tests');

@@ -10,7 +10,7 @@ import { packs } from '../../../scenarios/loaded-packs.ts';
 import { essentialFailure } from '../essential-checks.ts';
 import { FailureKinds } from '../failure-kinds.ts';
 import { GoLanguage } from '../go/go-language.ts';
-import { countsForBail, rowOf, type GradeRow } from '../grade-rows.ts';
+import { exitCodeOfSeeds, rowOf, type GradeRow } from '../grade-rows.ts';
 import { scenarioNamed, weighted, type GradedTest } from '../grading.ts';
 import {
   gradeFailureOf,
@@ -41,6 +41,8 @@ import {
 import { typeScriptLanguage, type Language } from './language.ts';
 import { policyFor, type FailedTest, type ScenarioPolicy } from './scenario-policy.ts';
 import type { ScenarioStage } from './stages.ts';
+import { Bail, isFailureCode } from '../../../framework/harness/sweep/bail.ts';
+import { exitCodeOf } from '../../../framework/harness/judge/exit-code.ts';
 
 /** A longer run is repeated to check its determinism only if there is no shorter one. */
 const CHEAP_EVENTS = 3000;
@@ -91,18 +93,19 @@ export class ScenarioRunner {
    * @param earlier the rows of the grade so far. The caller adds a row for each outcome
    */
   async *run(
-    { file, tests }: ScenarioStage,
+    { file, tests, unwritten = [] }: ScenarioStage,
     earlier: readonly GradeRow[],
   ): AsyncGenerator<Outcome, void, void> {
-    const { isQuick = false, repeated = [], bail = Infinity, range } = this.job;
+    const { isQuick = false, repeated = [], bail, range } = this.job;
     this.work.waiting = sum(tests, (test) => costOf(test) * seedCount(weighted(range, test)));
     // These two kinds of grade start with one seed per test anyway.
     if (isQuick || repeated.length > 0) return yield* this.runWhole(file, tests, earlier);
     const known = tests.filter((test) => this.job.earlier?.some(({ name }) => name === test.name));
     yield* this.runWhole(file, known, earlier);
     const rest = tests.filter((test) => !known.includes(test));
-    const failed = await this.runFirstSeeds(file, rest, earlier);
-    const urgent = bail === Infinity ? [] : rest.filter((test) => failed.includes(test));
+    const written = rest.filter(({ name }) => !unwritten.includes(name));
+    const failed = await this.runFirstSeeds(file, written, earlier);
+    const urgent = bail === undefined ? [] : rest.filter((test) => failed.includes(test));
     yield* this.runWhole(file, urgent, earlier);
     yield* this.runWhole(
       file,
@@ -117,10 +120,11 @@ export class ScenarioRunner {
     tests: readonly GradedTest[],
     earlier: readonly GradeRow[],
   ): Promise<GradedTest[]> {
-    const { range, bail = Infinity } = this.job;
+    const { range } = this.job;
     const language = this.languageOf(file);
-    const failures = earlier.filter(countsForBail).length;
-    this.hasShownFailure ||= failures > 0;
+    const exitCodes = earlier.map(exitCodeOfSeeds);
+    const bail = new Bail(this.job.bail).add(...exitCodes);
+    this.hasShownFailure ||= exitCodes.some(isFailureCode);
     const results = this.grader.run(this.ramp.workers, {
       tasks: cheapestFirst(tests).map((test) => ({ test })),
       start: ({ test }) => {
@@ -139,13 +143,14 @@ export class ScenarioRunner {
       this.firstResults.set(test, result);
       if (isBug(result)) {
         failed.push(test);
+        bail.add(exitCodeOf(result));
         // A killed run may be the fault of a busy machine, so it must be repeated first.
         if (!this.hasShownFailure && result.digest !== '')
           this.listener.onEarlyFailure?.(test, gradeFailureOf(result));
         this.hasShownFailure = true;
       }
       // Only the run for the score limits the time that costly runs can waste.
-      if (isCostly(result) || failures + failed.length >= bail) break;
+      if (isCostly(result) || bail.isReached) break;
     }
     return failed;
   }
@@ -303,9 +308,7 @@ export class ScenarioRunner {
 
 /** Returns true if a run has failed, and is neither inconclusive nor about unwritten code. */
 function isBug(result: RunResult): boolean {
-  return (
-    !isAsExpected(result) && result.verdict !== 'unknown' && unwrittenPart(result) === undefined
-  );
+  return isFailureCode(exitCodeOf(result)) && unwrittenPart(result) === undefined;
 }
 
 function isMachineBusy(): boolean {

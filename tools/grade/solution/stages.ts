@@ -18,6 +18,8 @@ export interface CourseStage {
 export interface ScenarioStage {
   readonly file: string;
   readonly tests: readonly GradedTest[];
+  /** The names of the tests that need a part which is not written yet. Default: none. */
+  readonly unwritten?: readonly string[];
 }
 
 export type Stage = CourseStage | ScenarioStage;

@@ -1,0 +1,101 @@
+/** Saves and explains the failures of a sweep that has ended. */
+import { identityOf, type RunResult } from '../../framework/harness/judge/result.ts';
+import {
+  type EndedSweep,
+  drifted,
+  groupKey,
+  type FailureGroup,
+  type SweepSummary,
+} from '../../framework/harness/sweep/summary.ts';
+import { pointTo, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
+import { unlessClosed } from '../../framework/harness/workers/node-workers.ts';
+import { failureBlock } from '../../framework/report/text/run.ts';
+import { tracedRun } from '../../framework/report/text/node-explained-failure.ts';
+import { printExplainedOutcome } from '../terminal/print-outcome.ts';
+import { print } from '../terminal/output.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
+import { targetOfTest, type Hunted } from './hunt.ts';
+import { Runs, type OtherTarget } from '../runs.ts';
+import type { JobReport } from '../../framework/harness/run/job.ts';
+
+/**
+ * Reruns the smallest failure of each kind with a trace, and saves it. This also checks
+ * determinism: if a failure does not repeat, the sweep is marked as nondeterministic.
+ */
+export async function recordFailures(
+  hunted: Hunted,
+  summary: SweepSummary,
+): Promise<Pick<EndedSweep, 'summary' | 'folders'>> {
+  const folders = new Map<string, string>();
+  for (const group of summary.groups) {
+    const { smallest, tests } = group;
+    const { seed, digest } = smallest;
+    if (digest === '') continue;
+    const runs = await openGroup(hunted, group);
+    if (runs?.info.once === true) continue;
+    const again = await runs?.run({ from: { seed }, isTraced: true });
+    if (again === undefined) break;
+    const folder = writeRun(runFolder(summary.scenario, groupKey(group)), again);
+    if (folder !== undefined) folders.set(groupKey(group), folder);
+    const isSame = identityOf(again.result) === identityOf(smallest);
+    const run = tests === undefined ? `seed ${seed}` : `seed ${seed} of ${tests[0]}`;
+    const drift = `${run} (digest ${digest}) gave a different result when it was run again`;
+    if (!isSame) return { summary: drifted(summary, drift), folders };
+  }
+  return { summary, folders };
+}
+
+/** Prints the report of a group's smallest run, which {@link recordFailures} has saved. */
+export async function explainGroup(
+  hunted: Hunted,
+  group: FailureGroup,
+  folder: string | undefined,
+  notes: readonly string[],
+): Promise<void> {
+  if (folder !== undefined) pointTo(folder);
+  await explain(await openGroup(hunted, group), group.smallest, notes, () => folder);
+}
+
+/** Saves and explains a failure in a new worker. The user is waiting, so the run is not shrunk. */
+export async function explainAfterCtrlC(
+  hunted: Hunted,
+  group: FailureGroup,
+  notes: readonly string[],
+): Promise<void> {
+  const { scenario, options } = targetOfGroup(hunted, group);
+  const folder = runFolder(hunted.runs.info.name, groupKey(group));
+  const { signal } = new AbortController();
+  // The user may have edited the code by now, so that it does not load.
+  const runs = await Runs.next(undefined, scenario, { ...options, shrink: false }, signal).catch(
+    () => undefined,
+  );
+  try {
+    await explain(runs, group.smallest, notes, (traced) => traced && writeRun(folder, traced));
+  } finally {
+    await runs?.close();
+  }
+}
+
+/** Repeats a failure and prints its report, or only its verdict if it cannot be repeated. */
+async function explain(
+  runs: Runs | undefined,
+  result: RunResult,
+  notes: readonly string[],
+  folderOf: (traced: JobReport | undefined) => string | undefined,
+): Promise<void> {
+  const traced = runs && (await tracedRun(runs, { result }));
+  const folder = folderOf(traced);
+  if (traced === undefined) print(failureBlock(result, folder, textWidth(), notes));
+  else await printExplainedOutcome(runs!, traced, { folder, notes });
+}
+
+function targetOfGroup({ runs, hunt }: Hunted, { tests }: FailureGroup): OtherTarget {
+  return hunt && tests ? targetOfTest(hunt, tests[0]!, runs.options) : runs;
+}
+
+/** Opens the target in which a group's smallest run has failed. Undefined if interrupted. */
+async function openGroup({ runs, hunt }: Hunted, group: FailureGroup): Promise<Runs | undefined> {
+  if (hunt === undefined) return runs;
+  const { scenario, options } = targetOfGroup({ runs, hunt }, group);
+  return await Runs.next(runs, scenario, options, runs.interrupted).catch(unlessClosed(undefined));
+}

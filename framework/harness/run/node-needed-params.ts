@@ -1,0 +1,39 @@
+/** Chooses the parameters without which the code under test cannot run in a scenario. */
+import { existsSync } from 'node:fs';
+import { parseParams } from '../define/params.ts';
+import { notWritten } from '../sweep/other-tests.ts';
+import type { LoadedTarget } from '../user-code/bind-target.ts';
+import { findStubs } from '../user-code/node-stubs.ts';
+import type { UserCode } from '../user-code/user-code.ts';
+import type { TargetSpec } from './job.ts';
+
+/** Returns undefined if the code needs no parameter, or if the user has set it. */
+export function neededParam(spec: TargetSpec, loaded: LoadedTarget): UserCode['needs'] {
+  const { scenario, underTest } = loaded;
+  const needs = underTest?.needs ?? withoutSnapshots(spec, loaded);
+  const isChosen =
+    needs !== undefined &&
+    needs.param in scenario.params.shape &&
+    !(needs.param in (spec.overrides.params ?? {})) &&
+    parseParams(scenario, {})[needs.param] !== needs.value;
+  return isChosen ? needs : undefined;
+}
+
+/** Turns off the snapshots of an experiment on a lab, while they are not written. */
+function withoutSnapshots(
+  spec: TargetSpec,
+  { scenario, underTest, pack }: LoadedTarget,
+): UserCode['needs'] {
+  const { snapshots } = pack?.components?.[0] ?? {};
+  if (!snapshots || !underTest?.faultlabImports?.includes('NotImplemented')) return undefined;
+  // A scenario that the user has named runs as it is.
+  if ([scenario.name, scenario.test].includes(spec.scenario)) return undefined;
+  // The entry of a folder is generated, and has no file.
+  const files = (underTest.files?.() ?? []).filter((file) => existsSync(file));
+  const parts = findStubs(files).map(({ part }) => part);
+  const part = snapshots.parts.find((one) => parts.includes(one));
+  if (part === undefined) return undefined;
+  // A lab's own mix of faults needs all earlier parts, so turning off snapshots would not help.
+  if (spec.overrides.experiment === undefined && parts.some((one) => one < part)) return undefined;
+  return { ...snapshots.off, why: `${notWritten(part)}, so the run takes no snapshots` };
+}
