@@ -52,6 +52,7 @@ figcaption b { color: var(--text); font-weight: 600; }
 @media (width <= 60rem) { .plots { grid-template-columns: 1fr; } }
 .row-command { position: fixed; inset: auto 1rem 0; box-shadow: 0 0 1rem #0006; }
 .row-command:not(:target) { display: none; }
+.chart a { color: inherit; }
 .row-command a { float: right; }
 svg line { stroke: var(--line); }
 .row-culprit { color: var(--bad); font-weight: 600; }
