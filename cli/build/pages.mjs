@@ -53,7 +53,7 @@ async function bundle(input, output) {
         },
       },
     },
-    plugins: [listInputs, rejectNodeImports, withoutUnlisted, withoutJsonSchema],
+    plugins: [listInputs, rejectNodeImports, withoutUnlisted, withoutUnusedZod],
   });
   return [result].flat().flatMap(({ output: chunks }) => chunks);
 }
@@ -93,12 +93,21 @@ const withoutUnlisted = {
   },
 };
 
-/** Leaves out Zod's conversions to JSON Schema, which every schema refers to but no page uses. */
-const withoutJsonSchema = {
-  name: 'without-json-schema',
+/**
+ * The parts of Zod that every schema refers to but no page uses: the conversions to JSON Schema,
+ * and deprecated methods such as `z.string().email()`. `z.email()` still works.
+ */
+const UNUSED_ZOD = [
+  /^ +inst\._zod\.processJSONSchema = .*\);$/gm,
+  /^ +(input|output): createStandardJSONSchemaMethod\(.*$/gm,
+  /^ +\w+\(params\) \{\n +return (createToJSON|this\.check\(core\._\w+\(Zod).*\n +\},$/gm,
+];
+
+const withoutUnusedZod = {
+  name: 'without-unused-zod',
   transform: {
     filter: { id: /zod\/v4\/classic\/schemas\.js$/ },
-    handler: (code) => code.replaceAll(/^ +inst\._zod\.processJSONSchema = .*\);$/gm, ''),
+    handler: (code) => UNUSED_ZOD.reduce((rest, unused) => rest.replaceAll(unused, ''), code),
   },
 };
 
