@@ -48,6 +48,12 @@ export {
   type ReplicatedClerkRules,
 } from './replicated/clerk.ts';
 export {
+  leaderSearch,
+  type AskLeader,
+  type LeaderSearch,
+  type LeaderSearchRules,
+} from './replicated/leader-search.ts';
+export {
   kvMachine,
   kvMachineRules,
   type KvMachineRules,

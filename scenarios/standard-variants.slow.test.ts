@@ -32,7 +32,7 @@ test.each([
   ['raft/short-windows', 'R29', 1],
   ['kvraft/short-windows', 'K39', 1],
   ['kvraft/deposed-server', 'K11', 1],
-  ['shardkv/short-windows', 'S17', 6],
+  ['shardkv/short-windows', 'S3', 5],
 ])('%s catches %s', async (name, bug, seed) => {
   const target = await open(name, bug);
   await expectExposed(name, (plan) => target.run({ from: { plan }, isTraced: false }), seed);

@@ -1,18 +1,13 @@
 import {
-  type ReplicatedClerkRules,
+  leaderSearch,
+  type LeaderSearch,
+  type LeaderSearchRules,
   replicatedClerkPorts,
   replicatedClerkRules,
-  type TooLarge,
-  type WrongLeader,
 } from '../kvsrv/index.ts';
-import { CommandTooLarge } from '../raft/index.ts';
+import { callServer } from '../kvsrv/replicated/clerk.ts';
 import type { Env, Peer } from '../sim/index.ts';
-import type { GivesUp, GroupClerk, MakeGroupClerk, Refused, Tried } from './contract.ts';
-
-/**
- * The RPC timeout, in ms. The clerk then tries another server, since this one may be partitioned.
- */
-const CALL_TIMEOUT_MS = 1000;
+import type { GivesUp, GroupClerk, MakeGroupClerk, Tried } from './contract.ts';
 
 /** The RPC methods of a group. */
 type Method = keyof GroupClerk;
@@ -30,7 +25,7 @@ export interface GroupClerkPorts {
 
 /** The reference group clerk's side effects: calls with a timeout, and pauses between rounds. */
 export const groupClerkPorts: GroupClerkPorts = {
-  call: (server, method, args) => server.call(method, args, { timeoutMs: CALL_TIMEOUT_MS }),
+  call: callServer,
   pause: replicatedClerkPorts.pause,
 };
 
@@ -38,38 +33,18 @@ export const groupClerkPorts: GroupClerkPorts = {
  * The decisions shared with the lab 4 clerk: which server to try next, and whether a failed request
  * may have been executed.
  */
-export type GroupClerkRules = Pick<ReplicatedClerkRules, 'mayHaveHappened' | 'nextServer'>;
+export type GroupClerkRules = LeaderSearchRules;
 
 /** Builds the clerk for one group. It remembers the group's leader between requests. */
-export function groupClerk(rules: GroupClerkRules, ports: GroupClerkPorts): MakeGroupClerk {
-  return (env, servers) => {
-    /** Index of the server to try first: the last known leader. */
-    let leader = 0;
-
-    async function ask<R>(method: Method, args: unknown, givesUp: GivesUp): Promise<Tried<R>> {
-      let failed = 0;
-      const tried = new Set<number>();
-      // Concurrent requests each keep their own position in the list of servers.
-      let asked = leader;
-      for (let sent = 1; ; sent++) {
-        const reply = (await ports.call(servers[asked]!, method, args)) as R | Refused | undefined;
-        if (isTooLarge(reply)) throw new CommandTooLarge(reply.bytes, reply.most);
-        const refusal = isWrongLeader(reply) ? reply : undefined;
-        if (reply !== undefined && refusal === undefined) {
-          leader = asked;
-          return { reply: reply as R, sent, failed };
-        }
-        if (rules.mayHaveHappened(refusal)) failed++;
-        if (givesUp(sent)) return { reply: undefined, sent, failed };
-        tried.add(asked);
-        if (tried.size >= servers.length) {
-          await ports.pause(env, Math.ceil(sent / servers.length));
-          tried.clear();
-        }
-        asked = rules.nextServer(asked, servers.length, refusal, tried);
-      }
-    }
-
+export function groupClerk(
+  rules: GroupClerkRules,
+  ports: GroupClerkPorts,
+  search: LeaderSearch = leaderSearch,
+): MakeGroupClerk {
+  const make: MakeGroupClerk = (env, servers) => {
+    const askLeader = search(env, servers.length, rules, (rounds) => ports.pause(env, rounds));
+    const ask = <R>(method: Method, args: unknown, givesUp: GivesUp): Promise<Tried<R>> =>
+      askLeader((i) => ports.call(servers[i]!, method, args), givesUp);
     return {
       get: (key, givesUp = never) => ask('get', { key }, givesUp),
       put: (args, givesUp = never) => ask('put', args, givesUp),
@@ -78,21 +53,11 @@ export function groupClerk(rules: GroupClerkRules, ports: GroupClerkPorts): Make
       deleteShard: (args, givesUp = never) => ask('deleteShard', args, givesUp),
     };
   };
+  // A scenario reads the parts in order to build the same clerk with other settings.
+  return Object.assign(make, { rules, ports, search });
 }
 
 /** Creates the reference clerk that sends requests to the servers of one shard group. */
 export const makeGroupClerk: MakeGroupClerk = groupClerk(replicatedClerkRules, groupClerkPorts);
 
 const never: GivesUp = () => false;
-
-function isWrongLeader(reply: unknown): reply is WrongLeader {
-  return errOf(reply) === 'ErrWrongLeader';
-}
-
-function isTooLarge(reply: unknown): reply is TooLarge {
-  return errOf(reply) === 'ErrTooLarge';
-}
-
-function errOf(reply: unknown): unknown {
-  return (reply as { readonly err?: unknown } | undefined)?.err;
-}

@@ -1,14 +1,14 @@
-import { CommandTooLarge } from '../../raft/index.ts';
 import type { Env, Peer } from '../../sim/index.ts';
 import { clerkRules, type ClerkRules } from '../clerk-rules.ts';
 import type { GetReply, PutArgs, PutReply } from '../contract.ts';
-import type { MakeReplicatedKvClerk, TooLarge, WrongLeader } from './contract.ts';
+import type { MakeReplicatedKvClerk } from './contract.ts';
+import { leaderSearch, type LeaderSearch, type LeaderSearchRules } from './leader-search.ts';
 
 /**
  * The timeout for one request, in ms, after which the clerk tries another server. A server that
  * does not reply may be partitioned. The timeout is long enough for the others to elect a leader.
  */
-const CALL_TIMEOUT_MS = 1000;
+export const CALL_TIMEOUT_MS = 1000;
 
 /**
  * How long the clerk pauses, in ms, after it has tried every server without finding the leader: the
@@ -28,29 +28,26 @@ export interface ReplicatedClerkPorts {
   pause(env: Env, rounds: number): Promise<void>;
 }
 
+/** Returns a clerk's `call` port with a timeout in ms. */
+export function callWithin(
+  timeoutMs: number,
+): (server: Peer, method: string, args: unknown) => Promise<unknown> {
+  return (server, method, args) => server.call(method, args, { timeoutMs });
+}
+
+/** The `call` port of the reference clerks of labs 4 and 5. */
+export const callServer: ReturnType<typeof callWithin> = callWithin(CALL_TIMEOUT_MS);
+
 /**
  * The reference replicated clerk's side effects: calls with a timeout, and pauses between rounds.
  */
 export const replicatedClerkPorts: ReplicatedClerkPorts = {
-  call: (server, method, args) => server.call(method, args, { timeoutMs: CALL_TIMEOUT_MS }),
+  call: callServer,
   pause: (env, rounds) => env.sleep(ROUND_PAUSES_MS[rounds - 1] ?? ROUND_PAUSES_MS.at(-1)!),
 };
 
 /** The replicated clerk's protocol decisions. Tests override one of them to inject a bug. */
-export interface ReplicatedClerkRules extends ClerkRules {
-  /** Returns true if a failed attempt may have been executed, or may still be executed later. */
-  mayHaveHappened(reply: WrongLeader | undefined): boolean;
-  /**
-   * Returns the index of the server to try next.
-   * @param tried the servers already tried in this round, which is never all of them
-   */
-  nextServer(
-    asked: number,
-    servers: number,
-    reply: WrongLeader | undefined,
-    tried: ReadonlySet<number>,
-  ): number;
-}
+export interface ReplicatedClerkRules extends ClerkRules, LeaderSearchRules {}
 
 /**
  * The reference replicated clerk's rules for choosing the next server and deciding whether a
@@ -80,56 +77,32 @@ export const replicatedClerkRules: ReplicatedClerkRules = {
 export function replicatedKvClerk(
   rules: ReplicatedClerkRules,
   ports: ReplicatedClerkPorts,
+  search: LeaderSearch = leaderSearch,
 ): MakeReplicatedKvClerk {
-  return (env, servers, options = {}) => {
-    /** Index of the server to try first: the last known or most likely leader. */
-    let leader = 0;
-
-    /**
-     * Sends a request to one server after another until the leader replies or the deadline passes.
-     * In the result, `sent` counts all attempts, and `failed` the failed ones that may have been
-     * executed.
-     */
-    async function ask<R>(
-      method: 'get' | 'put',
-      args: unknown,
-      deadline: number,
-    ): Promise<{ readonly reply: R | undefined; readonly sent: number; readonly failed: number }> {
-      let failed = 0;
-      const tried = new Set<number>();
-      for (let sent = 1; ; sent++) {
-        const asked = leader;
-        const reply = (await ports.call(servers[asked]!, method, args)) as object | undefined;
-        if (isTooLarge(reply)) throw new CommandTooLarge(reply.bytes, reply.most);
-        const refusal = isWrongLeader(reply) ? reply : undefined;
-        if (reply !== undefined && refusal === undefined) {
-          return { reply: reply as R, sent, failed };
-        }
-        if (rules.mayHaveHappened(refusal)) failed++;
-        if (env.monotonic() >= deadline) return { reply: undefined, sent, failed };
-        tried.add(asked);
-        if (sent % servers.length === 0) {
-          await ports.pause(env, sent / servers.length);
-          tried.clear();
-        }
-        leader = rules.nextServer(asked, servers.length, refusal, tried);
-      }
-    }
-
+  const make: MakeReplicatedKvClerk = (env, servers, options = {}) => {
+    const ask = search(env, servers.length, rules, (rounds) => ports.pause(env, rounds));
     return {
       async get(key) {
-        const { reply } = await ask<GetReply>('get', { key }, Infinity);
+        const { reply } = await ask<GetReply>(
+          (i) => ports.call(servers[i]!, 'get', { key }),
+          () => false,
+        );
         return reply!;
       },
 
       async put(key, value, version) {
         const args: PutArgs = { key, value, version };
         const deadline = env.monotonic() + (options.patienceMs ?? Infinity);
-        const { reply, sent, failed } = await ask<PutReply>('put', args, deadline);
+        const { reply, sent, failed } = await ask<PutReply>(
+          (i) => ports.call(servers[i]!, 'put', args),
+          () => env.monotonic() >= deadline,
+        );
         return reply === undefined ? 'ErrMaybe' : rules.outcome(reply.err, { sent, failed });
       },
     };
   };
+  // A scenario reads the parts in order to build the same clerk with other settings.
+  return Object.assign(make, { rules, ports, search });
 }
 
 /** Creates the reference clerk of lab 4, which tries the servers until it finds the leader. */
@@ -137,11 +110,3 @@ export const makeReplicatedKvClerk: MakeReplicatedKvClerk = replicatedKvClerk(
   replicatedClerkRules,
   replicatedClerkPorts,
 );
-
-function isWrongLeader(reply: object | undefined): reply is WrongLeader {
-  return reply !== undefined && 'err' in reply && reply.err === 'ErrWrongLeader';
-}
-
-function isTooLarge(reply: object | undefined): reply is TooLarge {
-  return reply !== undefined && 'err' in reply && reply.err === 'ErrTooLarge';
-}

@@ -54,6 +54,7 @@ interface JobParams {
   readonly reduces: number;
   readonly convergeMs: number;
   readonly expiryMs: number;
+  readonly backups: boolean;
   readonly input: readonly { readonly bytes: number }[];
 }
 
@@ -61,9 +62,9 @@ export const jobExperiment: ExperimentSupport<JobParams> = {
   world: labWorld,
   // A lost map task can delay the reduce phase beyond the experiment's time.
   crashPoints: Object.values(TASK_POINTS),
-  settings: ({ params: { input, files, splitKB, mapMs, reduces } }) => ({
+  settings: ({ params: { input, files, splitKB, mapMs, reduces, expiryMs, backups } }) => ({
     ...(input.length === 0 ? { files } : { splitKB }),
-    ...{ mapMs, reduces },
+    ...{ mapMs, reduces, expiryMs, backups: String(backups) },
   }),
   paramsFor(timeMs, { expiryMs, convergeMs, input }) {
     const workMs = MAP_SHARE * timeMs * WORKERS;

@@ -325,7 +325,7 @@ export class Cluster {
   }
 
   private makeOf(layers: RaftLayers): MakeRaft {
-    const make = withTiming(layers.makeRaft, this.t.params);
+    const make = withTiming(layers.makeRaft, this.t);
     return this.storage === 'disk' ? (make.onDisk ?? make) : make;
   }
 

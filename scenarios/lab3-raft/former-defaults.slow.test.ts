@@ -15,7 +15,7 @@ test.each([
   const scenario = registry.scenario(name);
   const plan = makePlan(scenario, '2', { clocks: 'ntp', params: scenario.formerDefaults ?? {} });
   const { polls: _polls, persister: _persister, ...params } = plan.params;
-  const stored = { ...plan, params, fastSaves: undefined };
+  const stored = { ...plan, faultlab: '0.4.0', params, fastSaves: undefined };
   const { result } = await runPlan(scenario, stored, { host: nodeHost() });
 
   expect(result).toMatchObject({ verdict: 'pass', digest });

@@ -1,7 +1,10 @@
-/** The parameters that change the timeouts of the reference Raft. */
+/** The parameters that change the timeouts of the reference implementation. */
 import { z } from 'zod';
 import type { BrokenAssumption } from '../../framework/harness/define/assumptions.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { predates } from '../../framework/harness/define/upgrade.ts';
+import { CALL_TIMEOUT_MS } from '../../kvsrv/replicated/clerk.ts';
 import { raftOf, raftPorts, type MakeRaft } from '../../raft/index.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { PlanError } from '../../sim/index.ts';
@@ -10,6 +13,8 @@ export interface TimingParams {
   /** A range such as `150..300`, or a number T for the range from T to 2T. */
   readonly electionMs?: string | number | undefined;
   readonly heartbeatMs?: number | undefined;
+  /** Only labs 4 and 5 have a clerk. */
+  readonly clerkTimeoutMs?: number | undefined;
 }
 
 /** The longest timeout, in ms. Several elections must fit into the time for recovery. */
@@ -17,7 +22,10 @@ const MAX_MS = 10_000;
 
 const RANGE = `expected a rising range of 1 to ${MAX_MS} ms, such as 150..300`;
 
-/** The schemas of {@link TimingParams}, to spread into a scenario's parameters. */
+/** The schema of a timeout or an interval in ms. */
+export const timeoutField: z.ZodOptional<z.ZodInt> = z.int().min(1).max(MAX_MS).optional();
+
+/** The schemas of Raft's {@link TimingParams}, to spread into a scenario's parameters. */
 export const timingFields: {
   electionMs: z.ZodOptional<z.ZodType<string | number>>;
   heartbeatMs: z.ZodOptional<z.ZodInt>;
@@ -33,14 +41,9 @@ export const timingFields: {
       'election timeouts of the reference Raft in ms, by default ' +
         `${ELECTION_TIMEOUT_MS.join('..')}; one number T stands for T..2T`,
     ),
-  heartbeatMs: z
-    .int()
-    .min(1)
-    .max(MAX_MS)
-    .optional()
-    .describe(
-      `heartbeat interval of the reference Raft in ms, by default ${raftPorts.heartbeatMs}`,
-    ),
+  heartbeatMs: timeoutField.describe(
+    `heartbeat interval of the reference Raft in ms, by default ${raftPorts.heartbeatMs}`,
+  ),
 };
 
 /** Returns the shortest and the longest election timeout. Both are NaN for invalid text. */
@@ -50,9 +53,10 @@ function electionRange({ electionMs }: TimingParams): readonly [number, number] 
   return [Number(min), max === undefined ? 2 * Number(min) : Number(max)];
 }
 
-/** Returns the factor by which longer election timeouts extend the handouts' time limits. */
+/** Returns the factor by which longer timeouts extend the handouts' time limits. */
 export function slowdownOf(params: TimingParams): number {
-  return Math.ceil(electionRange(params)[1] / ELECTION_TIMEOUT_MS[1]);
+  const elections = electionRange(params)[1] / ELECTION_TIMEOUT_MS[1];
+  return Math.ceil(Math.max(elections, (params.clerkTimeoutMs ?? 0) / CALL_TIMEOUT_MS));
 }
 
 /** Returns true if a Raft is built from the reference's parts, with the reference's timers. */
@@ -66,7 +70,10 @@ function hasReferenceTimers(make: MakeRaft): make is ReturnType<typeof raftOf> {
  * Applies a run's {@link TimingParams}, if it has any, to its Raft.
  * @throws PlanError if that Raft chooses its own timeouts
  */
-export function withTiming(make: MakeRaft, params: unknown): MakeRaft {
+export function withTiming(
+  make: MakeRaft,
+  { params, plan }: Pick<Tester<unknown, unknown>, 'params' | 'plan'>,
+): MakeRaft {
   const timing = params as TimingParams;
   const name = (['electionMs', 'heartbeatMs'] as const).find((key) => timing[key] !== undefined);
   if (name === undefined) return make;
@@ -77,9 +84,18 @@ export function withTiming(make: MakeRaft, params: unknown): MakeRaft {
     );
   }
   const [range, { heartbeatMs = raftPorts.heartbeatMs }] = [electionRange(timing), timing];
+  // A restart of the timer can draw an earlier deadline than the one that the server sleeps for. It
+  // is at least the shortest timeout away, so a nap of at most that length never misses it.
+  const isExact = name === 'electionMs' && !predates(plan, 'chosen election timeouts are exact');
+  const maxNapMs = isExact ? range[0] : Infinity;
   return raftOf({
     rules: make.rules,
-    ports: { ...make.ports, heartbeatMs, electionTimeoutMs: (env) => env.random.between(...range) },
+    ports: {
+      ...make.ports,
+      heartbeatMs,
+      electionTimeoutMs: (env) => env.random.between(...range),
+      napMs: (leftMs) => make.ports.napMs(Math.min(leftMs, maxNapMs)),
+    },
   });
 }
 
@@ -90,17 +106,28 @@ export function timingOf(make: MakeRaft, params: TimingParams): Record<string, s
   return { electionMs: electionRange(params).join('..'), heartbeatMs };
 }
 
-/** Returns Raft's requirements on timing (§5.2, §5.6) that a plan's parameters break. */
+/** Returns the requirements on timing (Raft §5.2, §5.6) that a plan's parameters break. */
 export function brokenTiming({ params, faults }: Plan): BrokenAssumption[] {
   const timing: TimingParams = params;
-  if ((timing.electionMs ?? timing.heartbeatMs) === undefined) return [];
   const [minMs, maxMs] = electionRange(timing);
   const { heartbeatMs = raftPorts.heartbeatMs } = timing;
   // The reliable network takes up to 1 ms per message.
   const delayMs = 1 + Math.max(0, ...faults.map((f) => (f.kind === 'delay' ? f.extraMs[1] : 0)));
+  const isUsual = (timing.electionMs ?? timing.heartbeatMs) === undefined;
   const assumptions = [
-    [heartbeatMs + 2 * delayMs < minMs, 'a heartbeat and its reply fit into an election timeout'],
-    [maxMs - minMs > delayMs, 'election timeouts differ by more than the delay of a message'],
+    [
+      isUsual || heartbeatMs + 2 * delayMs < minMs,
+      'a heartbeat and its reply fit into an election timeout',
+    ],
+    [
+      isUsual || maxMs - minMs > delayMs,
+      'election timeouts differ by more than the delay of a message',
+    ],
+    // A request takes two round trips, and may first wait for an AppendEntries that is in flight.
+    [
+      6 * delayMs < (timing.clerkTimeoutMs ?? Infinity),
+      "three round trips fit into the clerk's timeout",
+    ],
   ] as const;
   return assumptions.flatMap(([holds, message]) => (holds ? [] : { id: message, message }));
 }

@@ -12,6 +12,7 @@ import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { recordedClerk } from '../../framework/harness/workload/versioned-kv.ts';
 import { ClerkGuard } from '../lab2-kv/clerk-guard.ts';
+import { plannedKvClerk } from './clerk-settings.ts';
 import { Replicas, type ReplicasOptions } from './replicas.ts';
 
 /** The size of the largest cluster in the course's tests. */
@@ -35,6 +36,8 @@ export function addKvServers(
   options: Omit<ReplicasOptions<ReplicatedKvServer>, 'isSynchronous' | 'boot'>,
 ): KvReplicas {
   const { isSynchronous = false } = t.declaredLayers().makeReplicatedKvServer;
+  // Reject a timeout that the clerk cannot obey before any node starts.
+  plannedKvClerk(t, t.declaredLayers().makeReplicatedKvClerk);
   return new Replicas(t, {
     ...options,
     isSynchronous,
@@ -55,7 +58,8 @@ export function addClerk(
 ): KvClerk {
   const guard = new ClerkGuard(t, env, options, servers.length / MAX_OFFICIAL_SERVERS);
   const peers = servers.map((id) => guard.peer(env.peer(id)));
-  return guard.clerk(t.layers(env).makeReplicatedKvClerk(env, peers, options));
+  const make = plannedKvClerk(t, t.layers(env).makeReplicatedKvClerk);
+  return guard.clerk(make(env, peers, options));
 }
 
 /** Like {@link addClerk}, but also records the clerk's operations for the linearizability check. */

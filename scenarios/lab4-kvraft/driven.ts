@@ -10,7 +10,7 @@ import type { Booted, Replicas } from './replicas.ts';
 import { rulesUpToLab4 } from './rules.ts';
 import { kvRaftCluster } from './declaration.ts';
 import type { Session } from '../driven/session.ts';
-import { timingFields } from '../lab3-raft/timing.ts';
+import { checkStorage, serviceFields } from './service-fields.ts';
 import { brokenStoreAssumptions } from './chaos/chaos-run.ts';
 
 /** The cluster of lab 4, with the servers `s0`, `s1`, ... */
@@ -23,8 +23,8 @@ export interface KvRaftCluster extends KvService {
 export const replicatedFields: Readonly<
   Record<'servers' | 'clients' | 'maxRaftState', z.ZodDefault<z.ZodInt>>
 > &
-  typeof timingFields = {
-  ...timingFields,
+  typeof serviceFields = {
+  ...serviceFields,
   servers: z.int().min(1).max(MAX_SERVERS).default(3).describe('number of servers in a Raft group'),
   clients: clientsField,
   maxRaftState: z
@@ -54,6 +54,7 @@ export const drivenKvRaft: DrivenScenario = drivenScenario({
   brokenAssumptions: brokenStoreAssumptions,
   cluster: kvRaftCluster,
   setup(t, session) {
+    checkStorage(t.declaredLayers().makeRaft, t.params.storage);
     const replicas = addKvServers(t, t.params);
     const { ids } = replicas;
     const controls = new Controls(session, ids);

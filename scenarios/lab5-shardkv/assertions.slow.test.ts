@@ -364,9 +364,15 @@ const changes: readonly BrokenCase[] = [
     check: 'the current configuration is the result of the last change',
   },
   {
-    broken: 'a controller that does not wait',
+    broken: 'a controller that skips the deletion',
     scenario: 'shardkv/ctrler-crash',
-    layers: hasty,
+    layers: ctrlerOf(
+      {},
+      {
+        moveOne: (env, move, steps) =>
+          ctrlerPorts.moveOne(env, move, { ...steps, delete: async () => {} }),
+      },
+    ),
     check: 'moved shards are deleted',
     class: 'performance',
     seeds: 20,

@@ -11,12 +11,12 @@ import {
   type LoadParams,
 } from '../../framework/harness/workload/follow-faults.ts';
 import { drawGetsAndPuts } from '../../framework/harness/workload/versioned-kv.ts';
-import { DISKS } from '../lab3-raft/chaos/chaos-plan.ts';
+import { DISKS, drawSlowDisks, type StorageParams } from '../lab3-raft/chaos/chaos-plan.ts';
 import { PROFILES } from '../lab4-kvraft/chaos/chaos-plan.ts';
 import { STORE_SERVER } from './cluster.ts';
 import { shardGroups } from './declaration.ts';
 
-export interface ChaosParams extends Phases, LoadParams {
+export interface ChaosParams extends Phases, LoadParams, StorageParams {
   readonly groups: number;
   readonly servers: number;
   readonly clients: number;
@@ -76,7 +76,7 @@ export function drawShardChaos(stream: DrawStream, params: ChaosParams): Partial
   const ctrlers = drawClients(stream, count, (random) => drawChanges(random, params), {
     prefix: CTRLER,
   });
-  const faults = drawChaos(stream, params, {
+  const chaos = drawChaos(stream, params, {
     servers,
     clients: ctrlers.map(({ id }) => id),
     kinds: KINDS,
@@ -86,7 +86,9 @@ export function drawShardChaos(stream: DrawStream, params: ChaosParams): Partial
       clientFaults(clients, servers),
     ],
   });
-  const plan = { ...drawWorld(stream, { profiles: PROFILES, disks: DISKS.persister }), faults };
+  const faults = [...chaos, ...drawSlowDisks(stream, serversByGroup(params).flat(), params)];
+  const disks = DISKS[params.storage ?? 'persister'];
+  const plan = { ...drawWorld(stream, { profiles: PROFILES, disks }), faults };
   if (drawIsSteady(stream, params)) return { ...plan, clients: [...clients, ...ctrlers] };
   // Changes start just before faults, and clients are busy while changes are in progress.
   const changing = busyAround(

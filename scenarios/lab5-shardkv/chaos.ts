@@ -36,7 +36,7 @@ import {
   MAX_SERVERS,
 } from '../../framework/harness/define/experiment-support.ts';
 import { shardCluster } from './declaration.ts';
-import { timingFields } from '../lab3-raft/timing.ts';
+import { serviceFields } from '../lab4-kvraft/service-fields.ts';
 import { shardExperiment } from './experiment.ts';
 
 /** Id of the node that stores the first configuration. */
@@ -130,7 +130,7 @@ export function shardChaos(groups: number): Scenario {
       thinkMs: settableMs(0, 20, 'maximum pause between operations'),
       reads: readsField,
       load: loadField,
-      ...timingFields,
+      ...serviceFields,
       maxRaftState: chaosFields.maxRaftState,
       persister: persisterField,
       view: z

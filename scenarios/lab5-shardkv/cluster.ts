@@ -15,7 +15,9 @@ import {
   FIRST_NUM,
   type Gid,
   type GroupClerk,
+  groupClerk,
   makeGroupClerk,
+  type MakeGroupClerk,
   makeShardClerk,
   makeShardCtrler,
   makeShardGroup,
@@ -25,7 +27,7 @@ import {
   type ShardLayers,
   SHARDS,
 } from '../../shardkv/index.ts';
-import type { Env } from '../../sim/index.ts';
+import type { Env, Peer } from '../../sim/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { recordedClerk } from '../../framework/harness/workload/versioned-kv.ts';
 import { ClerkGuard } from '../lab2-kv/clerk-guard.ts';
@@ -42,6 +44,10 @@ import { describeStep } from '../../framework/harness/define/view.ts';
 import type { ShardChange } from './cluster-view.ts';
 import { ShardTimeline } from './shard-timeline.ts';
 import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
+import type { StorageParams } from '../lab3-raft/chaos/chaos-plan.ts';
+import { plannedClerk, plannedKvClerk } from '../lab4-kvraft/clerk-settings.ts';
+import { searchWithoutReturns } from '../lab4-kvraft/earlier.ts';
+import { checkStorage } from '../lab4-kvraft/service-fields.ts';
 
 /** The layers of lab 5, plus those of labs 2 and 4 that store the configurations. */
 export type Lab5Layers = ShardLayers &
@@ -78,7 +84,7 @@ export const STORE_SERVER: string = `${STORE}.s0`;
 /** The kinds of configuration store: the single server of lab 2, or the replicated one of lab 4. */
 export const STORES = ['single', 'replicated'] as const;
 
-export interface ClusterOptions {
+export interface ClusterOptions extends StorageParams {
   /**
    * The size of Raft's state in bytes at which a server takes a snapshot, or -1 for never. The
    * default is small, so that groups often restart from snapshots.
@@ -107,6 +113,7 @@ const USUAL: Required<ClusterOptions> = {
   groups: 1,
   servers: GROUP_SIZE,
   store: 'single',
+  storage: 'persister',
   view: true,
   looksBelow: true,
 };
@@ -143,7 +150,10 @@ export class ShardCluster {
   constructor(t: Tester<unknown, Lab5Layers>, options: ClusterOptions = {}) {
     this.t = t;
     this.options = { ...USUAL, ...options };
-    const { groups, store } = this.options;
+    const { groups, store, storage } = this.options;
+    // Reject settings that the implementation cannot obey before any node starts.
+    checkStorage(t.declaredLayers().makeRaft, storage);
+    this.plannedGroupClerk(t.declaredLayers());
     const { makeShardGroup: declaredGroup, makeKvServer: declaredStore } = t.declaredLayers();
     this.shards = declaredGroup.shards ?? this.options.shards;
     const timeline = new ShardTimeline(t, this.shards);
@@ -170,7 +180,7 @@ export class ShardCluster {
    */
   addGroup(gid: Gid, name: string = `g${gid}`): void {
     const { t, ownership, shards, store } = this;
-    const { servers, view: isOpen, looksBelow, maxRaftState } = this.options;
+    const { servers, view: isOpen, looksBelow, maxRaftState, storage } = this.options;
     describeStep(t, () => `start group ${name}`);
     const owned = gid === FIRST_GID ? Array.from({ length: shards }, (_, i) => i) : [];
     for (const shard of owned) this.moves.add(gid, shard, FIRST_NUM);
@@ -180,6 +190,7 @@ export class ShardCluster {
       servers,
       view: looksBelow,
       maxRaftState,
+      storage,
       isSynchronous,
       boot(env, host) {
         let server: ShardGroup | undefined = undefined;
@@ -234,11 +245,11 @@ export class ShardCluster {
    * @param underWay tracks the controller's pending requests to groups
    */
   ctrler(env: Env, underWay?: StepsUnderWay): ShardCtrler {
-    const { makeShardCtrler: make, makeGroupClerk: makeGroup } = this.t.layers(env);
+    const { makeShardCtrler: make } = this.t.layers(env);
     const store = tracedClerk(this.t.world, env.id, this.storeClerk(env));
     const own = make(env, store, (gid, servers) => {
       const peers = servers.map((id) => env.peer(id));
-      const traced = tracedGroupClerk(this.t, env.id, gid, makeGroup(env, peers));
+      const traced = tracedGroupClerk(this.t, env.id, gid, this.groupClerk(env, peers));
       const clerk = this.ctrlers.group(env.id, gid, this.moves.heard(gid, traced));
       return underWay?.watched(clerk) ?? clerk;
     });
@@ -249,10 +260,10 @@ export class ShardCluster {
   /** Creates a clerk of the implementation under test. Its requests are checked and recorded. */
   clerk(env: Env, options: ClerkOptions = {}): KvClerk {
     const guard = new ClerkGuard(this.t, env, options, this.options.servers / GROUP_SIZE);
-    const { makeShardClerk: make, makeGroupClerk: makeGroup } = this.t.layers(env);
+    const { makeShardClerk: make } = this.t.layers(env);
     const groups = (gid: Gid, servers: readonly string[]): GroupClerk => {
       const peers = servers.map((id) => guard.peer(env.peer(id)));
-      return tracedGroupClerk(this.t, env.id, gid, makeGroup(env, peers));
+      return tracedGroupClerk(this.t, env.id, gid, this.groupClerk(env, peers));
     };
     const made = make(env, this.ctrler(env), groups, options);
     const isGated = this.t.layers(env).makeShardCtrler.needsFirstConfig === true;
@@ -266,10 +277,9 @@ export class ShardCluster {
    * group without shards would otherwise get no such entry, because clients never contact it.
    */
   async askAll(env: Env): Promise<void> {
-    const { makeGroupClerk: make } = this.t.layers(env);
     for (const { ids } of this.groups.values()) {
       const peers = ids.map((id) => env.peer(id));
-      await make(env, peers).get('');
+      await this.groupClerk(env, peers).get('');
     }
   }
 
@@ -299,21 +309,33 @@ export class ShardCluster {
     return { result, config: isAsked ? config : await ctrler.query() };
   }
 
+  /** Creates a group's clerk of the implementation under test, without observing it. */
+  groupClerk(env: Env, servers: readonly Peer[]): GroupClerk {
+    return this.plannedGroupClerk(this.t.layers(env))(env, servers);
+  }
+
+  private plannedGroupClerk(layers: Lab5Layers): MakeGroupClerk {
+    return plannedClerk(this.t, layers.makeGroupClerk, groupClerk, searchWithoutReturns('replied'));
+  }
+
   private storeClerk(env: Env): KvClerk {
     const layers = this.t.layers(env);
     const peers = this.store.map((id) => env.peer(id));
     return this.replicas === undefined
       ? layers.makeKvClerk(env, peers[0]!)
-      : layers.makeReplicatedKvClerk(env, peers);
+      : plannedKvClerk(this.t, layers.makeReplicatedKvClerk)(env, peers);
   }
 
   private addReplicatedStore(): Replicas<Booted> {
     const { t } = this;
     const { isSynchronous = false } = t.declaredLayers().makeReplicatedKvServer;
+    // Reject a timeout that the store's clerk cannot obey.
+    plannedKvClerk(t, t.declaredLayers().makeReplicatedKvClerk);
     return new Replicas<Booted>(t, {
       group: STORE,
       servers: GROUP_SIZE,
       maxRaftState: this.options.maxRaftState,
+      storage: this.options.storage,
       isSynchronous,
       boot: (env, host) => t.layers(env).makeReplicatedKvServer(env, host),
     });

@@ -8,9 +8,14 @@ import { fleet } from '../../framework/harness/define/fleet.ts';
 import { isReader } from '../../framework/harness/workload/versioned-kv.ts';
 import { shardOf } from '../../shardkv/index.ts';
 import type { Random } from '../../sim/index.ts';
-import { replicatedExperiment, type StoreParams } from '../lab4-kvraft/chaos/chaos-run.ts';
+import {
+  replicatedExperiment,
+  serverSettings,
+  type StoreParams,
+} from '../lab4-kvraft/chaos/chaos-run.ts';
+import { clerkTimingOf } from '../lab4-kvraft/clerk-settings.ts';
 import { isCtrler, type ChaosParams } from './chaos-plan.ts';
-import { FIRST_GID } from './cluster.ts';
+import { FIRST_GID, type Lab5Layers } from './cluster.ts';
 
 type Params = ChaosParams & StoreParams & { readonly shards: number };
 
@@ -35,7 +40,11 @@ export const shardExperiment: ExperimentSupport<Params> = {
     ctrlers: 2,
     store: 'single',
   }),
-  settings: (t) => ({ groups: t.params.groups, ...replicatedExperiment.settings!(t) }),
+  settings: (t) => ({
+    groups: t.params.groups,
+    ...serverSettings(t),
+    ...clerkTimingOf((t.declaredLayers() as Lab5Layers).makeGroupClerk, t.params),
+  }),
   counters: ['reconfigurations'],
   adaptClient(client, timeMs, params, random) {
     if (!isCtrler(client)) {

@@ -129,9 +129,9 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
     shows: /operations\[s0\/1\/19\]\.end: undefined -> \{result:\{\}\} <- AppendEntries from s2/,
   },
   'lab4-local-read': {
-    command: 'run kvraft/chaos-3 --seed 2 --bug K11',
+    command: 'run kvraft --servers 3 --time 3s --rate 10 --partition leader@1s..3s --bug K11',
     cause: 'A leader serves a get from its own state, which is stale.',
-    shows: /s2 put \{key:k1 [^}]*\} returns \{err:OK\}.*s0 get \{key:k1\} returns \{[^}]*ErrNoKey/,
+    shows: /(s\d) put \{key:k1 [^}]*\} returns \{err:OK\}.*(?!\1)s\d get \{key:k1\} [^}]*ErrNoKey/,
   },
   'lab5-frozen-write': {
     ...planted('writes to a frozen shard', 'A group accepts a put after it has frozen the shard.'),

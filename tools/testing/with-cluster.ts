@@ -68,7 +68,9 @@ export interface LabOptions {
     readonly snapshotEvery?: number | undefined;
   };
   kvraft: LabOptions['kv'] &
-    Pick<LabOptions['raft'], 'electionMs' | 'heartbeatMs'> & {
+    Pick<LabOptions['raft'], 'electionMs' | 'heartbeatMs' | 'storage'> & {
+      /** The time for which the reference clerk waits for one server, in ms. Default: 1000. */
+      readonly clerkTimeoutMs?: number | undefined;
       /** The size of Raft's state in bytes at which a server takes a snapshot. Default: never. */
       readonly maxRaftState?: number | undefined;
     };

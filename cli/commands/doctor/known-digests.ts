@@ -5,5 +5,5 @@ export const knownDigests: Readonly<Record<string, string>> = {
   'lock/chaos': 'e097b6f4521ae8e4',
   'raft/chaos-3': '6bf834f33466389d',
   'kvraft/first-after-restart': 'f639aca0958ca7af',
-  'shardkv/join-basic': '5af7dd18ce8bd50b',
+  'shardkv/join-basic': '959211721ed1d50a',
 };

@@ -24,6 +24,8 @@ export type ChangeName =
   | 'Raft is not polled'
   | 'chaos uses a journal'
   | 'load follows faults'
+  | 'clerks return to a live leader'
+  | 'chosen election timeouts are exact'
   | 'saves are fast'
   | 'timeouts back off'
   | 'equal commands get their own entries'
@@ -71,6 +73,8 @@ const CHANGES: Readonly<Record<ChangeName, Change>> = {
   },
   'failover is checked on slow networks': { since: '0.13.0' },
   'a job keeps its faults': { since: '0.13.0' },
+  'clerks return to a live leader': { since: '0.13.0' },
+  'chosen election timeouts are exact': { since: '0.13.0' },
 };
 
 /** The parts of a scenario that an upgrade needs. */

@@ -1,5 +1,5 @@
 import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
-import type { AimedFaults, FaultAction, Random } from '../../../sim/index.ts';
+import type { AimedFaults, FaultAction } from '../../../sim/index.ts';
 import { drawChaos, drawWorld } from '../../../framework/harness/define/chaos.ts';
 import type { Phases } from '../../../framework/harness/define/phases.ts';
 import type { Decisions } from '../../../framework/harness/define/plan.ts';
@@ -23,6 +23,11 @@ export const DISKS = {
 
 /** The storage mode: whether servers use the lab's persister or write to the disk directly. */
 export type Storage = keyof typeof DISKS;
+
+export interface StorageParams {
+  /** Default: `persister`. */
+  readonly storage?: Storage | undefined;
+}
 
 export interface ChaosParams extends Phases {
   readonly servers: number;
@@ -72,19 +77,20 @@ export function drawServerFaults(
 ): FaultAction[] {
   const servers = serverIds(params.servers);
   const drawn = drawChaos(stream, params, { servers, aimed: [leaderFaults] });
-  const slow = params.storage === 'disk' ? slowDisks(stream('slow disks'), servers, params) : [];
-  return [...drawn, ...slow];
+  return [...drawn, ...drawSlowDisks(stream, servers, params)];
 }
 
 /**
  * Draws periods in which fsync is slow on one server or on all. In three periods out of four, the
- * affected servers also crash.
+ * affected servers also crash. There are none unless the servers write their own files.
  */
-function slowDisks(
-  random: Random,
+export function drawSlowDisks(
+  stream: DrawStream,
   servers: readonly string[],
-  { warmUpMs, chaosMs }: Pick<Phases, 'warmUpMs' | 'chaosMs'>,
+  { warmUpMs, chaosMs, storage }: Pick<Phases, 'warmUpMs' | 'chaosMs'> & StorageParams,
 ): FaultAction[] {
+  if (storage !== 'disk') return [];
+  const random = stream('slow disks');
   return Array.from({ length: random.pick([0, 3, 8]) }, (_, i): FaultAction[] => {
     const atMs = random.between(warmUpMs, warmUpMs + chaosMs - 1);
     const untilMs = atMs + random.between(50, 1500);

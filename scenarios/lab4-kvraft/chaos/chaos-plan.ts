@@ -5,7 +5,12 @@ import type { Decisions, Intent } from '../../../framework/harness/define/plan.t
 import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
 import { drawClients, drawPatience } from '../../../framework/harness/workload/clients.ts';
 import { serverIds } from '../../lab3-raft/cluster.ts';
-import { DISKS, leaderFaults } from '../../lab3-raft/chaos/chaos-plan.ts';
+import {
+  DISKS,
+  drawSlowDisks,
+  leaderFaults,
+  type StorageParams,
+} from '../../lab3-raft/chaos/chaos-plan.ts';
 
 /**
  * The network profiles that chaos runs choose from. None of them duplicates requests: the server
@@ -35,7 +40,7 @@ export interface ChaosParams extends Phases {
  */
 export function drawReplicatedChaos(
   stream: DrawStream,
-  params: ChaosParams,
+  params: ChaosParams & StorageParams,
   intents: (random: Random) => Intent[],
 ): Partial<Decisions> {
   const clients = drawClients(stream, params.clients, intents, { settings: drawPatience(stream) });
@@ -49,10 +54,11 @@ export function drawReplicatedChaos(
     lastingMs: [10, 1500],
   };
   return {
-    ...drawWorld(stream, { profiles: PROFILES, disks: DISKS.persister }),
+    ...drawWorld(stream, { profiles: PROFILES, disks: DISKS[params.storage ?? 'persister'] }),
     faults: [
       ...drawChaos(stream, params, { servers, aimed: [leaderFaults, clientFaults] }),
       ...drawLag(stream('faults/lag'), params),
+      ...drawSlowDisks(stream, servers, params),
     ],
     clients,
   };

@@ -24,6 +24,8 @@ import type { BrokenAssumption } from '../../../framework/harness/define/assumpt
 import type { ExperimentSupport } from '../../../framework/harness/define/experiment-support.ts';
 import { duplicatedPuts } from '../../lab2-kv/assumptions.ts';
 import { brokenTiming, slowdownOf, timingOf, type TimingParams } from '../../lab3-raft/timing.ts';
+import type { StorageParams } from '../../lab3-raft/chaos/chaos-plan.ts';
+import { clerkTimingOf } from '../clerk-settings.ts';
 
 /** Settings that the chaos scenarios share. */
 export interface RunParams extends ChaosParams {
@@ -65,7 +67,7 @@ export function maxRaftStateOf({
 export const EXPERIMENT_RAFT_STATE = 2000;
 
 /** The parameters of an experiment on a store that runs on Raft. */
-export interface StoreParams extends ReadParams, TimingParams, Phases {
+export interface StoreParams extends ReadParams, TimingParams, StorageParams, Phases {
   readonly keys: number;
   readonly maxRaftState: number;
   /** Selects another Raft than that of lab 3. */
@@ -80,12 +82,18 @@ export const replicatedExperiment: ExperimentSupport<StoreParams> = {
     maxRaftState: EXPERIMENT_RAFT_STATE,
     convergeMs: slowdownOf(params) * params.convergeMs,
   }),
-  settings(t) {
-    const { maxRaftState, raft = 'lab' } = t.params;
-    const { makeRaft } = t.declaredLayers() as ReplicatedKvLayers;
-    const timing = raft === 'lab' ? timingOf(makeRaft, t.params) : { raft };
-    return { ...kvExperiment.settings!(t), maxRaftState, ...timing };
-  },
+  settings: (t) => ({
+    ...serverSettings(t),
+    ...clerkTimingOf((t.declaredLayers() as ReplicatedKvLayers).makeReplicatedKvClerk, t.params),
+  }),
+};
+
+/** Returns the settings of the load and the servers, which labs 4 and 5 both print. */
+export const serverSettings: NonNullable<ExperimentSupport<StoreParams>['settings']> = (t) => {
+  const { maxRaftState, raft = 'lab', storage = 'persister' } = t.params;
+  const { makeRaft } = t.declaredLayers() as ReplicatedKvLayers;
+  const timing = raft === 'lab' ? timingOf(makeRaft, t.params) : { raft };
+  return { ...kvExperiment.settings!(t), maxRaftState, storage, ...timing };
 };
 
 /** Returns the assumptions of a store on Raft that a plan breaks. */

@@ -30,7 +30,7 @@ import {
   MAX_SERVERS,
 } from '../../../framework/harness/define/experiment-support.ts';
 import { kvRaftCluster } from '../declaration.ts';
-import { timingFields } from '../../lab3-raft/timing.ts';
+import { checkStorage, serviceFields } from '../service-fields.ts';
 
 /** The numbers of keys that a run chooses from: one heavily contended key, a few keys, or many. */
 const KEYS = [1, 3, 30];
@@ -69,7 +69,7 @@ export function kvRaftChaos(servers: number): Scenario {
       load: loadField,
       raft: raftField,
       reads: readsField,
-      ...timingFields,
+      ...serviceFields,
       ...chaosFields,
       persister: persisterField,
     }),
@@ -102,7 +102,9 @@ export function kvRaftChaos(servers: number): Scenario {
     },
     setup(t) {
       const makeRaft = t.params.raft === 'production' ? makeProductionRaft : undefined;
-      const replicas = addServers(t, { makeRaft });
+      const { storage } = t.params;
+      checkStorage(makeRaft ?? t.declaredLayers().makeRaft, storage);
+      const replicas = addServers(t, { makeRaft, storage });
       addKvClients(t, replicas);
       return replicas;
     },

@@ -170,7 +170,7 @@ export const duplicateRequests: Lesson = {
       name: 'read-back',
       act: 'Read the balance',
       change: versioned,
-      windowMs: [3000, 3100],
+      windowMs: [2950, 3050],
       say:
         'Ann reads the key, and finds her value. Both designs apply a request at most once. ' +
         'Serial numbers need a table on the servers, and versions leave this check to Ann.',

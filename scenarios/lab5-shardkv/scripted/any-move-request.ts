@@ -50,7 +50,7 @@ class Sender extends ScriptedNode<(gid: Gid, only?: string) => GroupClerk> {
     const { t, cluster } = run;
     super(t, id, (env) => {
       const clerkOf = (ids: readonly string[]): GroupClerk =>
-        t.layers(env).makeGroupClerk(
+        cluster.groupClerk(
           env,
           ids.map((server) => env.peer(server)),
         );

@@ -41,7 +41,7 @@ async function movesInTime({ t, cluster }: ScriptRun, { shard, to }: Move): Prom
   const answers: GetReply[] = [];
   t.addNode(`asker${shard}`, async (env) => {
     const peers = cluster.group(to).ids.map((id) => env.peer(id));
-    const group = t.layers(env).makeGroupClerk(env, peers);
+    const group = cluster.groupClerk(env, peers);
     while (answers.length === 0) {
       const { reply } = await group.get(key);
       if (reply?.err === 'ErrWrongGroup') await env.sleep(LOOK_MS);

@@ -67,7 +67,7 @@ export const knownBugs: Readonly<Record<string, Row>> = {
   R39: ['raft/chaos-5', 5, RAFT_CHECKS.logMatching],
   R41: ['raft/slow-service', 1, 'a command is committed within 10 s'],
   K1: ['TestLeaderPartition4A', 1, 'a request returns the result of its own log entry'],
-  K3: ['kvraft/chaos-3 late-wakes', 2, 'the history is linearizable'],
+  K3: ['kvraft/chaos-3 late-wakes', 8, 'the history is linearizable'],
   K27: ['rsm/any-snapshot', 1, 'a request that was reported as rejected is never applied'],
   K7: ['TestBasic4A', 1, 'a request is applied within 10 s'],
   K29: [
@@ -75,7 +75,7 @@ export const knownBugs: Readonly<Record<string, Row>> = {
     1,
     'a deposed leader returns from all pending requests within 1 s',
   ],
-  K11: ['kvraft/chaos-3 late-wakes', 2, 'the history is linearizable'],
+  K11: ['kvraft/chaos-3 late-wakes', 5, 'the history is linearizable'],
   K31: ['kvraft/each-rpc', 1, 'the history is linearizable'],
   K33: ['TestBasic4B', 1, 'the version counts the puts'],
   K13: ['TestSnapshotRecover4C', 1, 'all replicas compute the same result for each request'],
@@ -89,7 +89,7 @@ export const knownBugs: Readonly<Record<string, Row>> = {
   K39: ['TestUnreliable4B', 1, 'a clerk returns a definite result only if its replies prove it'],
   K41: [
     'kvraft/chaos-3 late-wakes',
-    2,
+    8,
     'a clerk returns a definite result only if its replies prove it',
   ],
   K5: ['kvraft/chaos-3 late-wakes', 1, 'all clients finish after the faults have ended'],

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import { VERSION } from '../../framework/harness/define/version.ts';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { diskPersister, makeRaft, raftOf } from '../../raft/index.ts';
+import { World } from '../../sim/index.ts';
+import { withTiming } from './timing.ts';
+
+test.each([
+  [VERSION, 160],
+  ['0.12.0', 1500],
+])('in a plan of %s, a deadline that moves to 160 ms fires at %d ms', async (faultlab, atMs) => {
+  const run = { params: { electionMs: '150..1500' }, plan: { faultlab } as Plan };
+  const { rules, ports } = withTiming(makeRaft, run) as typeof makeRaft;
+  const draws = [1500, 150];
+  const sentMs: number[] = [];
+  const make = raftOf({
+    rules,
+    ports: {
+      ...ports,
+      electionTimeoutMs: () => draws.shift() ?? 1500,
+      call: (env) => void sentMs.push(env.monotonic()),
+    },
+  });
+  const world = new World(1, { host: nodeHost() });
+  world.addNode('s0', async (env) => {
+    const raft = make(env, [env.peer('s0'), env.peer('s1')], 0, diskPersister(env), () => {});
+    await env.sleep(10);
+    // A granted vote restarts the timer.
+    const args = { term: 1, candidateId: 1, lastLogIndex: 0, lastLogTerm: 0 };
+    raft.handlers['RequestVote']!(args as never);
+  });
+
+  await world.run({ untilMs: 1600 });
+
+  expect(sentMs).toEqual([atMs]);
+});

@@ -1,0 +1,66 @@
+/** Applies a run's settings to the reference clerks of labs 4 and 5. */
+import type { Tester } from '../../framework/harness/define/tester.ts';
+import { predates } from '../../framework/harness/define/upgrade.ts';
+import {
+  replicatedClerkPorts,
+  replicatedKvClerk,
+  type LeaderSearch,
+  type MakeReplicatedKvClerk,
+  type ReplicatedClerkRules,
+} from '../../kvsrv/index.ts';
+import { CALL_TIMEOUT_MS, callWithin } from '../../kvsrv/replicated/clerk.ts';
+import type { GroupClerkPorts } from '../../shardkv/index.ts';
+import { PlanError } from '../../sim/index.ts';
+import type { TimingParams } from '../lab3-raft/timing.ts';
+import { searchWithoutReturns } from './earlier.ts';
+
+type Run = Pick<Tester<unknown, unknown>, 'plan' | 'params'>;
+
+/** The fields of a factory that `replicatedKvClerk` or `groupClerk` has built. */
+interface ClerkParts {
+  readonly rules: ReplicatedClerkRules;
+  readonly ports: GroupClerkPorts;
+  readonly search: LeaderSearch;
+}
+
+const hasParts = (make: object): make is ClerkParts => 'search' in make && 'ports' in make;
+const hasReferenceTimeout = (make: object): boolean =>
+  hasParts(make) && make.ports.call === replicatedClerkPorts.call;
+
+/** Returns the timeout of a run's clerk, as `--set` spells it, if it is known. */
+export function clerkTimingOf(make: object, params: TimingParams): Record<string, number> {
+  const { clerkTimeoutMs = CALL_TIMEOUT_MS } = params;
+  return hasReferenceTimeout(make) ? { clerkTimeoutMs } : {};
+}
+
+/**
+ * Builds a clerk's factory again with the timeout and the search that a plan asks for. A factory
+ * that is not made of the reference's parts is returned as it is.
+ * @param earlier the search of the plans that predate today's
+ * @throws PlanError if the plan sets the timeout of a clerk that chooses its own
+ */
+export function plannedClerk<Make extends object>(
+  { plan, params }: Run,
+  make: Make,
+  build: (rules: ReplicatedClerkRules, ports: GroupClerkPorts, search: LeaderSearch) => Make,
+  earlier: LeaderSearch,
+): Make {
+  const { clerkTimeoutMs } = params as TimingParams;
+  if (clerkTimeoutMs !== undefined && !hasReferenceTimeout(make)) {
+    throw new PlanError(
+      'clerkTimeoutMs applies only to the reference clerk, but the clerk of this run has its own ' +
+        'timeout; change it in its code instead',
+    );
+  }
+  if (!hasParts(make)) return make;
+  return build(
+    make.rules,
+    clerkTimeoutMs === undefined ? make.ports : { ...make.ports, call: callWithin(clerkTimeoutMs) },
+    predates(plan, 'clerks return to a live leader') ? earlier : make.search,
+  );
+}
+
+/** Applies {@link plannedClerk} to a clerk of lab 4. */
+export function plannedKvClerk(t: Run, make: MakeReplicatedKvClerk): MakeReplicatedKvClerk {
+  return plannedClerk(t, make, replicatedKvClerk, searchWithoutReturns('asked'));
+}
