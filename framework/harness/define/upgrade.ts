@@ -33,6 +33,11 @@ export type ChangeName =
   | 'reducers crash'
   | 'Raft scripts allow lag'
   | 'Paxos adapts its retries'
+  | 'Paxos caps its learned delay'
+  | 'leaders announce commits'
+  | 'Spanner waits for no retry'
+  | 'GFS takes checkpoints'
+  | 'Blockstack records only attempted changes'
   | 'FaRM machines rejoin'
   | 'Chardonnay uses late epochs'
   | 'failover is checked on slow networks'
@@ -75,6 +80,11 @@ const CHANGES: Readonly<Record<ChangeName, Change>> = {
   'a job keeps its faults': { since: '0.13.0' },
   'clerks return to a live leader': { since: '0.13.0' },
   'chosen election timeouts are exact': { since: '0.13.0' },
+  'Paxos caps its learned delay': { since: '0.13.0' },
+  'leaders announce commits': { since: '0.13.0' },
+  'Spanner waits for no retry': { since: '0.13.0' },
+  'GFS takes checkpoints': { since: '0.13.0' },
+  'Blockstack records only attempted changes': { since: '0.13.0' },
 };
 
 /** The parts of a scenario that an upgrade needs. */
