@@ -14,6 +14,7 @@ import type { Env } from '../../sim/index.ts';
 import { serveMachine } from '../parts/service.ts';
 import { partOf } from '../parts/transaction.ts';
 import type { ChardonnayEvent, Layout } from './contract.ts';
+import { withoutLateEpochs } from './earlier.ts';
 import type { ChardonnayLayers } from './layers.ts';
 import type { ChardonnayObserver } from './observer.ts';
 import { TransactionStore } from './services.ts';
@@ -81,7 +82,8 @@ export function startReplica(env: Env, { layers, observer, report }: Context): v
   const { layout } = observer;
   const replicas = Object.values(layout.ranges).find((nodes) => nodes.includes(env.id))!;
   const config = { ...layout, replicas, initialValue: FIRST_BALANCE, report };
-  observer.replicas.set(env.id, layers.makeRangeServer(env, config, layers.rules));
+  const rules = layout.usesLateEpochs === false ? withoutLateEpochs(layers.rules) : layers.rules;
+  observer.replicas.set(env.id, layers.makeRangeServer(env, config, rules));
 }
 
 /**

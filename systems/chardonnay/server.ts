@@ -94,8 +94,7 @@ export class RangeServer implements RangeReplica {
     retryUntilReply(env, epochs, 'ask', { op: 'read' }, onEpoch, {
       repeatMs,
       isOver: () => isOver,
-      // An old epoch is safe, because it only makes the lease shorter.
-      acceptsLateReply: this.config.usesLateEpochs ?? true,
+      acceptsLateReply: rules.acceptsLateEpoch(),
     });
   }
 

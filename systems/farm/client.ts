@@ -43,7 +43,7 @@ export class Application {
       if (isOver) return;
       isOver = true;
       giveUp.cancel();
-      if (values === undefined) this.moveTo(1, layout.rejoins ? undefined : {});
+      if (values === undefined) this.moveTo(1, undefined);
       done(values);
     };
     const giveUp = env.setTimer(giveUpMs, () => end());
@@ -63,7 +63,7 @@ export class Application {
     else send();
   }
 
-  private moveTo(position: number, session: Session | undefined): void {
+  protected moveTo(position: number, session: Session | undefined): void {
     this.machines = [...this.machines.slice(position), ...this.machines.slice(0, position)];
     this.session = session;
   }

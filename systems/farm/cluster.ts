@@ -13,6 +13,7 @@ import { sumOf } from '../parts/transaction.ts';
 import { coordinatorServices } from './coordinator-services.ts';
 import { Application } from './client.ts';
 import type { FarmEvent, MakeFarmCoordinator } from './contract.ts';
+import { ClosedManager, LeavingServer, SessionlessApplication } from './earlier.ts';
 import type { Machine } from './machine.ts';
 import type { RevealedMemory } from './machines-panel.ts';
 import { canTakeOver, isFounder, type Layout, Manager } from './manager.ts';
@@ -35,6 +36,15 @@ type Context = Pick<
 >;
 
 export const REPEAT_MS = 20;
+
+function classesOf({ rejoins }: Layout): {
+  readonly Manager: typeof Manager;
+  readonly Server: typeof Server;
+  readonly Application: typeof Application;
+} {
+  if (rejoins) return { Manager, Server, Application };
+  return { Manager: ClosedManager, Server: LeavingServer, Application: SessionlessApplication };
+}
 
 export function layoutOf({ machines, regions, backups, leaseMs, rejoins }: ClusterParams): Layout {
   const names = fleet('r', regions);
@@ -63,7 +73,8 @@ export function outagesOf({ machines, backups }: ClusterParams): Outage[] {
 
 export function startManager(env: Env, { observer }: Pick<Context, 'observer'>): void {
   const { layout } = observer;
-  const makeManager = (membership: Membership): Manager => new Manager(layout, membership);
+  const classes = classesOf(layout);
+  const makeManager = (membership: Membership): Manager => new classes.Manager(layout, membership);
   const group = { masters: layout.managers, ...layout };
   const byRegion = layout.rejoins ? canTakeOver.bind(undefined, layout) : undefined;
   observer.membership = serveMembership(env, group, layout.machines, makeManager, byRegion);
@@ -91,7 +102,8 @@ export function startMachine(env: Env, context: Context, removals: number = 0): 
   };
   const plain: MakeFarmCoordinator = (machine) => makeFarmCoordinator(machine, rules);
   const make = isFounder(member) ? plain : withUniqueIds(plain, member);
-  const server = new Server(env, config, (machine) => make(coordinatorServices(machine)));
+  const classes = classesOf(observer.layout);
+  const server = new classes.Server(env, config, (machine) => make(coordinatorServices(machine)));
   observer.servers.set(env.id, server);
 }
 
@@ -107,7 +119,8 @@ function memoryOf(machine: Machine): RevealedMemory {
 
 /** Creates an application that runs on the machine with this index. */
 export function connect(env: Env, layout: Layout, index: number, session?: Session): Transact {
-  const application = new Application(env, layout, index % layout.machines.length, session);
+  const classes = classesOf(layout);
+  const application = new classes.Application(env, layout, index % layout.machines.length, session);
   return (steps) => new Promise((resolve) => application.transact(steps, resolve));
 }
 

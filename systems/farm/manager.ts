@@ -26,7 +26,7 @@ export interface Layout {
   readonly repeatMs: number;
   /** The time after which an application without a reply moves to another machine. */
   readonly giveUpMs: number;
-  /** True if a machine that has restarted or was removed joins again. */
+  /** False to build the cluster from the classes of `earlier.ts`. */
   readonly rejoins: boolean;
 }
 
@@ -105,9 +105,9 @@ export class Manager implements StateMachine {
   }
 
   /** Admits one machine at a time, and only after the machine's earlier member has been removed. */
-  private mayAdmit(member: string): boolean {
-    const { membership, layout } = this;
-    if (!layout.rejoins || membership.isObsolete(member)) return false;
+  protected mayAdmit(member: string): boolean {
+    const { membership } = this;
+    if (membership.isObsolete(member)) return false;
     return membership.view.members.every(
       (other) => nodeOf(other) !== nodeOf(member) && membership.ready.includes(other),
     );

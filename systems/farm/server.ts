@@ -180,7 +180,11 @@ export class Server {
     for (const other of this.machine.layout.machines) this.logs.close(other);
     for (const region of this.machine.regions.values()) region.isOpen = false;
     this.env.show({ is: 'out' });
-    if (!this.machine.layout.rejoins) return;
+    this.rejoin(next);
+  }
+
+  /** Lets the machine start again as a new member. */
+  protected rejoin(next: Configuration): void {
     // A configuration that is never committed ends the coordinator's attempts, and starts no more.
     this.machine.configuration = { ...next, isCommitted: false };
     this.config.onRemoved();
