@@ -28,8 +28,16 @@ export function isMajority(count: number, servers: number): boolean {
 
 /** The protocol's decisions, as separate functions so that a known bug can override one of them. */
 export const consensusRules = {
-  /** Phase 1(b): returns true if the acceptor may promise to accept no proposal below `n`. */
-  promises: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) > 0,
+  /** Phase 1(a): returns the request for a promise. */
+  prepareRequest: (n: ProposalNumber, env: Env): Messages['prepare'] => ({
+    n,
+    sentAt: Math.floor(env.monotonic()),
+  }),
+  /**
+   * Phase 1(b): returns true if the acceptor may promise to accept no proposal below `n`. It
+   * repeats a promise if the proposer asks again, because the first one may have been lost.
+   */
+  promises: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) >= 0,
   /** Phase 2(b): returns true unless the acceptor has promised not to accept `n`. */
   accepts: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) >= 0,
   /** Saves the acceptor's new state to disk, and only then sends its reply (§2.5). */
@@ -51,6 +59,17 @@ export const consensusRules = {
   },
   /** Returns true if a proposal that this many acceptors have accepted is chosen (§2.3). */
   isChosen: (acceptors: number, servers: number): boolean => isMajority(acceptors, servers),
+  /**
+   * Returns true if a timeout starts a higher round. Unless a rival has preempted the round, that
+   * would only discard the replies that are still in flight.
+   */
+  abandonsRound: (isPreempted: boolean): boolean => isPreempted,
+  /**
+   * Limits the retry delay that a proposer has learned from round trips. Otherwise one lost message
+   * after a spike of latency would cost several of the spike's round trips.
+   */
+  cappedMs: (learnedMs: number, waitMs: number): number =>
+    Math.min(learnedMs, waitMs * 2 ** MAX_DOUBLINGS),
 };
 export type ConsensusRules = typeof consensusRules;
 
@@ -66,6 +85,9 @@ export interface Messages {
   accepted: Proposal;
   refused: { readonly promised: ProposalNumber };
   decided: { readonly value: unknown };
+  /** Measures a round trip without disturbing a rival's round. The pong repeats the ping. */
+  ping: Messages['prepare'];
+  pong: Messages['prepare'];
 }
 export type MessageType = keyof Messages;
 
@@ -91,6 +113,10 @@ export interface Round {
   readonly acceptors: Set<string>;
   /** The proposal of phase 2. Undefined during phase 1. */
   proposal?: Proposal;
+  /** The sum of this round's retry delays. */
+  waitedMs: number;
+  /** The random percentage of the learned delay for which this round yields to a rival. */
+  yieldPercent?: number;
 }
 
 /** The limit of a proposer's exponential backoff: how many times its retry delay can double. */
@@ -131,7 +157,7 @@ export class Instance {
     // A proposal number includes the server's index and its incarnation (start count), so that it
     // is unique even across restarts (§2.5).
     const n = [highest + 1, config.servers.indexOf(env.id), env.incarnation];
-    this.round = { n, own, promises: new Map(), acceptors: new Set() };
+    this.round = { n, own, promises: new Map(), acceptors: new Set(), waitedMs: 0 };
     this.retryLater(this.round, timeouts);
     this.sendPrepares(this.round);
   }
@@ -140,43 +166,68 @@ export class Instance {
   private retryLater(round: Round, timeouts: number): void {
     const { env, config, roundTrip } = this.host;
     const backoffMs = config.waitMs * 2 ** Math.min(timeouts, MAX_DOUBLINGS);
-    const meanMs = Math.max(backoffMs, MIN_ROUND_TRIPS * roundTrip.ms);
+    const learnedMs = this.rules.cappedMs(MIN_ROUND_TRIPS * roundTrip.ms, config.waitMs);
+    const meanMs = Math.max(backoffMs, learnedMs);
     const ms = env.random.between(Math.ceil(meanMs / 2), Math.floor(1.5 * meanMs));
+    round.waitedMs += ms;
     this.retry = env.setTimer(ms, () => this.onTimeout(round, timeouts + 1));
   }
 
-  /**
-   * Starts a higher round if a rival has preempted this one. Otherwise repeats the round's
-   * requests, because a higher number would discard the replies that are still in flight.
-   */
+  /** Starts a higher round, keeps waiting for a rival, or repeats the requests of this round. */
   private onTimeout(round: Round, timeouts: number): void {
     const { host } = this;
     const { n, own, proposal, acceptors } = round;
     const isPreempted = compare(this.highestRefusal, n) > 0 || compare(this.state.promised, n) > 0;
-    if (isPreempted || !host.config.adaptsRetries) return this.startRound(own, timeouts);
+    const isAbandoned = this.rules.abandonsRound(isPreempted);
+    if (isAbandoned && !this.yieldsToRival(round)) return this.startRound(own, timeouts);
     this.retryLater(round, timeouts);
+    if (isAbandoned) return this.sendPings(round);
     if (proposal === undefined) return this.sendPrepares(round);
     for (const server of host.config.servers) {
       if (!acceptors.has(server)) host.send(server, 'accept', proposal);
     }
   }
 
+  /**
+   * Returns true if the network is so slow that a rival needs several capped delays for its round.
+   * The proposer measures again while it yields, so that it stops once the network is fast.
+   */
+  private yieldsToRival(round: Round): boolean {
+    const { env, config, roundTrip } = this.host;
+    const learnedMs = MIN_ROUND_TRIPS * roundTrip.ms;
+    if (this.rules.cappedMs(learnedMs, config.waitMs) === learnedMs) return false;
+    round.yieldPercent ??= env.random.between(50, 150);
+    return 100 * round.waitedMs < round.yieldPercent * learnedMs;
+  }
+
+  private sendPings({ n }: Round): void {
+    const { env, config } = this.host;
+    const request = this.rules.prepareRequest(n, env);
+    for (const server of config.servers) this.host.send(server, 'ping', request);
+  }
+
+  /** Records the round trip of a ping or of a prepare request. */
+  pong({ n, sentAt }: Messages['pong'], from: string): void {
+    const { env, roundTrip } = this.host;
+    const isOwnClock = sentAt !== undefined && n[2] === env.incarnation;
+    if (isOwnClock && from !== env.id) roundTrip.record(env.monotonic() - sentAt);
+  }
+
   /** Phase 1(a): asks for a promise from all acceptors that have not given one. */
   protected sendPrepares({ n, promises }: Round): void {
     const { env, config } = this.host;
     env.show({ proposer: 'phase 1' });
-    const request = config.adaptsRetries ? { n, sentAt: Math.floor(env.monotonic()) } : { n };
+    const request = this.rules.prepareRequest(n, env);
     for (const server of config.servers) {
       if (!promises.has(server)) this.host.send(server, 'prepare', request);
     }
   }
 
   /** Counts a promise, and starts phase 2 once a majority has promised. */
-  promise({ n, accepted, sentAt }: Messages['promise'], from: string): void {
+  promise(reply: Messages['promise'], from: string): void {
     const { round } = this;
-    const { env, roundTrip } = this.host;
-    const isOwnClock = sentAt !== undefined && n[2] === env.incarnation;
-    if (isOwnClock && from !== env.id) roundTrip.record(env.monotonic() - sentAt);
+    const { n, accepted } = reply;
+    this.pong(reply, from);
     if (round === undefined || round.proposal !== undefined) return;
     if (!this.rules.countsPromise(n, round.n)) return;
     round.promises.set(from, accepted);
@@ -231,9 +282,7 @@ export class Instance {
   prepare(request: Messages['prepare'], from: string): void {
     const { host } = this;
     const { n } = request;
-    // If the proposer asks again, the first promise may have been lost.
-    const isRepeated = host.config.adaptsRetries === true && compare(n, this.state.promised) === 0;
-    if (!isRepeated && !this.rules.promises(n, this.state)) return this.reject(from);
+    if (!this.rules.promises(n, this.state)) return this.reject(from);
     const { accepted } = this.state;
     this.respond({ promised: n, accepted }, () => {
       host.config.report({ type: 'promised', seq: host.seq, n, accepted });
@@ -249,6 +298,10 @@ export class Instance {
       host.config.report({ type: 'accepted', seq: host.seq, n, value });
       host.send(from, 'accepted', { n, value });
     });
+  }
+
+  ping(request: Messages['ping'], from: string): void {
+    this.host.send(from, 'pong', request);
   }
 
   private respond(state: AcceptorState, sendReply: () => void): void {

@@ -9,6 +9,7 @@ import {
 } from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { PaxosPeer } from './contract.ts';
+import { withoutRetransmission } from './earlier.ts';
 import { PaxosObserver } from './invariants.ts';
 import { paxosLayers } from './reference.ts';
 
@@ -34,7 +35,9 @@ export const agreement: Scenario = defineScenario({
     const observer = new PaxosObserver(t, fleet('s', t.params.servers));
     const { servers, peers } = observer;
     const startPeer = (env: Env): PaxosPeer => {
-      const { makePaxosPeer, rules } = t.layers(env);
+      const { makePaxosPeer, rules: own } = t.layers(env);
+      // The figures study the retry delay itself, so it must not adapt to the network.
+      const rules = { ...own, ...withoutRetransmission };
       const source = { node: env.id, incarnation: env.incarnation };
       const settings = { servers, waitMs: t.params.waitMs, onLearned: () => {} };
       return makePaxosPeer(env, { ...settings, report: (e) => observer.onEvent(e, source) }, rules);

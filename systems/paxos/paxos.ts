@@ -41,7 +41,16 @@ interface Envelope {
 const MIN_FILE = 'min';
 const fileOf = (seq: number): string => `instance ${seq}`;
 const seqOf = (file: string): number => Number(file.split(' ')[1]);
-const TYPES = ['prepare', 'promise', 'accept', 'accepted', 'refused', 'decided'] as const;
+const TYPES = [
+  'prepare',
+  'promise',
+  'accept',
+  'accepted',
+  'refused',
+  'decided',
+  'ping',
+  'pong',
+] as const;
 
 /**
  * One server's Paxos implementation. It routes each message to its instance, and discards the

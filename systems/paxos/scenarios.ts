@@ -110,8 +110,6 @@ export const scenarios: readonly PaxosScenario[] = [
   {
     name: 'paxos/crash-points',
     description: 'every server crashes at every named crash point, and restarts quickly',
-    // More rounds give a forgotten promise more chances to matter.
-    defaults: { adaptsRetries: false },
     atLeast: { crashes: 3 },
     plan(stream, params) {
       const faults = serverCrashPoints.flatMap((point) =>

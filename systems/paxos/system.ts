@@ -10,6 +10,7 @@ import {
 import { bugs } from './bugs.ts';
 import { CLIENT_TIMEOUT_MS, connectToStore, servePeer } from './clients.ts';
 import type { PaxosPeer } from './contract.ts';
+import { plannedRules } from './earlier.ts';
 import { agreement, calls, duel } from './figure.ts';
 import {
   noLowerPromise,
@@ -65,11 +66,11 @@ export const paxos: Pack = defineSystem({
   roles: {
     server: {
       nodes: ({ servers }) => fleet('s', servers),
-      start(env, { observer: { servers, peers }, params, layers, report }) {
+      start(env, { observer: { servers, peers }, params, layers, report, t }) {
         const { waitMs, adaptsRetries } = params;
         const createPeer = (onLearned: () => void = () => {}): PaxosPeer => {
           const config = { servers, waitMs, adaptsRetries, onLearned, report };
-          const peer = layers.makePaxosPeer(env, config, layers.rules);
+          const peer = layers.makePaxosPeer(env, config, plannedRules(t.plan, layers.rules));
           peers.set(env.id, peer);
           return peer;
         };
