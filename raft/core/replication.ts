@@ -1,6 +1,6 @@
 import type { Command } from '../contract.ts';
 import type { AppendEntriesArgs, AppendEntriesReply } from './messages.ts';
-import { sendEntries, sendMore } from './sending.ts';
+import { announceCommit, sendEntries, sendMore } from './sending.ts';
 import type { Step } from './step.ts';
 import { adoptTerm, progressAfter, restartTimerOn, stepDown } from './terms.ts';
 
@@ -60,8 +60,13 @@ export function entriesAnswered(
   // The RPC failed. The next heartbeat sends the entries again.
   if (reply === undefined) return;
   if (reply.success) {
+    const { matchIndex } = progress;
     progress.matchIndex = Math.max(progress.matchIndex, rules.matchIndexAfter(state, args));
     progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
+    // A follower that replies after a majority has missed the announcement of that commit.
+    if (matchIndex < state.commitIndex && args.leaderCommit < state.commitIndex) {
+      announceCommit(step, from);
+    }
     advanceCommitIndex(step);
     return sendMore(step, from);
   }
@@ -101,6 +106,8 @@ function merge(step: Step, args: AppendEntriesArgs): void {
 
 function advanceCommitIndex(step: Step): void {
   const { state } = step;
+  const before = state.commitIndex;
   state.commitIndex = step.rules.leaderCommitIndex(state);
   step.applyCommitted();
+  if (state.commitIndex > before) for (let to = 0; to < state.size; to++) announceCommit(step, to);
 }

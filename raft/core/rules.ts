@@ -56,6 +56,12 @@ export interface Rules {
     reply: AppendEntriesReply,
   ): number;
   leaderCommitIndex(state: ReadonlyState): number;
+  /**
+   * Returns true if a leader sends a new commit index to its idle followers at once, as etcd does.
+   * That costs a message per follower and commit, and helps if followers reply to clients. Default:
+   * false, so they learn it with the next entry or heartbeat, as in the paper.
+   */
+  announcesCommit?(state: ReadonlyState): boolean;
 
   // --- snapshots (§7)
   /** Returns true if the server may discard its log up to `index`, which a snapshot covers. */

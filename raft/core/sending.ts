@@ -54,6 +54,16 @@ export function sendMore(step: Step, to: number): void {
   if (!isWaiting && nextIndex <= log.lastIndex) sendEntries(step, to);
 }
 
+/**
+ * Sends the commit index to a follower that has the whole log, if the rules ask for that. Any other
+ * follower gets the index with its next entries, or after it has acknowledged them.
+ */
+export function announceCommit(step: Step, to: number): void {
+  const { state, rules } = step;
+  if (rules.announcesCommit?.(state) !== true || to === state.me) return;
+  if (state.progress[to]!.matchIndex === state.log.lastIndex) sendEntries(step, to);
+}
+
 /** "Send InstallSnapshot RPC if the leader has already discarded the next entry" (§7). */
 function sendSnapshot(step: Step, to: number): void {
   const { me, currentTerm, log, snapshot, progress } = step.state;

@@ -1,10 +1,21 @@
-import { diskPersister, makeRaft, makeRsm, type StateMachine } from '../../raft/index.ts';
+import {
+  diskPersister,
+  makeRsm,
+  raftOf,
+  raftPorts,
+  raftRules,
+  type RaftRules,
+  type StateMachine,
+} from '../../raft/index.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { type CallOptions, type Env, LaterReply } from '../../sim/index.ts';
 
 /** Raft takes a snapshot when its log reaches this many bytes. */
 const MAX_RAFT_STATE = 20_000;
 const STATE = 'state';
+
+/** Raft's rules for a service whose followers reply to clients, and so wait for commits. */
+export const announcingRaftRules: RaftRules = { ...raftRules, announcesCommit: () => true };
 
 /** One replica of a service that {@link serveMachine} runs. */
 export interface ServiceReplica {
@@ -23,15 +34,19 @@ export interface ServiceReplica {
  * @param nodes all nodes of the service. A single node is much faster to simulate
  * @param onApplied called on every replica for each request once it is durable. It may be called
  *   again for the same request after a restart
+ * @param rules default: the rules of the labs' Raft
  */
 export function serveMachine(
   env: Env,
   nodes: readonly string[],
   machine: StateMachine,
   onApplied: (request: unknown, result: unknown) => void = () => {},
+  rules: RaftRules = raftRules,
 ): ServiceReplica {
-  const serve = nodes.length === 1 ? serveAlone : serveOnRaft;
-  const replica = serve(env, nodes, machine, onApplied);
+  const replica =
+    nodes.length === 1
+      ? serveAlone(env, machine, onApplied)
+      : serveOnRaft(env, nodes, machine, onApplied, rules);
   env.serve({
     ask(request: unknown) {
       const reply = new LaterReply();
@@ -44,7 +59,6 @@ export function serveMachine(
 
 function serveAlone(
   env: Env,
-  _nodes: readonly string[],
   machine: StateMachine,
   onApplied: (request: unknown, result: unknown) => void,
 ): ServiceReplica {
@@ -69,6 +83,7 @@ function serveOnRaft(
   nodes: readonly string[],
   machine: StateMachine,
   onApplied: (request: unknown, result: unknown) => void,
+  rules: RaftRules,
 ): ServiceReplica {
   const observed: StateMachine = {
     doOp(request, index) {
@@ -84,7 +99,7 @@ function serveOnRaft(
     me: nodes.indexOf(env.id),
     persister: diskPersister(env),
     maxRaftState: MAX_RAFT_STATE,
-    makeRaft,
+    makeRaft: raftOf({ rules, ports: raftPorts }),
   };
   const rsm = makeRsm(env, host, observed);
   env.serve(rsm.handlers);

@@ -11,9 +11,11 @@ import {
   type Transact,
 } from '../../framework/harness/index.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
+import { plannedRaftRules } from '../parts/earlier.ts';
 import { partOf, type Step } from '../parts/transaction.ts';
 import { type CommittedTransaction, SpannerClient } from './client.ts';
 import type { SpannerEvent, Universe } from './contract.ts';
+import { plannedRules } from './earlier.ts';
 import type { SpannerObserver } from './observer.ts';
 import type { SpannerLayers } from './reference.ts';
 
@@ -60,10 +62,12 @@ type Context = NodeContext<unknown, SpannerLayers, SpannerObserver, SpannerEvent
 
 export function startReplica(
   env: Env,
-  { layers, observer, report }: Pick<Context, 'layers' | 'observer' | 'report'>,
+  { layers, observer, report, t }: Pick<Context, 'layers' | 'observer' | 'report' | 't'>,
 ): void {
-  const own = { group: groupOfReplica(env.id), initialValue: FIRST_BALANCE, report };
-  const replica = layers.makeSpannerReplica(env, { ...observer.universe, ...own }, layers.rules);
+  const raftRules = plannedRaftRules(t.plan);
+  const own = { group: groupOfReplica(env.id), initialValue: FIRST_BALANCE, raftRules, report };
+  const rules = plannedRules(t.plan, layers.rules);
+  const replica = layers.makeSpannerReplica(env, { ...observer.universe, ...own }, rules);
   observer.addReplica(env.id, replica);
 }
 

@@ -4,6 +4,7 @@
  * `faultlab init spanner FOLDER` writes a skeleton and a handout. All timestamps are integers, in
  * µs.
  */
+import type { RaftRules } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { Age } from '../parts/transaction.ts';
 
@@ -104,6 +105,8 @@ export interface SpannerReplicaConfig extends Universe {
   readonly group: string;
   /** The value of a key that has never been written. */
   readonly initialValue: number;
+  /** Rules for `serveMachine`, with which a follower's reads do not wait for a heartbeat. */
+  readonly raftRules?: RaftRules | undefined;
   /**
    * Reports an event to Faultlab's invariant checks. Call it before sending any message from which
    * another node could learn of the event.

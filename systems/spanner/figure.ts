@@ -33,7 +33,7 @@ export function addStaggeredGroups(
   for (const [i, nodes] of groups.entries()) {
     const startMs = Math.floor((i * observer.universe.leaseMs) / groups.length);
     t.addNodes(nodes, (env) => {
-      const context = { layers: t.layers(env), observer, report: () => {} };
+      const context = { layers: t.layers(env), observer, report: () => {}, t };
       env.setTimer(startMs, () => startReplica(env, context));
     });
   }
@@ -150,7 +150,7 @@ export const uncertainty: Scenario = defineScenario({
     const observer = new SpannerObserver(t, universeOf(size));
     const clock = { ...clockProfileByName('perfect'), boundUs: 1000 * t.params.errorMs };
     const start = (env: Env): void =>
-      startReplica(env, { layers: t.layers(env), observer, report: () => {} });
+      startReplica(env, { layers: t.layers(env), observer, report: () => {}, t });
     t.addNodes(replicasOf(size), start, { clock });
     return observer;
   },

@@ -31,6 +31,8 @@ export class LeaderLog {
   private readonly replica: ReplicaParts;
   /** The number of records that have been submitted but not applied. */
   private inFlight = 0;
+  /** The safe time that a follower has requested while records were in flight. */
+  private deferredTick: number | undefined;
   /**
    * The highest timestamp that this leader has assigned to a log record, or at which it has served
    * a read with `tryPromise` (`s_max` in §4.1.1).
@@ -79,14 +81,20 @@ export class LeaderLog {
     this.inFlight++;
     lease.submit(service, record, () => {
       this.inFlight--;
-      if (!this.isClosed) done();
+      if (this.isClosed) return;
+      done();
+      const { deferredTick } = this;
+      this.deferredTick = undefined;
+      if (deferredTick !== undefined) this.advanceSafeTime(deferredTick);
     });
   }
 
-  /** Advances the safe time of the other replicas to `ts` if the group is idle (§4.2.4). */
+  /** Advances the safe time of the other replicas to `ts` once the group is idle (§4.2.4). */
   advanceSafeTime(ts: number): void {
-    if (this.replica.tablet.state.last >= ts || this.inFlight > 0) return;
-    this.appendTimestamped(ts, (assigned) => ({ op: 'tick', ts: assigned }));
+    const { tablet, rules } = this.replica;
+    if (tablet.state.last >= ts) return;
+    if (this.inFlight > 0) this.deferredTick = rules.deferredTick(ts, this.deferredTick);
+    else this.appendTimestamped(ts, (assigned) => ({ op: 'tick', ts: assigned }));
   }
 
   /**

@@ -14,6 +14,8 @@ export class Participant {
   private readonly replica: ReplicaParts;
   private readonly log: LeaderLog;
   private readonly transactions: TransactionTable;
+  /** The replica of each coordinating group that has replied last. */
+  private readonly leaders = new Map<string, string>();
 
   constructor(replica: ReplicaParts, log: LeaderLog, transactions: TransactionTable) {
     this.replica = replica;
@@ -83,8 +85,13 @@ export class Participant {
 
   /** Retransmits a vote until the coordinator replies with the outcome. */
   private sendVote(coordinator: string, vote: Vote, done: (outcome: Outcome) => void): void {
-    const { env, config } = this.replica;
+    const { env, config, rules } = this.replica;
     const options = { repeatMs: config.repeatMs, isOver: () => this.log.isClosed };
-    retryUntilReply(env, config.groups[coordinator]!, 'vote', vote, done, options);
+    const nodes = rules.voteRecipients(config.groups[coordinator]!, this.leaders.get(coordinator));
+    const onReply = (outcome: Outcome, leader: string): void => {
+      this.leaders.set(coordinator, leader);
+      done(outcome);
+    };
+    retryUntilReply(env, nodes, 'vote', vote, onReply, options);
   }
 }

@@ -45,7 +45,8 @@ export class Replica implements SpannerReplica, ReplicaParts {
     this.tablet = new Tablet(config, rules);
     const logged = (): LeaseInterval => this.tablet.state.lease;
     this.lease = new LeaderLease(env, { logged, onResign: () => this.onChange() });
-    this.service = serveMachine(env, config.groups[config.group]!, this.tablet);
+    const nodes = config.groups[config.group]!;
+    this.service = serveMachine(env, nodes, this.tablet, undefined, config.raftRules);
     this.tablet.onChange = (isRestored) => this.onChange(isRestored);
     env.serve({
       snapshot: (request: SnapshotRequest) => this.onSnapshot(request),

@@ -9,6 +9,7 @@ import {
 } from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { processor } from '../parts/busy.ts';
+import { plannedRaftRules } from '../parts/earlier.ts';
 import { isInterrupted, ZooKeeper } from './client.ts';
 import type { ClientConnection, ZooKeeperConfig, ZooKeeperServer } from './contract.ts';
 import { zooKeeperLayers } from './reference.ts';
@@ -97,7 +98,12 @@ export function addSaturatedEnsemble(
       const { makeZooKeeperServer, rules } = t.layers(env);
       const createServer = (config: ZooKeeperConfig): ZooKeeperServer =>
         withCpuCosts(env, makeZooKeeperServer(env, config, rules), costMs);
-      const settings = { servers: ids, sessionMs, report: () => {} };
+      const settings = {
+        servers: ids,
+        sessionMs,
+        raftRules: plannedRaftRules(t.plan),
+        report: () => {},
+      };
       replicas.set(env.id, new Replica(env, { ...settings, tree: new Tree(rules), createServer }));
     },
     { isSynchronous: runsReference(t, zooKeeperLayers) },

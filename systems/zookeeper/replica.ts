@@ -2,10 +2,10 @@
  * One replica of the tree, with the atomic broadcast that orders all changes (§4.2). Raft takes the
  * place of Zab. A follower forwards its clients' writes to the leader.
  */
-import type { StateMachine } from '../../raft/index.ts';
+import type { RaftRules, StateMachine } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { type Connection, Connections, type Receiver } from '../parts/connection.ts';
-import { serveMachine, type ServiceReplica } from '../parts/service.ts';
+import { announcingRaftRules, serveMachine, type ServiceReplica } from '../parts/service.ts';
 import type { ClientConnection, ZooKeeperConfig, ZooKeeperServer } from './contract.ts';
 import { MajorityContact } from './majority-contact.ts';
 import type { Request } from './messages.ts';
@@ -31,6 +31,8 @@ export interface ReplicaConfig {
   readonly sessionMs: number;
   /** True to disconnect all clients while no majority can be reached. Default: false. */
   readonly dropsIsolated?: boolean;
+  /** Default: the leader announces each commit at once, as in Zab. */
+  readonly raftRules?: RaftRules;
   readonly tree: Tree;
   readonly createServer: (config: ZooKeeperConfig) => ZooKeeperServer;
   readonly report: (event: AppliedEvent) => void;
@@ -50,14 +52,14 @@ export class Replica implements StateMachine {
   private wasLeader = false;
 
   constructor(env: Env, config: ReplicaConfig) {
-    const { tree, sessionMs } = config;
+    const { tree, sessionMs, raftRules = announcingRaftRules } = config;
     this.env = env;
     this.config = config;
     this.server = config.createServer({ tree, sessionMs, submit: (entry) => this.send({ entry }) });
     this.sessions = new SessionTracker(env, sessionMs);
     this.contact = new MajorityContact(env, config.servers.length, sessionMs / 3);
     this.connections = new Connections(env, sessionMs / 20, (link) => this.accept(link));
-    this.log = serveMachine(env, config.servers, this);
+    this.log = serveMachine(env, config.servers, this, undefined, raftRules);
     this.tick();
   }
 

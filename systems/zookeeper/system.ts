@@ -7,6 +7,7 @@ import {
   settableMs,
   stringWorkload,
 } from '../../framework/harness/index.ts';
+import { plannedRaftRules } from '../parts/earlier.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
@@ -67,11 +68,12 @@ export const zookeeper: Pack = defineSystem({
   roles: {
     server: {
       nodes: ({ servers }) => fleet('s', servers),
-      start(env, { params, observer, layers: { makeZooKeeperServer, rules }, report }) {
+      start(env, { params, observer, layers: { makeZooKeeperServer, rules }, report, t }) {
         const replica = new Replica(env, {
           servers: fleet('s', params.servers),
           sessionMs: params.sessionMs,
           dropsIsolated: params.dropsIsolated,
+          raftRules: plannedRaftRules(t.plan),
           tree: new Tree(rules),
           createServer: (config) => makeZooKeeperServer(env, config, rules),
           report,
