@@ -23,6 +23,8 @@ export interface GfsSettings {
    * read opened the file again.
    */
   readonly locationCacheMs?: number | undefined;
+  /** The size beyond which the master replaces its log with a checkpoint. Default: 1 MB. */
+  readonly checkpointBytes?: number | undefined;
   /** The number of racks, which only HDFS uses. `sN` is in rack N modulo this. Default: 1. */
   readonly racks?: number | undefined;
 }

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { defineScenario } from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
+import { checkpointCrashPoints } from '../parts/write-ahead-log.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { figure3 } from './figure.ts';
@@ -113,4 +114,43 @@ test('an HDFS append that loses its lease between two packets is not acknowledge
 
   expect(result.verdict).toBe('pass');
   expect(history.filter(({ status }) => status === 'pending')).toMatchObject([{ client: 'c0' }]);
+});
+
+test.each(checkpointCrashPoints)('the log stays short across a crash at %s', async (point) => {
+  const settings = settingsOf({ leaseMs: 400 });
+  const crash = { id: 'crash', kind: 'crash-point', node: 'master', point, nth: 2 } as const;
+  const results = new Set<unknown>();
+  const scenario = defineScenario({
+    name: 'gfs/renames',
+    description: 'two clients keep renaming their files',
+    plan: () => ({ profile: 'lan', disk: 'reordered', faults: [{ ...crash, atMs: 0, downMs: 1 }] }),
+    setup(t) {
+      t.addNode('master', (env) => void gfsLayers.makeGfsMaster(env, settings));
+      t.addNode(
+        's0',
+        (env) => void gfsLayers.makeGfsChunkserver(env, { ...settings, report() {} }),
+      );
+      for (const id of ['c0', 'c1']) {
+        t.addClient(id, async (env) => {
+          const client = gfsLayers.makeGfsClient(env, settings);
+          await client.create(`/${id}-0`);
+          await client.append(`/${id}-0`, [id]);
+          for (let i = 0; i < 50; i++)
+            results.add((await client.rename(`/${id}-${i}`, `/${id}-${i + 1}`)).error);
+          results.add((await client.readAll(`/${id}-50`)).blocks?.join());
+        });
+      }
+    },
+    async run(t) {
+      await t.clientsDone();
+      for (const { content } of t.world.disk('master').files.values())
+        t.count('stored', content.length);
+    },
+  });
+
+  const { activity } = (await runScenario(scenario, 1)).result;
+
+  expect([results, activity['crashes']]).toEqual([new Set([undefined, 'c0', 'c1']), 1]);
+  // The records of the renames alone take 7,000 bytes.
+  expect(activity['stored']).toBeLessThan(2 * settings.checkpointBytes!);
 });

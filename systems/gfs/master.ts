@@ -26,7 +26,22 @@ export interface NameRequest {
  */
 export type LogRecord =
   | ({ readonly type: 'name' } & NameRequest)
-  | ({ readonly type: 'tried' | 'current' } & ChunkVersion);
+  | ({ readonly type: 'tried' | 'current' } & ChunkVersion)
+  | Checkpoint;
+
+/** The master's persistent state, which replaces the earlier records of its log (§2.6.3). */
+interface Checkpoint {
+  readonly type: 'checkpoint';
+  readonly files: readonly (readonly [path: string, file: number])[];
+  readonly lastReplies: readonly (readonly [client: string, reply: NameReply])[];
+  readonly chunks: readonly (readonly [handle: string, tried: number, version: number])[];
+}
+
+/** The result of a client's {@link NameRequest} with this number. */
+interface NameReply {
+  readonly number: number;
+  readonly error: string | undefined;
+}
 
 /**
  * A request for the location of chunk `index` of a file, or of its last chunk if `index` is
@@ -80,7 +95,9 @@ export class Master {
   private readonly files = new Map<string, number>();
   private readonly chunkCounts = new Map<number, number>();
   private readonly chunks = new Map<string, Chunk>();
-  private readonly lastReplies = new Map<string, { number: number; error: string | undefined }>();
+  private readonly lastReplies = new Map<string, NameReply>();
+  /** The records that are in the log, but are not applied yet because they may not be durable. */
+  private readonly unapplied = new Set<LogRecord>();
   private readonly heardAt = new Map<string, number>();
   /**
    * The time at which this master restarted, or -Infinity if its log had no chunks. Leases are not
@@ -117,11 +134,32 @@ export class Master {
   /** Writes a record to the operation log, and applies it only once it is durable (§2.6.3). */
   protected async commit(record: LogRecord): Promise<void> {
     this.env.point('master:before-log');
+    this.unapplied.add(record);
     await new Promise<void>((resolve) => this.log.force(record, resolve));
+    this.unapplied.delete(record);
     this.apply(record);
+    if (this.log.needsCheckpoint(this.settings.checkpointBytes ?? 1_000_000)) this.checkpoint();
+  }
+
+  private checkpoint(): void {
+    const chunks = [...this.chunks.values()]
+      .filter(({ tried }) => tried > 0)
+      .map(({ handle, tried, version }) => [handle, tried, version] as const);
+    const names = { files: [...this.files], lastReplies: [...this.lastReplies] };
+    this.log.checkpoint([{ type: 'checkpoint', ...names, chunks }, ...this.unapplied]);
+  }
+
+  private restore({ files, lastReplies, chunks }: Checkpoint): void {
+    for (const [path, file] of files) this.files.set(path, file);
+    for (const [client, reply] of lastReplies) this.lastReplies.set(client, reply);
+    for (const [chunk, tried, version] of chunks) {
+      this.apply({ type: 'tried', chunk, version: tried });
+      this.apply({ type: 'current', chunk, version });
+    }
   }
 
   protected apply(record: LogRecord): void {
+    if (record.type === 'checkpoint') return this.restore(record);
     if (record.type === 'name') {
       this.lastReplies.set(record.client, {
         number: record.number,

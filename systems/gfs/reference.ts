@@ -49,6 +49,7 @@ export function settingsOf({
     master: 'master',
     chunkBlocks: 8,
     blockBytes: 0,
+    checkpointBytes: 1000,
     leaseMs,
     retryMs,
     locationCacheMs,

@@ -13,6 +13,7 @@ import {
 } from '../../framework/harness/index.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
+import { plannedSettings } from './earlier.ts';
 import { families, REQUESTS_CHECK, rivalWrites } from './families.ts';
 import { figure3, measurements } from './figure.ts';
 import { oneWriter } from './hdfs/lesson.ts';
@@ -65,8 +66,9 @@ export const gfs: Pack = defineSystem({
   roles: {
     master: {
       nodes: () => ['master'],
-      start(env, { layers, params, observer }) {
-        observer.masters.push(layers.makeGfsMaster(env, settingsOf(params)));
+      start(env, { layers, params, observer, t }) {
+        const settings = plannedSettings(t.plan, settingsOf(params));
+        observer.masters.push(layers.makeGfsMaster(env, settings));
       },
       crashPoints: ['master:before-log', 'master:after-version'],
       restricts: notFrom(['chunkserver'], ['name', 'locate', 'close']),

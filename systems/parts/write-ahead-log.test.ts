@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
-import { type FaultAction, World } from '../../sim/index.ts';
-import { WriteAheadLog } from './write-ahead-log.ts';
+import { type Env, type FaultAction, World } from '../../sim/index.ts';
+import { checkpointCrashPoints, WriteAheadLog } from './write-ahead-log.ts';
 
 test.each(['lossy', 'torn'])('forced records survive every crash (%s disk)', async (disk) => {
   const faults = Array.from({ length: 100 }, (_, i): FaultAction => {
@@ -32,4 +32,42 @@ test.each(['lossy', 'torn'])('forced records survive every crash (%s disk)', asy
   expect(world.failure).toBeUndefined();
   expect(incarnations).toBe(101);
   expect(forced.length).toBeGreaterThan(500);
+});
+
+const steps = ['lossy', 'torn', 'reordered'].flatMap((disk) =>
+  [...checkpointCrashPoints, 'forced'].map((point) => ({ disk, point })),
+);
+
+test.each(steps)('a crash at $point loses no forced record ($disk)', async ({ disk, point }) => {
+  const faults = Array.from({ length: 20 }, (_, i): FaultAction => {
+    const when = { point, life: i + 1, nth: point === 'forced' ? i + 1 : 1, atMs: 0, downMs: 1 };
+    return { id: `c${i}`, kind: 'crash-point', node: 'n', ...when };
+  });
+  const world = new World(1, { host: nodeHost(), plan: { disk, faults } });
+  const forced: number[] = [];
+  let [next, incarnations] = [0, 0];
+  const program = (env: Env): void => {
+    // The state is a list of numbers, and a record adds some.
+    const log = new WriteAheadLog<number[]>(env);
+    const state = log.found.flat();
+    const unique = new Set(state);
+    expect([unique.size, forced.filter((n) => !unique.has(n))]).toEqual([state.length, []]);
+    if (++incarnations > faults.length) return;
+    const add = (): void => {
+      const n = next++;
+      state.push(n);
+      log.force([n], () => {
+        forced.push(n);
+        env.point('forced');
+        add();
+      });
+      if (log.needsCheckpoint(0)) log.checkpoint([state]);
+    };
+    add();
+    add();
+  };
+  world.addNode('n', program, { isSynchronous: true });
+  await world.run({ untilMs: 10_000 });
+
+  expect([world.failure, incarnations]).toEqual([undefined, faults.length + 1]);
 });
