@@ -9,9 +9,9 @@ import {
 import type { Problem } from '../../sim/index.ts';
 import { ownValue } from '../parts/json-machine.ts';
 import { TOKEN_BATCH } from './admission.ts';
+import { withoutGets } from './checks.ts';
 import type { TableEvent, TableObserver } from './cluster.ts';
 import type { PartitionSummary } from './contract.ts';
-import { withoutGets } from './workload.ts';
 
 type Invariant<Params = unknown> = EventInvariant<TableEvent, TableObserver, Params>;
 

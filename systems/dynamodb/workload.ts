@@ -1,30 +1,16 @@
 /** The bank workload, extended with single writes and deletes. */
 import {
   accounts,
-  accountsAreLinearizable,
   bankWorkload,
   type ClientLoad,
   FIRST_BALANCE,
-  type HistoryLine,
   type Intent,
-  judgedOn,
   type Transact,
-  type Transaction,
-  transactionsAreSerializable,
   type Workload,
 } from '../../framework/harness/index.ts';
 import type { Random } from '../../sim/index.ts';
-import { isGet } from './cluster.ts';
+import { historyChecks } from './checks.ts';
 import { STALLED_MS } from './contract.ts';
-
-/**
- * Returns an empty list if the history line is a single get, and otherwise the line itself. Single
- * gets are linearizable per item, but their serial order with transactions need not respect real
- * time.
- */
-export function withoutGets(line: HistoryLine): HistoryLine[] {
-  return isGet((line.input as Transaction).steps) ? [] : [line];
-}
 
 /**
  * Returns the steps of a random blind write. A step that sets an account to the default value,
@@ -48,7 +34,7 @@ const bank = bankWorkload();
 
 export const tableWorkload: Workload<ClientLoad, Transact> = {
   ...bank,
-  checks: [judgedOn(transactionsAreSerializable, withoutGets), accountsAreLinearizable],
+  checks: historyChecks,
   drawClients: (stream, params, needs) =>
     bank.drawClients(stream, params, needs).map((client, i) => {
       if (i === 0 && needs?.hasReader === true) return client;

@@ -108,19 +108,22 @@ export const accountsAreLinearizable: Check = judgedOn(
       description: 'the steps on each single account are linearizable',
     },
   ),
-  (line) => {
-    const { op, steps } = line.input as Transaction;
-    const answer = line.output as TransactionAnswer | undefined;
-    return [...new Set(steps.map(({ key }) => key))].map((key) => {
-      const isOf = (_: unknown, i: number): boolean => steps[i]!.key === key;
-      const output = answer && { values: answer.values.filter(isOf) };
-      // The transaction is split into one operation per account, and those operations overlap in
-      // time. One client cannot have overlapping operations, so each gets its own client name.
-      const client = `${line.client} at ${key}`;
-      return { ...line, client, input: { op, steps: steps.filter(isOf) }, output };
-    });
-  },
+  splitByAccount,
 );
+
+/** Splits a transaction into one operation per account. Each keeps the line's ID. */
+export function splitByAccount(line: HistoryLine): HistoryLine[] {
+  const { op, steps } = line.input as Transaction;
+  const answer = line.output as TransactionAnswer | undefined;
+  return [...new Set(steps.map(({ key }) => key))].map((key) => {
+    const isOf = (_: unknown, i: number): boolean => steps[i]!.key === key;
+    const output = answer && { values: answer.values.filter(isOf) };
+    // The transaction is split into one operation per account, and those operations overlap in
+    // time. One client cannot have overlapping operations, so each gets its own client name.
+    const client = `${line.client} at ${key}`;
+    return { ...line, client, input: { op, steps: steps.filter(isOf) }, output };
+  });
+}
 
 /** Maximum number of steps per transaction. */
 export const MAX_STEPS = 16;
