@@ -106,7 +106,8 @@ const recipes: Readonly<Record<RecipeName, Recipe>> = {
     { id, kind: 'crash', ...times(random, window, [1, 600]), node: servers },
   ],
   'rolling-restart': (id, random, { servers }, window) => {
-    const { atMs: fromMs, untilMs } = times(random, window, [20 * servers.length, 1000]);
+    const minMs = 20 * servers.length;
+    const { atMs: fromMs, untilMs } = times(random, window, [minMs, Math.max(minMs, 1000)]);
     return rollingRestart(id, random.shuffle(servers), { fromMs, untilMs });
   },
   wipe: (id, random, { servers }, window) => [
