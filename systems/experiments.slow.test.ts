@@ -1,8 +1,9 @@
 /** Tests the roles, sizes and delay limits that the systems declare. */
 import { expect, test } from 'vitest';
-import { parseExperiment } from '../framework/harness/experiment/settings.ts';
+import { parseExperiment, type Settings } from '../framework/harness/experiment/settings.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { registry, runExperiment } from '../scenarios/testing/run-experiment.ts';
+import { runScenario } from '../tools/testing/index.ts';
 import { servedSince, systemNames } from './testing/experiments.ts';
 
 test('all 25 systems declare their size', () => {
@@ -169,4 +170,73 @@ test('a size that a protocol cannot have is rejected with the legal ones', async
   await expect(runExperiment('pbft', { servers: 5 })).rejects.toThrow(
     '(4, 7, 10, 13 or 16), not 5',
   );
+});
+
+test('the load follows distant rounds of faults, unless the user decides', () => {
+  const latestOffsetMs = (settings: Settings, params = {}): number => {
+    const experiment = parseExperiment({ time: '10m', ...settings });
+    const { clients } = makePlan(registry.scenario('paxos'), '1', { experiment, params });
+    return Math.max(...clients[0]!.intents.map(({ atMs }) => Number(atMs) % 10_000));
+  };
+
+  expect(latestOffsetMs({})).toBeLessThan(2100);
+  expect(latestOffsetMs({ rate: 1 })).toBeGreaterThan(9000);
+  expect(latestOffsetMs({ crash: 'random' })).toBeGreaterThan(9000);
+  expect(latestOffsetMs({}, { load: 'steady' })).toBeGreaterThan(9000);
+});
+
+test('a spike of latency does not slow down the Paxos calls after it', async () => {
+  const settings = { loss: '10%', latency: '2s@2s..20s', time: '40s', rate: 2 };
+  const { plan, history } = await runExperiment('paxos', settings, 5);
+  const stored = await runScenario(registry.scenario('paxos'), { ...plan, faultlab: '0.12.0' });
+  // The last delayed reply arrives one round trip of 4 s after the spike.
+  const longestMs = (lines: typeof history): number =>
+    Math.max(...lines.map((line) => line.completedUs! - Math.max(line.invokedUs, 24e6))) / 1000;
+
+  expect(longestMs(history)).toBeLessThan(4000);
+  expect(longestMs(stored.history)).toBeGreaterThan(10_000);
+});
+
+test('rival Paxos proposers succeed although a round outlasts their longest delay', async () => {
+  const run = await runExperiment('paxos', { latency: '600ms', time: '60s', rate: 0.5 });
+
+  expect(servedSince(0, run)).toBeGreaterThan(2);
+});
+
+test("a Bitcoin wallet's conflicting payments may wait for their second miner", async () => {
+  const { result, history } = await runExperiment('bitcoin', { crash: 'm0@1s', time: '10s' });
+  const blocked = history.filter(
+    ({ client, invokedUs, completedUs }) => client === 'c2' && completedUs! - invokedUs > 5e6,
+  );
+
+  expect(blocked).toMatchObject([{ input: { op: 'conflict' } }]);
+  expect(result.availability!.periods).toMatchObject([{ outcome: 'served' }]);
+});
+
+test("Blockstack's changes reach the chain while random partitions fork it", async () => {
+  const { result, history } = await runExperiment('blockstack', {
+    partition: 'random',
+    time: '20s',
+  });
+  const changes = history.filter(({ label }) => /^(update|transfer|revoke) /.test(label!));
+
+  expect([result.verdict, result.unrecovered]).toEqual(['pass', undefined]);
+  expect(result.activity['confirmed changes']).toBe(changes.length);
+  expect(result.activity['skipped changes']).toBeUndefined();
+  expect(result.activity['abandoned blocks']).toBeGreaterThan(2);
+});
+
+test("DynamoDB's checks decide a history of 20 clients", async () => {
+  const { result } = await runExperiment('dynamodb', { clients: 20, time: '3s', crash: 'random' });
+
+  expect(result.verdict).toBe('pass');
+});
+
+test('a rolling restart can be drawn for more than 50 servers', () => {
+  const experiment = parseExperiment({ servers: 50 });
+  const plans = ['2', '3', '4', '5'].map((seed) =>
+    makePlan(registry.scenario('lambda'), seed, { experiment }),
+  );
+
+  expect(JSON.stringify(plans.map(({ faults }) => faults))).toContain('rolling-restart');
 });

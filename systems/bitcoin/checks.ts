@@ -33,6 +33,8 @@ export class BitcoinObserver {
   readonly accepted: Set<string> = new Set();
   /** The IDs of the payments for which the payer also spent the same coin a second time. */
   readonly contested: Set<string> = new Set();
+  /** The miners to which each wallet submits its current payment and its refund. */
+  readonly usedMiners: Map<string, readonly string[]> = new Map();
   /**
    * If true, the run fails as soon as a merchant accepts a payment with too few confirmations. If
    * false, the run fails only if an accepted payment later disappears from the best chain.

@@ -151,6 +151,7 @@ export const bitcoin: Pack = defineSystem({
   cluster: {
     size: 'miners',
     servers: ({ miners }) => fleet('m', miners),
+    neededServers: ({ observer }, wallet) => observer.usedMiners.get(wallet) ?? [],
     // If a block spreads more slowly than the next one is found, most blocks cause a fork.
     delayLimits: ({ blockMs }) => ({ blockMs }),
   },
@@ -158,18 +159,11 @@ export const bitcoin: Pack = defineSystem({
     paramsFor: withBoundedChain,
     maxDefaultOperations: 400,
     counters: ['blocks', 'abandoned blocks'],
-    // The declared outages assume that each wallet uses only its own miner. A conflict needs two.
+    // The declared outages assume that each wallet pays at its own miner.
     adaptClient(client, _, { miners }) {
       if (!isTimedClient(client)) return client;
       const node = homeOf(Number(client.id.slice(1)), miners);
-      return {
-        ...client,
-        intents: client.intents.map((intent) => ({
-          ...intent,
-          node,
-          op: intent.op === 'conflict' ? 'pay' : intent.op,
-        })),
-      };
+      return { ...client, intents: client.intents.map((intent) => ({ ...intent, node })) };
     },
   },
   timeouts: ({ blockMs }) => ({ block: blockMs, twoBlocks: 2 * blockMs }),

@@ -64,6 +64,8 @@ export class Wallet {
    */
   async pay(kind: Payment, coin: number, node: string): Promise<'accepted' | 'refunded'> {
     const { env, observer, miners } = this;
+    const next = miners[(miners.indexOf(node) + 1) % miners.length]!;
+    observer.usedMiners.set(env.id, kind === 'conflict' ? [node, next] : [node]);
     if (kind === 'respend') return await this.respend(coin, node);
     const { network } = observer;
     const payTo = (owner: string): Transaction => network.pay(env.id, `${env.id}:${coin}`, owner);
@@ -71,7 +73,6 @@ export class Wallet {
     const id = network.idOfTransaction(payment);
     if (kind !== 'pay') observer.contested.add(id);
     if (kind === 'double-spend') await this.call('x0', 'hide', refund);
-    const next = miners[(miners.indexOf(node) + 1) % miners.length]!;
     await Promise.all([
       this.call(node, 'submit', payment),
       kind === 'conflict' && this.call(next, 'submit', refund),

@@ -14,7 +14,7 @@ import {
 import type { BlockstackLayers } from './reference.ts';
 
 /**
- * The number of coins that each user has beyond one per operation. Each transaction spends one
+ * The number of coins that each user has beyond two per operation. Each transaction spends one
  * coin, and a user who has to repeat operations needs several per name.
  */
 const SPARE_COINS = 60;
@@ -47,7 +47,7 @@ export class BlockstackObserver {
   constructor(t: Tester<{ readonly blockMs: number }, BlockstackLayers>) {
     const owners = [...t.clients, { id: 'x0', intents: [] }];
     const network = new BitcoinNetwork(
-      genesisOf(owners.map(({ id, intents }) => [id, SPARE_COINS + intents.length])),
+      genesisOf(owners.map(({ id, intents }) => [id, SPARE_COINS + 2 * intents.length])),
       t.params.blockMs,
     );
     const { rules } = t.declaredLayers();
@@ -109,6 +109,21 @@ export class BlockstackObserver {
       const record = names.namesAt(height + i).get(name);
       return record === undefined || record.isRevoked ? undefined : this.zones.get(record.zoneHash);
     });
+  }
+
+  /** Counts the mined blocks that are not in the chain with the most work. */
+  countAbandoned(): number {
+    const { mined } = this.network;
+    const empty = { work: 0, length: 0 };
+    const chains = new Map<string, typeof empty>();
+    let best = empty;
+    for (const [id, { parent, difficulty }] of mined) {
+      const { work, length } = chains.get(parent) ?? empty;
+      const chain = { work: work + difficulty, length: length + 1 };
+      chains.set(id, chain);
+      if (chain.work > best.work) best = chain;
+    }
+    return mined.size - best.length;
   }
 
   /** Asserts that the name nodes agree about every block that both have processed. */

@@ -10,7 +10,7 @@ import type { ShownBlock } from '../bitcoin/view.ts';
 import { hasAwkwardInputs } from '../../framework/harness/workload/awkward-inputs.ts';
 import { withBoundedChain } from '../bitcoin/long-runs.ts';
 import { bugs } from './bugs.ts';
-import { crashPoints, type Resolver } from './contract.ts';
+import { CONFIRMATIONS, crashPoints, type Resolver } from './contract.ts';
 import { jumps, longWalk, skipList } from './figure.ts';
 import { GENERATED_CHECKS, generatedScenarios } from './generated-scenarios.ts';
 import { namesOnAChain } from './lesson.ts';
@@ -114,13 +114,19 @@ export const blockstack: Pack = defineSystem({
     groups: ({ miners }) => ({ miners: fleet('m', miners) }),
     // A miner that is cut off for ten of its blocks causes a fork that stops its name node.
     canLose: (_t, _cluster, nodes) => nodes.every((id) => NAME_NODES.some((one) => one === id)),
+    briefLosses: ({ miners, blockMs }) => ({
+      nodes: fleet('m', miners),
+      maxMs: (CONFIRMATIONS / 2) * blockMs,
+    }),
     // If a block spreads more slowly than the next one is found, most blocks cause a fork.
     delayLimits: ({ blockMs }) => ({ blockMs }),
   },
   experiment: {
     paramsFor: withBoundedChain,
-    maxDefaultOperations: 200,
-    counters: ['abandoned blocks'],
+    // A change takes a dozen blocks, so two users could not keep up with more.
+    rate: 1,
+    maxDefaultOperations: 100,
+    counters: ['confirmed changes', 'skipped changes', 'abandoned blocks'],
   },
   timeouts: ({ blockMs }) => ({ twoBlocks: 2 * blockMs }),
   unrecoverable(_, { observer }) {
@@ -128,10 +134,7 @@ export const blockstack: Pack = defineSystem({
     return observer.isRewritten ? 'a fork replaced a block that had ten confirmations' : undefined;
   },
   afterHealing: (_, { observer }) => observer.expectRecords(),
-  count(t, { observer: { network } }) {
-    const parents = new Set([...network.mined.values()].map(({ parent }) => parent));
-    t.count('abandoned blocks', network.mined.size - parents.size);
-  },
+  count: (t, { observer }) => t.count('abandoned blocks', observer.countAbandoned()),
   scenarios: [...scenarios, ...generatedScenarios, jumps, longWalk],
   bugs,
   checkTitles: {

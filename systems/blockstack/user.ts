@@ -107,9 +107,18 @@ export class User {
   }
 
   /**
-   * Performs an action on a name, and records `effect` as the expected change to the name's record.
-   * Does nothing if this user does not own the name, has revoked it, or has crashed during an
+   * Returns false if this user does not own the name, has revoked it, or has crashed during an
    * earlier action, whose outcome it does not know.
+   */
+  canChange(name: string): boolean {
+    const { expected, unconfirmed } = this.observer;
+    const record = expected.get(name);
+    return record?.owner === this.env.id && !record.isRevoked && !unconfirmed.has(name);
+  }
+
+  /**
+   * Performs an action on a name, and records `effect` as the expected change to the name's record.
+   * Does nothing unless {@link canChange} is true.
    */
   async change(
     action: Action & { name: string },
@@ -118,13 +127,13 @@ export class User {
   ): Promise<void> {
     const { expected, unconfirmed } = this.observer;
     const { name } = action;
-    const record = expected.get(name);
-    if (record?.owner !== this.env.id || record.isRevoked || unconfirmed.has(name)) return;
-    const changed = { ...record, ...effect };
+    if (!this.canChange(name)) return;
+    const changed = { ...expected.get(name)!, ...effect };
     unconfirmed.set(name, changed);
     await this.perform(action, name, route);
     unconfirmed.delete(name);
     expected.set(name, changed);
+    this.t.count('confirmed changes');
   }
 
   /**

@@ -1,8 +1,10 @@
 /** The workload: users register and change names, and also submit invalid operations. */
 import { z } from 'zod';
+import { predates } from '../../framework/harness/define/upgrade.ts';
 import {
   type ClientLoad,
   drawClients,
+  type Intent,
   type SystemParams,
   type Workload,
   workFields,
@@ -46,6 +48,9 @@ const OPS = [
   'outrun',
 ] as const;
 
+/** The operations that only a name's owner can perform. */
+const CHANGES: ReadonlySet<string> = new Set(['update', 'transfer', 'revoke']);
+
 const intentSchema = z.strictObject({
   op: z.enum(OPS),
   /** The name to operate on. Default: the user's own name. */
@@ -84,6 +89,19 @@ function perform(
   return actions[op]();
 }
 
+/** Lets a user who has transferred or revoked its name register a new one for further changes. */
+function withNewNames(user: string, intents: readonly Intent[]): Intent[] {
+  let name = `${user}.id`;
+  let isOwner = true;
+  return intents.map((intent, i) => {
+    if (!CHANGES.has(intent.op)) return intent;
+    const op: string = isOwner ? intent.op : 'register';
+    if (!isOwner) name = `${user}-${i}.id`;
+    isOwner = op !== 'transfer' && op !== 'revoke';
+    return { ...intent, op, name };
+  });
+}
+
 export const nameWorkload: Workload<ClientLoad, User> = {
   params: workFields,
   checks: [],
@@ -99,23 +117,29 @@ export const nameWorkload: Workload<ClientLoad, User> = {
         'revoke',
         ...(user > 0 ? ['steal'] : []),
       ];
-      return Array.from({ length: operations }, (_, i) => ({
+      const intents = Array.from({ length: operations }, (_, i) => ({
         op: i === 0 ? 'register' : random.pick(later),
         lie: random.pick(['none', 'operations', 'hash']),
         thinkMs: random.between(0, thinkMs),
         ...route,
       }));
+      return withNewNames(`c${user}`, intents);
     }),
   inputs: () => ({ names: ['same.id', 'same zone'] }),
   // Users compete for one name, and its owner publishes the same zone file again.
   repeat: (intent) => ({ ...intent, name: 'same.id', zone: 'same zone' }),
   addClient(t, client, connect) {
     const intents = t.intentsOf(client, intentSchema);
+    const recordsAll = predates(t.plan, 'Blockstack records only attempted changes');
     t.addClient(client.id, async (env) => {
       const user = connect(env);
       for (const [i, intent] of remainingIntents(intents)) {
         await sleepUntil(env, intent.atMs);
         const { op, name = `${env.id}.id`, zone = `zone ${env.id}.${i}` } = intent;
+        if (CHANGES.has(op) && !user.canChange(name) && !recordsAll) {
+          t.count('skipped changes');
+          continue;
+        }
         await t.record(
           env,
           { op, name },

@@ -151,6 +151,7 @@ export const certificateTransparency: Pack = defineSystem({
   cluster: {
     resize: (servers) => (servers === 1 ? {} : 'one log'),
   },
+  experiment: { counters: ['forgeries accepted', 'forgeries exposed'] },
   timeouts: ({ mergeMs }) => ({ merge: mergeMs }),
   adversary: {
     coalitions: () => [['log']],
@@ -161,6 +162,8 @@ export const certificateTransparency: Pack = defineSystem({
   afterHealing: (t, { observer }) => expectForgeriesExposed(t, observer),
   count(t, { observer }) {
     t.count('forgeries accepted', observer.accepted.size);
+    const exposed = [...observer.discovered].filter((serial) => observer.accepted.has(serial));
+    t.count('forgeries exposed', exposed.length);
     t.count('detected lies', observer.accusers.size);
   },
   scenarios: [

@@ -36,6 +36,16 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
   tolerance?(params: P): Tolerance;
   /** Returns false if these nodes now hold the last copy of some data. Default: always true. */
   canLose?(t: RunState, cluster: C, nodes: readonly string[]): boolean;
+  /**
+   * Returns the servers that may be away only briefly, and the limit in ms. Random faults of these
+   * servers end within it, and do not ask {@link canLose}. Default: none.
+   */
+  briefLosses?(params: P): { readonly nodes: readonly string[]; readonly maxMs: number };
+  /**
+   * Returns the servers that a client's current operation cannot do without. The client need not be
+   * served while one of them is lost. Default: none.
+   */
+  neededServers?(cluster: C, client: string): readonly string[];
   /** Returns true if a client may wait for as long as its server is cut off. Default: false. */
   mayWaitForServer?(t: Tester<P, object>): boolean;
   /** Returns the group that has served a client's latest operation. Default: it is unknown. */

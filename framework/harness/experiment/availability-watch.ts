@@ -184,7 +184,13 @@ export class AvailabilityWatch {
   private waits({ isTolerated, survivors, waived }: Period): Map<string, number> {
     const waits = [...this.waiters.waits()];
     if (!isTolerated || this.excuse !== undefined) return new Map();
-    return new Map(waits.filter(([id]) => !survivors.excused!.includes(id) && !waived.has(id)));
+    return new Map(waits.filter(([id]) => !this.isExcused(id, survivors) && !waived.has(id)));
+  }
+
+  /** Returns true if a party is lost, or depends on a lost node. The loss must be tolerated. */
+  private isExcused(party: string, { excused, down, cutOff }: Period['survivors']): boolean {
+    const needed = this.cluster.neededServers?.(this.t.cluster, party) ?? [];
+    return excused!.includes(party) || [...down, ...cutOff].some((id) => needed.includes(id));
   }
 
   /** Fails the run if a party has waited too long. Returns the time until the next check, in ms. */
@@ -253,7 +259,7 @@ export class AvailabilityWatch {
     const { text: condition, fromMs, isTolerated, survivors, waived, servedBy } = period;
     const waits = this.waiters.waits();
     const { asking, served } = this.waiters;
-    const due = [...asking].filter((id) => !isTolerated || !survivors.excused!.includes(id));
+    const due = [...asking].filter((id) => !isTolerated || !this.isExcused(id, survivors));
     if (condition === '' || due.length === 0) return;
     // A service that has stalled for most of the period has not kept working, whatever came before.
     const isStuck = (id: string): boolean =>

@@ -4,6 +4,7 @@ import { MAX_OPERATIONS } from '../define/experiment-support.ts';
 import { parseParams } from '../define/params.ts';
 import type { ClientPlan, Intent, JsonObject, Plan } from '../define/plan.ts';
 import type { DrawStream, Scenario } from '../define/scenario.ts';
+import { isTimedClient } from '../workload/follow-faults.ts';
 import { MAX_TIME_MS, type Experiment } from './settings.ts';
 import { rejectSetTwice } from './sizes.ts';
 
@@ -137,7 +138,7 @@ export function loadedClients(
   { timeMs, operations = 0 }: Load,
   stream: DrawStream,
 ): ClientPlan[] {
-  const paced = support.startsOnTime === true ? clients.filter(({ id }) => /^c\d+$/.test(id)) : [];
+  const paced = support.startsOnTime === true ? clients.filter(isTimedClient) : [];
   return clients.map((drawn) => {
     const random = stream(`experiment/load/${drawn.id}`);
     const client = support.adaptClient?.(drawn, timeMs, params, random) ?? drawn;
@@ -156,4 +157,27 @@ export function spreadOver(timeMs: number, intents: readonly Intent[], random: R
     ...('thinkMs' in intent && { thinkMs: 0 }),
     atMs: Math.floor((i * timeMs + random.below(timeMs)) / intents.length),
   }));
+}
+
+/** The time of one repetition of a scenario's faults. */
+export interface Round {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** Moves each operation into the round that precedes it, and keeps the operations' order. */
+export function busyInRounds(plan: Plan, rounds: readonly Round[]): Plan {
+  const move = (intent: Intent): Intent => {
+    const { atMs } = intent;
+    if (typeof atMs !== 'number') return intent;
+    const i = rounds.findLastIndex((round) => round.startMs <= atMs);
+    const { startMs, endMs } = rounds[i]!;
+    const periodMs = (rounds[i + 1]?.startMs ?? healingMs(plan.params)!) - startMs;
+    const offsetMs = Math.floor(((atMs - startMs) * (endMs - startMs)) / periodMs);
+    return { ...intent, atMs: startMs + offsetMs };
+  };
+  const clients = plan.clients.map((client) =>
+    isTimedClient(client) ? { ...client, intents: client.intents.map(move) } : client,
+  );
+  return { ...plan, clients, params: { ...plan.params, load: 'faults' } };
 }

@@ -2,7 +2,7 @@
 import { PlanError, profileByName, withinBudget, type FaultAction } from '../../../sim/index.ts';
 import type { JsonObject, Plan } from '../define/plan.ts';
 import type { DrawStream, Scenario } from '../define/scenario.ts';
-import { healingMs, loadedClients, loadOf, type Load } from './load.ts';
+import { busyInRounds, healingMs, loadedClients, loadOf, type Load, type Round } from './load.ts';
 import { namedFaults } from './named-faults.ts';
 import { plannedTopology } from './scenario-nodes.ts';
 import { isTimed, type Experiment, type NamedChange } from './settings.ts';
@@ -53,11 +53,18 @@ function timedPlan(scenario: Scenario, experiment: Experiment, inputs: Inputs): 
   const plan = { ...drawn, ...world, clients: reconfigured(scenario, experiment, drawn, loaded) };
   if (hasNamedFaults) return withNamedFaults(scenario, experiment, { ...plan, profile }, inputs);
   const topology = plannedTopology(scenario, plan);
-  const faults = repeatedFaults(scenario, load!, topology, (round) =>
+  const repeated = repeatedFaults(scenario, load!, topology, (round) =>
     draw(load!.ofFaults, (name) => stream(`round ${round}/${name}`)),
-  ).filter(namesOnly(topology));
+  );
+  const faults = repeated.faults.filter(namesOnly(topology));
   const budget = scenario.budget?.(plan.params);
-  return { ...plan, faults: budget === undefined ? faults : withinBudget(faults, budget) };
+  // A steady load would miss most faults if the rounds are far apart.
+  const usualLoad = repeated.areSpread && experiment.rate === undefined ? 'faults' : 'steady';
+  const follows = (params['load'] ?? usualLoad) === 'faults' && 'load' in plan.params;
+  return {
+    ...(follows ? busyInRounds(plan, repeated.rounds) : plan),
+    faults: budget === undefined ? faults : withinBudget(faults, budget),
+  };
 }
 
 /** Replaces the random changes of membership among a plan's entries with the named ones. */
@@ -92,8 +99,10 @@ function repeatedFaults(
   { timeMs }: Load,
   { fragile }: Topology,
   drawRound: (round: number) => Plan,
-): FaultAction[] {
+): { readonly faults: FaultAction[]; readonly rounds: Round[]; readonly areSpread: boolean } {
   const faults: FaultAction[] = [];
+  const rounds: Round[] = [];
+  let areSpread = false;
   const { maxFaultRounds = Infinity } = scenario.experiment ?? {};
   if (!(maxFaultRounds >= 1)) {
     throw new PlanError(
@@ -114,9 +123,12 @@ function repeatedFaults(
       if (atMs < endMs)
         faults.push({ ...fault, ...anyLife, id: `${fault.id} #${round}`, atMs, untilMs });
     }
-    startMs = Math.max(startMs + minPeriodMs, endMs + (recoveryMsOf(scenario, plan) ?? 0));
+    rounds.push({ startMs, endMs });
+    const periodMs = healingMs(plan.params)! + (recoveryMsOf(scenario, plan) ?? 0);
+    areSpread ||= minPeriodMs > periodMs;
+    startMs += Math.max(minPeriodMs, periodMs);
   }
-  return faults;
+  return { faults, rounds, areSpread };
 }
 
 /**

@@ -51,14 +51,19 @@ export function drawRandomFaults(
   return drawEpisodes(random, window, recoveryMs).map((episode) => {
     const size = random.chance(1, 2) || !isDurable ? 1 : random.between(1, maxSize);
     const drawn = random.shuffle(servers).slice(0, size);
+    const nodes = servers.filter((id) => drawn.includes(id));
     const quickMs = Math.min(episode.untilMs, episode.atMs + random.between(1, QUICK_RESTART_MS));
     const isFinal = window.endsInFault && episode.untilMs === window.untilMs;
     const isQuick = random.chance(1, 3) && kind === 'crash' && !isFinal;
     const timed = isQuick ? { ...episode, untilMs: quickMs } : episode;
+    const { nodes: brief = [], maxMs = 0 } = topology.briefLosses ?? {};
+    if (!isFinal && drawn.some((id) => brief.includes(id))) {
+      const untilMs = Math.min(timed.untilMs, timed.atMs + maxMs);
+      return faultOnNodes(kind, nodes, topology, { ...timed, untilMs });
+    }
     // Servers that keep their state on disk survive a restart, even if all restart at once.
     if (tolerance !== undefined && !(isQuick && isDurable))
       return faultOnSelected(kind, spareSelector(kind, drawn), timed);
-    const nodes = servers.filter((id) => drawn.includes(id));
     return faultOnNodes(kind, nodes, topology, timed);
   });
 }

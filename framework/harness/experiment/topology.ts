@@ -25,6 +25,8 @@ export interface Topology {
   readonly fragile: readonly string[];
   /** The time that must separate two crashes, in ms. Undefined if no node is fragile. */
   readonly recoveryMs?: number | undefined;
+  /** The servers that may be away only briefly, and the limit in ms. */
+  readonly briefLosses?: { readonly nodes: readonly string[]; readonly maxMs: number } | undefined;
   readonly tolerance?: Tolerance | undefined;
 }
 
@@ -82,6 +84,7 @@ export function topologyOf(
     ],
     fragile: limits?.fragile ?? [],
     recoveryMs: recoveryMsOf(scenario, plan),
+    briefLosses: cluster?.briefLosses?.(params),
     tolerance: cluster?.tolerance?.(params),
   };
 }

@@ -175,7 +175,15 @@ export type StandardScenarioName =
 export interface SystemTopology<P, O> extends Partial<
   Pick<
     ClusterDeclaration<P, Cluster<O>>,
-    'size' | 'resize' | 'servers' | 'groups' | 'fixedRoles' | 'roles' | 'canLose'
+    | 'size'
+    | 'resize'
+    | 'servers'
+    | 'groups'
+    | 'fixedRoles'
+    | 'roles'
+    | 'canLose'
+    | 'briefLosses'
+    | 'neededServers'
   >
 > {
   /**
@@ -259,7 +267,7 @@ export interface SystemModel<P, L extends Layers, O, E extends SystemEvent> {
   /** Adapts the parameters and the clients to an experiment. Default: they stay as they are. */
   readonly experiment?: Pick<
     ExperimentSupport<P>,
-    'paramsFor' | 'adaptClient' | 'counters' | 'maxDefaultOperations' | 'maxFaultRounds'
+    'paramsFor' | 'adaptClient' | 'counters' | 'rate' | 'maxDefaultOperations' | 'maxFaultRounds'
   >;
   /** The default profiles. Default: the `lan` network, with perfect disks and clocks. */
   readonly world?: Partial<Omit<Decisions, 'clients' | 'faults'>>;

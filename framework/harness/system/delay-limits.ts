@@ -1,7 +1,7 @@
 /** Compares the latency of an experiment with the timeouts that a protocol relies on. */
 import type { BrokenAssumption } from '../define/assumptions.ts';
 import type { Plan } from '../define/plan.ts';
-import { sum } from '../sum.ts';
+import { longestDelayMs } from '../experiment/regions.ts';
 
 /** @param limits the longest round trip that each timeout allows, by parameter or phrase */
 export function exceededDelayLimits(
@@ -12,9 +12,7 @@ export function exceededDelayLimits(
   if (checksProgress !== true) return [];
   const delays = faults.filter((fault) => fault.kind === 'delay');
   const delayAt = (ms: number): number =>
-    sum(delays, ({ atMs, untilMs = Infinity, extraMs }) =>
-      atMs <= ms && ms < untilMs ? extraMs[1] : 0,
-    );
+    longestDelayMs(delays.filter(({ atMs, untilMs = Infinity }) => atMs <= ms && ms < untilMs));
   const roundTripMs = 2 * Math.max(0, ...delays.map(({ atMs }) => delayAt(atMs)));
   return Object.entries(limits)
     .filter(([, limitMs]) => roundTripMs > limitMs)

@@ -18,6 +18,8 @@ type Spec = SystemScenario<Phases, Layers, unknown>;
  */
 const BUILT_IN_LIMITS = { maxDefaultOperations: 3600, maxFaultRounds: 60 } as const;
 
+const FOLLOWING_LOAD = 'faults (clients are idle between the rounds of faults)';
+
 /** @param fields the schemas of the scenario's parameters, by name */
 export function experimentFieldsOf(
   system: ResolvedSystem,
@@ -48,7 +50,12 @@ function experimentSupportOf(
           : drawn;
       return system.experiment?.adaptClient?.(client, timeMs, params, random) ?? client;
     },
-    settings: ({ params }) => settingsOf(system, params),
+    settings: (t) => ({
+      ...settingsOf(system, t.params),
+      // With named faults, the load is always steady.
+      ...(t.plan.params['load'] === 'faults' &&
+        t.plan.checksProgress !== true && { load: FOLLOWING_LOAD }),
+    }),
     // A scenario's own workload may also use `thinkMs` within an operation.
     startsOnTime:
       (system.isBuiltIn === true && (clientSide === undefined || name.endsWith('/chaos'))) ||
