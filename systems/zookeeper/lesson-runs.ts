@@ -1,6 +1,14 @@
 /** The runs, moves and helpers of the lesson and its challenge. */
 import { type Move, type RunSpec, textRequest } from '../../framework/harness/index.ts';
 
+/** The times at which the client reads, and at which it appends. */
+const READS_MS = [1538, 1730, 2830, 3120, 3400, 3650, 3900];
+const APPENDS_MS = [0, 1038, 1170, 1300, 1440, 1600, 1850, 2010, 2200, 2400, 2600, 2930, 3570];
+
+const intents = [...READS_MS, ...APPENDS_MS]
+  .toSorted((a, b) => a - b)
+  .map((atMs) => ({ op: READS_MS.includes(atMs) ? 'get' : 'append', key: 'k0', thinkMs: 0, atMs }));
+
 /**
  * The lesson's run has three servers and one client, which reads without `sync` and appends to one
  * znode. A server that is cut off keeps its clients, which stretches the short time before it would
@@ -10,6 +18,7 @@ export const run: RunSpec = {
   scenario: 'zookeeper/quiet',
   seed: '3',
   params: { dropsIsolated: false },
+  edits: { clients: [{ id: 'c0', settings: {}, intents }] },
 };
 
 export const cutOffS0: Move = { do: 'partition', sides: [['s0'], ['s1', 's2']], atMs: 1000 };
@@ -61,10 +70,9 @@ export const lockNames: Readonly<Record<string, string>> = {
   'c0@8.2-0000000001': 'Ann-0000000001',
 };
 
-/** The client's first operations that append. The others are reads. */
-const APPENDS = [0, 1, 2, 3, 4, 6, 8, 9, 10, 11, 12, 13, 14, 15, 17, 22];
-
 /** Names the values that the client appends: web1, web2 and so on. */
 export const hostNames: Readonly<Record<string, string>> = Object.fromEntries(
-  APPENDS.map((operation, i) => [`c0.${operation}`, `web${i + 1}`]),
+  intents
+    .flatMap(({ op }, i) => (op === 'append' ? `c0.${i}` : []))
+    .map((value, i) => [value, `web${i + 1}`]),
 );

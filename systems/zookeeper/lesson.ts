@@ -34,7 +34,7 @@ export const neverBack: Lesson = {
         },
       ],
       panels: ['Positions in the log', 'Znodes'],
-      windowMs: [1038.8, 1125],
+      windowMs: [1038.8, 1043],
       say:
         's1 forwards the write to the leader, which gives it the next number in the log, its ' +
         'zxid. Once a majority has stored the write, every server applies it.',

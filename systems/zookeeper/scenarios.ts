@@ -48,6 +48,19 @@ export const chaosSettings: Pick<ChaosPlan, 'profiles' | 'aimed'> = {
   ],
 };
 
+/**
+ * Returns faults that let each server in turn lag behind the leader. Otherwise a follower is stale
+ * only for the time of one message. The delay must stay below the timeout of an RPC.
+ */
+export function lagInTurn({ servers, warmUpMs, chaosMs }: Params): FaultAction[] {
+  const turnMs = Math.ceil(chaosMs / servers);
+  return fleet('s', servers).map((to, i) => {
+    const atMs = warmUpMs + i * turnMs;
+    const lag = { kind: 'delay', to, types: ['AppendEntries'], extraMs: [30, 30] } as const;
+    return { id: `${to} lags`, ...lag, atMs, untilMs: atMs + turnMs };
+  });
+}
+
 /** Generates a plan of random faults for the given clients, and adds `faults` to it. */
 function planChaosWith(
   stream: DrawStream,
@@ -185,7 +198,12 @@ const configuration: ZooKeeperScenario = {
         downMs: 100,
       });
     }
-    return { faults };
+    // A read is quicker than a write, so the readers need more operations to outlast the writer.
+    const clients = configurationWorkload.drawClients(stream, params).map((client, i) => {
+      const { intents } = client;
+      return i === 0 ? client : { ...client, intents: [...intents, ...intents] };
+    });
+    return { faults, clients };
   },
 };
 
@@ -267,20 +285,15 @@ const plainReads: ZooKeeperScenario = {
   expect: 'violation',
   // Use many clients. Each picks a server at random, and a stale read occurs only if a reader's
   // server lags behind another client's server.
-  defaults: { clients: 16, keys: 1 },
+  defaults: { clients: 24, keys: 1, operations: 20, thinkMs: 200 },
   clientSide: readsWithoutSync,
   plan: (stream, params) => ({
-    // Only one client writes. A reader that also wrote would wait for its server to catch up, and
-    // would then miss the stale state.
+    // A quarter of the clients write. A reader that also wrote would wait for its server to catch
+    // up, and would then miss the stale state.
     clients: drawClients(stream, params.clients, (random, i) =>
-      drawTexts(random, [i === 0 ? 'append' : 'get'], params),
+      drawTexts(random, [i % 4 === 0 ? 'append' : 'get'], params),
     ),
-    // Delay the link from each server to the next one, so that one follower lags whichever server
-    // is the leader. The delay must stay below the RPC timeout, or no leader is ever elected.
-    faults: fleet('s', params.servers).map((from, i, servers) => {
-      const to = servers[(i + 1) % servers.length]!;
-      return { id: `slow ${to}`, kind: 'delay', atMs: 0, from, to, extraMs: [30, 30] };
-    }),
+    faults: lagInTurn(params),
   }),
 };
 

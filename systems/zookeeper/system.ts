@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import {
+  drawCrashes,
   anyMinority,
   defineSystem,
   fleet,
@@ -19,7 +20,7 @@ import { neverBack } from './lesson.ts';
 import { addLockNodes } from './lock-workload.ts';
 import { zooKeeperLayers } from './reference.ts';
 import { Replica } from './replica.ts';
-import { chaosSettings, scenarios, variants } from './scenarios.ts';
+import { chaosSettings, lagInTurn, scenarios, variants } from './scenarios.ts';
 import { connect } from './session-checker.ts';
 import { Tree } from './tree.ts';
 import { views } from './view.ts';
@@ -108,7 +109,13 @@ export const zookeeper: Pack = defineSystem({
       ),
     holder: (_, { observer }) => observer.holder,
   },
-  chaos: () => chaosSettings,
+  chaos: (stream, params) => ({
+    ...chaosSettings,
+    faults: [
+      ...drawCrashes(stream, params, fleet('s', params.servers), crashPoints, 6),
+      ...lagInTurn(params),
+    ],
+  }),
   tolerates: ({ servers }) => anyMinority(fleet('s', servers)),
   scenarios: [...scenarios, absentServer],
   variants,
