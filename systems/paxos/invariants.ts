@@ -3,6 +3,7 @@
  * report.
  */
 import type { EventInvariant, EventSource, Tester } from '../../framework/harness/index.ts';
+import { valueText } from '../../framework/harness/value-text.ts';
 import { isMajority } from './consensus.ts';
 import {
   compareProposalNumbers as compare,
@@ -89,7 +90,7 @@ const safeProposals: Invariant = {
       const number = n.join('.');
       return {
         message:
-          `${node} proposed ${value} with number ${number} in instance ${seq}, but no ` +
+          `${node} proposed ${quoted(value)} with number ${number} in instance ${seq}, but no ` +
           'majority of acceptors has sent promises that allow this value',
         kind: `no majority allows ${node} to propose ${value} as ${number} in instance ${seq}`,
       };
@@ -136,19 +137,26 @@ const oneValueChosen: Invariant = {
         return {
           message:
             `proposal ${number} of instance ${seq} was accepted with two different values, ` +
-            `${proposal.value} and ${value}`,
+            `${quoted(proposal.value)} and ${quoted(value)}`,
           kind: `proposal ${number} of instance ${seq} is ${proposal.value}, and ${value}`,
         };
       }
       if (!isMajority(proposal.acceptors.add(node).size, servers.length)) return undefined;
       const first = chosen.get(seq) ?? value;
       chosen.set(seq, first);
-      return isSameJson(first, value)
-        ? undefined
-        : `in instance ${seq} ${first} was chosen, then ${value}`;
+      if (isSameJson(first, value)) return undefined;
+      return {
+        message: `in instance ${seq} ${quoted(first)} was chosen, then ${quoted(value)}`,
+        kind: `in instance ${seq} ${first} was chosen, then ${value}`,
+      };
     };
   },
 };
+
+/** Rewrites the JSON of an object in the notation of timelines, and returns other text as it is. */
+function quoted(json: string): string {
+  return /^[{[]/.test(json) ? valueText(JSON.parse(json)) : json;
+}
 
 const onlyChosenLearned: Invariant = {
   name: 'only a chosen value is learned',
@@ -161,7 +169,9 @@ const onlyChosenLearned: Invariant = {
       const actual = chosen.get(event.seq) ?? 'nothing';
       if (isSameJson(actual, value)) return undefined;
       return {
-        message: `${node} learned ${value} in instance ${event.seq}, where ${actual} is chosen`,
+        message:
+          `${node} learned ${quoted(value)} in instance ${event.seq}, ` +
+          `where ${quoted(actual)} is chosen`,
         kind: `${node} announces ${value} in instance ${event.seq}, where ${actual} is chosen`,
       };
     },
