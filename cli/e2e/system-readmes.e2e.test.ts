@@ -49,7 +49,7 @@ const commands = [
 ];
 
 test("the systems' READMEs have experiments, and commands that are said to fail", () => {
-  expect(experiments).toHaveLength(25);
+  expect(experiments).toHaveLength(26);
   expect(commands.filter(({ exitCode }) => exitCode === 1).length).toBeGreaterThan(30);
 });
 
