@@ -1,4 +1,5 @@
 /** VMware FT's own scenarios, which add to those that `defineSystem` generates for every system. */
+import { z } from 'zod';
 import {
   type ClientLoad,
   drawTextClients,
@@ -39,9 +40,20 @@ export const aimedAtPair: readonly AimedFaults[] = [
   { ...atPair, name: 'aside', kinds: ['pause', 'off', 'mute'], lastingMs: [50, 400] },
 ];
 
-const chaos: HostScenario = {
+const chaos: SystemScenario<
+  HostParams & { readonly load?: string },
+  HostLayers,
+  HostObserver,
+  HostEvent
+> = {
   name: 'vm-ft/chaos',
   description: 'hosts crash one at a time, pause, and are cut off from each other',
+  params: {
+    load: z
+      .enum(['steady', 'faults'])
+      .default('steady')
+      .describe('when the clients of an experiment are busy: always, or in its rounds of faults'),
+  },
   plan(stream, params) {
     const { faults = [], ...decisions } = planChaos(stream, params, {
       profiles: ['lan', 'madsim', 'vopr'],
