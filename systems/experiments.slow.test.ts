@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { parseExperiment, type Settings } from '../framework/harness/experiment/settings.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { registry, runExperiment } from '../scenarios/testing/run-experiment.ts';
+import type { Env } from '../sim/index.ts';
 import { runScenario } from '../tools/testing/index.ts';
+import { type StorageConfig, StorageNode } from './aurora/storage.ts';
 import { servedSince, systemNames } from './testing/experiments.ts';
 
 test('all 25 systems declare their size', () => {
@@ -239,4 +241,18 @@ test('a rolling restart can be drawn for more than 50 servers', () => {
   );
 
   expect(JSON.stringify(plans.map(({ faults }) => faults))).toContain('rolling-restart');
+});
+
+test("Aurora's storage nodes recover from their checkpoints", async () => {
+  const makeStorageNode = (env: Env, config: StorageConfig): StorageNode =>
+    new StorageNode(env, { ...config, checkpointBytes: 0 });
+  const point = { kind: 'crash-point', node: 's0', point: 'checkpoint:renamed', nth: 3 } as const;
+  const { result, idleFaults } = await runExperiment('aurora', {
+    crash: ['storage@1s..1100ms', 'writer@1s..1100ms'],
+    faults: [{ id: 'in a checkpoint', ...point, atMs: 0, downMs: 1 }],
+    time: '2s',
+    layers: { makeStorageNode },
+  });
+
+  expect([result.verdict, result.unrecovered, idleFaults]).toEqual(['pass', undefined, []]);
 });

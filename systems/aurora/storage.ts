@@ -18,6 +18,8 @@ export interface StorageConfig {
   /** True if the node has never run. Otherwise an empty disk means that its segment was lost. */
   readonly isNew: boolean;
   readonly retryMs: number;
+  /** The size beyond which the node replaces its log with a checkpoint. Default: no limit. */
+  readonly checkpointBytes?: number;
   readonly report: (event: AuroraEvent) => void;
 }
 
@@ -125,7 +127,15 @@ export class StorageNode {
     if (change.epoch! < this.epoch) return undefined;
     const reply = new LaterReply<object>();
     this.persist(this.apply(change), () => reply.answer(result()));
+    if (this.log.needsCheckpoint(this.config.checkpointBytes ?? Infinity)) this.checkpoint();
     return reply;
+  }
+
+  /** Discards the superseded truncations, durable points and epochs in the write-ahead log. */
+  private checkpoint(): void {
+    const { segment, durable, epoch } = this;
+    const { truncation } = segment;
+    this.log.checkpoint([{ records: [...segment.records.values()], truncation, durable, epoch }]);
   }
 
   protected persist(change: Change, done: () => void): void {

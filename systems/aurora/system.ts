@@ -13,6 +13,7 @@ import {
 import { maxRenewalMs } from '../parts/lease.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
+import { plannedConfig } from './earlier.ts';
 import { quorumFigure, quorums } from './figure.ts';
 import { replicaLag, replicaLagHint } from './replica-lag.ts';
 import { table1, writeOnly } from './table-1.ts';
@@ -94,10 +95,12 @@ export const aurora: Pack = defineSystem({
     },
     storage: {
       nodes: ({ groups }) => volumeOf(groups).groups.flat(),
-      start(env, { layers, params, report, observer }) {
+      start(env, { layers, params, report, observer, t }) {
         const isNew = !observer.started.has(env.id);
         const volume = volumeOf(params.groups);
-        layers.makeStorageNode(env, { ...volume, peers: peersOf(env.id, volume), isNew, report });
+        const peers = peersOf(env.id, volume);
+        const config = { ...volume, peers, isNew, checkpointBytes: 100_000, report };
+        layers.makeStorageNode(env, plannedConfig(t.plan, config));
         observer.started.add(env.id);
       },
       options: (id) => ({ labels: { zone: zoneOf(id) } }),

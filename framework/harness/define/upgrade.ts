@@ -36,6 +36,7 @@ export type ChangeName =
   | 'Paxos caps its learned delay'
   | 'leaders announce commits'
   | 'Spanner waits for no retry'
+  | 'Aurora takes checkpoints'
   | 'GFS takes checkpoints'
   | 'Blockstack records only attempted changes'
   | 'FaRM machines rejoin'
@@ -83,6 +84,7 @@ const CHANGES: Readonly<Record<ChangeName, Change>> = {
   'Paxos caps its learned delay': { since: '0.13.0' },
   'leaders announce commits': { since: '0.13.0' },
   'Spanner waits for no retry': { since: '0.13.0' },
+  'Aurora takes checkpoints': { since: '0.13.0' },
   'GFS takes checkpoints': { since: '0.13.0' },
   'Blockstack records only attempted changes': { since: '0.13.0' },
 };

@@ -35,7 +35,9 @@ test('no order proves an illegal history, and an order of the writes proves a le
   const verdicts = fc.sample(histories, { seed: 1, numRuns: 300 }).map((history) => {
     const finding = linearizable(bankModel).judge({ history } as unknown as FinishedRun, {});
     const isLegal = finding === undefined;
-    const writes = history.filter(({ input }) => !bankModel.isReadOnly!(input as never, undefined));
+    const writes = history.filter(
+      ({ input }) => !bankModel.isReadOnly!(input as never, { values: [] }),
+    );
     const orders = ordersOf((isLegal ? writes : history).map(({ id }) => id));
 
     expect(orders.some((order) => provesLinearizable(bankModel, history, order))).toBe(isLegal);
