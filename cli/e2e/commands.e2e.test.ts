@@ -479,7 +479,9 @@ describe('sweep', () => {
   });
 
   test('as text: activity, probes, and failures grouped by kind', async () => {
-    const { code, out } = await faultlab('sweep lock/many-clients-reliable --bug LK5 --count 3');
+    const { code, out } = await faultlab(
+      'sweep --metrics lock/many-clients-reliable --bug LK5 --count 3',
+    );
 
     expect(code).toBe(1);
     expect(out).toMatch(/3 of 3 seeds failed/);

@@ -33,7 +33,7 @@ const jsonLines = (out: string): Json[] =>
 
 describe('user code', () => {
   test('a scenario by its path', async () => {
-    const { code, out } = await faultlab(`sweep examples/counter.scenario.ts --count 10`);
+    const { code, out } = await faultlab(`sweep --metrics examples/counter.scenario.ts --count 10`);
 
     expect(out).toMatch(/^pass {2}counter\/exactly-once {2}10 seeds/);
     expect(out).toMatch(/probes: 1 of 1 reached/);
@@ -117,7 +117,7 @@ describe('user code', () => {
     const { code, out } = await faultlab(`sweep kv/reliable-put --impl ${impl} --count 3`);
 
     expect(code).toBe(1);
-    expect(out).toMatch(/^CRASH {2}kv\/reliable-put {2}3 of 3 seeds failed/);
+    expect(out).toMatch(/^CRASH {2}kv\/reliable-put {2}3 of 3 seeds failed/m);
     expect(out).toContain('TypeError: no such thing');
     expect(out).toMatch(/detected on server at 0\.\d{6} s/);
     expect(out).toMatch(/at put \(throws\.ts:4:\d+\)/);

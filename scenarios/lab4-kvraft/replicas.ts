@@ -262,7 +262,7 @@ export class Replicas<B extends Booted> {
     } catch (error) {
       const { maxRaftState } = this.t.params as { maxRaftState?: number };
       if (maxRaftState !== -1 || !isA(error, NotImplemented)) throw error;
-      this.t.skipCheck(`that the servers end in the same state, which needs lab ${error.part}`);
+      this.t.skipCheck('the servers end in the same state', `lab ${error.part} is not written yet`);
       return undefined;
     }
   }

@@ -164,7 +164,7 @@ function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: Change
   // The changes that share a line may result from messages with different content.
   const isSingle = trigger !== undefined && nodes.length === 1 && steps === 1;
   const describe = (part: Part, room: number): string =>
-    partText(past, changes, record, part, room);
+    partText(past, changes, record, part, room) + savedText(part, parts);
   return {
     ...{ type: 'change', record, event, timeUs, nodes, isAboutSubject, isCited, laterEvents },
     mentions: new Set(parts.flatMap((part) => mentionsInChange(past.dataFor(nodes), part))).size,
@@ -206,7 +206,14 @@ function partText(
   if (value === undefined && (isOnDisk || path.length > 1)) return `${name} loses ${before}`;
   const change = old === undefined || before === after ? ` = ${after}` : `: ${before} -> ${after}`;
   if (part.landedIn !== undefined) return `${name}${change} (misdirected to ${part.landedIn})`;
-  return name + change + (part.isSaved === true ? ` (${name} saved)` : '');
+  return name + change;
+}
+
+/** Names a saved field if the line also has an unsaved one, to which the remark might apply. */
+function savedText({ isSaved, path, value }: Part, line: readonly Part[]): string {
+  if (isSaved !== true || value === undefined) return '';
+  const isAll = line.every((one) => one.isOnDisk || one.isSaved === true);
+  return isAll ? ' (saved)' : ` (${pathText(path)} saved)`;
 }
 
 /** Returns true if a change on disk is the same as a published one, under any name. */

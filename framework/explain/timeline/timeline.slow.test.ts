@@ -456,7 +456,7 @@ test('a change says whether it was saved, if its node crashes', async () => {
   };
 
   expect((await timelineOf(put, [1, 2], { crashMs: 100 })).slice(1, 3)).toEqual([
-    's term = 1 (term saved) <- put 1 from c',
+    's term = 1 (saved) <- put 1 from c',
     's term: 1 -> 2 <- put 2 from c',
   ]);
 });

@@ -48,8 +48,10 @@ export type { TimelineLine, TimelineState };
 export interface FailureTimeline {
   /** In the order of time. The loop of a stall comes last, with the times of its first round. */
   readonly lines: readonly TimelineLine[];
-  /** Phrases for the heading, which name what has neither a line nor a gap. */
+  /** Phrases for the heading, which say what kinds of line are left out without a gap. */
   readonly omissions: readonly string[];
+  /** A phrase for the heading, if messages are lost for a reason that has no line of its own. */
+  readonly lossCause?: string | undefined;
   /** The time of `states` in µs: that of the failure, or of a later operation that it lists. */
   readonly endUs: number;
   /** The nodes that the failure is about come first. */
@@ -128,25 +130,28 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const later = past.records.filter(({ event }) => event > past.lastEvent);
   if (later.some(({ kind }) => kind === 'fault' || kind === 'crash'))
     omissions.push(`without the faults after ${timeText(all.at(-1)?.timeUs ?? 0)}`);
-  if (hasRandomLoss(failure, past)) omissions.push('this network loses messages at random');
   const states = statesOf(past, changes.states, rows.filter(isFact), room);
   return {
     lines: size.hiddenLines ? openableLinesOf(rows, room, size.hiddenLines) : linesOf(rows, room),
     omissions,
+    lossCause: lossCauseOf(failure, past),
     endUs: past.records.at(-1)?.timeUs ?? 0,
     states: states.slice(0, maxStates),
     omittedNodes: states.slice(maxStates).flatMap(({ nodes }) => nodes).length,
   };
 }
 
-/** Returns true if a run has lost messages on a network that does so without any fault. */
-function hasRandomLoss({ plan }: TracedFailure, { records }: Past): boolean {
-  if (plan === undefined || !records.some(({ kind }) => kind === 'lost')) return false;
+function lossCauseOf({ plan }: TracedFailure, past: Past): string | undefined {
+  const lost = past.records.filter(({ kind, label }) => kind === 'lost' && !past.isHidden(label));
+  if (plan === undefined || lost.length === 0) return undefined;
   const { requestLossPpm = 0, replyLossPpm = 0 } = {
     ...profileByName(plan.profile),
     ...plan.network,
   };
-  return Math.max(requestLossPpm, replyLossPpm) >= NOTICEABLE_LOSS_PPM;
+  if (Math.max(requestLossPpm, replyLossPpm) >= NOTICEABLE_LOSS_PPM)
+    return 'this network loses messages at random';
+  const drops = plan.overrides.filter(({ fate }) => fate === 'drop');
+  return overriddenEvents(lost, drops).size > 0 ? 'the plan drops single messages' : undefined;
 }
 
 /** Returns the time from which a stalled run did almost nothing new. Undefined for other runs. */

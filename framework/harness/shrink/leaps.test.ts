@@ -4,6 +4,11 @@ import { defineScenario } from '../define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { shrink } from './shrink.ts';
+import type { Plan } from '../define/plan.ts';
+import { runPlan } from '../run/run-plan.ts';
+import { noLateFaults } from './passes.ts';
+import { trialRunOf, type TrialRun } from './trial-run.ts';
+import { Trials } from './trials.ts';
 
 const CRASH: FaultAction = {
   id: 'c',
@@ -58,17 +63,14 @@ test('crashes stay as far apart as the protocol needs to recover', async () => {
 
 const stubborn = defineScenario({
   name: 'stubborn',
-  description: 'a failure that needs every fault but the last',
+  description: 'a failure that needs every fault',
   world: {
-    faults: [
-      ...Array.from({ length: 100 }, (_, i) => ({
-        ...CRASH,
-        id: `c${i}`,
-        atMs: 5 * i + 1,
-        untilMs: 5 * i + 2,
-      })),
-      CRASH,
-    ],
+    faults: Array.from({ length: 100 }, (_, i) => ({
+      ...CRASH,
+      id: `c${i}`,
+      atMs: 5 * i + 1,
+      untilMs: 5 * i + 2,
+    })),
   },
   setup(t) {
     t.addNode('s', (env) => t.expect('the server restarts rarely', env.incarnation <= 100));
@@ -83,7 +85,18 @@ test('shrinking leaves most of its budget once it has stopped gaining', async ()
 });
 
 test('a fault that starts after the failure is removed, even if the budget is spent', async () => {
-  const options = { host: nodeHost(), eventBudget: 1 };
+  const late = { ...CRASH, id: 'late', atMs: 9500, untilMs: 9510 };
+  const original = makePlan(scenario, '1', { faults: [CRASH, late] });
+  const run = async (plan: Plan): Promise<TrialRun> =>
+    trialRunOf(await runPlan(scenario, plan, { host: nodeHost() }));
+  const limits = { maxEvents: Infinity, maxRuns: 9, eventBudget: 0, isStopped: () => false };
+  const trials = new Trials({
+    ...limits,
+    run,
+    original,
+    originalRun: await run(original),
+    seen() {},
+  });
 
-  expect((await shrink(stubborn, makePlan(stubborn, '1'), options))!.plan.faults).toHaveLength(100);
+  expect((await noLateFaults(original, trials)).faults).toEqual([CRASH]);
 });

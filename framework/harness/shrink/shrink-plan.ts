@@ -141,7 +141,9 @@ export async function shrinkPlan(
   if (trials.runOf(smallest).events * MIN_TRIALS > eventBudget) trials.hasGivenUp = true;
   smallest = await repeat(smallest, trials, passes);
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
-  smallest = await noLateFaults(smallest, trials);
+  // Late faults alone are not worth a second plan, because no report shows them.
+  if (JSON.stringify(smallest) !== JSON.stringify(plan))
+    smallest = await noLateFaults(smallest, trials);
   const last = trials.runOf(smallest);
   return {
     plan: smallest,

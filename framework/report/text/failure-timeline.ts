@@ -84,7 +84,7 @@ export function timelineRoom({ numbers }: TracedFailure['trace'], width: number)
 
 /** Formats the lines of a timeline below their heading. */
 export function stepLines(
-  { lines, omissions }: Pick<FailureTimeline, 'lines' | 'omissions'>,
+  { lines, omissions, lossCause }: Pick<FailureTimeline, 'lines' | 'omissions' | 'lossCause'>,
   width: number,
 ): string[] {
   if (lines.length === 0) return [];
@@ -111,6 +111,7 @@ export function stepLines(
     'seconds, #event',
     ...(hasMarks ? ['* is about the failed check'] : []),
     ...omissions,
+    ...(lossCause === undefined ? [] : [lossCause]),
   ];
   return [...wrap(`Timeline (${notes.join('; ')}):`, INDENT, width).map(pc.dim), ...rows];
 }

@@ -11,7 +11,7 @@ const SIGNS: readonly (readonly [example: string, meaning: string])[] = [
   ['get returns 7', 'A request, and its reply.'],
   ['n: 1 -> 2', 'n changes from 1 to 2.'],
   ['disk n = 1', 'The node saves n on its disk.'],
-  ['(n saved)', 'The new value of n is also on disk.'],
+  ['(saved)', 'The new value is also on disk.'],
   ['{id:3}', 'An object whose field id is 3.'],
   ['← c0', 'The cause, such as a message from c0.'],
   ['*', 'The line is about the failed check.'],
