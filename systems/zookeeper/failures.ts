@@ -68,8 +68,8 @@ const pointsOf = (thousands: Readonly<Record<number, number>>): FigurePoint[] =>
 /** The simulator's own measurements, in thousands of operations per second, by the second. */
 // oxfmt-ignore
 const RECORDED = {
-  25: 45.8, 51: 42.6, 72: 42.1, 87: 42.6, 104: 42.4, 116: 22.4, 140: 45.8,
-  162: 42.6, 174: 42.7, 185: 37.2, 200: 36.7, 215: 39.1, 235: 45.8, 270: 45.8,
+  25: 45.8, 51: 42.6, 72: 42.2, 87: 42.6, 104: 42.5, 116: 22.5, 140: 45.8,
+  162: 42.6, 174: 42.7, 185: 37.5, 200: 36.8, 215: 34.2, 235: 45.8, 270: 45.8,
 };
 
 /** The paper omits inputs that decide the depth of each dip, so its plot is not a reference. */
