@@ -65,6 +65,13 @@ describe('a Raft that cannot fail over', () => {
     },
   );
 
+  test('need not recover where a correct election would need much luck', async () => {
+    const faults = { servers: 7, crash: 's0,s1,s2@4s', loss: '20%', time: '8s' };
+    const { result } = await runExperiment('raft', { ...SMALL, ...faults, layers });
+
+    expect(result.availability!.stalledMs).toBeGreaterThan(3000);
+  });
+
   test('still passes a stored plan with a slow network', async () => {
     const { plan } = await runExperiment('raft', {
       ...SMALL,

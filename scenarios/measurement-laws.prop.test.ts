@@ -6,6 +6,8 @@ import * as fc from 'fast-check';
 import { test, expect } from 'vitest';
 import type { Run } from '../framework/harness/run/run-plan.ts';
 import { runExperiment } from './testing/run-experiment.ts';
+import { sum } from '../framework/harness/sum.ts';
+import { fleet } from '../framework/harness/define/fleet.ts';
 
 const TIME_MS = 2500;
 
@@ -37,9 +39,9 @@ function forAll<T>(
 }
 
 /** Returns the times at which the clients got answers within the experiment's time, in ms. */
-function answersMs({ history }: Run): number[] {
+function answersMs({ history }: Run, prefix: string = 'c'): number[] {
   return history
-    .filter(({ client, status }) => /^c\d/.test(client) && status === 'ok')
+    .filter(({ client, status }) => client.startsWith(prefix) && status === 'ok')
     .map(({ completedUs }) => completedUs! / 1000)
     .filter((ms) => ms <= TIME_MS)
     .toSorted((a, b) => a - b);
@@ -55,11 +57,15 @@ test('throughput, counts and call times agree with the history and the network',
       const [firstMs, ...later] = answersMs(run);
       fc.pre(later.length > options.clients);
       const seconds = (TIME_MS - firstMs!) / 1000;
-      // The backlog of the start-up cannot raise the throughput above the load.
-      const expected = Math.min(later.length, options.rate * seconds);
-      // A client that a lost message holds up at the end may not be credited with that backlog.
-      const slack =
-        loss === 0 ? 0.05 * expected : Math.min(expected / 3, (options.rate * firstMs!) / 1000);
+      // The backlog of the start-up cannot raise a client's throughput above its load.
+      const expected = sum(fleet('c', options.clients), (id) =>
+        Math.min(answersMs(run, id).length, (options.rate * seconds) / options.clients),
+      );
+      // Nor can it make up for the operations that wait behind the last calls.
+      const heldMs = sum(run.history, ({ invokedUs, completedUs = Infinity }) =>
+        completedUs > 1000 * TIME_MS ? Math.max(0, TIME_MS - invokedUs / 1000) : 0,
+      );
+      const slack = Math.min(expected / 3, (heldMs * options.rate) / options.clients / 1000);
 
       expect(Math.abs(throughput * seconds - expected)).toBeLessThanOrEqual(
         options.clients + slack,

@@ -4,6 +4,7 @@ import type { Tolerance } from '../define/cluster.ts';
 import { networkStateOf } from './network-state.ts';
 import { hasTargets, lingeringFaults, survivorsOf, type Survivors } from './survivors.ts';
 import type { Topology } from './topology.ts';
+import { quorumOdds } from './quorum-odds.ts';
 
 /** The state of a cluster between two changes of its faults. */
 export interface Condition {
@@ -16,6 +17,12 @@ export interface Condition {
   /** Says what was wrong, as in `s4 was down`. It is empty if no fault is in force. */
   readonly text: string;
 }
+
+/**
+ * With a lower chance of hearing from a majority, a correct Raft that does not repeat its requests
+ * for votes can exceed even the extended limit.
+ */
+const MIN_QUORUM_CHANCE = 1 / 3;
 
 /** With more lost nodes than this, a description only counts them. */
 const MAX_NAMED_NODES = 6;
@@ -49,23 +56,14 @@ export function conditionOf(
   }
   const isSlow = network.quality === 'slow';
   const hasLostServer = topology.servers.some((id) => !survivors.healthy.includes(id));
-  if (isSlow && !(hasLostServer && isNetworkProven))
+  const { slowNetwork } = tolerance;
+  const isRisky = slowNetwork !== undefined && hasLostServer && network.loss > 0;
+  const { isBare = false, chance = 1 } = isRisky
+    ? quorumOdds(survivors, topology, network.loss)
+    : {};
+  if (chance < MIN_QUORUM_CHANCE || (isSlow && !(hasLostServer && isNetworkProven)))
     return { survivors, isTolerated: false, isOnlySlow: true, text };
-  const needsLuck = isSlow || (network.isLossy && hasLostServer && isBare(survivors, topology));
-  return {
-    survivors,
-    isTolerated: true,
-    text,
-    factor: needsLuck ? tolerance.slowNetwork?.factor : 1,
-  };
-}
-
-/** Returns true if there is a healthy server that the service cannot do without. */
-function isBare(survivors: Survivors, { servers, tolerance }: Topology): boolean {
-  const { healthy, down } = survivors;
-  return servers.some(
-    (id) => healthy.includes(id) && !tolerance!.excused({ ...survivors, down: [...down, id] }),
-  );
+  return { survivors, isTolerated: true, text, factor: isSlow || isBare ? slowNetwork!.factor : 1 };
 }
 
 /** Returns true for the faults whose effect a declared tolerance covers. */

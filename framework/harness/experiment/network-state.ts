@@ -6,7 +6,8 @@ import { longestDelayMs } from './regions.ts';
 export interface NetworkState {
   /** A `slow` network is beyond the tolerance, but within its `slowNetwork`. */
   readonly quality: 'good' | 'slow' | 'bad';
-  readonly isLossy: boolean;
+  /** The share of lost messages, from 0 to 1. */
+  readonly loss: number;
   /** Describes the loss and the latency, if there are any. */
   readonly texts: readonly string[];
 }
@@ -46,7 +47,7 @@ export function networkStateOf(
   const lost = losses.every(isEverywhere) ? `${share} of the` : `up to ${share} of some nodes'`;
   return {
     quality: isWithin(tolerance) ? 'good' : isSlow ? 'slow' : 'bad',
-    isLossy: lossPpm > 0,
+    loss: lossPpm / MILLION,
     texts: [
       lossPpm > 0 && `${lost} messages were lost`,
       delayMs > 0 && `round trips took up to ${delayMs} ms longer`,
