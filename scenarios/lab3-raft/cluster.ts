@@ -403,6 +403,7 @@ export class Cluster {
       this.snapshotPoints.get(lastApplied)?.includes(env.id) === true;
     if (message.kind === 'command' && isDue) {
       const snapshot = service.snapshot();
+      this.t.count('snapshots taken');
       const save = (): void => raft.snapshot(lastApplied, snapshot);
       if (this.snapshotMs === 0) save();
       else env.setTimer(env.random.between(1, this.snapshotMs), save);
