@@ -20,13 +20,21 @@ const go = [
   'tools/grade/go/failure-log.test.ts',
   'cli/e2e/{course-tests,course-processes,course-tools,edit-loop,go,shared-options}.e2e.test.ts',
 ];
+/** The properties in `npm test`: all of the labs, and the cheap ones of the rest of the core. */
+const quickProperties = [
+  '{raft,kvsrv,mapreduce,shardkv}/**/*.prop.test.ts',
+  'sim/**/{world,event-queue,clocks,service-queue,histogram,*-faults}.prop.test.ts',
+  'porcupine-ts/**/{oracle,frontier}.prop.test.ts',
+];
 /**
- * The other suites that `npm run test:slow` runs, so that `npm test` stays short. Users copy the
- * examples, so their names have no suffix, and only the property tests among them are quick.
+ * The other suites that `npm run test:slow` runs, so that `npm test` is short and about the core.
+ * Users copy the examples, so their names have no suffix, and only their properties are quick.
  */
 const slow = [
   ...named('.{slow,prop,e2e}.test.ts'),
   'examples/{!(property|*-property),gallery/*}.test.ts',
+  '{systems,tools/site,tools/ide,tools/viewer}/**/*.test.ts',
+  '{scenarios/lesson-style,tools/test-support/docs}.test.ts',
 ];
 /** The only end-to-end suite in `npm test`. It runs every command once. */
 const smoke = 'cli/e2e/smoke.e2e.test.ts';
@@ -133,6 +141,7 @@ export default defineConfig({
           ...common,
         },
       },
+      { extends: true, test: { name: 'properties', include: quickProperties, isolate, ...common } },
       {
         extends: true,
         test: {
@@ -149,7 +158,13 @@ export default defineConfig({
         test: {
           name,
           include,
-          exclude: [special, smoke, ...(name === 'slow' ? go : [])],
+          exclude: [
+            ...configDefaults.exclude,
+            special,
+            smoke,
+            ...quickProperties,
+            ...(name === 'slow' ? go : []),
+          ],
           isolate,
           ...common,
           globalSetup: buildAndCleanUp,

@@ -87,3 +87,18 @@ test('records on which two attempts failed are skipped by the third', async () =
 
   expect(skips).toEqual([[], [], [5, 7]]);
 });
+
+test('a worker must wait while the last map task is running', () =>
+  talk({ splits: [{ file: 'a' }] }, async (call) => {
+    await call('assign', { worker: 'w' });
+    expect(await call('assign', { worker: 'v' })).toEqual({ kind: 'wait' });
+  }));
+
+test('a map task gets its own split, and only its first completed attempt counts', () =>
+  talk({ reduces: 3 }, async (call) => {
+    await call('assign', { worker: 'v' });
+    const task = await call('assign', { worker: 'w' });
+    expect(task).toMatchObject({ kind: 'map', task: 1, split: { file: 'b' }, reduces: 3 });
+    expect(await call('complete', done(task))).toEqual({ isFirst: true });
+    expect(await call('complete', { ...done(task), attempt: 99 })).toEqual({ isFirst: false });
+  }));

@@ -107,3 +107,41 @@ test('a commit whose reply is lost happens once and still reports success', asyn
   expect(answers).toEqual([true]);
   expect(outputOf(world)).toBe('whole');
 });
+
+test.each<Kind>(['shared', 'remote'])('a write to %s files is durable on return', async (kind) => {
+  const world = new World(1, {
+    host: nodeHost(),
+    plan: { disk: 'lossy', hardware: 'cluster-2004' },
+  });
+  let isWritten = false;
+  world.addNode('node', async (env) => {
+    env.serve(fileServer(env));
+    const files = kind === 'shared' ? sharedFiles(env) : remoteFiles(env, env.peer('node'));
+    await files.write('out', 'text');
+    isWritten = true;
+  });
+  for (let untilMs = 0; untilMs < 100; untilMs++) if (!isWritten) await world.run({ untilMs });
+  world.crash('node');
+
+  expect(outputOf(world)).toBe('text');
+});
+
+test('remote files pause before they repeat a request', async () => {
+  const sentMs: number[] = [];
+  await together('remote', {
+    async a(_files, env) {
+      const call = async (): Promise<unknown> => (sentMs.push(env.now()) < 3 ? undefined : {});
+      await remoteFiles(env, { ...env.peer('server'), call }).write('out', '');
+    },
+  });
+
+  expect(sentMs).toEqual([0, 50, 100]);
+});
+
+test.each<Kind>(['shared', 'remote'])('%s files do not commit a missing file', async (kind) => {
+  const world = await together(kind, {
+    a: async (files) => expect(await files.commit('missing', 'out')).toBe(false),
+  });
+
+  expect(outputOf(world)).toBeUndefined();
+});

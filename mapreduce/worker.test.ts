@@ -1,8 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
-import { World, type Peer } from '../sim/index.ts';
+import { World, type Env, type Peer } from '../sim/index.ts';
 import { decodeInto, encode, type Groups } from './pairs.ts';
-import { makeWorker, sharedFiles, wordCount, type Application } from './index.ts';
+import {
+  makeWorker,
+  sequential,
+  sharedFiles,
+  wordCount,
+  type Application,
+  type Files,
+} from './index.ts';
 
 /** The coordinator's scripted replies to each kind of request. Undefined means no reply. */
 interface Script {
@@ -17,6 +24,8 @@ interface Script {
   readonly files?: Readonly<Record<string, string>>;
   /** Returns the reply of the node `holder` when the worker fetches map outputs from it. */
   readonly fetch?: (holder: string, args: unknown) => unknown;
+  /** Slows down the disk, and crashes the worker within 1 ms of its first such request. */
+  readonly crashesAt?: string;
 }
 
 interface TestRun {
@@ -26,10 +35,21 @@ interface TestRun {
   readonly failure: string | undefined;
 }
 
+/** Returns files whose changes take effect late, as over a network. A commit overtakes a write. */
+function delayedFiles(env: Env): Files {
+  const files = sharedFiles(env);
+  return {
+    ...files,
+    write: (name, content) => env.sleep(10).then(() => files.write(name, content)),
+    commit: (from, to) => env.sleep(5).then(() => files.commit(from, to)),
+  };
+}
+
 /** Runs a worker against a scripted coordinator, which finally says that the job is done. */
 async function runScript(script: Script): Promise<TestRun> {
-  const { holder = 'all', app = wordCount } = script;
-  const world = new World(1, { host: nodeHost(), plan: { disk: 'lossy' } });
+  const { holder = 'all', app = wordCount, crashesAt } = script;
+  const hardware = crashesAt === undefined ? 'ideal' : 'cluster-2004';
+  const world = new World(1, { host: nodeHost(), plan: { disk: 'lossy', hardware } });
   const requests: TestRun['requests'] = [];
   const asked = new Map<string, number>();
   let hasLeft = false;
@@ -65,14 +85,17 @@ async function runScript(script: Script): Promise<TestRun> {
         peer: (id) =>
           id === holder ? undefined : peer(id, (_method, args) => script.fetch?.(id, args)),
         input: () => Promise.resolve('b a b'),
-        files: sharedFiles(env),
+        files: delayedFiles(env),
         holder,
       },
       app,
     );
     hasLeft = true;
   });
-  await world.run({ untilMs: 60_000 });
+  const stepMs = crashesAt === undefined ? 60_000 : 1;
+  const isDue = (): boolean => requests.some(({ method }) => method === crashesAt);
+  for (let untilMs = stepMs; untilMs <= 60_000 && !isDue(); untilMs += stepMs)
+    await world.run({ untilMs });
   // Crash the worker, so that only durable files remain.
   world.crash('w');
   const files = [...world.disk('w').files].map(([name, { content }]) => [name, String(content)]);
@@ -326,5 +349,68 @@ describe('a worker with a disk of its own', () => {
     const whole = { contents: [encode([]), encode([])] };
     expect(replies).toEqual([{}, {}, whole, { gone: [5] }]);
     expect(world.network.counters.byType.get('changes')).toBe(2);
+  });
+});
+
+describe('a worker reports a task only after', () => {
+  const fetch = (): object => ({ contents: [encode([['a', ['1']]])] });
+
+  test('its map output is durable', async () => {
+    const { files } = await runScript({ assign: [map], crashesAt: 'complete' });
+
+    expect(Object.keys(files)).toEqual(['mr-3-0.7', 'mr-3-1.7']);
+  });
+
+  test('its reduce output is committed', async () => {
+    const { files, requests } = await runScript({
+      assign: [reduce('v')],
+      fetch,
+      crashesAt: 'complete',
+    });
+
+    expect(files['mr-out-1']).toBe('a 1\n');
+    expect(requests.at(-1)!.args).toMatchObject({ kind: 'reduce', task: 1, attempt: 9 });
+  });
+});
+
+test.each<[string, Script]>([
+  ['complete', { assign: [reduce()], complete: [undefined, { isFirst: true }] }],
+  ['v.fetch', { assign: [reduce('v')] }],
+])('a worker pauses, and takes no other task, before it repeats %s', async (method, script) => {
+  const [, first, second] = (await runScript(script)).requests;
+
+  expect([first!.method, second!.method]).toEqual([method, method]);
+  expect(second!.atMs - first!.atMs).toBeGreaterThanOrEqual(20);
+});
+
+describe('a key on which reduce throws', () => {
+  const app: Application = {
+    ...wordCount,
+    reduce(key) {
+      if (key === 'bad') throw new Error('no such word');
+      return 'fine';
+    },
+  };
+  const contents = [encode(['bad', 'good'].map((key) => [key, ['1']]))];
+  const runWith = (skip?: string[]): Promise<TestRun> =>
+    runScript({ assign: [{ ...reduce('v'), skip }], app, fetch: () => ({ contents }) });
+
+  test('fails a job that does not skip records', async () => {
+    expect((await runWith()).failure).toContain('no such word');
+    await expect(sequential(app, [{ file: 'f' }], () => 'bad')).rejects.toThrow('no such word');
+  });
+
+  test('is otherwise reported, and the attempt writes nothing', async () => {
+    const { requests, files } = await runWith([]);
+
+    expect(requests[2]).toMatchObject({
+      method: 'gasp',
+      args: { kind: 'reduce', task: 1, attempt: 9, records: ['bad'] },
+    });
+    expect(files).toEqual({});
+  });
+
+  test('is left out once the coordinator says so', async () => {
+    expect((await runWith(['bad'])).files['mr-out-1']).toBe('good fine\n');
   });
 });

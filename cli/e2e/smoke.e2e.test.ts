@@ -3,15 +3,17 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { EXAMPLES, run } from '../testing/built-command.ts';
+import { run } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-smoke-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
 /** Later commands read the files of earlier ones. */
 const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegExp])[] = [
-  // The demo is slow, so demo.e2e.test.ts runs it.
+  // These three are slow, so demo.e2e.test.ts and smoke-costly.e2e.test.ts run them.
   ['demo --help', 0, /Usage: faultlab demo/],
+  ['doctor --help', 0, /Usage: faultlab doctor/],
+  ['grade --help', 0, /Usage: faultlab grade/],
   ['run kv/chaos', 0, /^pass/],
   ['check .faultlab/kv/chaos/1/history.jsonl', 0, /^pass +\d+ operations/],
   ['sweep lock/chaos --bug LK1 --count 5 --jobs 1', 1, /VIOLATION/],
@@ -23,7 +25,6 @@ const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegE
   ['explore raft/quiet --messages 1 --jobs 1', 0, /pass/],
   ['verify kv/reliable-put', 0, /pass  in a main thread/],
   ['suite --lab 3A --jobs 1', 0, /TestInitialElection3A/],
-  [`grade ${EXAMPLES}raft-async.ts --lab 3A --count 1 --jobs 1`, 0, /TestInitialElection3A/],
   // The tests of framework/go/ run this command on a solution, which needs Go.
   ['test no-such-folder', 64, /no-such-folder/],
   ['play --no-open --out playground.html', 0, /playground\.html/],
@@ -31,8 +32,6 @@ const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegE
   ['list', 0, /ZooKeeper/],
   ['bugs', 0, /LK1/],
   ['figure pbft/messages --jobs 1', 0, /1 of 1 curves match/],
-  // The results of all rows start in the same column.
-  ['doctor', 0, /worker:\n(.{48}the same\n)+.*digest/],
   ['completion bash', 0, /complete /],
   ['help run', 0, /Usage: faultlab run/],
 ];

@@ -235,3 +235,20 @@ test('mayHaveHappened is true for a missing reply or an isMaybe reply', () => {
     true,
   ]);
 });
+
+test('the clerk pauses briefly before it returns to a silent leader', async () => {
+  const { asked, atMs } = await runScript(
+    3,
+    inTurn(undefined, wrongLeader({ leader: 0 }), found),
+    get,
+  );
+  expect(asked).toEqual([0, 1, 0]);
+  expect(atMs).toEqual([0, 1000, 1007]);
+});
+
+test.each([
+  [0, 0],
+  [3, 2],
+])('the second of three servers names %d, so the next one is %d', (leader, next) => {
+  expect(replicatedClerkRules.nextServer(1, 3, wrongLeader({ leader }), new Set([1]))).toBe(next);
+});

@@ -56,3 +56,7 @@ test('does not return to a server that has refused in this round', async () => {
 test('leaves a dead server even if each request gives up after one attempt', async () => {
   expect(await visits([['timeout'], [2], ['leads']], [1, 1, 1, 1])).toBe('0122');
 });
+
+test('the last hint of a round leads back to the leader without the pause of a round', async () => {
+  expect(await visits([['lost', 'lost', 'leads'], [0], [0]])).toBe('01020');
+});

@@ -343,3 +343,17 @@ test('§5.3: a re-elected leader resets its state for each follower', () => {
   voted(core, 2);
   expect(core.state.progress[1]).toMatchObject({ matchIndex: 0, nextIndex: 2 });
 });
+
+describe('a leader sends nothing after a rejection', () => {
+  test('of entries that the follower has since acknowledged', () => {
+    const core = leader({ entries: log(1, 1) });
+    answered(core, 1, { prevLogIndex: 2 });
+    expect(answered(core, 1, { prevLogIndex: 2 }, { success: false }).requests).toEqual([]);
+  });
+
+  test('of a heartbeat, while entries are in flight', () => {
+    const core = leader({ entries: log(1, 1) });
+    started(core);
+    expect(answered(core, 1, { prevLogIndex: 2 }, { success: false }).requests).toEqual([]);
+  });
+});

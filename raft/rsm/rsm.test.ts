@@ -328,3 +328,46 @@ test('with an asynchronous Raft, apply and submit return promises', async () => 
   expect(result).toEqual({ err: 'OK', result: '1: a', index: 1 });
   expect(wasRejected).toBe(true);
 });
+
+test('a state that stays large after a snapshot does not cause one per request', async () => {
+  const bench = new Bench();
+  bench.maxRaftState = 100;
+  bench.persister.state = 'x'.repeat(150);
+  const { raft } = await bench.run(() => {
+    for (const index of [1, 2, 3]) {
+      bench.propose(`r${index}`);
+      bench.at(index, () => bench.raft.commit(index));
+    }
+  });
+  expect(raft.snapshots.map(({ index }) => index)).toEqual([1]);
+});
+
+test('of two requests at one index, the one that was given up gets no second result', async () => {
+  const bench = new Bench();
+  const { answers } = await bench.run(() => {
+    bench.propose('old');
+    bench.raft.elect();
+    bench.raft.lastIndex = 0;
+    bench.propose('new');
+    bench.at(200, () => bench.raft.commit(1));
+  });
+  expect(answers.map(([name, { err }]) => `${name} ${err}`)).toEqual([
+    'old ErrWrongLeader',
+    'new OK',
+  ]);
+});
+
+test('the first requests of two servers, and of a restarted one, are different entries', () => {
+  const entries = [
+    ['s0', 1],
+    ['s1', 1],
+    ['s0', 2],
+  ].map(([id, incarnation]) => {
+    const [raft, persister] = [new ScriptedRaft(), new MemoryPersister()];
+    const env = { id, incarnation, setTimer() {} } as unknown as Env;
+    const host = { peers: [], me: 0, persister, maxRaftState: -1, makeRaft: raft.make };
+    makeRsm(env, host, new ListMachine()).propose!('same', () => {});
+    return JSON.stringify(raft.log[1]);
+  });
+  expect(new Set(entries).size).toBe(3);
+});

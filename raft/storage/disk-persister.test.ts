@@ -206,3 +206,12 @@ describe('a damaged file is detected and named', () => {
     expect(() => open(disk)).toThrow('raft/1: the one before it is missing');
   });
 });
+
+test('a save that the disk has dropped fails before it removes the files that it replaces', () => {
+  const disk = new FakeDisk();
+  const persister = open(disk);
+  persister.append('a');
+  disk.save = () => {};
+  expect(() => persister.save('b', 'snapshot')).toThrow(DamagedState);
+  expect(open(disk).readState()).toBe('a');
+});

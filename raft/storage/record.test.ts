@@ -116,3 +116,13 @@ test('the error names the record and says that the server will not start', () =>
     expect((error as DamagedState).file).toBe('f');
   }
 });
+
+test.each<Omit<StateRecord, 'l'>>([{}, { v: [2, 1] }, { s: [4, 1] }])(
+  'a record of one entry keeps %j, and is ASCII',
+  (others) => {
+    const record: StateRecord = { ...others, l: [5, [[2, 'größe']]] };
+    const line = writeRecord(record);
+    expect(line).toMatch(/^[ -~]*\n$/);
+    expect(JSON.parse(line.slice(line.indexOf('{')))).toEqual(record);
+  },
+);

@@ -87,7 +87,7 @@ function enforceBudget(
   remedy: string,
 ): void {
   const { cost, budget } = meta;
-  const isQuick = file.projectName === 'unit';
+  const isQuick = file.projectName === 'unit' || file.projectName === 'properties';
   const [limit] = isQuick ? [BUDGETS.quick] : (budget ?? [BUDGETS.slow]);
   if (cost!.events <= limit || process.env['FAULTLAB_DEEP'] === '1') return;
   throw new Error(

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { follower, installed } from '../testing/build.ts';
 import { diskProfiles, World, type Env, type FaultAction } from '../../sim/index.ts';
 import type { Changes } from '../core/effects.ts';
 import { type Durable, NOTHING } from '../core/state.ts';
@@ -351,4 +352,28 @@ describe('a disk that fails', () => {
     expect(promised).toBe(1);
     expect([...disk.durable.keys()]).toEqual(['raft/0']);
   });
+});
+
+test('a snapshot that the disk has dropped is not acknowledged', () => {
+  const forgetful: StateDisk = {
+    list: () => [],
+    exists: () => false,
+    read: () => undefined,
+    write() {},
+    rename() {},
+    remove() {},
+    flush: (_file, done) => done(undefined),
+  };
+  const storage = diskStorage(forgetful);
+  storage.recover();
+  const core = follower();
+  const { persist } = installed(core, {});
+
+  expect(() =>
+    storage.persist(
+      persist!,
+      () => core.state.durable(),
+      () => {},
+    ),
+  ).toThrow('does not hold what has just been written');
 });

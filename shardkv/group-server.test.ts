@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import type { MakeRsm, Rsm, StateMachine } from '../raft/index.ts';
+import type { Env } from '../sim/index.ts';
+import type { ShardGroupHost } from './contract.ts';
+import { makeShardGroup } from './group-server.ts';
+
+/** Starts a server, and returns the machine that it replicates and the states that it publishes. */
+function start(): { readonly machine: StateMachine; readonly shown: object[] } {
+  const shown: object[] = [];
+  let machine!: StateMachine;
+  const makeRsm: MakeRsm = (_env, _host, given) => {
+    machine = given;
+    return { handlers: {} } as Rsm;
+  };
+  const env = { show: (state: object) => shown.push(state) } as unknown as Env;
+  makeShardGroup(env, {
+    makeRsm,
+    gid: 1,
+    shards: 3,
+    owned: [0, 1, 2],
+  } as unknown as ShardGroupHost);
+  return { machine, shown };
+}
+
+test('a snapshot replaces the keys and the shards of a server, which publishes the change', () => {
+  const [leader, follower] = [start(), start()];
+  leader.machine.doOp({ op: 'put', key: 'new', value: 'v', version: 0 });
+  for (const shard of [0, 2]) leader.machine.doOp({ op: 'freezeShard', shard, num: 2 });
+  follower.machine.doOp({ op: 'put', key: 'old', value: 'v', version: 0 });
+
+  follower.machine.restore(leader.machine.snapshot());
+
+  expect(follower.machine.snapshot()).toBe(leader.machine.snapshot());
+  expect(follower.shown).toEqual([
+    { gid: 1, serves: '0 1 2', frozen: '', config: 1 },
+    { gid: 1, serves: '1', frozen: '0 2', config: 2 },
+  ]);
+});
