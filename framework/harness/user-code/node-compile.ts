@@ -30,6 +30,7 @@ import {
 import { faultlabImportsIn, isInstalledFile } from './faultlab-imports.ts';
 import type { Entry } from './layer-files.ts';
 import { UserCodeError } from './user-code-error.ts';
+import type { Bundle as NodeBundle } from '../../nodejs/load/bundle.ts';
 
 /** The folders of the package that contain implementations of the labs and systems. */
 const OWN_FOLDERS = ['dist', 'examples', 'systems', 'mapreduce', 'kvsrv', 'raft', 'shardkv'];
@@ -98,7 +99,10 @@ async function compileForNode(
   // Import the simulated modules lazily, because most runs do not need them.
   const { CompiledBundle } = await import('../../nodejs/load/compiled-bundle.ts');
   const { bundleFile } = await import('../../nodejs/load/bundle.ts');
-  const compiled = new CompiledBundle(bundleFile(file, { source }));
+  const key = JSON.stringify([file, source]);
+  const built = bundles?.forNode.get(key) ?? bundleFile(file, { source });
+  bundles?.forNode.set(key, built);
+  const compiled = new CompiledBundle(built);
   const { code, map, notes, external } = compiled.bundle;
   const imported = external.filter((module) => HOST_MODULE.test(module));
   const provided = await importAll({ imported, code, folder: dirname(file) }, name, modules);
@@ -114,14 +118,17 @@ async function compileForNode(
   };
 }
 
-/** The bundles that can be reused. Set only during {@link withBundleCache}. */
-let bundles: Map<string, Bundle> | undefined;
+/** The bundles without and with simulated Node.js, by their entries and options. */
+export class BundleCache {
+  readonly plain: Map<string, Bundle> = new Map();
+  readonly forNode: Map<string, NodeBundle> = new Map();
+}
 
-/** Calls `load` with a cache of bundles. The caller must empty the cache after an edit. */
-export async function withBundleCache<T>(
-  cache: Map<string, Bundle>,
-  load: () => Promise<T>,
-): Promise<T> {
+/** The bundles that can be reused. Set only during {@link withBundleCache}. */
+let bundles: BundleCache | undefined;
+
+/** Calls `load` with a cache of bundles. The caller must use a new cache after an edit. */
+export async function withBundleCache<T>(cache: BundleCache, load: () => Promise<T>): Promise<T> {
   bundles = cache;
   try {
     return await load();
@@ -132,8 +139,8 @@ export async function withBundleCache<T>(
 
 const cachedBundle: typeof bundle = async (entry, modules, edit, marksGlobals) => {
   const key = JSON.stringify([entry, edit, marksGlobals]);
-  const built = bundles?.get(key) ?? (await bundle(entry, modules, edit, marksGlobals));
-  bundles?.set(key, built);
+  const built = bundles?.plain.get(key) ?? (await bundle(entry, modules, edit, marksGlobals));
+  bundles?.plain.set(key, built);
   return built;
 };
 

@@ -13,8 +13,7 @@ import type { Answer, Order, ErrorDetails, Envelope, InputsNotice } from './node
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
 import { UserCodeError } from '../user-code/user-code-error.ts';
 import { WatchdogWriter } from './node-watchdog.ts';
-import type { Bundle } from '../user-code/compile.ts';
-import { withBundleCache } from '../user-code/node-compile.ts';
+import { BundleCache, withBundleCache } from '../user-code/node-compile.ts';
 import { isJson } from './is-json.ts';
 import { onInputs, reportEdit } from '../../nodejs/load/inputs.ts';
 
@@ -67,14 +66,14 @@ function registryOf(packs: readonly Pack[]): Registry {
 }
 
 /** The code that this worker has loaded for its current pool since the last edit. */
-let cache: { pool: number; bundles: Map<string, Bundle>; targets: Map<string, Target> } | undefined;
+let cache: { pool: number; bundles: BundleCache; targets: Map<string, Target> } | undefined;
 
 async function openTarget({
   spec,
   pool,
   isKept,
 }: Extract<Order, { kind: 'open' }>): Promise<Target> {
-  if (cache?.pool !== pool) cache = { pool, bundles: new Map(), targets: new Map() };
+  if (cache?.pool !== pool) cache = { pool, bundles: new BundleCache(), targets: new Map() };
   const { bundles, targets } = cache;
   const key = JSON.stringify(spec);
   const kept = targets.get(key);
