@@ -49,17 +49,16 @@ export const chaosSettings: Pick<ChaosPlan, 'profiles' | 'aimed'> = {
 };
 
 /**
- * Returns faults that let each server in turn lag behind the leader. Otherwise a follower is stale
- * only for the time of one message. The delay must stay below the timeout of an RPC.
+ * Lets the followers lag behind the leader. Otherwise a follower is stale only for the time of one
+ * message. The delay must stay below the timeout of an RPC.
  */
-export function lagInTurn({ servers, warmUpMs, chaosMs }: Params): FaultAction[] {
-  const turnMs = Math.ceil(chaosMs / servers);
-  return fleet('s', servers).map((to, i) => {
-    const atMs = warmUpMs + i * turnMs;
-    const lag = { kind: 'delay', to, types: ['AppendEntries'], extraMs: [30, 30] } as const;
-    return { id: `${to} lags`, ...lag, atMs, untilMs: atMs + turnMs };
-  });
-}
+export const laggingFollowers: FaultAction = {
+  id: 'lagging followers',
+  kind: 'delay',
+  types: ['AppendEntries'],
+  extraMs: [0, 40],
+  atMs: 0,
+};
 
 /** Generates a plan of random faults for the given clients, and adds `faults` to it. */
 function planChaosWith(
@@ -293,7 +292,7 @@ const plainReads: ZooKeeperScenario = {
     clients: drawClients(stream, params.clients, (random, i) =>
       drawTexts(random, [i % 4 === 0 ? 'append' : 'get'], params),
     ),
-    faults: lagInTurn(params),
+    faults: [laggingFollowers],
   }),
 };
 

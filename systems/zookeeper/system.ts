@@ -20,7 +20,7 @@ import { neverBack } from './lesson.ts';
 import { addLockNodes } from './lock-workload.ts';
 import { zooKeeperLayers } from './reference.ts';
 import { Replica } from './replica.ts';
-import { chaosSettings, lagInTurn, scenarios, variants } from './scenarios.ts';
+import { chaosSettings, laggingFollowers, scenarios, variants } from './scenarios.ts';
 import { connect } from './session-checker.ts';
 import { Tree } from './tree.ts';
 import { views } from './view.ts';
@@ -113,7 +113,7 @@ export const zookeeper: Pack = defineSystem({
     ...chaosSettings,
     faults: [
       ...drawCrashes(stream, params, fleet('s', params.servers), crashPoints, 6),
-      ...lagInTurn(params),
+      laggingFollowers,
     ],
   }),
   tolerates: ({ servers }) => anyMinority(fleet('s', servers)),

@@ -799,7 +799,7 @@ export const RECORDED_EVENTS: Readonly<Record<string, number>> = {
   'vm-ft/slow-network': 12000,
   'vm-ft/takeover': 6400,
   'zookeeper/absent-server': 950,
-  'zookeeper/chaos': 5600,
+  'zookeeper/chaos': 5800,
   'zookeeper/configuration': 12000,
   'zookeeper/crash-at-point': 4900,
   'zookeeper/cut-off': 4800,
