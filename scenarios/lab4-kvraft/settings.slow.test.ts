@@ -32,7 +32,7 @@ describe.each([
       const load = { servers: 3, clients: 30, time: '2s', rate: 300, loss: 0 };
       const { result } = await runExperiment(lab, { ...load, hardware: 'cluster-2004', params });
       expect(result.verdict).toBe('pass');
-      return result.measured!.throughput!;
+      return result.measured!.throughput;
     };
 
     expect(await throughput('disk')).toBeGreaterThan(2 * (await throughput('persister')));
