@@ -55,6 +55,7 @@ async function failsAsExpected({ plan, expected }: Regression): Promise<boolean>
 async function findAgain(saved: Regression): Promise<Regression | undefined> {
   const { scenario, code } = saved.plan;
   const bug = code!.specimen!;
+  console.log(`Searching ${scenario} for a new plan of ${bug} ...`);
   for (let seed = 1, shrinks = 0; seed <= MAX_SEEDS && shrinks < MAX_SHRINKS; seed++) {
     const { result } = await runOnce(scenario, { seed: String(seed) }, bug);
     if (compareWithSaved(saved.expected, result) !== 'same failure') continue;
