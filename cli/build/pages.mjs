@@ -83,13 +83,14 @@ const rejectNodeImports = {
   },
 };
 
-/** Leaves out the labs' unlisted scenarios, which only `withCluster` and the command run. */
+/** Leaves out the labs' unlisted scenarios and the grader's hints, which no page uses. */
 const withoutUnlisted = {
   name: 'without-unlisted',
   enforce: 'pre',
   transform: {
     filter: { id: /scenarios\/lab[^/]+\/pack\.ts$/ },
-    handler: (code) => code.replaceAll(/^(import .* '\.\/driven\.ts';| {2}unlisted: .*,)$/gm, ''),
+    handler: (code) =>
+      code.replaceAll(/^(import .* '\.\/(driven|hints)\.ts';| {2}(unlisted: .*|hints),)$/gm, ''),
   },
 };
 
