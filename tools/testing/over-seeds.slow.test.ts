@@ -42,7 +42,7 @@ describe('a scenario over many seeds, as one test', () => {
     for (const part of [
       `VIOLATION  lock/chaos  seed ${first}  [mutual exclusion]\n`,
       'failed check: "at most one client holds a lock at a time"',
-      '   Timeline (seconds, #event; * is about the failed check):\n',
+      '   Timeline (seconds, #event; * is about the failed check; \n',
       `rerun    npx faultlab run lock/chaos --seed ${first} --bug LK1  #`,
       `${first - 1} seeds passed before this failure`,
     ]) {
@@ -72,7 +72,7 @@ describe('a sweep with too little activity fails', () => {
     const seeds = Array.from({ length: 15 }, (_, i) => `${i}1`);
 
     await expect(overSeeds(odd, { seeds })).rejects.toThrow(
-      /^vacuous {2}odd {2}15 seeds;[^]*probes: 0 of 1 reached; "nine" never/,
+      /^vacuous {2}odd {2}15 seeds;[^]*"nine" happened in no run/,
     );
     await expect(overSeeds(odd, { seeds: dull })).resolves.toMatchObject({ verdict: 'pass' });
     await expect(overSeeds(odd, { seeds: [...seeds, 9] })).resolves.toBeDefined();

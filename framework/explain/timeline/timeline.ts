@@ -150,7 +150,9 @@ function lossCauseOf({ plan }: TracedFailure, past: Past): string | undefined {
   };
   if (Math.max(requestLossPpm, replyLossPpm) >= NOTICEABLE_LOSS_PPM)
     return 'this network loses messages at random';
-  const drops = plan.overrides.filter(({ fate }) => fate === 'drop');
+  const drops = plan.overrides.filter(
+    ({ fate }) => (typeof fate === 'string' ? fate : fate.and) === 'drop',
+  );
   return overriddenEvents(lost, drops).size > 0 ? 'the plan drops single messages' : undefined;
 }
 
