@@ -83,7 +83,8 @@ async function explain(
   notes: readonly string[],
   folderOf: (traced: JobReport | undefined) => string | undefined,
 ): Promise<void> {
-  const traced = runs && (await tracedRun(runs, { result }));
+  const described = { ...result, bugDescription: runs?.info.bug };
+  const traced = runs && (await tracedRun(runs, { result: described }));
   const folder = folderOf(traced);
   if (traced === undefined) print(failureBlock(result, folder, textWidth(), notes));
   else await printExplainedOutcome(runs!, traced, { folder, notes });

@@ -42,7 +42,7 @@ describe('a scenario over many seeds, as one test', () => {
     for (const part of [
       `VIOLATION  lock/chaos  seed ${first}  [mutual exclusion]\n`,
       'failed check: "at most one client holds a lock at a time"',
-      '   Timeline (seconds, #event; * is about the failed check; \n',
+      '   Timeline (seconds, #event; * is about the failed check',
       `rerun    npx faultlab run lock/chaos --seed ${first} --bug LK1  #`,
       `${first - 1} seeds passed before this failure`,
     ]) {

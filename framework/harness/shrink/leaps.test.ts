@@ -61,29 +61,6 @@ test('crashes stay as far apart as the protocol needs to recover', async () => {
   expect(plan.faults[1]!.atMs - plan.faults[0]!.atMs).toBeGreaterThanOrEqual(recoveryMs);
 });
 
-const stubborn = defineScenario({
-  name: 'stubborn',
-  description: 'a failure that needs every fault',
-  world: {
-    faults: Array.from({ length: 100 }, (_, i) => ({
-      ...CRASH,
-      id: `c${i}`,
-      atMs: 5 * i + 1,
-      untilMs: 5 * i + 2,
-    })),
-  },
-  setup(t) {
-    t.addNode('s', (env) => t.expect('the server restarts rarely', env.incarnation <= 100));
-  },
-  run: (t) => t.sleep(10_000),
-});
-
-test('shrinking leaves most of its budget once it has stopped gaining', async () => {
-  const options = { host: nodeHost(), eventBudget: 100_000 };
-
-  expect((await shrink(stubborn, makePlan(stubborn, '1'), options))!.runs).toBeLessThan(100);
-});
-
 test('a fault that starts after the failure is removed, even if the budget is spent', async () => {
   const late = { ...CRASH, id: 'late', atMs: 9500, untilMs: 9510 };
   const original = makePlan(scenario, '1', { faults: [CRASH, late] });

@@ -38,8 +38,6 @@ export function leaps(lighterParams: readonly JsonObject[]): Pass {
     for (let n = 1; trials.budgetLeft > reserve && !trials.hasGivenUp; n++) {
       const { events, simMs = 0, injected } = trials.runOf(shortest);
       if (events <= SHORT_EVENTS || n > MAX_LEAPS) break;
-      // Leaps are independent draws, so a series of misses says little about the next one.
-      trials.startAfresh();
       const smaller: Plan = {
         ...smallerPlan(shortest, simMs, random),
         params: Object.assign({}, shortest.params, ...someOf(lighterParams, random)) as JsonObject,

@@ -134,10 +134,7 @@ export async function shrinkPlan(
   const first =
     eventBudget === Infinity ? [] : [onlyClients, leaps(lighterParams), fewerEvents(lighterParams)];
   let smallest = plan;
-  for (const pass of first) {
-    smallest = await pass(smallest, trials);
-    trials.startAfresh();
-  }
+  for (const pass of first) smallest = await pass(smallest, trials);
   if (trials.runOf(smallest).events * MIN_TRIALS > eventBudget) trials.hasGivenUp = true;
   smallest = await repeat(smallest, trials, passes);
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
@@ -201,7 +198,17 @@ async function repeat(plan: Plan, trials: Trials, passes: readonly Pass[]): Prom
   let before: string;
   do {
     before = JSON.stringify(smallest);
+    const size = planSize(smallest, trials.runOf(smallest));
     for (const pass of passes) smallest = await pass(smallest, trials);
+    // With a budget, a round that has only adjusted numbers is the last.
+    if (trials.budgetLeft > 0 && JSON.stringify(smallest) !== before)
+      trials.hasGivenUp ||= !isGain(size, planSize(smallest, trials.runOf(smallest)));
   } while (JSON.stringify(smallest) !== before && !trials.hasGivenUp);
   return smallest;
+}
+
+/** Returns true if a run has a tenth fewer events, or fewer faults, clients or operations. */
+function isGain({ events, ...counts }: PlanSize, after: PlanSize): boolean {
+  const names = Object.keys(counts) as (keyof typeof counts)[];
+  return after.events <= 0.9 * events || names.some((name) => (after[name] ?? 0) < counts[name]!);
 }

@@ -4,7 +4,6 @@ import { Tolerance } from '../define/tolerance.ts';
 import { failureKey, isSameFailure } from '../judge/failure-key.ts';
 import { Fairness } from './fairness.ts';
 import { isRefusal, RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
-import { planSize } from './plan-size.ts';
 
 /** Options of {@link Trials}: the failure to reproduce, and how to run plans. */
 export interface TrialOptions {
@@ -39,21 +38,10 @@ const SLACK_MS = 500;
  */
 const OUTAGE_GROWTH = { events: 10, time: 1.1 };
 
-/** With a budget, trials without a gain may cost as much as `runs` runs, within these limits. */
-const WITHOUT_GAIN = { runs: 20, minEvents: 12_000, maxEvents: 30_000 };
-
-/** A run counts as a gain if it has at most this share of the events of the last gain. */
-const GAIN_SHARE = 0.9;
-
 /** Counts the faults that may stop a node. The faults of a script are known only by their names. */
 function outagesOf({ faults, skipped = [] }: Plan, { injected }: TrialRun): number {
   const scripted = injected?.faults.filter((id) => !skipped.includes(id)) ?? [];
   return scripted.length + faults.filter(({ kind }) => /^(crash|pause)/.test(kind)).length;
-}
-
-function itemsOf(plan: Plan, run: TrialRun): number {
-  const { faults, overrides, clients, scriptedFaults = 0, scriptedSteps = 0 } = planSize(plan, run);
-  return faults + overrides + clients + scriptedFaults + scriptedSteps;
 }
 
 /**
@@ -79,10 +67,6 @@ export class Trials {
   /** The number of outages in the latest plan that has reproduced the failure. */
   private outages: number;
   private eventsLeft: number;
-  /** The events of the run at the last gain, and the budget that was left then. */
-  private gain: { readonly events: number; readonly eventsLeft: number };
-  /** The number of faults, clients and steps in the latest plan that has reproduced the failure. */
-  private items: number;
   private readonly fairness: Fairness;
   /** False once a plan without any fault has reproduced the failure. */
   private needsFaults = true;
@@ -95,8 +79,6 @@ export class Trials {
     this.options = options;
     const { original, originalRun } = options;
     this.outages = outagesOf(original, originalRun);
-    this.gain = { events: originalRun.events, eventsLeft: this.eventsLeft };
-    this.items = itemsOf(original, originalRun);
     this.tolerance = originalRun.limits && new Tolerance(originalRun.limits, original);
     this.fairness = new Fairness(original, originalRun, this.run, this.eventsLeft / 10);
   }
@@ -137,25 +119,11 @@ export class Trials {
     return this.options.eventBudget === undefined ? 0 : this.eventsLeft / this.options.eventBudget;
   }
 
-  /** True if a budget's recent trials have made the run neither much shorter nor simpler. */
-  private get hasStoppedGaining(): boolean {
-    if (this.options.eventBudget === undefined) return false;
-    const { runs, minEvents, maxEvents } = WITHOUT_GAIN;
-    const allowed = Math.min(maxEvents, Math.max(minEvents, runs * (this.gain.events + RUN_COST)));
-    return this.gain.eventsLeft - this.eventsLeft > allowed;
-  }
-
-  /** Forgets the trials that have had no gain so far. */
-  startAfresh(): void {
-    this.gain = { ...this.gain, eventsLeft: this.eventsLeft };
-  }
-
   /** Like {@link fails}, but runs the plan to its end, even if the budget of events is spent. */
   async failsBeyondBudget(plan: Plan): Promise<boolean> {
     const { hasGivenUp } = this;
     this.hasGivenUp = this.endsEarly = false;
     this.eventsLeft = Math.max(1, this.eventsLeft);
-    this.startAfresh();
     const fails = await this.fails(plan);
     this.hasGivenUp ||= hasGivenUp;
     return fails;
@@ -194,8 +162,7 @@ export class Trials {
 
   private mayRun(): boolean {
     const { maxRuns, isStopped, isExhausted } = this.options;
-    const isWorthIt = this.eventsLeft > 0 && !this.hasStoppedGaining;
-    if (this.runs < maxRuns && isWorthIt && !isStopped() && isExhausted?.() !== true) {
+    if (this.runs < maxRuns && this.eventsLeft > 0 && !isStopped() && isExhausted?.() !== true) {
       this.runs++;
       return true;
     }
@@ -234,15 +201,7 @@ export class Trials {
     this.maxEvents = Math.max(this.maxEvents, events);
     this.outages = outages;
     if (events <= this.shortest.events || isBusier) this.shortest = found;
-    this.noteGain(plan, found);
     return found;
-  }
-
-  private noteGain(plan: Plan, found: TrialRun): void {
-    const items = itemsOf(plan, found);
-    if (items < this.items || found.events <= GAIN_SHARE * this.gain.events)
-      this.gain = { events: Math.min(found.events, this.gain.events), eventsLeft: this.eventsLeft };
-    this.items = items;
   }
 
   /** Returns true if a trial that lacks the wanted failure fails as no correct code would. */
