@@ -99,7 +99,10 @@ function withAdditions(file: string, text: string, { tarball, api }: SiteOptions
     });
   }
   return text
-    .replace("Download it from Faultlab's site", `<a href="../${tarball}" download>Download it</a>`)
+    .replace(
+      'Create it by running',
+      `<a href="../${tarball}" download>Download it</a>, or create it by running`,
+    )
     .replace("site's page **Check a history**", 'page [Check a history](../check.html)')
     .replace("site's page **Figures**", 'page [Figures](../figures.md)')
     .replaceAll('faultlab-VERSION.tgz', tarball);

@@ -20,7 +20,7 @@ export const SITE_LINKS: SiteLinks = [
 
 /**
  * The CSS of the navigation bar on the page that checks a history.
- * @public because tools/viewer/node-build.mjs imports it from the build
+ * @public because cli/build/pages.mjs imports it from the build
  */
 export const SITE_BAR_STYLE: string = `
 .site-bar {
