@@ -1,4 +1,5 @@
 /** Ends a test that waits forever. */
+import { BODY_CHECKS } from '../../framework/harness/record/shown-code.ts';
 import { describeFault, type FaultAction } from '../../sim/index.ts';
 import { describeCall, isTimer, LINGER, type Call, type Session } from './session.ts';
 
@@ -41,12 +42,12 @@ export async function enforceDeadlines(
   const [check, problem] =
     t.now() >= stuckMs()
       ? [
-          'every call of the test returns',
+          BODY_CHECKS.returns,
           `${calls} did not return within ${callTimeoutMs / 1000} s of virtual time ` +
             `(callTimeoutMs)`,
         ]
       : [
-          'the test ends',
+          BODY_CHECKS.ends,
           `after ${timeoutMs / 1000} s of virtual time (timeoutMs), the test is still at ${calls}`,
         ];
   if (session.difference !== undefined) return session.fail(problem);

@@ -8,7 +8,7 @@ import {
 } from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import type { ClusterDeclaration } from '../../framework/harness/define/cluster.ts';
-import { TEST_BODY_CHECK } from '../../framework/harness/record/shown-code.ts';
+import { BODY_CHECKS } from '../../framework/harness/record/shown-code.ts';
 import type { Check } from '../../framework/harness/judge/check.ts';
 import { withRules, type RuleList } from '../handout-rules.ts';
 import { enforceDeadlines, type Deadlines } from './deadlines.ts';
@@ -48,7 +48,7 @@ interface DrivenLab<S extends ParamsSchema, L extends Layers> extends Pick<
 const DAY_MS = 86_400_000;
 
 const testPasses: Check<Stage> = {
-  name: TEST_BODY_CHECK,
+  name: BODY_CHECKS.passes,
   description: 'the body of the test does not throw',
   judge(_run, { session: { outcome, t } }) {
     if (outcome?.verdict !== 'violation') return outcome;

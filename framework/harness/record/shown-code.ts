@@ -2,8 +2,12 @@
 import { isAsExpected, type RunResult } from '../judge/result.ts';
 import type { TargetInfo } from '../run/job.ts';
 
-/** The check that fails if the body of a user's property throws, which may be the test's fault. */
-export const TEST_BODY_CHECK = 'the test passes';
+/** The checks of the body of a user's property, which can fail although the lab is correct. */
+export const BODY_CHECKS = {
+  passes: 'the test passes',
+  returns: 'every call of the test returns',
+  ends: 'the test ends',
+} as const;
 
 /**
  * A user's code is always shown. The reference implementation solves the labs, so it is shown only
@@ -13,7 +17,7 @@ export const TEST_BODY_CHECK = 'the test passes';
 export function showsCode(info: TargetInfo, result: RunResult, isAsked: boolean = false): boolean {
   if (info.codeHash !== undefined) return true;
   const hasFailed =
-    result.check !== TEST_BODY_CHECK &&
+    Object.values(BODY_CHECKS).every((check) => check !== result.check) &&
     !isAsExpected(result) &&
     ['violation', 'crash'].includes(result.verdict);
   return info.hasReferenceSource === true && (isAsked || (hasFailed && info.bug === undefined));
