@@ -6,6 +6,10 @@ import type { Recording } from '../options/subject.ts';
 
 type NewRun = Pick<JobReport, 'result' | 'plan'>;
 
+const UNEXPLAINED_PASS =
+  'This run failed when it was saved, and the code is unchanged. Unless you have edited its plan ' +
+  'or changed a limit, it is nondeterministic; try "faultlab verify".';
+
 function hasOtherCode({ faultlab, codeHash, build }: Recording, plan: NewRun['plan']): boolean {
   return faultlab !== VERSION || codeHash !== plan?.code?.hash || !isCurrentBuild(build);
 }
@@ -18,7 +22,8 @@ export function changeText(recorded: Recording | undefined, run: NewRun): string
   if (!hadFailed || drift?.isSameCode === true) return drift?.text;
   const isEdited =
     hasOtherCode(recorded, run.plan) || recorded.programsHash !== run.result.programsHash;
-  if (drift === undefined && !isEdited) return undefined;
+  if (drift === undefined && !isEdited)
+    return run.result.verdict === 'pass' ? UNEXPLAINED_PASS : undefined;
   const cause = drift?.text ?? 'The code has changed since this run was saved.';
   return `${cause}\n${outcomeText(recorded.outcome, run.result)}`;
 }
