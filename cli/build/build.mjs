@@ -3,6 +3,7 @@
 //
 //   node cli/build/build.mjs [--force] PART...
 
+import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -68,12 +69,19 @@ async function update(part, isForced = false) {
   remove(next);
   const read = await build({ sources, edited: isEdit ? now.changed : undefined });
   const inputs = [...new Set([...settings, ...read.map(inputFileOf)])].toSorted().map(inputOf);
-  if (inputs.some((input) => records.refreshInput(input) !== input)) return update(part, isForced);
+  if (inputs.some((input) => records.refreshInput(input) !== input)) startAgain();
 
   const id = hashOf(inputs.map(([file, , hash]) => file + hash).join());
   remove(records.recordFile(part));
   install({ id, inputs }, before);
   records.writeRecord(part, { id, builtMs: Date.now(), sourceNames, inputs });
+}
+
+/** Hands over to a new process, because this one has cached modules of the outdated sources. */
+function startAgain() {
+  cleanUp();
+  const { status } = spawnSync(process.execPath, process.argv.slice(1), { stdio: 'inherit' });
+  process.exit(status ?? 1);
 }
 
 /** @type {(folder: string) => string[]} */
@@ -112,7 +120,7 @@ function installCommand({ id, inputs }) {
 function installLibrary({ inputs }) {
   const sources = new Set(inputs.map(([file]) => file));
   for (const file of filesBelow(dist)) {
-    const isOfOtherPart = /^(\.|cli\/|tools\/viewer\/)/.test(file);
+    const isOfOtherPart = /^(\.|inputs-|cli\/|tools\/viewer\/)/.test(file);
     if (!isOfOtherPart && !sources.has(file.replace(/\.(js|d\.ts)$/, '.ts')))
       remove(path.join(dist, file));
   }
@@ -154,13 +162,20 @@ async function lock() {
   }
 }
 
+/** Set while this process holds the lock. */
+let unlock;
+
+function cleanUp() {
+  if (unlock === undefined) return;
+  remove(next);
+  unlock();
+  unlock = undefined;
+}
+
 try {
   const words = process.argv.slice(2);
-  const unlock = await lock();
-  process.on('exit', () => {
-    remove(next);
-    unlock();
-  });
+  unlock = await lock();
+  process.on('exit', cleanUp);
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
   for (const part of words.filter((word) => word !== '--force'))
     await update(part, words.includes('--force'));

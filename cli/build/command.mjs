@@ -107,11 +107,7 @@ export async function buildCommand(out, sources) {
  * @type {(folder: string) => Promise<void>}
  */
 async function saveCodeCache(folder) {
-  const require = createRequire(import.meta.url);
-  const loader = path.join(folder, 'load.js');
-  // A build is repeated if its sources change meanwhile.
-  delete require.cache[loader];
-  const { parts: loaded, compiled } = require(loader);
+  const { parts: loaded, compiled } = createRequire(import.meta.url)(path.join(folder, 'load.js'));
   try {
     void loaded.program;
     await loaded['node-on-demand'].catalogueFor({ scenario: '', overrides: {} });

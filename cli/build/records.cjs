@@ -38,7 +38,7 @@ function readInput(file) {
 const refreshInput = (input) => (stampOf(input[0]) === input[1] ? input : readInput(input[0]));
 
 /** @type {(part: Part) => string} */
-const recordFile = (part) => path.join(dist, `.${part}.json`);
+const recordFile = (part) => path.join(dist, `inputs-${part}.json`);
 
 /** @type {(part: Part) => BuildRecord | undefined} */
 function readRecord(part) {

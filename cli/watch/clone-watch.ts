@@ -4,10 +4,12 @@
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cloneBuild, type CloneBuild } from '../../framework/harness/files/node-clone.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
+import { FileWatch } from './file-watch.ts';
 
 /** The time between two scans of the command's sources, in ms. There are about 2,000 of them. */
 const POLL_MS = 700;
@@ -33,13 +35,21 @@ export async function watchClone(
   const ended = new AbortController();
   const edits = editsOf(build, AbortSignal.any([interrupted, ended.signal]));
   try {
+    let edit = edits.next();
+    let changed: string[] = [];
     for (let run = watch; ; run = runChild) {
       const outdated = new AbortController();
-      const edit = edits.next().finally(() => outdated.abort());
+      void edit.finally(() => outdated.abort());
+      // A failed build does not list its inputs, so also watch the folders of the last edit.
+      const folders = new FileWatch(changed.map(dirname), outdated.signal);
       const exitCode = await run(outdated.signal);
-      const { value: changed } = await edit;
-      if (changed === undefined || interrupted.aborted) return exitCode;
-      onRestart(changed.map(packageFile));
+      changed = await folders.change();
+      if (outdated.signal.aborted) {
+        changed = (await edit).value?.map(packageFile) ?? [];
+        edit = edits.next();
+      }
+      if (interrupted.aborted) return exitCode;
+      onRestart(changed);
     }
   } finally {
     ended.abort();
