@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import type { Peer } from '../sim/index.ts';
+import { HeldOutputs } from './held-outputs.ts';
 import { Locations, outputsAsOf } from './locations.ts';
 
 test.each([false, true])(
@@ -19,3 +21,15 @@ test.each([false, true])(
     expect([attemptsOn('v', before), attemptsOn('w', before)]).toEqual([[1, 2], []]);
   },
 );
+
+test('a holder gives a slow reducer the outputs of its own, older version', async () => {
+  const locations = new Locations();
+  locations.put({ map: 0, attempt: 1, worker: 'v' }, 'v');
+  const before = locations.version;
+  locations.put({ map: 0, attempt: 2, worker: 'w' }, 'w');
+  const reply = { changes: locations.changesOf('v', 0), asOf: locations.version };
+  const held = new HeldOutputs({ call: async () => reply } as unknown as Peer, 'v');
+
+  expect(await held.asOf(locations.version)).toEqual([]);
+  expect(await held.asOf(before)).toMatchObject([{ attempt: 1 }]);
+});

@@ -70,7 +70,7 @@ describe('a shard that moves', () => {
       part: { index, of: 3 },
     });
     const first = machine([]);
-    run(first, piece(0), piece(1), piece(0), piece(1));
+    run(first, piece(0), piece(1), piece(1), piece(0));
     expect(run(first, get)).toEqual([{ err: 'ErrWrongGroup' }]);
     expect(() => run(machine([]), piece(1))).toThrow(
       'piece 1 of a shard arrived out of order; expected piece 0',
