@@ -121,8 +121,10 @@ function installLibrary({ inputs }) {
   const sources = new Set(inputs.map(([file]) => file));
   for (const file of filesBelow(dist)) {
     const isOfOtherPart = /^(\.|inputs-|cli\/|tools\/viewer\/)/.test(file);
-    if (!isOfOtherPart && !sources.has(file.replace(/\.(js|d\.ts)$/, '.ts')))
-      remove(path.join(dist, file));
+    const source = file
+      .replace(/^(?=testing\/matchers\.js)/, 'tools/')
+      .replace(/\.(js|d\.ts)$/, '.ts');
+    if (!isOfOtherPart && !sources.has(source)) remove(path.join(dist, file));
   }
   moveFiles();
 }

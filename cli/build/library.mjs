@@ -32,6 +32,23 @@ export function buildLibrary(out, edited) {
     .readdirSync(out, { recursive: true })
     .filter((file) => file.endsWith('.js'))
     .map((file) => file.replace(/\.js$/, '.ts'));
+  moveMatchers(out);
   const others = isPartial ? readRecord('library').inputs.map(([file]) => file) : [];
   return [manifest, ...compiled, ...others];
+}
+
+/**
+ * Puts the matchers at dist/testing/matchers.js. Projects from `init` name that path in their
+ * configuration, so that the matchers of a linked clone extend the project's own Vitest.
+ * @type {(out: string) => void}
+ */
+function moveMatchers(out) {
+  const compiled = path.join(out, 'tools/testing/matchers.js');
+  if (!fs.existsSync(compiled)) return;
+  const code = fs
+    .readFileSync(compiled, 'utf8')
+    .replaceAll(/(?<=from ['"])(?=\.)/g, '../tools/testing/');
+  fs.mkdirSync(path.join(out, 'testing'));
+  fs.writeFileSync(path.join(out, 'testing/matchers.js'), code);
+  fs.rmSync(compiled);
 }

@@ -21,7 +21,7 @@ const SHARED_BY_SYSTEMS = `${FOLDER}/reading-list`;
 const VITEST_CONFIG = `// Without this file, vitest would use the configuration of a parent folder.
 export default {
   // If Faultlab is linked from a folder, vitest would otherwise compile all of it for each run.
-  test: { server: { deps: { external: [/\\/dist\\/(?!tools\\/testing\\/matchers).*\\.js$/] } } },
+  test: { server: { deps: { external: [/\\/dist\\/(?!testing\\/matchers).*\\.js$/] } } },
 };
 `;
 
