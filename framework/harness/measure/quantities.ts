@@ -100,9 +100,9 @@ export class SpreadTally {
     return [...this.seen.values()].map(([{ key, label, unit, isCounter }, values, upper]) => {
       const zeros = isCounter === true ? this.runs - values.size : 0;
       if (zeros > 0) for (const one of [values, upper]) one.add(0, zeros);
-      const [sorted, median] = [values.sorted(), values.median()];
+      const [sorted, median] = [values.sorted(), values.interpolatedMedian()];
       const range = { min: sorted[0]![0], max: sorted.at(-1)![0] };
-      const isAtLeast = upper.median() - median > TOLERANCE * Math.abs(median);
+      const isAtLeast = upper.interpolatedMedian() - median > TOLERANCE * Math.abs(median);
       return { key, label, unit, runs: values.size, median, ...range, isAtLeast, isCounter };
     });
   }

@@ -15,6 +15,7 @@ test('a distribution gives the same statistics as a list of its values', () => {
       expect(again).toEqual(all.toSorted((a, b) => a - b));
       expect(distribution.size).toBe(all.length);
       expect(distribution.median()).toBe(median(all));
+      expect(2 * distribution.interpolatedMedian()).toBe(median(all) - median(all.map((v) => -v)));
       expect(distribution.total).toBe(all.reduce((sum, value) => sum + value, 0));
     }),
   );

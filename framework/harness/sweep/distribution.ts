@@ -43,7 +43,16 @@ export class Distribution {
 
   /** Returns the lower median, or 0 if there are no values. */
   median(): number {
-    let left = nearestRank(this.seen, 500) - 1;
+    return this.at(nearestRank(this.seen, 500) - 1);
+  }
+
+  /** Returns the mean of the lower and the upper median, or 0 if there are no values. */
+  interpolatedMedian(): number {
+    return (this.median() + this.at(Math.floor(this.seen / 2))) / 2;
+  }
+
+  private at(index: number): number {
+    let left = index;
     for (const [value, count] of this.sorted()) {
       if (left < count) return value;
       left -= count;
