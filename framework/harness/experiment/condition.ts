@@ -1,7 +1,7 @@
 /** Decides whether a service must work under the faults of the moment, and describes them. */
 import type { FaultAction, World } from '../../../sim/index.ts';
 import type { Tolerance } from '../define/cluster.ts';
-import { networkStateOf } from './network-state.ts';
+import { networkLimitText, networkStateOf } from './network-state.ts';
 import { hasTargets, lingeringFaults, survivorsOf, type Survivors } from './survivors.ts';
 import type { Topology } from './topology.ts';
 import { quorumOdds } from './quorum-odds.ts';
@@ -45,7 +45,7 @@ export function conditionOf(
   const excuse =
     (unknown && `"${world.describedFault(unknown.id).text}" was in force`) ??
     (network.quality === 'bad'
-      ? `the network was too poor (${network.texts.join(', and ')})`
+      ? `${network.texts.join(' and ')} (${networkLimitText(tolerance)})`
       : undefined) ??
     lossExcuse(present, topology);
   if (excuse !== undefined) return { survivors, isTolerated: false, text: excuse };

@@ -20,6 +20,12 @@ export function isNetworkFault(
   return fault.kind === 'loss' || fault.kind === 'delay';
 }
 
+/** States the worst network on which progress is always checked. */
+export function networkLimitText({ maxLossPpm, maxRoundTripMs }: Tolerance): string {
+  const percent = maxLossPpm / 10_000;
+  return `the check allows ${percent}% loss and ${maxRoundTripMs} ms more per round trip`;
+}
+
 export function networkStateOf(
   active: readonly FaultAction[],
   profile: NetworkProfile,
@@ -45,11 +51,14 @@ export function networkStateOf(
     isWithin(tolerance.slowNetwork) && faults.every(isEverywhere) && profile.style === 'labrpc';
   const share = `${lossPpm / 10_000}%`;
   const lost = losses.every(isEverywhere) ? `${share} of the` : `up to ${share} of some nodes'`;
+  const lossText = losses.some(({ ppm }) => ppm > 0)
+    ? `${lost} messages were lost`
+    : `the network profile had a loss rate of ${share}`;
   return {
     quality: isWithin(tolerance) ? 'good' : isSlow ? 'slow' : 'bad',
     loss: lossPpm / MILLION,
     texts: [
-      lossPpm > 0 && `${lost} messages were lost`,
+      lossPpm > 0 && lossText,
       delayMs > 0 && `round trips took up to ${delayMs} ms longer`,
       profile.longReplyPpm > 0 && 'replies were seconds late',
     ].filter((text) => text !== false),
