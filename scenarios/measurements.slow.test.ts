@@ -56,6 +56,20 @@ test("in an overload, Little's law gives the throughput, and the queue grows", a
   expect(found).toMatchObject({ isClientBound: true, requestedRate: 100 });
 });
 
+test('an overload shows in the latency even if the backlog of the start-up remains', async () => {
+  const found = await measured('raft', { servers: 3, latency: '20ms', rate: 2000, time: '2s' });
+
+  expectBetween(found.latency!.p99 / (found.untilMs - found.fromMs), 0.9, 1);
+});
+
+test("an excuse names the profile's loss rate and the limits of the check", async () => {
+  const { result } = await runExperiment('raft', { loss: 0, profile: 'wan', rate: 10, time: '2s' });
+
+  expect(result.availability!.periods[0]!.condition).toMatch(
+    /profile had a loss rate of 0.1% .* allows 10% loss and 26 ms/,
+  );
+});
+
 test('the first election is neither an outage nor latency', async () => {
   const found = await measured('raft', { servers: 3, latency: '5ms', time: '2s' });
 

@@ -88,7 +88,7 @@ export function recordOfOperations(
     ofClients.map((own) => [own[0]!.client, countCompleted(own, fromUs, untilUs)]),
   );
   const items = ofClients
-    .flatMap((own) => withoutStartUpLag(own, fromUs, startUpUs))
+    .flatMap((own) => withoutStartUpLag(own, fromUs, untilUs, startUpUs))
     .filter(({ dueUs }) => dueUs <= untilUs);
   const planned = [...schedules.values()].flat().filter(({ dueUs }) => dueUs <= untilUs).length;
   const requestedRate = isPaced ? (1e6 * planned) / untilUs : undefined;
@@ -162,13 +162,19 @@ function unstarted(
 /**
  * A client falls behind its schedule while the service starts, and may need long to catch up. This
  * postpones the client's due times by what is left of that lag, so that the first election does
- * not appear as latency. Any further lag counts.
+ * not appear as latency. Any further lag counts. Operations that were due during the start-up are
+ * not measured, unless the client never gets past them.
  */
 function withoutStartUpLag(
   ofClient: readonly WorkItem[],
   fromUs: number,
+  untilUs: number,
   startUpUs: number,
 ): WorkItem[] {
+  const isStuck =
+    fromUs < untilUs && ofClient.some(({ dueUs, startUs }) => dueUs < fromUs && startUs > untilUs);
+  if (isStuck)
+    return ofClient.map((one) => ({ ...one, dueUs: Math.min(one.startUs, one.dueUs + startUpUs) }));
   let lagUs = startUpUs;
   return ofClient.map((item) => {
     if (item.dueUs < fromUs) return item;
