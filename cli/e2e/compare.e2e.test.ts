@@ -34,7 +34,9 @@ test('--measure chooses numbers of the CSV file, and lists them after a typo', a
   const typo = await faultlab(`${sweep} --measure bytes --resume`);
   await faultlab(`${SWEEP} --crash boss --reporter html=a.html`);
 
-  expect(out).toMatch(/servers=1, clients=5[^]*bytes saved\n.*\n {2}lent-é.json .* 21 +[1-9]\d+$/m);
+  expect(out).toMatch(
+    /1 server in total, clients=5[^]*bytes saved\n.*\n {2}lent-é.json .* 21 +[1-9]\d+$/m,
+  );
   expect(csv).toMatch(/^\uFEFFscenario,.*,command,lossValue,.*,bytesSent,.*\r\n.*,0\.05,/);
   expect([typo.code, typo.err]).toEqual([64, expect.stringMatching(/"bytes".*bytesSent/)]);
   expect(read('a.html')).toContain('download="bytesSaved.svg"');

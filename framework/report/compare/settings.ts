@@ -1,6 +1,7 @@
 /** States the settings that the rows of a comparison share, and those in which they differ. */
 import { groupBy } from '../../harness/group-by.ts';
 import { rounded } from '../text/measurements.ts';
+import { counted } from '../text/run.ts';
 import { rowsName, type Row } from './row.ts';
 
 /** The profiles say little to a reader, unless the rows differ in them. */
@@ -10,7 +11,7 @@ const PROFILES: ReadonlySet<string> = new Set(['profile', 'disk', 'clocks', 'har
 export function settingLines(all: readonly Row[]): string[] {
   const rows = all.filter((row) => settingsOf(row).length > 0);
   const entries = rows.flatMap((row) =>
-    settingsOf(row).map(([name, value]) => ({ row, name, text: `${name}=${value}` })),
+    settingsOf(row).map(([name, value]) => ({ row, name, text: settingText(name, value) })),
   );
   const settings = [...groupBy(entries, ({ text }) => text)]
     .filter(([, same]) => same.length < rows.length || !PROFILES.has(same[0]!.name))
@@ -29,6 +30,11 @@ export function settingLines(all: readonly Row[]): string[] {
   return [...groupBy(settings, ({ where }) => where)].map(
     ([where, same]) => `${where}: ${same.map(({ text }) => text).join(', ')}`,
   );
+}
+
+/** The number of servers is a total, so it must not look like `--servers`, which is per group. */
+function settingText(name: string, value: string | number): string {
+  return name === 'servers' ? `${counted(Number(value), 'server')} in total` : `${name}=${value}`;
 }
 
 /** Returns the settings of a row, except for the varied ones. */

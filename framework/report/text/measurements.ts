@@ -8,7 +8,7 @@ import {
 } from '../../harness/measure/quantities.ts';
 
 /** A gap between two answers is an interruption if it is this many times the median call. */
-const INTERRUPTION = 3;
+export const INTERRUPTION = 3;
 
 export const CLIENT_BOUND =
   'the clients fell behind, because each makes one call at a time; see --clients';
