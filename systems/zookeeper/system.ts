@@ -48,7 +48,7 @@ export const zookeeper: Pack = defineSystem({
     syncsReads: z
       .boolean()
       .default(true)
-      .describe('send a sync before each read; without it, reads are local and not linearizable'),
+      .describe('send a sync before each read; without it, reads are local and can be stale'),
   },
   // Faults start only after `warmUpMs`, which leaves time for the first leader election.
   defaults: { operations: 30, warmUpMs: 1000 },
