@@ -61,7 +61,10 @@ export function addSweep(root: Command): void {
       '--measure <names>',
       'choose the columns and charts of --vary from the numbers of --csv, such as ' +
         'throughput,callP99Ms,outageMs,bytesSent,bytesSaved,elections',
-      (text, before: string[] = []) => [...before, ...text.split(',').map((name) => name.trim())],
+      (text, before?: string[]) => [
+        ...(before ?? []),
+        ...text.split(',').map((name) => name.trim()),
+      ],
     )
     .option('--metrics', 'also print all counters, measurements and probes, and the digest')
     .option('--csv <file>', RUNS_CSV)

@@ -144,7 +144,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
 function lossCauseOf({ plan }: TracedFailure, past: Past): string | undefined {
   const lost = past.records.filter(({ kind, label }) => kind === 'lost' && !past.isHidden(label));
   if (plan === undefined || lost.length === 0) return undefined;
-  const { requestLossPpm = 0, replyLossPpm = 0 } = {
+  const { requestLossPpm, replyLossPpm } = {
     ...profileByName(plan.profile),
     ...plan.network,
   };

@@ -128,9 +128,9 @@ export function upgradeParams(scenario: UpgradedScenario, { params }: Plan): Jso
 export interface LinkOrigin {
   /** The version whose behaviour the run keeps. Default: the current version. */
   readonly faultlab?: string | undefined;
-  /** @deprecated Use `faultlab: '0.4.0'`. */
+  /** In an earlier link, true stands for `faultlab: '0.4.0'`. */
   readonly hasFormerDefaults?: boolean | undefined;
-  /** @deprecated Instead of false, use `faultlab: '0.11.0'`. */
+  /** In an earlier link, false stands for `faultlab: '0.11.0'`. */
   readonly fastSaves?: boolean | undefined;
 }
 

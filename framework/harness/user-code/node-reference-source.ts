@@ -16,7 +16,7 @@ import { runnableScenarios } from '../define/registry.ts';
 import { commandSources } from '../files/node-clone.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import type { ReferenceSource } from './bind-target.ts';
-import { bundleOf, bundleOptions, compileBundle, type UserModules } from './compile.ts';
+import { bundleOf, bundleOptions, compileBundle, errorsOf, type UserModules } from './compile.ts';
 import { sourcesBeside } from './node-user-code.ts';
 import { UserCodeError } from './user-code-error.ts';
 import { userCodeOf } from './user-code.ts';
@@ -42,8 +42,9 @@ export async function loadReferenceSource(
     ...bundleOptions(root, false),
     stdin: { contents, resolveDir: root },
     plugins: [runningSources(root, modules)],
-  }).catch((error: { errors?: { detail?: unknown }[] }) => {
-    throw error.errors?.[0]?.detail ?? error;
+  }).catch((error: unknown) => {
+    const cause: unknown = errorsOf(error)[0]?.detail;
+    throw cause instanceof UserCodeError ? cause : error;
   });
   const bug = bugsOf(bugPack).find(({ id }) => id === bugId);
   const imports = Object.values(built.metafile.outputs).flatMap((output) => output.imports);
