@@ -41,7 +41,7 @@ function timeTexts({ callTime, latency }: Measurements): string[] {
   if (latency === undefined || latency.count === 0)
     return [...call, `call p99 ${duration(callTime.p99)}`];
   const bound = latency.atLeast?.includes('p99') === true ? 'at least ' : '';
-  return [...call, `latency p99 ${bound}${duration(latency.p99)}`];
+  return [...call, `latency p99 ${bound}${duration(latency.p99)} with queueing`];
 }
 
 /** Names the requested rate if the throughput is lower. Otherwise it returns ''. */

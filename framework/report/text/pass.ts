@@ -121,19 +121,21 @@ function faultsText(
   return (texts.join(', ') || 'none') + (isLossy ? '; a crash can lose unsynced writes' : '');
 }
 
-/** The kinds of fault whose names are nouns with a regular plural. */
-const NOUNS: ReadonlySet<string> = new Set([
-  'crash-point',
-  'partition',
-  'cut',
-  'pause',
-  'clog',
-  'reset',
-]);
+/** The nouns by which faults are counted. Each has a regular plural. */
+const NOUNS: Partial<Record<FaultAction['kind'], string>> = {
+  'crash-point': 'crash-point',
+  partition: 'partition',
+  cut: 'network cut',
+  pause: 'pause',
+  clog: 'clog',
+  reset: 'reset',
+  clock: 'wrong clock',
+  slow: 'slowdown',
+};
 
 function countedFaults(count: number, kind: FaultAction['kind']): string {
   if (kind === 'crash') return activityText([['crashes', count]]);
-  return counted(count, NOUNS.has(kind) ? kind : `${kind} fault`);
+  return counted(count, NOUNS[kind] ?? `${kind} fault`);
 }
 
 /** Returns nothing for a fault that has lasted for the whole phase of faults. */
@@ -170,7 +172,8 @@ function checkedText(
   const prefix =
     operations === 0 || unit === 'task' ? '' : `${counted(operations, 'operation')}${late}: `;
   const texts = all.map((_, last) => {
-    const rest = last + 1 < all.length ? [counted(all.length - last - 1, 'more check')] : [];
+    const rest =
+      last + 1 < all.length ? [`${counted(all.length - last - 1, 'more check')} held`] : [];
     return prefix + [...all.slice(0, last + 1), ...rest].join('; ');
   });
   return texts.findLast(({ length }) => length <= CHECKS_WIDTH) ?? texts[0]!;
