@@ -32,8 +32,15 @@ describe('selecting part of a trace', () => {
     [{ event: '2' }, [2]],
     [{ event: '2..3' }, [2, 3]],
     [{ why: '2' }, [1, 2]],
+    [{ why: '3', node: ['a'] }, [1, 3]],
+    [{ why: '3', node: ['b'] }, [2, 3]],
   ])('%j', (options, expected) => {
     expect(events(options)).toEqual(expected);
+  });
+
+  test('--why with --node counts the causes on other nodes', () => {
+    const text = [...viewLines(trace, viewOf({ why: '3', node: ['a'] }), 80)].join('\n');
+    expect(text).toMatch(/t1.*\n.* 1 event on b.*\n.*t3/);
   });
 
   test('--until ends with the state of the nodes at that time', () => {

@@ -7,7 +7,7 @@ import { statesAfter, type NodeState } from '../../framework/report/trace/state-
 import { eventLines, eventRecords } from '../../framework/report/text/event.ts';
 import { stateLines } from '../../framework/report/text/state.ts';
 import { tracePage } from '../../framework/report/text/trace.ts';
-import { whyLines } from '../../framework/report/text/why.ts';
+import { causesOn, whyLines } from '../../framework/report/text/why.ts';
 import { matches, type TraceFilter } from '../../framework/report/trace/filter.ts';
 import { lastEventAt } from '../../framework/report/step/run-events.ts';
 import { parseSpan } from '../../framework/report/step/moment.ts';
@@ -93,7 +93,7 @@ export function* viewLines(
   const { isComplete, nodes } = filter;
   const state = hasState ? heldLines(trace, view, width, recording) : [];
   if (startsWithState(view)) yield* [...state, ''];
-  if (why !== undefined) yield* whyLines(trace, why, { width, isComplete });
+  if (why !== undefined) yield* whyLines(trace, why, { width, isComplete, nodes });
   else if (events === undefined) yield* selectedLines(trace, view, width);
   else yield* eventLines(trace, events[0], events[1], width, { recording, nodes });
   if (hasState && !startsWithState(view)) yield* ['', ...state];
@@ -151,7 +151,8 @@ export function* viewData(
   recording?: Recording,
 ): Generator<object, undefined> {
   const { filter, why, events } = view;
-  if (why !== undefined) yield* causesOf(trace, why).map((link) => link.event);
+  if (why !== undefined)
+    yield* causesOn(causesOf(trace, why), filter.nodes).map((link) => link.event);
   else if (events !== undefined) yield* eventRecords(trace, events[0], events[1], filter.nodes);
   else for (const record of trace) if (matches(record, filter)) yield record;
   if (!view.hasState) return;

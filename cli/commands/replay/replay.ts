@@ -100,7 +100,8 @@ function extentOf(
 function noteIgnoredFilter(options: ReplayOptions): void {
   if (!printsOnlyExplanation(options) && options.why === undefined) return;
   const ignored = isFullTimeline(options) ? (['topic'] as const) : TRACE_FILTERS;
-  const name = ignored.find((one) => options[one] !== undefined);
+  const usedByWhy = printsOnlyExplanation(options) ? undefined : 'node';
+  const name = ignored.find((one) => one !== usedByWhy && options[one] !== undefined);
   if (name !== undefined)
     process.stderr.write(`Note: --${name} has no effect on this explanation.\n`);
 }

@@ -4,6 +4,7 @@ import { faultSpans, type FaultSpan } from '../../explain/trace/fault-spans.ts';
 import { milliseconds } from './gutter.ts';
 import { Messages } from '../../explain/trace/messages.ts';
 import { LineForm } from './lines.ts';
+import { counted } from './run.ts';
 import { wordsOf } from '../../explain/trace/words.ts';
 import { isPlainWakeUp, stepOf } from '../trace/why-steps.ts';
 
@@ -17,6 +18,8 @@ export interface WhyOptions {
   readonly isComplete?: boolean | undefined;
   /** The command or option to suggest for seeing the whole chain. Default: `--all`. */
   readonly toComplete?: string | undefined;
+  /** The nodes whose causes to show. The other causes are only counted. Default: all nodes. */
+  readonly nodes?: readonly string[] | undefined;
 }
 
 /** One element of the explanation: an event, a summary of several events, or a fault. */
@@ -30,11 +33,13 @@ type Piece =
  * start of the run, with the sending of each message and the faults that were active.
  */
 export function whyLines(trace: Trace, event: number, options: WhyOptions): string[] {
-  const { isComplete = false, toComplete = '--all', width } = options;
+  const { isComplete = false, toComplete = '--all', width, nodes } = options;
   const all = causesOf(trace, event);
-  const chain = isComplete ? all : all.slice(-NEAREST);
+  const selected = causesOn(all, nodes);
+  const isWhole = isComplete || selected.length <= NEAREST;
+  const chain = isWhole ? all : all.slice(all.indexOf(selected.at(-NEAREST)!));
   const messages = new Messages(trace);
-  const steps = stepsOf(chain, messages, isComplete);
+  const steps = stepsOf(chain, new Set(selected), messages, isComplete);
   const records = steps.flatMap((piece) => (piece.kind === 'step' ? piece.records : []));
   const form = new LineForm(records, width, messages);
   const left = all.slice(0, all.length - chain.length);
@@ -45,6 +50,17 @@ export function whyLines(trace: Trace, event: number, options: WhyOptions): stri
     else lines.push(...form.remark(piece.text));
   }
   return lines;
+}
+
+/** Narrows a chain to some nodes. Its last event stays, and so do those of no node, like faults. */
+export function causesOn(
+  chain: readonly EventWithNotes[],
+  nodes: readonly string[] | undefined,
+): EventWithNotes[] {
+  return chain.filter(
+    ({ event: { node } }, i) =>
+      nodes === undefined || node === undefined || nodes.includes(node) || i === chain.length - 1,
+  );
 }
 
 /** Summarizes the omitted causes before the first event that is shown. */
@@ -59,15 +75,23 @@ function earlier(left: readonly EventWithNotes[], toComplete: string): string[] 
 
 /**
  * Converts a chain of causes to the pieces of an explanation. Consecutive wake-ups of one node are
- * merged into one piece, unless `isComplete` is true.
+ * merged into one piece, unless `isComplete` is true. Events that are not selected are counted.
  */
 function stepsOf(
   chain: readonly EventWithNotes[],
+  selected: ReadonlySet<EventWithNotes>,
   messages: Messages,
   isComplete: boolean,
 ): Piece[] {
   const pieces: Piece[] = [];
   for (let i = 0; i < chain.length;) {
+    if (!selected.has(chain[i]!)) {
+      const others: (string | undefined)[] = [];
+      while (!selected.has(chain[i]!)) others.push(chain[i++]!.event.node);
+      const text = `... ${counted(others.length, 'event')} on ${[...new Set(others)].join(', ')}`;
+      pieces.push({ kind: 'folded', text });
+      continue;
+    }
     const { node } = (chain[i] as EventWithNotes).event;
     const last = isComplete ? i : chain.length;
     let end = i;
