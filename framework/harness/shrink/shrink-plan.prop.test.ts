@@ -355,3 +355,48 @@ describe('a failure that depends on the size of the plan', () => {
     expect((await shrunk(planOf(10), run)).after).toMatchObject({ intents: 5, events: 100 });
   });
 });
+
+describe('a failure that shrinks a little in each round', () => {
+  const [anyPlan] = fc.sample(plans, { numRuns: 1, seed: 1 });
+  const faults = [crash('a', 100, 101), crash('b', 100, 101)];
+  const plan: Plan = {
+    ...anyPlan!,
+    params: { servers: 1 },
+    profile: 'steady',
+    clients: [],
+    faults,
+  };
+  const budget = { eventBudget: 1e9 };
+
+  /** The crashes must stay within 10 ms of each other, so a round moves them by at most 20 ms. */
+  const runWith =
+    (eventsAt: (ms: number) => number): RunPlan =>
+    async (tried) => {
+      const [a = NaN, b = NaN] = ['a', 'b'].map(
+        (id) => tried.faults.find((one) => one.id === id)?.atMs,
+      );
+      return Math.abs(a - b) <= 10
+        ? { signature: 'it broke', verdict: 'violation', events: eventsAt(b), fates: [] }
+        : { signature: undefined, verdict: 'pass', events: 1, fates: [] };
+    };
+  const [slowGain, fastGain] = [runWith((ms) => 1000 + ms), runWith((ms) => 1 + ms)];
+  const startsOf = ({ plan: small }: Shrunk): number[] => small.faults.map(({ atMs }) => atMs);
+
+  test('with a budget, stops once a round saves less than a tenth of the events', async () => {
+    const result = await shrunk(plan, slowGain, budget);
+
+    expect(startsOf(result)).toEqual([90, 80]);
+    expect(result.isMinimal).toBe(false);
+  });
+
+  test('gets another round after one that has removed a fault', async () => {
+    const larger = { ...plan, faults: [...faults, crash('c', 100, 101)] };
+
+    expect(startsOf(await shrunk(larger, slowGain, budget))).toEqual([70, 60]);
+  });
+
+  test('shrinks to the end if each round saves enough, or if there is no budget', async () => {
+    expect(startsOf(await shrunk(plan, fastGain, budget))).toEqual([0, 0]);
+    expect(startsOf(await shrunk(plan, slowGain))).toEqual([0, 0]);
+  });
+});
