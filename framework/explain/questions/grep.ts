@@ -61,7 +61,7 @@ function factsOf({ history, result, crashEvents }: SearchedRun, past: Past): Fac
   const clients = new Set(past.records.map(({ node }) => node));
   const roles = { attempts, clients, covered: none, cited: none, changing: none, stateful: none };
   return [
-    ...faultFacts(past, new Set(crashEvents?.values())),
+    ...faultFacts(past, crashEvents),
     ...requestFacts(past, exchanges, roles),
     ...changeFacts(past, new Changes(past), exchanges, attempts),
     ...layerCallFacts(past, true),

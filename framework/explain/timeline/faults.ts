@@ -5,8 +5,11 @@ import { crashPlaceText } from '../trace/crash-place.ts';
 import { faultSpans, type FaultSpan } from '../trace/fault-spans.ts';
 import { timeText, type Fact, type Past } from './fact.ts';
 
-/** @param crashEvents the events in which a crash point has fired */
-export function faultFacts({ records }: Past, crashEvents: ReadonlySet<number>): Fact[] {
+/** @param crashEvents the event in which each crash point has fired, by the fault's ID */
+export function faultFacts(
+  { records }: Past,
+  crashEvents: ReadonlyMap<string, number> = new Map(),
+): Fact[] {
   const spans = faultSpans(records);
   const starts = records.filter(({ kind }) => kind === 'fault');
   const lasting = spans
@@ -121,7 +124,11 @@ function faultAt(record: TraceRecord, text: string): Fact {
 }
 
 /** Returns one fact for the nodes that crash at the same time, and restart at the same time. */
-function crashFacts(records: readonly TraceRecord[], crashEvents: ReadonlySet<number>): Fact[] {
+function crashFacts(
+  records: readonly TraceRecord[],
+  crashEvents: ReadonlyMap<string, number>,
+): Fact[] {
+  const faultIds = new Map([...crashEvents].map(([id, event]) => [event, id]));
   const lives = records.filter(({ kind }) => kind === 'crash' || kind === 'restart');
   const wipes = new Set(records.flatMap((one) => wipedBy(one).map((id) => `${id} ${one.event}`)));
   const crashes = lives.flatMap((crash, i) => {
@@ -129,7 +136,8 @@ function crashFacts(records: readonly TraceRecord[], crashEvents: ReadonlySet<nu
     const restart = lives.find(({ node }, at) => at > i && node === crash.node);
     const wipe = wipes.has(`${crash.node} ${crash.event}`) ? ' and wipe the disk' : '';
     const end = restart === undefined ? '' : `, restart at ${timeText(restart.timeUs)}`;
-    const place = crashEvents.has(crash.event) ? ` ${crashPlaceText(records, crash)}` : '';
+    const id = faultIds.get(crash.event);
+    const place = id === undefined ? '' : ` ${crashPlaceText(records, crash, id)}`;
     return [{ crash, end: place + wipe + end }];
   });
   const groups = groupBy(crashes, ({ crash, end }) => `${crash.timeUs} ${crash.label} ${end}`);

@@ -19,11 +19,13 @@ export interface RequestRoles extends Pick<Operations, 'attempts' | 'covered'> {
   /** The nodes that publish or save state, so that the trace shows if a message changes it. */
   readonly stateful: ReadonlySet<string | undefined>;
   readonly clients: ReadonlySet<string | undefined>;
+  /** True if a change never stands for a request whose reply has content. Default: false. */
+  readonly showsAllReplies?: boolean;
 }
 
 /** Returns one fact for each request, unless the line of a change or an operation stands for it. */
 export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRoles): Fact[] {
-  const { cited, attempts, covered, changing, stateful } = roles;
+  const { cited, attempts, covered, changing, stateful, showsAllReplies = false } = roles;
   const requests = exchanges.all.map((exchange) => requestOf(past, exchanges, exchange, roles));
   // A server may wait for a message that changes nothing, such as an acknowledgement, to reply.
   const releasing = new Set(
@@ -46,7 +48,8 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     const isShown = isChange || (isUsual && covered.has(exchange));
     if (!isReadable(sent) || (isShown && !isWanted)) {
       shownAt.set(link, event).set(`${from} ${to}`, event);
-      return [];
+      const hidesReply = isChange && reply?.payload !== undefined && isReadable(sent);
+      if (!(showsAllReplies && hidesReply)) return [];
     }
     const isRoutine = isUsual && !isWanted && !isOfClient && !releasing.has(exchange);
     // A server's lost and late messages that have changed nothing are counted, whatever they hold.

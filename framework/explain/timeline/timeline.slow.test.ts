@@ -572,3 +572,27 @@ test('a published value does not survive a crash', async () => {
 
   expect(lines).toContainEqual(expect.stringContaining('s role = follower'));
 });
+
+test('the full timeline has the reply to a request that has changed a server', async () => {
+  const trace = new Trace();
+  const world = new World(1, { host: nodeHost(), trace });
+  world.addNode('a', (env) =>
+    env.serve({
+      vote(term: number) {
+        env.disk.save('term', `${term}`);
+        return 'denied';
+      },
+    }),
+  );
+  world.addNode('b', async (env) => {
+    env.show({ role: 'candidate' });
+    await env.call('a', 'vote', 2);
+  });
+  await world.run({ untilMs: 1000 });
+  const run = { result: { verdict: 'violation' } as RunResult, trace: trace.toColumns() };
+  const textOf = (options: TimelineOptions): string =>
+    failureTimelineLines(run, 100, options).join('\n');
+
+  expect(textOf({ maxLines: Infinity })).toMatch(/vote 2 returns denied.*\n.*disk term = 2/);
+  expect(textOf({})).not.toContain('denied');
+});

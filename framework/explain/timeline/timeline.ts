@@ -79,6 +79,8 @@ export interface TimelineSize {
   readonly room?: number | undefined;
   /** The number of omitted lines that the gaps carry, so that a page can open them. Default: 0. */
   readonly hiddenLines?: number | undefined;
+  /** True to add the replies between servers for which a change would stand. Default: false. */
+  readonly showsAllReplies?: boolean;
 }
 
 /** To limit memory, messages and timers are read only from this many records before the failure. */
@@ -108,7 +110,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const { room = ROOM } = size;
   const past = pastOf(failure);
   const changes = new Changes(past);
-  const all = factsOf(failure, past, changes, size.lines === Infinity);
+  const all = factsOf(failure, past, changes, size);
   // A service without clients has no facts of its own, so those of the layer below are shown.
   if (
     all.every(({ type }) => ['fault', 'failure', 'call', 'output'].includes(type)) &&
@@ -209,7 +211,12 @@ function evidenceRows(
 }
 
 /** Returns the facts up to the failure, in the order of time. */
-function factsOf(failure: TracedFailure, past: Past, changes: Changes, isFull = false): Fact[] {
+function factsOf(
+  failure: TracedFailure,
+  past: Past,
+  changes: Changes,
+  size: TimelineSize = {},
+): Fact[] {
   const { history = [], result } = failure;
   const exchanges = new Exchanges(past);
   const operations = operationsOf(past, history, result, exchanges);
@@ -219,13 +226,14 @@ function factsOf(failure: TracedFailure, past: Past, changes: Changes, isFull = 
   });
   const changed = changeFacts(past, changes, exchanges, operations.attempts);
   const facts = [
-    ...faultFacts(past, new Set(failure.crashEvents?.values())),
+    ...faultFacts(past, failure.crashEvents),
     ...changed,
     ...operations.facts,
-    ...layerCallFacts(past, isFull),
+    ...layerCallFacts(past, size.lines === Infinity),
     ...(failure.omitsOutput === true ? [] : outputFacts(past)),
     ...requestFacts(past, exchanges, {
       ...operations,
+      showsAllReplies: size.showsAllReplies === true,
       cited: new Set(cited),
       changing: new Set(changes.events().map((event) => exchanges.of(exchanges.causeOf(event)))),
       stateful: new Set(changed.flatMap(({ nodes }) => nodes)),

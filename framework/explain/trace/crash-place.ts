@@ -12,8 +12,21 @@ const DISK_VERBS: ReadonlyMap<string, string> = new Map([
   ['remove', 'removed'],
 ]);
 
-/** Names the last message or write of a node before its crash, as in `after it saved state`. */
-export function crashPlaceText(records: readonly TraceRecord[], crash: TraceRecord): string {
+/**
+ * Names the last message or write of a node before its crash, and the crash point if that has a
+ * name, as in `after it saved state (at "prepared")`.
+ */
+export function crashPlaceText(
+  records: readonly TraceRecord[],
+  crash: TraceRecord,
+  faultId: string,
+): string {
+  const start = records.find(({ kind, label }) => kind === 'fault' && label === faultId);
+  const { point } = (start?.payload ?? {}) as { point?: string };
+  return lastStepText(records, crash) + (point === undefined ? '' : ` (at "${point}")`);
+}
+
+function lastStepText(records: readonly TraceRecord[], crash: TraceRecord): string {
   for (let i = records.indexOf(crash) - 1; i >= 0; i--) {
     const record = records[i]!;
     if (record.node !== crash.node) continue;

@@ -1,5 +1,6 @@
 /** Tests `t.keepHealthy`, `t.eventually` and the time limit, which together check progress. */
 import { expect, test } from 'vitest';
+import { failureTimeline } from '../../explain/timeline/timeline.ts';
 import { planLines } from '../../report/text/shrink.ts';
 import { Trace, type Env, type FaultAction } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
@@ -227,13 +228,24 @@ test.for([
   ]);
 });
 
-test('a crash point is printed with its last step, and for as long as it was kept', async () => {
+test.each([
+  [{ call: 3 }, 'crash a after it sent vote to b'],
+  [{ point: 'voted' }, 'crash a after it sent vote to b (at "voted")'],
+])('the crash point %j is printed with its last step and its real end', async (place, text) => {
   const scenario = defineScenario({
     name: 'kept',
     description: 'a node stays down',
     world: {
       faults: [
-        { id: 'f', kind: 'crash-point', node: 'a', atMs: 0, call: 3, downMs: 50, isOptional: true },
+        {
+          id: 'f',
+          kind: 'crash-point',
+          node: 'a',
+          atMs: 0,
+          ...place,
+          downMs: 50,
+          isOptional: true,
+        },
       ],
     },
     setup(t) {
@@ -241,6 +253,7 @@ test('a crash point is printed with its last step, and for as long as it was kep
       t.addNode('a', async (env) => {
         await env.sleep(5);
         env.send('b', 'vote', 1);
+        env.point('voted');
         env.disk.save('vote', '1');
       });
     },
@@ -255,6 +268,12 @@ test('a crash point is printed with its last step, and for as long as it was kep
   const run = await runPlan(scenario, makePlan(scenario, '1'), { host: nodeHost(), trace });
 
   expect(planLines(run.plan, { ...run, trace: trace.toColumns() }).at(-1)).toContain(
-    'from 5 ms  crash a after it sent vote to b, kept until the failure by keepHealthy',
+    `from 5 ms  ${text}, kept until the failure by keepHealthy`,
   );
+  const { lines } = failureTimeline({
+    result: run.result,
+    crashEvents: run.crashEvents,
+    trace: trace.toColumns(),
+  });
+  expect(lines.map((line) => line.text)).toContain(text);
 });

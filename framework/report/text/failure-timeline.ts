@@ -46,6 +46,7 @@ export function failureTimelineLines(
   if (maxLines !== undefined && maxLines <= HEADINGS) return [];
   try {
     const timeline = failureTimeline(failure, {
+      showsAllReplies: maxLines === Infinity,
       lines: maxLines === undefined ? undefined : maxLines - HEADINGS,
       room: timelineRoom(failure.trace, width),
     });

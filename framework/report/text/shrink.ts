@@ -115,7 +115,7 @@ function crashPointLine(
   { crashEvents, trace }: PlanRun,
 ): string | undefined {
   if (action.kind !== 'crash-point' || trace === undefined) return undefined;
-  const { id, point } = action;
+  const { id } = action;
   const { records } = Trace.from(trace);
   const crash = records.find(
     ({ kind, event }) => kind === 'crash' && event === crashEvents?.get(id),
@@ -126,7 +126,7 @@ function crashPointLine(
     (one) => one.kind === 'restart' && one.node === node && one.event > event,
   );
   const times = { atMs: timeUs / 1000, untilMs: restart && restart.timeUs / 1000 };
-  const place = point === undefined ? crashPlaceText(records, crash) : `at "${point}"`;
+  const place = crashPlaceText(records, crash, id);
   return `${faultLine({ id, kind: 'crash', node, ...times }, plan)} ${place}`;
 }
 
