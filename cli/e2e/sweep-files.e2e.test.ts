@@ -160,7 +160,9 @@ test('the dot, GitHub and file reporters can be combined', async () => {
   const env = { GITHUB_STEP_SUMMARY: path.join(root, 'summary.md') };
   const github = await on('a', 'report show --reporter github', env);
 
-  expect(dots.out).toMatch(/^lock\/chaos {2}1\.\.40\n\.\.V\.V\.\.V[.V]{32}\nVIOLATION/);
+  expect(dots.out).toMatch(
+    /^lock\/chaos {2}1\.\.40\n\.\.V\nVIOLATION .*seed 3\n(.+\n)+\n\.V\.\.V[.V]{32}\nVIOLATION/,
+  );
   expect(kept('a/out/j.xml')).toMatch(/<testsuite name="lock\/chaos" tests="40" failures="1\d"/);
   expect(kept('a/out/page.html')).toContain('at most one client holds a lock at a time');
   expect(github.out).toMatch(
