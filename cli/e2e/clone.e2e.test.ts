@@ -112,9 +112,9 @@ test('a syntax error gives its place and no verdict', async () => {
 test.each(['raft', 'mapreduce', 'shardkv'])(
   'the edit in the README of %s is caught',
   async (lab) => {
-    const { code, out } = await faultlab(`${breakLab(lab)} --jobs 1 --no-shrink`);
+    const { code, out } = await faultlab(`${breakLab(lab)} --jobs 1 --json`);
     expect(code).toBe(1);
-    expect(out).toContain('VIOLATION');
+    expect(out).toContain('"verdict":"violation"');
   },
 );
 
