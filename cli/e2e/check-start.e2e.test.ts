@@ -54,6 +54,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     /^(sim|kvsrv|raft|framework\/(harness|report)|scenarios)\//.test(url),
   );
   expect(heavy.toSorted()).toEqual([
+    'framework/harness/define/lab-alias.ts',
     'framework/harness/define/seed-range.ts',
     'framework/harness/define/version.ts',
     'framework/harness/define/world-choices.ts',

@@ -91,8 +91,9 @@ test("a known bug's report shows a lab's code only on request", async () => {
 
 test("the reference's code does not appear below a user's", async () => {
   const own = 'kvraft --impl examples/kvraft-async.ts --loss 0 --time 1s --rate 5';
-  const { code, out } = await faultlab(`replay ${own} --field term`);
+  const { code, out } = await faultlab(`replay ${own} --field role`);
   expect(code).toBe(0);
+  expect(out).toContain('the nodes publish or save');
   expect(out).not.toMatch(SOURCE_LINE);
 });
 

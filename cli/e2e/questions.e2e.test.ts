@@ -89,7 +89,7 @@ test.each([
   ['desk.ts --field isBuzy', /no node sets a field "isBuzy" in this run; similar names: isBusy/],
   ['desk.ts --field seats --from 1s', /has no change\. The whole run has 4 changes, .* on desk/],
   ['desk.ts --field seats[', /expected a name or a path/],
-  ['raft/initial-election --field role', /candidate -> leader[^]*the nodes publish or save/],
+  ['raft/initial-election --field role', /election\.ts:\d+.*\n.*candidate -> leader/],
 ])('replay %s', async (args, expected) => {
   const { out, err } = await faultlab(`replay ${args}`);
 
