@@ -139,7 +139,7 @@ describe('bad input', () => {
 
 type Slow = () => Promise<number>;
 
-/* oxlint-disable vitest/valid-expect, unicorn/no-thenable -- These are the mistakes under test. */
+/* oxlint-disable vitest/valid-expect, unicorn/no-thenable -- These are the bugs under test. */
 test.each<[string, (slow: Slow) => unknown]>([
   ['a promise', (slow) => expect(slow()).resolves.toBe(2)],
   ['a negation', (slow) => expect(slow()).resolves.not.toBe(1)],
