@@ -182,6 +182,18 @@ test('every result that the page shows as current is true of the current files',
   expect(explained).toBeGreaterThan(40);
 });
 
+test('a failure opens its file, unless the student has opened another one meanwhile', async () => {
+  const ide = newPage(new Map());
+  ide.store.set({ file: 'raft.ts' });
+  await ide.runs.test();
+  expect(ide.state.file).toBe('kv.ts');
+
+  const tested = ide.runs.test();
+  ide.store.set({ file: 'raft.ts' });
+  await tested;
+  expect(ide.state.file).toBe('raft.ts');
+});
+
 /** Lets other promises run, so that a round gets only part of the way. */
 async function ticks(count: number): Promise<void> {
   if (count > 0) await Promise.resolve().then(() => ticks(count - 1));

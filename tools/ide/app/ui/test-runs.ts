@@ -54,6 +54,8 @@ export class TestRuns {
   private started: Promise<void> | undefined;
   private round: { readonly id: number; readonly units: Started } = { id: 0, units: {} };
   private followedPart: string | undefined;
+  /** The file that was open when the latest run started, or that its result has opened. */
+  private fileOfRun: string | undefined;
 
   constructor(ide: RunsHost) {
     this.ide = ide;
@@ -85,6 +87,7 @@ export class TestRuns {
     if (!this.mayRun()) return;
     const { data, store, work, state } = this.ide;
     const { files, unit, tab, cluster } = state;
+    this.fileOfRun = state.file;
     const started = units.map((one) => {
       const code = { files, reference: referenceOf(state, one) };
       return [one.id, { inputs: hashOfInputs(data, state, one), code }] as const;
@@ -131,6 +134,7 @@ export class TestRuns {
     if (!this.mayRun()) return;
     const { store, state } = this.ide;
     const { files, unit } = state;
+    this.fileOfRun = state.file;
     const single = {
       inputs: { ...run, files, unit: unit.id, reference: referenceOf(state, unit) },
     };
@@ -259,10 +263,11 @@ export class TestRuns {
     const frame = cited.find(({ path }) => path !== EXERCISE_SCENARIO);
     if (frame !== undefined) store.set({ path: { run: keyOf(run), visits: [{ frame }] } });
     const { path, line } = frame ?? thrownAt ?? details.lastPlace ?? { path: '', line: 0 };
-    // Do not move a student who is typing. The next key must reach the same place as before.
+    // Do not move a student who is typing, or who has opened another file since the run started.
     const { files } = run.inputs;
     if (!(path in files) || state.files !== files) return;
-    if (path !== state.file && platform.isTyping()) return;
+    if (path !== state.file && (platform.isTyping() || state.file !== this.fileOfRun)) return;
+    this.fileOfRun = path;
     store.set({ file: path, place: { path, line, files, movesCursor: false } });
   }
 }
