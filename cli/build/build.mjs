@@ -22,7 +22,8 @@ const pages = () => import('./pages.mjs');
  */
 const PARTS = {
   command: {
-    build: async ({ sources }) => (await import('./command.mjs')).buildCommand(next, sources),
+    build: async ({ sources, edited }) =>
+      (await import('./command.mjs')).buildCommand(next, sources, edited),
     install: installCommand,
   },
   library: {

@@ -1,11 +1,22 @@
-// Bundles the command into one script and saves V8's code cache for it. Loading hundreds of files
-// would take several times as long, in the main thread and again in each worker.
+// Bundles the command into two scripts, and saves V8's code cache for them. Loading hundreds of
+// files would take several times as long, in the main thread and again in each worker.
+//
+// core.js has the simulator and the labs, which import no other folder. script.js has the rest,
+// which is over ten times as large, and is reused after an edit of the core.
 
-import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { build } from 'esbuild';
-import { root } from './records.cjs';
+import { commandFolder, readRecord, root } from './records.cjs';
+import { writeScript } from './script.mjs';
+
+/** @typedef {Record<string, string[]>} CoreExports the exported names of each file in core.js */
+
+const CORE_FOLDERS = '(sim|raft|kvsrv|mapreduce|shardkv)';
+const CORE_FILE = new RegExp(String.raw`^${CORE_FOLDERS}(?!.*/testing/)/.*(?<!\.d)\.ts$`);
+
+/** The file with the {@link CoreExports} for which script.js was built. */
+const CORE_EXPORTS = '.core-exports.json';
 
 /** The entry points for processes and threads. Each becomes a small file that loads the bundle. */
 const parts = {
@@ -21,10 +32,6 @@ const parts = {
   'node-alone': 'framework/harness/workers/node-alone.ts',
 };
 
-const getters = Object.entries(parts).map(
-  ([name, file]) => `get '${name}'() { return require('./${file}'); }`,
-);
-
 /**
  * Returns the code of a table with the modules that the labs, the systems and their scenarios
  * import. A replay that loads a pack from its sources uses these, and so gets no second simulator.
@@ -35,7 +42,7 @@ function sharedModules(sources) {
     /^(?:import|export) (?!type)[^']*'(?:\.\.\/)+((?:sim|porcupine-ts|framework)\/.*)';$/gm;
   const names = sources
     .filter((file) => /^(scenarios|systems)\/.+\//.test(file) && !/\/(testing\/|node-)/.test(file))
-    .flatMap((file) => [...readFileSync(path.join(root, file), 'utf8').matchAll(imported)])
+    .flatMap((file) => [...fs.readFileSync(path.join(root, file), 'utf8').matchAll(imported)])
     .map(([, name]) => name);
   const rows = [...new Set(names)].map((name) => `'${name}': () => require('./${name}')`);
   return `{ zod: () => import('zod'), ${rows.join(', ')} }`;
@@ -51,68 +58,106 @@ const oneLanguage = {
   },
 };
 
-const OPTIONS = {
-  absWorkingDir: root,
-  bundle: true,
-  format: 'cjs',
-  banner: { js: `(function (require, __url) { const module = {};` },
-  footer: { js: 'return module.exports; })' },
-  define: { 'import.meta.url': '__url' },
-  // A script that is loaded from V8's code cache cannot use dynamic import.
-  supported: { 'dynamic-import': false },
-  platform: 'node',
-  target: 'node20.19',
-  // esbuild cannot be bundled, because it includes a native executable.
-  external: ['esbuild'],
-  plugins: [oneLanguage],
-  // This halves the script's size. Identifiers are kept, so that stack traces stay readable.
-  minifyWhitespace: true,
-  lineLimit: 200,
-  // Reports use the map to name Faultlab's source files in stack traces.
-  sourcemap: 'external',
-  sourcesContent: false,
-  metafile: true,
-  logLevel: 'silent',
-};
+/**
+ * Replaces each file of the core with a module that takes its exports from core.js. Unlike with an
+ * external module, esbuild still rejects the import of a missing name.
+ * @type {(exported: CoreExports) => import('esbuild').Plugin}
+ */
+const fromCore = (exported) => ({
+  name: 'from-core',
+  setup({ onLoad }) {
+    onLoad({ filter: new RegExp(String.raw`[\\/]${CORE_FOLDERS}[\\/]`) }, (loaded) => {
+      const file = path.relative(root, loaded.path).replaceAll(path.sep, '/');
+      if (!(file in exported)) return undefined;
+      return { contents: `export const { ${exported[file].join(', ')} } = __core('${file}');` };
+    });
+  },
+});
 
 /**
- * Writes the command to `out/cli/`, and returns those of the project's sources that it has read.
- * @type {(out: string, sources: string[]) => Promise<string[]>}
+ * Writes the command to `out/cli/`, and returns the files on which it depends.
+ * @param {string} out
+ * @param {string[]} sources
+ * @param {string[] | undefined} edited if set, the only inputs that changed since the last build
+ * @returns {Promise<string[]>}
  */
-export async function buildCommand(out, sources) {
+export async function buildCommand(out, sources, edited) {
   const folder = path.join(out, 'cli');
-  const script = path.join(folder, 'script.js');
-  const members = [...getters, `get 'shared-modules'() { return ${sharedModules(sources)}; }`];
-  const stdin = { contents: `module.exports = { ${members.join(', ')} };`, resolveDir: root };
-  const { metafile } = await build({ ...OPTIONS, stdin, outfile: script });
-  // esbuild escapes other characters than ASCII, except in regular expressions. A single one would
-  // double the script's memory in each thread, and make it five times as slow to read.
-  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  writeFileSync(script, readFileSync(script, 'utf8').replaceAll(/[\u0080-\uffff]/g, escaped));
-  writeFileSync(path.join(folder, 'package.json'), '{ "type": "commonjs" }\n');
-  copyFileSync(path.join(import.meta.dirname, 'load.cjs'), path.join(folder, 'load.js'));
+  writeEntryPoints(folder);
+  const { load } = createRequire(import.meta.url)(path.join(folder, 'load.js'));
+  const saveCodeCache = (name) =>
+    fs.writeFileSync(path.join(folder, `${name}.compiled`), load(name).script.createCachedData());
+
+  const files = sources.filter((file) => CORE_FILE.test(file));
+  const modules = files.map((file) => [file, `require('./${file}')`]);
+  const read = await writeScript(path.join(folder, 'core.js'), modules);
+  const exported = exportsOf(load('core.js').members);
+  saveCodeCache('core.js');
+  if (edited?.every((file) => file in exported) && reuseScript(folder, exported))
+    return [...read, ...readRecord('command').inputs.map(([file]) => file)];
+
+  const members = Object.entries(parts).map(([name, file]) => [name, `require('./${file}')`]);
+  members.push(['shared-modules', sharedModules(sources)]);
+  const plugins = [oneLanguage, fromCore(exported)];
+  read.push(...(await writeScript(path.join(folder, 'script.js'), members, plugins)));
+  fs.writeFileSync(path.join(folder, CORE_EXPORTS), JSON.stringify(exported));
+  await runStartup(load('script.js').members);
+  saveCodeCache('script.js');
+  return ['node_modules/esbuild', ...read];
+}
+
+/** @type {(folder: string) => void} */
+function writeEntryPoints(folder) {
+  fs.mkdirSync(folder, { recursive: true });
+  fs.writeFileSync(path.join(folder, 'package.json'), '{ "type": "commonjs" }\n');
+  fs.copyFileSync(path.join(import.meta.dirname, 'load.cjs'), path.join(folder, 'load.js'));
   for (const name of [...Object.keys(parts), 'shared-modules']) {
     const head = name === 'main' ? '#!/usr/bin/env node\n' : '';
-    const text = `${head}module.exports = require('./load.js').parts['${name}'];\n`;
-    writeFileSync(path.join(folder, `${name}.js`), text);
+    const member = `require('./load.js').load('script.js').members['${name}']`;
+    fs.writeFileSync(path.join(folder, `${name}.js`), `${head}module.exports = ${member};\n`);
   }
-  chmodSync(path.join(folder, 'main.js'), 0o755);
-  await saveCodeCache(folder);
-  const read = Object.keys(metafile.inputs).filter((file) => file !== '<stdin>');
-  return ['node_modules/esbuild', ...read];
+  fs.chmodSync(path.join(folder, 'main.js'), 0o755);
+}
+
+/**
+ * Evaluates the modules of the core.
+ * @type {(modules: Record<string, object>) => CoreExports}
+ */
+function exportsOf(modules) {
+  try {
+    const entries = Object.entries(modules);
+    return Object.fromEntries(entries.map(([file, module]) => [file, Object.keys(module)]));
+  } catch (error) {
+    // In a script, each module is a function that is named after its file.
+    const file = /at (\S+\.ts) \(/.exec(error?.stack)?.[1] ?? 'a module';
+    throw new Error(`${file} throws when it is loaded: ${String(error)}`, { cause: error });
+  }
+}
+
+/**
+ * Copies script.js from the last build. Returns false instead if the core has lost an export.
+ * @type {(folder: string, exported: CoreExports) => boolean}
+ */
+function reuseScript(folder, exported) {
+  const last = (name) => path.join(commandFolder(readRecord('command').id), name);
+  const files = [CORE_EXPORTS, 'script.js', 'script.js.map', 'script.js.compiled'];
+  if (!files.every((name) => fs.existsSync(last(name)))) return false;
+  const needed = Object.entries(JSON.parse(fs.readFileSync(last(CORE_EXPORTS), 'utf8')));
+  if (!needed.every(([file, names]) => names.every((name) => exported[file].includes(name))))
+    return false;
+  for (const name of files) fs.copyFileSync(last(name), path.join(folder, name));
+  return true;
 }
 
 /**
  * Runs the startup code once, so that V8's code cache includes its lazily compiled functions.
- * @type {(folder: string) => Promise<void>}
+ * @type {(members: Record<string, any>) => Promise<void>}
  */
-async function saveCodeCache(folder) {
-  const { parts: loaded, compiled } = createRequire(import.meta.url)(path.join(folder, 'load.js'));
+async function runStartup(members) {
   try {
-    void loaded.program;
-    await loaded['node-on-demand'].catalogueFor({ scenario: '', overrides: {} });
+    void members.program;
+    await members['node-on-demand'].catalogueFor({ scenario: '', overrides: {} });
   } catch {
     // A command that loads the broken module reports the error, with its place in the sources.
   }
-  writeFileSync(path.join(folder, 'script.js.compiled'), compiled());
 }

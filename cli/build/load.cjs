@@ -8,9 +8,13 @@ const path = require('node:path');
 const { fileURLToPath, pathToFileURL } = require('node:url');
 const { Script } = require('node:vm');
 
-const file = path.join(__dirname, 'script.js');
+/** @typedef {{ script: Script, members: Record<string, unknown> }} LoadedScript */
 
-function compiledBefore() {
+/** @type {Map<string, LoadedScript>} */
+const loaded = new Map();
+
+/** @type {(file: string) => Buffer | undefined} */
+function readCodeCache(file) {
   try {
     return readFileSync(`${file}.compiled`);
   } catch {
@@ -18,18 +22,29 @@ function compiledBefore() {
   }
 }
 
-// The script has only ASCII, so it needs no decoding.
-const script = new Script(readFileSync(file, 'latin1'), {
-  // The file name is stored in the code cache, so it must not depend on the install location.
-  filename: 'file:///faultlab/dist/cli/script.js',
-  cachedData: compiledBefore(),
-});
-
 /** Loads what is not in the bundle: external packages, and files given by URL. */
 const others = (name) => require(name.startsWith('file:') ? fileURLToPath(name) : name);
 
-/** The entry points that command.mjs names. Each is evaluated on first access. */
-exports.parts = script.runInThisContext()(others, pathToFileURL(file).href);
+/** @type {(file: string) => unknown} */
+const coreModule = (file) => load('core.js').members[file];
 
-/** Returns the code cache of everything that has run so far. Used by the build. */
-exports.compiled = () => script.createCachedData();
+/**
+ * Compiles a script once. Each of its members is evaluated on first access.
+ * @type {(name: 'core.js' | 'script.js') => LoadedScript}
+ */
+function load(name) {
+  if (!loaded.has(name)) {
+    const file = path.join(__dirname, name);
+    // The script has only ASCII, so it needs no decoding.
+    const script = new Script(readFileSync(file, 'latin1'), {
+      // The file name is stored in the code cache, so it must not depend on the install location.
+      filename: `file:///faultlab/dist/cli/${name}`,
+      cachedData: readCodeCache(file),
+    });
+    const members = script.runInThisContext()(others, pathToFileURL(file).href, coreModule);
+    loaded.set(name, { script, members });
+  }
+  return loaded.get(name);
+}
+
+module.exports = { load };

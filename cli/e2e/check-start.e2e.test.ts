@@ -32,7 +32,7 @@ function loadedBy(...words: readonly string[]): string[] {
   const [file = ''] = readdirSync(told);
   const { result } = JSON.parse(readFileSync(path.join(told, file), 'utf8')) as Coverage;
   return result
-    .filter(({ url }) => url.endsWith('/dist/cli/script.js'))
+    .filter(({ url }) => url.startsWith('file:///faultlab/dist/cli/'))
     .flatMap(({ functions }) => functions.filter(({ ranges }) => ranges[0]!.count > 0))
     .map(({ functionName }) => functionName)
     .filter((name) => /\.[cm]?[jt]s$/.test(name));
@@ -53,7 +53,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
   const heavy = loaded.filter((url) =>
     /^(sim|kvsrv|raft|framework\/(harness|report)|scenarios)\//.test(url),
   );
-  expect(heavy.toSorted()).toEqual([
+  expect([...new Set(heavy)].toSorted()).toEqual([
     'framework/harness/define/lab-alias.ts',
     'framework/harness/define/seed-range.ts',
     'framework/harness/define/version.ts',

@@ -4,8 +4,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { packageFile } from '../files/node-package-file.ts';
 
-/** The fixed URL that the bundled command reports in stack traces; see cli/build/load.cjs. */
-const SCRIPT = 'file:///faultlab/dist/cli/script.js';
+/** The fixed folder that the bundled command reports in stack traces; see cli/build/load.cjs. */
+const SCRIPTS = 'file:///faultlab/dist/cli/';
 
 /** Caches source maps, because reading one takes longer than most runs. */
 const maps = new Map<string, TraceMap | undefined>();
@@ -18,7 +18,8 @@ export function inOwnSources(stack: string): string {
   const root = packageFile('.');
   const built = pathToFileURL(resolve(root, 'dist') + sep).href;
   const fileOf = (url: string): string | undefined => {
-    if (url === SCRIPT) return fileURLToPath(import.meta.url);
+    if (url.startsWith(SCRIPTS))
+      return fileURLToPath(new URL(url.slice(SCRIPTS.length), import.meta.url));
     return url.startsWith(built) ? fileURLToPath(url) : undefined;
   };
   return stack.replace(/(file:\S+?\.js):(\d+):(\d+)/g, (place, url: string, line, column) => {
