@@ -1,5 +1,4 @@
 /** Groups steps by source line, and gives each line the user's own text. */
-import { groupBy } from '../../harness/group-by.ts';
 import type { CodeLine } from '../../harness/record/explanation.ts';
 import type { Recording, Site, SourceFile, Step } from '../../harness/record/recording.ts';
 
@@ -8,21 +7,37 @@ export function placeOf({ file, line }: Site): string {
   return `${file}:${line}`;
 }
 
-/** Returns all lines that the steps ran, in the order of their first step. */
-export function codeLines(recording: Recording, steps: readonly Step[]): CodeLine[] {
-  const byPlace = groupBy(steps, ([site]) => placeOf(recording.sites[site]!));
-  return [...byPlace.values()].map((own) => codeLine(recording, own));
+/** A line that runs more often than this shows its first executions and its last one. */
+const MAX_EXECUTIONS = 3;
+
+/** The steps of one execution of a line, and the number of executions for which it stands. */
+interface Execution {
+  readonly steps: Step[];
+  readonly times: number;
 }
 
-/** @param steps the steps of one line. If a site ran more than once, its last values are kept */
-function codeLine({ files, sites }: Recording, steps: readonly Step[]): CodeLine {
-  const bySite = [...groupBy(steps, ([site]) => site).values()];
-  const results = bySite.map((own) => {
-    const [number, ...values] = own.at(-1)!;
-    return { site: sites[number]!, values };
-  });
+/** Returns the executions of lines in the order of their first step. */
+export function codeLines(recording: Recording, steps: readonly Step[]): CodeLine[] {
+  const shown = new Set<Execution>();
+  const byPlace = new Map<string, Execution[]>();
+  for (const step of steps) {
+    const place = placeOf(recording.sites[step[0]]!);
+    const own = byPlace.get(place) ?? [];
+    byPlace.set(place, own);
+    if (own.at(-1)?.steps.some(([site]) => site === step[0]) !== false) {
+      const replaced = own.length === MAX_EXECUTIONS ? own.pop() : undefined;
+      if (replaced !== undefined) shown.delete(replaced);
+      own.push({ steps: [], times: 1 + (replaced?.times ?? 0) });
+      shown.add(own.at(-1)!);
+    }
+    own.at(-1)!.steps.push(step);
+  }
+  return [...shown].map((execution) => codeLine(recording, execution));
+}
+
+function codeLine({ files, sites }: Recording, { steps, times }: Execution): CodeLine {
+  const results = steps.map(([site, ...values]) => ({ site: sites[site]!, values }));
   const { file, line, within } = results[0]!.site;
-  const times = Math.max(...bySite.map(({ length }) => length));
   const text = sourceLines(files[file]!)[line - 1]?.trim() ?? '';
   // If the statement continues on the next line, the text of a site is more complete.
   const [longest] = results.map(({ site }) => site.text).toSorted((a, b) => b.length - a.length);

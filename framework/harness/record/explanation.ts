@@ -16,7 +16,7 @@ export interface CodeLine {
   readonly within: string;
   readonly text: string;
   readonly results: readonly Result[];
-  /** How often the line ran in the event. The results are those of one of these times. */
+  /** The number of executions for which the line stands. The results are those of the last. */
   readonly times: number;
 }
 

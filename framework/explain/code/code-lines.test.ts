@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { NO_RECORDING, type Site, type Step } from '../../harness/record/recording.ts';
+import { codeLines } from './code-lines.ts';
+
+/** The first two sites share a line. */
+const sites = [1, 1, 2].map((line): Site => ({
+  kind: 'condition',
+  file: 0,
+  line,
+  within: '',
+  text: '',
+}));
+
+function linesOf(steps: readonly Step[]): string[] {
+  const recording = { ...NO_RECORDING, sites, files: [{ path: 'a.ts', text: 'one\ntwo' }] };
+  return codeLines(recording, steps).map(
+    ({ text, results, times }) =>
+      `${text} ${results.flatMap(({ values }) => values).join()} x${times}`,
+  );
+}
+
+test('each execution of a line has its own values', () => {
+  const steps = [0, 1, 2, 0].map((site, i): Step => [site, String(i)]);
+
+  expect(linesOf(steps)).toEqual(['one 0,1 x1', 'two 2 x1', 'one 3 x1']);
+});
+
+test('a long loop keeps its first rounds and its last', () => {
+  const steps = [0, 0, 0, 0, 2, 0].map((site, i): Step => [site, String(i)]);
+
+  expect(linesOf(steps)).toEqual(['one 0 x1', 'one 1 x1', 'two 4 x1', 'one 5 x3']);
+});
