@@ -52,6 +52,13 @@ async function record(
   };
 }
 
+test('a function that the bundler has renamed keeps its name', async () => {
+  const { steps } = await record(`const f = () => { const f = (n) => n + 1; return f(1); };
+    const result = f();`);
+
+  expect(steps).toContain('1 f f(n) | 1');
+});
+
 describe('instrumented code computes the same result', () => {
   test.each(
     Object.entries({

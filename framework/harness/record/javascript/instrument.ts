@@ -245,7 +245,9 @@ class Rewriter {
       body.type === 'BlockStatement' ? body.body.find((s) => !('directive' in s)) : body;
     if (first === undefined || this.table.isForeign(first)) return this.source(node);
     const head = this.code.slice(node.start, body.start);
-    const name = syntax.nameOf(node, parent);
+    const named = syntax.nameNodeOf(node, parent);
+    const name =
+      named?.type === 'Identifier' ? this.table.textOf(named) : named && syntax.keyName(named);
     const parameters = node.params.flatMap(syntax.boundNames);
     const ids = parameters.map((id) => id.name);
     // The bundler wraps a CommonJS module in a function that belongs to no file.

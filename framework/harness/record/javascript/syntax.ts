@@ -18,16 +18,19 @@ export function withoutParentheses(node: Js.Expression): Js.Expression {
   return node.type === 'ParenthesizedExpression' ? withoutParentheses(node.expression) : node;
 }
 
-/** Returns a function's own name, or that of the variable, field or method that it defines. */
-export function nameOf(node: Js.Function, parent: Js.AnyNode | undefined): string | undefined {
-  if (node.id) return node.id.name;
+/** Returns the node that names a function, or the variable, field or method that it defines. */
+export function nameNodeOf(
+  node: Js.Function,
+  parent: Js.AnyNode | undefined,
+): Js.AnyNode | undefined {
+  if (node.id) return node.id;
   // The bundler of Node.js programs preserves names with `__name(() => {}, "handle")`.
   if (parent?.type === 'CallExpression' && keyName(parent.callee) === '__name') {
-    return parent.arguments[1] && keyName(parent.arguments[1]);
+    return parent.arguments[1];
   }
-  if (parent?.type === 'VariableDeclarator') return keyName(parent.id);
-  if (parent?.type === 'AssignmentExpression') return keyName(parent.left);
-  return parent !== undefined && 'key' in parent ? keyName(parent.key) : undefined;
+  if (parent?.type === 'VariableDeclarator') return parent.id;
+  if (parent?.type === 'AssignmentExpression') return parent.left;
+  return parent !== undefined && 'key' in parent ? parent.key : undefined;
 }
 
 /** Returns the name of a property's key, or the last name of `a.b`. */
