@@ -12,6 +12,7 @@ import { clean } from '../../framework/report/text/fold.ts';
 import { wrap } from '../../framework/report/text/run.ts';
 import { roughly } from '../terminal/estimate.ts';
 import { print, ProgressLine } from '../terminal/output.ts';
+import { rounded } from '../../framework/report/text/measurements.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import type { Reporter } from './reporter.ts';
 import { firstFailureText, groupShare, sweepBlock } from '../../framework/report/text/sweep.ts';
@@ -50,7 +51,7 @@ export function defaultReporter(hasMetrics: boolean = false): Reporter {
       const left = isEnding ? `, ${roughly((of - done) / perMs)} left` : '';
       const share = isEnding ? `${done} of ${of} seeds` : `${done} seeds`;
       runs += result.search?.runs ?? 0;
-      const work = runs > 0 ? `${runs} runs` : `${Math.round(perMs * 1000)}/s`;
+      const work = runs > 0 ? `${runs} runs` : `${rounded(perMs * 1000)}/s`;
       status.show(`${name}  ${share}, ${work}${left}, ${failures} failures${bad}`);
     },
     onFirstFailure(result) {
