@@ -8,15 +8,20 @@ const LATEST = `${OUTPUT}/latest`;
 const LATEST_SHRUNK = `${LATEST}/${SHRUNK}`;
 
 /**
- * Returns the run that a command names, or else that of the last report.
+ * Returns the run that a command names, or else that of the last report. Prints a note if that
+ * is a shrunk run.
  * @throws UsageError if there is neither
  */
 export function namedOrLastRun(named: string | undefined): string {
   if (named !== undefined) return named;
-  if (existsSync(LATEST)) return existsSync(LATEST_SHRUNK) ? LATEST_SHRUNK : LATEST;
-  throw new UsageError(
-    `no run is saved in ${LATEST}; name a scenario or a plan, or use "faultlab run" first`,
-  );
+  if (!existsSync(LATEST)) {
+    throw new UsageError(
+      `no run is saved in ${LATEST}; name a scenario or a plan, or use "faultlab run" first`,
+    );
+  }
+  if (!existsSync(LATEST_SHRUNK)) return LATEST;
+  process.stderr.write('Using the shrunk run that the last report showed.\n');
+  return LATEST_SHRUNK;
 }
 
 /** Prints a note if `run` is the last run, but its report has shown a shrunk version. */

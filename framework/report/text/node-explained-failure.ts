@@ -111,7 +111,7 @@ export async function explanationOf(
   const note =
     smaller === undefined
       ? []
-      : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller), '   ', width);
+      : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller, run.plan), '   ', width);
   const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
   const code = await explainCode(runs, { ...shown, focus: traced?.focus }, options);
   const body = withTimeline(traced && { ...traced, ...(isShrunk && { isShrunk }) }, code, {

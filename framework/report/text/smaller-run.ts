@@ -1,4 +1,5 @@
 /** Says what shrinking has removed from the run that a report explains, and what it had to keep. */
+import type { Plan } from '../../harness/define/plan.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { gainsOf } from '../../harness/shrink/shrink-run.ts';
@@ -6,7 +7,8 @@ import { gainsOf } from '../../harness/shrink/shrink-run.ts';
 /** The maximum number of premises that a sentence names. */
 const MAX_NAMES = 6;
 
-export function shrinkingText(outcome: Shrunk | 'out of time'): string {
+/** @param original the plan before shrinking, if it is known */
+export function shrinkingText(outcome: Shrunk | 'out of time', original?: Plan): string {
   if (outcome === 'out of time')
     return (
       'This is the original run, because shrinking reached its limit of CPU time. ' +
@@ -15,7 +17,11 @@ export function shrinkingText(outcome: Shrunk | 'out of time'): string {
   const gains = gainsOf(outcome).map(
     ({ noun, now, earlier }) => `${now} ${noun}${now === 1 ? '' : 's'} instead of ${earlier}`,
   );
-  return `This is a shrunk run, with ${gains.join(', and ')}.`;
+  const isMoved = outcome.plan.faults.some(({ id, atMs, untilMs }) =>
+    original?.faults.some((one) => one.id === id && (one.atMs !== atMs || one.untilMs !== untilMs)),
+  );
+  const moved = isMoved ? ' Shrinking has also moved faults in time.' : '';
+  return `This is a shrunk run, with ${gains.join(', and ')}.${moved}`;
 }
 
 /** Returns the premises of a user's scenario that shrinking keeps without testing them. */
