@@ -123,18 +123,26 @@ function faultsText(
 
 /** The nouns by which faults are counted. Each has a regular plural. */
 const NOUNS: Partial<Record<FaultAction['kind'], string>> = {
-  'crash-point': 'crash-point',
+  'crash-point': 'crash point',
   partition: 'partition',
   cut: 'network cut',
   pause: 'pause',
-  clog: 'clog',
-  reset: 'reset',
+  clog: 'clogged link',
+  reset: 'connection reset',
   clock: 'wrong clock',
   slow: 'slowdown',
 };
 
+/** The faults that act on a share of the messages are counted as periods. */
+const PERIODS: Partial<Record<FaultAction['kind'], string>> = {
+  loss: 'message loss',
+  delay: 'delayed messages',
+  duplicate: 'duplicated messages',
+};
+
 function countedFaults(count: number, kind: FaultAction['kind']): string {
   if (kind === 'crash') return activityText([['crashes', count]]);
+  if (kind in PERIODS) return `${counted(count, 'period')} of ${PERIODS[kind]}`;
   return counted(count, NOUNS[kind] ?? `${kind} fault`);
 }
 
@@ -151,9 +159,10 @@ function profileTexts(overview: Overview): string[] {
   const { profile, clocks, hardware, hasRegions = false } = overview;
   const { requestLossPpm, latencyUs, regionUs } = profileByName(profile);
   const isIdeal = requestLossPpm === 0 && latencyUs[1] <= 1000;
+  const effect = requestLossPpm === 0 ? 'delays' : `delays and ${requestLossPpm / 10_000}% loss`;
   const where = regionUs === undefined || hasRegions ? '' : ' with all nodes in one region';
   return [
-    ...(isIdeal ? [] : [`network ${profile}${where}`]),
+    ...(isIdeal ? [] : [`network ${profile} (${effect})${where}`]),
     ...(clocks === 'perfect' ? [] : [`clocks ${clocks}`]),
     ...(hardware === 'ideal' ? [] : [`hardware ${hardware}`]),
   ];
