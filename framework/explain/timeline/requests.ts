@@ -19,13 +19,13 @@ export interface RequestRoles extends Pick<Operations, 'attempts' | 'covered'> {
   /** The nodes that publish or save state, so that the trace shows if a message changes it. */
   readonly stateful: ReadonlySet<string | undefined>;
   readonly clients: ReadonlySet<string | undefined>;
-  /** True if a change never stands for a request whose reply has content. Default: false. */
-  readonly showsAllReplies?: boolean;
+  /** The replies that get a line although a change stands for their request. Default: none. */
+  readonly addedReplies?: 'all' | 'about the subject' | undefined;
 }
 
 /** Returns one fact for each request, unless the line of a change or an operation stands for it. */
 export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRoles): Fact[] {
-  const { cited, attempts, covered, changing, stateful, showsAllReplies = false } = roles;
+  const { cited, attempts, covered, changing, stateful, addedReplies } = roles;
   const requests = exchanges.all.map((exchange) => requestOf(past, exchanges, exchange, roles));
   // A server may wait for a message that changes nothing, such as an acknowledgement, to reply.
   const releasing = new Set(
@@ -49,7 +49,8 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     if (!isReadable(sent) || (isShown && !isWanted)) {
       shownAt.set(link, event).set(`${from} ${to}`, event);
       const hidesReply = isChange && reply?.payload !== undefined && isReadable(sent);
-      if (!(showsAllReplies && hidesReply)) return [];
+      const isAdded = addedReplies === 'all' || (addedReplies !== undefined && isAboutSubject);
+      if (!(isAdded && hidesReply)) return [];
     }
     const isRoutine = isUsual && !isWanted && !isOfClient && !releasing.has(exchange);
     // A server's lost and late messages that have changed nothing are counted, whatever they hold.

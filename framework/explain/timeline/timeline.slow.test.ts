@@ -573,7 +573,7 @@ test('a published value does not survive a crash', async () => {
   expect(lines).toContainEqual(expect.stringContaining('s role = follower'));
 });
 
-test('the full timeline has the reply to a request that has changed a server', async () => {
+test('a change hides the reply to its request only in a short timeline about something else', async () => {
   const trace = new Trace();
   const world = new World(1, { host: nodeHost(), trace });
   world.addNode('a', (env) =>
@@ -589,10 +589,12 @@ test('the full timeline has the reply to a request that has changed a server', a
     await env.call('a', 'vote', 2);
   });
   await world.run({ untilMs: 1000 });
-  const run = { result: { verdict: 'violation' } as RunResult, trace: trace.toColumns() };
-  const textOf = (options: TimelineOptions): string =>
-    failureTimelineLines(run, 100, options).join('\n');
+  const textOf = (options: TimelineOptions, subject?: Subject): string => {
+    const result = { verdict: 'violation', subject } as RunResult;
+    return failureTimelineLines({ result, trace: trace.toColumns() }, 100, options).join('\n');
+  };
 
   expect(textOf({ maxLines: Infinity })).toMatch(/vote 2 returns denied.*\n.*disk term = 2/);
+  expect(textOf({}, { value: 'denied' })).toContain('vote 2 returns denied');
   expect(textOf({})).not.toContain('denied');
 });

@@ -38,7 +38,7 @@ import {
 import { operationsOf } from './operations.ts';
 import { layerCallFacts, outputFacts, withOutput } from './output.ts';
 import { foldRepeats } from './repeats.ts';
-import { requestFacts } from './requests.ts';
+import { requestFacts, type RequestRoles } from './requests.ts';
 import { selectRows } from './selection.ts';
 import { statesOf, type TimelineState } from './states.ts';
 import { valueText } from '../../harness/value-text.ts';
@@ -79,8 +79,8 @@ export interface TimelineSize {
   readonly room?: number | undefined;
   /** The number of omitted lines that the gaps carry, so that a page can open them. Default: 0. */
   readonly hiddenLines?: number | undefined;
-  /** True to add the replies between servers for which a change would stand. Default: false. */
-  readonly showsAllReplies?: boolean;
+  /** Default: those about the subject, if the timeline stays short. */
+  readonly addedReplies?: RequestRoles['addedReplies'];
 }
 
 /** To limit memory, messages and timers are read only from this many records before the failure. */
@@ -121,7 +121,10 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     size.lines === undefined
       ? Math.max(STATE_LINES, past.subject.nodes.length)
       : Math.floor(size.lines / 4);
-  const { rows, omissions } = rowsOf(all, past, size, Math.min(changes.states.size, maxStates));
+  const hasRoom = size.lines === undefined && !past.isStall && isShort(all);
+  const fuller = hasRoom && factsOf(failure, past, changes, { addedReplies: 'about the subject' });
+  const facts = fuller !== false && isShort(fuller) ? fuller : all;
+  const { rows, omissions } = rowsOf(facts, past, size, Math.min(changes.states.size, maxStates));
   const recentUs = failure.trace.numbers.timeUs[recentStart(Trace.from(failure.trace))];
   if (past.isStall && recentUs !== undefined)
     omissions.push(`without most messages before ${timeText(recentUs)}`);
@@ -142,6 +145,8 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     omittedNodes: states.slice(maxStates).flatMap(({ nodes }) => nodes).length,
   };
 }
+
+const isShort = (facts: readonly Fact[]): boolean => foldRepeats(facts).length <= PLAIN_LINES;
 
 function lossCauseOf({ plan }: TracedFailure, past: Past): string | undefined {
   const lost = past.records.filter(({ kind, label }) => kind === 'lost' && !past.isHidden(label));
@@ -233,7 +238,7 @@ function factsOf(
     ...(failure.omitsOutput === true ? [] : outputFacts(past)),
     ...requestFacts(past, exchanges, {
       ...operations,
-      showsAllReplies: size.showsAllReplies === true,
+      addedReplies: size.addedReplies,
       cited: new Set(cited),
       changing: new Set(changes.events().map((event) => exchanges.of(exchanges.causeOf(event)))),
       stateful: new Set(changed.flatMap(({ nodes }) => nodes)),

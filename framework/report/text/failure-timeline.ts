@@ -46,7 +46,7 @@ export function failureTimelineLines(
   if (maxLines !== undefined && maxLines <= HEADINGS) return [];
   try {
     const timeline = failureTimeline(failure, {
-      showsAllReplies: maxLines === Infinity,
+      addedReplies: maxLines === Infinity ? 'all' : undefined,
       lines: maxLines === undefined ? undefined : maxLines - HEADINGS,
       room: timelineRoom(failure.trace, width),
     });
