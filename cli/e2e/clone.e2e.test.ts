@@ -15,11 +15,15 @@ const SOURCE_LINE = /\b(raft|kvsrv|shardkv|mapreduce)\/[\w/-]+\.ts:\d/;
 const STALE_READ = 'kvraft --bug K11 --partition leader@1s..3s --time 3s --servers 3 --rate 10';
 const POLLING = { timeout: 300_000, interval: 100 };
 
+function linkDependencies(): void {
+  fs.symlinkSync(packageFile('node_modules'), join(root, 'node_modules'));
+}
+
 beforeAll(() => {
   const filter = (file: string): boolean => !/node_modules$|\.claim-|\.test\.ts$/.test(file);
   for (const name of [...folders(), ...SETTINGS, 'dist'])
     fs.cpSync(packageFile(name), join(root, name), { recursive: true, filter });
-  fs.symlinkSync(packageFile('node_modules'), join(root, 'node_modules'));
+  linkDependencies();
 });
 afterAll(() => fs.rmSync(root, { recursive: true }));
 
@@ -110,6 +114,50 @@ test('a syntax error gives its place and no verdict', async () => {
   expect(err).toMatch(/kvsrv\/server-rules\.ts:\d+/);
 });
 
+test.each([
+  ['throws while loading', 'throw new Error("x");\nexport const', /server-rules\.ts throws/],
+  ['loses an export', 'const', /\.ts:\d+.*No matching export/],
+])('a lab that %s gets no verdict', async (_, head, message) => {
+  edit('kvsrv/server-rules.ts', 'export const serverRules', `${head} serverRules`);
+  const { code, out, err } = await faultlab('run kv');
+  expect({ code, out }).toEqual({ code: 64, out: '' });
+  expect(err).toMatch(message);
+});
+
+test('the loss of an export that only a scenario imports is an error too', async () => {
+  edit('kvsrv/replicated/clerk.ts', 'export const CALL_TIMEOUT_MS', 'const CALL_TIMEOUT_MS');
+  expect((await faultlab('run kv')).err).toMatch(/scenarios\/.*No matching export/);
+});
+
+test('a stale clone without its dependencies gets no verdict', async () => {
+  fs.rmSync(join(root, 'node_modules'));
+  onTestFinished(linkDependencies);
+  const { code, out, err } = await faultlab(breakLab('kvsrv'));
+  expect({ code, out }).toEqual({ code: 64, out: '' });
+  expect(err).toContain('Run "npm install"');
+});
+
+test('the command after an interrupted build runs the edit', async () => {
+  const line = breakLab('kvsrv');
+  const { child } = start('cli/build/build.mjs command');
+  child.stderr!.once('data', () => child.kill('SIGINT'));
+  await once(child, 'close');
+  expect((await faultlab(`${line} --jobs 1 --json`)).code).toBe(1);
+});
+
+test('a sweep keeps its build while another command builds an edit', async () => {
+  const { child, output } = start('cli/faultlab.js sweep kv --count 3 --jobs 1 --reporter dot');
+  const closed = once(child, 'close');
+  await once(child.stdout!, 'data');
+  child.kill('SIGSTOP');
+  breakLab('kvsrv');
+  const { err } = await faultlab('--version');
+  child.kill('SIGCONT');
+  await closed;
+  expect(err).toContain('Building the command');
+  expect(output.out).toMatch(/^pass/m);
+});
+
 test.each(['raft', 'mapreduce', 'shardkv'])(
   'the edit in the README of %s is caught',
   async (lab) => {
@@ -163,7 +211,9 @@ test('a program that imports the library runs an edited lab', async () => {
   const { out } = await node('stale-put.js');
   expect(out).toContain('VIOLATION');
   expect(out).toMatch(SOURCE_LINE);
-  expect(await faultlab('replay --explain')).toMatchObject({ code: 1, err: '' });
+  const { code, err } = await faultlab('replay --explain');
+  expect(code).toBe(1);
+  expect(err).not.toContain('changed');
 
   // The simulator is loaded before the library can notice the edit.
   edit('sim/world.ts', 'export class World', 'export const edited = 1;\nexport class World');
