@@ -4,6 +4,7 @@
  */
 import type { Runtime, Session } from 'node:inspector';
 import { createRequire } from 'node:module';
+import { World } from '../../../sim/index.ts';
 
 /** The size of a property, an element or a variable, without the string or object that it holds. */
 const SLOT_BYTES = 8;
@@ -127,8 +128,10 @@ export function retainedBytes(roots: readonly object[]): number | undefined {
 function measure(inspector: Inspector, roots: readonly object[]): number | undefined {
   const functions = roots.filter((root) => typeof root === 'function');
   const scripts = new Set(functions.map((code) => inspector.scriptOf(code)));
-  // The command is bundled into one script, which has both the simulator and the reference code.
-  for (const foreign of [undefined, inspector.scriptOf(measure)]) scripts.delete(foreign);
+  // In the command, the reference code shares a script with the simulator, and its known bugs share
+  // one with the harness.
+  for (const foreign of [World, measure]) scripts.delete(inspector.scriptOf(foreign));
+  scripts.delete(undefined);
   if (scripts.size === 0) return undefined;
   const isOwn = (code: unknown): boolean =>
     typeof code === 'function' && scripts.has(inspector.scriptOf(code));
