@@ -63,7 +63,10 @@ test.each<[Part, number, string]>([
 
 test.each<[string, Part, string?]>([
   ['sweep raft/chaos-3 --count 1', '3D'],
-  ['run raft --time 1s', '3B'],
+  ...(['1', '2', '3A', '3B', '4A', '4B', '5A', '5B'] as const).map((part): [string, Part] => [
+    `run ${STUBS[part][0]} --time 1s`,
+    part,
+  ]),
   ['sweep raft --count 1', '3B', "Error('lab 3B is not implemented yet')"],
 ])('%s fails when it calls into part %s', async (command, part, error) => {
   const { code, out } = await run(`${command} --impl . --json`, { cwd: without(part, error) });
@@ -83,8 +86,20 @@ test.each<[string, Part]>([
   expect(code).toBe(0);
 });
 
+test('an experiment without crashes passes without part 3C', async () => {
+  expect((await run('run raft --time 1s --loss 0 --impl .', { cwd: without('3C') })).code).toBe(0);
+});
+
+test('a property that runs a job without lab 1 fails', async () => {
+  const { implementation } = await loadCode({ scenario: 'mapreduce', impl: without('1') });
+  const job = withCluster('mapreduce', { implementation }, (cluster) => cluster.run(['a b']));
+
+  await expect(job).rejects.toThrow('lab 1 is not');
+});
+
 test.each<[Part, 'passes' | 'fails']>([
   ['2', 'fails'],
+  ['3A', 'fails'],
   ['3B', 'fails'],
   ['3C', 'passes'],
   ['3D', 'passes'],
