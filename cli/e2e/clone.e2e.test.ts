@@ -146,16 +146,15 @@ test('the command after an interrupted build runs the edit', async () => {
 });
 
 test('a sweep keeps its build while another command builds an edit', async () => {
-  const { child, output } = start('cli/faultlab.js sweep kv --count 3 --jobs 1 --reporter dot');
-  const closed = once(child, 'close');
+  const builds = (): string[] =>
+    fs.readdirSync(join(root, 'dist')).filter((name) => name.startsWith('.cli-'));
+  const { child } = start('cli/faultlab.js sweep kv/chaos --count 999999 --jobs 1 --reporter dot');
   await once(child.stdout!, 'data');
-  child.kill('SIGSTOP');
+  const [own] = builds();
   breakLab('kvsrv');
-  const { err } = await faultlab('--version');
-  child.kill('SIGCONT');
-  await closed;
-  expect(err).toContain('Building the command');
-  expect(output.out).toMatch(/^pass/m);
+  await faultlab('--version');
+  expect(builds()).toHaveLength(2);
+  expect(builds()).toContain(own);
 });
 
 test.each(['raft', 'mapreduce', 'shardkv'])(
