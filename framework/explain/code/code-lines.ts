@@ -10,7 +10,7 @@ export function placeOf({ file, line }: Site): string {
 /** A line that runs more often than this shows its first executions and its last one. */
 const MAX_EXECUTIONS = 3;
 
-/** The steps of one execution of a line, and the number of executions for which it stands. */
+/** The steps of one execution of a line, and the number of executions that it represents. */
 interface Execution {
   readonly steps: Step[];
   readonly times: number;

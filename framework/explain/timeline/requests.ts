@@ -19,7 +19,7 @@ export interface RequestRoles extends Pick<Operations, 'attempts' | 'covered'> {
   /** The nodes that publish or save state, so that the trace shows if a message changes it. */
   readonly stateful: ReadonlySet<string | undefined>;
   readonly clients: ReadonlySet<string | undefined>;
-  /** The replies that get a line although a change stands for their request. Default: none. */
+  /** The replies that get a line although a change represents their request. Default: none. */
   readonly addedReplies?: 'all' | 'about the subject' | undefined;
 }
 

@@ -79,7 +79,7 @@ export interface TimelineSize {
   readonly room?: number | undefined;
   /** The number of omitted lines that the gaps carry, so that a page can open them. Default: 0. */
   readonly hiddenLines?: number | undefined;
-  /** Default: those about the subject, if the timeline stays short. */
+  /** Default: the replies about the subject, if the timeline stays short. */
   readonly addedReplies?: RequestRoles['addedReplies'];
 }
 
@@ -121,7 +121,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
     size.lines === undefined
       ? Math.max(STATE_LINES, past.subject.nodes.length)
       : Math.floor(size.lines / 4);
-  const hasRoom = size.lines === undefined && !past.isStall && isShort(all);
+  const hasRoom = (size.lines ?? size.addedReplies) === undefined && !past.isStall && isShort(all);
   const fuller = hasRoom && factsOf(failure, past, changes, { addedReplies: 'about the subject' });
   const facts = fuller !== false && isShort(fuller) ? fuller : all;
   const { rows, omissions } = rowsOf(facts, past, size, Math.min(changes.states.size, maxStates));

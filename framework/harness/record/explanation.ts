@@ -16,7 +16,7 @@ export interface CodeLine {
   readonly within: string;
   readonly text: string;
   readonly results: readonly Result[];
-  /** The number of executions for which the line stands. The results are those of the last. */
+  /** The number of executions that the line represents. The results are those of the last. */
   readonly times: number;
 }
 

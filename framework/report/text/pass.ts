@@ -127,10 +127,10 @@ const NOUNS: Partial<Record<FaultAction['kind'], string>> = {
   partition: 'partition',
   cut: 'network cut',
   pause: 'pause',
-  clog: 'clogged link',
+  clog: 'stalled link',
   reset: 'connection reset',
   clock: 'wrong clock',
-  slow: 'slowdown',
+  slow: 'node slowdown',
 };
 
 /** The faults that act on a share of the messages are counted as periods. */

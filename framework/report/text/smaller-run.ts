@@ -20,7 +20,7 @@ export function shrinkingText(outcome: Shrunk | 'out of time', original?: Plan):
   const isMoved = outcome.plan.faults.some(({ id, atMs, untilMs }) =>
     original?.faults.some((one) => one.id === id && (one.atMs !== atMs || one.untilMs !== untilMs)),
   );
-  const moved = isMoved ? ' Shrinking has also moved faults in time.' : '';
+  const moved = isMoved ? ' Shrinking has also changed fault times.' : '';
   return `This is a shrunk run, with ${gains.join(', and ')}.${moved}`;
 }
 

@@ -11,9 +11,8 @@ export function valuesText(
   const words = results.map((result) => resultText(result, room)).filter((text) => text !== '');
   // `const isFree = a === b` has the same value twice.
   const distinct = words.filter((text, i) => words[i - 1]?.split(' ')[0] !== text);
-  return [distinct.join('; '), times > 1 ? `[the last of ${times} more times]` : '']
-    .join(' ')
-    .trim();
+  const omitted = `[${times - 1} earlier execution${times > 2 ? 's' : ''} omitted]`;
+  return [distinct.join('; '), times > 1 ? omitted : ''].join(' ').trim();
 }
 
 function resultText({ site, values }: Result, room: number): string {

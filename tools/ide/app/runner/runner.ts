@@ -109,11 +109,12 @@ async function explainShrunk(
   const { result } = await run(code, { from: { plan }, isTraced: false });
   const again = await record(code, { plan, result });
   if (typeof again === 'string') return undefined;
+  const original = known.plan ?? target.draw(known.result.seed);
   return {
     ...again.details(),
-    plan: known.plan ?? target.draw(known.result.seed),
+    plan: original,
     shrunk: { plan, result },
-    shrinking: shrinkingText(shrunk),
+    shrinking: shrinkingText(shrunk, original),
   };
 }
 
