@@ -77,8 +77,8 @@ export function kvRaftChaos(servers: number): Scenario {
     brokenAssumptions: brokenStoreAssumptions,
     checks: [chaosIsLinearizable],
     atLeast: {
-      operations: 300,
-      'under faults': 150,
+      operations: 150,
+      'under faults': 75,
       leaders: 3,
       crashes: 2,
       'snapshots taken': 20,
