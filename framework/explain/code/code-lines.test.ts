@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { NO_RECORDING, type Site, type Step } from '../../harness/record/recording.ts';
 import { codeLines } from './code-lines.ts';
 
-/** The first two sites share a line. */
-const sites = [1, 1, 2].map((line): Site => ({
-  kind: 'condition',
+const siteOf = (line: number, kind: Site['kind'] = 'call'): Site => ({
+  kind,
   file: 0,
   line,
   within: '',
   text: '',
-}));
+});
+const sites = [siteOf(1), siteOf(1), siteOf(2), siteOf(1, 'resume')];
 
 function linesOf(steps: readonly Step[]): string[] {
   const recording = { ...NO_RECORDING, sites, files: [{ path: 'a.ts', text: 'one\ntwo' }] };
@@ -21,6 +21,12 @@ function linesOf(steps: readonly Step[]): string[] {
 
 test('each execution of a line has its own values', () => {
   const steps = [0, 1, 2, 0].map((site, i): Step => [site, String(i)]);
+
+  expect(linesOf(steps)).toEqual(['one 0,1 x1', 'two 2 x1', 'one 3 x1']);
+});
+
+test("the result of a wait is not shown with the next round's call", () => {
+  const steps = [3, 1, 2, 0].map((site, i): Step => [site, String(i)]);
 
   expect(linesOf(steps)).toEqual(['one 0,1 x1', 'two 2 x1', 'one 3 x1']);
 });

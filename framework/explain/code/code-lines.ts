@@ -20,11 +20,11 @@ interface Execution {
 export function codeLines(recording: Recording, steps: readonly Step[]): CodeLine[] {
   const shown = new Set<Execution>();
   const byPlace = new Map<string, Execution[]>();
-  for (const step of steps) {
+  for (const [i, step] of steps.entries()) {
     const place = placeOf(recording.sites[step[0]]!);
     const own = byPlace.get(place) ?? [];
     byPlace.set(place, own);
-    if (own.at(-1)?.steps.some(([site]) => site === step[0]) !== false) {
+    if (!continues(recording, own.at(-1), step, steps[i - 1])) {
       const replaced = own.length === MAX_EXECUTIONS ? own.pop() : undefined;
       if (replaced !== undefined) shown.delete(replaced);
       own.push({ steps: [], times: 1 + (replaced?.times ?? 0) });
@@ -33,6 +33,19 @@ export function codeLines(recording: Recording, steps: readonly Step[]): CodeLin
     own.at(-1)!.steps.push(step);
   }
   return [...shown].map((execution) => codeLine(recording, execution));
+}
+
+/** Returns true if a step belongs to the latest execution of its line. */
+function continues(
+  { sites }: Recording,
+  execution: Execution | undefined,
+  [site]: Step,
+  previous: Step | undefined,
+): boolean {
+  if (execution === undefined || execution.steps.some(([one]) => one === site)) return false;
+  // A line that resumes after a wait has made its call in an earlier event, so no site repeats.
+  const { steps } = execution;
+  return sites[steps[0]![0]]!.kind !== 'resume' || steps.at(-1) === previous;
 }
 
 function codeLine({ files, sites }: Recording, { steps, times }: Execution): CodeLine {
