@@ -17,11 +17,23 @@ export function shrinkingText(outcome: Shrunk | 'out of time', original?: Plan):
   const gains = gainsOf(outcome).map(
     ({ noun, now, earlier }) => `${now} ${noun}${now === 1 ? '' : 's'} instead of ${earlier}`,
   );
-  const isMoved = outcome.plan.faults.some(({ id, atMs, untilMs }) =>
-    original?.faults.some((one) => one.id === id && (one.atMs !== atMs || one.untilMs !== untilMs)),
+  const changes = original === undefined ? [] : changesOf(outcome.plan, original);
+  const more = changes.length === 0 ? '' : ` Shrinking has also ${changes.join(' and ')}.`;
+  return `This is a shrunk run, with ${gains.join(', and ')}.${more}`;
+}
+
+/** Describes the changes after which a run no longer matches the options in its headline. */
+function changesOf({ faults, params }: Plan, original: Plan): string[] {
+  const hasOtherTimes = faults.some(({ id, atMs, untilMs }) =>
+    original.faults.some((one) => one.id === id && (one.atMs !== atMs || one.untilMs !== untilMs)),
   );
-  const moved = isMoved ? ' Shrinking has also changed fault times.' : '';
-  return `This is a shrunk run, with ${gains.join(', and ')}.${moved}`;
+  const settings = Object.entries(params)
+    .filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(original.params[name]))
+    .map(([name, value]) => `${name}=${JSON.stringify(value)}`);
+  return [
+    ...(hasOtherTimes ? ['changed fault times'] : []),
+    ...(settings.length > 0 ? [`set ${settings.join(', ')}`] : []),
+  ];
 }
 
 /** Returns the premises of a user's scenario that shrinking keeps without testing them. */
