@@ -103,3 +103,13 @@ test.each([
 
   expect(result.reason).toBeUndefined();
 });
+
+test.each(['update', 'revoke'])('a user may %s its name and then register it again', async (op) => {
+  const scenario = scenarioOf('chaos');
+  const plan = makePlan(scenario, '1');
+  const intents = [{ op: 'register' }, { op }, { op: 'register' }];
+  const clients = [{ ...plan.clients[0]!, intents }];
+  const { result } = await runScenario(scenario, { ...plan, faults: [], clients });
+
+  expect(result).toMatchObject({ verdict: 'pass', operations: 3 });
+});

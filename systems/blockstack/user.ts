@@ -75,7 +75,9 @@ export class User {
         'copied the registration and got the name'
       );
     });
-    if (owner === env.id) observer.expected.set(name, { owner, zoneHash: '', isRevoked: false });
+    // A name that is taken keeps its record, even if its own owner registers it again.
+    if (owner === env.id && !observer.expected.has(name))
+      observer.expected.set(name, { owner, zoneHash: '', isRevoked: false });
   }
 
   /** Stores a zone file at the user's name node, and makes it the name's zone file. */
