@@ -41,7 +41,10 @@ export function falseLines(run: TracedFailure): string[] {
         ? []
         : `${problem}: ${event} ${nodes.join()} ${text} <- ${cause}`;
     });
-    return [...problems, ...(isComparable ? falseGaps(stepsIn(lines), stepsIn(whole)) : [])];
+    if (!isComparable || falseGaps(stepsIn(lines), stepsIn(whole)).length === 0) return problems;
+    // A short timeline may also have the replies that are about the subject.
+    const size = { lines: Infinity, room: ROOM, addedReplies: 'about the subject' } as const;
+    return [...problems, ...falseGaps(stepsIn(lines), stepsIn(failureTimeline(run, size).lines))];
   });
 }
 
