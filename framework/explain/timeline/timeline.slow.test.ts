@@ -573,7 +573,7 @@ test('a published value does not survive a crash', async () => {
   expect(lines).toContainEqual(expect.stringContaining('s role = follower'));
 });
 
-test('a change hides the reply to its request only in a short timeline about something else', async () => {
+test('a change hides a reply only in a short timeline about something else', async () => {
   const trace = new Trace();
   const world = new World(1, { host: nodeHost(), trace });
   world.addNode('a', (env) =>
