@@ -24,12 +24,11 @@ const FEW_LINES = 16;
  * timeline, the one that a report prints, and a very short one.
  */
 export function falseLines(run: TracedFailure): string[] {
-  const timelines = [Infinity, undefined, FEW_LINES].map((lines) =>
-    failureTimeline(run, { lines, room: ROOM }),
-  );
+  const heights = [Infinity, undefined, FEW_LINES];
+  const timelines = heights.map((lines) => failureTimeline(run, { lines, room: ROOM }));
   const whole = timelines[0]!.lines;
   const evidence = new Evidence(run, timelines[0]!.endUs);
-  return timelines.flatMap(({ lines, omissions }) => {
+  return timelines.flatMap(({ lines, omissions }, index) => {
     const loopAt = lines.findIndex(({ isGap, text }) => isGap && text.includes('repeat until'));
     // Without quiet messages or a stall's loop, the other steps may share their lines differently.
     const isComparable =
@@ -41,8 +40,10 @@ export function falseLines(run: TracedFailure): string[] {
         ? []
         : `${problem}: ${event} ${nodes.join()} ${text} <- ${cause}`;
     });
-    if (!isComparable || falseGaps(stepsIn(lines), stepsIn(whole)).length === 0) return problems;
-    // A short timeline may also have the replies that are about the subject.
+    const gaps = isComparable ? falseGaps(stepsIn(lines), stepsIn(whole)) : [];
+    // Only a timeline of the default height and without gaps adds the replies about the subject.
+    const mayAddReplies = heights[index] === undefined && !lines.some(({ isGap }) => isGap);
+    if (gaps.length === 0 || !mayAddReplies) return [...problems, ...gaps];
     const size = { lines: Infinity, room: ROOM, addedReplies: 'about the subject' } as const;
     return [...problems, ...falseGaps(stepsIn(lines), stepsIn(failureTimeline(run, size).lines))];
   });
