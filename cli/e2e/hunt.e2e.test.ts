@@ -61,6 +61,14 @@ test('workers, shards and resuming do not change the result', async () => {
   });
 });
 
+test.each([1, 2])('--bail %i ends at that failure, with any number of workers', async (limit) => {
+  const { summary } = await linesOf(`${SWEEP} --bail ${limit} --jobs 1`);
+
+  expect(summary.otherTests!.failed).toHaveLength(limit);
+  expect((await linesOf(`${SWEEP} --bail ${limit} --jobs 2`)).summary).toEqual(summary);
+  expect((await linesOf(`${SWEEP} --bail --resume`)).summary).toEqual(summary);
+});
+
 test('a failed test is in every report, with a command that repeats it', async () => {
   const files = '--reporter junit=r.xml --reporter html=r.html --csv r.csv';
   const { out } = await run(`${SWEEP} ${files}`, { cwd });

@@ -39,7 +39,8 @@ export class SweepProgress {
   }
 
   /** Adds a seed and its other runs, and returns those that failed. Add the seeds in order. */
-  add({ otherRuns = [], ...result }: SweptSeed): RunResult[] {
+  add(round: SweptSeed): RunResult[] {
+    const { otherRuns = [], isCutShort: _, ...result } = round;
     const { seed, scenario, events, repro } = result;
     // In the sweep of a half-finished lab, a seed that calls a stub is skipped like any other test.
     const part = this.header.otherTests?.parts && unwrittenPart(result);

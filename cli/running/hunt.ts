@@ -4,6 +4,8 @@ import { unwrittenPart } from '../../tools/grade/outcome.ts';
 import { costOf, roundsOfTurns } from '../../tools/grade/test-order.ts';
 import { seedsIn, type SeedRange } from '../../framework/harness/define/seed-range.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
+import { exitCodeOf } from '../../framework/harness/judge/exit-code.ts';
+import type { Bail } from '../../framework/harness/sweep/bail.ts';
 import { isUsage } from '../../framework/harness/judge/usage-error.ts';
 import {
   notWritten,
@@ -66,43 +68,89 @@ export function targetOfTest(
   return { scenario: isOfficial ? name : scenario, options: { ...options, set, schedule, faults } };
 }
 
-interface RoundSettings {
+/** The state of a sweep after the rounds that it has counted so far. */
+export interface SweepState {
   readonly hunt: HuntPlan | undefined;
-  /** The number of rounds. */
-  readonly count: number;
-  readonly untilMs: number;
+  readonly bail: Bail;
   /** Returns true for a test that needs no more runs. */
   readonly hasEnded: (test: string) => boolean;
 }
 
-/** Runs each round in one worker, and yields the results in order, or undefined if interrupted. */
-export function runRounds(
+/**
+ * Runs each round in one worker, and yields the results in order, or undefined if interrupted. The
+ * caller must count each round in `state` before it asks for the next.
+ * @param extent the number of rounds, and the time at which they end early
+ */
+export async function* runRounds(
   runs: Runs,
   rounds: Iterable<Round>,
-  { hunt, hasEnded, ...extent }: RoundSettings,
+  state: SweepState,
+  extent: { readonly count: number; readonly untilMs: number },
 ): AsyncGenerator<SweptSeed | undefined, void, void> {
-  const waiting = new Map<string, Round['turns']>();
+  const { hunt, bail, hasEnded } = state;
+  /** The rounds with other tests that have started, and that the caller has not counted yet. */
+  const pending: Round[] = [];
   function* seeds(): Generator<string> {
-    for (const { seed, turns } of rounds) {
-      if (turns.length > 0) waiting.set(seed, turns);
-      yield seed;
+    for (const round of rounds) {
+      if (round.turns.length > 0) pending.push(round);
+      yield round.seed;
     }
   }
-  return runs.results(seeds(), undefined, {
-    ...extent,
-    async followUp(result, run): Promise<SweptSeed> {
-      const turns = waiting.get(result.seed);
-      waiting.delete(result.seed);
-      // Code that has just killed its worker would probably hang in every test of the round.
-      if (turns === undefined || hunt === undefined || result.digest === '') return result;
-      const otherRuns: OtherRun[] = [];
-      for (const turn of turns) {
-        if (hasEnded(turn.test)) continue;
-        otherRuns.push(await runTurn(turn, targetOfTest(hunt, turn.test, runs.options), run));
-      }
-      return { ...result, otherRuns };
-    },
-  });
+  async function followUp(result: SweptSeed, run: RunOther): Promise<SweptSeed> {
+    const round = pending.find(({ seed }) => seed === result.seed);
+    // Code that has just killed its worker would probably hang in every test of the round.
+    if (round === undefined || hunt === undefined || result.digest === '') return result;
+    // A failure does not count if an earlier round ends its test, which may not be known yet.
+    const mayHaveEnded = (test: string): boolean =>
+      hasEnded(test) ||
+      pending
+        .slice(0, pending.indexOf(round))
+        .some(({ turns }) => turns.some((turn) => turn.test === test));
+    const otherRuns: OtherRun[] = [];
+    for (const turn of round.turns) {
+      if (reachesBail({ ...result, otherRuns }, { ...state, hasEnded: mayHaveEnded })) break;
+      if (hasEnded(turn.test)) continue;
+      otherRuns.push(await runTurn(turn, targetOfTest(hunt, turn.test, runs.options), run));
+    }
+    return { ...result, otherRuns };
+  }
+  const mayBeLast = (result: SweptSeed): boolean =>
+    exitCodesOf(result, { hunt, hasEnded: () => false }).some((code) => bail.mayStopAt(code));
+  for await (const result of runs.results(seeds(), mayBeLast, { ...extent, followUp })) {
+    const round = pending[0]?.seed === result?.seed ? pending[0] : undefined;
+    yield result && round ? cutAtBail(result, round, state) : result;
+    if (round !== undefined) pending.shift();
+  }
+}
+
+/** Returns true if counting a round would reach the limit of `--bail`. */
+export function reachesBail(result: SweptSeed, state: SweepState): boolean {
+  return state.bail.isReachedWith(exitCodesOf(result, state));
+}
+
+/** Returns the exit codes of a round's seed, and of the failed runs with which it ends a test. */
+function exitCodesOf(result: SweptSeed, { hunt, hasEnded }: Omit<SweepState, 'bail'>): number[] {
+  const isSkipped = hunt?.parts !== undefined && unwrittenPart(result) !== undefined;
+  const failures = (result.otherRuns ?? [])
+    .filter(({ test, failure, skipped }) => (failure ?? skipped) !== undefined && !hasEnded(test))
+    .filter((run, _, all) => run === all.find(({ test }) => test === run.test))
+    .flatMap(({ failure }) => failure ?? []);
+  return [...(isSkipped ? [] : [result]), ...failures].map(exitCodeOf);
+}
+
+/**
+ * Ends a round at the run that reaches `--bail`. Its worker may have run further, because it did
+ * not know the failures of other workers, and the result must not depend on their number.
+ */
+function cutAtBail(result: SweptSeed, { turns }: Round, state: SweepState): SweptSeed {
+  if (result.otherRuns === undefined || !reachesBail(result, state)) return result;
+  const isDue = ({ test }: Pick<OtherRun, 'test'>): boolean => !state.hasEnded(test);
+  const otherRuns: OtherRun[] = [];
+  for (const run of result.otherRuns.filter(isDue)) {
+    if (!reachesBail({ ...result, otherRuns }, state)) otherRuns.push(run);
+  }
+  const isCutShort = otherRuns.length < turns.filter(isDue).length;
+  return { ...result, otherRuns, ...(isCutShort && { isCutShort }) };
 }
 
 async function runTurn(

@@ -7,6 +7,7 @@ import {
   type FailureGroup,
   type SweepSummary,
 } from '../../framework/harness/sweep/summary.ts';
+import { sum } from '../../framework/harness/sum.ts';
 import { pointTo, runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';
 import { unlessClosed } from '../../framework/harness/workers/node-workers.ts';
 import { failureBlock } from '../../framework/report/text/run.ts';
@@ -18,6 +19,14 @@ import { targetOfTest, type Hunted } from './hunt.ts';
 import { Runs, type OtherTarget } from '../runs.ts';
 import type { JobReport } from '../../framework/harness/run/job.ts';
 
+/** Once the traces in memory have this many events, further reports repeat their runs instead. */
+const MAX_HELD_EVENTS = 200_000;
+
+export interface SavedFailures extends Pick<EndedSweep, 'summary' | 'folders'> {
+  /** The traced runs that have confirmed failures, for their reports. */
+  readonly traced: ReadonlyMap<RunResult, JobReport>;
+}
+
 /**
  * Reruns the smallest failure of each kind with a trace, and saves it. This also checks
  * determinism: if a failure does not repeat, the sweep is marked as nondeterministic.
@@ -25,7 +34,8 @@ import type { JobReport } from '../../framework/harness/run/job.ts';
 export async function recordFailures(
   hunted: Hunted,
   summary: SweepSummary,
-): Promise<Pick<EndedSweep, 'summary' | 'folders'>> {
+): Promise<SavedFailures> {
+  const traced = new Map<RunResult, JobReport>();
   const folders = new Map<string, string>();
   for (const group of summary.groups) {
     const { smallest, tests } = group;
@@ -33,27 +43,37 @@ export async function recordFailures(
     if (digest === '') continue;
     const runs = await openGroup(hunted, group);
     if (runs?.info.once === true) continue;
-    const again = await runs?.run({ from: { seed }, isTraced: true });
+    const again = await runs?.run({ from: { seed }, isTraced: true, tracesConsole: true });
     if (again === undefined) break;
     const folder = writeRun(runFolder(summary.scenario, groupKey(group)), again);
     if (folder !== undefined) folders.set(groupKey(group), folder);
     const isSame = identityOf(again.result) === identityOf(smallest);
     const run = tests === undefined ? `seed ${seed}` : `seed ${seed} of ${tests[0]}`;
     const drift = `${run} (digest ${digest}) gave a different result when it was run again`;
-    if (!isSame) return { summary: drifted(summary, drift), folders };
+    if (!isSame) return { summary: drifted(summary, drift), folders, traced };
+    if (sum([...traced.keys()], ({ events }) => events) < MAX_HELD_EVENTS)
+      traced.set(smallest, { ...again, result: described(smallest, runs) });
   }
-  return { summary, folders };
+  return { summary, folders, traced };
+}
+
+interface GroupReport {
+  readonly folder: string | undefined;
+  readonly notes: readonly string[];
+  /** The group's smallest run. If it is undefined, that run is repeated. */
+  readonly traced: JobReport | undefined;
 }
 
 /** Prints the report of a group's smallest run, which {@link recordFailures} has saved. */
 export async function explainGroup(
   hunted: Hunted,
   group: FailureGroup,
-  folder: string | undefined,
-  notes: readonly string[],
+  { folder, notes, traced }: GroupReport,
 ): Promise<void> {
   if (folder !== undefined) pointTo(folder);
-  await explain(await openGroup(hunted, group), group.smallest, notes, () => folder);
+  const runs = await openGroup(hunted, group);
+  if (runs && traced) await printExplainedOutcome(runs, traced, { folder, notes });
+  else await explain(runs, group.smallest, notes, () => folder);
 }
 
 /** Saves and explains a failure in a new worker. The user is waiting, so the run is not shrunk. */
@@ -83,11 +103,14 @@ async function explain(
   notes: readonly string[],
   folderOf: (traced: JobReport | undefined) => string | undefined,
 ): Promise<void> {
-  const described = { ...result, bugDescription: runs?.info.bug };
-  const traced = runs && (await tracedRun(runs, { result: described }));
+  const traced = runs && (await tracedRun(runs, { result: described(result, runs) }));
   const folder = folderOf(traced);
   if (traced === undefined) print(failureBlock(result, folder, textWidth(), notes));
   else await printExplainedOutcome(runs!, traced, { folder, notes });
+}
+
+function described(result: RunResult, runs: Runs | undefined): RunResult {
+  return { ...result, bugDescription: runs?.info.bug };
 }
 
 function targetOfGroup({ runs, hunt }: Hunted, { tests }: FailureGroup): OtherTarget {

@@ -12,7 +12,14 @@ import {
 import { WorkersClosed, type WorkerCount } from '../../framework/harness/workers/node-workers.ts';
 import type { Reporter } from '../reporters/reporter.ts';
 import { earlierSweep, failedRounds } from './saved-sweep.ts';
-import { roundsOf, runRounds, type Hunted, type Round } from './hunt.ts';
+import {
+  reachesBail,
+  roundsOf,
+  runRounds,
+  type Hunted,
+  type Round,
+  type SweepState,
+} from './hunt.ts';
 import { Runs } from '../runs.ts';
 import { sweepHeader, type SweepPart } from './sweep-header.ts';
 import { SweepProgress } from '../reporters/sweep-progress.ts';
@@ -22,7 +29,12 @@ import { Bail } from '../../framework/harness/sweep/bail.ts';
 import { exitCodeOf } from '../../framework/harness/judge/exit-code.ts';
 import type { SweptSeed } from '../../framework/harness/sweep/other-tests.ts';
 import { wasCtrlC } from '../terminal/interrupt.ts';
-import { explainAfterCtrlC, explainGroup, recordFailures } from './sweep-failures.ts';
+import {
+  explainAfterCtrlC,
+  explainGroup,
+  recordFailures,
+  type SavedFailures,
+} from './sweep-failures.ts';
 
 /** The seeds and limits for sweeping one scenario. */
 export interface SweepJob extends SweepPart {
@@ -88,10 +100,12 @@ export async function sweep(
   const demands = rounds === undefined ? header : { ...header, probes: [], atLeast: {} };
   const progress = new SweepProgress(demands, reporter, count);
   const startedMs = performance.now();
-  let hasFailed = false;
+  const state: SweepState = { hunt, bail, hasEnded: (test) => progress.hasEnded(test) };
+  let [hasFailed, isCutShort] = [false, false];
   const add = (result: SweptSeed): void => {
     const failed = progress.add(result);
     bail.add(...failed.map(exitCodeOf));
+    isCutShort = result.isCutShort === true;
     if (hasFailed || failed.length === 0) return;
     hasFailed = true;
     // A comparison lists its failures below its table.
@@ -99,20 +113,18 @@ export async function sweep(
       reporter.onFirstFailure?.(failed[0]!);
   };
   // Count all saved results, even those past the --bail limit, so that no work is lost.
-  for (const result of before?.results() ?? []) add(result);
+  // Only a round that --bail has cut short runs again, if this sweep goes beyond it.
+  const isRepeated = (one: SweptSeed): boolean =>
+    one.isCutShort === true && !reachesBail(one, state);
+  for (const result of before?.results(isRepeated) ?? []) add(result);
   progress.goOn();
   const file = rounds === undefined ? openFile(path, header, before) : undefined;
   const shouldContinue = (): boolean =>
     !bail.isReached && !interrupted.aborted && performance.now() <= untilMs;
   const left = { ...part.range, first: part.range.first + progress.done };
   const planned = rounds ?? roundsOf(runs.info.name, hunt, left, part.whole);
-  const results = runRounds(runs, takeWhile(planned, shouldContinue), {
-    hunt,
-    untilMs,
-    count: count - progress.done,
-    hasEnded: (test) => progress.hasEnded(test),
-  });
-  for await (const result of results) {
+  const extent = { untilMs, count: count - progress.done };
+  for await (const result of runRounds(runs, takeWhile(planned, shouldContinue), state, extent)) {
     // An undefined result always means that the sweep was interrupted.
     if (result === undefined) break;
     file?.add(result);
@@ -124,20 +136,20 @@ export async function sweep(
   const sum: SweepSummary = {
     ...progress.summary(interrupted.aborted),
     wallMs: Math.round(performance.now() - startedMs),
-    ...(bail.isReached && progress.done < count && { isBailed: true }),
+    ...(bail.isReached && (progress.done < count || isCutShort) && { isBailed: true }),
   };
-  const { summary, folders } = interrupted.aborted
-    ? { summary: sum, folders: new Map<string, string>() }
+  const saved: SavedFailures = interrupted.aborted
+    ? { summary: sum, folders: new Map(), traced: new Map() }
     : await recordFailures({ runs, hunt }, sum);
-  file?.end(summary);
-  return await report(runs, job, { summary, folders }, progress, reporter);
+  file?.end(saved.summary);
+  return await report(runs, job, saved, progress, reporter);
 }
 
 /** Reports the summary of a sweep, and then explains its failures. */
 async function report(
   runs: Runs,
   { hunt, explainsAfterCtrlC = false }: SweepJob,
-  { summary, folders }: Pick<EndedSweep, 'summary' | 'folders'>,
+  { summary, folders, traced }: SavedFailures,
   progress: SweepProgress,
   reporter: Reporter,
 ): Promise<EndedSweep> {
@@ -149,7 +161,7 @@ async function report(
   await reporter.onExplain?.(ended, async (result, folder, notes) => {
     const group = summary.groups.find(({ smallest }) => smallest === result)!;
     if (aborted) await explainAfterCtrlC({ runs, hunt }, group, notes);
-    else await explainGroup({ runs, hunt }, group, folder, notes);
+    else await explainGroup({ runs, hunt }, group, { folder, notes, traced: traced.get(result) });
   });
   runs.reportInterruptedSeeds();
   return ended;

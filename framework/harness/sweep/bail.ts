@@ -27,6 +27,11 @@ export class Bail {
     return this.limit < Infinity && isFailureCode(exitCode);
   }
 
+  /** Returns true if adding these results would reach the limit. */
+  isReachedWith(exitCodes: readonly number[]): boolean {
+    return this.failures + exitCodes.filter(isFailureCode).length >= this.limit;
+  }
+
   get isReached(): boolean {
     return this.failures >= this.limit;
   }

@@ -49,6 +49,8 @@ export interface OtherRun {
 /** A seed of a sweep, and the runs that followed it. They are saved, resumed and merged as one. */
 export interface SweptSeed extends RunResult {
   readonly otherRuns?: readonly OtherRun[];
+  /** True if `--bail` has left out some of the other runs. */
+  readonly isCutShort?: boolean;
 }
 
 /** The tests that fail in the same way, and the shortest of their failed runs. */

@@ -87,7 +87,7 @@ export interface SweepSummary {
    */
   readonly wallMs: number;
   readonly isInterrupted: boolean;
-  /** True if `--bail` stopped the sweep before its last seed. */
+  /** True if `--bail` stopped the sweep before its last run. */
   readonly isBailed?: boolean;
   /** Set if a failure did not repeat when it was rerun. Describes that failure. */
   readonly drift?: string;

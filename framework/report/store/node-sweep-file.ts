@@ -145,9 +145,10 @@ export class StoredSweep {
   /**
    * Yields the results in seed order. An incomplete last line, left by a killed process, is
    * skipped.
+   * @param endsBefore returns true for the first result that is to be left unread
    * @throws FileError if a line is invalid or a seed is out of order
    */
-  *results(): Generator<SweptSeed> {
+  *results(endsBefore?: (result: SweptSeed) => boolean): Generator<SweptSeed> {
     const parse = sweepLineParser(this.header, this.path);
     const repro = storedReproLines(this.header);
     const seeds = seedsIn(this.range);
@@ -165,6 +166,7 @@ export class StoredSweep {
         const what = `line ${number}: expected ${wanted}, but found seed ${result.seed}`;
         throw new FileError(this.path, what);
       }
+      if (endsBefore?.(result) === true) return;
       this.resultsEnd = end;
       yield Object.assign(result, { repro: repro(result.seed) });
     }
