@@ -16,6 +16,7 @@ import { dovetail } from './search/dovetail.ts';
 import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch } from './search/partition-search.ts';
 import { simplifyPart } from './search/simplify-part.ts';
+import { withoutStaleShortcuts } from './model/built-in.ts';
 
 const MAYBE_ADVICE =
   'This assumes that a put cannot take effect after it has returned ErrMaybe. If it can, check ' +
@@ -37,10 +38,11 @@ export type CheckInTurns<I, O> = Generator<
 
 /** Checks a history, and yields after every few thousand steps so that the caller can stop it. */
 export function* checkInTurns<S, I, O>(
-  model: Model<S, I, O>,
+  given: Model<S, I, O>,
   history: readonly Operation<I, O>[],
   { maxSteps = Infinity, algorithm = 'auto', verbose = false, closedMaybe = false }: CheckOptions,
 ): CheckInTurns<I, O> {
+  const model = withoutStaleShortcuts(given);
   const parts = partitionHistory(model, history, validateHistory(history));
   const inputs = new InputSample(history);
   const findings = new Findings(model, parts, verbose);

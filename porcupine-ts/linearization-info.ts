@@ -8,6 +8,7 @@ import type { Operation } from './history/operation.ts';
 import { operationsOf, type AnyHistory } from './history/recorded.ts';
 import { ILLEGAL, type Model } from './model/model.ts';
 import { ModelError } from './model/model-error.ts';
+import { withoutStaleShortcuts } from './model/built-in.ts';
 
 /**
  * Everything needed to visualise a checked history, as plain JSON with the model's descriptions
@@ -116,6 +117,7 @@ export function linearizationInfo<S, I, O>(
   limits: InfoLimits = {},
 ): LinearizationInfo {
   const history = operationsOf(given, model.name);
+  const own = withoutStaleShortcuts(model);
   const { parts, reason, steps, verdict } = result;
   if (parts === undefined) throw new TypeError('the check must be verbose: pass verbose: true');
   return {
@@ -123,8 +125,8 @@ export function linearizationInfo<S, I, O>(
     verdict,
     ...(reason === undefined ? {} : { reason }),
     steps,
-    operations: history.map((operation) => describe(model, operation)),
-    parts: parts.map((part) => describePart(model, history, part, limits)),
+    operations: history.map((operation) => describe(own, operation)),
+    parts: parts.map((part) => describePart(own, history, part, limits)),
     annotations: validAnnotations(annotations),
   };
 }

@@ -1,7 +1,9 @@
-import { contentKey, stateContentKey } from './search/content-key.ts';
+import { contentKey, stateContentKey } from './model/content-key.ts';
 import { describeState } from './explain/describe.ts';
 import { ModelError } from './model/model-error.ts';
 import { ILLEGAL, type Model } from './model/model.ts';
+import { looksLikeRejection } from './model/wrong-rejection.ts';
+import { shown } from './model/excerpt.ts';
 
 /**
  * A sequential specification in which an operation can lead to several states that its output does
@@ -55,13 +57,20 @@ export function toModel<S, I, O>(model: NondeterministicModel<S, I, O>): Model<r
     step: (states, input, output) => {
       const after = toSet(
         model,
-        states.flatMap((state) => model.step(state, input, output)),
+        states.flatMap((state) => checkedStates(model.name, model.step(state, input, output))),
       );
       return after.length === 0 ? ILLEGAL : after;
     },
     stateKey: (states) => JSON.stringify(states.map((state) => keyOf(model, state))),
     describeState: (states) => states.map((state) => describeState(one, state)).join(' or '),
   };
+}
+
+/** Throws a ModelError if `step` has tried to reject a result without returning a list. */
+function checkedStates<S>(name: string, states: readonly S[]): readonly S[] {
+  if (Array.isArray(states) || !looksLikeRejection(states)) return states;
+  const advice = 'Return a list of the possible states, which is empty to reject a result';
+  throw new ModelError(name, `step returned ${shown(states)}. ${advice}`);
 }
 
 /** Removes duplicate states and sorts them by key, so that equal sets have equal keys. */

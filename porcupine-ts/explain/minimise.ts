@@ -11,6 +11,7 @@ import { Relaxation, returnedByCall } from './relaxation.ts';
 import { simplifyPart } from '../search/simplify-part.ts';
 import { searchRelaxed } from './relaxed-search.ts';
 import { StatesBefore } from './states-before.ts';
+import { withoutStaleShortcuts } from '../model/built-in.ts';
 
 /** Options for {@link minimise}. */
 export interface MinimiseOptions {
@@ -98,7 +99,7 @@ export function minimise<S, I, O>(
   options: MinimiseOptions = {},
 ): MinimalHistory<I, O> {
   const part = partOf(model, history, violation);
-  const trials = new Trials(model, part, options.maxSteps ?? MAX_STEPS);
+  const trials = new Trials(withoutStaleShortcuts(model), part, options.maxSteps ?? MAX_STEPS);
   const kept = shrink(trials, part, violation);
   const { operations, indices } = trials.relaxation.keeping(kept);
   const core = new Set(kept.map((operation) => part.indices[operation]!));

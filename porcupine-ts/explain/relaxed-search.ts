@@ -1,7 +1,7 @@
 import type { Part } from '../history/partition.ts';
 import { NEVER } from '../history/timeline.ts';
 import type { Model } from '../model/model.ts';
-import { contentKeyIfAny } from '../search/content-key.ts';
+import { contentKeyIfAny } from '../model/content-key.ts';
 import { INITIAL_STATE, NO_STATE, States } from '../search/states.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import type { Part } from '../history/partition.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
-import { contentKeyIfAny } from '../search/content-key.ts';
+import { contentKeyIfAny } from '../model/content-key.ts';
 
 /** The enumeration of an object's possible states gives up if it finds more states than this. */
 const MAX_STATES = 64;

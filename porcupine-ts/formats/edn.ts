@@ -1,5 +1,5 @@
 import { HistoryError } from '../history/history-error.ts';
-import { contentKey } from '../search/content-key.ts';
+import { contentKey } from '../model/content-key.ts';
 import { excerpt } from '../model/excerpt.ts';
 import { parseInteger } from './exact-numbers.ts';
 import { MAX_DEPTH } from './limits.ts';

@@ -1,5 +1,5 @@
 import type { VersionedKvOperation, VersionedPutOutput } from '../exact/versioned-kv/operation.ts';
-import { contentKey } from '../search/content-key.ts';
+import { contentKey } from '../model/content-key.ts';
 import type { NumberedLine } from './lines.ts';
 
 /** The fields of a history line for a completed get or put. */

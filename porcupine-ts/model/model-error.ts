@@ -1,6 +1,6 @@
 /**
- * Thrown when a model breaks its contract: it mutates a state, is not deterministic, or needs a
- * `stateKey` and has none. The check then gives no verdict.
+ * Thrown when a model breaks its contract: it mutates a state, is not deterministic, rejects a
+ * result without `ILLEGAL`, or needs a `stateKey` and has none. The check then gives no verdict.
  */
 export class ModelError extends Error {
   override readonly name = 'ModelError';

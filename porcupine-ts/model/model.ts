@@ -33,6 +33,9 @@ export type SimplerInput<I> = InputMap<I>['map'];
  * All functions must be pure: they must not mutate their arguments, and must return the same result
  * for the same arguments. If the checker detects a breach, it throws a {@link ModelError}.
  *
+ * A copy of a built-in model may replace `init` or `step`. The checker then ignores the copied
+ * functions that rely on the originals, such as `decide`, and uses the general search.
+ *
  * @typeParam S - the state, which must be plain data unless `stateKey` is given
  * @typeParam I - the input of an operation
  * @typeParam O - the output of an operation

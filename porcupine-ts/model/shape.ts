@@ -70,6 +70,9 @@ export interface OperationShape {
   readonly output: Readonly<Record<string, FieldType>>;
 }
 
+/** The shape of each kind of operation of a model, by the `op` of its input. */
+export type Shapes = Readonly<Record<string, OperationShape>>;
+
 /**
  * Describes what is wrong with an operation whose `op` field names its kind, or returns undefined
  * if it is valid. Extra fields are ignored.
@@ -77,7 +80,7 @@ export interface OperationShape {
  * @param shapes - the shape of each kind of operation
  */
 export function operationProblem(
-  shapes: Readonly<Record<string, OperationShape>>,
+  shapes: Shapes,
   input: unknown,
   output: unknown,
 ): string | undefined {

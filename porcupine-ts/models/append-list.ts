@@ -5,6 +5,7 @@ import { resultText, callText, keyOf, withKey } from './key-field.ts';
 import { EMPTY, type Sequence } from './sequence.ts';
 import { ELEMENT, ELEMENTS, operationProblem } from '../model/shape.ts';
 import { appendListStep, type AppendListInput, type AppendListOutput } from './steps.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
 
 export type { AppendListInput, AppendListOutput };
 
@@ -34,6 +35,7 @@ export const appendListModel: Model<Sequence, AppendListInput, AppendListOutput>
   },
   describeState: (list) => `[${list.text}]`,
 };
+declareBuiltIn(appendListModel, SHAPES);
 
 function effectOf({ input, output }: Operation<AppendListInput, AppendListOutput>): ListEffect {
   if (input.op === 'append') return { kind: 'append', value: input.value };

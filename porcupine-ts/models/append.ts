@@ -3,6 +3,7 @@ import { decideAppendedText } from '../exact/appended-text/decide.ts';
 import type { Operation } from '../history/operation.ts';
 import { type DeadStates, ILLEGAL, type Model } from '../model/model.ts';
 import { operationProblem, type OperationShape, optional, TEXT } from '../model/shape.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
 
 /** Reads a key, replaces its value, or appends to it. */
 export type AppendInput =
@@ -58,6 +59,7 @@ export const appendModel: Model<string, AppendInput, AppendOutput> = {
     return output.value === undefined ? call : `${call} -> ${JSON.stringify(output.value)}`;
   },
 };
+declareBuiltIn(appendModel, SHAPES);
 
 function effectOf({ input, output }: Operation<AppendInput, AppendOutput>): TextEffect {
   if (input.op === 'put') return { kind: 'put', value: input.value };

@@ -11,6 +11,7 @@ import {
   type CasRegisterOutput,
   type RegisterValue,
 } from './steps.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
 
 export type { CasRegisterInput, CasRegisterOutput };
 
@@ -40,6 +41,7 @@ export const casRegisterModel: Model<RegisterValue, CasRegisterInput, CasRegiste
     return callText('cas', input, [input.from, input.to], result);
   },
 };
+declareBuiltIn(casRegisterModel, SHAPES);
 
 /**
  * Gives the same placeholder value to all pending writes whose value no read returned and no

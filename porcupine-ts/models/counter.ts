@@ -2,6 +2,7 @@ import { decideCounter } from '../exact/counter/decide.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import { INTEGER, operationProblem, optional } from '../model/shape.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
 
 /** Adds an integer, which may be negative, or reads the counter. */
 export type CounterInput = KeyField &
@@ -42,3 +43,4 @@ export const counterModel: Model<number, CounterInput, CounterOutput> = {
     return callText('add', input, [input.delta], silent ? undefined : resultText(output?.value));
   },
 };
+declareBuiltIn(counterModel, SHAPES);

@@ -1,5 +1,7 @@
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { CLIENT_ID, operationProblem, type OperationShape, TEXT } from '../model/shape.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
+import { isSameValue } from '../model/same-value.ts';
 
 /** Acquires or releases the lock `name` on behalf of `owner`. */
 export interface LockInput {
@@ -28,7 +30,7 @@ export const lockModel: Model<LockState, LockInput, LockOutput> = {
   partitionKey: (input) => input.name,
   init: () => null,
   step: (holder, { op, owner }, output) => {
-    const legal = op === 'acquire' ? holder === null : holder === owner;
+    const legal = op === 'acquire' ? holder === null : isSameValue(holder, owner);
     if (legal) return op === 'acquire' ? owner : null;
     return output === undefined ? holder : ILLEGAL;
   },
@@ -47,3 +49,4 @@ export const lockModel: Model<LockState, LockInput, LockOutput> = {
   },
   describeState: (holder) => (holder === null ? 'free' : `held by ${JSON.stringify(holder)}`),
 };
+declareBuiltIn(lockModel, SHAPES);

@@ -5,6 +5,8 @@ import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import { type Element, elementAt, EMPTY, holdsExactly, push, type Sequence } from './sequence.ts';
 import { COUNT, ELEMENT, ELEMENTS, operationProblem, orNull } from '../model/shape.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
+import { isSameValue } from '../model/same-value.ts';
 
 /** Appends an entry, gets the entry at an index, or reads the whole log. */
 export type LogInput = KeyField &
@@ -39,7 +41,7 @@ const SHAPES = withKey({
 /** Creates a model of initially empty, append-only logs whose appends return their index. */
 export function createLogModel(options: LogOptions = {}): Model<Sequence, LogInput, LogOutput> {
   const { firstIndex = 1 } = options;
-  return {
+  const model: Model<Sequence, LogInput, LogOutput> = {
     name: 'log',
     partitionKey: keyOf,
     init: () => EMPTY,
@@ -52,7 +54,7 @@ export function createLogModel(options: LogOptions = {}): Model<Sequence, LogInp
         return output?.values === undefined || holdsExactly(log, output.values) ? log : ILLEGAL;
       }
       const entry = elementAt(log, input.index - firstIndex) ?? null;
-      return output?.value === undefined || output.value === entry ? log : ILLEGAL;
+      return output?.value === undefined || isSameValue(output.value, entry) ? log : ILLEGAL;
     },
     isReadOnly: (input) => input.op !== 'append',
     simplifyPending: (operations) => {
@@ -82,6 +84,8 @@ export function createLogModel(options: LogOptions = {}): Model<Sequence, LogInp
     },
     describeState: (log) => `[${log.text}]`,
   };
+  declareBuiltIn(model, SHAPES);
+  return model;
 }
 
 /** The log model with a first index of 1. */

@@ -2,6 +2,7 @@ import { ILLEGAL, type Model } from '../model/model.ts';
 import { operationProblem } from '../model/shape.ts';
 import { callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { LockOutput } from './lock.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
 
 /** Acquires or releases a mutex. */
 export type MutexInput = KeyField & { readonly op: 'acquire' | 'release' };
@@ -26,3 +27,4 @@ export const mutexModel: Model<boolean, MutexInput, LockOutput> = {
     callText(input.op, input, [], output === undefined ? '?' : undefined),
   describeState: (isHeld) => (isHeld ? 'held' : 'free'),
 };
+declareBuiltIn(mutexModel, SHAPES);

@@ -4,6 +4,8 @@ import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
 import { ELEMENT, operationProblem, orNull } from '../model/shape.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
+import { isSameValue } from '../model/same-value.ts';
 
 /** Adds an element at the back, or removes the one at the front. */
 export type QueueInput = KeyField &
@@ -27,7 +29,7 @@ export const queueModel: Model<readonly Element[], QueueInput, QueueOutput> = {
   step: (elements, input, output) => {
     if (input.op === 'enqueue') return [...elements, input.value];
     const front = elements[0] ?? null;
-    if (output !== undefined && output.value !== front) return ILLEGAL;
+    if (output !== undefined && !isSameValue(output.value, front)) return ILLEGAL;
     return front === null ? elements : elements.slice(1);
   },
   isReadOnly: ({ op }, { value }) => op === 'dequeue' && value === null,
@@ -53,6 +55,7 @@ export const queueModel: Model<readonly Element[], QueueInput, QueueOutput> = {
     return callText('enqueue', input, [input.value], output === undefined ? '?' : undefined);
   },
 };
+declareBuiltIn(queueModel, SHAPES);
 
 function isLegalSequence(operations: readonly Operation<QueueInput, QueueOutput>[]): boolean {
   const elements: Element[] = [];

@@ -11,6 +11,7 @@ import {
   type RegisterInput,
   type RegisterOutput,
 } from './steps.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
 
 export type { RegisterValue, RegisterInput, RegisterOutput };
 
@@ -40,6 +41,7 @@ export const registerModel: Model<RegisterValue, RegisterInput, RegisterOutput> 
       ? callText('write', input, [input.value])
       : callText('read', input, [], resultText(output?.value)),
 };
+declareBuiltIn(registerModel, SHAPES);
 
 function effectOf({ input, output }: Operation<RegisterInput, RegisterOutput>): ValueEffect {
   if (input.op === 'write') return { kind: 'write', value: input.value };

@@ -1,3 +1,5 @@
+import { isSameValue } from '../model/same-value.ts';
+
 /** An element of the built-in list, log and set models. */
 export type Element = string | number;
 
@@ -41,7 +43,7 @@ export function elementAt({ length, store }: Sequence, place: number): Element |
 export function holdsExactly({ length, store }: Sequence, elements: readonly Element[]): boolean {
   if (length !== elements.length) return false;
   for (let place = 0; place < length; place++) {
-    if (store[place] !== elements[place]) return false;
+    if (!isSameValue(store[place], elements[place])) return false;
   }
   return true;
 }

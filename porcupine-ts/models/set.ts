@@ -5,6 +5,8 @@ import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
 import { ELEMENT, ELEMENTS, FLAG, operationProblem, optional } from '../model/shape.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
+import { isSameValue, objectKey } from '../model/same-value.ts';
 
 /** Adds, removes or tests for an element, or reads the whole set. */
 export type SetInput = KeyField &
@@ -41,7 +43,7 @@ export const setModel: Model<readonly Element[], SetInput, SetOutput> = {
       return output === undefined || isContent(output.values, elements) ? elements : ILLEGAL;
     }
     const { op, value } = input;
-    const present = elements.includes(value);
+    const present = elements.some((element) => isSameValue(element, value));
     if (op === 'contains') {
       return output === undefined || output.present === present ? elements : ILLEGAL;
     }
@@ -49,7 +51,7 @@ export const setModel: Model<readonly Element[], SetInput, SetOutput> = {
     if (output?.changed !== undefined && output.changed !== changes) return ILLEGAL;
     if (!changes) return elements;
     if (op === 'add') return [...elements, value].sort(byTypeAndValue);
-    return elements.filter((element) => element !== value);
+    return elements.filter((element) => !isSameValue(element, value));
   },
   isReadOnly: ({ op }, { changed }) => op === 'contains' || op === 'read' || changed === false,
   simplifyPending: (operations) => {
@@ -75,6 +77,7 @@ export const setModel: Model<readonly Element[], SetInput, SetOutput> = {
   },
   describeState: (elements) => `{${elements.map((each) => JSON.stringify(each)).join(', ')}}`,
 };
+declareBuiltIn(setModel, SHAPES);
 
 function effectOf({ input, output }: Operation<SetInput, SetOutput>): SetEffect {
   if (input.op === 'read') return { kind: 'read', values: output?.values };
@@ -107,10 +110,12 @@ function isLegalSequence(operations: readonly Operation<SetInput, SetOutput>[]):
 function isContent(values: readonly Element[] | undefined, elements: readonly Element[]): boolean {
   if (values?.length !== elements.length) return false;
   const sorted = values.toSorted(byTypeAndValue);
-  return elements.every((element, place) => element === sorted[place]);
+  return elements.every((element, place) => isSameValue(element, sorted[place]));
 }
 
 function byTypeAndValue(a: Element, b: Element): number {
-  if (typeof a !== typeof b) return typeof a === 'number' ? -1 : 1;
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (typeof a !== typeof b) return typeof a < typeof b ? -1 : 1;
+  const first = objectKey(a) ?? a;
+  const second = objectKey(b) ?? b;
+  return first < second ? -1 : first > second ? 1 : 0;
 }

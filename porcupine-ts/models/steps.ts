@@ -6,6 +6,7 @@
 import { ILLEGAL, type Model } from '../model/model.ts';
 import type { KeyField } from './key-field.ts';
 import { type Element, holdsExactly, push, type Sequence } from './sequence.ts';
+import { isSameValue } from '../model/same-value.ts';
 
 /** A register's value, which is null until the first write. */
 export type RegisterValue = string | number | null;
@@ -25,7 +26,7 @@ export const registerStep: Model<RegisterValue, RegisterInput, RegisterOutput>['
   output,
 ) => {
   if (input.op === 'write') return input.value;
-  return output === undefined || output.value === value ? value : ILLEGAL;
+  return output === undefined || isSameValue(output.value, value) ? value : ILLEGAL;
 };
 
 /** Reads, writes, or writes `to` if the register holds `from`. */
@@ -52,9 +53,9 @@ export const casRegisterStep: Model<RegisterValue, CasRegisterInput, CasRegister
 ) => {
   if (input.op === 'write') return input.value;
   if (input.op === 'read') {
-    return output?.value === undefined || output.value === value ? value : ILLEGAL;
+    return output?.value === undefined || isSameValue(output.value, value) ? value : ILLEGAL;
   }
-  const holds = value === input.from;
+  const holds = isSameValue(value, input.from);
   if (output?.ok !== undefined && output.ok !== holds) return ILLEGAL;
   return holds ? input.to : value;
 };

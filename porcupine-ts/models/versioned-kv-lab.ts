@@ -5,6 +5,7 @@ import {
   describeVersionedKv,
   describeVersionedKvState,
   isVersionedKvReadOnly,
+  SHAPES,
   type VersionedKvInput,
   type VersionedKvOutput,
   versionedKvProblem,
@@ -12,6 +13,8 @@ import {
   versionedKvStateKey,
   written,
 } from '../exact/versioned-kv/operation.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
+import { isSameValue } from '../model/same-value.ts';
 
 /**
  * Models the versioned key/value store as the official 6.5840 tests (2025, 2026) check it. This is
@@ -29,7 +32,8 @@ export const versionedKvLabModel: Model<VersionedKvState, VersionedKvInput, Vers
   init: () => ABSENT,
   step: (state, input, output) => {
     if (input.op === 'get') {
-      const legal = output === undefined || ('value' in output && output.value === state.value);
+      const legal =
+        output === undefined || ('value' in output && isSameValue(output.value, state.value));
       return legal ? state : ILLEGAL;
     }
     const result = input.version === state.version ? 'OK' : 'ErrVersion';
@@ -44,3 +48,4 @@ export const versionedKvLabModel: Model<VersionedKvState, VersionedKvInput, Vers
   describeOperation: describeVersionedKv,
   describeState: describeVersionedKvState,
 };
+declareBuiltIn(versionedKvLabModel, SHAPES);

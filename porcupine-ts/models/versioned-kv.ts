@@ -7,6 +7,7 @@ import {
   describeVersionedKv,
   describeVersionedKvState,
   isVersionedKvReadOnly,
+  SHAPES,
   type VersionedGetOutput,
   type VersionedKvInput,
   type VersionedKvOutput,
@@ -17,6 +18,8 @@ import {
   type VersionedPutOutput,
   written,
 } from '../exact/versioned-kv/operation.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
+import { isSameValue } from '../model/same-value.ts';
 
 /**
  * Models the versioned key/value store exactly as 6.5840 lab 2 specifies it.
@@ -45,6 +48,7 @@ export const versionedKvModel: Model<VersionedKvState, VersionedKvInput, Version
   describeOperation: describeVersionedKv,
   describeState: describeVersionedKvState,
 };
+declareBuiltIn(versionedKvModel, SHAPES);
 
 function stepGet(
   state: VersionedKvState,
@@ -52,7 +56,7 @@ function stepGet(
 ): VersionedKvState | typeof ILLEGAL {
   if (output === undefined) return state;
   const legal =
-    output.value === state.value &&
+    isSameValue(output.value, state.value) &&
     output.version === state.version &&
     output.err === (state.version === 0 ? 'ErrNoKey' : 'OK');
   return legal ? state : ILLEGAL;
@@ -81,7 +85,7 @@ function isPast(
   if (output.err === 'ErrNoKey') return state.version > 0;
   if (input.op !== 'get' || !('value' in output)) return false;
   if (output.version !== state.version) return output.version < state.version;
-  return output.value !== state.value;
+  return !isSameValue(output.value, state.value);
 }
 
 function resultOfPut(state: VersionedKvState, put: VersionedPut): VersionedPutOutput['err'] {

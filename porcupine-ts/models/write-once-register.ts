@@ -4,6 +4,8 @@ import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
 import { ELEMENT, FLAG, operationProblem, orNull } from '../model/shape.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
+import { isSameValue } from '../model/same-value.ts';
 
 /** Reads the register, or writes it if it has not been written. */
 export type WriteOnceInput = KeyField &
@@ -30,7 +32,7 @@ export const writeOnceRegisterModel: Model<Element | null, WriteOnceInput, Write
   init: () => null,
   step: (value, input, output) => {
     if (input.op === 'read') {
-      return output?.value === undefined || output.value === value ? value : ILLEGAL;
+      return output?.value === undefined || isSameValue(output.value, value) ? value : ILLEGAL;
     }
     const writes = value === null;
     if (output?.ok !== undefined && output.ok !== writes) return ILLEGAL;
@@ -46,6 +48,7 @@ export const writeOnceRegisterModel: Model<Element | null, WriteOnceInput, Write
   },
   describeState: (value) => (value === null ? 'not written' : JSON.stringify(value)),
 };
+declareBuiltIn(writeOnceRegisterModel, SHAPES);
 
 function effectOf({ input, output }: Operation<WriteOnceInput, WriteOnceOutput>): OnceEffect {
   if (input.op === 'write') return { kind: 'write', value: input.value, wrote: output?.ok };

@@ -5,6 +5,7 @@ import { GeneralPart } from './general-part.ts';
 import type { OnlineOperation, OperationId } from '../model/online-operation.ts';
 import type { OnlineBudget, OnlineEvidence, OnlinePart } from '../model/online-part.ts';
 import type { OnlineResult, OnlineVerdict, OnlineViolation } from './online-result.ts';
+import { withoutStaleShortcuts } from '../model/built-in.ts';
 
 const CONFIGURATIONS_MAX_DEFAULT = 1_000_000;
 
@@ -94,7 +95,7 @@ export class OnlineChecker<S, I, O> {
     for (const [name, limit] of Object.entries({ maxSteps, maxConfigurations })) {
       if (!(limit >= 0)) throw new RangeError(`${name} must be 0 or more, not ${limit}`);
     }
-    this.model = model;
+    this.model = withoutStaleShortcuts(model);
     this.algorithm = algorithm;
     this.budget = { steps: 0, maxSteps, maxConfigurations };
   }

@@ -1,4 +1,4 @@
-import { contentKeyIfAny } from '../search/content-key.ts';
+import { contentKeyIfAny } from '../model/content-key.ts';
 import type { OnlineOperation } from '../model/online-operation.ts';
 
 const NO_SLOT = -1;

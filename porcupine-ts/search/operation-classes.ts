@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 import { NEVER, type Timeline } from '../history/timeline.ts';
-import { contentKeyIfAny } from './content-key.ts';
+import { contentKeyIfAny } from '../model/content-key.ts';
 
 /**
  * The value of `predecessor` for an operation if no operation that returns earlier has the same

@@ -1,8 +1,10 @@
 import { ModelError } from '../model/model-error.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
-import { stateContentKey } from './content-key.ts';
+import { stateContentKey } from '../model/content-key.ts';
 import { MAX_WORDS, type MemoryBudget } from './memory-budget.ts';
+import { builtInOf } from '../model/built-in.ts';
+import { assertIsState, looksLikeRejection } from '../model/wrong-rejection.ts';
 
 /** Returned by `step` if the operation is illegal in the state. */
 export const NO_STATE = -1;
@@ -15,6 +17,9 @@ export const INITIAL_STATE = 0;
  * character of the string that identifies the state costs one word.
  */
 const WORDS_EACH = 32;
+
+/** The maximum number of steps per search that are examined with {@link assertIsState}. */
+const MAX_EXAMINED = 32;
 
 /** Interns the states that a search visits, so that the search only handles small integers. */
 export class States<S, I, O> {
@@ -32,6 +37,7 @@ export class States<S, I, O> {
   private wordsTaken = 0;
   private full = false;
   private characters = 0;
+  private examinationsLeft: number;
 
   /** @param memory - the budget that states are charged to; default: unlimited */
   constructor(
@@ -42,6 +48,7 @@ export class States<S, I, O> {
     this.model = model;
     this.operations = operations;
     this.memory = memory;
+    this.examinationsLeft = builtInOf(model) === undefined ? MAX_EXAMINED : 0;
     this.numberOf(model.init());
   }
 
@@ -55,7 +62,12 @@ export class States<S, I, O> {
     const before = this.states[state]!;
     const after = this.model.step(before, input, output);
     if (after === ILLEGAL) return NO_STATE;
-    return after === before ? state : this.numberOf(after);
+    if (after === before) return state;
+    if (this.examinationsLeft > 0 && looksLikeRejection(after)) {
+      this.examinationsLeft--;
+      assertIsState(this.model, before, { input, output }, after);
+    }
+    return this.numberOf(after);
   }
 
   /** Returns the model state that has the given ID. */

@@ -15,3 +15,10 @@ export function done<I, O>(
 export function pending<I>(clientId: string | number, call: number, input: I): Operation<I, never> {
   return { clientId, call, input };
 }
+
+/** Builds a history in which one client runs the operations one after another. */
+export function inSequence(
+  ...calls: readonly (readonly [input: unknown, output: unknown])[]
+): Operation<unknown, unknown>[] {
+  return calls.map(([input, output], i) => done(1, 2 * i, 2 * i + 1, input, output));
+}

@@ -17,6 +17,7 @@ import { explainViolation } from './explain-violation.ts';
 import { subjectOfOperations } from './subject.ts';
 import { withoutValues, type Finding, type StoryLine } from './verdict.ts';
 import { valueText } from '../value-text.ts';
+import { withoutStaleShortcuts } from '../../../porcupine-ts/model/built-in.ts';
 
 /**
  * Default limit of search steps per check, which takes a few seconds at worst. It counts steps
@@ -41,9 +42,10 @@ export interface LinearizableOptions<I, O> {
 
 /** Returns a check that the run's history is linearizable with respect to a model. */
 export function linearizable<S, I, O>(
-  model: Model<S, I, O>,
+  given: Model<S, I, O>,
   options: LinearizableOptions<I, O> = {},
 ): Check {
+  const model = withoutStaleShortcuts(given);
   const { maxSteps = MAX_STEPS, reading } = options;
   const readLines = (run: FinishedRun): [HistoryLine[], Operation<I, O>[]] => {
     const lines = run.history.filter((line) => line.status !== 'failed');

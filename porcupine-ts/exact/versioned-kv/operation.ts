@@ -1,5 +1,6 @@
 import type { Operation } from '../../history/operation.ts';
 import { COUNT, oneOf, operationProblem, type OperationShape, TEXT } from '../../model/shape.ts';
+import { objectKey } from '../../model/same-value.ts';
 
 /** Reads a key. */
 export interface VersionedGet {
@@ -48,7 +49,8 @@ export interface VersionedKvState {
 /** A key that was never written. */
 export const ABSENT: VersionedKvState = { value: '', version: 0 };
 
-const SHAPES: Readonly<Record<string, OperationShape>> = {
+/** The fields of gets and puts. */
+export const SHAPES: Readonly<Record<string, OperationShape>> = {
   get: {
     input: { key: TEXT },
     output: { value: TEXT, version: COUNT, err: oneOf('OK', 'ErrNoKey') },
@@ -71,7 +73,7 @@ export function written(state: VersionedKvState, put: VersionedPut): VersionedKv
 
 /** Returns a unique string for a state. It is unambiguous because a version contains no colon. */
 export function versionedKvStateKey(state: VersionedKvState): string {
-  return `${state.version}:${state.value}`;
+  return `${state.version}:${objectKey(state.value) ?? state.value}`;
 }
 
 /** Returns true if the result proves that nothing was written, as for gets and rejected puts. */

@@ -12,6 +12,8 @@ import {
   registerStep,
 } from '../../models/steps.ts';
 import { versionedKvModel } from '../../models/versioned-kv.ts';
+import { builtInOf } from '../../model/built-in.ts';
+import { isSameValue, objectKey } from '../../model/same-value.ts';
 
 /** A written value, or a list element. Null is the initial value of every key. */
 export type Value = string | number | null;
@@ -62,7 +64,28 @@ export const MODELS_WITH_LEVELS = 'register, cas-register, versioned-kv and appe
  * model can only be checked for linearizability.
  */
 export function interpretationOf(model: AnyModel): Interpretation | undefined {
-  return INTERPRETATIONS.get(model.step);
+  const interpretation = INTERPRETATIONS.get(model.step);
+  if (interpretation === undefined) return undefined;
+  const initial = model.init();
+  if (isSameValue(initial, builtInOf(model)!.model.init())) return interpretation;
+  return interpretation.effectOf === registerEffect ? registerStartingAt(initial) : undefined;
+}
+
+/** Interprets a register with another initial value, which an effect represents as null. */
+function registerStartingAt(initial: unknown): Interpretation {
+  const rename = (value: Value): Value =>
+    isSameValue(value, initial) ? null : (value ?? '(null)');
+  return {
+    isList: false,
+    effectOf(operation: Operation<CasRegisterInput, CasRegisterOutput>) {
+      const { reads, writes, ...flags } = registerEffect(operation);
+      return {
+        ...flags,
+        ...(reads !== undefined && { reads: reads.map(rename) }),
+        ...(writes !== undefined && { writes: rename(writes) }),
+      };
+    },
+  };
 }
 
 function registerEffect(operation: Operation<CasRegisterInput, CasRegisterOutput>): Effect {
@@ -96,7 +119,7 @@ function versionedEffect({ input, output }: VersionedKvOperation): Effect {
 }
 
 function versionedValue(value: string, version: number): string {
-  return `${value} (version ${version})`;
+  return `${objectKey(value) ?? value} (version ${version})`;
 }
 
 function listEffect(operation: Operation<AppendListInput, AppendListOutput>): Effect {

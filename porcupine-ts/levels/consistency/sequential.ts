@@ -4,7 +4,7 @@ import type { StepBudget } from '../../order/budget.ts';
 import { type DependencyGraph, Edge } from '../../order/graph.ts';
 import type { Simulation } from '../../order/problem.ts';
 import { findSerialOrder } from '../../order/serial-order.ts';
-import { contentKey } from '../../search/content-key.ts';
+import { contentKey } from '../../model/content-key.ts';
 import { type ConsistencyAnomaly, cycleAnomaly, describe } from './anomalies.ts';
 import type { KeyHistory, ReadsFrom } from './reads-from.ts';
 

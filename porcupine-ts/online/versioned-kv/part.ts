@@ -26,6 +26,7 @@ import {
   valueOf,
   VersionRecord,
 } from './version-record.ts';
+import { isSameValue } from '../../model/same-value.ts';
 
 /**
  * The checker skips its search for puts that it can discard while it stores no more than this many
@@ -224,7 +225,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
   private learnValue(version: number, value: string, from: KvOperation): boolean {
     const record = this.records.get(version);
     if (record?.value !== undefined) {
-      if (record.value === value) return true;
+      if (isSameValue(record.value, value)) return true;
       this.outcome = explainContradiction(record.valueFrom!, from);
       return false;
     }
@@ -301,7 +302,7 @@ export class OnlineVersionedKv implements OnlinePart<VersionedKvInput, Versioned
       keptBy: this.keptBy,
     };
     const first = writers[0];
-    const ambiguous = writers.some((put) => valueOf(put) !== valueOf(first!));
+    const ambiguous = writers.some((put) => !isSameValue(valueOf(put), valueOf(first!)));
     this.tentative = undefined;
     if (ambiguous) {
       const gapsBefore = new Intervals();

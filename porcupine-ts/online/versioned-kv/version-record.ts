@@ -7,6 +7,7 @@ import type {
   VersionedPut,
 } from '../../exact/versioned-kv/operation.ts';
 import type { OnlineOperation } from '../../model/online-operation.ts';
+import { isSameValue } from '../../model/same-value.ts';
 
 /** An operation on a key. */
 export type KvOperation = OnlineOperation<VersionedKvInput, VersionedKvOutput>;
@@ -78,7 +79,7 @@ export class VersionRecord {
     if (this.written !== undefined) return [this.written];
     if (this.unsure.length > 1) this.unsure.sort(byCall);
     if (value === undefined) return this.unsure;
-    return this.unsure.filter((put) => valueOf(put) === value);
+    return this.unsure.filter((put) => isSameValue(valueOf(put), value));
   }
 
   /**

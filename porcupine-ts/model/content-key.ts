@@ -1,4 +1,4 @@
-import { ModelError } from '../model/model-error.ts';
+import { ModelError } from './model-error.ts';
 
 /**
  * Encodes plain data as a string, so that two values get the same string if they have the same
@@ -16,6 +16,7 @@ export function contentKey(value: unknown): string {
   }
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(contentKey).join(',')}]`;
+  if (value instanceof Uint8Array) return `bytes(${value.join()})`;
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) {
     throw new TypeError('an instance of a class has no content to compare');
