@@ -32,7 +32,7 @@ function forAll<T>(
 ): Promise<void> {
   const numRuns = process.env['FAULTLAB_DEEP'] === '1' ? 20 * runs : runs;
   return fc.assert(fc.asyncProperty(fc.noBias(inputs), check), {
-    seed: 1,
+    ...(numRuns === runs && { seed: 1 }),
     numRuns,
     endOnFailure: true,
   });
@@ -54,12 +54,16 @@ test('throughput, counts and call times agree with the history and the network',
     async ([{ name, seed, ...options }, loss]) => {
       const run = await runExperiment(name, { ...options, loss }, seed);
       const { throughput, callTime } = run.result.measured!;
-      const [firstMs, ...later] = answersMs(run);
+      const isMeasured = (ms: number): boolean => ms >= TIME_MS / 2;
+      const later = answersMs(run).filter(isMeasured);
       fc.pre(later.length > options.clients);
-      const seconds = (TIME_MS - firstMs!) / 1000;
-      // The backlog of the start-up cannot raise a client's throughput above its load.
+      const seconds = TIME_MS / 2 / 1000;
+      // The backlog of the warm-up cannot raise a client's throughput above its load.
       const expected = sum(fleet('c', options.clients), (id) =>
-        Math.min(answersMs(run, id).length, (options.rate * seconds) / options.clients),
+        Math.min(
+          answersMs(run, id).filter(isMeasured).length,
+          (options.rate * seconds) / options.clients,
+        ),
       );
       // Nor can it make up for the operations that wait behind the last calls.
       const heldMs = sum(run.history, ({ invokedUs, completedUs = Infinity }) =>

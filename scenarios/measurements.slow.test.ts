@@ -18,7 +18,7 @@ function expectBetween(value: number | undefined, least: number, most: number): 
 }
 
 test('a call to one server takes one round trip of two messages', async () => {
-  const found = await measured('kv', { latency: '10ms', rate: 20, time: '3s' });
+  const found = await measured('kv', { latency: '10ms', rate: 20, time: '5s' });
 
   expectBetween(found.callTime.p50, 20, 22);
   expectBetween(found.messagesPerOperation, 1.95, 2.05);
@@ -27,7 +27,7 @@ test('a call to one server takes one round trip of two messages', async () => {
 });
 
 test('an outage of one second shows in the latency, but not in the call time', async () => {
-  const found = await measured('kv', { crash: 'server@1s..2s', time: '3s' });
+  const found = await measured('kv', { crash: 'server@1s..2s', time: '4s' });
 
   // A clerk retries every 100 ms. A third of the operations wait, evenly for up to a second.
   expectBetween(found.outageMs, 950, 1110);
@@ -40,7 +40,7 @@ test('operations that never start count with their wait so far', async () => {
   const found = await measured('kv', { crash: 'server@1s', time: '2s' });
 
   expect(found.latency).toMatchObject({
-    count: 199,
+    count: 100,
     atLeast: expect.arrayContaining(['p99']) as unknown,
   });
   expectBetween(found.latency!.p99, 950, 1000);
@@ -52,7 +52,8 @@ test("in an overload, Little's law gives the throughput, and the queue grows", a
   const found = await measured('kv', { clients: 5, latency: '50ms', rate: 100, time: '4s' });
 
   expectBetween(found.throughput, 47, 50);
-  expectBetween(found.latency!.max, 1900, 2150);
+  // Half of the load is served, so the queue grows by one second in the measured two.
+  expectBetween(found.latency!.max, 950, 1150);
   expect(found).toMatchObject({ isClientBound: true, requestedRate: 100 });
 });
 
@@ -79,6 +80,35 @@ test('the first election is neither an outage nor latency', async () => {
   expectBetween(found.throughput, 97, 103);
 });
 
+test('a first election that reaches into the measured time is an outage in full', async () => {
+  const found = await measured('raft', { servers: 3, crash: 's0@100ms..200ms', time: '2s' });
+
+  expect(found.fromMs).toBe(100);
+  expectBetween(found.startUpMs! - found.outageMs, 0, 40);
+});
+
+test('a client that is cut off has a long wait, although the service has no outage', async () => {
+  const found = await measured('kv', { partition: 'c0@1s', time: '3s' });
+
+  expectBetween(found.outageMs, 0, 100);
+  expectBetween(found.longestWaitMs, 1900, 2000);
+  expect(found.atLeast).toEqual(['longestWaitMs']);
+});
+
+test('a run that has room for one call measures it', async () => {
+  const found = await measured('kv', { latency: '300ms', time: '1s' });
+
+  expectBetween(found.callTime.p50, 600, 602);
+});
+
+test('a result has one value for each figure, under all of its names', async () => {
+  const { result, overview } = await runExperiment('kvraft', { servers: 3, loss: 0, time: '2s' });
+  const { callTime, callTimeByOperation, outageMs } = result.measured!;
+
+  expect(result.latency).toEqual(callTimeByOperation);
+  expect(overview!.service).toMatchObject({ latency: callTime, longestOutageMs: outageMs });
+});
+
 test.for([1, 3, 7])(
   'a write passes all %i servers of a chain, and a read only one',
   async (servers) => {
@@ -96,7 +126,8 @@ test.for([
 ] as const)('a latency on the %s gives calls of %i to %i ms', async ([role, least, most]) => {
   const found = await measured('raft', {
     servers: 3,
-    rate: 8,
+    clients: 1,
+    rate: 4,
     time: '3s',
     latency: `${role}=50ms`,
   });

@@ -5,7 +5,7 @@ import { asName, csvText, markedIfUnicode } from '../../framework/report/export/
 import { storedReproLines } from '../../framework/report/repro.ts';
 import { writeReport } from './report-file.ts';
 import type { Reporter } from './reporter.ts';
-import { NumberColumns } from '../../framework/report/export/number-columns.ts';
+import { numberCell, NumberColumns } from '../../framework/report/export/number-columns.ts';
 import type { OtherRun } from '../../framework/harness/sweep/other-tests.ts';
 
 /** Some cells of a row, by the names of their columns. */
@@ -64,7 +64,7 @@ function sectionsOf(result: RunResult, header: SweepHeader): Cells[] {
     ['seed', seed],
   ] as const;
   const quantities = (measured === undefined ? [] : quantitiesOf(measured)).map(
-    ({ key, value }) => [key, Number(value.toFixed(3))] as const,
+    ({ key, value }) => [key, numberCell(value)] as const,
   );
   const totals = {
     latencyP99IsLowerBound: measured?.latency?.atLeast?.includes('p99').toString(),
@@ -78,7 +78,7 @@ function sectionsOf(result: RunResult, header: SweepHeader): Cells[] {
   };
   return [
     new Map(values.map(([name, value]) => [name, valueCell(name, value)])),
-    new Map<string, string | number>([['verdict', verdict], ...quantities]),
+    new Map<string, string | number | undefined>([['verdict', verdict], ...quantities]),
     new Map(Object.entries(totals)),
   ];
 }

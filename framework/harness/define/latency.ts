@@ -36,7 +36,7 @@ export function latencyOf(history: readonly HistoryLine[]): Latencies {
 }
 
 /** Computes the statistics of some latencies, which are given in µs. */
-export function summarizeLatency(timesUs: readonly number[]): Latency {
+function summarizeLatency(timesUs: readonly number[]): Latency {
   const sorted = timesUs.toSorted((a, b) => a - b);
   const ms = (percent: number): number => percentile(sorted, percent) / 1000;
   return { count: sorted.length, p50: ms(50), p90: ms(90), p99: ms(99), max: ms(100) };

@@ -1,7 +1,7 @@
 /** Names every number that a run records, for `--measure` and `--csv`. */
 import type { RunResult } from '../judge/result.ts';
 import type { Measurements, Percentiles } from './measurements.ts';
-import { quantitiesOf, quantity, type Quantity } from './quantities.ts';
+import { quantitiesOf, quantity, timeOf, type Quantity } from './quantities.ts';
 
 /** The keys and labels of the counters whose stored names are terse. */
 const COUNTERS: ReadonlyMap<string, readonly [key: string, label: string]> = new Map([
@@ -17,10 +17,10 @@ export function numbersOf(result: RunResult): Quantity[] {
   const { measured, activity } = result;
   const fixed = [
     ...(measured === undefined ? [] : [...quantitiesOf(measured), ...detailsOf(measured)]),
-    ...quantity('totalOperations', 'operations', result.operations),
-    ...quantity('totalMessages', 'messages', result.sent),
-    ...quantity('bytesSent', 'bytes sent', result.bytes),
-    ...quantity('bytesSaved', 'bytes saved', result.bytesSaved),
+    quantity('totalOperations', 'operations', result.operations),
+    quantity('totalMessages', 'messages', result.sent),
+    quantity('bytesSent', 'bytes sent', result.bytes),
+    quantity('bytesSaved', 'bytes saved', result.bytesSaved),
   ];
   const numbers = new Map(fixed.map((one) => [one.key, one]));
   for (const [name, value] of Object.entries(activity)) {
@@ -41,18 +41,18 @@ function detailsOf(measured: Measurements): Quantity[] {
     ...Object.entries(callTimeByOperation).flatMap(([name, times]) =>
       percentilesOf(`${name}.call`, name, times),
     ),
-    ...quantity('failedOperations', 'failed operations', unsuccessful),
-    ...quantity('requestedRate', 'requested operations/s', requestedRate),
+    quantity('failedOperations', 'failed operations', unsuccessful),
+    quantity('requestedRate', 'requested operations/s', requestedRate),
   ];
 }
 
 function percentilesOf(key: string, label: string, times: Percentiles | undefined): Quantity[] {
-  if (times === undefined || times.count === 0) return [];
-  return (['p50', 'p90', 'p99', 'max'] as const).flatMap((name) =>
+  if (times === undefined) return [];
+  return (['p50', 'p90', 'p99', 'max'] as const).map((name) =>
     quantity(
       `${key}${camelCase(` ${name}`)}Ms`,
       `${label} ${name}`,
-      times[name],
+      timeOf(times, name),
       times.atLeast?.includes(name),
     ),
   );

@@ -7,7 +7,7 @@ import { titleOfCheck } from '../judge/check-titles.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { serviceOf, workOf, type Service } from './service.ts';
 import type { RunResult } from '../judge/result.ts';
-import { measureClients, measureRun, workRecordOf } from '../measure/measure-run.ts';
+import { measureClients, measureRun } from '../measure/measure-run.ts';
 import type { Measurements } from '../measure/measurements.ts';
 import { healingMs } from '../experiment/load.ts';
 import { isDistance, placementOf } from '../experiment/regions.ts';
@@ -73,10 +73,10 @@ export function overviewOf(
     counters: countersOf(scenario, tester),
     unit: scenario.job === undefined ? 'operation' : 'task',
     measured,
-    service: measured && serviceOf(workOf(scenario, tester), Math.round(1000 * measured.untilMs)),
+    service: measured && serviceOf(workOf(scenario, tester), measured),
     ...(isMetered &&
       measured?.unit === 'operation' && {
-        byClient: measureClients(workRecordOf(scenario, tester)),
+        byClient: measureClients(scenario, tester),
       }),
     ...(placementOf(plan.faults, tester.topology).size > 0 && { hasRegions: true }),
   };

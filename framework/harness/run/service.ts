@@ -1,20 +1,21 @@
-/** Describes all calls of a run, including its start-up. `../measure/` measures its load. */
-import { summarizeLatency, type Latency } from '../define/latency.ts';
+/** Describes all calls of a run, including its warm-up. `../measure/` measures its load. */
+import type { Latency } from '../define/latency.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { meetsFaults, type Work } from './operation-metrics.ts';
+import type { Measurements } from '../measure/measurements.ts';
 import { withGivenUp } from '../measure/work-record.ts';
 
-/** The throughput, latency and availability of a service from the start of a run to `spanMs`. */
+/** The completions of a service from the start of a run to `spanMs`. */
 export interface Service {
   readonly spanMs: number;
   /** The number of operations that completed in each of the equal parts of the span. */
   readonly completed: readonly number[];
-  /** The times of the calls that started within the span. Only the JSON has it. */
+  /** An earlier name of {@link Measurements.callTime}, which the JSON keeps. */
   readonly latency: Latency;
   /** The number of operations that completed after the span. */
   readonly afterwards: number;
-  /** The longest time in which a call was in progress and none completed. Only the JSON has it. */
+  /** An earlier name of {@link Measurements.outageMs}, which the JSON keeps. */
   readonly longestOutageMs: number;
 }
 
@@ -30,9 +31,9 @@ export function workOf({ job }: Scenario, tester: ScenarioTester): readonly Work
   });
 }
 
-/** Measures the work that started before `spanUs`. */
-export function serviceOf(all: readonly Work[], spanUs: number): Service {
-  const work = all.filter(({ invokedUs }) => invokedUs <= spanUs);
+/** Counts the work that completed up to the end of the measured time. */
+export function serviceOf(work: readonly Work[], measured: Measurements): Service {
+  const spanUs = Math.round(1000 * measured.untilMs);
   const done = work.filter(({ status }) => status === 'ok');
   const completed = Array.from({ length: PARTS }, () => 0);
   for (const { completedUs = Infinity } of done) {
@@ -41,26 +42,10 @@ export function serviceOf(all: readonly Work[], spanUs: number): Service {
   return {
     spanMs: spanUs / 1000,
     completed,
-    latency: summarizeLatency(done.map((one) => one.completedUs! - one.invokedUs)),
-    afterwards: all.filter((one) => one.status === 'ok' && one.completedUs! > spanUs).length,
-    longestOutageMs: longestOutageUs(work, spanUs) / 1000,
+    latency: measured.callTime,
+    afterwards: done.filter(({ completedUs }) => completedUs! > spanUs).length,
+    longestOutageMs: measured.outageMs,
   };
-}
-
-/** Goes through the completions backwards, and tracks since when any later one was awaited. */
-function longestOutageUs(work: readonly Work[], spanUs: number): number {
-  // A client may have given up on an operation that never returned, so that one counts as awaited
-  // only until the next completion.
-  const endUs = ({ invokedUs, completedUs = invokedUs }: Work): number => completedUs;
-  let [longestUs, nextUs, awaitedUs] = [0, spanUs, Infinity];
-  for (const one of work.toSorted((a, b) => endUs(b) - endUs(a))) {
-    if (one.status === 'ok') {
-      longestUs = Math.max(longestUs, nextUs - Math.max(awaitedUs, endUs(one)));
-      nextUs = endUs(one);
-    }
-    awaitedUs = Math.min(awaitedUs, one.invokedUs);
-  }
-  return Math.max(longestUs, nextUs - awaitedUs);
 }
 
 /** Says whether the faults of a run have met none of its work, or have blocked all of it. */

@@ -5,9 +5,15 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import { numbersOf } from '../../harness/measure/numbers.ts';
 import { variedNumber } from '../compare/varied-number.ts';
 
+type Cells = Map<string, number | undefined>;
+
+/** Rounds a number to three decimals. A cell stays empty if nothing was measured. */
+export function numberCell(value: number | undefined): number | undefined {
+  return value && Number(value.toFixed(3));
+}
+
 export class NumberColumns {
-  private readonly rows: { readonly cells: Map<string, number>; readonly counters: Set<string> }[] =
-    [];
+  private readonly rows: { readonly cells: Cells; readonly counters: Set<string> }[] = [];
   /** The names of the counters that each scenario has recorded with each code. */
   private readonly counters = new Map<string, Set<string>>();
 
@@ -16,10 +22,10 @@ export class NumberColumns {
     const source = `${result.scenario} ${code}`;
     const counters = this.counters.get(source) ?? new Set();
     this.counters.set(source, counters);
-    const cells = new Map(values.flatMap(([name, value]) => variableCells(name, value)));
+    const cells: Cells = new Map(values.flatMap(([name, value]) => variableCells(name, value)));
     for (const { key, value, isCounter } of numbersOf(result)) {
       const name = values.some(([varied]) => varied === key) ? `${key}Count` : key;
-      cells.set(name, Number(value.toFixed(3)));
+      cells.set(name, numberCell(value));
       if (isCounter === true) counters.add(name);
     }
     // A run that has failed may have ended before it reported its counters.

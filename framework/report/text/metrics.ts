@@ -71,15 +71,17 @@ export function metricsLines(
 function measuredTable({ unit, callTime, callTimeByOperation, latency }: Measurements): Table {
   const rows: [string, Percentiles][] = Object.entries(callTimeByOperation);
   if (rows.length > 1) rows.push(['all calls', callTime]);
-  if (latency !== undefined && latency.count > 0) rows.push(['latency from due time', latency]);
+  if (latency !== undefined) rows.push(['latency from due time', latency]);
   const names = Object.keys(PERCENTILES) as PercentileName[];
   return {
     headings: [`${unit}, ms`, 'count', 'p50', 'p90', 'p99', 'p99.9', 'max'],
-    rows: rows.map(([label, { count, atLeast = [], ...ms }]) => [
-      label,
-      String(count),
-      ...names.map((name) => (atLeast.includes(name) ? '≥' : '') + shortMs(ms[name])),
-    ]),
+    rows: rows
+      .filter(([, { count }]) => count > 0)
+      .map(([label, { count, atLeast = [], ...ms }]) => [
+        label,
+        String(count),
+        ...names.map((name) => (atLeast.includes(name) ? '≥' : '') + shortMs(ms[name])),
+      ]),
   };
 }
 
@@ -87,12 +89,12 @@ function measuredTable({ unit, callTime, callTimeByOperation, latency }: Measure
 function clientTable(byClient: NonNullable<Overview['byClient']>): Table {
   const clients = Object.entries(byClient).toSorted(([a], [b]) => byName(a, b));
   return {
-    headings: ['client, ms', 'calls', 'failed', 'per s', 'p50', 'p99', 'outage'],
-    rows: clients.map(([id, { callTime, unsuccessful, throughput, outageMs }]) => [
+    headings: ['client, ms', 'calls', 'failed', 'per s', 'p50', 'p99', 'max wait'],
+    rows: clients.map(([id, { callTime, unsuccessful, throughput, longestWaitMs = 0 }]) => [
       id,
       ...[callTime.count, unsuccessful, rounded(throughput)].map(String),
       ...[callTime.p50, callTime.p99].map((ms) => (callTime.count === 0 ? '-' : shortMs(ms))),
-      shortMs(outageMs),
+      shortMs(longestWaitMs),
     ]),
   };
 }

@@ -70,7 +70,8 @@ export function passDetails({ result, overview }: Outcome, width: number = 80): 
     `  network ${profile}, disk ${disk}, clocks ${clocks}, hardware ${hardware}`,
     '',
     'counters',
-    ...detailLines(result, width),
+    // The table of metrics has the call times of a measured run.
+    ...detailLines(measured === undefined ? result : { ...result, latency: {} }, width),
     ...(each === undefined ? [] : [`  ${rounded(each)} messages per ${unit}`]),
     ...(measured?.startUpMs === undefined
       ? []

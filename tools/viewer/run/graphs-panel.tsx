@@ -47,11 +47,11 @@ function Plots({ app }: Props): VNode {
 }
 
 function summaryOf(measured: Measurements): string {
-  const { unit, startUpMs, outageMs } = measured;
-  const hasAnswers = unit === 'operation' && startUpMs !== undefined;
-  return (
-    measuredText(measured) + (hasAnswers ? `; at most ${duration(outageMs)} without an answer` : '')
-  );
+  const { unit, fromMs, startUpMs, outageMs } = measured;
+  const text = measuredText(measured);
+  if (unit === 'task' || startUpMs === undefined) return text;
+  const since = fromMs > 0 ? `from ${duration(fromMs)}: ` : '';
+  return `${since}${text}; at most ${duration(outageMs)} without an answer`;
 }
 
 /**
