@@ -74,12 +74,19 @@ export const logIsLinearizable: Check = linearizable(logModel, {
     'append-only log',
 });
 
+/**
+ * An experiment's interval between snapshots is prime. If it divided the rate, a fault at a whole
+ * second would always follow a snapshot, which saves even the entries that a bug has not persisted.
+ */
+const EXPERIMENT_SNAPSHOT_EVERY = 17;
+
 const experiment: ExperimentSupport<RunParams & TimingParams> = {
   startsOnTime: true,
   rate: 100,
   world: labWorld,
   paramsFor: (_, params) => ({
     pumpMs: 0,
+    snapshotEvery: Math.min(params.snapshotEvery, EXPERIMENT_SNAPSHOT_EVERY),
     convergeMs: Math.min(MAX_TIME_MS, raftLimitMs(params.convergeMs, params)),
   }),
   settings: (t) => ({
