@@ -5,12 +5,9 @@ export interface Scale {
   shareOf(value: number): number;
 }
 
-/** The margin at each end of a logarithmic scale, in powers of ten. */
-const LOG_MARGIN = 0.08;
-
 /**
  * Returns a linear scale that starts at 0. Returns a logarithmic scale instead if the largest value
- * is at least `logarithmicFrom` times the smallest.
+ * is at least `logarithmicFrom` times the smallest. The ticks enclose all values.
  * @param maxSteps the maximum number of intervals between the ticks of a linear scale
  */
 export function scaleOf(
@@ -20,9 +17,8 @@ export function scaleOf(
 ): Scale {
   const [min, max] = [Math.min(...values), Math.max(...values)];
   if (min > 0 && max / min >= logarithmicFrom) {
-    const [low, high] = [Math.log10(min) - LOG_MARGIN, Math.log10(max) + LOG_MARGIN];
-    const [first, last] = [Math.ceil(low), Math.floor(high)];
-    const ticks = Array.from({ length: last - first + 1 }, (_, i) => Number(`1e${first + i}`));
+    const [low, high] = [Math.floor(Math.log10(min)), Math.ceil(Math.log10(max))];
+    const ticks = Array.from({ length: high - low + 1 }, (_, i) => Number(`1e${low + i}`));
     const shareOf = (value: number): number => (Math.log10(value) - low) / (high - low);
     return { ticks, isLogarithmic: true, shareOf };
   }
