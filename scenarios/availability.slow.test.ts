@@ -173,7 +173,7 @@ test('the other groups of lab 5 are seen to serve while one is down', async () =
   const isLate = ({ completedUs = 0 }) => completedUs > 4.5e6 && completedUs < 5e6;
 
   expect([g1! > 0, g2, g3! > 0, history.some(isLate)]).toEqual([true, 0, true, true]);
-  expect(result.activity['reconfigurations']).toBe(1);
+  expect(result.activity).toMatchObject({ reconfigurations: 1, 'shards moved': 4 });
 });
 
 test.for([1, 2, 3])(

@@ -174,6 +174,8 @@ function prepare(t: Run): Stage {
   const drawnStore = world.streams.stream('store').pick(DRAWN_STORES);
   const store = params.store === 'drawn' ? drawnStore : params.store;
   const cluster = new ShardCluster(t, { ...params, maxRaftState: maxRaftStateOf(t), store });
+  const intents = t.plan.clients.flatMap((client) => client.intents);
+  cluster.moves.initialNum += intents.filter((one) => one['isSetUp'] === true).length;
   const stage: Stage = { cluster, changes: new Changes(t), lastGroup: new Map() };
   if (t.plan.checksProgress === true) {
     const groupOf = new Map(
@@ -211,5 +213,7 @@ async function finish(t: Run, { cluster, changes }: Stage): Promise<void> {
   }));
   const used = new Set(keysOf(t.history.lines).map((key) => shardOf(key, cluster.shards)));
   t.count('shards used', used.size);
+  // A run without a move reports 0 of them.
+  t.count('shards moved', 0);
   t.count('shards that moved', cluster.moves.shards);
 }

@@ -18,6 +18,7 @@ import {
 } from './scripted.ts';
 import { comesBackTooLate } from './ctrler-comes-back.ts';
 import { startWorkers } from './workers.ts';
+import { countReconfiguration } from './shard-moves.ts';
 
 /** Number of controllers that change the configuration concurrently. */
 const CTRLERS = 4;
@@ -108,7 +109,8 @@ async function concurrent(run: ScriptRun): Promise<void> {
       if (await own.recover()) t.count('recoveries');
       await tryJoinAndLeave(run, own, addGroup(run), (attempt) => {
         attempts.push(attempt);
-        t.count(attempt.result.err === 'OK' ? 'changes' : 'refused changes');
+        if (attempt.result.err === 'OK') countReconfiguration(t);
+        else t.count('refused changes');
       });
     }
   });

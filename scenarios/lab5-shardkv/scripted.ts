@@ -28,6 +28,7 @@ import {
 import { speedTestNetwork, stricter } from '../stricter.ts';
 import { valueText } from '../../framework/harness/value-text.ts';
 import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
+import { countReconfiguration } from './shard-moves.ts';
 
 type Run = Tester<unknown, Lab5Layers>;
 
@@ -169,7 +170,7 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
         `the controller changed to ${describe(config)}, but query then ` +
         `returned ${describe(now)}`,
     }));
-    t.count('changes');
+    countReconfiguration(t);
     return now;
   }
 

@@ -7,11 +7,19 @@ import {
 } from '../../shardkv/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 
+/** Counts a script's successful change. JSON results also keep the earlier name of the counter. */
+export function countReconfiguration(t: Pick<Tester<unknown, unknown>, 'count'>): void {
+  t.count('reconfigurations');
+  t.count('changes');
+}
+
 /**
  * Counts shard moves. A move can be observed in a server's shard state, in a group's reply to a
  * controller, or in both, and it is counted only once.
  */
 export class Moves {
+  /** The number of the configuration with which the run starts, after an experiment's set-up. */
+  initialNum: ConfigNum = FIRST_NUM;
   private readonly t: Pick<Tester<unknown, unknown>, 'count' | 'probe'>;
   private readonly made = new Set<string>();
   private readonly moved = new Set<number>();
@@ -40,7 +48,7 @@ export class Moves {
     this.homes.add(home);
     this.present.set(shard, gid);
     // Do not count the initial assignment, or a move that was already counted.
-    if (num === FIRST_NUM || this.made.has(move)) return;
+    if (num <= this.initialNum || this.made.has(move)) return;
     this.made.add(move);
     this.moved.add(shard);
     this.t.count('shards moved');

@@ -9,6 +9,7 @@ import {
   type ScriptRun,
 } from '../scripted.ts';
 import { startWorkers } from '../workers.ts';
+import { countReconfiguration } from '../shard-moves.ts';
 
 const CTRLERS = 8;
 const WORKERS = 5;
@@ -69,7 +70,8 @@ async function retryUntilChanged(
     const config = change(await ctrler.query());
     if (config === undefined) return;
     const { result } = await ctrler.tryTo(() => config);
-    t.count(result.err === 'OK' ? 'changes' : 'refused changes');
+    if (result.err === 'OK') countReconfiguration(t);
+    else t.count('refused changes');
     if (result.err !== 'OK') await t.sleep(t.world.streams.stream(ctrler.id).below(AGAIN_MS));
   }
 }

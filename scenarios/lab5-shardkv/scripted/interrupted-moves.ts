@@ -24,6 +24,7 @@ import {
   type ScriptedTest,
   type ScriptRun,
 } from '../scripted.ts';
+import { countReconfiguration } from '../shard-moves.ts';
 
 const MOVES = 4;
 const MAX_STOPS_PER_MOVE = 5;
@@ -124,7 +125,7 @@ class MoveInterrupter {
       await this.stop(before);
     }
     await this.finish(change);
-    t.count('changes');
+    countReconfiguration(t);
   }
 
   private async stop(config: ShardConfig): Promise<void> {
