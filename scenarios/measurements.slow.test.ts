@@ -18,7 +18,7 @@ function expectBetween(value: number | undefined, least: number, most: number): 
 }
 
 test('a call to one server takes one round trip of two messages', async () => {
-  const found = await measured('kv', { latency: '10ms', rate: 20, time: '5s' });
+  const found = await measured('kv', { latency: '10ms', rate: 20, time: '10s' });
 
   expectBetween(found.callTime.p50, 20, 22);
   expectBetween(found.messagesPerOperation, 1.95, 2.05);
