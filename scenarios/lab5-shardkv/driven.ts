@@ -16,25 +16,32 @@ import { brokenStoreAssumptions } from '../lab4-kvraft/chaos/chaos-run.ts';
 /**
  * The cluster of lab 5. The groups 1, 2, ... have the servers `g1.s0`, `g1.s1`, ... All groups run
  * from the start, but only group 1 has joined. One controller makes the changes, one at a time.
+ * A method takes a group's ID, or its name such as `'g2'`.
  */
 export interface ShardKvCluster extends KvService {
   /** The IDs of all groups, whether or not they have joined. */
   readonly groups: readonly number[];
   /** Adds a group unless it has joined, and resolves once the shards are balanced again. */
-  join(group: number): Promise<ShardConfig>;
+  join(group: number | string): Promise<ShardConfig>;
   /**
    * Removes a group if it has joined, and resolves once its shards have moved. Its servers keep
    * running. The last group cannot leave.
    */
-  leave(group: number): Promise<ShardConfig>;
+  leave(group: number | string): Promise<ShardConfig>;
   /** Queries the current configuration. */
   config(): Promise<ShardConfig>;
   /** Waits until a group has a leader that can reach a majority, and resolves with its name. */
-  leader(group: number): Promise<string>;
+  leader(group: number | string): Promise<string>;
   /** Returns the names of a group's servers. */
-  serversOf(group: number): string[];
+  serversOf(group: number | string): string[];
   /** Returns a key's shard, which is an index into the `shards` of a configuration. */
   shardOf(key: string): number;
+}
+
+type Group = number | string;
+
+function gidOf(group: Group): number {
+  return typeof group === 'number' ? group : Number(group.slice(1));
 }
 
 function without(config: ShardConfig, gid: number): ShardConfig {
@@ -75,19 +82,24 @@ export const drivenShardKv: DrivenScenario = drivenScenario({
         return await ctrler.expectSuccess(await ctrler.request(next));
       });
     const gids = [...shards.groups.keys()];
-    const group = z.literal(gids, `expected 1 to ${gids.length} (see the option "groups")`);
+    const group = z.literal(
+      [...gids, ...gids.map((gid) => `g${gid}`)],
+      `expected 1 to ${gids.length}, or g1 to g${gids.length} (see the option "groups")`,
+    );
     const servers = groups.flatMap(({ ids }) => ids);
     const controls = new Controls(session, servers);
     const own = {
       ...kvClients(session, controls, t.params.clients, (env) => shards.clerk(env)),
       groups: [...gids],
-      join: session.asyncMethod('join', { group }, (gid: number) => setMember(gid, true)),
-      leave: session.asyncMethod('leave', { group }, (gid: number) => setMember(gid, false)),
+      join: session.asyncMethod('join', { group }, (one: Group) => setMember(gidOf(one), true)),
+      leave: session.asyncMethod('leave', { group }, (one: Group) => setMember(gidOf(one), false)),
       config: session.asyncMethod('config', {}, () => queryInTurn(() => reader.query())),
-      leader: session.asyncMethod('leader', { group }, (gid: number) =>
-        leaderOfReplicas(session, shards.group(gid)),
+      leader: session.asyncMethod('leader', { group }, (one: Group) =>
+        leaderOfReplicas(session, shards.group(gidOf(one))),
       ),
-      serversOf: (gid: number) => [...shards.group(checkArgument('serversOf', group, gid)).ids],
+      serversOf: (one: Group) => [
+        ...shards.group(gidOf(checkArgument('serversOf', group, one))).ids,
+      ],
       shardOf: (key: string) => shardOf(key, shards.shards),
     };
     const cluster: ShardKvCluster = controls.cluster(own, kvIsLinearizable);
