@@ -164,6 +164,8 @@ export interface ChangesReply {
   readonly changes: readonly OutputChange[];
   /** The current version of the coordinator's list of map outputs. */
   readonly asOf: number;
+  /** The version at which a restarted coordinator has started a new list. Default: 0. */
+  readonly since?: number;
 }
 
 /** A record on which the application fails: a zero-based line number in a split, or a key. */

@@ -9,6 +9,7 @@ import type {
   LostArgs,
   MakeCoordinator,
 } from './contract.ts';
+import { firstRequestNumber, type Env } from '../sim/index.ts';
 import { BadRecords } from './bad-records.ts';
 import { JobTable } from './job-table.ts';
 import { coordinatorRules, type CoordinatorRules } from './rules.ts';
@@ -17,10 +18,15 @@ import { coordinatorRules, type CoordinatorRules } from './rules.ts';
  * Builds the master of §3.2, which assigns tasks to workers that ask and tracks their completion.
  * It never sends requests. A worker that does not complete its task in time is presumed dead
  * (§3.3).
+ * @param firstNumber returns the number from which the coordinator counts. After a restart, it runs
+ *   the job again, and must not reuse the attempts and versions that workers still remember
  */
-export function coordinatorOf(rules: CoordinatorRules): MakeCoordinator {
+export function coordinatorOf(
+  rules: CoordinatorRules,
+  firstNumber: (env: Env) => number = firstRequestNumber,
+): MakeCoordinator {
   return (env, job) => {
-    const table = new JobTable(job, rules);
+    const table = new JobTable(job, rules, firstNumber(env));
     const bad = new BadRecords();
     const show = (): void => {
       const of = (kind: 'map' | 'reduce'): string => {

@@ -26,7 +26,9 @@ export interface FetchReply {
 export class HeldOutputs {
   private readonly coordinator: Peer;
   private readonly holder: string;
-  private readonly changes: OutputChange[] = [];
+  private changes: OutputChange[] = [];
+  /** The version at which the list in `changes` starts. */
+  private since = 0;
   private version = 0;
   /** The request in flight to the coordinator, which concurrent callers share. */
   private pendingRequest: Promise<void> | undefined = undefined;
@@ -40,7 +42,8 @@ export class HeldOutputs {
 
   /**
    * Returns the map outputs on this node that are valid in version `asOf` of the coordinator's list
-   * of outputs. Returns undefined if the coordinator had to be asked and did not reply.
+   * of outputs. Returns undefined if the coordinator had to be asked and did not reply, or has
+   * restarted since that version.
    */
   async asOf(asOf: number): Promise<readonly MapOutput[] | undefined> {
     if (this.version < asOf) {
@@ -48,6 +51,7 @@ export class HeldOutputs {
       await this.pendingRequest;
       if (this.version < asOf) return undefined;
     }
+    if (asOf < this.since) return undefined;
     if (this.last?.asOf !== asOf) this.last = { asOf, outputs: outputsAsOf(this.changes, asOf) };
     return this.last.outputs;
   }
@@ -55,6 +59,11 @@ export class HeldOutputs {
   private async ask(): Promise<void> {
     const args: ChangesArgs = { holder: this.holder, known: this.changes.length };
     const reply = (await this.coordinator.call('changes', args)) as ChangesReply | undefined;
+    if (reply?.since !== undefined && reply.since !== this.since) {
+      // The coordinator has restarted, so `known` has counted the changes of another list.
+      [this.since, this.changes] = [reply.since, []];
+      return await this.ask();
+    }
     this.pendingRequest = undefined;
     if (reply === undefined) return;
     for (const change of reply.changes) this.changes.push(change);

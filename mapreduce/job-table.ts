@@ -70,10 +70,14 @@ export class JobTable {
   private readonly tasks: Readonly<Record<TaskKind, Tasks>>;
   /** The attempts in progress by attempt number, oldest first. */
   private readonly running = new Map<number, Running>();
-  private readonly locations = new Locations();
+  private readonly locations: Locations;
+  private readonly since: number;
   private readonly count = { attempts: 0, reexecutions: 0, backups: 0, refused: 0, lost: 0 };
 
-  constructor(job: Job, rules: CoordinatorRules) {
+  /** @param since the number above which attempts and versions of the locations are counted */
+  constructor(job: Job, rules: CoordinatorRules, since: number = 0) {
+    this.since = since;
+    this.locations = new Locations(since);
     this.job = job;
     this.rules = rules;
     this.tasks = {
@@ -108,8 +112,12 @@ export class JobTable {
 
   /** Returns the changes to a node's valid map outputs that the node has not received yet. */
   changes({ holder, known }: ChangesArgs): ChangesReply {
-    const { locations } = this;
-    return { changes: locations.changesOf(holder, known), asOf: locations.version };
+    const { locations, since } = this;
+    return {
+      changes: locations.changesOf(holder, known),
+      asOf: locations.version,
+      ...(since > 0 && { since }),
+    };
   }
 
   /** Assigns a task if one is available. Reduce tasks are only assigned once all maps are done. */
@@ -120,7 +128,7 @@ export class JobTable {
     const row = this.tasks[kind].takeIdle() ?? this.backup(kind, nowMs);
     if (row === undefined) return undefined;
     const { count } = this;
-    const attempt = ++count.attempts;
+    const attempt = this.since + ++count.attempts;
     if (row.running > 0) count.backups++;
     else if (row.attempts > 0) count.reexecutions++;
     row.running++;

@@ -26,11 +26,15 @@ interface Placed {
  */
 export class Locations {
   /** The version of the list of valid map outputs. It increases by one with each change. */
-  version = 0;
+  version: number;
   private readonly changes = new Map<string, OutputChange[]>();
   private readonly byMap = new Map<number, Placed>();
   /** The number of valid map outputs that each node stores. */
   private readonly held = new Map<string, number>();
+
+  constructor(version: number = 0) {
+    this.version = version;
+  }
 
   /** The nodes that store valid outputs, in order of their first output. */
   get holders(): string[] {

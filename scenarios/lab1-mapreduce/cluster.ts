@@ -23,6 +23,7 @@ import type { Tester } from '../../framework/harness/define/tester.ts';
 import { DirectOutputs } from './direct-outputs.ts';
 import { Timeline } from './timeline.ts';
 import { readOutput, recordedFiles } from './recorded-files.ts';
+import { plannedCoordinator } from './earlier.ts';
 
 /** The reference implementation of lab 1. */
 export const mapReduceLayers: MapReduceLayers = { makeCoordinator, makeWorker };
@@ -357,7 +358,8 @@ export class Cluster {
     const job = { splits, reduces, intermediate, expiryMs, backups, skipBadRecords };
     const input = (split: Split): Promise<string> => Promise.resolve(read(split));
     const files = this.recordedFilesOf(env);
-    const coordinator = this.t.layers(env).makeCoordinator(env, job, files, input);
+    const make = plannedCoordinator(this.t.plan, this.t.layers(env).makeCoordinator);
+    const coordinator = make(env, job, files, input);
     this.coordinator = coordinator;
     env.serve(coordinator.handlers);
     while (!coordinator.done()) await env.sleep(pollMs);
