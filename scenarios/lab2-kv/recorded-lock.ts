@@ -3,6 +3,7 @@ import type { Env, World } from '../../sim/index.ts';
 import type { Selector } from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { tracedResult } from '../../framework/harness/record/layer-call.ts';
+import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 
 /**
  * Creates a lock of the implementation under test, and records its use for the mutual exclusion
@@ -35,11 +36,11 @@ export function addLock<P>(
 export function tracedClerk(world: World, node: string, clerk: KvClerk): KvClerk {
   const traced = <T>(name: string, args: object, call: Promise<T>): Promise<T> =>
     tracedResult(world, node, { name, args }, call);
-  return {
+  return forwardMethods(clerk, {
     get: (key) => traced('clerk.get', { key }, clerk.get(key)),
     put: (key, value, version) =>
       traced('clerk.put', { key, value, version }, clerk.put(key, value, version)),
-  };
+  });
 }
 
 /** Selects a client that currently holds a lock, as the target of a fault. */

@@ -7,6 +7,7 @@ import type { BlackBoxJudge } from './black-box.ts';
 import { BoundaryObserver, type ObserverHost } from './boundary-observer.ts';
 import type { StartCheck } from './start-check.ts';
 import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
+import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 
 export interface Watchers {
   /** Receives all messages, and checks the invariants on servers that expose a view. */
@@ -78,8 +79,7 @@ export function watchedRaft(
         return result;
       };
     };
-    // Copy the methods one by one. A spread would miss them if the user's Raft is a class instance.
-    return {
+    return forwardMethods(raft, {
       start: (command) => starting(command)(checkedResult('start', raft.start(command), STARTED)),
       ...(raft.startInTime && {
         startInTime: (command, done) => {
@@ -93,8 +93,8 @@ export function watchedRaft(
         raft.snapshot(index, snapshot);
       },
       handlers: overheardHandlers(hear, ids, raft),
-      ...(view === undefined ? {} : { view: () => kernel.inspect(() => refreshed(view)) }),
-    };
+      view: view && (() => kernel.inspect(() => refreshed(view))),
+    });
   };
   return Object.assign(watched, { isSynchronous: make.isSynchronous === true });
 }

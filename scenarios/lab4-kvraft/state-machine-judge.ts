@@ -16,6 +16,7 @@ import { brief, excerptsAtDifference } from './quotes.ts';
 import { jsonText, valueText } from '../../framework/harness/value-text.ts';
 import { canonicalJson, isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
 import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
+import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,
@@ -123,8 +124,7 @@ export class StateMachineJudge {
         return result;
       };
     };
-    // Copy the methods one by one. A spread would miss them if the user's Rsm is a class instance.
-    return {
+    return forwardMethods(rsm, {
       submit: async (args) => {
         const judge = judgeOf(args);
         const result = await rsm.submit(args);
@@ -142,12 +142,8 @@ export class StateMachineJudge {
           rsm.propose!(request, (result) => done(judge(result)));
         },
       }),
-      ...(rsm.readAt && {
-        readAt: (index, question, done) => rsm.readAt!(index, question, done),
-      }),
-      getState: () => rsm.getState(),
       handlers: rsm.handlers,
-    };
+    });
   }
 
   private addUnapplied(request: string, change: number): void {
@@ -207,10 +203,9 @@ export class StateMachineJudge {
     const present: RunningMachine = { machine, last: 0, count: 0 };
     this.present.set(node, present);
     this.t.reveal('keys', node, () => []);
-    const { read } = machine;
     const checked = withSerializableResults(machine);
     const mutations = new MutationObserver(this.t, node);
-    return {
+    return forwardMethods(machine, {
       doOp: (request, index) => {
         if (index === undefined) return this.applyUnchecked(machine, request);
         const position = this.positionOf(node, present, last, index, request);
@@ -257,8 +252,7 @@ export class StateMachineJudge {
         this.t.count('snapshots installed');
         this.t.probe('a snapshot was installed');
       },
-      ...(read === undefined ? {} : { read: (question: unknown) => read.call(machine, question) }),
-    };
+    });
   }
 
   /**

@@ -10,6 +10,7 @@ import {
   type ShardCtrler,
 } from '../../shardkv/index.ts';
 import { valueText } from '../../framework/harness/value-text.ts';
+import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 
 type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'skipCheck' | 'world'>;
 
@@ -60,8 +61,7 @@ export class CtrlerObserver {
     own.onRequest?.((server, method, args) => this.onDirectRequest(node, server, method, args));
     const traced = <T>(name: string, args: unknown, call: Promise<T>): Promise<T> =>
       tracedResult(this.t.world, node, { name, args }, call);
-    // Copy the methods one by one. A spread would miss them if the controller is a class instance.
-    return {
+    return forwardMethods(own, {
       initConfig: (config) => {
         this.wanted.push(config);
         return own.initConfig(config);
@@ -71,21 +71,18 @@ export class CtrlerObserver {
         this.wanted.push(config);
         return traced('changeConfigTo', config, own.changeConfigTo(config));
       },
-      ...(own.queryNext && { queryNext: () => own.queryNext!() }),
       query: () => {
         const { latest } = this;
         return watched(own.query(), (config) => this.queried(node, config, latest));
       },
-    };
+    });
   }
 
   /** Wraps the clerk through which the controller on `node` calls group `gid`. */
   group(node: string, gid: Gid, own: GroupClerk): GroupClerk {
     const requested = (method: Step['method'], { shard, num }: DeleteArgs): void =>
       this.requested(num, { node, event: this.t.world.events, method, shard, gid });
-    return {
-      get: (key, givesUp) => own.get(key, givesUp),
-      put: (args, givesUp) => own.put(args, givesUp),
+    return forwardMethods(own, {
       freezeShard: (args, givesUp) => {
         requested('freezeShard', args);
         return own.freezeShard(args, givesUp);
@@ -101,7 +98,7 @@ export class CtrlerObserver {
         requested('deleteShard', args);
         return own.deleteShard(args, givesUp);
       },
-    };
+    });
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { GroupClerk } from '../../shardkv/index.ts';
+import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 
 /** The three steps of a shard move. For each step, a controller sends one request to a group. */
 export const steps = ['freezing', 'installing', 'deleting'] as const;
@@ -24,12 +25,10 @@ export class StepsUnderWay {
       this.counts[step]--;
       return answer;
     };
-    return {
-      get: (key, givesUp) => own.get(key, givesUp),
-      put: (args, givesUp) => own.put(args, givesUp),
+    return forwardMethods(own, {
       freezeShard: (args, givesUp) => during('freezing', own.freezeShard(args, givesUp)),
       installShard: (args, givesUp) => during('installing', own.installShard(args, givesUp)),
       deleteShard: (args, givesUp) => during('deleting', own.deleteShard(args, givesUp)),
-    };
+    });
   }
 }

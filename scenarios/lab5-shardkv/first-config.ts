@@ -1,6 +1,7 @@
 import type { KvClerk } from '../../kvsrv/index.ts';
 import type { ShardCtrler } from '../../shardkv/index.ts';
 import type { Env } from '../../sim/index.ts';
+import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 
 const POLL_MS = 5;
 
@@ -16,7 +17,7 @@ export class FirstConfigGate {
    * of all clerks and controllers proceed.
    */
   ctrler(env: Env, ctrler: ShardCtrler): ShardCtrler {
-    return {
+    return forwardMethods(ctrler, {
       initConfig: async (config) => {
         await ctrler.initConfig(config);
         this.isOpen = true;
@@ -24,15 +25,15 @@ export class FirstConfigGate {
       query: () => this.whenOpen(env, () => ctrler.query()),
       initController: () => this.whenOpen(env, () => ctrler.initController()),
       changeConfigTo: (config) => this.whenOpen(env, () => ctrler.changeConfigTo(config)),
-    };
+    });
   }
 
   clerk(env: Env, clerk: KvClerk): KvClerk {
-    return {
+    return forwardMethods(clerk, {
       get: (key) => this.whenOpen(env, () => clerk.get(key)),
       put: (key, value, version) => this.whenOpen(env, () => clerk.put(key, value, version)),
       lastRequests: clerk.lastRequests,
-    };
+    });
   }
 
   private async whenOpen<T>(env: Env, call: () => Promise<T>): Promise<T> {

@@ -4,6 +4,7 @@ import type { Gid, GroupView, ShardView } from '../../shardkv/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { CHECKED_FIELDS } from '../../framework/harness/define/view.ts';
 import { type Acknowledged, isStored } from './acknowledged-puts.ts';
+import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 
 type Judge = Pick<
   Tester<unknown, unknown>,
@@ -120,8 +121,7 @@ export class Ownership {
     let wasFirst = false;
     // The server's last restore, until its shards are checked.
     let restored: Restore | undefined = undefined;
-    const { read } = machine;
-    return {
+    return forwardMethods(machine, {
       doOp: (request, index) => {
         const group = this.group(gid);
         const isCurrent = wasFirst && last === group.lastIndex && count === group.count;
@@ -157,8 +157,7 @@ export class Ownership {
         [seen, wasFirst] = [undefined, false];
         machine.restore(snapshot);
       },
-      ...(read === undefined ? {} : { read: (question: unknown) => read.call(machine, question) }),
-    };
+    });
   }
 
   /** Calls a server's `view`. A view that cannot be read turns the checks off for all groups. */

@@ -6,6 +6,7 @@ import {
   type ShardConfig,
 } from '../../shardkv/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
+import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 
 /** Counts a script's successful change. JSON results also keep the earlier name of the counter. */
 export function countReconfiguration(t: Pick<Tester<unknown, unknown>, 'count'>): void {
@@ -74,13 +75,7 @@ export class Moves {
    * group's replies confirm.
    */
   heard(gid: Gid, own: GroupClerk): GroupClerk {
-    // Copy the methods one by one. A spread would miss them if the user's clerk is a class
-    // instance.
-    return {
-      get: (key, givesUp) => own.get(key, givesUp),
-      put: (args, givesUp) => own.put(args, givesUp),
-      freezeShard: (args, givesUp) => own.freezeShard(args, givesUp),
-      deleteShard: (args, givesUp) => own.deleteShard(args, givesUp),
+    return forwardMethods(own, {
       installShard: (args, givesUp) => {
         const { shard, num, part } = args;
         const tried = own.installShard(args, givesUp);
@@ -95,6 +90,6 @@ export class Moves {
         );
         return tried;
       },
-    };
+    });
   }
 }
