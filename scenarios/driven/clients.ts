@@ -7,12 +7,19 @@ import { MAX_CLIENTS } from '../../framework/harness/define/experiment-support.t
 import { ScriptedNode } from '../../framework/harness/workload/scripted-node.ts';
 import type { ClusterControls, Controls } from './controls.ts';
 import type { Session } from './session.ts';
+import {
+  KV_ARGS,
+  KV_OPERATIONS,
+  rejectUndeclared,
+  type KvMethods,
+} from '../../framework/harness/workload/kv-operations.ts';
+import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /**
  * A node with a clerk, which retries until it has a result. A client runs its calls one at a time,
  * so use several clients for concurrent operations.
  */
-export interface KvClient {
+export interface KvClient extends Required<Omit<KvClerk, 'lastRequests'>> {
   /** The name of the client's node: `c0`, `c1`, ... */
   readonly id: string;
   /** Reads a key. A missing key gives `{ value: '', version: 0, err: 'ErrNoKey' }`. */
@@ -40,8 +47,20 @@ export const clientsField: z.ZodDefault<z.ZodInt> = z
   .default(0)
   .describe('number of clients at the start');
 
-const GET = { key: z.string() };
-const PUT = { ...GET, value: z.string(), version: z.int().min(0) };
+/** The members that `await`, `JSON` and test frameworks look for in any object. */
+const PROBED =
+  /^(then|to[A-Z]\w*|inspect|asymmetricMatch|hasAttribute|nodeType|tagName|length|[^a-z].*)$/;
+
+/** The prototype of a client. It explains the call of a method that is no declared operation. */
+const UNDECLARED_METHODS: object = new Proxy(
+  {},
+  {
+    get: (plain, name): unknown =>
+      typeof name === 'symbol' || name in plain || PROBED.test(name)
+        ? Reflect.get(plain, name)
+        : () => rejectUndeclared(name),
+  },
+);
 
 /** Returns a function that runs each piece of work after the previous one has ended. */
 export function oneAtATime(): <T>(work: () => Promise<T>) => Promise<T> {
@@ -66,15 +85,22 @@ export function kvClients(
     const node = new ScriptedNode(session.t, id, makeClerk);
     const inTurn = oneAtATime();
     controls.faults.addClient(id);
-    return {
-      id,
-      get: session.asyncMethod(`${id}.get`, GET, (key: string) =>
-        inTurn(() => node.ask((clerk) => clerk.get(key))),
-      ),
-      put: session.asyncMethod(`${id}.put`, PUT, (...args: Parameters<KvClient['put']>) =>
-        inTurn(() => node.ask((clerk) => clerk.put(...args))),
-      ),
+    const call = async (op: string, values: unknown[]): Promise<unknown> => {
+      const result = await node.ask(
+        (clerk) => (clerk as unknown as KvMethods)[op]?.(...values) ?? Promise.resolve(),
+      );
+      if (result === undefined) throw new UsageError(`the clerk of this lab has no method ${op}`);
+      return result;
     };
+    const methods = Object.entries(KV_OPERATIONS).map(([op, { args }]) => {
+      const signature = Object.fromEntries(args.map((name) => [name, KV_ARGS[name]]));
+      const work = (...values: unknown[]): Promise<unknown> => inTurn(() => call(op, values));
+      return [op, session.asyncMethod(`${id}.${op}`, signature, work)] as const;
+    });
+    return Object.setPrototypeOf(
+      { id, ...Object.fromEntries(methods) },
+      UNDECLARED_METHODS,
+    ) as KvClient;
   };
   return { clients: Array.from({ length: count }, add), client: session.method('client', {}, add) };
 }

@@ -8,6 +8,12 @@ import type {
 import type { Env, Peer } from '../../sim/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
+import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
+import {
+  KV_OPERATIONS,
+  outputOf,
+  wrapOperations,
+} from '../../framework/harness/workload/kv-operations.ts';
 
 type Checker = Pick<Tester<unknown, unknown>, 'expect' | 'expectWithin' | 'skipCheck' | 'world'>;
 
@@ -85,29 +91,26 @@ export class ClerkGuard {
   }
 
   /**
-   * Wraps a clerk, so that this object sees each get and put and its result. The clerk must use a
+   * Wraps a clerk, so that this object sees each operation and its result. The clerk must use a
    * connection that {@link peer} has wrapped.
    */
   clerk(clerk: KvClerk): KvClerk {
-    return {
-      get: (key) =>
-        this.operation(
-          clerk,
-          () => clerk.get(key),
-          (reply, attempts) => this.checkAnswered('get', key, reply?.err, attempts),
-          (reply) => checkedResult('get', reply, { err: 'string' }),
-        ),
-      put: (key, value, version) =>
-        this.operation(
-          clerk,
-          () => clerk.put(key, value, version),
-          (outcome, attempts) =>
-            clerk.lastRequests === undefined
-              ? this.checkPut({ key, value, version }, outcome, attempts)
-              : this.checkCoursePut({ key, value, version }, outcome, attempts),
-          (outcome) => checkedResult('put', outcome, 'string'),
-        ),
-    };
+    const guarded = wrapOperations(clerk, (op, args, call) => {
+      const operation = KV_OPERATIONS[op]!;
+      const check = (result: unknown, attempts: readonly ClerkRequest[]): void => {
+        const err = outputOf(operation, result)?.err as PutOutcome;
+        if (op !== 'put') this.checkAnswered(op, args.key, err, attempts);
+        else if (clerk.lastRequests === undefined) this.checkPut(args, err, attempts);
+        else this.checkCoursePut(args, err, attempts);
+      };
+      const type = operation.returns === 'code' ? 'string' : { err: 'string' };
+      return this.operation(clerk, call, check, (result) => checkedResult(op, result, type));
+    });
+    return forwardMethods(clerk, { ...guarded, lastRequests: undefined }, (method) => (...args) => {
+      // The requests of an undeclared method are not retries of the previous operation.
+      if (this.running === 0) this.attempts = [];
+      return method(...args);
+    });
   }
 
   /** Records a request, and returns the function that records its reply. */
@@ -161,7 +164,8 @@ export class ClerkGuard {
     const isAnswered = attempts.some(
       ({ reply }) => reply !== undefined && !REDIRECTS.has(reply?.err),
     );
-    const hasGivenUp = this.mayGiveUp && err === 'ErrMaybe';
+    // The handouts demand retries only of gets and puts. Another operation may be unsafe to repeat.
+    const hasGivenUp = err === 'ErrMaybe' && (this.mayGiveUp || !(op === 'get' || op === 'put'));
     const holds = (isAnswered || hasGivenUp) && !REDIRECTS.has(err);
     this.t.expect('a clerk returns only after a server has sent a result', holds, () => ({
       kind: `a ${op} returns without a result`,

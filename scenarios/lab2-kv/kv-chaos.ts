@@ -10,7 +10,7 @@ import {
 import { keysOf, readBack } from '../../framework/harness/workload/keyed.ts';
 import {
   addKvClient,
-  drawGetsAndPuts,
+  drawKvOperations,
   kvExperiment,
   readsField,
 } from '../../framework/harness/workload/versioned-kv.ts';
@@ -44,7 +44,7 @@ function kvScenario({ draw, ...own }: Own): Scenario {
     experiment: kvExperiment,
     brokenAssumptions: duplicatedPuts,
     checks: [kvIsLinearizable],
-    plan: (stream, drawn) => draw(stream, drawn, (random) => drawGetsAndPuts(random, drawn)),
+    plan: (stream, drawn) => draw(stream, drawn, (random) => drawKvOperations('kv', random, drawn)),
     setup(t) {
       addServer(t, { isDurable: draw !== drawWithoutCrashes });
       for (const client of t.clients) {

@@ -4,6 +4,7 @@ import type { Selector } from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { tracedResult } from '../../framework/harness/record/layer-call.ts';
 import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
+import { wrapOperations } from '../../framework/harness/workload/kv-operations.ts';
 
 /**
  * Creates a lock of the implementation under test, and records its use for the mutual exclusion
@@ -34,13 +35,10 @@ export function addLock<P>(
 
 /** Wraps a clerk, so that a trace has the results that it returns to the layer above. */
 export function tracedClerk(world: World, node: string, clerk: KvClerk): KvClerk {
-  const traced = <T>(name: string, args: object, call: Promise<T>): Promise<T> =>
-    tracedResult(world, node, { name, args }, call);
-  return forwardMethods(clerk, {
-    get: (key) => traced('clerk.get', { key }, clerk.get(key)),
-    put: (key, value, version) =>
-      traced('clerk.put', { key, value, version }, clerk.put(key, value, version)),
-  });
+  const traced = wrapOperations(clerk, (op, args, call) =>
+    tracedResult(world, node, { name: `clerk.${op}`, args }, call()),
+  );
+  return forwardMethods(clerk, traced);
 }
 
 /** Selects a client that currently holds a lock, as the target of a fault. */

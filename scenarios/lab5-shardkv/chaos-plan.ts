@@ -10,7 +10,7 @@ import {
   LEAD_MS,
   type LoadParams,
 } from '../../framework/harness/workload/follow-faults.ts';
-import { drawGetsAndPuts } from '../../framework/harness/workload/versioned-kv.ts';
+import { drawKvOperations } from '../../framework/harness/workload/versioned-kv.ts';
 import { DISKS, drawSlowDisks, type StorageParams } from '../lab3-raft/chaos/chaos-plan.ts';
 import { PROFILES } from '../lab4-kvraft/chaos/chaos-plan.ts';
 import { STORE_SERVER } from './cluster.ts';
@@ -69,9 +69,14 @@ export function serversByGroup(params: ChaosParams): (readonly string[])[] {
 /** Draws the network, faults, clients and controllers of a plan from separate random streams. */
 export function drawShardChaos(stream: DrawStream, params: ChaosParams): Partial<Decisions> {
   const servers = [STORE_SERVER, ...serversByGroup(params).flat()];
-  const clients = drawClients(stream, params.clients, (random) => drawGetsAndPuts(random, params), {
-    settings: drawPatience(stream),
-  });
+  const clients = drawClients(
+    stream,
+    params.clients,
+    (random) => drawKvOperations('shardkv', random, params),
+    {
+      settings: drawPatience(stream),
+    },
+  );
   const count = params.ctrlers === 0 ? stream('ctrlers').between(1, 4) : params.ctrlers;
   const ctrlers = drawClients(stream, count, (random) => drawChanges(random, params), {
     prefix: CTRLER,

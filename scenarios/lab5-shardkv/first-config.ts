@@ -2,6 +2,7 @@ import type { KvClerk } from '../../kvsrv/index.ts';
 import type { ShardCtrler } from '../../shardkv/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
+import { wrapOperations } from '../../framework/harness/workload/kv-operations.ts';
 
 const POLL_MS = 5;
 
@@ -29,11 +30,8 @@ export class FirstConfigGate {
   }
 
   clerk(env: Env, clerk: KvClerk): KvClerk {
-    return forwardMethods(clerk, {
-      get: (key) => this.whenOpen(env, () => clerk.get(key)),
-      put: (key, value, version) => this.whenOpen(env, () => clerk.put(key, value, version)),
-      lastRequests: clerk.lastRequests,
-    });
+    const gated = wrapOperations(clerk, (_op, _args, call) => this.whenOpen(env, call));
+    return forwardMethods(clerk, gated);
   }
 
   private async whenOpen<T>(env: Env, call: () => Promise<T>): Promise<T> {

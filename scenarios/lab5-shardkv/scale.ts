@@ -12,8 +12,8 @@ import type { Tester } from '../../framework/harness/define/tester.ts';
 import { drawClients } from '../../framework/harness/workload/clients.ts';
 import { runKeyed } from '../../framework/harness/workload/keyed.ts';
 import {
-  drawGetsAndPuts,
-  getAndPut,
+  drawKvOperations,
+  kvOperationsOf,
   kvIntent,
 } from '../../framework/harness/workload/versioned-kv.ts';
 import { oneRunIn } from '../../framework/harness/judge/probes.ts';
@@ -126,7 +126,7 @@ function clientsOf(stream: DrawStream, own: Params): ClientPlan[] {
     }));
   return [
     ...drawClients(stream, clients, (random, i) =>
-      drawGetsAndPuts(random, { ...own, keys: drawKey(i) }),
+      drawKvOperations('shardkv', random, { ...own, keys: drawKey(i) }),
     ),
     ...drawClients(stream, ctrlers, drawToggles, { prefix: 'ctrl' }),
   ];
@@ -148,7 +148,7 @@ function prepare(t: Run): Stage {
       const intents = t.intentsOf(client, kvIntent);
       t.addClient(client.id, async (env) => {
         await begun(stage, env);
-        await runKeyed(env, getAndPut(cluster.clerk(env)), intents, isOver);
+        await runKeyed(env, kvOperationsOf(t, cluster.clerk(env)), intents, isOver);
       });
     }
   }

@@ -15,6 +15,16 @@ import {
 } from './keyed.ts';
 import { labWorld, type ExperimentSupport } from '../define/experiment-support.ts';
 import { sharePpm } from '../experiment/settings.ts';
+import { forwardMethods } from './forward-methods.ts';
+import {
+  KV_OPERATIONS,
+  operationsOf,
+  outputOf,
+  rejectUndeclared,
+  wrapOperations,
+  type KvLab,
+  type KvMethods,
+} from './kv-operations.ts';
 
 /** A client of a versioned store, in which each put names the version that it replaces. */
 export interface VersionedClerk {
@@ -22,14 +32,14 @@ export interface VersionedClerk {
   put(key: string, value: string, version: number): Promise<VersionedPutOutput['err']>;
 }
 
-const OPS = ['get', 'put'] as const;
-type Op = (typeof OPS)[number];
-
 /**
- * The schema of a planned get or put. By default, a put uses the last version that its client
+ * The schema of a planned operation. By default, a put uses the last version that its client
  * saw, so it stays meaningful when shrinking removes other operations.
  */
-export const kvIntent: z.ZodType<KeyedIntent<Op>> = keyedIntent(OPS, true);
+export const kvIntent: z.ZodType<KeyedIntent<string>> = keyedIntent(
+  Object.keys(KV_OPERATIONS),
+  true,
+);
 
 /** The parameters that decide which operations are gets. */
 export interface ReadParams {
@@ -50,15 +60,21 @@ export const readsField: z.ZodOptional<z.ZodType<string | number>> = z
       'several clients only reads, unless this is 0',
   );
 
-/** Draws the operations of one client. By default, gets and puts are equally likely. */
-export function drawGetsAndPuts(
+/** Draws the operations of one client. By default, all of the lab's are equally likely. */
+export function drawKvOperations(
+  lab: KvLab,
   random: Random,
   work: KeyedWork & Pick<ReadParams, 'reads'>,
 ): Intent[] {
-  const intents = drawKeyed(random, OPS, work);
+  const ops = operationsOf(lab);
+  const intents = drawKeyed(random, ops, work);
   const ppm = sharePpm(String(work.reads));
   if (ppm === undefined) return intents;
-  return intents.map((intent) => ({ ...intent, op: random.chance(ppm, 1e6) ? 'get' : 'put' }));
+  const others = ops.filter((op) => op !== 'get');
+  return intents.map((intent, i) => ({
+    ...intent,
+    op: random.chance(ppm, 1e6) ? 'get' : others[i % others.length]!,
+  }));
 }
 
 /**
@@ -89,27 +105,36 @@ export const kvExperiment: ExperimentSupport<ReadParams & { readonly keys: numbe
     endingAt(isReader(client, params) ? withOnlyGets(client) : client, timeMs),
 };
 
-/** Returns get and put operations in which each put uses the last version that this client saw. */
-export function getAndPut(clerk: VersionedClerk): KeyedOperations<Op> {
+/** Returns a clerk's operations, each of which uses the last version that this client saw. */
+export function kvOperationsOf(
+  t: Pick<Tester<unknown, unknown>, 'skipCheck'>,
+  clerk: VersionedClerk,
+): KeyedOperations<string> {
   const known = new Map<string, number>();
-  return {
-    async get(key) {
-      known.set(key, (await clerk.get(key)).version);
-    },
-    async put(key, value, version = known.get(key) ?? 0) {
-      const err = await clerk.put(key, value, version);
-      if (err === 'OK') known.set(key, version + 1);
-    },
-  };
+  const methods = clerk as unknown as KvMethods;
+  const performer =
+    (op: string): KeyedOperations<string>[string] =>
+    async (key, value, version = known.get(key) ?? 0) => {
+      if (methods[op] === undefined)
+        return t.skipCheck(`the operation ${op}`, 'the clerk has no such method');
+      const [operation, args] = [KV_OPERATIONS[op]!, { key, value, version }];
+      const output = outputOf(
+        operation,
+        await methods[op](...operation.args.map((name) => args[name])),
+      );
+      if (typeof output['version'] === 'number') known.set(key, output['version']);
+      else if (op === 'put' && output.err === 'OK') known.set(key, version + 1);
+    };
+  return Object.fromEntries(Object.keys(KV_OPERATIONS).map((op) => [op, performer(op)]));
 }
 
 /**
- * Adds a client that executes its planned gets and puts.
+ * Adds a client that executes its planned operations.
  * @param makeClerk creates the clerk, which should retry for as long as the client's settings say
  * @param isOver returns true to stop early
  */
 export function addKvClient(
-  t: Pick<Tester<unknown, unknown>, 'intentsOf' | 'settingsOf' | 'addClient'>,
+  t: Pick<Tester<unknown, unknown>, 'intentsOf' | 'settingsOf' | 'addClient' | 'skipCheck'>,
   client: ClientPlan,
   makeClerk: (env: Env, settings: z.output<typeof patienceSettings>) => VersionedClerk,
   isOver?: () => boolean,
@@ -119,7 +144,7 @@ export function addKvClient(
   const settings = t.settingsOf({ ...client, settings: ofClerk }, patienceSettings);
   t.addClient(client.id, (env) => {
     const stops = untilMs === undefined ? isOver : (): boolean => env.monotonic() >= endOf(client);
-    return runKeyed(env, getAndPut(makeClerk(env, settings)), intents, stops);
+    return runKeyed(env, kvOperationsOf(t, makeClerk(env, settings)), intents, stops);
   });
 }
 
@@ -128,15 +153,14 @@ export function countedClerk(
   t: Pick<Tester<unknown, unknown>, 'count' | 'probe'>,
   clerk: VersionedClerk,
 ): VersionedClerk {
-  return {
-    get: (key) => clerk.get(key),
+  return forwardMethods(clerk, {
     async put(key, value, version) {
       const outcome = await clerk.put(key, value, version);
       t.count(outcome);
       if (outcome === 'ErrMaybe') t.probe('a put answered ErrMaybe');
       return outcome;
     },
-  };
+  });
 }
 
 /**
@@ -149,17 +173,16 @@ export function recordedClerk(
   clerk: VersionedClerk,
   acknowledged: (key: string, version: number) => void = () => {},
 ): VersionedClerk {
-  return countedClerk(t, {
-    get: (key) => t.record(env, { op: 'get', key }, () => clerk.get(key)),
-    put: (key, value, version) => {
-      const input = { op: 'put', key, value, version };
-      const work = (): Promise<VersionedPutOutput['err']> => clerk.put(key, value, version);
-      return t.record(env, input, work, (err) => {
-        if (err === 'OK') acknowledged(key, version + 1);
-        return { err };
-      });
-    },
-  });
+  const recorded = wrapOperations(clerk, (op, args, call) =>
+    t.record(env, { op, ...args }, call, (result) => {
+      if (op === 'put' && result === 'OK') acknowledged(args.key, args.version + 1);
+      return outputOf(KV_OPERATIONS[op]!, result);
+    }),
+  );
+  return countedClerk(
+    t,
+    forwardMethods(clerk, recorded, (_, name) => () => rejectUndeclared(name)),
+  );
 }
 
 /**

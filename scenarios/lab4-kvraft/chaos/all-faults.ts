@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { settableMs } from '../../../framework/harness/define/phases.ts';
 import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
 import { drawClients, drawPatience } from '../../../framework/harness/workload/clients.ts';
-import { drawGetsAndPuts } from '../../../framework/harness/workload/versioned-kv.ts';
+import { drawKvOperations } from '../../../framework/harness/workload/versioned-kv.ts';
 import {
   budgetOf,
   drawEverything,
@@ -47,9 +47,14 @@ export const kvEverything: Scenario = defineScenario({
   budget: budgetOf,
   plan: (stream, params) => ({
     ...drawEverything(stream, params),
-    clients: drawClients(stream, params.clients, (random) => drawGetsAndPuts(random, params), {
-      settings: drawPatience(stream),
-    }),
+    clients: drawClients(
+      stream,
+      params.clients,
+      (random) => drawKvOperations('kvraft', random, params),
+      {
+        settings: drawPatience(stream),
+      },
+    ),
   }),
   setup(t) {
     const supervisor = new Supervisor(t);

@@ -8,7 +8,7 @@ import {
   loadField,
   momentsOf,
 } from '../../../framework/harness/workload/follow-faults.ts';
-import { drawGetsAndPuts, readsField } from '../../../framework/harness/workload/versioned-kv.ts';
+import { drawKvOperations, readsField } from '../../../framework/harness/workload/versioned-kv.ts';
 import { oneRunIn } from '../../../framework/harness/judge/probes.ts';
 import { chaosIsLinearizable } from './chaos-check.ts';
 import { drawReplicatedChaos } from './chaos-plan.ts';
@@ -93,7 +93,9 @@ export function kvRaftChaos(servers: number): Scenario {
     plan(stream, params) {
       const drawn = stream('keys').pick(KEYS);
       const work = { ...params, keys: params.keys === 0 ? drawn : params.keys };
-      const plan = drawReplicatedChaos(stream, params, (random) => drawGetsAndPuts(random, work));
+      const plan = drawReplicatedChaos(stream, params, (random) =>
+        drawKvOperations('kvraft', random, work),
+      );
       if (drawIsSteady(stream, params)) return plan;
       return {
         ...plan,
