@@ -12,23 +12,32 @@ export class DurableReplies {
   private readonly id: string;
   /** For each version and key, the disk's count of flushes when a put first asked to write it. */
   private readonly arrivals = new Map<string, number>();
+  /** The puts without a reply. Once a put has one, it has been checked or has written nothing. */
+  private readonly pending = new Set<PutArgs>();
 
   constructor(t: Pick<Tester<unknown, unknown>, 'expect' | 'world'>, id: string) {
     this.t = t;
     this.id = id;
   }
 
-  putArrived({ key, version }: PutArgs): void {
-    const write = `${version + 1} ${key}`;
+  putArrived(put: PutArgs): void {
+    this.pending.add(put);
+    const write = `${put.version + 1} ${put.key}`;
     if (!this.arrivals.has(write)) this.arrivals.set(write, this.t.world.disk(this.id).flushes);
   }
 
-  putReplied({ key, version }: PutArgs, reply: PutReply): void {
-    if (reply?.err === 'OK') this.expectDurable('acknowledged', key, version + 1, reply);
+  putReplied(put: PutArgs, reply: PutReply): void {
+    this.pending.delete(put);
+    if (reply?.err === 'OK') this.expectDurable('acknowledged', put.key, put.version + 1, reply);
   }
 
+  /** Checks a get that has returned the value of a put which is still in progress. */
   getReplied({ key }: GetArgs, reply: GetReply): void {
-    if (reply?.err === 'OK') this.expectDurable('returned', key, reply.version, reply);
+    if (reply?.err !== 'OK') return;
+    const { value, version } = reply;
+    const isSource = (put: PutArgs): boolean =>
+      put.key === key && put.value === value && put.version + 1 === version;
+    if ([...this.pending].some(isSource)) this.expectDurable('returned', key, version, reply);
   }
 
   private expectDurable(verb: string, key: string, version: number, reply: object): void {
