@@ -8,7 +8,7 @@ const RETRY_PAUSE_MS = 100;
 /** How the clerk sends requests and waits. */
 export interface ClerkPorts {
   /** Sends a request. Resolves with undefined if no reply arrives. */
-  call(server: Peer, method: 'get' | 'put', args: unknown): Promise<unknown>;
+  call(server: Peer, method: string, args: unknown): Promise<unknown>;
   /** Waits before the next attempt. */
   pause(env: Env): Promise<void>;
 }

@@ -44,6 +44,11 @@ export interface Ports {
  */
 export const ELECTION_TIMEOUT_MS = [400, 800] as const;
 
+/** Returns a port that draws timeouts from a range, which a scenario can read as `rangeMs`. */
+export function timeoutsBetween(rangeMs: readonly [number, number]): Ports['electionTimeoutMs'] {
+  return Object.assign(({ random }: Env) => random.between(...rangeMs), { rangeMs });
+}
+
 /** The reference Raft's side effects and timing: storage, RPCs, applying entries and timeouts. */
 export const ports: Ports = {
   persist: (_env, storage, changes, whole, done) => storage.persist(changes, whole, done),
@@ -52,7 +57,7 @@ export const ports: Ports = {
   call: (_env, peer, method, args, done) =>
     peer.request(method, args, done as (reply: unknown) => void),
   apply: (_env, apply, message) => void apply(message),
-  electionTimeoutMs: ({ random }) => random.between(...ELECTION_TIMEOUT_MS),
+  electionTimeoutMs: timeoutsBetween(ELECTION_TIMEOUT_MS),
   // Use the monotonic clock, because a clock that is set back must not delay elections.
   elapsedMs: (env) => env.monotonic(),
   // Sleep at least 1 ms. A tiny remaining time could round to zero, and the timer would then fire

@@ -174,7 +174,9 @@ export function raftOf({ rules, ports }: Parts): MakeRaft & Parts {
     new Server(env, peers, me, apply, { rules, ports, storage: ports.storageOnDisk(env) }).raft;
   const isSynchronous = true;
   const onDiskVariant = Object.assign(onDisk, { isSynchronous });
-  return Object.assign(make, { isSynchronous, rules, ports, onDisk: onDiskVariant });
+  // A scenario builds the same Raft with other settings. `self` tells it from a wrapper's copy.
+  const origin = { rules, ports, build: raftOf, self: make };
+  return Object.assign(make, { isSynchronous, onDisk: onDiskVariant, ...origin });
 }
 
 /** The reference Raft. */

@@ -54,7 +54,7 @@ export function groupClerk(
     };
   };
   // A scenario reads the parts in order to build the same clerk with other settings.
-  return Object.assign(make, { rules, ports, search });
+  return Object.assign(make, { rules, ports, search, build: groupClerk, self: make });
 }
 
 /** Creates the reference clerk that sends requests to the servers of one shard group. */

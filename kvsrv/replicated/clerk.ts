@@ -20,7 +20,7 @@ const ROUND_PAUSES_MS = [50, 100, 200] as const;
 /** How the clerk sends requests and waits. */
 export interface ReplicatedClerkPorts {
   /** Sends a request. Resolves with undefined if no reply arrives in time. */
-  call(server: Peer, method: 'get' | 'put', args: unknown): Promise<unknown>;
+  call(server: Peer, method: string, args: unknown): Promise<unknown>;
   /**
    * Waits after a round in which no server was the leader.
    * @param rounds number of such rounds for the current request, starting at 1
@@ -28,11 +28,13 @@ export interface ReplicatedClerkPorts {
   pause(env: Env, rounds: number): Promise<void>;
 }
 
-/** Returns a clerk's `call` port with a timeout in ms. */
+/** Returns a clerk's `call` port with a timeout in ms, which a scenario can read as `timeoutMs`. */
 export function callWithin(
   timeoutMs: number,
 ): (server: Peer, method: string, args: unknown) => Promise<unknown> {
-  return (server, method, args) => server.call(method, args, { timeoutMs });
+  const call: ReturnType<typeof callWithin> = (server, method, args) =>
+    server.call(method, args, { timeoutMs });
+  return Object.assign(call, { timeoutMs });
 }
 
 /** The `call` port of the reference clerks of labs 4 and 5. */
@@ -102,7 +104,7 @@ export function replicatedKvClerk(
     };
   };
   // A scenario reads the parts in order to build the same clerk with other settings.
-  return Object.assign(make, { rules, ports, search });
+  return Object.assign(make, { rules, ports, search, build: replicatedKvClerk, self: make });
 }
 
 /** Creates the reference clerk of lab 4, which tries the servers until it finds the leader. */

@@ -28,7 +28,7 @@ import { Chosen, Service } from './service.ts';
 import { StartCheck } from './start-check.ts';
 import type { Supervisor } from './supervisor.ts';
 import { watchedRaft, type Watchers } from './watched-raft.ts';
-import { withTiming } from './timing.ts';
+import { plannedRaft } from './settings.ts';
 import { traceLayerCall } from '../../framework/harness/record/layer-call.ts';
 
 /** The reference implementation of lab 3. */
@@ -325,7 +325,7 @@ export class Cluster {
   }
 
   private makeOf(layers: RaftLayers): MakeRaft {
-    const make = withTiming(layers.makeRaft, this.t);
+    const make = plannedRaft(layers.makeRaft, this.t);
     return this.storage === 'disk' ? (make.onDisk ?? make) : make;
   }
 

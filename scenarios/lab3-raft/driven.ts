@@ -10,7 +10,8 @@ import { lab3Rules } from './rules.ts';
 import { raftCluster } from './declaration.ts';
 import { settableMs } from '../../framework/harness/define/phases.ts';
 import type { Session } from '../driven/session.ts';
-import { brokenTiming, timingFields } from './timing.ts';
+import { brokenTiming } from './timing.ts';
+import { raftFields } from './settings.ts';
 
 /** The cluster of lab 3, with the servers `s0`, `s1`, ... A command is any JSON value. */
 export interface RaftCluster extends ClusterControls<{ op: 'submit'; command: Command }, number> {
@@ -89,7 +90,7 @@ export const drivenRaft: DrivenScenario = drivenScenario({
     snapshotEvery: z.int().min(0).default(0).describe('entries between snapshots, or 0 for never'),
     applyMs: settableMs(0, 0, 'maximum time for the state machine to apply an entry'),
     storage: z.enum(['persister', 'disk']).default('persister').describe('where Raft saves'),
-    ...timingFields,
+    ...raftFields,
   }),
   layers: raftLayers,
   checks: [],

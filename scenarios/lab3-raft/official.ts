@@ -8,6 +8,8 @@ import { limitFactorField, Official } from './assertions.ts';
 import { Cluster, leader, raftLayers, serverIds } from './cluster.ts';
 import { courseFigures } from './course-figures.ts';
 import { stricter } from '../stricter.ts';
+import { raftFields } from './settings.ts';
+import { brokenFixedTiming } from './timing.ts';
 
 /** The setup and script of one of the course's tests. */
 export interface OfficialTest {
@@ -58,7 +60,9 @@ export function officialScenario({
       rules: rulesField,
       view: viewField,
       limitFactor: limitFactorField,
+      ...raftFields,
     }),
+    brokenAssumptions: brokenFixedTiming,
     layers: raftLayers,
     plan: (stream, { also }) => ({
       profile: `${isUnreliable ? 'lab-unreliable' : 'lab-reliable'}-long-delays`,

@@ -11,6 +11,8 @@ import { viewField } from '../../framework/harness/define/params.ts';
 import { limitFactorField, Official } from './assertions.ts';
 import { Cluster, raftLayers } from './cluster.ts';
 import { promises, type Promises } from './invariants/watch.ts';
+import { raftFields } from './settings.ts';
+import { brokenFixedTiming } from './timing.ts';
 
 interface Params {
   readonly view: boolean;
@@ -91,7 +93,9 @@ export function scriptedScenario({
       view: viewField,
       promises: promisesField,
       limitFactor: limitFactorField,
+      ...raftFields,
     }),
+    brokenAssumptions: brokenFixedTiming,
     layers: raftLayers,
     atLeast,
     plan,

@@ -4,14 +4,14 @@ import { VERSION } from '../../framework/harness/define/version.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskPersister, makeRaft, raftOf } from '../../raft/index.ts';
 import { World } from '../../sim/index.ts';
-import { withTiming } from './timing.ts';
+import { plannedRaft } from './settings.ts';
 
 test.each([
   [VERSION, 160],
   ['0.12.0', 1500],
 ])('in a plan of %s, a deadline that moves to 160 ms fires at %d ms', async (faultlab, atMs) => {
   const run = { params: { electionMs: '150..1500' }, plan: { faultlab } as Plan };
-  const { rules, ports } = withTiming(makeRaft, run) as typeof makeRaft;
+  const { rules, ports } = plannedRaft(makeRaft, run) as typeof makeRaft;
   const draws = [1500, 150];
   const sentMs: number[] = [];
   const make = raftOf({

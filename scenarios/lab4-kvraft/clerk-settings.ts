@@ -1,18 +1,17 @@
 /** Applies a run's settings to the reference clerks of labs 4 and 5. */
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { predates } from '../../framework/harness/define/upgrade.ts';
-import {
-  replicatedClerkPorts,
-  replicatedKvClerk,
-  type LeaderSearch,
-  type MakeReplicatedKvClerk,
-  type ReplicatedClerkRules,
+import type {
+  LeaderSearch,
+  MakeReplicatedKvClerk,
+  ReplicatedClerkRules,
 } from '../../kvsrv/index.ts';
 import { CALL_TIMEOUT_MS, callWithin } from '../../kvsrv/replicated/clerk.ts';
 import type { GroupClerkPorts } from '../../shardkv/index.ts';
 import { PlanError } from '../../sim/index.ts';
 import type { TimingParams } from '../lab3-raft/timing.ts';
 import { searchWithoutReturns } from './earlier.ts';
+import { isBuiltFromParts } from '../../framework/harness/user-code/complete-layers.ts';
 
 type Run = Pick<Tester<unknown, unknown>, 'plan' | 'params'>;
 
@@ -21,11 +20,13 @@ interface ClerkParts {
   readonly rules: ReplicatedClerkRules;
   readonly ports: GroupClerkPorts;
   readonly search: LeaderSearch;
+  /** The function that has built it, which may belong to another checkout. */
+  build(rules: ReplicatedClerkRules, ports: GroupClerkPorts, search: LeaderSearch): object;
 }
 
-const hasParts = (make: object): make is ClerkParts => 'search' in make && 'ports' in make;
+const hasParts = (make: object): make is ClerkParts => isBuiltFromParts(make);
 const hasReferenceTimeout = (make: object): boolean =>
-  hasParts(make) && make.ports.call === replicatedClerkPorts.call;
+  hasParts(make) && Reflect.get(make.ports.call, 'timeoutMs') === CALL_TIMEOUT_MS;
 
 /** Returns the timeout of a run's clerk, as `--set` spells it, if it is known. */
 export function clerkTimingOf(make: object, params: TimingParams): Record<string, number> {
@@ -42,7 +43,6 @@ export function clerkTimingOf(make: object, params: TimingParams): Record<string
 export function plannedClerk<Make extends object>(
   { plan, params }: Run,
   make: Make,
-  build: (rules: ReplicatedClerkRules, ports: GroupClerkPorts, search: LeaderSearch) => Make,
   earlier: LeaderSearch,
 ): Make {
   const { clerkTimeoutMs } = params as TimingParams;
@@ -53,14 +53,14 @@ export function plannedClerk<Make extends object>(
     );
   }
   if (!hasParts(make)) return make;
-  return build(
+  return make.build(
     make.rules,
     clerkTimeoutMs === undefined ? make.ports : { ...make.ports, call: callWithin(clerkTimeoutMs) },
     predates(plan, 'clerks return to a live leader') ? earlier : make.search,
-  );
+  ) as Make;
 }
 
 /** Applies {@link plannedClerk} to a clerk of lab 4. */
 export function plannedKvClerk(t: Run, make: MakeReplicatedKvClerk): MakeReplicatedKvClerk {
-  return plannedClerk(t, make, replicatedKvClerk, searchWithoutReturns('asked'));
+  return plannedClerk(t, make, searchWithoutReturns('asked'));
 }

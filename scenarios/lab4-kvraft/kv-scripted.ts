@@ -7,6 +7,8 @@ import { kvIsLinearizable } from '../lab2-kv/checks.ts';
 import { addKvServers, type KvReplicas, replicatedKvLayers } from './cluster.ts';
 import { ScriptedClient } from './scripted-client.ts';
 import { speedTestNetwork, stricter } from '../stricter.ts';
+import { raftFields } from '../lab3-raft/settings.ts';
+import { brokenFixedTiming } from '../lab3-raft/timing.ts';
 
 type KvTester = Tester<unknown, ReplicatedKvLayers>;
 
@@ -42,7 +44,8 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
     test,
     stricter,
     description,
-    params: z.object({ rules: rulesField, view: viewField }),
+    params: z.object({ rules: rulesField, view: viewField, ...raftFields }),
+    brokenAssumptions: brokenFixedTiming,
     layers: replicatedKvLayers,
     checks: [kvIsLinearizable],
     atLeast,

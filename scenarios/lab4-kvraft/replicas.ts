@@ -16,7 +16,7 @@ import { StateMachineJudge } from './state-machine-judge.ts';
 import { RaftJudge } from './raft-judge.ts';
 import { describeStep } from '../../framework/harness/define/view.ts';
 import { isSameState } from './machine-contract.ts';
-import { withTiming } from '../lab3-raft/timing.ts';
+import { plannedRaft } from '../lab3-raft/settings.ts';
 
 export interface Booted {
   readonly handlers: Readonly<Record<string, (args: never) => unknown>>;
@@ -83,7 +83,7 @@ export class Replicas<B extends Booted> {
     this.answers = new StateMachineJudge(t);
     const { makeRaft, makeRsm } = t.declaredLayers();
     // Reject timeouts that the Raft cannot obey before any server starts.
-    withTiming(options.makeRaft ?? makeRaft, t);
+    plannedRaft(options.makeRaft ?? makeRaft, t);
     const isSynchronous =
       options.isSynchronous && makeRaft.isSynchronous === true && makeRsm.isSynchronous === true;
     for (const [i, id] of this.ids.entries()) {
@@ -290,7 +290,7 @@ export class Replicas<B extends Booted> {
   private boot(env: Env): void {
     const { t, ids, options } = this;
     const { makeRsm } = t.layers(env);
-    const makeRaft = withTiming(options.makeRaft ?? t.layers(env).makeRaft, t);
+    const makeRaft = plannedRaft(options.makeRaft ?? t.layers(env).makeRaft, t);
     const onDisk = options.storage === 'disk' ? makeRaft.onDisk : undefined;
     const planned = plannedPersister(t, env, options.storage);
     const persister = onDisk === undefined ? planned : this.withLogFileSize(env.id, planned);

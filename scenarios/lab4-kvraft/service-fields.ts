@@ -4,18 +4,21 @@ import { CALL_TIMEOUT_MS } from '../../kvsrv/replicated/clerk.ts';
 import type { MakeRaft } from '../../raft/index.ts';
 import { PlanError } from '../../sim/index.ts';
 import type { Storage } from '../lab3-raft/chaos/chaos-plan.ts';
-import { timeoutField, timingFields } from '../lab3-raft/timing.ts';
+import { timeoutField } from '../lab3-raft/timing.ts';
+import { raftFields } from '../lab3-raft/settings.ts';
 
 /** The schemas, to spread into a scenario's parameters. */
-export const serviceFields: typeof timingFields & {
+export const serviceFields: typeof raftFields & {
   clerkTimeoutMs: z.ZodOptional<z.ZodInt>;
   storage: z.ZodOptional<z.ZodEnum<{ persister: 'persister'; disk: 'disk' }>>;
 } = {
-  ...timingFields,
-  clerkTimeoutMs: timeoutField.describe(
-    'time in ms for which the reference clerk waits for a reply before it tries another server, ' +
-      `by default ${CALL_TIMEOUT_MS}`,
-  ),
+  ...raftFields,
+  clerkTimeoutMs: timeoutField
+    .optional()
+    .describe(
+      'time in ms for which the reference clerk waits for a reply before it tries another server, ' +
+        `by default ${CALL_TIMEOUT_MS}`,
+    ),
   storage: z
     .enum(['persister', 'disk'])
     .optional()

@@ -15,7 +15,6 @@ import {
   FIRST_NUM,
   type Gid,
   type GroupClerk,
-  groupClerk,
   makeGroupClerk,
   type MakeGroupClerk,
   makeShardClerk,
@@ -315,7 +314,7 @@ export class ShardCluster {
   }
 
   private plannedGroupClerk(layers: Lab5Layers): MakeGroupClerk {
-    return plannedClerk(this.t, layers.makeGroupClerk, groupClerk, searchWithoutReturns('replied'));
+    return plannedClerk(this.t, layers.makeGroupClerk, searchWithoutReturns('replied'));
   }
 
   private storeClerk(env: Env): KvClerk {

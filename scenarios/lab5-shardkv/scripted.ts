@@ -29,6 +29,8 @@ import { speedTestNetwork, stricter } from '../stricter.ts';
 import { valueText } from '../../framework/harness/value-text.ts';
 import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
 import { countReconfiguration } from './shard-moves.ts';
+import { raftFields } from '../lab3-raft/settings.ts';
+import { brokenFixedTiming } from '../lab3-raft/timing.ts';
 
 type Run = Tester<unknown, Lab5Layers>;
 
@@ -315,7 +317,9 @@ export function scriptedScenario(row: ScriptedTest): Scenario {
           'where configurations are stored: the single server of lab 2, or the replicated ' +
             'service of lab 4',
         ),
+      ...raftFields,
     }),
+    brokenAssumptions: brokenFixedTiming,
     layers: shardLayers,
     checks: [kvIsLinearizable],
     atLeast,

@@ -26,6 +26,7 @@ import { withCommand } from './run-scenario.ts';
 import { idleNamedFaults } from '../../framework/harness/experiment/named-faults.ts';
 import { withoutAlias } from '../../framework/harness/define/lab-alias.ts';
 import { WatchedPromise } from './watched-promise.ts';
+import type { RaftSettings } from '../../scenarios/lab3-raft/settings.ts';
 
 /** The cluster of each lab, by the name that {@link withCluster} takes. */
 export interface LabClusters {
@@ -55,11 +56,7 @@ export interface LabOptions {
     readonly clients?: number | undefined;
   };
   kvsrv: LabOptions['kv'];
-  raft: {
-    /** The election timeouts of the reference Raft, in ms. Default: `'400..800'`. */
-    readonly electionMs?: string | number | undefined;
-    /** The heartbeat interval of the reference Raft, in ms. Default: 100. */
-    readonly heartbeatMs?: number | undefined;
+  raft: RaftSettings & {
     /** The longest time that the service takes to apply an entry, in ms. Default: 0. */
     readonly applyMs?: number | undefined;
     /** Whether Raft saves with the lab's persister, or to its own files. Default: `persister`. */
@@ -68,7 +65,8 @@ export interface LabOptions {
     readonly snapshotEvery?: number | undefined;
   };
   kvraft: LabOptions['kv'] &
-    Pick<LabOptions['raft'], 'electionMs' | 'heartbeatMs' | 'storage'> & {
+    RaftSettings &
+    Pick<LabOptions['raft'], 'storage'> & {
       /** The time for which the reference clerk waits for one server, in ms. Default: 1000. */
       readonly clerkTimeoutMs?: number | undefined;
       /** The size of Raft's state in bytes at which a server takes a snapshot. Default: never. */

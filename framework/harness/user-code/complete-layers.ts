@@ -7,6 +7,14 @@ export type Contract = readonly string[];
 type Make = (...args: never[]) => unknown;
 
 /**
+ * Returns true for a factory that a lab has built from rules and ports, as `raftOf` does. A wrapper
+ * that has copied the factory's fields is not one, and building it again would drop the wrapper.
+ */
+export function isBuiltFromParts(make: object): boolean {
+  return 'self' in make && make.self === make;
+}
+
+/**
  * Wraps a layer's factory so that it throws a clear error if its result lacks a required member.
  * @param frame the factory's location, formatted as a stack frame
  */
@@ -16,7 +24,7 @@ export function completing(
   contract: Contract,
   frame: string | undefined,
 ): unknown {
-  if (typeof make !== 'function') return make;
+  if (typeof make !== 'function' || isBuiltFromParts(make)) return make;
   const refuse = (message: string): never => {
     const error = new TypeError(message);
     // The factory has already returned, so add its location to the stack by hand.

@@ -19,6 +19,8 @@ import {
   zoneOf,
 } from './all-faults-plan.ts';
 import { Supervisor } from '../supervisor.ts';
+import { raftFields } from '../settings.ts';
+import { brokenFixedTiming } from '../timing.ts';
 
 /** Returns true if the fault is an outage of a whole zone. */
 function isOutage({ id }: FaultAction): boolean {
@@ -99,7 +101,9 @@ function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scena
         .unwrap()
         .default(faults)
         .describe(everythingFields.faults.description ?? ''),
+      ...raftFields,
     }),
+    brokenAssumptions: brokenFixedTiming,
     layers: raftLayers,
     checks: [logIsLinearizable],
     sizes: ['servers'],

@@ -30,8 +30,9 @@ import { LeaderClient, type AppendResult } from './leader-client.ts';
 import { endingAt, endOf } from '../../../framework/harness/workload/clients.ts';
 import { noteLateness } from '../../../framework/harness/define/lateness.ts';
 import { raftCluster, raftLimitMs } from '../declaration.ts';
-import { brokenTiming, timingFields, timingOf, type TimingParams } from '../timing.ts';
+import { brokenTiming, timingOf, type TimingParams } from '../timing.ts';
 import { MAX_TIME_MS } from '../../../framework/harness/experiment/settings.ts';
+import { raftFields } from '../settings.ts';
 
 const intent = z.object({
   op: z.literal('append'),
@@ -129,7 +130,7 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
         'maximum pause between extra commands, which are sent to all servers so that deposed ' +
           'leaders also get some; 0 sends none',
       ),
-      ...timingFields,
+      ...raftFields,
       polls: pollsField,
       persister: persisterField,
       view: viewField,

@@ -9,6 +9,8 @@ import {
 import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
 import { viewField } from '../../../framework/harness/define/params.ts';
 import { Cluster, leader, raftLayers, serverIds } from '../cluster.ts';
+import { raftFields } from '../settings.ts';
+import { brokenFixedTiming } from '../timing.ts';
 
 /** Network, clock and pause faults. There are no crashes, because lab 3A has no persistence. */
 const KINDS: Kinds = {
@@ -53,7 +55,9 @@ export const electionChaos: Scenario = defineScenario({
     warmUpMs: settableMs(0, 1500, 'time before the first fault'),
     chaosMs: settableMs(1, 12_000, 'duration of the fault phase'),
     convergeMs: settableMs(1, 10_000, 'time allowed to elect a leader after the faults end'),
+    ...raftFields,
   }),
+  brokenAssumptions: brokenFixedTiming,
   layers: raftLayers,
   atLeast: { leaders: 3 },
   sizes: ['servers'],

@@ -12,6 +12,8 @@ import { pollsField } from './waiter.ts';
 import { Cluster, leader, raftLayers } from '../cluster.ts';
 import { ADVERSARY, drawRounds, round } from './shifting-majority-plan.ts';
 import { persisterField } from '../persister.ts';
+import { raftFields } from '../settings.ts';
+import { brokenFixedTiming } from '../timing.ts';
 
 const isMajorityShifter = ({ id }: Pick<ClientPlan, 'id'>): boolean => id === ADVERSARY;
 
@@ -50,7 +52,9 @@ export function raftHunt(servers: number): Scenario {
       ...phaseFields,
       warmUpMs: settableMs(0, 800, 'time before the first fault'),
       chaosMs: settableMs(1, 20_000, 'duration of the fault phase'),
+      ...raftFields,
     }),
+    brokenAssumptions: brokenFixedTiming,
     layers: raftLayers,
     isDriver: isMajorityShifter,
     checks: [logIsLinearizable],

@@ -11,6 +11,8 @@ import { checkSizes } from './size-check.ts';
 import { type Stage, throughTroubles, troublesAtTheEnd } from '../fault-round.ts';
 import { checkVersions } from './version-check.ts';
 import { stricter } from '../../stricter.ts';
+import { raftFields } from '../../lab3-raft/settings.ts';
+import { brokenFixedTiming } from '../../lab3-raft/timing.ts';
 
 /**
  * The settings of one test from lab parts 4B and 4C that calls the course's `GenericTest` helper.
@@ -67,7 +69,8 @@ export function genericScenario(row: GenericTest): Scenario {
     test,
     stricter,
     description,
-    params: z.object({ rules: rulesField, view: viewField }),
+    params: z.object({ rules: rulesField, view: viewField, ...raftFields }),
+    brokenAssumptions: brokenFixedTiming,
     layers: replicatedKvLayers,
     checks: [kvIsLinearizable],
     plan: () => ({

@@ -6,6 +6,8 @@ import { viewField, hasCourseRules, rulesField } from '../../../framework/harnes
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
 import { stricter } from '../../stricter.ts';
 import { valueText } from '../../../framework/harness/value-text.ts';
+import { raftFields } from '../../lab3-raft/settings.ts';
+import { brokenFixedTiming } from '../../lab3-raft/timing.ts';
 
 type Script = (cluster: RsmCluster, t: Tester<unknown, unknown>) => Promise<void>;
 
@@ -38,7 +40,8 @@ function rsmScenario(
     test,
     stricter,
     description,
-    params: z.object({ rules: rulesField, view: viewField }),
+    params: z.object({ rules: rulesField, view: viewField, ...raftFields }),
+    brokenAssumptions: brokenFixedTiming,
     layers: rsmLayers,
     setup: (t) => new RsmCluster(t, maxRaftState, t.params.view && !hasCourseRules(t.params)),
     run: (t, cluster) => script(cluster, t),

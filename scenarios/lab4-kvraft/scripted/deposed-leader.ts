@@ -2,6 +2,8 @@ import { z } from 'zod';
 import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
 import { RsmCluster, rsmLayers } from '../rsm-cluster.ts';
 import { valueText } from '../../../framework/harness/value-text.ts';
+import { raftFields } from '../../lab3-raft/settings.ts';
+import { brokenFixedTiming } from '../../lab3-raft/timing.ts';
 
 const ROUNDS = 4;
 /** Pause that lets all in-flight requests get their replies, in ms. */
@@ -42,7 +44,8 @@ function givenUp(row: GivenUp): Scenario {
   return defineScenario({
     name,
     description,
-    params: z.object({}),
+    params: z.object({ ...raftFields }),
+    brokenAssumptions: brokenFixedTiming,
     layers: rsmLayers,
     setup: (t) => new RsmCluster(t, maxRaftState),
     async run(_t, cluster) {
@@ -93,7 +96,8 @@ const SLOWER = { kind: 'clock', driftPpm: -500_000 } as const;
 export const rsmIndexAgain: Scenario = defineScenario({
   name: 'rsm/index-again',
   description: 'a re-elected leader starts new requests at the indices of its overwritten requests',
-  params: z.object({}),
+  params: z.object({ ...raftFields }),
+  brokenAssumptions: brokenFixedTiming,
   layers: rsmLayers,
   atLeast: { 'leads again': 1 },
   setup: (t) => new RsmCluster(t, -1),
