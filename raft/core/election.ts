@@ -15,6 +15,7 @@ export function startElection(step: Step): void {
   state.leaderId = undefined;
   state.votedFor = state.me;
   state.votes = new Set();
+  state.failedVoteRequests.clear();
   step.voteChanged();
   for (let to = 0; to < state.size; to++) if (to !== state.me) askForVote(step, to);
 }
@@ -47,8 +48,10 @@ export function voteAnswered(
 ): void {
   const { state, rules } = step;
   if (reply === undefined) {
-    // "Servers retry RPCs if they do not receive a response in a timely manner" (§5.1).
-    if (state.role === 'candidate' && args.term === state.currentTerm) askForVote(step, from);
+    if (state.role !== 'candidate' || args.term !== state.currentTerm) return;
+    const failures = (state.failedVoteRequests.get(from) ?? 0) + 1;
+    state.failedVoteRequests.set(from, failures);
+    if (rules.repeatsVoteRequest?.(state, failures) !== false) askForVote(step, from);
     return;
   }
   adoptTerm(step, reply.term, 'reply');

@@ -29,6 +29,8 @@ export interface Rules {
   mayGrantVote(state: ReadonlyState, args: RequestVoteArgs): boolean;
   isUpToDate(state: ReadonlyState, args: RequestVoteArgs): boolean;
   countsVote(state: ReadonlyState, args: RequestVoteArgs, reply: RequestVoteReply): boolean;
+  /** Returns true if a candidate asks a server again after this many failures. Default: true. */
+  repeatsVoteRequest?(state: ReadonlyState, failures: number): boolean;
   restartsElectionTimer(state: ReadonlyState, cause: TimerCause): boolean;
   /** Returns each follower's initial nextIndex and matchIndex for a new leader. */
   initialProgress(state: ReadonlyState): {
@@ -72,6 +74,9 @@ export interface Rules {
   matchIndexAfterSnapshot(state: ReadonlyState, args: InstallSnapshotArgs): number;
 }
 
+/** The maximum number of vote requests that a candidate sends to one server in one term. */
+const MAX_VOTE_REQUESTS = 25;
+
 /** The reference Raft's protocol decisions, such as when to adopt a term or grant a vote. */
 export const rules: Rules = {
   // "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
@@ -105,6 +110,10 @@ export const rules: Rules = {
   // A vote only counts in the election for which it was requested.
   countsVote: (state, args, reply) =>
     reply.voteGranted && state.role === 'candidate' && args.term === state.currentTerm,
+
+  // "Servers retry RPCs if they do not receive a response in a timely manner" (§5.1). A request can
+  // also fail at once, so without a limit, a candidate would flood the network until its timeout.
+  repeatsVoteRequest: (_state, failures) => failures < MAX_VOTE_REQUESTS,
 
   // "If election timeout elapses without receiving AppendEntries RPC from current leader or
   // granting vote to candidate" (Figure 2, followers).

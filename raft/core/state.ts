@@ -68,6 +68,8 @@ export class State implements RaftView {
 
   /** On a candidate, the servers that have granted their vote in the current term. */
   votes: Set<number> = new Set();
+  /** On a candidate, the number of its vote requests to each server that have failed in this term. */
+  readonly failedVoteRequests: Map<number, number> = new Map();
   /** On a leader, the replication state of each server, including itself. */
   progress: Progress[] = [];
 
@@ -101,7 +103,9 @@ export class State implements RaftView {
 }
 
 /** The read-only view of a server's state that the functions in `Rules` receive. */
-export type ReadonlyState = Readonly<Omit<State, 'log' | 'votes' | 'progress' | 'durable'>> & {
+export type ReadonlyState = Readonly<
+  Omit<State, 'log' | 'votes' | 'failedVoteRequests' | 'progress' | 'durable'>
+> & {
   readonly log: Pick<
     Log,
     | 'snapshotIndex'

@@ -35,3 +35,28 @@ test.each([
 
   expect(sentMs).toEqual([atMs]);
 });
+
+test.each([
+  [VERSION, true],
+  ['0.13.0', false],
+])(
+  'in a plan of %s, it is %s that a candidate limits its vote requests',
+  async (faultlab, isLimited) => {
+    const make = plannedRaft(makeRaft, {
+      params: { electionMs: '500..500' },
+      plan: { faultlab } as Plan,
+    });
+    const faults = [{ id: 'all', kind: 'loss', atMs: 0, ppm: 1e6 }] as const;
+    const world = new World(1, { host: nodeHost(), plan: { profile: 'lab-reliable', faults } });
+    world.addNode('s1', () => {});
+    world.addNode(
+      's0',
+      (env) => void make(env, [env.peer('s0'), env.peer('s1')], 0, diskPersister(env), () => {}),
+    );
+
+    await world.run({ untilMs: 1400 });
+
+    // Each of the two elections has its own limit.
+    expect(Math.min(51, world.network.counters.calls)).toBe(isLimited ? 50 : 51);
+  },
+);

@@ -10,12 +10,15 @@ import {
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { type CallOptions, type Env, LaterReply } from '../../sim/index.ts';
 
+/** The rules of the labs' Raft, but with the paper's unlimited retries of vote requests (§5.1). */
+export const serviceRaftRules: RaftRules = { ...raftRules, repeatsVoteRequest: () => true };
+
 /** Raft takes a snapshot when its log reaches this many bytes. */
 const MAX_RAFT_STATE = 20_000;
 const STATE = 'state';
 
 /** Raft's rules for a service whose followers reply to clients, and so wait for commits. */
-export const announcingRaftRules: RaftRules = { ...raftRules, announcesCommit: () => true };
+export const announcingRaftRules: RaftRules = { ...serviceRaftRules, announcesCommit: () => true };
 
 /** One replica of a service that {@link serveMachine} runs. */
 export interface ServiceReplica {
@@ -34,14 +37,14 @@ export interface ServiceReplica {
  * @param nodes all nodes of the service. A single node is much faster to simulate
  * @param onApplied called on every replica for each request once it is durable. It may be called
  *   again for the same request after a restart
- * @param rules default: the rules of the labs' Raft
+ * @param rules default: {@link serviceRaftRules}
  */
 export function serveMachine(
   env: Env,
   nodes: readonly string[],
   machine: StateMachine,
   onApplied: (request: unknown, result: unknown) => void = () => {},
-  rules: RaftRules = raftRules,
+  rules: RaftRules = serviceRaftRules,
 ): ServiceReplica {
   const replica =
     nodes.length === 1

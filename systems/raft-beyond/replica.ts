@@ -9,7 +9,8 @@ import type { Effects } from '../../raft/core/effects.ts';
 import type { Input } from '../../raft/core/input.ts';
 import type { Request } from '../../raft/core/messages.ts';
 import type { State } from '../../raft/core/state.ts';
-import { raftRules, type RaftRules } from '../../raft/index.ts';
+import type { RaftRules } from '../../raft/index.ts';
+import { serviceRaftRules } from '../parts/service.ts';
 import { Outbox } from '../../raft/outbox.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
 import { Waiters } from '../parts/waiters.ts';
@@ -242,7 +243,7 @@ export class Replica implements ReplicaContext {
     const { rules, config } = this.node;
     const { nodes } = config;
     return {
-      ...raftRules,
+      ...serviceRaftRules,
       isQuorum: ({ votes }) =>
         isQuorum(this.configuration, (voter) => votes.has(nodes.indexOf(voter))),
       leaderCommitIndex: ({ commitIndex, currentTerm, log }) => {
