@@ -13,6 +13,11 @@ export class RecordError extends Error {
   /** The message of the original error. */
   readonly reason: string;
 
+  /** Also recognizes the errors of another checkout's lab, which has its own copy of this class. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return value instanceof Error && 'split' in value && 'reason' in value;
+  }
+
   constructor(what: string, cause: unknown, split?: Split, line?: number) {
     const where = line === undefined ? what : `${what}, line ${line + 1} of the split`;
     const { message, stack } = describeThrown(cause);

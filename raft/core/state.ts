@@ -68,7 +68,7 @@ export class State implements RaftView {
 
   /** On a candidate, the servers that have granted their vote in the current term. */
   votes: Set<number> = new Set();
-  /** On a candidate, the number of its vote requests to each server that have failed in this term. */
+  /** On a candidate, the number of failed vote requests to each server in the current term. */
   readonly failedVoteRequests: Map<number, number> = new Map();
   /** On a leader, the replication state of each server, including itself. */
   progress: Progress[] = [];

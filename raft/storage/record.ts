@@ -21,6 +21,11 @@ export class DamagedState extends Error {
   /** Name of the damaged file. */
   readonly file: string;
 
+  /** Also recognizes the errors of another checkout's lab, which has its own copy of this class. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return value instanceof Error && value.name === 'DamagedState';
+  }
+
   constructor(file: string, problem: string) {
     super(`${file}: ${problem}; the server does not start from a damaged state`);
     this.file = file;

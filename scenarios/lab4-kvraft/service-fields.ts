@@ -16,8 +16,8 @@ export const serviceFields: typeof raftFields & {
   clerkTimeoutMs: timeoutField
     .optional()
     .describe(
-      'time in ms for which the reference clerk waits for a reply before it tries another server, ' +
-        `by default ${CALL_TIMEOUT_MS}`,
+      'time in ms for which the reference clerk waits for a reply before it tries another ' +
+        `server, by default ${CALL_TIMEOUT_MS}`,
     ),
   storage: z
     .enum(['persister', 'disk'])

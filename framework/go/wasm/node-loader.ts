@@ -2,11 +2,12 @@ import { UsageError } from '../../harness/judge/usage-error.ts';
 import { existsSync } from 'node:fs';
 import { declaredSolution } from '../../harness/user-code/node-project.ts';
 import { filesBelow, isFolder, isSourceFile } from '../../harness/user-code/node-source-folder.ts';
+import { checkoutVersion } from '../../harness/user-code/node-checkout.ts';
 
 /** Returns true for a Go file, and for a folder that is not a TypeScript or JavaScript project. */
 export function isGoCode(path: string): boolean {
   if (!isFolder(path)) return path.endsWith('.go');
-  if (declaredSolution(path) !== undefined) return false;
+  if ((declaredSolution(path) ?? checkoutVersion(path)) !== undefined) return false;
   let hasScripts = false;
   for (const file of filesBelow(path)) {
     if (file.endsWith('.go') || file.endsWith('go.mod')) return true;

@@ -31,6 +31,7 @@ import { faultlabImportsIn, isInstalledFile } from './faultlab-imports.ts';
 import type { Entry } from './layer-files.ts';
 import { UserCodeError } from './user-code-error.ts';
 import type { Bundle as NodeBundle } from '../../nodejs/load/bundle.ts';
+import { checkoutVersion } from './node-checkout.ts';
 
 /** The folders of the package that contain implementations of the labs and systems. */
 const OWN_FOLDERS = ['dist', 'examples', 'systems', 'mapreduce', 'kvsrv', 'raft', 'shardkv'];
@@ -187,6 +188,7 @@ function ownFileTest(entry: string): (path: string) => boolean {
 /**
  * Resolves an import such as `../sim/index.ts` to the running module, as if it were `faultlab/sim`.
  * The labs' own folders import each other in that way, and a second simulator would not work.
+ * Another checkout keeps its own labs, and shares only the simulator.
  * @param folder the folder of the entry, whose own index is bundled
  */
 function runningCore(folder: string): Plugin {
@@ -197,7 +199,9 @@ function runningCore(folder: string): Plugin {
       onResolve({ filter }, ({ path, resolveDir, kind }) => {
         const name = filter.exec(path)![1]!;
         const own = resolve(realpathSync(packageFile('.')), name);
-        const isOwn = dirname(resolve(resolveDir, path)) === own;
+        const imported = dirname(resolve(resolveDir, path));
+        const isOwn =
+          imported === own || (name === 'sim' && checkoutVersion(dirname(imported)) !== undefined);
         const isNamed = kind === 'entry-point' || realpathSync(folder) === own;
         return isOwn && !isNamed ? { path: `faultlab/${name}`, external: true } : undefined;
       });

@@ -4,6 +4,7 @@ import { join, relative } from 'node:path';
 import { declaredExports, scannedExports, type DeclaredExport } from './declared-exports.ts';
 import type { FileExport, SourceFolder } from './layer-files.ts';
 import { readSource } from './node-source-text.ts';
+import { layerFilesOfCheckout } from './node-checkout.ts';
 
 /** The maximum depth of nested folders that is searched. */
 const MAX_DEPTH = 8;
@@ -58,9 +59,11 @@ async function exportsOfFile(file: string): Promise<FileExport[]> {
   return (await parsed.get(source)!).map((one) => ({ ...one, file }));
 }
 
-/** Returns the exports of a source file, or of all source files below a folder. */
+/** Returns the exports of a source file, a checkout's labs, or all sources below a folder. */
 export async function exportsBelow(path: string): Promise<FileExport[]> {
-  const files = (isFolder(path) ? [...filesBelow(path)] : [path]).filter(isSourceFile);
+  const files =
+    layerFilesOfCheckout(path) ??
+    (isFolder(path) ? [...filesBelow(path)] : [path]).filter(isSourceFile);
   // A link to a file is not a second definition.
   const distinct = new Map(files.map((file) => [realpathSync(file), file]));
   return (await Promise.all([...distinct.values()].map(exportsOfFile))).flat();

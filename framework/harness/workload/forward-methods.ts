@@ -3,9 +3,9 @@
 export type Method = (...args: unknown[]) => unknown;
 
 /**
- * Returns `wrapper` with each method of `layer` that it does not define. Unlike a spread, this finds
- * the methods of a class instance, and keeps their `this`. A wrapper hides a method by defining it
- * as undefined.
+ * Returns `wrapper` with each method of `layer` that it does not define. Unlike a spread, this
+ * finds the methods of a class instance, and keeps their `this`. A wrapper hides a method by
+ * defining it as undefined.
  * @param adapt returns the function that stands for a method. Default: the method itself
  */
 export function forwardMethods<Layer extends object>(

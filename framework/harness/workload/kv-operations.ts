@@ -29,7 +29,7 @@ export interface KvOperation {
   readonly labs: readonly KvLab[];
   /** The method's arguments, in order. */
   readonly args: readonly ['key', ...(keyof KvArgs)[]];
-  /** Whether the method resolves with a code such as `OK`, or with a reply that has one as `err`. */
+  /** Whether the method returns a code such as `OK`, or a reply that has one as `err`. */
   readonly returns: 'code' | 'reply';
   /**
    * Returns a key's next state, and the result that a correct service gives. A key that does not

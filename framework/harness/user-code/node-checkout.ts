@@ -1,0 +1,39 @@
+/** Recognizes a checkout of Faultlab, such as a git worktree, whose labs are to be tested. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { VERSION } from '../define/version.ts';
+import { readSource } from './node-source-text.ts';
+import { UserCodeError } from './user-code-error.ts';
+
+const LABS = ['mapreduce', 'kvsrv', 'raft', 'shardkv'];
+
+/** Returns the version of the checkout whose root is `folder`, or undefined if it is none. */
+export function checkoutVersion(folder: string): string | undefined {
+  if (!existsSync(join(folder, 'sim/index.ts'))) return undefined;
+  try {
+    const { name, version } = JSON.parse(readSource(join(folder, 'package.json'))) as Record<
+      string,
+      string
+    >;
+    return name === 'faultlab' ? version : undefined;
+  } catch {
+    // A folder without a readable package.json is an ordinary solution.
+    return undefined;
+  }
+}
+
+/**
+ * Returns the files that export the layers of a checkout, or undefined if `folder` is none.
+ * @throws UserCodeError if the checkout has another version, whose labs may not fit this simulator
+ */
+export function layerFilesOfCheckout(folder: string): string[] | undefined {
+  const version = checkoutVersion(folder);
+  if (version === undefined) return undefined;
+  if (version !== VERSION) {
+    throw new UserCodeError(
+      `${folder} is a checkout of Faultlab ${version}, but this is ${VERSION}; ` +
+        'compare checkouts of the same version',
+    );
+  }
+  return LABS.map((lab) => join(folder, lab, 'index.ts')).filter((file) => existsSync(file));
+}
