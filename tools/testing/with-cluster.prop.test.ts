@@ -63,7 +63,7 @@ testLab('kv', putAndGet);
 testLab('kvraft', putAndGet);
 testLab('raft', (cluster, n) => cluster.submit(n));
 testLab('shardkv', (cluster, n) =>
-  Promise.all([putAndGet(cluster, n), n % 2 === 0 ? cluster.join(2) : cluster.leave(2)]),
+  Promise.all([putAndGet(cluster, n), n % 2 === 0 ? cluster.join('g2') : cluster.leave(2)]),
 );
 testLab('mapreduce', (cluster, n, step) => {
   const texts = Array.from({ length: n % 9 }, (_, i) => `text ${i % 3}`);
@@ -75,3 +75,11 @@ testLab('mapreduce', (cluster, n, step) => {
     })
   );
 });
+
+test('a client rejects an undeclared operation, and says where to declare it', () =>
+  withCluster('kv', { seed: 1 }, async (cluster) => {
+    const client = await Promise.resolve(cluster.client());
+    await client.get('k');
+
+    expect(Reflect.get(client, 'append')).toThrow(/append is not a declared .*kv-operations/);
+  }));

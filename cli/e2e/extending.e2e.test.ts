@@ -1,0 +1,88 @@
+/** Follows docs/extending.md in a copy of this repository. */
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { copySources } from '../testing/clone.ts';
+
+const guide = fs.readFileSync(packageFile('docs/extending.md'), 'utf8');
+const [sweep, comparison] = guide.match(/(?<=^npx faultlab ).*/gm)!;
+const parent = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-extending-')));
+const root = join(parent, 'clone');
+
+function edit(file: string, find: string, replacement: string): void {
+  const parts = fs.readFileSync(join(root, file), 'utf8').split(find);
+  expect(parts).toHaveLength(2);
+  fs.writeFileSync(join(root, file), parts.join(replacement));
+}
+
+function node(line: string): { code: number | null; text: string } {
+  const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1' };
+  const { status, stdout, stderr } = spawnSync(process.execPath, line.split(' '), {
+    cwd: root,
+    env,
+    encoding: 'utf8',
+  });
+  return { code: status, text: stdout + stderr };
+}
+
+const faultlab = (line: string): ReturnType<typeof node> => node(`cli/faultlab.js ${line}`);
+
+beforeAll(() => {
+  copySources(join(parent, 'before'), ['package.json', 'sim', 'raft', 'kvsrv', 'mapreduce']);
+  copySources(root);
+  fs.symlinkSync(packageFile('node_modules'), join(root, 'node_modules'));
+  for (const [, file, diff] of guide.matchAll(/`(\S+)`:\n```diff\n([^`]*)/g)) {
+    for (const [, context, added] of diff!.matchAll(/^ (.*\n)((?:\+.*\n)+)/gm))
+      edit(file!, context!, context! + added!.replaceAll(/^\+/gm, ''));
+  }
+});
+afterAll(() => fs.rmSync(parent, { recursive: true }));
+
+test('the edited Raft passes its sweep', () => {
+  expect(faultlab(sweep)).toMatchObject({ code: 0 });
+});
+
+test('the comparison runs the Raft of each checkout', () => {
+  const { code, text } = faultlab(`${comparison} --set heartbeatMs=100`);
+  const rows = text.matchAll(/^ +\S+ +pass .* {2}([\d.]+)/gm);
+  const [before, after] = Array.from(rows, ([, messages]) => Number(messages));
+
+  expect({ code, text }).toEqual({
+    code: 0,
+    text: expect.not.stringContaining('identical') as unknown,
+  });
+  expect(after).toBeGreaterThan(1.5 * before!);
+});
+
+test('a comparison says that an edit has changed no run', () => {
+  const { text } = faultlab('sweep mapreduce --vary impl=../before,reference --time 1s --count 1');
+
+  expect(text).toContain('the runs were identical');
+});
+
+test('the property holds, and a client has the added operation', () => {
+  const size = `test('size', () => withCluster('kv', { seed: 1 }, async (cluster) => {
+    const client = cluster.client();
+    await client.put('k', 'abc', 0);
+    expect(await client.size('k')).toEqual({ err: 'OK', size: 3 });
+  }));`;
+  const property = `${/```ts\n([^`]*)/.exec(guide)![1]}fc.configureGlobal({ seed: 1 });`;
+  fs.writeFileSync(join(root, 'announce.test.ts'), property + size);
+
+  expect(node('node_modules/vitest/vitest.mjs run announce')).toMatchObject({ code: 0 });
+});
+
+test('the added operation is checked, or reported as missing', () => {
+  expect(faultlab('sweep kv/chaos --count 5')).toMatchObject({ code: 0 });
+  expect(faultlab('run kv --impl ../before').text).toContain('the clerk has no such method');
+
+  edit('kvsrv/server.ts', 'value.length ?? 0', 'version ?? 0');
+
+  expect(faultlab('run kv --no-shrink')).toEqual({
+    code: 1,
+    text: expect.stringContaining('linearizable') as unknown,
+  });
+});
