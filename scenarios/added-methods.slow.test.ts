@@ -10,6 +10,7 @@ import {
 } from '../kvsrv/index.ts';
 import { shardLayers as reference, type Lab5Layers } from './lab5-shardkv/cluster.ts';
 import { runExperiment } from './testing/run-experiment.ts';
+import { forwardMethods } from '../framework/harness/workload/forward-methods.ts';
 
 /** A class, because a spread would lose its method, and an unbound call its private field. */
 class Addition {
@@ -25,7 +26,7 @@ class Addition {
 }
 
 const extended = <T extends object>(name: string, layer: T): T =>
-  Object.assign(new Addition(name), layer);
+  Object.assign(new Addition(name), layer, forwardMethods(layer, {}));
 
 /** Returns a function that calls the added method of a layer, and collects its result. */
 function caller(reached: Set<string>): <T>(layer: T) => T {
@@ -64,7 +65,7 @@ test('every layer below lab 5 keeps its added method', async () => {
     makeShardClerk: (env, ctrler, ...rest) => reference.makeShardClerk(env, call(ctrler), ...rest),
   };
 
-  const { result } = await runExperiment('shardkv', { layers, loss: 0, time: '1s', rate: 10 });
+  const { result } = await runExperiment('shardkv', { layers, loss: 0, time: '2s', rate: 10 });
 
   expect(result.reason).toBeUndefined();
   expect(reached).toEqual(new Set(['raft', 'rsm', 'machine', 'store', 'group', 'ctrler']));

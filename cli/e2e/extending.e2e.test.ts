@@ -28,6 +28,8 @@ function node(line: string): { code: number | null; text: string } {
   return { code: status, text: stdout + stderr };
 }
 
+const PASSED = { code: 0, text: expect.stringContaining('pass') as unknown };
+
 const faultlab = (line: string): ReturnType<typeof node> => node(`cli/faultlab.js ${line}`);
 
 beforeAll(() => {
@@ -42,7 +44,7 @@ beforeAll(() => {
 afterAll(() => fs.rmSync(parent, { recursive: true }));
 
 test('the edited Raft passes its sweep', () => {
-  expect(faultlab(sweep)).toMatchObject({ code: 0 });
+  expect(faultlab(sweep)).toEqual(PASSED);
 });
 
 test('the comparison runs the Raft of each checkout', () => {
@@ -72,11 +74,11 @@ test('the property holds, and a client has the added operation', () => {
   const property = `${/```ts\n([^`]*)/.exec(guide)![1]}fc.configureGlobal({ seed: 1 });`;
   fs.writeFileSync(join(root, 'announce.test.ts'), property + size);
 
-  expect(node('node_modules/vitest/vitest.mjs run announce')).toMatchObject({ code: 0 });
+  expect(node('node_modules/vitest/vitest.mjs run announce')).toEqual(PASSED);
 });
 
 test('the added operation is checked, or reported as missing', () => {
-  expect(faultlab('sweep kv/chaos --count 5')).toMatchObject({ code: 0 });
+  expect(faultlab('sweep kv/chaos --count 5')).toEqual(PASSED);
   expect(faultlab('run kv --impl ../before').text).toContain('the clerk has no such method');
 
   edit('kvsrv/server.ts', 'value.length ?? 0', 'version ?? 0');

@@ -17,7 +17,7 @@ const SETTINGS = [
  */
 export function copySources(
   root: string,
-  names: readonly string[] = [...folders(), ...SETTINGS, 'dist'],
+  names: readonly string[] = [...folders(), ...SETTINGS, 'tools/test-support', 'dist'],
 ): void {
   const filter = (file: string): boolean => !/node_modules$|\.claim-|\.test\.ts$/.test(file);
   for (const name of names)
