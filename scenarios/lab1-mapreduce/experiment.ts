@@ -8,6 +8,7 @@ import {
 import type { JsonObject } from '../../framework/harness/define/plan.ts';
 import { sum } from '../../framework/harness/sum.ts';
 import { MAX_TIME_MS } from '../../framework/harness/experiment/settings.ts';
+import type { MapReduceLayers } from '../../mapreduce/index.ts';
 
 /** The maximum number of generated input files. A longer job gets longer tasks instead. */
 export const MAX_FILES = 5000;
@@ -62,10 +63,16 @@ export const jobExperiment: ExperimentSupport<JobParams> = {
   world: labWorld,
   // A lost map task can delay the reduce phase beyond the experiment's time.
   crashPoints: Object.values(TASK_POINTS),
-  settings: ({ params: { input, files, splitKB, mapMs, reduces, expiryMs, backups } }) => ({
-    ...(input.length === 0 ? { files } : { splitKB }),
-    ...{ mapMs, reduces, expiryMs, backups: String(backups) },
-  }),
+  settings(t) {
+    const { input, files, splitKB, mapMs, reduces, expiryMs, backups } = t.params;
+    // Only a solution in Go writes its own output files. Its coordinator has its own timeouts.
+    const isGo = (t.declaredLayers() as MapReduceLayers).makeWorker.outputPattern !== undefined;
+    return {
+      ...(input.length === 0 ? { files } : { splitKB }),
+      ...{ mapMs, reduces },
+      ...(!isGo && { expiryMs, backups: String(backups) }),
+    };
+  },
   paramsFor(timeMs, { expiryMs, convergeMs, input }) {
     const workMs = MAP_SHARE * timeMs * WORKERS;
     const { tasks, params } = splitInput(input, Math.min(MAX_FILES, Math.ceil(workMs / TASK_MS)));

@@ -93,7 +93,12 @@ export const serverSettings: NonNullable<ExperimentSupport<StoreParams>['setting
   const { maxRaftState, raft = 'lab', storage = 'persister' } = t.params;
   const { makeRaft } = t.declaredLayers() as ReplicatedKvLayers;
   const timing = raft === 'lab' ? timingOf(makeRaft, t.params) : { raft };
-  return { ...kvExperiment.settings!(t), maxRaftState, storage, ...timing };
+  return {
+    ...kvExperiment.settings!(t),
+    maxRaftState,
+    ...(makeRaft.onDisk && { storage }),
+    ...timing,
+  };
 };
 
 /** Returns the assumptions of a store on Raft that a plan breaks. */

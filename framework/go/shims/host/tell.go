@@ -23,7 +23,7 @@ func Tell(text string) { syscall.Write(1, []byte(text+"\n")) }
 // of the next two kinds marks them for trace-lines.ts.
 func Remark(text string) { Tell("\x1d" + text) }
 
-// echo writes a line about an RPC, which a timeline already shows as a message.
+// echo writes a line about an RPC or a change, for which a timeline already has its own row.
 func echo(text string) { Tell("\x1e" + text) }
 
 // warn writes a line to the trace that the explanation of a failure repeats.
@@ -108,7 +108,7 @@ func TraceChanges() {
 		}
 	}
 	if len(changes) > 0 {
-		Remark("at " + Place() + ": " + strings.Join(changes, ", ") + " (in " + Function() + ")")
+		echo("at " + Place() + ": " + strings.Join(changes, ", ") + " (in " + Function() + ")")
 	}
 }
 
