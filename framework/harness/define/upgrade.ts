@@ -31,6 +31,7 @@ export type ChangeName =
   | 'equal commands get their own entries'
   | 'paused servers are skipped'
   | 'reducers crash'
+  | 'empty shards move to lagging groups'
   | 'vote requests are limited'
   | 'a coordinator reuses no number'
   | 'Raft scripts allow lag'
@@ -91,6 +92,7 @@ const CHANGES: Readonly<Record<ChangeName, Change>> = {
   'Blockstack records only attempted changes': { since: '0.13.0' },
   'a coordinator reuses no number': { since: '0.14.0' },
   'vote requests are limited': { since: '0.14.0' },
+  'empty shards move to lagging groups': { since: '0.14.0' },
 };
 
 /** The parts of a scenario that an upgrade needs. */

@@ -71,6 +71,20 @@ const WRONG: readonly BrokenCase<Partial<ShardLayers>>[] = [
     layers: withGroup({ entriesOf: () => new Map() }),
   },
   {
+    broken: 'a clerk that does not install an empty shard',
+    scenario: 'shardkv/join-leave-move',
+    check: 'a shard is deleted only after another group has installed it',
+    layers: {
+      makeGroupClerk(...args) {
+        const own = groupClerk(replicatedClerkRules, groupClerkPorts)(...args);
+        const skipped = { reply: { err: 'OK' }, sent: 1, failed: 0 } as never;
+        const installShard: typeof own.installShard = (shard, givesUp) =>
+          shard.state === '[]' ? Promise.resolve(skipped) : own.installShard(shard, givesUp);
+        return { ...own, installShard };
+      },
+    },
+  },
+  {
     broken: 'a snapshot that omits shard ownership',
     scenario: 'shardkv/missed-changes',
     check: 'all replicas compute the same result for each request',

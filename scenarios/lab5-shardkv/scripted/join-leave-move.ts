@@ -2,8 +2,18 @@ import { type Gid, gidsOf, joined, left, moved, type ShardConfig } from '../../.
 import type { Random } from '../../../sim/index.ts';
 import { FIRST_GID } from '../cluster.ts';
 import { expectServed } from '../convergence.ts';
-import { addGroups, begin, type ScriptedTest, type ScriptRun } from '../scripted.ts';
+import {
+  addGroups,
+  begin,
+  keys,
+  ScriptedClient,
+  ScriptedCtrler,
+  type ScriptedTest,
+  type ScriptRun,
+  type StartedRun,
+} from '../scripted.ts';
 import { startWorkers } from '../workers.ts';
+import { predates } from '../../../framework/harness/define/upgrade.ts';
 
 const GROUPS = 8;
 const WORKERS = 5;
@@ -11,11 +21,18 @@ const WORKERS = 5;
 const CHANGES = 24;
 /** Maximum number of groups that join or leave in one change. */
 const AT_ONCE = 3;
+/** Number of groups that take part while the shards are empty, and of the times that one lags. */
+const EARLY_GROUPS = 4;
+const LAGS = 2;
+/** Minimum and maximum number of changes that a lagging group misses. */
+const MISSED = [2, 6] as const;
+/** Deadline for reading all keys after a lagging group is back, in ms. */
+const BACK_MS = 60_000;
 
 export const joinLeaveMove: ScriptedTest = {
   name: 'shardkv/join-leave-move',
   description:
-    'eight groups join, leave and are assigned shards explicitly, some of them concurrently',
+    'eight groups join, leave and are assigned empty and full shards, some after an outage',
   atLeast: {
     changes: 26,
     'groups joined': 12,
@@ -26,12 +43,17 @@ export const joinLeaveMove: ScriptedTest = {
     'shards used': 12,
   },
   async script(run) {
-    const { t, cluster, ctrler, client } = await begin(run);
-    const gids = [FIRST_GID, ...addGroups(run, GROUPS - 1)];
+    const isEarlier = predates(run.t.plan, 'empty shards move to lagging groups');
+    const { t, cluster, ctrler, client } = await (isEarlier
+      ? begin(run)
+      : beginWithEmptyMoves(run));
+    const members = isEarlier ? [FIRST_GID] : gidsOf(await ctrler.query());
+    const gids = [...cluster.groups.keys(), ...addGroups(run, GROUPS - cluster.groups.size)];
+    const outside = gids.filter((gid) => !members.includes(gid));
     const workers = startWorkers(run, WORKERS);
     const random = t.world.streams.stream('script');
-    for (let i = 1; i < gids.length; i += AT_ONCE) {
-      const joining = gids.slice(i, i + AT_ONCE);
+    for (let i = 0; i < outside.length; i += AT_ONCE) {
+      const joining = outside.slice(i, i + AT_ONCE);
       await ctrler.join(...joining);
       t.count('groups joined', joining.length);
     }
@@ -42,6 +64,41 @@ export const joinLeaveMove: ScriptedTest = {
     await client.checkAll();
   },
 };
+
+/**
+ * Like {@link begin}, but first moves the shards while they are empty. A group is down during
+ * several of these changes, and joins as soon as it is back.
+ */
+async function beginWithEmptyMoves(run: ScriptRun): Promise<StartedRun> {
+  const { t, cluster } = run;
+  const [ctrler, client] = [new ScriptedCtrler(run, 'ctrler'), new ScriptedClient(run, 'client')];
+  await ctrler.initConfig(cluster.firstConfig());
+  const gids = [FIRST_GID, ...addGroups(run, EARLY_GROUPS - 1)];
+  const random = t.world.streams.stream('empty moves');
+  const readAll = async (): Promise<void> => {
+    for (const key of keys) await client.get(key);
+  };
+  for (let lag = 0; lag < LAGS; lag++) {
+    const members = gidsOf(await ctrler.query());
+    const lagging = random.pick(gids.filter((gid) => members.some((other) => other !== gid)));
+    if (members.includes(lagging)) await ctrler.leave(lagging);
+    cluster.group(lagging).shutDown();
+    const others = gids.filter((gid) => gid !== lagging);
+    for (let missed = random.between(...MISSED); missed > 0; missed--)
+      await ctrler.change((now) => drawChange(run, random, now, others));
+    cluster.group(lagging).startAgain();
+    expectServed(cluster, await ctrler.join(lagging));
+    const check = 'a group that has missed configuration changes serves requests again';
+    await t.expectDone(check, BACK_MS, readAll(), () => ({
+      kind: 'empty shards are not served',
+      message:
+        `the clerk could not read all keys within ${BACK_MS / 1000} s after group ${lagging} ` +
+        'restarted and joined, while all shards were empty',
+    }));
+  }
+  await client.fill();
+  return { ...run, ctrler, client };
+}
 
 /** Draws the next configuration: some groups join, some groups leave, or one shard moves. */
 function drawChange(
