@@ -1,6 +1,8 @@
 /** Chooses the graded tests that a sweep of a lab or system runs in addition to its scenario. */
 import { relative } from 'node:path';
 import { findModules } from '../../../framework/go/build/node-module.ts';
+import { findGoStubs } from '../../../framework/go/build/node-unwritten.ts';
+import type { Stub } from '../../../framework/harness/user-code/stubs.ts';
 import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
 import { scenariosForGo } from '../../../tools/grade/go/go-scenarios.ts';
 import { markUnstarted } from '../../../tools/grade/go/unstarted-packages.ts';
@@ -27,12 +29,14 @@ import {
 import { groupBy } from '../../../framework/harness/group-by.ts';
 import { byPart, costOf } from '../../../tools/grade/test-order.ts';
 import { unwrittenPart } from '../../../tools/grade/outcome.ts';
-import { neededStubs } from '../../../tools/grade/solution/unwritten-parts.ts';
+import { neededStubs, stubsByTest } from '../../../tools/grade/solution/unwritten-parts.ts';
 
 /** A test, and the reason why it is skipped, if it is. */
 interface Candidate {
   readonly test: GradedTest;
   reason?: string | undefined;
+  /** True if the test needs a part of a lab in Go that is not written. */
+  readonly isUnwritten?: boolean;
 }
 
 /** Plans the sweep of the lab or system that `runs` has opened. It may open another scenario. */
@@ -50,7 +54,7 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
   let candidates: Candidate[] = all.map((test) => ({ test }));
   if (code !== undefined) {
     candidates = isGoCode(userFile(impl!))
-      ? goCandidates(all, userFile(impl!))
+      ? goCandidates(packs, all, userFile(impl!))
       : scriptCandidates(packs, labs, code, runs);
   }
   // A pack's second name, such as `lock` or `craq`, stands only for the tests with that prefix.
@@ -59,7 +63,9 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
     ({ test }) => isWhole || prefixOf(test.scenario) === prefixOf(main),
   );
   if (own.every(({ test }) => test.name === main)) return { runs };
-  const hasStubs = code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));
+  const hasStubs =
+    own.some(({ isUnwritten }) => isUnwritten) ||
+    code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));
   if (hasStubs !== true || pack.lab === undefined)
     return { runs, hunt: { ...huntWithout(main, own, packs), code: code?.hash } };
   const { swept, opened } = await openWrittenTest(runs, own, packs);
@@ -149,7 +155,7 @@ function scriptCandidates(
     if (missingExports) return `the solution does not export ${missingExports.join(', ')}`;
     if (loadError !== undefined) return cannotRun(loadError);
     const stub = stubs.get(test);
-    if (stub) return `${notWritten(stub.part)} (${relative('.', stub.file)}:${stub.line})`;
+    if (stub) return stubText(stub);
     // The component that the user has named runs in any case, to test the layers below it.
     if (component === prefixOf(info.name)) return undefined;
     return authorship.find((one) => one.component === component && one.author === 'reference')
@@ -161,15 +167,24 @@ function scriptCandidates(
   ];
 }
 
-function goCandidates(tests: readonly GradedTest[], path: string): Candidate[] {
+function goCandidates(
+  packs: readonly Pack[],
+  all: readonly GradedTest[],
+  path: string,
+): Candidate[] {
   const module = findModules(path)[0]!;
-  return scenariosForGo(tests, module.edition).map((test) => ({
-    test,
-    reason:
-      test.unscored === 'all'
-        ? 'the course demands less of Go code'
-        : markUnstarted(test, module).unearned,
-  }));
+  const tests = scenariosForGo(all, module.edition);
+  const stubs = stubsByTest(packs, tests, findGoStubs(module));
+  return tests.map((test) => {
+    const stub = stubs.get(test);
+    if (stub !== undefined) return { test, reason: stubText(stub), isUnwritten: true };
+    if (test.unscored === 'all') return { test, reason: 'the course demands less of Go code' };
+    return { test, reason: markUnstarted(test, module).unearned };
+  });
+}
+
+function stubText({ part, file, line }: Stub): string {
+  return `${notWritten(part)} (${relative('.', file)}:${line})`;
 }
 
 function prefixOf(scenario: string): string {

@@ -36,6 +36,8 @@ import {
   shardGroupOf,
   type ServerProgram,
 } from './servers.ts';
+import { findGoStubs } from '../build/node-unwritten.ts';
+import { allowsSnapshots } from './raft-fields/raft-fields.ts';
 
 type Layers = Record<string, unknown>;
 
@@ -239,6 +241,7 @@ export async function loadGo(
     name: path,
     hash,
     ...details,
+    stubs: findGoStubs(module),
     needs: requiredStore(layers) ?? editionParam(module),
     about: `Go ${version.replace(/^go/, '')}, ${aboutOf(module)}`,
     runtime,
@@ -323,7 +326,11 @@ async function buildLayers(
   const layers = startedLayers(module, lab, { start, fields });
   const origins = layerOrigins(wanted, Object.keys(layers));
   const counters = lab === 'lab1' || lab === 'lab3' ? [] : findIdCounters(module);
-  const isLogHidden = /^lab[45]/.test(lab) && fields?.snapshot === undefined;
+  const isLogHidden = /^lab[45]/.test(lab) && !allowsSnapshots(fields);
+  const lacksSnapshots = findGoStubs(module).some(
+    ({ part }) => part === '3D' || (part === '4C' && lab === 'lab4'),
+  );
+  const isUncounted = isLogHidden || (lab !== 'lab3' && lacksSnapshots);
   const remarks = [
     describeOrigins(origins),
     note,
@@ -340,8 +347,8 @@ async function buildLayers(
     record,
     decodeMessages,
     remarks: remarks.filter((remark) => remark !== undefined),
-    neverHits: [...(NEVER_HIT[lab] ?? []), ...(isLogHidden ? HIDDEN_LOG.probes : [])],
-    neverCounts: isLogHidden ? HIDDEN_LOG.counters : [],
+    neverHits: [...(NEVER_HIT[lab] ?? []), ...(isUncounted ? HIDDEN_LOG.probes : [])],
+    neverCounts: isUncounted ? HIDDEN_LOG.counters : [],
   };
 }
 

@@ -14,6 +14,7 @@ import { inferRaftFields, type Inference } from './raft-fields/node-infer-fields
 import { Instance, Template, type ProgramRecorder } from './node-instance.ts';
 import type { Lab, LabModule } from '../build/node-module.ts';
 import type { WatchInvariants } from './raft-fields/invariant-watch.ts';
+import { findGoStubs } from '../build/node-unwritten.ts';
 
 /** A compiled program, and the fields of its Raft if it has one. */
 export interface LoadedProgram extends Inference {
@@ -145,8 +146,11 @@ export async function inferFields(
   const program = await buildModule(module, 'lab3');
   const { folder, variables } = program;
   inferenceCodeHash ??= `${hashInferenceCode()} ${goOutputLimit()}`;
-  const inputs = { folder, variables, config, codeHash: inferenceCodeHash };
+  const unwritten = findGoStubs(module)
+    .map(({ part }) => part)
+    .filter((part) => part < '4');
+  const inputs = { folder, variables, config, codeHash: [inferenceCodeHash, ...unwritten].join() };
   return await cachedInference(inputs, async () =>
-    inferRaftFields(startOf(new Template(program)), config, watch, module.edition),
+    inferRaftFields(startOf(new Template(program)), config, watch, module.edition, unwritten),
   );
 }

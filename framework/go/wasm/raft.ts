@@ -13,7 +13,7 @@ import type { Env } from '../../../sim/index.ts';
 import { handlersOf } from './handlers.ts';
 import { GoProcess, type Start } from './go-process.ts';
 import type { Frame } from './node-instance.ts';
-import type { RaftFields } from './raft-fields/raft-fields.ts';
+import { allowsSnapshots, type RaftFields } from './raft-fields/raft-fields.ts';
 import { MemoryReader, type RaftProgram } from './raft-fields/memory-reader.ts';
 import { GoRaftView } from './raft-fields/raft-view.ts';
 import { decodeServiceSnapshot, encodeServiceSnapshot, saverOf } from './saver.ts';
@@ -69,7 +69,7 @@ export function raftOf(start: Start, options: GoRaftOptions = {}): MakeRaft {
       getState: stateOf(process),
       snapshot(index, content): void {
         if (!hasSnapshots) return;
-        if (fields?.snapshot === undefined) view?.distrustLog();
+        if (!allowsSnapshots(fields)) view?.distrustLog();
         process.invoke('snapshot', index, [utf8(content)]);
       },
       handlers: handlersOf(process),

@@ -13,7 +13,7 @@ import type { Env, Peer } from '../../../sim/index.ts';
 import { SINGLE_STORE_ONLY } from './clients.ts';
 import { handlersOf } from './handlers.ts';
 import { GoProcess, type Start } from './go-process.ts';
-import type { RaftFields } from './raft-fields/raft-fields.ts';
+import { allowsSnapshots, type RaftFields } from './raft-fields/raft-fields.ts';
 import { attachView, raftProgramOf, stateOf, traceSnapshot, viewMethod } from './raft.ts';
 import { saverOf } from './saver.ts';
 import { decodeCommand, encodeCommand, storable, decodeUtf8, utf8 } from './text.ts';
@@ -161,7 +161,7 @@ function replicated(
     store.join(' '),
   );
   const getState = stateOf(process);
-  const isReadable = fields?.snapshot !== undefined || maxRaftState < 0;
+  const isReadable = allowsSnapshots(fields) || maxRaftState < 0;
   const view = attachView(
     env,
     process,

@@ -6,17 +6,24 @@ import type { LoadedTarget } from '../user-code/bind-target.ts';
 import { findStubs } from '../user-code/node-stubs.ts';
 import type { UserCode } from '../user-code/user-code.ts';
 import type { TargetSpec } from './job.ts';
+import type { Stub } from '../user-code/stubs.ts';
 
 /** Returns undefined if the code needs no parameter, or if the user has set it. */
 export function neededParam(spec: TargetSpec, loaded: LoadedTarget): UserCode['needs'] {
   const { scenario, underTest } = loaded;
-  const needs = underTest?.needs ?? withoutSnapshots(spec, loaded);
-  const isChosen =
-    needs !== undefined &&
-    needs.param in scenario.params.shape &&
-    !(needs.param in (spec.overrides.params ?? {})) &&
-    parseParams(scenario, {})[needs.param] !== needs.value;
-  return isChosen ? needs : undefined;
+  return [underTest?.needs, withoutSnapshots(spec, loaded)].find(
+    (needs) =>
+      needs !== undefined &&
+      needs.param in scenario.params.shape &&
+      !(needs.param in (spec.overrides.params ?? {})) &&
+      parseParams(scenario, {})[needs.param] !== needs.value,
+  );
+}
+
+function stubsOf(code: UserCode): readonly Stub[] {
+  if (!code.faultlabImports?.includes('NotImplemented')) return code.stubs ?? [];
+  // The entry of a folder is generated, and has no file.
+  return findStubs((code.files?.() ?? []).filter((file) => existsSync(file)));
 }
 
 /** Turns off the snapshots of an experiment on a lab, while they are not written. */
@@ -25,12 +32,10 @@ function withoutSnapshots(
   { scenario, underTest, pack }: LoadedTarget,
 ): UserCode['needs'] {
   const { snapshots } = pack?.components?.[0] ?? {};
-  if (!snapshots || !underTest?.faultlabImports?.includes('NotImplemented')) return undefined;
+  if (!snapshots || !underTest) return undefined;
   // A scenario that the user has named runs as it is.
   if ([scenario.name, scenario.test].includes(spec.scenario)) return undefined;
-  // The entry of a folder is generated, and has no file.
-  const files = (underTest.files?.() ?? []).filter((file) => existsSync(file));
-  const parts = findStubs(files).map(({ part }) => part);
+  const parts = stubsOf(underTest).map(({ part }) => part);
   const part = snapshots.parts.find((one) => parts.includes(one));
   if (part === undefined) return undefined;
   // A lab's own mix of faults needs all earlier parts, so turning off snapshots would not help.

@@ -3,7 +3,7 @@ export interface Stub {
   /** The lab part that first needs the function. */
   readonly part: string;
   readonly file: string;
-  /** The one-based line of its `throw new NotImplemented(...)`. */
+  /** The one-based line of its `throw new NotImplemented(...)`, or in Go of the function. */
   readonly line: number;
 }
 

@@ -11,6 +11,7 @@ import { builtins, type BuiltinChange } from './builtins.ts';
 import type { CompiledCode } from './compile.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
 import { UserCodeError } from './user-code-error.ts';
+import type { Stub } from './stubs.ts';
 
 /** A user's code, loaded as one bundle that is identified by its hash. */
 export interface UserCode {
@@ -30,6 +31,8 @@ export interface UserCode {
   readonly origins?: readonly LayerOrigin[] | undefined;
   /** A parameter value that the code needs. It applies unless the user sets that parameter. */
   readonly needs?: NeededParam | undefined;
+  /** The unwritten parts of a solution in Go. Those of other code throw `NotImplemented`. */
+  readonly stubs?: readonly Stub[] | undefined;
   /** Probes that this code cannot reach. Sweeps do not require them. */
   readonly neverHits?: readonly string[] | undefined;
   /** Activity counters that cannot be measured for this code. Sweeps do not require them. */

@@ -30,12 +30,23 @@ export function neededStubs(
       return findStubs(files).filter(({ part }) => labParts.some(({ name }) => name === part));
     })
     .toSorted((a, b) => Number(a.part > b.part) - Number(a.part < b.part));
+  return stubsByTest(packs, tests, stubs);
+}
+
+/** Returns the first of some stubs, which are in course order, that each test needs. */
+export function stubsByTest(
+  packs: readonly Pack[],
+  tests: readonly GradedTest[],
+  stubs: readonly Stub[],
+): Map<GradedTest, Stub> {
   const needs = ({ lab, part, component }: GradedTest, stub: Stub): boolean => {
     // The exercises of the introductory lab do not build on each other.
     if (lab === OPTIONAL_LAB) return stub.part === part;
     if (parseInt(stub.part) === lab) return stub.part <= part;
-    const { buildsOn = [] } = componentsOf(packs).find(({ name }) => name === component) ?? {};
-    return buildsOn.includes(stub.part);
+    const { buildsOn = [], snapshots } =
+      componentsOf(packs).find(({ name }) => name === component) ?? {};
+    const areOfSnapshots = [stub.part, part].every((one) => snapshots?.parts.includes(one));
+    return buildsOn.includes(stub.part) || (areOfSnapshots && stub.part < part);
   };
   return new Map(
     tests.flatMap((test) => {

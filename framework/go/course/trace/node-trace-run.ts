@@ -35,7 +35,7 @@ import { describeRejected } from './rejected.ts';
 import { shardCountIn } from './shards.ts';
 import { waitingGoroutines } from './waiting-goroutines.ts';
 import { fieldsInTrace } from './traced-fields.ts';
-import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
+import { allowsSnapshots, type RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 
 /** The trace of a run. */
 export interface TracedRun extends ConvertedTrace {
@@ -399,7 +399,7 @@ export class RunTracer {
   ): Promise<Inference> {
     // Without the snapshot's fields, a compacted log would look like one that has lost entries.
     const isReadable = (fields: RaftFields | undefined): boolean =>
-      fields !== undefined && (fields.snapshot !== undefined || !hasSnapshots(test, records));
+      fields !== undefined && (allowsSnapshots(fields) || !hasSnapshots(test, records));
     const isWasteful = busyLoop !== undefined || records.some(({ kind }) => kind === 'gap');
     const tried = await this.inferFields(isWasteful);
     if (isReadable(tried.fields) && tried.fields!.isValidAfterRestart)

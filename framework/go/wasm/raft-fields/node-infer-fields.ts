@@ -46,6 +46,18 @@ const MAX_CANDIDATES = 3;
 /** The situations in which a trial run validates the inferred fields, in order. */
 type Stage = 'replication' | 'restart' | 'snapshot';
 
+const TRIED: Readonly<Record<Stage, string>> = {
+  replication: ' without faults',
+  restart: ' with restarts',
+  snapshot: ' with restarts and snapshots',
+};
+
+/** The Raft of the trial runs. One that is not persistent is never restarted. */
+interface TriedRaft {
+  readonly start: Start;
+  readonly isPersistent: boolean;
+}
+
 interface Rejection {
   readonly stage: Stage;
   readonly error: TrialFailure | NoMatchingField;
@@ -58,6 +70,7 @@ export function withoutFields(reason: string, advice: string = ''): Inference {
 
 /**
  * Runs a Raft a few times to find and validate its fields.
+ * @param unwritten the parts of lab 3 that the trial runs must do without
  * @throws UserCodeError if the configuration names a field that the Raft struct does not have
  */
 export async function inferRaftFields(
@@ -65,10 +78,14 @@ export async function inferRaftFields(
   { file, raftFields: names }: GoConfig,
   watch: WatchInvariants,
   edition: Edition,
+  unwritten: readonly string[] = [],
 ): Promise<Inference> {
   if (names === false)
     return { ...withoutFields(`${CONFIG_FILE} sets "raftFields" to false`), isFinal: true };
-  const skipped = snapshotsSkipped(edition, names);
+  if (unwritten.includes('3B')) return withoutFields('part 3B is not written, so there is no log');
+  const ignoresSnapshots = unwritten.includes('3D');
+  const raft = { start, isPersistent: !unwritten.includes('3C') };
+  const skipped = ignoresSnapshots ? 'part 3D is not written' : snapshotsSkipped(edition, names);
   let matcher: FieldMatcher;
   let fields: RaftFields;
   let rejection: Rejection | undefined;
@@ -76,7 +93,7 @@ export async function inferRaftFields(
     const { observed, failure } = await observe(start, skipped === undefined);
     checkNames(observed.shape, names, file!);
     matcher = new FieldMatcher(observed, names);
-    fields = matcher.withoutSnapshots();
+    fields = { ...matcher.withoutSnapshots(), ...(ignoresSnapshots && { ignoresSnapshots }) };
     rejection = failure && { stage: 'snapshot', error: failure };
   } catch (error) {
     return limited(undefined, rejectionOf('replication', error));
@@ -90,9 +107,9 @@ export async function inferRaftFields(
   if (rejection === undefined && skipped === undefined) {
     try {
       for (const candidate of matcher.withSnapshots().slice(0, MAX_CANDIDATES)) {
-        const rejected = await validate(start, candidate, watch);
+        const rejected = await validate(raft, candidate, watch);
         if (rejected === undefined) return { fields: candidate };
-        const confirmed = await confirmedBug(start, candidate, rejected);
+        const confirmed = await confirmedBug(raft, candidate, rejected);
         if (confirmed !== undefined) return confirmed;
         rejection ??= rejected;
       }
@@ -103,11 +120,12 @@ export async function inferRaftFields(
   // Snapshots cannot be checked, so validate the remaining fields on their own. An earlier failure
   // says nothing about them, because a wrong guess for a snapshot field can make a trial run fail
   // even before its first snapshot.
-  const earlier = await validate(start, fields, watch);
+  const earlier = await validate(raft, fields, watch);
   if (earlier !== undefined) {
-    return (await confirmedBug(start, fields, earlier)) ?? limited(fields, earlier);
+    return (await confirmedBug(raft, fields, earlier)) ?? limited(fields, earlier);
   }
   if (rejection !== undefined) return limited(fields, { ...rejection, stage: 'snapshot' });
+  if (ignoresSnapshots) return { fields };
   return {
     fields,
     note: `${LOG_CHECKS} are not checked in runs with snapshots, because ${skipped}.`,
@@ -121,18 +139,18 @@ export async function inferRaftFields(
  * stage also fails without reading any field.
  */
 async function confirmedBug(
-  start: Start,
+  raft: TriedRaft,
   fields: RaftFields,
   { stage, error }: Rejection,
 ): Promise<Inference | undefined> {
   const keep = ({ message }: Error): Inference => ({
     fields,
-    trialFailure: `A short trial run on a perfect network has found a bug: ${message}.`,
+    trialFailure: `A short trial run${TRIED[stage]} has found a bug: ${message}.`,
   });
   if (stage === 'replication' && error instanceof FieldViolation && isUnambiguous(fields)) {
     return keep(error);
   }
-  const control = await validate(start, fields, undefined);
+  const control = await validate(raft, fields, undefined);
   const isBug = control?.stage === stage && control.error instanceof CertainFailure;
   return isBug ? keep(control.error) : undefined;
 }
@@ -224,7 +242,7 @@ async function keepsOverwrittenEntries(start: Start, log: string): Promise<boole
  * @param watch undefined to run the same steps without reading the fields
  */
 async function validate(
-  start: Start,
+  { start, isPersistent }: TriedRaft,
   fields: RaftFields,
   watch: WatchInvariants | undefined,
 ): Promise<Rejection | undefined> {
@@ -238,11 +256,12 @@ async function validate(
   try {
     await trial.commit(3);
     stage = 'restart';
-    await restartAll();
+    if (isPersistent) await restartAll();
     if (fields.snapshot === undefined) return undefined;
     stage = 'snapshot';
     trial.snapshotEvery = SNAPSHOT_EVERY;
     await trial.commit(6);
+    if (!isPersistent) return undefined;
     // This follower misses a snapshot, so the leader has to send it one.
     const follower = (trial.leader + 1) % 3;
     trial.crash(follower);

@@ -17,6 +17,8 @@ export interface RaftFields {
   readonly placeholders: number;
   /** Undefined if the layout of the log after a snapshot is unknown. */
   readonly snapshot?: SnapshotFields | undefined;
+  /** True if `Snapshot` is not written yet, so that the log keeps its layout. Default: false. */
+  readonly ignoresSnapshots?: boolean | undefined;
   /** The mutexes that protect these fields. The fields are not read while one of them is held. */
   readonly locks: readonly string[];
   /**
@@ -57,6 +59,11 @@ export interface SnapshotFields {
   readonly placeholders: number;
   /** All fields that store the term of the snapshot's last entry. May be empty. */
   readonly terms: readonly string[];
+}
+
+/** Returns true if the log can still be read after the service has taken a snapshot. */
+export function allowsSnapshots(fields: RaftFields | undefined): boolean {
+  return fields?.snapshot !== undefined || fields?.ignoresSnapshots === true;
 }
 
 /** Returns the field of a log entry that holds its term, or undefined if `list` is not a log. */
