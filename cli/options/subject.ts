@@ -64,6 +64,12 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const isOtherCode = (options.impl ?? options.bug ?? options.reference) !== undefined;
   const isFolder = existsSync(what) && statSync(what).isDirectory();
   const planFile = join(what, 'plan.json');
+  if (/[/\\]/.test(what) && !existsSync(planFile) && existsSync(join(what, 'output.txt'))) {
+    throw new UsageError(
+      `${what} is a run of one of the course's tests, which has no plan. Only runs of scenarios ` +
+        'can be shrunk, compared or run from a plan. To find one, sweep the lab with --impl.',
+    );
+  }
   // A bare word such as `raft` is a scenario name, even if a folder happens to have that name.
   const file = isFolder && (existsSync(planFile) || !/^\w[\w-]*$/.test(what)) ? planFile : what;
   if (!/\.json$/i.test(file)) {

@@ -14,6 +14,13 @@ function hasOtherCode({ faultlab, codeHash, build }: Recording, plan: NewRun['pl
   return faultlab !== VERSION || codeHash !== plan?.code?.hash || !isCurrentBuild(build);
 }
 
+/** Names what differs from a saved run. A new version also has a new build, which is no edit. */
+function changedPart({ faultlab, codeHash }: Recording, plan: NewRun['plan']): string {
+  if (faultlab === VERSION) return 'the code has changed';
+  const version = `Faultlab has changed from ${faultlab} to ${VERSION}`;
+  return codeHash === plan?.code?.hash ? version : `${version}, and your code may have changed`;
+}
+
 /** Says what has changed since a run was saved, and whether its failure is gone, or undefined. */
 export function changeText(recorded: Recording | undefined, run: NewRun): string | undefined {
   if (recorded === undefined) return undefined;
@@ -24,7 +31,7 @@ export function changeText(recorded: Recording | undefined, run: NewRun): string
     hasOtherCode(recorded, run.plan) || recorded.programsHash !== run.result.programsHash;
   if (drift === undefined && !isEdited)
     return run.result.verdict === 'pass' ? UNEXPLAINED_PASS : undefined;
-  const cause = drift?.text ?? 'The code has changed since this run was saved.';
+  const cause = drift?.text ?? `Since this run was saved, ${changedPart(recorded, run.plan)}.`;
   return `${cause}\n${outcomeText(recorded.outcome, run.result)}`;
 }
 
@@ -55,7 +62,7 @@ export function driftOf(
     return { text: `${had}; ${changes.join('; ')}. ${advice}`, isSameCode: false };
   }
   if (hasOtherCode(recorded, plan)) {
-    return { text: `${had}; the code has changed since then`, isSameCode: false };
+    return { text: `${had}; ${changedPart(recorded, plan)} since then`, isSameCode: false };
   }
   if (recorded.programsHash !== result.programsHash) {
     const why = 'the Node.js programs or the files that they load have changed since then';

@@ -41,7 +41,11 @@ import {
   type View,
   type ViewOptions,
 } from '../../terminal/trace-view.ts';
-import { savedLogFile, savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
+import {
+  changeSinceTest,
+  savedLogFile,
+  savedTestRun,
+} from '../../../tools/grade/go/saved-trace.ts';
 import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
@@ -115,6 +119,8 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     throw new UsageError(`--log prints only your log, so it cannot be used with --${ignored}`);
   prepareExports(options);
   noteIgnoredFilter(options);
+  const edit = changeSinceTest(what);
+  if (edit !== undefined) process.stderr.write(`${pc.yellow(edit)}\n`);
   const logFile = options.log === undefined ? undefined : savedLogFile(what, options);
   if (logFile !== undefined) {
     await printSavedLog(logFile, view, options);

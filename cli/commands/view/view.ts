@@ -32,7 +32,7 @@ import { serveCode } from '../../serve/serve-code.ts';
 import { servePage } from '../../serve/serve-page.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
-import { savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
+import { changeSinceTest, savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
 import type { View } from '../../../framework/harness/define/view.ts';
 import { driftOf } from '../../running/drift.ts';
 import { parseWindow, runForPage } from './window.ts';
@@ -81,7 +81,8 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const report =
       options.source === false ? { ...test.report, recording: undefined } : test.report;
     const ownViews = await test.loadViews();
-    return await showPage(pageOf(report, test.remarks, { ownViews }), () => out, options);
+    const remarks = [changeSinceTest(what) ?? [], test.remarks].flat();
+    return await showPage(pageOf(report, remarks, { ownViews }), () => out, options);
   }
   const { scenario, choices, isOtherCode, job, file, recorded } = subject(what, options);
   if (options.out !== undefined) prepareOut(options.out, file);

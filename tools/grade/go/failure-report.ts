@@ -276,7 +276,11 @@ export class FailureRecorder {
       return [...blocked(), ...wrapDetail(note), ...(await logLines())];
     }
     if (traced === undefined) return [];
-    const { isSaved, ...run } = saveTrace(folder, { ...failure, traced });
+    const { isSaved, ...run } = saveTrace(folder, {
+      ...failure,
+      module: this.suite.module,
+      traced,
+    });
     const saved = isSaved ? folder : undefined;
     const files = traced.recording.files.map((file) => ({
       ...file,

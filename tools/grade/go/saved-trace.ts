@@ -21,6 +21,8 @@ import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 import { prepareFolder, writeTrace } from '../../../framework/report/store/node-output-folder.ts';
 import { Trace } from '../../../sim/index.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { hashSources } from '../../../framework/go/build/node-build-inputs.ts';
+import { findModule, findRoots, type LabModule } from '../../../framework/go/build/node-module.ts';
 
 /** A saved run of one of the course's tests, in the form of a run of the simulator. */
 export interface SavedTestRun {
@@ -62,6 +64,8 @@ const testFile = z.object({
   simMs: count,
   digest: z.string(),
   repro: z.string(),
+  /** The solution's folder and the hash of its sources. Runs before 0.14.0 have neither. */
+  code: z.object({ root: z.string(), hash: z.string() }).optional(),
   remarks: z.array(z.string()),
   revealed: z.array(
     z.object({
@@ -91,6 +95,7 @@ const recordingFile = z.object({
 /** The inputs of {@link saveTrace}. */
 interface TracedFailure {
   readonly test: CourseTest;
+  readonly module: LabModule;
   readonly outcome: SeedOutcome;
   readonly traced: TracedRun;
   readonly reason: string;
@@ -102,7 +107,7 @@ export function saveTrace(
   folder: string,
   failure: TracedFailure,
 ): Pick<JobReport, 'result' | 'trace' | 'focus'> & { readonly isSaved: boolean } {
-  const { test, outcome, traced, reason, repro } = failure;
+  const { test, module, outcome, traced, reason, repro } = failure;
   const { trace, revealed, remarks, facts, recording } = traced;
   const { seed, digest = '' } = outcome;
   const last = trace.length === 0 ? undefined : trace.at(trace.length - 1);
@@ -121,6 +126,7 @@ export function saveTrace(
     simMs: outcome.virtualMs ?? Math.ceil((last?.timeUs ?? 0) / 1000),
     digest,
     repro,
+    code: { root: module.root, hash: hashSources(module) },
     remarks: [...remarks],
     revealed: [...revealed],
   };
@@ -176,6 +182,21 @@ export function savedTestRun(folder: string, options: object): SavedTestRun | un
       (await viewsOf(saved.folder)).map((view) => withFittingLabels(view, trace)),
     remarks: saved.remarks,
   };
+}
+
+/** Says that the solution has changed since the test in a folder was saved, if it has. */
+export function changeSinceTest(folder: string): string | undefined {
+  const file = path.join(folder, TEST_FILE);
+  if (!existsSync(file)) return undefined;
+  const { code, repro } = validate(testFile, parseJson(readText(file), file), file);
+  // A run may have been copied to a machine that does not have the solution.
+  if (code === undefined || !existsSync(code.root) || findRoots(code.root).length !== 1)
+    return undefined;
+  if (hashSources(findModule(code.root)) === code.hash) return undefined;
+  return (
+    'Your code has changed since this test ran, so this shows a run of the earlier code. ' +
+    `To repeat the test:\n${repro}`
+  );
 }
 
 /**
