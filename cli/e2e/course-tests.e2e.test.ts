@@ -1,5 +1,12 @@
 /** Runs `test` and `grade` on a Go module that has its own test files. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -8,6 +15,7 @@ import {
   courseTests,
   edited,
   hasGo,
+  tracedModule,
   withFiles,
 } from '../../framework/go/testing/node-solutions.ts';
 import { run } from '../testing/built-command.ts';
@@ -101,6 +109,17 @@ describe.skipIf(!hasGo || process.platform === 'win32')("the course's own tests"
     const saved = /Output: (.*)/.exec(out)![1]!;
     expect(readFileSync(path.join(cwd, saved), 'utf8')).toContain('=== RUN   TestHang2D');
     expect(code).toBe(1);
+  });
+
+  test('a replay says that the code has changed, and shrink asks for a scenario', async () => {
+    const module = tracedModule();
+    expect((await faultlab('test', module, '--bail')).code).toBe(1);
+    expect((await faultlab('replay')).err).not.toContain('has changed');
+
+    appendFileSync(path.join(module, 'raft1/raft.go'), '\nvar added int\n');
+
+    expect((await faultlab('replay')).err).toMatch(/has changed.*\n.*faultlab test /);
+    expect((await faultlab('shrink')).err).toContain('Only runs of scenarios');
   });
 
   test('--tests replaces a test that the student has emptied', async () => {

@@ -64,12 +64,6 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const isOtherCode = (options.impl ?? options.bug ?? options.reference) !== undefined;
   const isFolder = existsSync(what) && statSync(what).isDirectory();
   const planFile = join(what, 'plan.json');
-  if (/[/\\]/.test(what) && !existsSync(planFile) && existsSync(join(what, 'output.txt'))) {
-    throw new UsageError(
-      `${what} is a run of one of the course's tests, which has no plan. Only runs of scenarios ` +
-        'can be shrunk, compared or run from a plan. To find one, sweep the lab with --impl.',
-    );
-  }
   // A bare word such as `raft` is a scenario name, even if a folder happens to have that name.
   const file = isFolder && (existsSync(planFile) || !/^\w[\w-]*$/.test(what)) ? planFile : what;
   if (!/\.json$/i.test(file)) {
@@ -100,6 +94,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
         'all settings',
     );
   }
+  if (isFolder) rejectCourseTest(what);
   const text = readText(file);
   if (kindOf(parseJson(text, file)) === 'failure')
     return subject(unpackSentFailure(text, file), options);
@@ -160,4 +155,12 @@ function recordingOf(
     programsHash,
     runtime: plan.code?.runtime,
   };
+}
+
+function rejectCourseTest(folder: string): void {
+  if (existsSync(join(folder, 'plan.json')) || !existsSync(join(folder, 'output.txt'))) return;
+  throw new UsageError(
+    `${folder} is a run of one of the course's tests, which has no plan. Only runs of scenarios ` +
+      'can be shrunk, compared or run from a plan. To find one, sweep the lab with --impl.',
+  );
 }

@@ -38,6 +38,18 @@ describe.skipIf(solutions === undefined || !hasGo)('other designs', () => {
     expect(remarks).not.toContain('are not checked');
   });
 
+  test('a Raft without persistence and snapshots gets no alarm, and keeps its checks', async () => {
+    const source = readFileSync(path.join(right, 'raft1/raft.go'), 'utf8')
+      .replaceAll(/(\) (?:Snapshot|persist|restore)\(.*\{\n)[^]*?\n\}/g, '$1}')
+      .replaceAll(/\t"(bytes|.*labgob)"\n/g, '');
+    const module = withFiles(right, { 'raft1/raft.go': source });
+    const { remarks } = (await open(module, 'raft/basic-agree')).info;
+    expect(remarks!.join()).not.toMatch(/bug|not checked/);
+    const params = { snapshotEvery: 5, chaosMs: 500 };
+    const { verdict, unchecked } = await run(module, 'raft/network-chaos', { params });
+    expect([verdict, String(unchecked)]).toEqual(['pass', expect.not.stringMatching(/log/i)]);
+  });
+
   test('a renamed labrpc is unsupported', async () => {
     const files = readdirSync(right, { recursive: true, encoding: 'utf8' })
       .filter((file) => file.endsWith('.go'))
