@@ -1,5 +1,6 @@
 /** Shrinks a failed run for its report, and saves the smaller plan. */
 import { failureKey } from '../../harness/judge/failure-key.ts';
+import { identityOf } from '../../harness/judge/result.ts';
 import type { Repeatable } from '../../harness/record/record-run.ts';
 import type { Job, JobReport } from '../../harness/run/job.ts';
 import type { ShrinkProgress, Shrunk } from '../../harness/shrink/shrink-plan.ts';
@@ -7,6 +8,7 @@ import { shrinkForReport, type Runs } from '../../harness/shrink/shrink-run.ts';
 import { limitOf } from '../../harness/workers/node-limits.ts';
 import { describeThrown } from '../../../sim/index.ts';
 import { writeShrunkPlan } from '../store/node-output-folder.ts';
+import { ShrinkingFile } from '../store/node-shrinking-file.ts';
 
 /** How a command lets a report shrink its failure. */
 export interface Shrinking {
@@ -29,6 +31,7 @@ export interface SmallerRun {
 
 /**
  * Returns a smaller run that fails in the same way, or else what {@link shrinkForReport} returns.
+ * An earlier command's result is reused if the code and both runs are still the same.
  * @param folder the folder of the original run, in which the smaller plan is saved
  */
 export async function smallerRun(
@@ -37,22 +40,43 @@ export async function smallerRun(
   folder: string | undefined,
   { interrupted, runAfterInterrupt, seen }: Shrinking,
 ): Promise<SmallerRun | 'out of time' | undefined> {
-  const isStopped = (): boolean => interrupted.aborted;
+  const { plan, result } = run;
   const cpu = { usedMs, maxMs: limitOf('FAULTLAB_SHRINK_MS', 'ms', 100, 3_600_000) };
-  const shrunk = await shrinkForReport(runs, run, cpu, { isStopped, seen }).catch(
-    (error: unknown) => {
-      // The verdict and the original run stand, even if shrinking fails.
-      process.stderr.write(`The run was not shrunk: ${describeThrown(error).message}\n`);
-    },
-  );
-  if (typeof shrunk !== 'object') return shrunk ?? undefined;
-  const job: Job = { from: { plan: shrunk.plan }, isTraced: true, tracesConsole: true };
-  const report = (await runs.run(job)) ?? (await runAfterInterrupt?.(job));
-  // Code that depends on earlier runs may now fail in another way. Its original run still stands.
-  if (report?.plan === undefined || failureKey(report.result) !== failureKey(run.result))
+  const store =
+    folder === undefined
+      ? undefined
+      : plan && new ShrinkingFile(plan, result, runs.info.codeHash, cpu.maxMs);
+  const trace = async (shrunk: Shrunk, identity?: string): Promise<SmallerRun | undefined> => {
+    const job: Job = { from: { plan: shrunk.plan }, isTraced: true, tracesConsole: true };
+    const report = (await runs.run(job)) ?? (await runAfterInterrupt?.(job));
+    // Code that depends on earlier runs may now fail in another way. Its original run still stands.
+    if (report?.plan === undefined || failureKey(report.result) !== failureKey(result))
+      return undefined;
+    if (identity !== undefined && identity !== identityOf(report.result)) return undefined;
+    return { shrunk, report, file: folder && writeShrunkPlan(folder, report.plan) };
+  };
+  const saved = store?.read();
+  if (saved !== undefined) {
+    if (saved.shrunk === undefined) return undefined;
+    const known = await trace(saved.shrunk, saved.identity);
+    if (known !== undefined) return known;
+  }
+  const isStopped = (): boolean => interrupted.aborted;
+  let shrunk: Shrunk | 'out of time' | undefined;
+  try {
+    shrunk = await shrinkForReport(runs, run, cpu, { isStopped, seen });
+  } catch (error) {
+    // The verdict and the original run stand, even if shrinking fails.
+    process.stderr.write(`The run was not shrunk: ${describeThrown(error).message}\n`);
     return undefined;
-  const file = folder === undefined ? undefined : writeShrunkPlan(folder, report.plan);
-  return { shrunk, report, file };
+  }
+  if (shrunk === 'out of time') return shrunk;
+  const smaller = shrunk && (await trace(shrunk));
+  if (isStopped()) return smaller;
+  if (shrunk === undefined) store?.write({});
+  else if (smaller !== undefined)
+    store?.write({ shrunk, identity: identityOf(smaller.report.result) });
+  return smaller;
 }
 
 /** Returns the CPU time of this process, which includes its workers. */
