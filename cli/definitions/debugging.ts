@@ -24,7 +24,7 @@ into ShiViz instead, also enter this regular expression, which parses them:
 export function addReplay(root: Command): void {
   const command = root
     .command('replay')
-    .description('repeat a run and print its trace')
+    .description('repeat a run and print its trace or its failure')
     .argument('[run]', LAST_RUN)
     .option('--seed <seed>', SEED)
     .option('--from <ms>', 'hide the events before this simulated time')
@@ -42,8 +42,8 @@ export function addReplay(root: Command): void {
     )
     .option(
       '--grep <text>',
-      'print only the lines of the timeline, or of --log, that contain this text, such as ' +
-        'shard:11, and the faults',
+      'print only the lines of the timeline, or of --log, whose values or names contain this ' +
+        'text, such as shard:11, and the faults',
     )
     .option('--topic <name,...>', `show only these topics: ${topics.join(', ')}`, collect)
     .option('--event <n|n..m>', 'show only these events, with their code, payloads and senders')
@@ -53,7 +53,10 @@ export function addReplay(root: Command): void {
         '"test --log" does',
     )
     .option('--explain', 'print only the explanation of the failure')
-    .option('--more', 'explain the failure in more detail, with more of your functions')
+    .option(
+      '--more',
+      'explain the failure in more detail, with more of your functions; with --event, fold no code',
+    )
     .option(
       '--package <name>',
       'like --explain, and follow the cause into this npm package',

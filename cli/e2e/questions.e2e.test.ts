@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { run } from '../testing/built-command.ts';
+import { run, start } from '../testing/built-command.ts';
 
 const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-questions-')));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -34,6 +34,28 @@ export default defineScenario({ name: 'desk', description: 'a stall', maxSimMs: 
       while ((await env.call('desk', 'book', args)).err !== 'OK') await env.sleep(50);
     }
   });
+} });`,
+);
+
+writeFileSync(
+  path.join(cwd, 'till.ts'),
+  `import { defineScenario } from 'faultlab/scenarios';
+const labelOf = (total) => (total > 1 ? 'coins' : 'coin');
+const isValid = (price) => price > 0;
+const withTax = (price) => price * 3;
+export default defineScenario({ name: 'till', description: 'a wrong total', setup(t) {
+  t.addNode('till', (env) => {
+    const till = { total: 0 };
+    env.serve({ pay({ price }) {
+      if (isValid(price)) till.total = withTax(price);
+      const { total } = till;
+      env.log(labelOf(total));
+      env.show({ total });
+      const subject = { node: 'till', field: 'total' };
+      t.expect('the total is right', total === 4, () => ({ message: 'too much', subject }));
+    } });
+  });
+  t.addClient('client', async (env) => void (await env.call('till', 'pay', { price: 2 })));
 } });`,
 );
 
@@ -78,6 +100,51 @@ test('--grep finds a whole number, and keeps it in an abbreviated value', async 
 
   expect(new Set(out.match(/row:\d+/g))).toEqual(new Set(['row:1']));
   expect(out).toMatch(/book \{.*row:1\b/);
+});
+
+test('--event folds a call that changed and decided nothing, unless --more is given', async () => {
+  const { out } = await faultlab('replay till.ts --event 4');
+
+  expect(out).toContain('price > 0');
+  expect(out).not.toContain('total > 1');
+  expect((await faultlab('replay till.ts --event 4 --more')).out).toContain('total > 1');
+});
+
+test('--field lists local copies only with --all', async () => {
+  expect((await faultlab('replay till.ts --field total')).out).not.toContain('till.ts:10');
+  expect((await faultlab('replay till.ts --field total --all')).out).toContain('till.ts:10');
+});
+
+test('--grep finds names and values, but not the words around them', async () => {
+  expect((await faultlab('replay desk.ts --grep ErrBusy --json')).out).toContain('returns');
+  expect((await faultlab('replay desk.ts --grep returns --json')).out).toBe('');
+});
+
+test('a terminal gets only the report, which follows a value into its call', async () => {
+  const env = { NODE_OPTIONS: '--import=data:text/javascript,process.stdout.isTTY=true' };
+  const { code, out } = await start('replay till.ts', { cwd, env }).done;
+
+  expect(code).toBe(1);
+  expect(out).toMatch(/^VIOLATION[^]*> +9 \|[^]*> +4 \|[^]*--from 0/);
+  expect((await faultlab('replay till.ts')).out).toMatch(/^event +ms[^]*VIOLATION/m);
+});
+
+test('below lab 4, the reference Raft appears only on request, and no check does', async () => {
+  const answer = async (question: string): Promise<string> =>
+    (await faultlab(`replay kvraft --time 1s --rate 5 --loss 0 ${question}`)).out;
+  const eventOf = async (text: string): Promise<string> =>
+    /#(\d+)/.exec(await answer(`--grep ${text}`))![1]!;
+  const put = await eventOf('ErrWrongLeader');
+  const [folded, vote] = [
+    await answer(`--event ${put}`),
+    await answer(`--event ${await eventOf('RequestVote')}`),
+  ];
+
+  expect(folded).toContain('raft/rsm/');
+  expect(folded).not.toContain('raft/core/');
+  expect(await answer(`--event ${put} --more`)).toContain('raft/core/');
+  expect(vote).toContain('mayGrantVote');
+  expect(vote).not.toContain('rpc-names.ts');
 });
 
 test.each([

@@ -24,6 +24,7 @@ export interface ViewOptions {
   readonly state?: boolean;
   readonly lines?: boolean;
   readonly all?: boolean;
+  readonly more?: boolean;
 }
 
 /** The parsed form of {@link ViewOptions}. */
@@ -36,6 +37,8 @@ export interface View {
   /** Whether to print the state of the nodes at the end of the selection. */
   readonly hasState: boolean;
   readonly isLines: boolean;
+  /** Whether the code of `events` is shown without folding. */
+  readonly showsAllCode: boolean;
 }
 
 /**
@@ -63,6 +66,7 @@ export function viewOf(options: ViewOptions): View {
     events: event === undefined ? undefined : eventRange(event),
     hasState: options.state === true || (isWhole && options.until !== undefined),
     isLines: options.lines === true,
+    showsAllCode: options.more === true,
   };
 }
 
@@ -89,13 +93,13 @@ export function* viewLines(
   width: number,
   recording?: Recording,
 ): Generator<string, undefined> {
-  const { filter, why, events, hasState } = view;
+  const { filter, why, events, hasState, showsAllCode } = view;
   const { isComplete, nodes } = filter;
   const state = hasState ? heldLines(trace, view, width, recording) : [];
   if (startsWithState(view)) yield* [...state, ''];
   if (why !== undefined) yield* whyLines(trace, why, { width, isComplete, nodes });
   else if (events === undefined) yield* selectedLines(trace, view, width);
-  else yield* eventLines(trace, events[0], events[1], width, { recording, nodes });
+  else yield* eventLines(trace, events[0], events[1], width, { recording, nodes, showsAllCode });
   if (hasState && !startsWithState(view)) yield* ['', ...state];
 }
 

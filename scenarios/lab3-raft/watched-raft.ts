@@ -38,12 +38,12 @@ export function watchedRaft(
 ): MakeRaft {
   const watched: MakeRaft = (env, peers, me, persister, apply) => {
     const observer = boundary && new BoundaryObserver(boundary, env.id, peers.length);
-    const hear: Hear = (message, to) => {
+    const hear: Hear = kernel.asCheck((message, to) => {
       observer?.onMessage(message, to);
       watch.onMessage(env.id, message);
       outside?.onMessage(env.id, message, to);
       heard?.(env.id, message);
-    };
+    });
     const overheard = peers.map((peer) => overheardPeer(hear, peer));
     const ports = observer?.ports(persister, apply) ?? { persister, apply };
     const raft = complete(make(env, overheard, me, ports.persister, ports.apply));

@@ -1,6 +1,7 @@
 import { definePack } from '../../framework/harness/define/define-pack.ts';
 import type { Pack } from '../../framework/harness/define/pack.ts';
 import { RAFT_NAMES } from '../../raft/rpc-names.ts';
+import { RAFT_LAYER } from '../lab3-raft/reference-layer.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { rsmAnyRaft, rsmAnySnapshot } from './any-raft/any-raft.ts';
 import { kvRaftGrowth } from './scripted/growth.ts';
@@ -148,5 +149,6 @@ export const lab4: Pack = definePack({
   hints,
   diagnoseStall: diagnoseRaftStall,
   lowerLayerNames: RAFT_NAMES,
+  lowerLayerSource: RAFT_LAYER,
   lessons: [duplicateRequests, readsAreLogged],
 });

@@ -26,7 +26,7 @@ export class Acknowledged {
 
   /** Records a put, and returns the shard of its key. */
   add(key: string, version: Version): number {
-    const shard = shardOf(key, this.versions.length);
+    const shard = this.t.world.kernel.inspect(() => shardOf(key, this.versions.length));
     const versions = this.versions[shard]!;
     if (version > (versions.get(key)?.version ?? 0))
       versions.set(key, { version, event: this.t.world.events });

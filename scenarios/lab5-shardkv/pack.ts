@@ -1,6 +1,7 @@
 import { definePack } from '../../framework/harness/define/define-pack.ts';
 import type { Pack } from '../../framework/harness/define/pack.ts';
 import { RAFT_NAMES } from '../../raft/rpc-names.ts';
+import { RAFT_LAYER } from '../lab3-raft/reference-layer.ts';
 import { shardChaos } from './chaos.ts';
 import { bugs } from './bugs/bugs.ts';
 import { courseFigures } from './course-figures.ts';
@@ -109,6 +110,7 @@ export const lab5: Pack = definePack({
   hints,
   diagnoseStall: diagnoseRaftStall,
   lowerLayerNames: RAFT_NAMES,
+  lowerLayerSource: RAFT_LAYER,
   relatedFields: ['shard'],
   lessons: [movingShard],
 });

@@ -41,7 +41,7 @@ export function startWorkers(
         const key = env.random.pick(used);
         await clerk.put(key, `${env.id}.${n}`, versions.get(key) ?? 0);
         versions.set(key, (await clerk.get(key)).version);
-        shards.add(shardOf(key, cluster.shards));
+        shards.add(t.world.kernel.inspect(() => shardOf(key, cluster.shards)));
         await env.sleep(env.random.below(thinkMs * count + 1));
       }
     });

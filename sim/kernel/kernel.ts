@@ -270,14 +270,23 @@ export class Kernel {
     else if (owner.alive) this.observe(owner);
   }
 
-  /** Runs a check's own call of node code, which a recording must not count as the node's work. */
-  inspect<T>(look: () => T): T {
-    this.trace?.observing?.(true);
+  /**
+   * Runs a check's own call of node code, which a recording must not count as the node's work.
+   * @param isAboutCall true if a failure of the check is about the call that the node is making
+   */
+  inspect<T>(look: () => T, isAboutCall: boolean = false): T {
+    this.trace?.observing?.(true, isAboutCall);
     try {
       return look();
     } finally {
       this.trace?.observing?.(false);
     }
+  }
+
+  /** Wraps a check that a node's call triggers, such as one of each message that it sends. */
+  asCheck<Args extends unknown[]>(check: (...args: Args) => void): (...args: Args) => void {
+    if (this.trace?.observing === undefined) return check;
+    return (...args) => this.inspect(() => check(...args), true);
   }
 
   private observe(owner: Owner): void {

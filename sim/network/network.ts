@@ -324,7 +324,7 @@ export class Network {
     const { bytes } = payload;
     const value = this.keepingTaps.size > 0 ? recorded(payload) : payload.value;
     const message = { from, to, type, value, bytes, timeUs: this.kernel.now };
-    for (const listener of this.taps) listener(message);
+    for (const listener of this.taps) this.kernel.asCheck(listener)(message);
   }
 
   private launch(flight: Flight, delayUs: number): void {

@@ -59,8 +59,11 @@ export interface TraceSink {
   timerSet?(node: string, delayUs: number): void;
   /** Sets the receiving incarnation of the most recently recorded message event. */
   entered(incarnation: number): void;
-  /** Called with true before a node's state is observed and checked, and with false afterwards. */
-  observing?(isObserving: boolean): void;
+  /**
+   * Called with true before a node's state is observed and checked, and with false afterwards.
+   * @param isAboutCall true if a failure of the check is about the call that the node is making
+   */
+  observing?(isObserving: boolean, isAboutCall?: boolean): void;
   /** Called at the moment of the run's failure, while the code that caused it is still running. */
   failed?(): void;
   /** Discards all records, for when a run starts over. */

@@ -3,8 +3,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { knownDigests } from '../../cli/commands/doctor/known-digests.ts';
 import type { Pack } from '../../framework/harness/define/pack.ts';
+import { readLayer } from '../../framework/harness/user-code/node-layer-files.ts';
 import { regressionFiles } from '../../framework/report/store/node-regression-file.ts';
 import { packs } from '../../scenarios/catalogue.ts';
+import { RAFT_LAYER } from '../../scenarios/lab3-raft/reference-layer.ts';
 import { run as recordCosts } from '../bench/costs.ts';
 import { GOLDEN_CASES } from './golden-cases.ts';
 import { refreshPlan } from './refresh-plans.ts';
@@ -19,6 +21,7 @@ interface RecordKind {
 /** The kinds in the order in which they are refreshed. The costs decide the order of a grade. */
 export const RECORDS: Readonly<Record<string, RecordKind>> = {
   transcripts: { about: "the transcripts of Raft's core", refresh: refreshTranscripts },
+  sources: { about: 'the hash by which a report knows an unchanged Raft', refresh: refreshSources },
   digests: { about: 'the digests that doctor and the tests expect', refresh: refreshDigests },
   costs: { about: 'the costs that order the graded tests', refresh: refreshCosts },
   plans: { about: "the saved plans of the labs' known bugs", refresh: refreshPlans },
@@ -33,6 +36,14 @@ const includes = (selected: readonly Pack[], name: string): boolean =>
 
 async function refreshTranscripts(selected: readonly Pack[]): Promise<string[]> {
   return includes(selected, 'raft') ? await updateTests(['raft/transcripts/']) : [];
+}
+
+async function refreshSources(selected: readonly Pack[]): Promise<string[]> {
+  const file = 'scenarios/lab3-raft/reference-layer.ts';
+  const { hash } = readLayer(RAFT_LAYER);
+  if (includes(selected, 'raft'))
+    writeFileSync(file, readFileSync(file, 'utf8').replace(RAFT_LAYER.hash, hash));
+  return [];
 }
 
 /** Runs every lab, because a digest is the cheapest sign that a change has reached another one. */

@@ -78,7 +78,7 @@ function printChanges(
   isJson: boolean,
 ): void {
   const past = wholePast(trace);
-  const answer = answerField(past, parsePath(field)!, recording);
+  const answer = answerField(past, parsePath(field)!, recording, filter.isComplete);
   const container = field.replace(COMPUTED_PART, '');
   if (typeof answer === 'string' && container !== field && parsePath(container) !== undefined) {
     warn(`${field} is not recorded on its own, so this answer is about all of ${container}.`);
@@ -112,7 +112,7 @@ function printMatches(report: JobReport, text: string, filter: TraceFilter, isJs
   const lines = linesOf(rows, timelineRoom(report.trace, width));
   if (isJson) for (const line of lines) printJson({ format: 1, kind: 'line', ...line });
   else if (matches.size === 0)
-    print(`No line of the timeline contains "${text}". A field is written like key:k1.`);
+    print(`No value or name in the timeline contains "${text}". A field is written like key:k1.`);
   else if (!selected.some((fact) => matches.has(fact)))
     print(elsewhereText([...matches], 'such line'));
   else {

@@ -20,7 +20,11 @@ export async function recordState(
   if (isGo && request.name === undefined) return undefined;
   const isShown = showsCode(runs.info, run.result, request.name !== undefined);
   if (!isShown || once || run.result.digest === '') return undefined;
-  const job = { recordsFrom: isGo ? 0 : Infinity, recordsState: request };
+  const job = {
+    recordsFrom: isGo ? 0 : Infinity,
+    recordsState: request,
+    foldsLowerLayer: request.name !== undefined,
+  };
   const recorded = await recordRun(runs, run, job);
   const recording = typeof recorded === 'object' ? recorded.recording : undefined;
   for (const problem of new Set(typeof recorded === 'string' ? [recorded] : recording?.problems))

@@ -50,13 +50,15 @@ import { Runs } from '../../runs.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { changeText, driftOf } from '../../running/drift.ts';
-import { recordingOfEvents } from '../../../framework/report/trace/message-origins.ts';
+import {
+  hasLayerEvent,
+  recordingOfEvents,
+} from '../../../framework/report/trace/message-origins.ts';
 import type { TimelineOptions } from '../../../framework/report/text/failure-timeline.ts';
 
 export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions, QuestionOptions {
   readonly step?: boolean;
   readonly explain?: boolean;
-  readonly more?: boolean;
   /** The packages whose code the explanation follows. */
   readonly package?: readonly string[];
 }
@@ -75,7 +77,8 @@ const NOT_WITH_LOG = [
 const TRACE_FILTERS = ['from', 'until', 'node', 'topic'] as const;
 
 function printsOnlyExplanation(options: ReplayOptions): boolean {
-  return options.explain === true || options.more === true || options.package !== undefined;
+  const isMore = options.more === true && options.event === undefined;
+  return options.explain === true || isMore || options.package !== undefined;
 }
 
 function asksForCode({ field, event, explain }: ReplayOptions): boolean {
@@ -136,17 +139,11 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     else if (options.log !== undefined) printOwnLog(report, view, 'test', options.grep);
     else if (printsOnlyExplanation(options))
       explainedLines(report, extentOf(report, view, options)).forEach((line) => print(line));
+    else if (printsOnlyReport(report, options)) print(`${testReport(report)}\n${TRACE_HINT}`);
     else {
-      await printReplay(report, view, options, () => {
-        const [result, width] = [report.result, textWidth()];
-        if (!isWhole(options)) return print(briefOutcome(report));
-        const body = ['', ...explainedLines(report), ''];
-        print(
-          [...failureHead(result, width), ...body, ...failureFoot(result, undefined, width)].join(
-            '\n',
-          ),
-        );
-      });
+      await printReplay(report, view, options, () =>
+        print(isWhole(options) ? testReport(report) : briefOutcome(report)),
+      );
     }
     for (const remark of test.remarks) process.stderr.write(`${pc.yellow(remark)}\n`);
     return exitCodeOf(test.report.result);
@@ -168,6 +165,8 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
       process.stderr.write(`${NO_SOURCES}\n`);
     if (isQuestion)
       await printAnswer(report, view, options, (one) => recordState(runs, report, one));
+    else if (printsOnlyReport(report, options))
+      await printReport(runs, report, file === undefined || isOtherCode ? undefined : what);
     else if (options.log === undefined) await printRun(runs, report, view, options);
     else printOwnLog(report, view, runs.info.runtime === undefined ? 'script' : 'go', options.grep);
     const isLogged = options.log !== undefined && runs.info.runtime !== undefined;
@@ -179,6 +178,35 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   } finally {
     await runs.close();
   }
+}
+
+const TRACE_HINT = '   trace    add --from 0 to this command, or pipe it into a pager such as less';
+
+/** Returns true for a plain replay of a failure on a terminal, which a trace would flood. */
+function printsOnlyReport({ result, trace }: JobReport, options: ReplayOptions): boolean {
+  const others = [...NOT_WITH_LOG, 'log', 'state', 'all', 'lines'] as const;
+  const isPlain = !isPartial(options) && others.every((name) => options[name] === undefined);
+  return process.stdout.isTTY && isPlain && !isAsExpected(result) && trace.level !== 'off';
+}
+
+/** @param saved the file or folder by which further commands can name the run */
+async function printReport(
+  runs: Runs,
+  report: JobReport,
+  saved: string | undefined,
+): Promise<void> {
+  await printExplainedOutcome(runs, report, { folder: saved });
+  print(TRACE_HINT);
+  for (const text of unmatchedTexts(report)) print(pc.yellow(text));
+}
+
+/** Returns the report of one of the course's tests in Go. */
+function testReport(report: JobReport): string {
+  const [result, width] = [report.result, textWidth()];
+  const body = ['', ...explainedLines(report), ''];
+  return [...failureHead(result, width), ...body, ...failureFoot(result, undefined, width)].join(
+    '\n',
+  );
 }
 
 const ONLY_TRACED_LINES =
@@ -246,10 +274,7 @@ async function printRun(
     ? { until: stateEventOf(Trace.from(report.trace), view) }
     : undefined;
   const recorded = hasCode
-    ? await recordRun(runs, report, {
-        ...recordingOfEvents(Trace.from(report.trace), view.events),
-        recordsState,
-      })
+    ? await recordEvents(runs, report, view, recordsState)
     : { recording: recordsState && (await recordState(runs, report, recordsState)) };
   await printReplay(
     typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report,
@@ -258,6 +283,22 @@ async function printRun(
     () => (isWhole(options) ? printExplainedOutcome(runs, report) : print(briefOutcome(report))),
   );
   if (typeof recorded === 'string') print(pc.yellow(`The code is not shown, because ${recorded}.`));
+}
+
+/** Records the code of a view's events, and of the messages that they handle. */
+function recordEvents(
+  runs: Runs,
+  report: JobReport,
+  { events, showsAllCode }: View,
+  recordsState: Job['recordsState'],
+): ReturnType<typeof recordRun> {
+  const trace = Trace.from(report.trace);
+  const job = recordingOfEvents(trace, events!);
+  // The state includes every layer, and only later events show which objects are still in use.
+  if (recordsState !== undefined) return recordRun(runs, report, { ...job, recordsState });
+  const foldsLowerLayer =
+    !showsAllCode && !hasLayerEvent(trace, events!, report.focus?.lowerLayerNames);
+  return recordRun(runs, report, { ...job, foldsLowerLayer, lastEvent: job.recordsEvents![1] });
 }
 
 /** Returns true if the user has asked for a part of the run. */
@@ -315,7 +356,9 @@ function rejectExports(name: string, { perfetto, shiviz }: ExportOptions): void 
 
 function printHeading({ plan, result }: JobReport): void {
   if (plan === undefined) return;
-  const settings = [`network ${plan.profile}`, counted(plan.faults.length, 'scheduled fault')];
+  const settings = [`network ${plan.profile}`];
+  // A script injects faults that are not in the plan, so a count of zero would mislead.
+  if (plan.faults.length > 0) settings.push(counted(plan.faults.length, 'scheduled fault'));
   if (plan.overrides.length > 0) settings.push(counted(plan.overrides.length, 'message fault'));
   if (plan.ties === 'random') settings.push('random event order');
   print(`${result.scenario}  seed ${result.seed}  ${settings.join(', ')}`);

@@ -14,6 +14,8 @@ export interface CitedStep {
   readonly remark?: string | undefined;
   /** See {@link Excerpt.breaksRule}. */
   readonly breaksRule?: boolean | undefined;
+  /** See {@link Excerpt.isSource}. */
+  readonly isSource?: boolean | undefined;
   /** True to show the statement without other lines. Default: false. */
   readonly isAlone?: boolean;
 }
@@ -41,7 +43,7 @@ const ELSE_COST = 1;
 const LITERAL_FIELD = /^\s*(\w+:\s*)?[\w.]+,\s*$/;
 
 /** Returns true for a step that decides and computes nothing, such as a copy of a value. */
-function isPassingOn({ site, reads, value: result }: GraphStep): boolean {
+export function isPassingOn({ site, reads, value: result }: GraphStep): boolean {
   if (site.kind === 'condition' || site.kind === 'assignment') return false;
   return (
     reads.length <= 1 && (result === undefined || reads.every(({ value }) => value === result))
@@ -87,8 +89,11 @@ export class Excerpts {
       parent === step.parent
         ? site.kind !== 'variable' && site.line > step.site.line
         : site.within === step.site.within && site.kind === 'variable' && !writes.some(isChange);
+    // The excerpt above a source already shows what has led to its call.
+    const start = cited.isSource === true ? graph.siblingsOf(step)[0]!.order : 0;
     const leads = followTrail(graph, [step]).filter(
       ({ step: one }) =>
+        one.order >= start &&
         one.site.file === step.site.file &&
         one.site.kind !== 'function' &&
         !isOfEarlierIteration(one) &&
@@ -105,10 +110,7 @@ export class Excerpts {
   }
 
   /** Returns a statement with the lines around it and those of some leads, with their values. */
-  private withLines(
-    { step, remark, breaksRule, isAlone }: CitedStep,
-    leads: readonly Lead[],
-  ): Excerpt {
+  private withLines({ step, isAlone, ...facts }: CitedStep, leads: readonly Lead[]): Excerpt {
     const { graph } = this;
     const { event, site } = step;
     const source = sourceLines(graph.recording.files[site.file]!);
@@ -170,7 +172,7 @@ export class Excerpts {
       });
     const [frame, ...callers] = this.framesOf([step, ...calls]);
     const record = { ...event.record, node: event.node };
-    return { ...frame!, event: record, step: step.id, remark, breaksRule, lines, callers };
+    return { ...frame!, ...facts, event: record, step: step.id, lines, callers };
   }
 
   /** Returns true for a step of a loop's earlier round, if its printed time would not show that. */

@@ -9,6 +9,7 @@ import { partsOfSubject } from '../../harness/judge/subject.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import { oldValues } from '../stall/old-values.ts';
 import { breakingSteps, failingSteps } from './breaking-steps.ts';
+import { placeOf } from './code-lines.ts';
 import { Excerpts, type CitedStep } from './excerpts.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
 import { DependencyGraph } from './graph.ts';
@@ -17,10 +18,13 @@ import { lostValue } from './lost-value.ts';
 import { pendingCalls } from './pending-calls.ts';
 import { NO_RECORDING, type Recording } from '../../harness/record/recording.ts';
 import { followTrail, type Lead } from './trail.ts';
+import { valueSources } from './value-sources.ts';
 
 /** Another replay is asked for the unrecorded sources of this many of the nearest steps. */
 const NEAREST_STEPS = 50;
 const MISSING_MAX = 10;
+
+const SOURCES_MAX = 2;
 
 /** The call that an excerpt shows may have started this many events before its statement. */
 const LEAD_EVENTS = 500;
@@ -41,10 +45,12 @@ export interface ExplainedRun {
   /** Without a recording, the explanation has no excerpts. */
   readonly recording?: Recording | undefined;
   readonly focus?: JobReport['focus'];
+  /** True if the trace and the recording end once a stall's loop has repeated. Default: false. */
+  readonly isPartOfStall?: boolean;
 }
 
 export function explain(run: ExplainedRun): Explanation {
-  const { result, trace, focus, recording = NO_RECORDING } = run;
+  const { result, trace, focus, recording = NO_RECORDING, isPartOfStall = false } = run;
   const graph = new DependencyGraph(trace, recording, result.event);
   const subject = partsOfSubject(result.subject, graph.index.nodes);
   const isStall = result.class === 'liveness' || result.class === 'performance';
@@ -52,7 +58,7 @@ export function explain(run: ExplainedRun): Explanation {
     const step = graph.step(id);
     return step === undefined ? [] : [{ step, remark }];
   });
-  const lowerFiles = graph.filesHandling(focus?.lowerLayerNames);
+  const lowerFiles = new Set(recording.lowerFiles ?? graph.filesHandling(focus?.lowerLayerNames));
   const isAnyLayer =
     result.verdict === 'crash' ||
     subject.fields.length > 0 ||
@@ -64,14 +70,14 @@ export function explain(run: ExplainedRun): Explanation {
     step.id === recording.rejectedStep ||
     (recording.isInCall === true && step.id === recording.failedStep);
   const breaking = isStall ? [] : breakingSteps(graph, result, subject).filter(isCitable);
-  const pending = result.class === 'liveness' ? pendingCalls(graph, subject) : [];
+  const pending = result.class === 'liveness' ? pendingCalls(graph, subject, isPartOfStall) : [];
   // The result of a client only reveals what has happened to the data.
   const isRevealed = [...given, ...breaking].every(
     ({ step }) => !graph.servers.has(step.event.node),
   );
   const trail = followTrail(graph, [
     ...[...given, ...breaking].map(({ step }) => step),
-    ...pending.map(({ steps }) => steps[0]!),
+    ...pending.flatMap(({ steps }) => steps.slice(0, 1)),
     ...(isRevealed || isStall ? failingSteps(graph, result, subject) : []),
   ]);
   const damage =
@@ -83,17 +89,35 @@ export function explain(run: ExplainedRun): Explanation {
   const main = isStall || found.length > 0 ? found : judgedSteps(graph, result, subject, isCitable);
   const excerpts = new Excerpts(graph);
   const missing = found.length > 0 ? [] : missingSources(graph, trail);
-  const old = result.class === 'liveness' ? oldValues(graph, trace, lowerFiles) : [];
+  const sources = isStall || result.verdict === 'crash' ? [] : sourcesOf(graph, main, isCitable);
+  // Only a diagnosis shows that the lower layer is stuck, and an unchanged reference is correct.
+  const mayBeLower =
+    recording.lowerFiles === undefined && (isAnyLayer || (recording.findings ?? []).length > 0);
+  const old = result.class === 'liveness' ? oldValues(graph, trace, lowerFiles, mayBeLower) : [];
   return {
     oldValues: old,
+    ...(isPartOfStall && { recordedUntilUs: graph.index.events.at(-1)?.record.timeUs }),
     findings: [...(recording.findings ?? []), ...[damage?.finding ?? []].flat()],
     stacks: pending.map(({ title, steps }) => ({ title, frames: excerpts.framesOf(steps) })),
-    excerpts: main.map((cited) => excerpts.of(cited)),
-    trail: excerpts.ofTrail(trail, main),
+    excerpts: [...main, ...sources].map((cited) => excerpts.of(cited)),
+    trail: excerpts.ofTrail(trail, [...main, ...sources]),
     missing,
     limits: [...new Set(recording.problems)],
     trailLimits: trailLimits(recording, missing),
   };
+}
+
+/** Returns the first statements that have returned the values of some others, each line once. */
+function sourcesOf(
+  graph: DependencyGraph,
+  main: readonly CitedStep[],
+  isCitable: (cited: CitedStep) => boolean,
+): CitedStep[] {
+  const places = new Set(main.map(({ step }) => placeOf(step.site)));
+  return main
+    .flatMap(({ step }) => valueSources(graph, step))
+    .filter((one) => isCitable(one) && places.size < places.add(placeOf(one.step.site)).size)
+    .slice(0, SOURCES_MAX);
 }
 
 /** Returns false if a violation is only about numbered items, which single out no statement. */

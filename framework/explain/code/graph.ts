@@ -11,6 +11,7 @@ import {
   type Recording,
 } from '../../harness/record/recording.ts';
 import type { Site, Step, Write } from '../../harness/record/recording.ts';
+import { captureValue } from '../../harness/value-text.ts';
 import { isNodeStart, RunIndex, type RunEvent } from './run-index.ts';
 
 /** One execution of a site. */
@@ -150,9 +151,22 @@ export class DependencyGraph {
 
   /** Returns the files whose code handles the requests with some names. */
   filesHandling(names: RegExp | undefined): Set<number | undefined> {
+    // A service also runs in such an event if an unrecorded layer calls it, but not on the request.
+    const isHandled = (event: RunEvent): boolean => {
+      const [first] = this.stepsOf(event);
+      if (first === undefined) return false;
+      const isGo = this.recording.files[first.site.file]!.path.endsWith('.go');
+      const { payload } = event.record;
+      return (
+        isGo ||
+        first.value === captureValue(payload).text ||
+        first.writes.some(({ name }) => Object.hasOwn(payload ?? {}, name))
+      );
+    };
     return new Set(
       this.index.events
         .filter(({ record }) => record.kind === 'message' && names?.test(record.label))
+        .filter(isHandled)
         .map((one) => this.stepsOf(one).find(({ site }) => site.kind === 'condition')?.site.file),
     );
   }

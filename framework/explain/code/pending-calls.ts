@@ -12,15 +12,21 @@ export interface PendingCall {
 
 const CALLS_MAX = 2;
 const NODES_MAX = 5;
+const CLIENTS_MAX = 20;
 
 /** A call that is younger than this share of the run may still have returned in time. */
 const AGE_MIN = 0.1;
 
 /**
  * Returns the oldest pending calls that wait in different places. A call that the check has named
- * comes first.
+ * comes first. A last entry without steps names the other clients that wait.
+ * @param isPart true if the recording has ended before the run, with the same operations pending
  */
-export function pendingCalls(graph: DependencyGraph, subject: SubjectParts): PendingCall[] {
+export function pendingCalls(
+  graph: DependencyGraph,
+  subject: SubjectParts,
+  isPart: boolean,
+): PendingCall[] {
   const { index, recording } = graph;
   const crashes = new Map(
     index.events.flatMap(({ notes }) =>
@@ -47,7 +53,6 @@ export function pendingCalls(graph: DependencyGraph, subject: SubjectParts): Pen
     return [step, ...(end === -1 ? callers : callers.slice(0, end))];
   });
   const outer = new Set(stacks.flatMap((steps) => steps.slice(1).map(({ parent }) => parent)));
-  const endUs = graph.steps.at(-1)?.event.record.timeUs ?? 0;
   const calls = stacks
     .filter(([step]) => !outer.has(step!.parent))
     .flatMap((steps) => {
@@ -64,13 +69,26 @@ export function pendingCalls(graph: DependencyGraph, subject: SubjectParts): Pen
       const entry =
         entries.findLast(isEntry) ?? (isBackground ? undefined : entries.findLast(isNamedClient));
       if (entry === undefined) return [];
-      const isOld = entry.event.record.timeUs <= endUs * (1 - AGE_MIN);
+      const isOld = entry.event.record.timeUs <= oldUntilUs(graph);
       const isLast = steps[0]!.event === graph.steps.at(-1)!.event;
       const isCited = subject.events.includes(entry.event.record.event);
       return isOld || isLast || isCited ? [{ entry, steps, isCited }] : [];
     })
     .toSorted((a, b) => Number(b.isCited) - Number(a.isCited) || a.entry.order - b.entry.order);
-  return [...groupBy(calls, ({ steps }) => steps[0]!.site).values()]
+  return describeCalls(graph, calls, isPart);
+}
+
+function oldUntilUs({ index }: DependencyGraph): number {
+  return (index.events.at(-1)?.record.timeUs ?? 0) * (1 - AGE_MIN);
+}
+
+function describeCalls(
+  graph: DependencyGraph,
+  calls: readonly { readonly entry: GraphStep; readonly steps: readonly GraphStep[] }[],
+  isPart: boolean,
+): PendingCall[] {
+  const named = new Set<string | undefined>();
+  const shown = [...groupBy(calls, ({ steps }) => steps[0]!.site).values()]
     .slice(0, CALLS_MAX)
     .map(([first, ...others]) => {
       const { event, site } = first!.entry;
@@ -80,9 +98,31 @@ export function pendingCalls(graph: DependencyGraph, subject: SubjectParts): Pen
         others.filter(({ entry }) => entry.site === site).map(({ entry }) => entry.event.node),
       );
       nodes.delete(event.node);
-      const more = nodes.size === 0 ? '' : ` (nor on ${[...nodes].slice(0, NODES_MAX).join(', ')})`;
-      return { title: `${call} and has not returned${more}:`, steps: first!.steps };
+      const listed = [...nodes].slice(0, NODES_MAX);
+      for (const node of [event.node, ...listed]) named.add(node);
+      const more = listed.length === 0 ? '' : ` (nor on ${listed.join(', ')})`;
+      const state =
+        isPart && !hasNote(event, 'invocation')
+          ? `had not returned by ${timeOf(graph.index.events.at(-1)!)}`
+          : 'has not returned';
+      return { title: `${call} and ${state}${more}:`, steps: first!.steps };
     });
+  const others = waitingClients(graph, oldUntilUs(graph)).filter((node) => !named.has(node));
+  if (shown.length === 0 || others.length === 0) return shown;
+  const more = others.length > CLIENTS_MAX ? ` and ${others.length - CLIENTS_MAX} more` : '';
+  const list = others.slice(0, CLIENTS_MAX).join(', ') + more;
+  return [...shown, { title: `An operation is also pending on ${list}.`, steps: [] }];
+}
+
+/** Returns the nodes whose last operation was called by some time, and has not returned. */
+function waitingClients({ index }: DependencyGraph, calledUs: number): string[] {
+  const waiting = new Set<string>();
+  for (const { kind, node = '', timeUs } of index.events.flatMap(({ notes }) => notes)) {
+    if (kind === 'invocation' && timeUs <= calledUs) waiting.add(node);
+    else if (kind === 'invocation' || kind === 'completion' || kind === 'crash')
+      waiting.delete(node);
+  }
+  return [...waiting];
 }
 
 /** Returns true if a caller waits, or has returned the promise of its call. */

@@ -7,7 +7,6 @@ import { Changes } from '../timeline/changes.ts';
 import { Exchanges } from '../timeline/exchanges.ts';
 import { byTime, type Fact, type Past } from '../timeline/fact.ts';
 import { faultFacts } from '../timeline/faults.ts';
-import { ARROW } from '../timeline/lines.ts';
 import { operationsOf } from '../timeline/operations.ts';
 import { layerCallFacts, outputFacts } from '../timeline/output.ts';
 import { requestFacts } from '../timeline/requests.ts';
@@ -46,9 +45,11 @@ export function grepRun(run: SearchedRun, query: string, isComplete: boolean): G
     },
   };
   const all = factsOf(run, past);
-  const textOf = (fact: Fact): string =>
-    `${fact.nodes.join(' ')} ${fact.text(Infinity)}${ARROW}${fact.cause?.(Infinity) ?? ''}`;
-  const matches = new Set(all.filter((fact) => isMatch(textOf(fact))));
+  const termsOf = (fact: Fact): string[] => [
+    ...fact.nodes,
+    ...(fact.terms?.() ?? [fact.text(Infinity)]),
+  ];
+  const matches = new Set(all.filter((fact) => termsOf(fact).some(isMatch)));
   if (matches.size === 0 && hidden !== undefined) return grepRun(run, query, true);
   const facts = all.filter((fact) => matches.has(fact) || fact.type === 'fault');
   return { facts, matches, omitsLowerLayer: hidden !== undefined };

@@ -11,7 +11,7 @@ import type { DependencyGraph, GraphStep } from '../code/graph.ts';
 import { isNodeStart } from '../code/run-index.ts';
 
 /** The last part of a run is this share of its time. */
-const LAST_SHARE = 0.25;
+export const LAST_SHARE = 0.25;
 
 /** A condition is followed back to a field through at most this many variables and calls. */
 const DEPTH_MAX = 4;
@@ -30,12 +30,15 @@ interface OldUse extends Use {
 /**
  * Returns the values that a condition reads itself first, and among those the ones that the fewest
  * nodes share.
- * @param lowerFiles the files of a layer whose values count only if there are no others
+ * @param lowerFiles the files of a lower layer
+ * @param mayBeLower true if that layer may be the one that is stuck. Its values then count if there
+ *   are no others
  */
 export function oldValues(
   graph: DependencyGraph,
   trace: Iterable<TraceRecord>,
   lowerFiles: ReadonlySet<number | undefined>,
+  mayBeLower: boolean,
 ): OldValue[] {
   const fromUs = (1 - LAST_SHARE) * (graph.index.events.at(-1)?.record.timeUs ?? 0);
   const all = oldUses(graph, trace, fromUs);
@@ -44,7 +47,9 @@ export function oldValues(
     return { path: graph.recording.files[file]!.path, line, within };
   };
   const alike = groupBy(
-    (upper.length > 0 ? upper : all).toSorted((a, b) => b.written.event - a.written.event),
+    (upper.length === 0 && mayBeLower ? all : upper).toSorted(
+      (a, b) => b.written.event - a.written.event,
+    ),
     ({ read, writer }) => `${read.value} ${writer.file} ${writer.line} ${writer.text}`,
   );
   const values = [...alike.values()]

@@ -30,9 +30,16 @@ interface Visit {
   readonly before: number;
 }
 
-/** Returns the changes in the order of time. The path may start at any object or variable. */
-export function fieldChanges(history: ObjectHistory, path: readonly string[]): FieldChange[] {
-  return new FieldSearch(history).find(path);
+/**
+ * Returns the changes in the order of time. The path may start at any object or variable.
+ * @param isHolder selects the objects and scopes at which it may start. Default: all
+ */
+export function fieldChanges(
+  history: ObjectHistory,
+  path: readonly string[],
+  isHolder: (id: number) => boolean = () => true,
+): FieldChange[] {
+  return new FieldSearch(history).find(path, isHolder);
 }
 
 /** Returns the names of all fields and variables. */
@@ -56,11 +63,12 @@ class FieldSearch {
     this.lastOrders = lastOrdersOf(history);
   }
 
-  find(path: readonly string[]): FieldChange[] {
+  find(path: readonly string[], isHolder: (id: number) => boolean): FieldChange[] {
     const names = keysNamed(path[0]!);
     const { objects, roots } = this.history.log;
     const starts = Object.keys(objects)
       .map(Number)
+      .filter(isHolder)
       .filter((id) =>
         objects[id]!.changes.some(({ keys }) => keys?.some((key) => names.includes(key))),
       );

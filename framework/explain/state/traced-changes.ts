@@ -30,16 +30,20 @@ export function publishedChanges({ changes }: Changes, path: readonly string[]):
   return published.length > 0 ? published : all;
 }
 
-/** Returns the recorded writes whose target is spelled with a path. Go has no other identity. */
+/**
+ * Returns the recorded writes whose target is spelled with a path. Go has no other identity.
+ * @param withCopies true to include local variables and the fields of literals
+ */
 export function assignedChanges(
   { events, sites }: Recording,
   path: readonly string[],
+  withCopies: boolean,
 ): FieldChange[] {
   return events.flatMap(({ event, node, steps, dependencies = [] }) =>
     dependencies.flatMap(({ id: step, writes }, i) => {
       const [site] = steps[i]!;
       return (sites[site]!.kind === 'function' ? [] : writes)
-        .filter((write) => write.old === undefined || isChange(write))
+        .filter((write) => (withCopies && write.old === undefined) || isChange(write))
         .filter(({ name }) => name.includes(path[0]!) && remainderOf(parsePath(name) ?? [], path))
         .map(({ name, old, value }): FieldChange => {
           const short = (text: string, room: number): string =>

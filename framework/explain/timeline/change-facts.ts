@@ -174,12 +174,34 @@ function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: Change
     isSetback: parts.some((part) => (published === 0 || !part.isOnDisk) && isSetback(part)),
     isAboutOtherKey: parts.every((part) => mentionsInChange(past.otherKeys, part).length > 0),
     places: main.slice(0, PLACES_MAX).map(({ path }) => placeOf(path)),
+    terms: () => [
+      ...parts.flatMap((part) => partTerms(past, changes, record, part)),
+      ...exchanges.causeTerms(trigger, isSingle),
+    ],
     text: (room) => partsText(ordered, always, room, describe),
     cause: (room) =>
       [isSingle ? exchanges.causeText(trigger, room) : line.cause, ...remarks]
         .filter(Boolean)
         .join(', '),
   };
+}
+
+/** Returns a part as a change and as a field, under both its full and its short name. */
+function partTerms(
+  past: Past,
+  changes: Changes,
+  record: TraceRecord,
+  { path, old, value, isOnDisk }: Part,
+): string[] {
+  const [before, after] = [old, value].map((one) =>
+    one === undefined || one === DELETED ? '' : past.quote(one, Infinity),
+  );
+  const short = isOnDisk ? [changes.stateOf(record.to ?? record.node!).nameOf(path)] : [];
+  return [pathText(path), ...short].flatMap((name) => [
+    `${name}: ${before} -> ${after}`,
+    `${name} = ${after}`,
+    `${name}:${after}`,
+  ]);
 }
 
 function partText(

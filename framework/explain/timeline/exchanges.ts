@@ -5,7 +5,7 @@ import { messageName } from '../trace/event-words.ts';
 import { httpOf } from '../trace/http-text.ts';
 import { isArrival, isUnpairedReply, Messages, REPLY } from '../trace/messages.ts';
 import { isSegment, tcpMessages, type TcpMessage } from '../trace/tcp-messages.ts';
-import type { Past } from './fact.ts';
+import { callTerms, type Past } from './fact.ts';
 import { decoded } from '../../harness/decoded.ts';
 
 /** The search for the cause of an event ends after this many earlier events. */
@@ -160,6 +160,15 @@ export class Exchanges {
     return quoted === '' || quoted === '{…}' || quoted.length > left
       ? `${name} ${end}`
       : `${name} ${quoted} ${end}`;
+  }
+
+  /** Returns the names and values of {@link causeText}, without its other words. */
+  causeTerms(cause: TraceRecord | undefined, withContent: boolean): string[] {
+    if (cause === undefined || !isArrival(cause)) return [];
+    const { name, content } = cause.label.endsWith(REPLY)
+      ? { name: '', content: cause.payload }
+      : (this.of(cause) ?? { name: messageName(cause.label) });
+    return [cause.from ?? '', ...callTerms(this.past, name, withContent ? content : undefined)];
   }
 
   /** Returns what is unusual about a message, such as ` (after 812 ms)`, or `''`. */

@@ -48,6 +48,8 @@ export interface Fact {
   readonly isInLoop?: boolean;
   /** Undefined if the fact is never folded. */
   readonly repeats?: Repeats;
+  /** Returns the names and values in the text and the cause, for a search. Default: the text. */
+  terms?(): readonly string[];
   /** Returns the fact in about `room` characters. */
   text(room: number): string;
   /** Describes what led to the fact in about `room` characters, or as briefly as possible. */
@@ -124,6 +126,13 @@ export function byTime(a: Fact, b: Fact): number {
 /** Formats a time in µs as seconds, without the unit. */
 export function timeText(us: number): string {
   return (us / 1e6).toFixed(3);
+}
+
+/** Returns the {@link Fact.terms} of a call or a message. */
+export function callTerms(past: Past, name: string, args: unknown, result?: unknown): string[] {
+  const textOf = (value: unknown): string =>
+    value === undefined ? '' : past.quote(value, Infinity);
+  return [`${name} ${textOf(args)}`, textOf(result)];
 }
 
 /** Returns the first of a few ever shorter descriptions that fits, or else the shortest. */

@@ -5,7 +5,7 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import type { StoryLine } from '../../harness/judge/verdict.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
-import { fitting, timeText, type Fact, type Past } from './fact.ts';
+import { callTerms, fitting, timeText, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
 import { isEqual, isResultOf } from './differences.ts';
 import { callText, operationName } from '../../harness/value-text.ts';
@@ -86,6 +86,7 @@ export function operationsOf(
         ((line.label ?? operationName(input)) === undefined ? told?.text : undefined) ??
         fitting(room, (left) => operationText(past, line, hasReturned, left)),
       cause: (room) => (hasReturned ? timingText(line, repliers, room) : ''),
+      terms: () => callTerms(past, calledText(past, line, Infinity), undefined, output),
     };
   });
   const others = [...unmatched].map((told) => storyFact(past, told));
@@ -134,10 +135,14 @@ function between(exchanges: readonly Exchange[], first: number, end: number): Ex
   return own;
 }
 
-function operationText(past: Past, line: HistoryLine, hasReturned: boolean, room: number): string {
+function calledText(past: Past, line: HistoryLine, room: number): string {
   const op = Object.entries(past.operationNames).find(([own]) => own === operationName(line.input));
   const input = op === undefined ? line.input : { ...(line.input as object), op: op[1] };
-  const call = line.label ?? callText(input, (value) => past.quote(value, room));
+  return line.label ?? callText(input, (value) => past.quote(value, room));
+}
+
+function operationText(past: Past, line: HistoryLine, hasReturned: boolean, room: number): string {
+  const call = calledText(past, line, room);
   if (!hasReturned) return `calls ${call}${past.isStall ? ', and gets no result' : ''}`;
   if (line.status === 'failed') return `${call} failed`;
   return `${call} returns ${past.quote(line.output, room)}`;

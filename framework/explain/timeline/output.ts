@@ -4,7 +4,16 @@ import { layerCallOf, layerCallText } from '../../harness/record/layer-call.ts';
 import { readableLine } from '../../harness/record/printed-line.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { isEqual, isResultOf } from './differences.ts';
-import { byTime, fitting, isFact, type Fact, type Past, type Row, type Selection } from './fact.ts';
+import {
+  byTime,
+  callTerms,
+  fitting,
+  isFact,
+  type Fact,
+  type Past,
+  type Row,
+  type Selection,
+} from './fact.ts';
 import { isExit, isFaultedCall } from './faults.ts';
 import { mentionsIn } from './mentions.ts';
 import { foldRepeats } from './repeats.ts';
@@ -45,6 +54,7 @@ export function outputFacts({ records, mentions }: Past): Fact[] {
           nodes: [node],
           text: shortened,
           values: [text],
+          terms: () => [text],
         },
         isAboutSubject: mentions(text, [node]) > 0,
         repeats: {
@@ -109,6 +119,7 @@ export function layerCallFacts(past: Past, withRoutine: boolean): Fact[] {
           series: `call ${node}`,
           isRepeatedBy: (next) => isEqual(next.record!.payload, call),
         },
+        terms: () => callTerms(past, call.name, call.args, call.result),
         text: (room) =>
           fitting(room, (left) => layerCallText(call, (value) => past.quote(value, left))),
       },

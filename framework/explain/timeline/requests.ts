@@ -3,7 +3,7 @@ import type { TraceRecord } from '../../../sim/index.ts';
 import { isSegment } from '../trace/tcp-messages.ts';
 import { isEqual } from './differences.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
-import { fitting, type Fact, type Past } from './fact.ts';
+import { callTerms, fitting, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
 import type { Operations } from './operations.ts';
 
@@ -76,6 +76,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       },
       text: (room) => fitting(room, (left) => exchangeText(past, exchange, left) + fate),
       cause: () => `${from}${remarks}`,
+      terms: () => [from ?? '', ...callTerms(past, own.name, own.content, reply?.payload)],
     };
     requestOfFact.set(fact, own);
     return [fact];

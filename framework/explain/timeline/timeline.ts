@@ -17,7 +17,8 @@ import {
   type TraceRecord,
 } from '../../../sim/index.ts';
 import { loopRows } from '../stall/loop-rows.ts';
-import { stallOf } from '../stall/repetitions.ts';
+import { stallOf, type Stall } from '../stall/repetitions.ts';
+import { settledEvent } from '../stall/settled-event.ts';
 import { isUnpairedReply } from '../trace/messages.ts';
 import { changeFacts } from './change-facts.ts';
 import { Changes } from './changes.ts';
@@ -166,8 +167,21 @@ function lossCauseOf({ plan }: TracedFailure, past: Past): string | undefined {
 /** Returns the time from which a stalled run did almost nothing new. Undefined for other runs. */
 export function stallStartUs(failure: TracedFailure): number | undefined {
   if (failure.result.class !== 'liveness') return undefined;
+  return stallIn(failure, pastOf(failure)).startUs;
+}
+
+/** Returns the event after which a stalled run only repeats itself, if there is one. */
+export function stallSettledEvent(failure: TracedFailure): number | undefined {
+  const { class: kind, subject = {} } = failure.result;
+  // A trace does not show when a deadlock has started.
+  if (kind !== 'liveness' || 'stuckMutexes' in subject) return undefined;
   const past = pastOf(failure);
-  return stallOf(factsOf({ ...failure, omitsOutput: true }, past, new Changes(past)), past).startUs;
+  const knownUs = failure.trace.numbers.timeUs[recentStart(Trace.from(failure.trace))] ?? 0;
+  return past.isStall ? settledEvent(stallIn(failure, past), past, knownUs) : undefined;
+}
+
+function stallIn(failure: TracedFailure, past: Past): Stall {
+  return stallOf(factsOf({ ...failure, omitsOutput: true }, past, new Changes(past)), past);
 }
 
 /** Chooses the rows. A stall has the steps that have led into its loop, and then the loop once. */

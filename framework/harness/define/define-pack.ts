@@ -51,6 +51,7 @@ export const PACK_FIELDS: readonly (keyof PackDefinition)[] = [
   ...(['labParts', 'components', 'consensusExports', 'diagnoseStall', 'lowerLayers'] as const),
   ...(['operationNames', 'unlisted', 'mainScenario'] as const),
   ...(['diagnoseViolation', 'lowerLayerNames', 'relatedFields', 'longTests', 'isBuiltIn'] as const),
+  'lowerLayerSource',
 ];
 
 /**

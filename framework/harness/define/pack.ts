@@ -1,3 +1,4 @@
+import type { ReferenceLayer } from './reference-layer.ts';
 import type { Subject, TraceRecord } from '../../../sim/index.ts';
 import type { Diagnosis } from '../record/diagnosis.ts';
 import type { Lesson } from '../live/lesson.ts';
@@ -188,6 +189,8 @@ export interface Pack {
    * runs, such as Raft. A failure's timeline leaves them out, unless its subject has such a name.
    */
   readonly lowerLayerNames?: RegExp | undefined;
+  /** The source of that layer in a built-in lab. While it is unchanged, a report leaves it out. */
+  readonly lowerLayerSource?: ReferenceLayer | undefined;
   /**
    * Fields of requests that belong to a failure's subject if the request contains that subject. For
    * example, `shard` makes the timeline of a key follow the moves of its shard.

@@ -10,6 +10,7 @@ import { instrument, RECORDER } from './javascript/instrument.ts';
 import { Frame } from './javascript/frame.ts';
 import { StateRecorder } from './javascript/state-recorder.ts';
 import { StepRecorder } from './javascript/step-recorder.ts';
+import type { LowerLayer } from './lower-layer.ts';
 import type { Origin, Recording, SendingStep, Site, SourceFile } from './recording.ts';
 import { SiteTable } from './javascript/site-table.ts';
 import { StepLog } from './step-log.ts';
@@ -38,6 +39,9 @@ export class CodeRecorder {
   readonly findings: Map<string, { readonly text: string; readonly event: number }> = new Map();
   readonly files: SourceFile[] = [];
   readonly sites: Site[] = [];
+  /** The unchanged reference layer below the code, if any. Set it before the code is evaluated. */
+  lowerLayer: LowerLayer | undefined = undefined;
+  private readonly lowerFiles: number[] = [];
   private readonly sources: SourceFiles;
   private readonly indexes = new Map<string, number | undefined>();
   private readonly recorder: StepRecorder<Frame>;
@@ -122,6 +126,8 @@ export class CodeRecorder {
     return {
       files,
       ...this.failure,
+      ...(this.lowerLayer && { lowerFiles: this.lowerFiles }),
+      ...(this.lowerLayer?.isFolded === true && { foldedLayer: this.lowerLayer.name }),
       saves: this.saves,
       ...(this.sends.length > 0 && { sends: this.sends }),
       unsettled: this.recorder.unsettled(),
@@ -152,12 +158,17 @@ export class CodeRecorder {
     return missing;
   }
 
-  private rewrite(bundle: BundleText): RewrittenCode | undefined {
+  private rewrite(whole: BundleText): RewrittenCode | undefined {
+    const folded = this.lowerLayer?.isFolded === true ? this.lowerLayer.files : [];
+    const recordedFiles = whole.recordedFiles?.filter((name) => !folded.includes(name));
+    const bundle = { ...whole, recordedFiles };
     const { code, map } = bundle;
     try {
-      const fileOf = (source: string): number | undefined => this.fileOf(bundle, source);
+      const texts = bundledTexts(map);
+      const fileOf = (source: string): number | undefined => this.fileOf(bundle, texts, source);
       const table = new SiteTable(code, map, this.sites, fileOf);
-      return { code: instrument(code, table), variable: RECORDER, value: new Frame(this.recorder) };
+      const rewritten = instrument(code, table, onlyRecordedModules(bundle));
+      return { code: rewritten, variable: RECORDER, value: new Frame(this.recorder) };
     } catch (error) {
       this.problems.push(`the code cannot be instrumented: ${describeThrown(error).message}`);
       return undefined;
@@ -171,7 +182,11 @@ export class CodeRecorder {
     return true;
   }
 
-  private fileOf({ folder, map, recordedFiles }: BundleText, source: string): number | undefined {
+  private fileOf(
+    { folder, recordedFiles }: BundleText,
+    texts: ReadonlyMap<string, string | undefined>,
+    source: string,
+  ): number | undefined {
     const key = `${folder}\n${source}`;
     if (this.indexes.has(key)) return this.indexes.get(key);
     // Source maps store their sources as URLs.
@@ -181,17 +196,34 @@ export class CodeRecorder {
     const isLeftOut = GENERATED.test(name) || recordedFiles?.includes(name) === false;
     if (isLeftOut || this.isSkippedPackage(name)) index = undefined;
     else if (index === -1) {
-      index =
-        this.files.push({ path, text: bundledText(map, name) ?? this.sources.read(path) }) - 1;
+      index = this.files.push({ path, text: texts.get(name) ?? this.sources.read(path) }) - 1;
+      if (this.lowerLayer?.files.includes(name) === true) this.lowerFiles.push(index);
     }
     this.indexes.set(key, index);
     return index;
   }
 }
 
-/** Returns the text that was bundled, which differs from the file if a known bug has edited it. */
-function bundledText(map: string, name: string): string | undefined {
+/** Returns the bundled text of each file, which a known bug may have edited. */
+function bundledTexts(map: string): Map<string, string | undefined> {
   const { sources, sourcesContent } = JSON.parse(map) as Record<string, (string | null)[]>;
-  const index = sources!.findIndex((source) => decodeURIComponent(source ?? '') === name);
-  return sourcesContent?.[index] ?? undefined;
+  return new Map(
+    sources!.map((source, i) => [
+      decodeURIComponent(source ?? ''),
+      sourcesContent?.[i] ?? undefined,
+    ]),
+  );
+}
+
+/**
+ * Blanks out the modules that are not recorded, which are most of a built-in pack, so that they
+ * need not be parsed. The bundler starts each module with a comment that names its file.
+ */
+function onlyRecordedModules({ code, recordedFiles }: BundleText): string {
+  if (recordedFiles === undefined) return code;
+  const modules = code.split(/^(?=\/\/ \S+\.ts$)/m).map((text, i) => {
+    const isKept = i === 0 || recordedFiles.includes(text.slice(3, text.indexOf('\n')));
+    return isKept ? text : text.replaceAll(/.+/g, ({ length }) => ' '.repeat(length));
+  });
+  return modules.join('');
 }

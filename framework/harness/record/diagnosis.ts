@@ -49,6 +49,20 @@ export function withDiagnosis(recording: Recording, diagnosis: Diagnosis | undef
   };
 }
 
+/**
+ * Returns the diagnosis for a recording of only the start of a stall. Its finding is about the
+ * whole run, and it points to the same kind of step in an earlier round.
+ */
+export function diagnosisOfPart(
+  whole: Diagnosis | undefined,
+  part: Diagnosis | undefined,
+): Diagnosis | undefined {
+  const pointers = part?.pointers?.filter(({ role }) =>
+    whole?.pointers?.some((one) => one.role === role),
+  );
+  return whole && { finding: whole.finding, pointers };
+}
+
 /** Returns undefined if the step was not recorded. */
 export function startAt({ events, sites }: Recording, pointer: Pointer): Start | undefined {
   const own = events.findLast(({ event, node }) =>

@@ -62,6 +62,8 @@ export interface Excerpt extends StackFrame {
   readonly remark?: string | undefined;
   /** True if the remark says that the statement breaks a stated rule. Default: false. */
   readonly breaksRule?: boolean | undefined;
+  /** True if the statement has returned a value of an earlier excerpt. Default: false. */
+  readonly isSource?: boolean | undefined;
   /** In the order of the source. */
   readonly lines: readonly ExcerptLine[];
   /** The calls that led to the statement, innermost first. */
@@ -93,9 +95,11 @@ export interface Explanation {
   readonly stacks: readonly CallStack[];
   /** Empty unless the run has stalled. */
   readonly oldValues: readonly OldValue[];
+  /** The time at which the recording of a stall has ended, in µs. Default: with the run. */
+  readonly recordedUntilUs?: number | undefined;
   /**
    * The statement that broke the rule or destroyed the value, or one for each of two conflicting
-   * events. Empty if there is no such statement.
+   * events, and then the sources of their values. Empty if there is no such statement.
    */
   readonly excerpts: readonly Excerpt[];
   /** The other functions on which the failure depends, the nearest first. */

@@ -19,12 +19,16 @@ export interface Repeatable {
 
 /**
  * Repeats a run with its code recorded. Never throws, because the run's verdict stands either way.
+ * With `lastEvent`, the run ends after that event.
  * @returns the reason if the code cannot be recorded, or undefined if interrupted
  */
 export async function recordRun(
   runs: { run(job: Job): Promise<JobReport | undefined> },
-  { result, plan }: Repeatable,
-  more: Pick<
+  { result, plan, stallDiagnosis }: Repeatable & Pick<JobReport, 'stallDiagnosis'>,
+  {
+    lastEvent,
+    ...more
+  }: { readonly lastEvent?: number | undefined } & Pick<
     Job,
     | 'isPictured'
     | 'isExplained'
@@ -34,6 +38,7 @@ export async function recordRun(
     | 'recordsState'
     | 'recordsEvents'
     | 'recordsSends'
+    | 'foldsLowerLayer'
   > = {},
 ): Promise<JobReport | string | undefined> {
   try {
@@ -41,13 +46,15 @@ export async function recordRun(
     // An explanation uses no event after the failure's, although a history is checked much later.
     const { event = result.events } = result;
     const isCut = more.isExplained === true && event < MAX_CUT_SHARE * result.events;
-    const part = isCut ? { maxEvents: event + 1, wholeResult: result } : undefined;
+    const last = lastEvent ?? (isCut ? event : Infinity);
+    const part = last + 1 < result.events ? { maxEvents: last + 1 } : undefined;
     const again = await runs.run({
       from,
       isTraced: true,
       isRecorded: true,
       tracesConsole: true,
-      recordsFrom: (result.event ?? result.events) - RECORDED_EVENTS,
+      recordsFrom: Math.min(event, last) - RECORDED_EVENTS,
+      original: { result, stallDiagnosis },
       ...more,
       ...part,
     });

@@ -188,6 +188,10 @@ export interface Recording {
   readonly saves?: readonly number[] | undefined;
   /** True if the code under test builds on another layer, such as Raft. */
   readonly hasLowerLayer?: boolean | undefined;
+  /** The indexes of that layer's files. Set only if it is an unchanged reference layer. */
+  readonly lowerFiles?: readonly number[] | undefined;
+  /** The name of that layer, if it was left out although it can be recorded. */
+  readonly foldedLayer?: string | undefined;
   /** Undefined unless the replay was asked to record the sends. */
   readonly sends?: readonly SendingStep[] | undefined;
   /** The IDs of steps that returned a promise to unrecorded code, and it never settled. */

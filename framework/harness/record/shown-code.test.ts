@@ -9,6 +9,7 @@ const FAILURE = { verdict: 'violation', expected: 'pass', check: 'linearizable' 
 test.each([
   ['a failure of the lab', CLONE, {}, true, true],
   ['a known bug', { ...CLONE, bug: { title: 'a bug' } }, {}, false, true],
+  ['a known bug that edits a solution', { codeHash: 'a', isEditedSolution: true }, {}, false, true],
   ['a pass', CLONE, { verdict: 'pass' }, false, true],
   ['an expected failure', CLONE, { expected: 'violation' }, false, true],
   ["a test's own assertion", CLONE, { check: 'the test passes' }, false, true],

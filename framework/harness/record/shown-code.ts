@@ -11,10 +11,12 @@ export const BODY_CHECKS = {
 
 /**
  * A user's code is always shown. The reference implementation solves the labs, so it is shown only
- * on request, or if it has failed without a known bug.
+ * on request, or if it has failed without a known bug. The same holds for a solution in
+ * `examples/` that a known bug has edited.
  * @param isAsked true if the user has given `--field`, `--event` or `--explain`
  */
 export function showsCode(info: TargetInfo, result: RunResult, isAsked: boolean = false): boolean {
+  if (info.isEditedSolution === true) return isAsked;
   if (info.codeHash !== undefined) return true;
   const hasFailed =
     Object.values(BODY_CHECKS).every((check) => check !== result.check) &&

@@ -47,6 +47,8 @@ export interface StateRoot {
   readonly until?: number | undefined;
   /** True if the incarnation has no other instance of this class, or call of this function. */
   readonly isSingle: boolean;
+  /** True if the incarnation has started with the object. */
+  readonly isInitial?: boolean;
 }
 
 export interface StateLog {

@@ -41,8 +41,8 @@ export class StepLog {
   private events: RecordedEvent[] = [];
   private droppedUntil: number | undefined = undefined;
   private readonly kept = new Set<number>();
-  /** For each observation in progress, whether the log was open before it. */
-  private observers: boolean[] = [];
+  /** The observations in progress, each with the state of the log before it. */
+  private observers: { isOpen: boolean; isPaused: boolean; isAboutCall: boolean }[] = [];
   private readonly seenSites = new Set<number>();
   private total = 0;
   private steps: Step[] = [];
@@ -71,14 +71,15 @@ export class StepLog {
         trace.record(record);
       },
       entered: (incarnation) => trace.entered(incarnation),
-      failed: () => void (this.isPaused || this.onFailure?.()),
-      observing: (isObserving) => {
+      failed: () => this.noteFailure(),
+      observing: (isObserving, isAboutCall = false) => {
         if (isObserving) {
-          this.observers.push(this.isOpen);
+          this.observers.push({ isOpen: this.isOpen, isPaused: this.isPaused, isAboutCall });
           this.pause();
         } else {
-          this.isOpen = this.observers.pop() === true;
-          this.isPaused = this.observers.length > 0;
+          const before = this.observers.pop();
+          this.isOpen = before?.isOpen === true;
+          this.isPaused = before?.isPaused === true;
         }
       },
       restart: () => {
@@ -135,6 +136,15 @@ export class StepLog {
     this.flush();
     this.pause();
     return { events: this.events, droppedUntil: this.droppedUntil };
+  }
+
+  /** Reports a failure that the running code has caused, even if a check of its call is running. */
+  private noteFailure(): void {
+    const { isOpen, isPaused, observers } = this;
+    const before = observers.every(({ isAboutCall }) => isAboutCall) ? observers[0] : undefined;
+    if (before !== undefined) [this.isOpen, this.isPaused] = [before.isOpen, before.isPaused];
+    if (!this.isPaused) this.onFailure?.();
+    [this.isOpen, this.isPaused] = [isOpen, isPaused];
   }
 
   /** The first step of each site is kept too, so that a reader can be told which names exist. */

@@ -13,6 +13,7 @@ import type { HistoryLine } from '../define/history.ts';
 import type { Pack } from '../define/pack.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
+import type { Diagnosis } from '../record/diagnosis.ts';
 import type { Explanation } from '../record/explanation.ts';
 import type { Recording } from '../record/recording.ts';
 import type { StateRequest } from '../record/state-log.ts';
@@ -78,6 +79,8 @@ export interface TargetInfo {
   readonly codeHash?: string | undefined;
   /** True if a recorded job records the reference implementation, from a clone's sources. */
   readonly hasReferenceSource?: boolean | undefined;
+  /** True if the code under test is one of Faultlab's solutions, edited by a known bug. */
+  readonly isEditedSolution?: boolean | undefined;
   /** The known bug that is enabled, if any. */
   readonly bug?: RunResult['bugDescription'];
   /** The Go toolchain version and environment variables. Set only for code in Go. */
@@ -142,8 +145,10 @@ export interface Job extends Pick<
    * those from a worker takes about as long as the run. Default: false.
    */
   readonly isExplained?: boolean;
-  /** With `isExplained`, the result of the whole run, if `maxEvents` ends this one before it. */
-  readonly wholeResult?: RunResult;
+  /** With `isRecorded`, the run that this one repeats. `maxEvents` may end this one earlier. */
+  readonly original?: Pick<JobReport, 'result' | 'stallDiagnosis'>;
+  /** True to leave out {@link Pack.lowerLayerSource}, unless it is concerned. Default: false. */
+  readonly foldsLowerLayer?: boolean | undefined;
   /** The first event whose code is recorded. Default: the run's first. */
   readonly recordsFrom?: number | undefined;
   /** The first and the last of some earlier events to record too. Default: none. */
@@ -208,6 +213,8 @@ export interface JobReport {
   readonly checkedFields?: Run['checkedFields'];
   /** The pack's choice of what the timeline of a failure shows. */
   readonly focus?: Pick<Pack, 'lowerLayerNames' | 'relatedFields' | 'operationNames'> | undefined;
+  /** The pack's account of a missed deadline. Set only if the job set `isTraced`. */
+  readonly stallDiagnosis?: Diagnosis | undefined;
   /** The steps of the user's code. Set only if the job set `isRecorded`. */
   readonly recording?: Recording | undefined;
   /** With {@link Job.isExplained}, the explanation or the reason why there is none. */

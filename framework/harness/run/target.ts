@@ -8,7 +8,8 @@ import {
   type TargetSpec,
 } from './job.ts';
 import { describeThrown, PlanError, Trace, type Monitor } from '../../../sim/index.ts';
-import { withDiagnosis } from '../record/diagnosis.ts';
+import { diagnosisOfPart, withDiagnosis, type Diagnosis } from '../record/diagnosis.ts';
+import { lowerLayerOf, type LowerLayer } from '../record/lower-layer.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import { ParamsError } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
@@ -37,6 +38,7 @@ export interface JobWatch {
 
 /** Records the code that runs in one replay. */
 interface Recorder extends RecordingSink {
+  lowerLayer: LowerLayer | undefined;
   during<T>(work: () => Promise<T>): Promise<T>;
   finish(): Recording;
 }
@@ -97,6 +99,7 @@ export class ScenarioTarget {
       codeHash,
       hasReferenceSource: loaded.loadReferenceSource !== undefined,
       bug: loaded.bug,
+      isEditedSolution: loaded.isEditedSolution,
       isScripted: scenario.isBuiltIn === true && scenario.experiment === undefined,
       layers: loaded.layers,
       lighterParams: scenario.lighterParams,
@@ -135,8 +138,13 @@ export class ScenarioTarget {
     const warned = warnings.length > 0 ? { warnings } : {};
     const { lowerLayerNames, relatedFields, operationNames } = this.pack ?? {};
     const decoders = job.isTraced || job.isPictured === true ? this.code : [];
+    const isDiagnosed =
+      job.isTraced && job.isRecorded !== true && report.result.class === 'liveness';
     return {
       ...report,
+      stallDiagnosis: isDiagnosed
+        ? this.diagnose(report.result, Trace.from(report.trace))
+        : undefined,
       trace: decoders.reduce((trace, one) => one.decodeMessages?.(trace) ?? trace, report.trace),
       result: {
         ...report.result,
@@ -163,6 +171,7 @@ export class ScenarioTarget {
       run.judging?.();
     };
     const source = (this.referenceSource ??= await this.loadReferenceSource?.());
+    recorder.lowerLayer = lowerLayerOf(this.pack, source?.lowerLayer, job);
     const reloaded = (): JobRun => {
       const fresh = source?.evaluate() ?? { scenario: this.reloadScenario() };
       return { ...run, ...fresh, scenario: vary(fresh.scenario) };
@@ -171,19 +180,30 @@ export class ScenarioTarget {
     const report = await recorder
       .during(() => this.runJob({ ...reloaded(), steps, judging }, plan, job))
       .finally(stop);
-    const { wholeResult: result = report.result } = job;
-    const { class: kind, subject = {} } = result;
+    const whole = job.maxEvents === undefined ? undefined : job.original;
+    const { result } = whole ?? report;
     const trace = Trace.from(report.trace);
-    // Whatever else has stopped during a deadlock is only its consequence.
-    const diagnoseStall = 'stuckMutexes' in subject ? undefined : this.pack?.diagnoseStall;
-    const diagnose = kind === 'liveness' ? diagnoseStall : this.pack?.diagnoseViolation;
-    const diagnosis = diagnose?.(trace, subject);
+    const isPartOfStall =
+      whole?.result.class === 'liveness' && job.maxEvents! <= (result.event ?? result.events);
+    const own = this.diagnose(result, trace);
+    const diagnosis = isPartOfStall ? diagnosisOfPart(whole.stallDiagnosis, own) : own;
     const hasLowerLayer = this.pack?.lowerLayerNames !== undefined;
     const recording = withDiagnosis({ ...recorder.finish(), hasLowerLayer }, diagnosis);
     if (job.isExplained !== true) return { ...report, recording };
     const { tryToExplain } = await import('../../explain/code/explain.ts');
-    const explanation = tryToExplain({ result, trace, recording, focus: this.pack });
+    const explanation = tryToExplain({ result, trace, recording, focus: this.pack, isPartOfStall });
     return { ...report, trace: new Trace().toColumns(), explanation };
+  }
+
+  private diagnose({ class: kind, subject = {} }: RunResult, trace: Trace): Diagnosis | undefined {
+    // Whatever else has stopped during a deadlock is only its consequence.
+    const diagnoseStall = 'stuckMutexes' in subject ? undefined : this.pack?.diagnoseStall;
+    try {
+      return (kind === 'liveness' ? diagnoseStall : this.pack?.diagnoseViolation)?.(trace, subject);
+    } catch (error) {
+      // The run's verdict stands, even if its messages are not what the pack expects.
+      return { finding: `The diagnosis of this run has failed: ${describeThrown(error).message}` };
+    }
   }
 
   private async runJob(run: JobRun, plan: Plan, job: Job): ReturnType<typeof runJob> {

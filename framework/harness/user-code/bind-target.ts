@@ -27,12 +27,16 @@ export interface LoadedTarget {
   reloadScenario(): Scenario;
   /** The known bug that is enabled, if any. */
   readonly bug?: BugDescription | undefined;
+  /** True if the code under test is one of Faultlab's solutions, edited by a known bug. */
+  readonly isEditedSolution?: boolean | undefined;
   /** Set if the target has no code of the user, and a clone has the sources of its pack. */
   readonly loadReferenceSource?: (() => Promise<ReferenceSource>) | undefined;
 }
 
 /** A built-in scenario and the reference implementation, in a form that can be recorded. */
 export interface ReferenceSource extends Pick<UserCode, 'mapStack'> {
+  /** The texts of {@link Pack.lowerLayerSource} by file. Undefined if that layer was changed. */
+  readonly lowerLayer: ReadonlyMap<string, string> | undefined;
   evaluate(): Pick<LoadedTarget, 'scenario' | 'implementation'>;
 }
 

@@ -74,6 +74,7 @@ export async function loadTarget(
   return {
     ...bound,
     bug: bug && { title: bug.title, file: isBuiltInBug ? bugFileOf(bugPack, bug) : undefined },
+    isEditedSolution: isBuiltInBug && impl === undefined && underTest !== undefined,
     loadReferenceSource: code.length === 0 ? referenceLoader(bound, bug, bugPack) : undefined,
     ...(underTest === undefined && { implementation: withBug(bug) }),
     code,

@@ -17,6 +17,7 @@ import { commandSources } from '../files/node-clone.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import type { ReferenceSource } from './bind-target.ts';
 import { bundleOf, bundleOptions, compileBundle, errorsOf, type UserModules } from './compile.ts';
+import { readLayer } from './node-layer-files.ts';
 import { sourcesBeside } from './node-user-code.ts';
 import { UserCodeError } from './user-code-error.ts';
 import { userCodeOf } from './user-code.ts';
@@ -60,6 +61,7 @@ export async function loadReferenceSource(
   const code = userCodeOf(compiled, pack.file!, sourcesBeside(resolve(root, 'bundle.js')));
   return {
     mapStack: code.mapStack,
+    lowerLayer: unchangedLowerLayer(pack, bugPack),
     evaluate() {
       const exported = Object.values(code.evaluate()) as Pack[];
       const copyOf = ({ file }: Pack): Pack => exported.find((one) => one.file === file)!;
@@ -69,6 +71,15 @@ export async function loadReferenceSource(
       };
     },
   };
+}
+
+function unchangedLowerLayer(
+  { lowerLayerSource: layer }: Pack,
+  bugPack: Pack,
+): ReferenceSource['lowerLayer'] {
+  if (layer === undefined || layer.lab === bugPack.lab) return undefined;
+  const { texts, hash } = readLayer(layer);
+  return hash === layer.hash ? texts : undefined;
 }
 
 /** Leaves the shared modules external, and rejects a source that is not the running one. */

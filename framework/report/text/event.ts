@@ -1,5 +1,7 @@
 import pc from 'picocolors';
 import { codeLines } from '../../explain/code/code-lines.ts';
+import { unfoldedSteps } from '../../explain/code/fold-calls.ts';
+import { isNodeStart } from '../../explain/code/run-index.ts';
 import { layerCallOf } from '../../harness/record/layer-call.ts';
 import { NO_RECORDING, type Recording } from '../../harness/record/recording.ts';
 import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
@@ -17,6 +19,8 @@ interface EventOptions {
   readonly recording?: Recording | undefined;
   /** Default: the events of all nodes. */
   readonly nodes?: readonly string[] | undefined;
+  /** True to also show the calls that have changed and decided nothing. Default: false. */
+  readonly showsAllCode?: boolean | undefined;
 }
 
 /**
@@ -28,7 +32,7 @@ export function eventLines(
   first: number,
   last: number,
   width: number,
-  { recording = NO_RECORDING, nodes }: EventOptions = {},
+  { recording = NO_RECORDING, nodes, showsAllCode = false }: EventOptions = {},
 ): string[] {
   const records = eventRecords(trace, first, last, nodes);
   if (records.length === 0 && nodes !== undefined)
@@ -36,23 +40,37 @@ export function eventLines(
   const earlier = first === last ? earlierWork(trace, recording, first) : [];
   const origins = first === last ? messageOrigins(trace, recording, first) : [];
   const form = new LineForm(records, width, new Messages(trace));
+  const numbers = new Set([...records.map(({ event }) => event), ...earlier]);
+  const whole = recording.events.filter(({ event }) => numbers.has(event));
+  const events = whole.map((one) => {
+    const isStart = trace.of(one.event).some(isNodeStart);
+    return showsAllCode ? one : { ...one, steps: unfoldedSteps(recording.sites, one, isStart) };
+  });
+  const shown = { ...recording, events };
+  const folded = [
+    ...(events.some(({ steps }, i) => steps.length < whole[i]!.steps.length)
+      ? ['the code that changed and decided nothing']
+      : []),
+    ...(recording.foldedLayer === undefined ? [] : [`the reference ${recording.foldedLayer}`]),
+  ];
   return [
     form.header(),
     ...records.flatMap((record) => [
       ...form.rows(record),
       ...more(record, width),
-      ...(isEvent(record) ? code(recording, record.event, width) : []),
+      ...(isEvent(record) ? code(shown, record.event, width) : []),
     ]),
     ...earlier.flatMap((event) => [
       '',
       `This continues event ${event}, which ran this code:`,
-      ...code(recording, event, width),
+      ...code(shown, event, width),
     ]),
     ...origins.flatMap(({ text, excerpt }) => [
       '',
       ...fold(text, width),
       ...(excerpt === undefined ? [] : fittedExcerpt(excerpt, width, ORIGIN_LINES)),
     ]),
+    ...(folded.length === 0 ? [] : ['', pc.dim(`--more adds ${folded.join(', and ')}.`)]),
   ];
 }
 

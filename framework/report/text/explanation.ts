@@ -5,7 +5,6 @@ import type {
   Excerpt,
   ExcerptLine,
   Explanation,
-  OldValue,
   StackFrame,
 } from '../../harness/record/explanation.ts';
 import { timeText } from '../../explain/timeline/fact.ts';
@@ -23,6 +22,9 @@ import { wrap } from './run.ts';
 /** The number of lines of an explanation whose caller sets no limit. */
 export const EXPLANATION_LINES = 20;
 
+/** The source of a value gets this many further lines. */
+const SOURCE_LINES = 8;
+
 /** The distance at which the text of a line on the path counts; see {@link ExcerptLine}. */
 const PATH_DISTANCE = 1.2;
 
@@ -36,13 +38,16 @@ const INDENT = '   ';
 
 /**
  * Returns the explanation as indented lines, or no lines if it has nothing to say.
- * @param maxLines the maximum number of lines. With `Infinity`, the whole trail is shown
+ * @param limit the maximum number of lines. With `Infinity`, the whole trail is shown
  */
 export function explanationLines(
-  { findings, stacks, oldValues, excerpts, trail, limits, trailLimits }: Explanation,
+  explanation: Explanation,
   width: number,
-  maxLines: number = EXPLANATION_LINES,
+  limit?: number,
 ): string[] {
+  const { findings, stacks, oldValues, trail, limits, trailLimits } = explanation;
+  const excerpts = explanation.excerpts.filter(({ isSource }) => isSource !== true);
+  const maxLines = limit ?? EXPLANATION_LINES;
   const isWhole = maxLines === Infinity;
   const head = [
     ...findings.flatMap((finding) => wrap(finding, INDENT, width, BETWEEN_WORDS)).map(pc.bold),
@@ -59,20 +64,37 @@ export function explanationLines(
   const code: string[] = [];
   for (const [i, excerpt] of excerpts.entries())
     code.push(...fittedExcerpt(excerpt, width, (room - code.length) / (excerpts.length - i)));
+  let addedLines = 0;
+  for (const source of explanation.excerpts.slice(excerpts.length)) {
+    const lines = fittedExcerpt(source, width, isWhole ? Infinity : SOURCE_LINES);
+    if (limit === undefined) addedLines += lines.length;
+    if (code.length + lines.length <= room + addedLines) code.push(...lines);
+  }
   const left = maxLines - head.length - code.length - notes.length - 1;
-  const old = oldValueLines(oldValues, width, isWhole ? Infinity : Math.min(left, OLD_VALUES_MAX));
+  const old = oldValueLines(
+    explanation,
+    width,
+    isWhole ? Infinity : Math.min(left, OLD_VALUES_MAX),
+  );
   const rest = isWhole
     ? trail.flatMap((one) => fittedExcerpt({ ...one, callers: [] }, width, Infinity))
     : [];
   const title =
     rest.length === 0 ? [] : [`${INDENT}The failure depends on this code, nearest first:`];
   return [
-    ...[...head, ...code, ...old, ...title, ...rest].slice(0, Math.max(0, maxLines - notes.length)),
+    ...[...head, ...code, ...old, ...title, ...rest].slice(
+      0,
+      Math.max(0, maxLines + addedLines - notes.length),
+    ),
     ...notes,
   ];
 }
 
-function oldValueLines(values: readonly OldValue[], width: number, max: number): string[] {
+function oldValueLines(
+  { oldValues: values, recordedUntilUs }: Explanation,
+  width: number,
+  max: number,
+): string[] {
   const shown = values.slice(0, Math.max(0, max));
   if (shown.length === 0) return [];
   const [places, names] = [
@@ -80,8 +102,13 @@ function oldValueLines(values: readonly OldValue[], width: number, max: number):
     shown.map(({ nodes }) => nodesText(nodes)),
   ].map((cells) => cells.map((one) => one.padEnd(Math.max(...cells.map(({ length }) => length)))));
   const part = shown.length < values.length ? ` (${shown.length} of ${values.length})` : '';
+  const title =
+    recordedUntilUs === undefined
+      ? OLD_VALUES_TITLE
+      : `In the rounds up to ${timeText(recordedUntilUs)} s, ` +
+        'the conditions kept reading these old values';
   return [
-    `${INDENT}${OLD_VALUES_TITLE}${part}:`,
+    `${INDENT}${title}${part}:`,
     ...shown.map((one, i) => {
       const [start, end] = [`${INDENT}  ${places![i]}  ${names![i]}  `, `  (${originText(one)})`];
       const text = namedValuesText([one.value], width - start.length - end.length);

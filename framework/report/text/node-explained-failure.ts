@@ -15,7 +15,7 @@ import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.
 import { hasTimeline, outcomeText, type OutcomeOptions } from './outcome.ts';
 import { premisesText, shrinkingText } from './smaller-run.ts';
 import { failureFoot, failureHead, failureHeadline, wrap } from './run.ts';
-import type { TracedFailure } from '../../explain/timeline/timeline.ts';
+import { stallSettledEvent, type TracedFailure } from '../../explain/timeline/timeline.ts';
 import { Trace } from '../../../sim/index.ts';
 import { textWidth } from './node-width.ts';
 
@@ -27,6 +27,9 @@ const MAX_RECORDED_EVENTS = { typescript: 50_000, go: 20_000 };
 
 /** A stall may be this many times as long, because only its end is recorded. */
 const STALL_FACTOR = 5;
+
+/** Ending the recording of a stall early takes a further run, so it must save this many events. */
+const MIN_SAVED_EVENTS = 2000;
 
 /**
  * Yields the report of a run's outcome in parts. The failed check and the command come
@@ -113,7 +116,7 @@ export async function explanationOf(
       ? []
       : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller, run.plan), '   ', width);
   const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
-  const code = await explainCode(runs, { ...shown, focus: traced?.focus }, options);
+  const code = await explainCode(runs, traced ?? shown, options);
   const body = withTimeline(traced && { ...traced, ...(isShrunk && { isShrunk }) }, code, {
     width,
     filter: options.filter,
@@ -128,8 +131,8 @@ function isTraced(run: Repeatable | JobReport): run is JobReport {
   return 'trace' in run && run.trace.level === 'full';
 }
 
-function codeLinesWithin(maxLines: number | undefined): number {
-  if (maxLines === undefined || maxLines === Infinity) return maxLines ?? EXPLANATION_LINES;
+function codeLinesWithin(maxLines: number | undefined): number | undefined {
+  if (maxLines === undefined || maxLines === Infinity) return maxLines;
   return Math.min(EXPLANATION_LINES, Math.floor(maxLines * CODE_SHARE));
 }
 
@@ -162,40 +165,51 @@ function joined(first: readonly string[], second: readonly string[]): string[] {
 /** Returns the explanation, the reason why there is none, or undefined if no code is concerned. */
 async function explainCode(
   runs: Runs,
-  run: Repeatable & Pick<JobReport, 'focus'>,
+  run: Repeatable | JobReport,
   { maxLines, recordsPackages = [], isRequested = false, showsReference }: ExplanationOptions,
 ): Promise<Explanation | string | undefined> {
   if (!isExplainable(runs, run.result, showsReference)) return undefined;
   // No single statement exceeds a bound on a resource, so such a failure has only a trail.
   if (!isRequested && run.result.class === 'performance') return undefined;
   if (!isRequested && maxLines !== Infinity && !mayHaveExcerpt(run.result)) return undefined;
-  const { event: events = run.result.events } = run.result;
+  const hasTrail = maxLines === Infinity;
+  const lastEvent = hasTrail ? undefined : lastEventOfStall(run);
+  const events = lastEvent ?? run.result.event ?? run.result.events;
   const maxEvents =
     MAX_RECORDED_EVENTS[runs.info.runtime === undefined ? 'typescript' : 'go'] *
     (run.result.class === 'liveness' ? STALL_FACTOR : 1);
   // The code that has thrown or panicked is worth the wait.
   if (!isRequested && events > maxEvents && run.result.verdict !== 'crash')
     return `the run has ${run.result.events} events. To record it, use replay --explain`;
-  const hasLowerLayer = run.focus?.lowerLayerNames !== undefined;
-  const window =
-    isRequested || maxLines === Infinity ? undefined : excerptWindow(run.result, hasLowerLayer);
+  const hasLowerLayer = isTraced(run) && run.focus?.lowerLayerNames !== undefined;
+  const part = { ...run.result, events: lastEvent ?? run.result.events };
+  const window = isRequested || hasTrail ? undefined : excerptWindow(part, hasLowerLayer);
   const attempt = async (
     recordsSteps: readonly number[],
   ): Promise<Explanation | string | undefined> => {
     const recorded = await recordRun(runs, run, {
       isExplained: true,
+      foldsLowerLayer: !hasTrail,
+      lastEvent,
       recordsSteps,
       recordsPackages,
       ...(window !== undefined && { recordsFrom: window }),
     });
     return typeof recorded === 'object' ? recorded.explanation : recorded;
   };
-  let explanation = await attempt([]);
+  const explanation = await attempt([]);
   // If the trail leaves the recorded end of a long run, record the earlier steps that it needs.
-  if (typeof explanation === 'object' && explanation.missing.length > 0 && window === undefined) {
-    explanation = await attempt(explanation.missing);
-  }
-  return explanation;
+  const needsTrail = window === undefined && (hasTrail || run.result.class !== 'liveness');
+  return needsTrail && typeof explanation === 'object' && explanation.missing.length > 0
+    ? await attempt(explanation.missing)
+    : explanation;
+}
+
+/** Returns the event at which the recording of a stall can end, if that saves enough. */
+function lastEventOfStall(run: Repeatable | JobReport): number | undefined {
+  const latest = run.result.events - MIN_SAVED_EVENTS;
+  const event = latest > 0 && isTraced(run) ? stallSettledEvent(run) : undefined;
+  return event !== undefined && event < latest ? event : undefined;
 }
 
 /** Like {@link explanationOf}, for a run that has been recorded already. Never throws. */
@@ -224,7 +238,11 @@ export function plainLines(lines: readonly string[]): string[] {
 }
 
 /** @param explanation an explanation, or the reason why there is none */
-function formatted(explanation: Explanation | string, maxLines: number, width: number): string[] {
+function formatted(
+  explanation: Explanation | string,
+  maxLines: number | undefined,
+  width: number,
+): string[] {
   if (typeof explanation === 'object') return explanationLines(explanation, width, maxLines);
   return wrap(`The code is not shown, because ${explanation}.`, '   ', width).map(pc.yellow);
 }

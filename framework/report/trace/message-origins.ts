@@ -34,6 +34,22 @@ export function recordingOfEvents(
   return { recordsFrom, recordsEvents: [recordsFrom, Math.max(...events)], recordsSends: true };
 }
 
+/** Returns true if some events have a message or a timer of the layer that has these names. */
+export function hasLayerEvent(
+  trace: Trace,
+  [first, last]: readonly [number, number],
+  names: RegExp | undefined,
+): boolean {
+  for (let event = first; event <= last; event++) {
+    const records = trace.of(event);
+    if (records.length === 0) break;
+    // A timer has no name, so what it sends or saves shows whose it is.
+    const named = records[0]!.kind === 'timer' ? records : records.slice(0, 1);
+    if (named.some(({ label }) => names?.test(label))) return true;
+  }
+  return false;
+}
+
 export function messageOrigins(trace: Trace, recording: Recording, event: number): MessageOrigin[] {
   const sends = sendsAround(trace, event);
   if (sends.length === 0) return [];

@@ -61,9 +61,17 @@ export class IncarnationRoots {
     return [...kinds.values()].flatMap((same) => {
       const latest = same.reduce((max, one) => Math.max(max, one.isShared ? one.last : -1), -1);
       return same.flatMap(({ mirror, from, last, isShared, isWaiting }) => {
-        const lasts = isWaiting || this.initial.has(mirror) || (isShared && last === latest);
+        const isInitial = this.initial.has(mirror);
+        const lasts = isWaiting || isInitial || (isShared && last === latest);
         const until = lasts ? crash : last;
-        const root = { node, object: mirror.id, from, until, isSingle: same.length === 1 };
+        const root = {
+          node,
+          object: mirror.id,
+          from,
+          until,
+          isSingle: same.length === 1,
+          isInitial,
+        };
         return until === from ? [] : [root];
       });
     });

@@ -32,10 +32,11 @@ interface Body {
 
 /**
  * Returns the instrumented code, and adds its sites to the table.
+ * @param parsed the code with spaces in place of any statements that are only to be copied
  * @throws SyntaxError if the parser does not know the code's syntax
  */
-export function instrument(code: string, table: SiteTable): string {
-  const program = parse(code, {
+export function instrument(code: string, table: SiteTable, parsed: string = code): string {
+  const program = parse(parsed, {
     ecmaVersion: 'latest',
     locations: true,
     preserveParens: true,

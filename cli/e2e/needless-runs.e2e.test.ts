@@ -1,0 +1,84 @@
+/** Counts simulated events, to test that a failure costs no needless run. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { sum } from '../../framework/harness/sum.ts';
+import { run, SHRINKING, type Outcome } from '../testing/built-command.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'faultlab-needless-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+const CLERK = `import { makeKvClerk as make } from 'faultlab/kvsrv';
+export { makeKvServer, makeLock } from 'faultlab/kvsrv';
+export function makeKvClerk(...args) {
+  const clerk = make(...args);
+  return { get: (key) => clerk.get(key), put: (...put) => clerk.put(...put).then(() => 'OK') };
+}`;
+writeFileSync(join(cwd, 'clerk.ts'), CLERK);
+writeFileSync(
+  join(cwd, 'gate.ts'),
+  `import { defineScenario } from 'faultlab/scenarios';
+export default defineScenario({ name: 'gate', description: 'a stall', maxSimMs: 25000, setup(t) {
+  t.addNode('gate', (env) => {
+    const gate = { isOpen: true };
+    env.setTimer(1, () => void (gate.isOpen = false));
+    env.serve({ pass: () => (gate.isOpen ? 'yes' : 'no') });
+  });
+  for (let i = 0; i < 8; i++) t.addClient('c' + i, async (env) => {
+    await env.sleep(10 + i);
+    await t.record(env, { op: 'pass' }, async function pass() {
+      while ((await env.call('gate', 'pass', {})) === 'no') await env.sleep(100);
+    });
+  });
+} });`,
+);
+
+/** Runs a command that must fail, and returns the number of events in each of its runs. */
+async function failing(line: string, env = {}): Promise<Outcome & { runs: number[] }> {
+  // tools/test-support/costs.ts names this file.
+  const log = (): string =>
+    readFileSync(process.env['FAULTLAB_EVENT_LOG']!, { encoding: 'utf8', flag: 'a+' });
+  const start = log().length;
+  const outcome = await run(line, { cwd, env });
+  expect(outcome).toMatchObject({ code: 1 });
+  return { ...outcome, runs: log().slice(start).trim().split('\n').map(Number) };
+}
+
+test('--bail runs a failing first seed, confirms it, and starts nothing else', async () => {
+  const { runs } = await failing('sweep kv --impl clerk.ts --bail --jobs 1 --json');
+
+  expect(runs).toEqual([runs[0], runs[0]]);
+});
+
+test('a rerun shrinks again only after an edit, or if the saved result is damaged', async () => {
+  const rerun = (): ReturnType<typeof failing> =>
+    failing('run kv --impl clerk.ts --time 1s --rate 50 --loss 0.1', SHRINKING);
+  const [first, second] = [await rerun(), await rerun()];
+  expect(second.out).toBe(first.out);
+  expect(second.runs.length).toBeLessThanOrEqual(5);
+  expect(first.runs.length).toBeGreaterThan(5);
+
+  const saved = join(cwd, '.faultlab/.shrinking');
+  for (const name of readdirSync(saved)) writeFileSync(join(saved, name), '{"saved":{}}');
+  expect(await rerun()).toEqual(first);
+
+  writeFileSync(join(cwd, 'clerk.ts'), `${CLERK}\nexport const edited = true;`);
+  expect((await rerun()).runs).toEqual(first.runs);
+});
+
+test('a stall is recorded until its loop has repeated, and names all who wait', async () => {
+  const { out, runs } = await failing('sweep gate.ts --count 1 --jobs 1');
+  const code = out.slice(out.search(/^.* was called at/m));
+
+  expect(sum(runs, Number)).toBeLessThan(2.5 * runs[0]!);
+  expect(new Set(code.match(/\bc\d\b/g)).size).toBe(8);
+  expect(code).toContain('gate.isOpen = false');
+});
+
+test('a question about an event records nothing after it', async () => {
+  const { out, runs } = await failing('replay gate.ts --event 40');
+
+  expect(out).toMatch(/gate\.ts:\d/);
+  expect(runs.slice(1)).toEqual([41, 41]);
+});

@@ -1,0 +1,10 @@
+/** The reference implementation of a layer on which other labs run. */
+export interface ReferenceLayer {
+  readonly name: string;
+  /** The lab whose rules and known bugs are about this layer. */
+  readonly lab: number;
+  /** The layer's TypeScript files and folders, from the root of a clone. Tests do not count. */
+  readonly paths: readonly string[];
+  /** The hash of those files as they were released, which `npm run refresh` records. */
+  readonly hash: string;
+}

@@ -1,0 +1,30 @@
+/** Decides whether a recording leaves out the unchanged reference layer below a lab. */
+import type { Pack } from '../define/pack.ts';
+import type { Job } from '../run/job.ts';
+
+/** An unchanged reference layer, as a recorder treats it. */
+export interface LowerLayer {
+  readonly name: string;
+  /** The paths from the root of a clone. */
+  readonly files: readonly string[];
+  /** True if those files are not recorded. */
+  readonly isFolded: boolean;
+}
+
+/** @param texts the text of each of the layer's files. Undefined if the layer was changed */
+export function lowerLayerOf(
+  pack: Pack | undefined,
+  texts: ReadonlyMap<string, string> | undefined,
+  { foldsLowerLayer = false, original, recordsState }: Job,
+): LowerLayer | undefined {
+  if (pack?.lowerLayerSource === undefined || texts === undefined) return undefined;
+  const { name, lab } = pack.lowerLayerSource;
+  const { verdict, rule } = original?.result ?? {};
+  // Any layer may have thrown an error.
+  const hasFailed = verdict === 'crash' || Number.parseInt(rule?.part ?? '', 10) === lab;
+  const field = recordsState?.name;
+  const hasField =
+    field !== undefined &&
+    [...texts.values()].some((text) => text.split(/[^\w$#]+/).includes(field));
+  return { name, files: [...texts.keys()], isFolded: foldsLowerLayer && !hasFailed && !hasField };
+}

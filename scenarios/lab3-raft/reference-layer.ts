@@ -1,0 +1,17 @@
+import type { ReferenceLayer } from '../../framework/harness/define/reference-layer.ts';
+
+/** The reference Raft, on which labs 4 and 5 run. */
+export const RAFT_LAYER: ReferenceLayer = {
+  name: 'Raft',
+  lab: 3,
+  paths: [
+    'raft/core/',
+    'raft/storage/',
+    'raft/applier.ts',
+    'raft/log-view.ts',
+    'raft/outbox.ts',
+    'raft/ports.ts',
+    'raft/server.ts',
+  ],
+  hash: '9544aed311aa',
+};
