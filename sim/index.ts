@@ -47,6 +47,8 @@ export type { WaitGroup } from './node/wait-group.ts';
 export type { Content } from './disk/content.ts';
 export type { Disk } from './disk/disk.ts';
 export type { DiskUse } from './disk/disk-effect.ts';
+export type { LostBytes } from './disk/lost-bytes.ts';
+export type { SimChange } from './plan/changes.ts';
 export { DiskError, type DiskErrorCode } from './disk/disk-error.ts';
 export {
   clockProfile,
@@ -121,4 +123,4 @@ export { recordKinds, topicOf, topics, type Topic } from './trace/topic.ts';
 export { exponential } from './random/bits.ts';
 export { isGuardProxy } from './guard/global-proxy.ts';
 export { withBytesAt } from './disk/content.ts';
-export { operatingSystems } from './machine/operating-system.ts';
+export { fileBuffers, operatingSystems } from './machine/operating-system.ts';

@@ -1,16 +1,16 @@
-import { isDiskFailure } from './disk/disk-error.ts';
 import type { DiskStore } from './disk/disk-store.ts';
 import { Buggify } from './faults/buggify-points.ts';
 import { type DescribedFault, Faults, type FaultWorld } from './faults/faults.ts';
 import type { FaultAction, FaultNow } from './faults/kinds.ts';
 import { Guard } from './guard/guard.ts';
+import { failWithLeak } from './guard/leak.ts';
 import { Strict } from './guard/strict.ts';
-import { LeakError, type Failure } from './kernel/failure.ts';
+import type { Failure } from './kernel/failure.ts';
 import { YIELD_EVERY, type Host } from './kernel/host.ts';
 import { eventLabel, type Owner } from './kernel/event.ts';
 import { Kernel } from './kernel/kernel.ts';
 import { runSteps, type Watch } from './kernel/step-loop.ts';
-import { formatUs, msToUs, usToMs } from './kernel/time.ts';
+import { msToUs, usToMs } from './kernel/time.ts';
 import { describeThrown, isA } from './kernel/thrown.ts';
 import { InTransit } from './network/in-transit.ts';
 import { Network } from './network/network.ts';
@@ -25,6 +25,7 @@ import { NodeEnv } from './machine/incarnation-env.ts';
 import { MachineParts } from './machine-parts.ts';
 import { StateBoard, type Invariant, type ShownState } from './machine/state-board.ts';
 import { isConcrete, nodesOf, type NodeTarget } from './faults/target.ts';
+import type { Predates } from './plan/changes.ts';
 import { PlanError } from './plan/plan-error.ts';
 import type { RunLimits, Selectors, WorldOptions } from './world-options.ts';
 import { quietPlan, type WorldPlan } from './world-plan.ts';
@@ -47,6 +48,7 @@ export class World implements FaultWorld {
   /** Receives the env calls of the nodes that are added after it is set. */
   recordCalls: CallRecorder | undefined;
   readonly plan: WorldPlan;
+  readonly predates: Predates;
   /** How often each probe was hit. */
   readonly probes: Map<string, number> = new Map();
   crashes = 0;
@@ -68,6 +70,7 @@ export class World implements FaultWorld {
   constructor(seed: string | number, options: WorldOptions) {
     this.plan = { ...quietPlan(String(seed)), ...options.plan };
     this.host = options.host;
+    this.predates = options.predates ?? (() => false);
     this.streams = new Streams(this.plan.streamSeed);
     const tiesOf = this.streams.withPrefix('ties');
     const drawn = (place: string): number => tiesOf(place).uint32();
@@ -83,8 +86,10 @@ export class World implements FaultWorld {
     this.network = new Network(this.kernel, this.streams, profile, this.plan.overrides);
     if (options.recordFates === true) this.network.fates = [];
     if (this.plan.flushOnHeal === true) this.network.inTransit = new InTransit(this.kernel);
+    if (!this.predates('clogs keep their order'))
+      this.network.releaseGapUs = this.plan.ties === 'random' ? 1 : 0;
     this.rpc = new Rpc(this.network);
-    this.parts = new MachineParts(this.plan, this.streams, metrics);
+    this.parts = new MachineParts(this.plan, this.streams, metrics, this.predates);
     this.board = new StateBoard(this.kernel);
     this.selectors = options.selectors ?? {};
     const { recordCalls } = options;
@@ -99,7 +104,7 @@ export class World implements FaultWorld {
     const guards: Watch =
       options.guards === false
         ? { enter: nothing, leave: nothing }
-        : new Guard((touched, instead) => this.failWithLeak(touched, instead));
+        : new Guard((touched, instead) => failWithLeak(this.kernel, touched, instead));
     this.network.isStrict = options.isStrict ?? false;
     this.watch = options.isStrict === true ? new Strict(this.kernel, this.host, guards) : guards;
   }
@@ -146,9 +151,11 @@ export class World implements FaultWorld {
   }
 
   /** Crashes a node and keeps it down until a matching {@link letUp}. Calls can nest. */
-  holdDown(id: string): void {
-    this.machine(id).holds++;
-    this.crash(id);
+  holdDown(id: string, keepsPower: boolean = false): void {
+    const machine = this.machine(id);
+    machine.holds++;
+    if (keepsPower) machine.keepPower();
+    if (!keepsPower || machine.life !== undefined) this.crash(id);
   }
 
   /** Undoes one {@link holdDown}, and restarts the node unless another fault is keeping it down. */
@@ -277,8 +284,9 @@ export class World implements FaultWorld {
 
   crash(id: string): void {
     const machine = this.machine(id);
-    if (machine.life === undefined || machine.isCrashProof) return;
-    const { life } = machine;
+    if (machine.isCrashProof) return;
+    const { life, disk, lives: incarnation } = machine;
+    if (life === undefined) return disk.crashWhileDown({ id, incarnation, kernel: this.kernel });
     const isSelf = this.kernel.current === life;
     this.end(machine, life);
     // If the node crashed itself, unwind its code so that it does not keep running.
@@ -308,10 +316,11 @@ export class World implements FaultWorld {
   /** Ends the process and returns true if a disk fault restarts the node after this error. */
   private exitOnDiskError({ id }: Owner, error: unknown): boolean {
     const machine = this.machines.get(id);
-    if (machine?.afterDiskError === undefined || !isDiskFailure(error)) return false;
+    const restart = machine?.restartAfter(error);
+    if (machine === undefined || restart === undefined) return false;
     if (machine.life === undefined) return true;
     this.end(machine, machine.life, describeThrown(error).name);
-    machine.afterDiskError();
+    restart(id);
     return true;
   }
 
@@ -481,19 +490,6 @@ export class World implements FaultWorld {
     const owner = this.yieldsEveryEvent ? this.kernel.lastEntered : undefined;
     if (owner !== undefined && this.exitOnDiskError(owner, reason)) return;
     this.kernel.fail('crash', 'stray rejection', reason, owner);
-  }
-
-  private failWithLeak(globalName: string, alternative: string): Error {
-    const { current, now } = this.kernel;
-    const who =
-      current === undefined ? 'the scenario' : `node ${current.id}#${current.incarnation}`;
-    const error = new LeakError(
-      `${who} used ${globalName} at ${formatUs(now)}, which differs from run to run; ` +
-        `use ${alternative} instead`,
-      globalName,
-    );
-    this.kernel.fail('crash', 'leak', error);
-    return error;
   }
 }
 

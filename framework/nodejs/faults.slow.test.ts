@@ -52,6 +52,22 @@ const parts = {
     await handle.write('d');
     await handle.sync();
   },
+  inherit(path) {
+    const name = ['old', 'new'].find(fs.existsSync);
+    if (name === undefined) {
+      fs.writeFileSync('old', 'abc', { flush: true });
+      fs.writeSync(fs.openSync('old', 'r+'), 'X', 1);
+      return fs.renameSync('old', 'new');
+    }
+    console.log(name + '=' + fs.readFileSync(name));
+    if (fs.existsSync(path)) fs.fsyncSync(fs.openSync(path));
+  },
+  overwrite() {
+    if (fs.existsSync('page')) console.log(fs.readFileSync('page', 'utf8').slice(511, 513));
+    fs.writeFileSync('page', 'a'.repeat(1024), { flush: true });
+    fs.writeSync(fs.openSync('page', 'r+'), 'b'.repeat(1024), 0);
+  },
+  careless: () => setTimeout(() => { fs.writeFileSync('a', 'b'); console.log('written'); }, 50),
   full: () => setTimeout(() => fs.writeFile('a', 'b', ({ code }) => console.log(code)), 50),
   short() {
     console.log(fs.writeSync(fs.openSync('a', 'w'), 'abcd'), fs.readFileSync('a', 'utf8'));
@@ -219,6 +235,47 @@ describe('files', () => {
       'unsynced a,synced abclost,later d,patched aXc,renamed abc,seeded e',
     );
     expect([existsSync(file('synced')), existsSync('synced')]).toEqual([false, false]);
+  });
+
+  const stop: FaultAction = {
+    id: 'stop',
+    kind: 'terminate',
+    node: 'server',
+    graceMs: 0,
+    atMs: 50,
+    untilMs: 60,
+  };
+
+  test.each([
+    ['nothing', undefined, 'old=abc'],
+    ['.', undefined, 'new=aXc'],
+    ['new', undefined, 'new=aXc'],
+    ['nothing', '0.13.0', 'new=aXc'],
+  ])('after terminate, the next process syncs %s (plan of %s)', async (path, version, kept) => {
+    const world = { disk: 'lossy', faults: [stop, crash(100, 200)] };
+    const { lines } = await simulate([`inherit ${path}`], world, version ? { version } : {});
+    expect(lines).toEqual(['new=aXc', kept]);
+  });
+
+  test('the writeback profile tears an overwrite at a block boundary', async () => {
+    const faults = Array.from({ length: 40 }, (_, i) => ({
+      ...crash(10 * i + 5, 10 * i + 6),
+      id: `c${i}`,
+    }));
+    const { lines } = await simulate(['overwrite'], { disk: 'writeback', faults });
+    expect(new Set(lines)).toEqual(new Set(['aa', 'ab', 'ba', 'bb']));
+  });
+
+  test("a fault's restartMs restarts a program that does not catch the error", async () => {
+    const full: FaultAction = {
+      id: 'full',
+      kind: 'disk-full',
+      node: 'server',
+      atMs: 10,
+      untilMs: 80,
+      restartMs: 5,
+    };
+    expect((await simulate(['careless'], { faults: [full] })).lines.at(-1)).toBe('written');
   });
 
   test('a full disk gives ENOSPC', async () => {

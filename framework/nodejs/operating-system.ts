@@ -1,6 +1,5 @@
 /** Lets faults send signals to a program, and reset its connections. */
 import { operatingSystems } from '../../sim/index.ts';
-import { fileSystem } from './disk/file-system.ts';
 import { deliverSignal } from './modules/process.ts';
 import { tcpStack } from './network/tcp.ts';
 import type { SimulatedProcess } from './runtime/simulated-process.ts';
@@ -21,7 +20,6 @@ export function exposeToFaults(owner: SimulatedProcess): void {
       stops.set(owner, stop);
       inEvent(() => void (owner.hasEnded || deliverSignal(owner, 'SIGTERM')));
     },
-    writeBack: () => fileSystem(owner).writeBackAll(),
     connections: () =>
       tcpStack(owner)
         .established()

@@ -2,7 +2,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { describeThrown, msToUs, type Env } from '../../sim/index.ts';
+import { describeThrown, fileBuffers, msToUs, type Env } from '../../sim/index.ts';
 import { APP_FOLDER } from './disk/file-system.ts';
 import { installFiles, type Installation } from './disk/install.ts';
 import { processGlobals } from './globals.ts';
@@ -242,18 +242,24 @@ function finish(
     run.warn(`uncaught exception on ${life.id}: ${stack ?? message}`);
   }
   owner.nodeEnv.log(`exited with code ${code}`);
-  if (cause === 'finished') retireProcess();
+  if (cause === 'finished') {
+    if (world.disk(life.id).isExact) fileBuffers.get(life)?.handOver();
+    retireProcess();
+  }
   notify();
   // Let the code that awaits the program continue while its node is still up.
   runMicrotasks(() => cause !== 'finished');
   if (cause === 'finished' || !life.alive) return;
   const stop = terminationOf(owner);
   if (stop !== undefined) return stop();
+  const machine = world.machine(life.id);
   if (restartMs !== undefined) {
-    const machine = world.machine(life.id);
     const at = world.kernel.now + msToUs(restartMs, 'restartMs');
     // A fault that holds the node down restarts it when the fault ends.
     world.kernel.schedule('timer', undefined, at, () => machine.holds === 0 && machine.start());
+  } else if (!world.predates('disk errors restart all users')) {
+    const restart = machine.restartAfter(error);
+    if (restart !== undefined) return restart(life.id);
   }
   world.crash(life.id);
 }

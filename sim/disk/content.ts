@@ -73,6 +73,35 @@ export function cutTo(content: Content, length: number): Content {
   return content.slice(0, length);
 }
 
+/** The offset of a range's first byte or character, and the offset after its last one. */
+export type Range = readonly [from: number, to: number];
+
+/** Returns a copy of `content` with zeros in the given ranges, which must be in order. */
+export function withZeros(content: Content, ranges: readonly Range[]): Content {
+  if (typeof content !== 'string')
+    return ranges.reduce((bytes, [from, to]) => bytes.fill(0, from, to), new Uint8Array(content));
+  let text = '';
+  for (const [from, to] of ranges)
+    text += content.slice(text.length, from) + '\0'.repeat(to - from);
+  return text + content.slice(text.length);
+}
+
+/** Returns `content` with the given length. Zeros are added if it is shorter. */
+export function resized(content: Content, length: number): Content {
+  if (typeof content === 'string') return content.slice(0, length).padEnd(length, '\0');
+  const bytes = new Uint8Array(length);
+  bytes.set(content.subarray(0, length));
+  return bytes;
+}
+
+/** Splits a range of a file at the boundaries of its blocks. */
+export function blocksOf([from, to]: Range, blockBytes: number): Range[] {
+  const blocks: Range[] = [];
+  for (let at = from; at < to; at = blocks.at(-1)![1])
+    blocks.push([at, Math.min(to, at - (at % blockBytes) + blockBytes)]);
+  return blocks;
+}
+
 /** Number of bits that can be flipped per character or byte. Seven keeps ASCII text ASCII. */
 const BITS = { text: 7, bytes: 8 };
 

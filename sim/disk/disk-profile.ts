@@ -11,15 +11,23 @@ export interface DiskProfile {
    * - `lost`: none survive.
    * - `torn`: a random prefix survives, plus some complete blocks of the next operation.
    * - `reordered`: a random subset survives (see `survivorsOf`).
+   * - `writeback`: like `torn` or `reordered`, but each block of a surviving write can be lost on
+   *   its own. Some crashes end only the process, whose operations stay visible and unsynced.
    */
-  readonly unsynced: 'durable' | 'lost' | 'torn' | 'reordered';
+  readonly unsynced: 'durable' | 'lost' | 'torn' | 'reordered' | 'writeback';
   /** Minimum and maximum duration of an fsync, in µs. The minimum must be at least 1. */
   readonly fsyncUs: readonly [lo: number, hi: number];
   /** Block size, in bytes (characters for a text file). A torn write ends at a block boundary. */
   readonly blockBytes: number;
 }
 
-const UNSYNCED_MODES: readonly DiskProfile['unsynced'][] = ['durable', 'lost', 'torn', 'reordered'];
+const UNSYNCED_MODES: readonly DiskProfile['unsynced'][] = [
+  'durable',
+  'lost',
+  'torn',
+  'reordered',
+  'writeback',
+];
 
 /**
  * Validates a custom profile for a node's `diskProfile` option and returns it.
@@ -85,9 +93,16 @@ const REORDERED: DiskProfile = {
   unsynced: 'reordered',
 };
 
+const WRITEBACK: DiskProfile = {
+  ...LOSSY,
+  name: 'writeback',
+  description: 'a crash can leave zeros or old data in any unsynced block, or end only the process',
+  unsynced: 'writeback',
+};
+
 /** All disk profiles by name. */
 export const diskProfiles: ReadonlyMap<string, DiskProfile> = new Map(
-  [PERFECT, LOSSY, TORN, TORN_4096, REORDERED].map((profile) => [profile.name, profile]),
+  [PERFECT, LOSSY, TORN, TORN_4096, REORDERED, WRITEBACK].map((profile) => [profile.name, profile]),
 );
 
 /** Looks up a disk profile. Throws a PlanError that lists the valid names if there is none. */

@@ -28,7 +28,8 @@ export class DiskService {
     const before = this.unwritten.get(file)?.bytes ?? 0;
     if (kind === 'rename' || kind === 'remove') this.unwritten.delete(file);
     // Content that is replaced before a sync is never written.
-    if (kind === 'write') this.unwritten.set(file, { bytes: content.length, writer });
+    if (kind === 'write' || kind === 'replace')
+      this.unwritten.set(file, { bytes: content.length, writer });
     if (kind === 'append') this.unwritten.set(file, { bytes: before + content.length, writer });
     if (kind === 'rename') this.unwritten.set(to, { bytes: before, writer });
   }

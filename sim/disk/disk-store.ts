@@ -5,17 +5,24 @@ import type { HardwareProfile } from '../hardware/hardware-profile.ts';
 import type { Device, Meter } from '../metrics/meter.ts';
 import type { CrashListener, Incarnation } from '../node/incarnation.ts';
 import { scale } from '../random/bits.ts';
+import type { Random } from '../random/random.ts';
 import type { Streams } from '../random/streams.ts';
 import { hashContent, tracedText, type Content } from './content.ts';
 import type { DiskAccess, DiskEffect, DiskUse } from './disk-effect.ts';
 import type { DiskErrorCode } from './disk-error.ts';
 import type { DiskProfile } from './disk-profile.ts';
+import { withLostBlocks } from './lost-blocks.ts';
+import { lostBytes } from './lost-bytes.ts';
 import { apply, Operation, type Files, type FileState } from './operation.ts';
-import { survivorsOf } from './survivors.ts';
+import { neededByOthers, survivorsOf } from './survivors.ts';
 import type { UnreadSaves } from './unread-saves.ts';
 import { Unsynced } from './unsynced.ts';
 
 const SETTLE = eventLabel('settle');
+const STILL_UNSYNCED = eventLabel('still unsynced');
+
+/** The latest incarnation of a node that has crashed. */
+type Crashed = Pick<Incarnation, 'id' | 'incarnation' | 'kernel'>;
 
 /**
  * When more operations than this are unsynced, the older half is written back, as an operating
@@ -41,6 +48,10 @@ export class DiskStore implements CrashListener {
   private readonly unsynced = new Unsynced();
   /** Undefined if all content enters the digest when it is written. */
   unreadSaves: UnreadSaves | undefined = undefined;
+  /** False for a stored plan in which a crash can move bytes, and `terminate` syncs the disk. */
+  isExact = true;
+  /** If set, an uncaught error of this disk only crashes a node, and this function is called. */
+  afterDiskError: ((node: string) => void) | undefined = undefined;
   /** If set, is called for each use of the disk at which a fault could make it fail. */
   recordUse: ((use: DiskUse) => void) | undefined = undefined;
   /** Writes and fsyncs from nodes with a lower fencing epoch than this fail. See `Disk.fence`. */
@@ -53,6 +64,12 @@ export class DiskStore implements CrashListener {
   bytesWritten = 0;
   /** True after a failed fsync, when `files` may contain changes that the next crash will undo. */
   private hasFailedFsync = false;
+  /** For each node, the disk's version when one of its processes last ended without a power cut. */
+  private readonly inherited = new Map<string, number>();
+  /** The incarnation whose end does not cut the power. */
+  private outlived: Incarnation | undefined = undefined;
+  /** The number of crashes so far after each write; see {@link nameCrash}. */
+  private readonly crashCounts = new Map<string, number>();
   private readonly readFiles = new Set<string>();
 
   constructor(
@@ -157,6 +174,26 @@ export class DiskStore implements CrashListener {
     return false;
   }
 
+  /**
+   * Returns true if a crash could undo data that looks settled to a node, because an fsync has
+   * failed or an earlier process has left the data unsynced.
+   */
+  hidesLoss(node: string): boolean {
+    const until = this.inherited.get(node) ?? 0;
+    for (const op of this.unsynced) {
+      if (op.version > until) break;
+      if (op.writer === node) return true;
+    }
+    return this.hasFailedFsync;
+  }
+
+  /** Returns the names that a node has created, emptied, renamed or removed without syncing. */
+  unsyncedNames(writer: string): string[] {
+    return [...this.unsynced]
+      .filter((op) => op.writer === writer && (op.kind === 'write' || !op.isDataWrite))
+      .flatMap(({ file, to }) => [file, to]);
+  }
+
   /** Makes the given operations durable, skipping those that already are. */
   sync(ops: readonly Operation[]): void {
     if (ops.length > 0) this.flush(ops.filter((op) => this.unsynced.delete(op)));
@@ -165,6 +202,11 @@ export class DiskStore implements CrashListener {
   /** Durably replaces a file on behalf of a node's operating system. No fault makes this fail. */
   writeBack(file: string, content: Content, writer: string): void {
     this.save(new Operation('write', file, content, file, ++this.version, writer));
+  }
+
+  /** Like {@link writeBack}, but a crash can undo the change as a whole until it is synced. */
+  cache(file: string, content: Content, writer: string): void {
+    this.change(new Operation('replace', file, content, file, ++this.version, writer));
   }
 
   /** Makes all operations durable. */
@@ -181,31 +223,88 @@ export class DiskStore implements CrashListener {
     const last = given.at(-1);
     if (last === undefined) return;
     const random = this.streams.once(`disk/${this.name}/abandoned/${last.version}`);
-    this.flush(survivorsOf(this.profile, given, random));
+    const { profile } = this;
+    this.flush(
+      profile.unsynced === 'writeback'
+        ? withLostBlocks(given, profile.blockBytes, random)
+        : survivorsOf(profile, given, random, this.isExact),
+    );
     this.hasFailedFsync = true;
   }
 
-  /** Handles a node crash. The profile decides which of the node's unsynced operations survive. */
-  ownerDied({ id, incarnation, kernel }: Incarnation): void {
+  /** Declares that the machine keeps its power when this incarnation ends. */
+  outlive(life: Incarnation): void {
+    this.outlived = life;
+  }
+
+  /** Handles the end of an incarnation, which is usually a power cut. */
+  ownerDied(life: Incarnation): void {
+    const { id } = life;
+    if (!this.hasFailedFsync && !this.hasUnsynced(id)) return this.service?.forget(id);
+    const random = this.streams.once(`disk/${this.name}/crash/${id}/${this.nameCrash(life)}`);
+    if (life === this.outlived || (this.profile.unsynced === 'writeback' && random.chance(1, 3)))
+      this.endProcess(life);
+    else this.cutPower(life, random);
+  }
+
+  /**
+   * Names the random stream of a crash. With `writeback`, a failure often needs several crashes
+   * with particular outcomes. The name then comes from the node's last write, so that shrinking
+   * can remove an earlier crash without changing this one.
+   */
+  private nameCrash({ id, incarnation }: Crashed): string {
+    if (this.profile.unsynced !== 'writeback') return String(incarnation);
+    const last = [...this.unsynced].findLast(({ writer }) => writer === id);
+    const write = `${id}/${last?.hash()}`;
+    const count = (this.crashCounts.get(write) ?? 0) + 1;
+    this.crashCounts.set(write, count);
+    return `${write}/${count}`;
+  }
+
+  /** Handles the crash of a node that is already down, but may have left unsynced operations. */
+  crashWhileDown(node: Crashed): void {
+    const { id, incarnation, kernel } = node;
+    if (!this.hasUnsynced(id)) return;
+    kernel.tell({ kind: 'save', node: id, incarnation, label: 'power cut' });
+    this.cutPower(node, this.streams.once(`disk/${this.name}/down/${id}/${incarnation}`));
+  }
+
+  /** Leaves the node's unsynced operations visible, so that a later crash can still lose them. */
+  private endProcess(node: Crashed): void {
+    const { id, incarnation, kernel } = node;
+    this.inherited.set(id, this.version);
+    // `Disk.fsync` promises that a restart reveals what a failed fsync has lost.
+    if (this.hasFailedFsync) this.settle(node, 0, []);
+    if (this.hasUnsynced(id)) kernel.note('save', id, incarnation, STILL_UNSYNCED, 0);
+  }
+
+  /** Lets the profile decide which of the node's unsynced operations survive. */
+  private cutPower(node: Crashed, random: Random): void {
+    const { id } = node;
     this.service?.forget(id);
+    if (this.isExact) this.sync(neededByOthers([...this.unsynced], id));
     const all = [...this.unsynced];
     const own = all.filter((op) => op.writer === id);
-    if (own.length === 0 && !this.hasFailedFsync) return;
-    const random = this.streams.once(`disk/${this.name}/crash/${id}/${incarnation}`);
-    const survivors = survivorsOf(this.profile, own, random);
+    const survivors = survivorsOf(this.profile, own, random, this.isExact);
     // On a shared disk, other nodes may have unsynced operations that are older than the last
     // surviving one. Make those durable too, so that operations reach the disk in order.
     const until = survivors.at(-1)?.version ?? 0;
     const written = all.filter((op) => op.writer !== id && op.version < until);
     for (const op of [...own, ...written]) this.unsynced.delete(op);
     this.flush([...survivors, ...written].toSorted((a, b) => a.version - b.version));
+    this.settle(node, own.length, survivors);
+  }
+
+  /** Makes the losses of a crash visible to the nodes, and records them. */
+  private settle(node: Crashed, unsynced: number, survivors: readonly Operation[]): void {
+    const { id, incarnation, kernel } = node;
     const before = kernel.isTraced ? new Map(this.files) : undefined;
     this.recover();
-    let hash = own.length;
+    let hash = unsynced;
     for (const op of survivors) hash = Math.imul(hash ^ op.hash(), 0x9e3779b1);
     const files = [...this.files.keys()].toSorted();
-    const payload = { unsynced: own.length, survived: survivors.length, files };
-    kernel.note('save', id, incarnation, SETTLE, hash, { payload });
+    const survived = new Set(survivors.map(({ version }) => version)).size;
+    kernel.note('save', id, incarnation, SETTLE, hash, { payload: { unsynced, survived, files } });
     if (before === undefined) return;
     for (const file of new Set([...before.keys(), ...files])) {
       const [old, content] = [before.get(file)?.content, this.files.get(file)?.content];
@@ -213,6 +312,10 @@ export class DiskStore implements CrashListener {
         continue;
       const detail = this.detailOf(id, file, file, content);
       kernel.tell({ kind: 'save', node: id, incarnation, label: 'revert', ...detail });
+      // With the other profiles, the file's new size or text shows what is missing.
+      if (this.profile.unsynced !== 'writeback' || old === undefined) continue;
+      const payload = lostBytes(file, old, content ?? '', this.profile.blockBytes);
+      kernel.tell({ kind: 'save', node: id, incarnation, label: 'lost bytes', payload });
     }
   }
 

@@ -273,7 +273,10 @@ function short(run: string): string {
   return `${run[0]}${run.length}`;
 }
 
-describe.each([...diskProfiles.keys()])('under the profile %s', (profile) => {
+// This model has several files, but no holes. crash-model.prop.test.ts covers those.
+const profiles = [...diskProfiles.keys()].filter((name) => name !== 'writeback');
+
+describe.each(profiles)('under the profile %s', (profile) => {
   test('a node reads its writes, and a crash leaves a legal, repeatable state', async () => {
     let [crashes, changed] = [0, 0];
     await fc.assert(

@@ -235,10 +235,30 @@ describe('unsynced changes that survive a crash', () => {
     expect(seen).toEqual(allowed);
   });
 
-  test('reordered: any subset', async () => {
-    const seen = await outcomes('reordered', busy);
-    expect(seen.size).toBe(8);
-    expect(seen).toContain('{"log":"02×600"}');
+  test('reordered: whole appends, each at its own offset', async () => {
+    const logs = ['0', '01×600', '01×6002×600', '01×6002×6003×600'];
+    expect(await outcomes('reordered', busy)).toEqual(
+      new Set(logs.map((log) => `{"log":"${log}"}`)),
+    );
+  });
+
+  test('writeback: zeros in a text file, whose ranges are in the trace', async () => {
+    let holes = 0;
+    for (const seed of seeds) {
+      const { found, trace } = await crashAfter('writeback', busy, seed);
+      const log = String(found['log']);
+      const zeroed = [...log.matchAll(/\0+/g)].map(({ index, 0: run }) => [
+        index,
+        index + run.length,
+      ]);
+      const lost = log.length < 1801 ? [[log.length, 1801]] : [];
+      const isIntact = zeroed.length + lost.length === 0;
+      expect(trace.records.find(({ label }) => label === 'lost bytes')?.payload).toEqual(
+        isIntact ? undefined : { file: 'log', zeroed, reverted: [], lost },
+      );
+      holes += zeroed.length;
+    }
+    expect(holes).toBeGreaterThan(10);
   });
 
   test('reordered: a file that was renamed before it was synced may be empty', async () => {
@@ -488,7 +508,8 @@ describe('a disk profile', () => {
     const make = () => new World(1, { host: nodeHost(), plan: { disk: 'floppy' } });
     expect(make).toThrow(PlanError);
     expect(make).toThrow(
-      'unknown disk profile "floppy"; use one of: perfect, lossy, torn, torn-4096, reordered',
+      'unknown disk profile "floppy"; use one of: ' +
+        'perfect, lossy, torn, torn-4096, reordered, writeback',
     );
   });
 });

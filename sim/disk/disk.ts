@@ -29,8 +29,9 @@ const DAMAGED = eventLabel('damaged');
  *
  * {@link save} is atomic and durable on its own, like the labs' persister. Every other change is
  * unsynced until the file is passed to {@link fsync}. The node sees unsynced changes immediately,
- * but the plan's disk profile decides which of them survive a crash (none, a prefix or a random
- * subset). With the default profile, `perfect`, every change is durable immediately.
+ * but the plan's disk profile decides which of them survive a crash. With the default profile,
+ * `perfect`, every change is durable immediately. The end of a process syncs nothing, so a node
+ * must sync the files that it finds at its start before it relies on them.
  *
  * Faults and {@link fence} can make a call throw a {@link DiskError}. Such a call has no effect.
  */
@@ -91,13 +92,42 @@ export class Disk {
    * @throws DiskError EIO, ENOSPC
    */
   saveAt(file: string, offset: number, bytes: Uint8Array): void {
-    const call = this.owner.enter('disk.save');
+    this.patch('save', file, offset, bytes);
+  }
+
+  /**
+   * Like {@link saveAt}, but without syncing. The `writeback` profile can tear the change at a
+   * block boundary.
+   * @throws TypeError if the file does not exist or holds text
+   * @throws DiskError EIO, ENOSPC
+   */
+  writeAt(file: string, offset: number, bytes: Uint8Array): void {
+    this.patch('write', file, offset, bytes);
+  }
+
+  private patch(name: 'save' | 'write', file: string, offset: number, bytes: Uint8Array): void {
+    const call = this.owner.enter(`disk.${name}`);
     const existing = this.store.files.get(file)?.content;
     if (typeof existing !== 'object')
-      throw new TypeError(`disk.saveAt: "${file}" is not a binary file`);
-    const at = sizeOf('disk.saveAt', offset);
-    this.admit('write', 'save', file, at + bytes.length > existing.length);
-    this.change('save', 'patch', file, copyOf(bytes), file, at);
+      throw new TypeError(`disk.${name}At: "${file}" is not a binary file`);
+    const at = sizeOf(`disk.${name}At`, offset);
+    this.admit('write', name, file, at + bytes.length > existing.length);
+    this.change(name, 'patch', file, copyOf(bytes), file, at);
+    this.owner.exit(call);
+  }
+
+  /**
+   * Shortens a file, or extends it with zeros, without syncing.
+   * @throws Error if the file does not exist
+   * @throws DiskError EIO, ENOSPC
+   */
+  truncate(file: string, length: number): void {
+    const call = this.owner.enter('disk.write');
+    const existing = this.store.files.get(file)?.content;
+    if (existing === undefined) throw new Error(`disk.truncate: the file "${file}" does not exist`);
+    const size = sizeOf('disk.truncate', length);
+    this.admit('write', 'truncate', file, size > existing.length);
+    this.change('write', 'truncate', file, emptied(existing), file, size);
     this.owner.exit(call);
   }
 
@@ -160,13 +190,15 @@ export class Disk {
   private putDurably(kind: 'write' | 'append', file: string, content: Content): void {
     const call = this.owner.enter('disk.save');
     this.put('save', kind, file, content);
-    const { store, owner } = this;
-    // `save` is synchronous. With a hardware model, the node is blocked until the disk has written
-    // the data.
-    if (store.service !== undefined) {
-      owner.waitUntil(store.service.sync(file, owner.kernel.stepNow));
-    }
+    this.waitForHardware(file);
     this.owner.exit(call);
+  }
+
+  /** With a hardware model, blocks the node until the disk has written the file's data. */
+  private waitForHardware(file: string): void {
+    const { store, owner } = this;
+    if (store.service !== undefined)
+      owner.waitUntil(store.service.sync(file, owner.kernel.stepNow));
   }
 
   /**
@@ -237,6 +269,25 @@ export class Disk {
   }
 
   /**
+   * Blocking version of {@link fsync}, for code that cannot wait, such as the recovery in a
+   * constructor. Like {@link save}, it takes time only with a hardware profile. If the file has no
+   * unsynced changes, it does nothing, and is not a crash point.
+   * @throws DiskError EIO
+   */
+  fsyncSync(file: string): void {
+    const { owner, store } = this;
+    owner.check('disk.fsync');
+    const ops = store.unsyncedOf(file);
+    if (ops.length === 0) return;
+    const call = owner.enter('disk.fsync');
+    const error = this.finishSync(file, ops, store.admit('fsync', false, this.epoch));
+    if (error !== undefined) throw error;
+    this.note(FSYNC, hashString(file), file);
+    this.waitForHardware(file);
+    owner.exit(call);
+  }
+
+  /**
    * Callback version of {@link fsync}, for synchronous nodes. `done` runs in a separate event and
    * receives undefined on success, or the error.
    */
@@ -283,17 +334,22 @@ export class Disk {
     const at = written + store.fsyncUs(owner.id);
     const settle = (): void => {
       kernel.meter?.measure('world', 'fsync', owner.id, '', kernel.now - from);
-      if (code === undefined) {
-        store.sync(ops);
-        done(undefined);
-      } else {
-        // After a failed fsync, the operations are never retried and may be lost. EFENCED is the
-        // exception, because the fsync of a node that was fenced off never reaches the disk.
-        if (code !== 'EFENCED') store.abandon(ops);
-        done(this.failure(code, 'fsync', file));
-      }
+      done(this.finishSync(file, ops, code));
     };
     kernel.schedule('wake', owner, at, settle, FSYNC, hashString(file), { payload: file });
+  }
+
+  /** Completes an fsync of `ops`, and returns its error if `code` is set. */
+  private finishSync(
+    file: string,
+    ops: readonly Operation[],
+    code: DiskErrorCode | undefined,
+  ): DiskError | undefined {
+    if (code === undefined) this.store.sync(ops);
+    // After a failed fsync, the operations are never retried and may be lost. EFENCED is the
+    // exception, because the fsync of a node that was fenced off never reaches the disk.
+    else if (code !== 'EFENCED') this.store.abandon(ops);
+    return code && this.failure(code, 'fsync', file);
   }
 
   private put(call: ChangeName, kind: 'write' | 'append', file: string, content: Content): void {

@@ -1,5 +1,5 @@
 import { hashString } from '../kernel/digest.ts';
-import { hashContent, joined, withBytesAt, type Content } from './content.ts';
+import { hashContent, joined, resized, withBytesAt, type Content } from './content.ts';
 
 /** A file's content, and the version of the operation that last changed it. */
 export interface FileState {
@@ -11,11 +11,22 @@ export interface FileState {
 
 export type Files = Map<string, FileState>;
 
-export type OperationKind = 'write' | 'append' | 'patch' | 'rename' | 'remove';
+/**
+ * A `write` empties its file and then fills it, so a crash can tear it. A `replace` has the same
+ * effect, but is atomic. A `patch` overwrites bytes in place.
+ */
+export type OperationKind =
+  | 'write'
+  | 'replace'
+  | 'append'
+  | 'patch'
+  | 'truncate'
+  | 'rename'
+  | 'remove';
 
 /**
- * One change to a disk: a write, append, patch, rename or removal. All use this one class, because
- * V8 is faster when objects have the same fields.
+ * One change to a disk. All kinds use this one class, because V8 is faster when objects have the
+ * same fields.
  */
 export class Operation {
   readonly kind: OperationKind;
@@ -31,7 +42,10 @@ export class Operation {
   readonly version: number;
   /** The node that requested the operation. */
   readonly writer: string;
-  /** File offset at which `content` starts. For an append, this is the previous file length. */
+  /**
+   * File offset at which `content` starts. This is the previous length of the file for an append,
+   * and the new length for a truncation.
+   */
   readonly offset: number;
 
   constructor(
@@ -52,13 +66,23 @@ export class Operation {
     this.offset = offset;
   }
 
-  /** Returns a copy of this operation with different content or a different target file. */
-  with({ content = this.content, file = this.file }: Partial<Operation>): Operation {
-    const { kind, version, writer, offset } = this;
-    return new Operation(kind, file, content, file, version, writer, offset);
+  /** Returns a copy of this data write in which the given fields differ. */
+  with(fields: Partial<Pick<Operation, 'kind' | 'file' | 'content' | 'offset'>>): Operation {
+    const {
+      kind = this.kind,
+      file = this.file,
+      content = this.content,
+      offset = this.offset,
+    } = fields;
+    return new Operation(kind, file, content, file, this.version, this.writer, offset);
   }
 
-  /** True for writes, appends and patches, false for directory operations. */
+  /** True if the result depends on the file's earlier content. */
+  get isPartial(): boolean {
+    return this.kind === 'append' || this.kind === 'patch' || this.kind === 'truncate';
+  }
+
+  /** True for changes of a file's content, false for directory operations. */
   get isDataWrite(): boolean {
     return this.kind !== 'rename' && this.kind !== 'remove';
   }
@@ -76,6 +100,7 @@ export class Operation {
     const { kind, file, content, to } = this;
     const name = hashString(file);
     if (kind === 'remove') return name;
+    if (kind === 'truncate') return name ^ this.offset;
     return (
       Math.imul(name, 0x9e3779b1) ^
       (kind === 'rename' ? hashString(to) : (contentHash ?? hashContent(content)))
@@ -89,12 +114,16 @@ export class Operation {
  */
 export function apply(files: Files, op: Operation, mayReuse: boolean = true): void {
   const { kind, file, content, to, version } = op;
-  if (kind === 'write') {
+  if (kind === 'write' || kind === 'replace') {
     files.set(file, { content, version });
     return;
   }
   const state = files.get(file);
   const there = state?.content;
+  if (kind === 'truncate') {
+    files.set(file, { content: resized(there ?? content, op.offset), version });
+    return;
+  }
   if (op.isDataWrite && typeof there === 'object' && typeof content === 'object') {
     const at = kind === 'patch' ? op.offset : there.length;
     const changed = withBytesAt(there, content, at, mayReuse && state!.owner === files);

@@ -2,7 +2,7 @@ import type { FaultBase, FaultKind } from './fault-kind.ts';
 import { describeShare, onMessages } from './message-rule.ts';
 import type { Messages } from './target.ts';
 
-/** Holds arriving messages while the fault is active, and delivers all of them when it ends. */
+/** Holds arriving messages while the fault is active, and delivers them in order when it ends. */
 export interface Clog extends FaultBase, Messages {
   readonly kind: 'clog';
 }

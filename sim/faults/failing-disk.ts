@@ -10,7 +10,8 @@ import { nodesOf } from './target.ts';
 export interface FailingDisk extends DiskFault {
   /**
    * If set, a node that does not catch the error crashes, and restarts after this many ms or when
-   * the fault ends. By default, an uncaught error fails the run.
+   * the fault ends. That includes every node that shares the disk. By default, an uncaught error
+   * fails the run.
    */
   readonly restartMs?: number | undefined;
   /**
@@ -41,19 +42,16 @@ export function failDisks(
   const down = new Set<string>();
   let downUs = msToUs(restartMs, 'restartMs');
   const restart = (name: string): void => void (down.delete(name) && site.letUp(name));
+  const holdDown = (name: string): void => {
+    down.add(name);
+    kernel.schedule('action', undefined, kernel.now + downUs, () => restart(name), eventLabel(id));
+    // If the error has already ended the process, the disk must not see a second crash.
+    site.holdDown(name, site.machine(name).life === undefined);
+  };
   for (const name of nodesOf(node)) {
     // The handler outlasts the fault, because a node may learn of a failed fsync later.
-    site.machine(name).afterDiskError = () => {
-      down.add(name);
-      site.holdDown(name);
-      kernel.schedule(
-        'action',
-        undefined,
-        kernel.now + downUs,
-        () => restart(name),
-        eventLabel(id),
-      );
-    };
+    site.machine(name).afterDiskError = holdDown;
+    if (!site.predates('disk errors restart all users')) site.disk(name).afterDiskError = holdDown;
   }
   return () => {
     lift();

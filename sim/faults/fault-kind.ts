@@ -3,6 +3,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { LinkRule } from '../network/link-rules.ts';
 import type { Network } from '../network/network.ts';
 import type { Machine } from '../machine/machine.ts';
+import type { Predates } from '../plan/changes.ts';
 import type { Streams } from '../random/streams.ts';
 import type { Buggify } from './buggify-points.ts';
 
@@ -30,6 +31,7 @@ export interface FaultSite {
   readonly network: Network;
   readonly streams: Streams;
   readonly buggify: Buggify;
+  readonly predates: Predates;
   machine(id: string): Machine;
   /** Activates a rule for the links that the fault may affect, and returns its removal. */
   addRule(rule: LinkRule): Lift;
@@ -39,8 +41,11 @@ export interface FaultSite {
   isImmune(id: string): boolean;
   /** Returns the node's disk. */
   disk(id: string): DiskStore;
-  /** Crashes the node if it is up, and keeps it down until {@link letUp}. */
-  holdDown(id: string): void;
+  /**
+   * Crashes the node, and keeps it down until {@link letUp}.
+   * @param keepsPower true to end only the process, so that no unsynced write is lost yet
+   */
+  holdDown(id: string, keepsPower?: boolean): void;
   /** Restarts the node, unless another fault is keeping it down. */
   letUp(id: string): void;
   /** Reports that the action has affected something, such as a message or a disk operation. */

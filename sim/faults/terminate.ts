@@ -1,5 +1,5 @@
 import { isTime, MAX_MS, msToUs } from '../kernel/time.ts';
-import { operatingSystems } from '../machine/operating-system.ts';
+import { fileBuffers, operatingSystems } from '../machine/operating-system.ts';
 import {
   formatValue,
   type FaultBase,
@@ -12,7 +12,7 @@ import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 /**
  * Stops nodes as a deployment does, and restarts them at `untilMs`. A Node.js program gets SIGTERM,
  * and is killed if it has not exited after the grace period. Other nodes stop at once. The machine
- * keeps its power, so unsynced writes are not lost.
+ * keeps its power, so unsynced writes stay readable. A later crash can still lose them.
  */
 export interface Terminate extends FaultBase {
   readonly kind: 'terminate';
@@ -46,11 +46,12 @@ function terminateNode(site: FaultSite, id: string, graceMs: number): Lift {
   const stop = (): void => {
     if (isHeld) return;
     isHeld = true;
-    if (life?.alive === true) {
-      system?.writeBack();
-      site.disk(id).syncAll();
+    const disk = site.disk(id);
+    if (!disk.isExact && life?.alive === true) {
+      if (system !== undefined) fileBuffers.get(life)?.handOver();
+      disk.syncAll();
     }
-    site.holdDown(id);
+    site.holdDown(id, disk.isExact);
   };
   if (system === undefined) stop();
   else {

@@ -1,5 +1,6 @@
 import type { ClockProfile } from '../clocks/clock-profile.ts';
 import { Clock } from '../clocks/clock.ts';
+import { isDiskFailure } from '../disk/disk-error.ts';
 import type { DiskProfile } from '../disk/disk-profile.ts';
 import type { DiskStore } from '../disk/disk-store.ts';
 import type { HardwareProfile } from '../hardware/hardware-profile.ts';
@@ -8,6 +9,7 @@ import { Pace } from '../hardware/pace.ts';
 import { eventLabel, type EventLabel } from '../kernel/event.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Env, Program } from './env.ts';
+import { fileBuffers } from './operating-system.ts';
 import type { CallRecorder, Trap } from '../node/code-point.ts';
 import { Incarnation, isPromise } from '../node/incarnation.ts';
 
@@ -75,7 +77,7 @@ export interface Parts {
 export class Machine {
   readonly id: string;
   /** If set, an uncaught disk error only crashes the node, and this function is then called. */
-  afterDiskError: (() => void) | undefined = undefined;
+  afterDiskError: ((node: string) => void) | undefined = undefined;
   /** If the node is down because its own code ended it, an error that names the call. */
   ownExit: Error | undefined = undefined;
   readonly labels: Readonly<Record<string, string>>;
@@ -217,6 +219,20 @@ export class Machine {
     const name = error === undefined ? CRASH : eventLabel(`${EXIT}${error}`);
     this.kernel.note('crash', this.id, life.incarnation, name, life.hash);
     life.die();
+  }
+
+  /** Prepares the end of the current process, so that its writes stay readable and unsynced. */
+  keepPower(): void {
+    if (this.life === undefined || this.isCrashProof) return;
+    fileBuffers.get(this.life)?.handOver();
+    this.disk.outlive(this.life);
+  }
+
+  /** Returns the function with which a disk fault restarts the node after an uncaught error. */
+  restartAfter(error: unknown): ((node: string) => void) | undefined {
+    const shared = this.isImmune || this.isCrashProof ? undefined : this.disk.afterDiskError;
+    const restart = shared ?? this.afterDiskError;
+    return restart !== undefined && isDiskFailure(error) ? restart : undefined;
   }
 
   /** Calls `fn` once the program has returned in any incarnation. */

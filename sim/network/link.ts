@@ -54,6 +54,8 @@ export class Link {
   readonly lanes: Map<string, Lane> = new Map();
   /** Cached destination. Undefined until the destination node exists. */
   endpoint: Endpoint | undefined = undefined;
+  /** The time at which the last message that a clog has released arrives. */
+  drainedUs = -1;
   private readonly rules: LinkRules;
   private version = 0;
   private effects = new Map<LinkRule, LinkEffect>();

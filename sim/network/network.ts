@@ -69,6 +69,12 @@ export class Network {
     copyLaterUs: 0,
     departure: undefined,
   };
+  /**
+   * The time between two messages that a clog releases. It is positive if simultaneous events run
+   * in random order, and undefined for a stored plan whose clogs do not keep their order.
+   */
+  releaseGapUs: number | undefined = undefined;
+  private lastReleaseUs = 0;
 
   constructor(
     kernel: Kernel,
@@ -360,13 +366,28 @@ export class Network {
     this.kernel.enter(up, lane.label, callHandler, message);
   };
 
-  /** Handles a message at the end of its link, where it is held, lost or delivered. */
+  /** Handles a message at the end of its link. It must not overtake those that a clog has held. */
   private readonly arrive = (flight: Flight): void => {
+    if (this.kernel.now > flight.link.drainedUs) return this.leaveLink(flight);
+    this.mark('held', flight.link, flight.lane, flight.n);
+    this.release(flight);
+  };
+
+  /** Lets a held message arrive after all those that were released before it. */
+  private release(flight: Flight): void {
+    if (this.releaseGapUs === undefined) return this.schedule(flight, 1);
+    this.lastReleaseUs = Math.max(this.kernel.now + 1, this.lastReleaseUs + this.releaseGapUs);
+    flight.link.drainedUs = this.lastReleaseUs;
+    this.scheduleArrival(flight, this.lastReleaseUs, this.leaveLink);
+  }
+
+  /** Holds, loses or delivers a message that has arrived. */
+  private readonly leaveLink = (flight: Flight): void => {
     const { link, lane, n } = flight;
     const hold = link.holder(lane.type);
     if (hold !== undefined) {
       this.mark('held', link, lane, n);
-      return hold(() => this.schedule(flight, 1));
+      return hold(() => this.release(flight));
     }
     if (flight.origin !== undefined) this.checkOrigin(flight, flight.origin);
     link.tell('arrived', lane.type, flight);

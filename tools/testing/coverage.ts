@@ -1,4 +1,4 @@
-import type { UntriedFaults } from '../../framework/harness/define/auto-faults.ts';
+import { settingOfDisk, type UntriedFaults } from '../../framework/harness/define/auto-faults.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { addExtents, type SearchExtent } from '../../framework/harness/define/search-extent.ts';
 import { settingsFor } from '../../framework/harness/define/searched-faults.ts';
@@ -81,9 +81,11 @@ export class Coverage {
     this.tally.add(result);
     this.ineffective ??= kinds && new Set(kinds.on);
     this.untried ??= kinds?.untried;
-    if (plan.isDiskSearched === true) this.triedKinds.add('unsynced');
-    if (plan.isDiskSearched === true && result.activity['crashes']! > 0)
-      this.count('unsynced', 'unsynced');
+    if (plan.isDiskSearched === true) {
+      const setting = settingOfDisk(plan.disk);
+      this.triedKinds.add(setting);
+      if (result.activity['crashes']! > 0) this.count(setting, setting);
+    }
     for (const fault of plan.faults) this.triedKinds.add(settingsFor(fault)[0]);
     const faults = plan.faults.filter(({ id }) => !idleFaults.includes(id));
     for (const one of [...faults, ...plan.overrides.filter(({ untilHeal }) => untilHeal)]) {

@@ -3,6 +3,7 @@ import { groupBy } from '../../harness/group-by.ts';
 import type { MessageOverride, TraceRecord } from '../../../sim/index.ts';
 import { crashPlaceText } from '../trace/crash-place.ts';
 import { faultSpans, type FaultSpan } from '../trace/fault-spans.ts';
+import { diskLossText } from './disk-losses.ts';
 import { timeText, type Fact, type Past } from './fact.ts';
 
 /** @param crashEvents the event in which each crash point has fired, by the fault's ID */
@@ -37,7 +38,11 @@ export function faultFacts(
     .filter(isExit)
     .map((record) => ({ ...faultAt(record, record.text!), nodes: [record.node!] }));
   const crashes = crashFacts(records, crashEvents);
-  return [...lasting, ...crashes, ...exits, ...errors, ...calls.map(callFact)];
+  const losses = records.flatMap((record) => {
+    const text = diskLossText(record);
+    return text === undefined ? [] : faultAt(record, text);
+  });
+  return [...lasting, ...crashes, ...losses, ...exits, ...errors, ...calls.map(callFact)];
 }
 
 /** See {@link Past.overriddenEvents}. */

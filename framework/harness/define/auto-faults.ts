@@ -12,6 +12,7 @@ export const optionalKinds = [
   'disk',
   'corruption',
   'buggify',
+  'writeback',
   'unsynced',
   'reset',
   'terminate',
@@ -22,6 +23,18 @@ export type AutoFaultKind = (typeof defaultKinds)[number] | (typeof optionalKind
 
 /** The kinds of fault that Faultlab can add by itself. */
 export const autoFaultKinds: readonly AutoFaultKind[] = [...defaultKinds, ...optionalKinds];
+
+/** The settings that change the disk profile instead of adding faults. */
+export type DiskSetting = 'unsynced' | 'writeback';
+
+export function isDiskSetting(name: string): name is DiskSetting {
+  return name === 'unsynced' || name === 'writeback';
+}
+
+/** Returns the setting that lets a search choose a disk profile. */
+export function settingOfDisk(profile: string | undefined): DiskSetting {
+  return profile === 'writeback' ? 'writeback' : 'unsynced';
+}
 
 /**
  * States which faults a protocol tolerates, and therefore which ones a search adds. Set a kind to
@@ -39,6 +52,9 @@ export const autoFaultKinds: readonly AutoFaultKind[] = [...defaultKinds, ...opt
  * - `buggify` enables the points that the code marks with `env.buggify`.
  * - `unsynced` makes a crash lose, tear or reorder the writes that were not synced. It takes no
  *   list of nodes, and has no effect where the scenario or the test has chosen a disk profile.
+ * - `writeback` is like `unsynced`, but uses the disk profile of that name. A crash can then leave
+ *   zeros in a file, tear an overwrite, or end only the process before a later one cuts the power.
+ *   Together with `disk`, a failed fsync leaves a hole. A log needs checksums to survive this.
  * - `reset` resets the TCP connections of Node.js programs.
  * - `terminate` sends SIGTERM to a Node.js program, and restarts it. A program that may not crash
  *   gets 5 s to exit.
@@ -50,7 +66,8 @@ export interface AutoFaults extends Partial<
   /**
    * The setting of every kind that is not named, as in `{ all: true, corruption: false }`. A list
    * of nodes confines all faults to those nodes. `crash: false` also keeps this from turning on
-   * `unsynced` and `terminate`, and `loss: false` from turning on `damage`.
+   * `unsynced` and `terminate`, and `loss: false` from turning on `damage`. If `unsynced` or
+   * `corruption` is turned off, `writeback` must be named.
    */
   readonly all?: boolean | readonly string[];
   /**
@@ -106,7 +123,7 @@ export function checkAutoFaults(settings: AutoFaults, nodes: readonly PlannedNod
         reject(`expected a positive integer, got ${JSON.stringify(value)}`);
     } else if (!SWITCHES.includes(name)) {
       reject(`unknown setting; use one of: ${[...SWITCHES, ...LIMITS].join(', ')}`);
-    } else if (name === 'unsynced' && typeof value !== 'boolean') {
+    } else if (isDiskSetting(name) && typeof value !== 'boolean') {
       reject('expected true or false; to exempt a node, set its diskProfile in t.addNode');
     } else if (Array.isArray(value)) {
       const unknown: unknown = value.find((id: string) => !ids.includes(id));
@@ -127,12 +144,16 @@ const SERVER_KINDS: readonly AutoFaultKind[] = ['crash', 'disk', 'corruption', '
 /** `all` turns on the first kind only for the nodes that tolerate the second. */
 const PRESUPPOSED: Partial<Record<AutoFaultKind, AutoFaultKind>> = {
   unsynced: 'crash',
+  writeback: 'unsynced',
   terminate: 'crash',
   damage: 'loss',
 };
 
 /** Returns the setting of a kind of fault, with its default applied. */
 export function settingOf(settings: AutoFaults, kind: AutoFaultKind): boolean | readonly string[] {
+  // Code that trusts the content of its files has no checksums, which it would need to find a hole.
+  if (kind === 'writeback' && (settings.corruption ?? true) !== true)
+    return settings[kind] ?? false;
   return settings[kind] ?? settings.all ?? (defaultKinds as readonly string[]).includes(kind);
 }
 

@@ -1,10 +1,9 @@
 /**
- * States how the search covers each kind of fault and each profile of the simulator. The tables are
- * keyed by the simulator's own types, so a new kind does not compile until it has a row here.
+ * States how the search covers each kind of fault of the simulator. The table is keyed by the
+ * simulator's own type, so a new kind does not compile until it has a row here.
  */
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
 import { defaultKinds, type AutoFaultKind } from './auto-faults.ts';
-import type { WorldChoice } from './world-choices.ts';
 
 /** The prefix of the IDs of the faults that a search has added. */
 export const AIMED = 'auto-';
@@ -48,18 +47,6 @@ export const searchedFaults: Readonly<Record<FaultAction['kind'], Settings | Cov
   'misdirected-write': ['corruption'],
   'stale-read': ['corruption'],
   buggify: ['buggify'],
-};
-
-/**
- * The settings that stand for the other profiles of each choice. Only the disk's profile is
- * replaced, because the others also set what a protocol may assume, such as the timeout of a call.
- */
-export const searchedProfiles: Readonly<Record<WorldChoice, Settings>> = {
-  profile: ['loss', 'delay', 'duplicate'],
-  disk: ['unsynced'],
-  clocks: ['clock', 'drift'],
-  hardware: ['slow'],
-  schedule: ['delay', 'slow', 'buggify'],
 };
 
 /** These settings also limit the faults that a scenario has drawn itself. */

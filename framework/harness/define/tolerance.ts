@@ -15,6 +15,7 @@ import { assumptionsBrokenBy, isCrash, type CrashLimits } from './assumptions.ts
 import {
   mayAffect,
   settingOf,
+  settingOfDisk,
   type AutoFaultKind,
   type AutoFaults,
   type PlannedNode,
@@ -29,7 +30,7 @@ import {
 } from './combined-faults.ts';
 import type { Plan } from './plan.ts';
 import type { Premises } from './premises.ts';
-import { AIMED, searchedProfiles, settingsFor } from './searched-faults.ts';
+import { AIMED, settingsFor } from './searched-faults.ts';
 
 export { AIMED };
 
@@ -47,7 +48,8 @@ export interface FaultLimits {
   readonly premises?: Premises | undefined;
 }
 
-type Disturbances = Pick<Plan, 'faults' | 'overrides' | 'isDiskSearched'>;
+type Disturbances = Pick<Plan, 'faults' | 'overrides' | 'isDiskSearched'> &
+  Partial<Pick<Plan, 'disk'>>;
 
 /** Returns true if a plan has faults or message overrides that a search has added. */
 export function hasAimedFaults(plan: Disturbances & Pick<Plan, 'flushOnHeal'>): boolean {
@@ -152,7 +154,8 @@ export class Tolerance {
       const limitMs = 'kind' in one && one.kind === 'clock' ? maxClockMs : maxMs;
       if (limitMs !== undefined) found.push([`maxMs ${name}`, lengthMs(one) - limitMs]);
     }
-    for (const kind of added.isDiskSearched === true ? searchedProfiles.disk : []) {
+    if (added.isDiskSearched === true) {
+      const kind = settingOfDisk(added.disk);
       if (this.targetsOf(kind).length === 0) found.push([kind, 1]);
     }
     if (maxFaults !== undefined) found.push(['maxFaults', aimedEntries(plan).length - maxFaults]);

@@ -6,6 +6,7 @@
  * the behaviour, give its earlier value there. Otherwise call {@link predates} where the scenario
  * builds its nodes, and replace a rule or a class with one from a file named `earlier.ts`.
  */
+import type { SimChange } from '../../../sim/index.ts';
 import type { NodeChange } from '../../nodejs/running-node.ts';
 import type { JsonObject, Plan } from './plan.ts';
 
@@ -20,6 +21,7 @@ interface Change {
 
 /** The name of a change says what is true since its release. */
 export type ChangeName =
+  | SimChange
   | NodeChange
   | 'Raft is not polled'
   | 'chaos uses a journal'
@@ -34,6 +36,7 @@ export type ChangeName =
   | 'empty shards move to lagging groups'
   | 'vote requests are limited'
   | 'a coordinator reuses no number'
+  | 'labs trust their disks'
   | 'Raft scripts allow lag'
   | 'Paxos adapts its retries'
   | 'Paxos caps its learned delay'
@@ -93,6 +96,10 @@ const CHANGES: Readonly<Record<ChangeName, Change>> = {
   'a coordinator reuses no number': { since: '0.14.0' },
   'vote requests are limited': { since: '0.14.0' },
   'empty shards move to lagging groups': { since: '0.14.0' },
+  'disks are exact': { since: '0.14.0' },
+  'labs trust their disks': { since: '0.14.0' },
+  'clogs keep their order': { since: '0.14.0' },
+  'disk errors restart all users': { since: '0.14.0' },
 };
 
 /** The parts of a scenario that an upgrade needs. */

@@ -27,7 +27,9 @@ function diskNote({ disk, isDiskSearched }: Plan): string | undefined {
   if (isDiskSearched !== true) return undefined;
   return (
     `The search chose the disk profile ${disk} (${diskProfileByName(disk).description}). ` +
-    'If unsynced writes need not survive, set autoFaults: { unsynced: false }.'
+    (disk === 'writeback'
+      ? 'If the code need not survive that, set autoFaults: { writeback: false }.'
+      : 'If unsynced writes need not survive, set autoFaults: { unsynced: false }.')
   );
 }
 

@@ -5,6 +5,7 @@
 import { World, type FaultAction, type FaultNow, type WorldOptions } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { AIMED } from '../define/tolerance.ts';
+import { predates } from '../define/upgrade.ts';
 
 /** The names of the injections that a run has carried out, in order. */
 export interface Injected {
@@ -25,7 +26,7 @@ export class ScenarioWorld extends World {
   private readonly steps = new Set<string>();
 
   constructor(plan: Plan, options: Omit<WorldOptions, 'plan'>) {
-    super(plan.seed, { ...options, plan });
+    super(plan.seed, { ...options, plan, predates: (change) => predates(plan, change) });
     this.rpc.adaptsTimeouts = plan.adaptsTimeouts === true;
     this.skipped = new Set(plan.skipped);
     this.unmatchedSkips = new Set(plan.skipped);

@@ -4,7 +4,7 @@
  * standard scenarios of a system both draw from here.
  */
 import type { Messages, Random } from '../../../sim/index.ts';
-import type { AutoFaultKind } from '../define/auto-faults.ts';
+import type { AutoFaultKind, DiskSetting } from '../define/auto-faults.ts';
 import { logUniform } from './durations.ts';
 import { nodeFaults, type NodeFault } from './node-faults.ts';
 import type { Stage } from './stage.ts';
@@ -41,7 +41,7 @@ export const MAX_CONDITIONS = 4;
 const MAX_DRIFT_PPM = 10_000;
 
 /** A restarted node can meet the same disk error again, so this also bounds a crash loop's cost. */
-const MIN_RESTART_MS = 10;
+export const MIN_RESTART_MS = 10;
 
 /** The shares of the messages that a condition affects, in parts per million. */
 const MESSAGE_SHARES = [300_000, 500_000, 700_000];
@@ -233,8 +233,8 @@ const damagedMessages: Condition = (stage, targets) => {
   stage.add({ kind: 'corrupt', to, ppm: random.pick(MESSAGE_SHARES) }, lengthMs);
 };
 
-/** The settings that add faults. `unsynced` changes a profile instead; see disks.ts. */
-export type ConditionKind = Exclude<AutoFaultKind, 'unsynced'>;
+/** The settings that add faults. The others change a profile instead; see disks.ts. */
+export type ConditionKind = Exclude<AutoFaultKind, DiskSetting>;
 
 /** The conditions of each setting of `autoFaults`. */
 const CONDITIONS: Readonly<Record<ConditionKind, readonly Condition[]>> = {

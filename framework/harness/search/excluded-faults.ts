@@ -29,6 +29,9 @@ export function excludedFaults(observed: ObservedPlan): string[] {
     seen.hasVolatileWrites &&
       (plan.isDiskSearched === true || plan.disk !== 'lossy') &&
       'torn writes',
+    (seen.usesWriteback ||
+      (plan.isDiskSearched === true && tolerance.targetsOf('writeback').length > 0)) &&
+      'holes in files',
     ...LASTING_FAULTS.map(([kind, text]) => isOn(kind) && text),
   ].filter((text) => text !== false);
 }

@@ -1,5 +1,10 @@
 /** Decides which kinds of fault can matter to the nodes of a run, and which of those are off. */
-import { autoFaultKinds, type AutoFaultKind, type UntriedFaults } from '../define/auto-faults.ts';
+import {
+  autoFaultKinds,
+  isDiskSetting,
+  type AutoFaultKind,
+  type UntriedFaults,
+} from '../define/auto-faults.ts';
 import type { Tolerance } from '../define/tolerance.ts';
 import type { Observer } from './observer.ts';
 
@@ -19,6 +24,7 @@ function isExposed(survey: Survey, kind: AutoFaultKind, node: string): boolean {
     case 'corruption':
       return seen.diskUsers.has(node);
     case 'unsynced':
+    case 'writeback':
       return seen.sparedWriters.has(node);
     case 'terminate':
       return seen.programs.has(node);
@@ -63,8 +69,10 @@ export function searchedKinds(survey: Survey, keepsDisk: boolean): SearchedKinds
   const relevant = autoFaultKinds.filter((kind) =>
     survey.tolerance.limits.nodes.some(({ id }) => isExposed(survey, kind, id)),
   );
-  const open = relevant.filter((kind) => kind !== 'unsynced' || !keepsDisk);
+  const open = relevant.filter((kind) => !isDiskSetting(kind) || !keepsDisk);
   const on = open.filter((kind) => exposedTargets(survey, kind).length > 0);
-  const off = open.filter((kind) => !on.includes(kind));
+  // The `writeback` profile loses and tears unsynced writes too.
+  const tried = on.includes('writeback') ? [...on, 'unsynced'] : on;
+  const off = open.filter((kind) => !tried.includes(kind));
   return { on, untried: { off, isDiskPerfect: open.length < relevant.length } };
 }

@@ -36,7 +36,8 @@ export class Injector implements Stage {
   readonly plan: Plan & { readonly faults: FaultAction[]; readonly overrides: MessageOverride[] };
   /** Called after each addition to the plan. */
   onChange: ((plan: Plan) => void) | undefined;
-  private readonly limitMs: number;
+  /** The longest duration of a fault. */
+  readonly limitMs: number;
 
   constructor(world: World, { plan, seen, tolerance }: ObservedPlan, random: Random) {
     this.world = world;
@@ -73,8 +74,14 @@ export class Injector implements Stage {
 
   /** Starts a fault right after the current event, or sometimes after the network's latency. */
   add(fault: InjectedFault, ms: number, mayWait: boolean = false): FaultAction | undefined {
-    const { world, plan, random } = this;
+    const { world, random } = this;
     const afterUs = mayWait && random.chance(1, 4) ? world.network.profile.latencyUs[1] : 0;
+    return this.addAfter(afterUs, fault, ms);
+  }
+
+  /** Starts a fault `afterUs` after the current event. A crash point is always armed at once. */
+  addAfter(afterUs: number, fault: InjectedFault, ms: number): FaultAction | undefined {
+    const { world, plan } = this;
     const { now } = world.kernel;
     const id = nextFaultId(plan);
     // A crash point must be armed in this event, and ends by itself.

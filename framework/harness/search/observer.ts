@@ -67,6 +67,8 @@ export class Observer implements TraceSink {
   readonly unsyncedWrites: string[] = [];
   /** True if such a write went to a disk that can lose it. */
   hasVolatileWrites = false;
+  /** True if some node has written to a disk with the `writeback` profile. */
+  usesWriteback = false;
   /** The nodes that run a Node.js program. */
   readonly programs: Set<string> = new Set();
   /** The nodes with the option `takesDamaged`. */
@@ -232,7 +234,9 @@ export class Observer implements TraceSink {
     if (isProgram) this.programs.add(node);
     // `env.disk.save` needs no fsync, but simulated Node.js also uses it on a perfect disk.
     if (!WRITES.has(type) || (type === 'disk.save' && !isProgram)) return;
-    const isVolatile = this.world.disk(node).profile.unsynced !== 'durable';
+    const { unsynced } = this.world.disk(node).profile;
+    this.usesWriteback ||= unsynced === 'writeback';
+    const isVolatile = unsynced !== 'durable';
     if (!isVolatile) this.sparedWriters.add(node);
     if (!UNSYNCED.has(type) || this.unsyncedWrites.length >= MAX_OBSERVED) return;
     this.unsyncedWrites.push(type);

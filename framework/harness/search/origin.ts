@@ -1,6 +1,8 @@
+import { isDiskSetting } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import { withOnlyPremises } from '../define/premises.ts';
 import { isAsExpected } from '../judge/result.ts';
+import { withSearchedDisk } from './disks.ts';
 import { searchedKinds } from './exposure.ts';
 import { observe, type Runner, type SearchRun } from './runner.ts';
 import { SecondFaults } from './second-faults.ts';
@@ -43,8 +45,8 @@ async function listSingleFaults(plan: Plan, runner: Runner, known: SearchRun): P
   const base = hasPassed(calm) ? calm : first;
   const bases = [base];
   const { on } = searchedKinds(base, runner.keepsDisk?.(plan) ?? false);
-  if (hasPassed(base) && on.includes('unsynced')) {
-    const lossy = { ...base.plan, disk: 'lossy', isDiskSearched: true };
+  if (hasPassed(base) && on.some(isDiskSetting)) {
+    const lossy = withSearchedDisk(base.plan, on.includes('unsynced') ? 'lossy' : 'writeback');
     bases.unshift(await observe(lossy, runner, base.tolerance));
   }
   const runs = bases.filter((one) => one !== first);

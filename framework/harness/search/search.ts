@@ -1,5 +1,5 @@
 import { PlanError, Streams } from '../../../sim/index.ts';
-import { checkAutoFaults } from '../define/auto-faults.ts';
+import { checkAutoFaults, isDiskSetting } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import type { SearchExtent } from '../define/search-extent.ts';
 import { aimedEntries } from '../define/tolerance.ts';
@@ -8,10 +8,11 @@ import { isAsExpected } from '../judge/result.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
 import { drawKinds, withAimedFault } from './aim-fault.ts';
 import { MAX_CONDITIONS } from './conditions.ts';
-import { withVolatileDisk } from './disks.ts';
+import { withSearchedDisk, withVolatileDisk } from './disks.ts';
 import { exposedTargets, searchedKinds } from './exposure.ts';
 import { Injector, type Strategy } from './injector.ts';
 import { withConditions } from './lasting.ts';
+import { latePowerCuts } from './late-power-cuts.ts';
 import { bareMajorities, scatteredBroadcasts } from './majorities.ts';
 import { movingCuts } from './moving-cuts.ts';
 import { Observer } from './observer.ts';
@@ -48,6 +49,7 @@ const LIVE_STRATEGIES = {
   'moving cuts': movingCuts,
   'scattered broadcasts': scatteredBroadcasts,
   'power cuts': powerCuts,
+  'late power cuts': latePowerCuts,
 } satisfies Record<string, Strategy>;
 
 type MixedStrategy = keyof typeof LIVE_STRATEGIES | 'lasting conditions';
@@ -88,6 +90,9 @@ const MIX: Mix = [
 
 /** The runs that a round adds if a crash can lose unsynced writes. */
 const DISK_MIX: Mix = [[16, 'power cuts']];
+
+/** The runs that follow each of those if the search may use the `writeback` profile. */
+const LATE_POWER_CUTS = 3;
 
 /** Interleaves the runs of a mix, so that a search that ends early has tried each strategy. */
 function runsOf(mix: Mix): { place: number; strategies: MixedStrategy[] }[] {
@@ -162,6 +167,12 @@ export async function startRound(
   const { autoFaults, nodes } = observed.tolerance.limits;
   checkAutoFaults(autoFaults, nodes);
   const kinds = searchedKinds(observed, runner.keepsDisk?.(first) ?? false);
+  if (
+    autoFaults.writeback === true &&
+    observed.seen.hasVolatileWrites &&
+    !observed.seen.usesWriteback
+  )
+    runner.warn?.('autoFaults.writeback does not replace a disk profile that the test has chosen');
   const base = { ...observed, plan: withoutStallCheck(observed), kinds };
   const hasSingles = position !== undefined && runner.without !== 'single faults';
   const origin = hasSingles ? await position.origin.run(runner, observed) : undefined;
@@ -171,7 +182,10 @@ export async function startRound(
       return yield* position?.number === 1 ? (origin?.runs ?? []) : [];
     }
     const turn = (part - 1) >> 1;
-    if (part % 2 === 0) return yield* variantsOf(base, turn, runner);
+    if (part % 2 === 0) {
+      yield* variantsOf(base, turn, runner);
+      return yield* writebackRuns(base, turn, runner);
+    }
     if (origin?.singles === undefined || turn >= SINGLES_PER_ROUND) return;
     const index = (position!.number - 1) * SINGLES_PER_ROUND + turn;
     const beyond = index - origin.singles.list.length;
@@ -211,8 +225,8 @@ async function* variantsOf(base: SearchRun, part: number, runner: Runner): Runs 
   const cutsPower = strategies.includes('power cuts');
   const disks = new Streams(base.plan.seed).stream(`disks/${part}`);
   // Some bugs need an unsynced write that survives, so a quarter of the runs keep a perfect disk.
-  const isVolatile = base.kinds!.on.includes('unsynced') && (cutsPower || disks.chance(3, 4));
-  const plan = isVolatile ? withVolatileDisk(base.plan, disks) : base.plan;
+  const isVolatile = base.kinds!.on.some(isDiskSetting) && (cutsPower || disks.chance(3, 4));
+  const plan = isVolatile ? withVolatileDisk(base.plan, base.kinds!.on, disks) : base.plan;
   const { unsyncedWrites, hasVolatileWrites } = base.seen;
   const canLose = isVolatile ? unsyncedWrites.length > 0 : hasVolatileWrites;
   if (cutsPower && !(canLose && exposedTargets(base, 'crash').length > 0)) return;
@@ -228,6 +242,17 @@ async function* variantsOf(base: SearchRun, part: number, runner: Runner): Runs 
     if (isVolatile) yield first;
     yield* aimedRuns(first, 'auto faults', runner);
   }
+}
+
+/** Tries the faults that need the `writeback` profile, in the turns of {@link DISK_MIX}. */
+async function* writebackRuns(base: SearchRun, part: number, runner: Runner): Runs {
+  const { strategies = [], variant = -1 } = ROUND[part - 1] ?? {};
+  if (!strategies.includes('power cuts') || runner.without === 'late power cuts') return;
+  const isSearched = base.kinds!.on.includes('writeback');
+  if (!(isSearched || base.seen.usesWriteback) || !base.kinds!.on.includes('crash')) return;
+  const plan = isSearched ? withSearchedDisk(base.plan, 'writeback') : base.plan;
+  for (let i = 1; i <= LATE_POWER_CUTS; i++)
+    yield await runWith(['late power cuts'], { ...base, plan }, variant + i * ROUND.length, runner);
 }
 
 /** Returns false if a strategy would inject nothing, because it lacks its faults or messages. */

@@ -94,7 +94,7 @@ export class OpenFile {
     const content = Buffer.concat([this.content()], length);
     if (this.orphaned !== undefined) this.inode.orphaned = content;
     else if (length === 0) this.files.create(this.path);
-    else this.files.overwrite(this.path, content);
+    else this.files.resize(this.path, content);
   }
 
   private content(): Buffer {

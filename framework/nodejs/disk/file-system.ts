@@ -1,6 +1,6 @@
 import * as hostFs from 'node:fs';
 import { join, posix } from 'node:path';
-import { DiskError, withBytesAt, type Disk } from '../../../sim/index.ts';
+import { DiskError, fileBuffers, withBytesAt, type Disk } from '../../../sim/index.ts';
 import { perProcess } from '../runtime/current.ts';
 import { fileError, type SystemCode } from '../runtime/errors.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
@@ -56,15 +56,15 @@ export class FileSystem {
   umask = 0o22;
   readonly inodes: Inodes;
   /**
-   * The content of files that were overwritten in place and not synced since. The disk cannot write
-   * at an offset without syncing, so these changes stay in memory until an fsync, and a crash
-   * loses them all.
+   * The content of files that were overwritten in place and not synced since. These changes stay in
+   * memory until an fsync or the end of the process, so that a crash never keeps a part of them.
+   * With the `writeback` profile, they go to the disk at once instead.
    */
   private readonly overwritten = new Map<string, Overwritten>();
   /** The memory of files that were overwritten and then synced, so that it is not copied again. */
   private readonly synced = new Map<string, { content: Uint8Array; version: number }>();
   /** The names that were created, renamed or removed since their directory was last synced. */
-  private readonly changedNames = new Set<string>();
+  private readonly changedNames: Set<string>;
   private readonly owner: SimulatedProcess;
   /** The directories that exist without having been created. */
   private readonly givenDirectories: string[];
@@ -74,6 +74,9 @@ export class FileSystem {
     this.cwd = owner.launch?.cwd ?? APP_FOLDER;
     this.givenDirectories = [`${this.cwd}/`, '/tmp/', '/home/node/', '/var/lib/'];
     this.inodes = Inodes.of(this.store);
+    // An fsync of a directory also covers the changes that an earlier process has left unsynced.
+    this.changedNames = new Set(this.store.isExact ? this.store.unsyncedNames(owner.life.id) : []);
+    fileBuffers.set(owner.life, this);
   }
 
   private get disk(): Disk {
@@ -172,6 +175,7 @@ export class FileSystem {
     else if (typeof stored === 'string' || this.owner.run.predates('files are written back')) {
       this.overwrite(path, withBytesAt(this.read(path), data, position, false));
     } else if (this.store.profile.unsynced === 'durable') this.disk.saveAt(path, position, data);
+    else if (this.store.profile.unsynced === 'writeback') this.disk.writeAt(path, position, data);
     else {
       const synced = this.synced.get(path);
       const content =
@@ -188,17 +192,28 @@ export class FileSystem {
     return this.store.fillsWith(writePart);
   }
 
+  /** Shortens a file or extends it with zeros, so that it has the given content. */
+  resize(path: string, content: Uint8Array): void {
+    const { profile, files } = this.store;
+    if (profile.unsynced !== 'writeback' || typeof files.get(path)?.content !== 'object')
+      return this.overwrite(path, content);
+    this.disk.truncate(path, content.length);
+    this.inodes.modify(path, this.owner.nowMs);
+  }
+
   /** Replaces the whole content of a file in place. */
-  overwrite(path: string, content: Uint8Array): void {
+  private overwrite(path: string, content: Uint8Array): void {
     if (this.store.profile.unsynced === 'durable') this.disk.write(path, content);
     else this.overwritten.set(path, { content: new Uint8Array(content), ranges: undefined });
     this.inodes.modify(path, this.owner.nowMs);
   }
 
-  /** Stores all changes that were made in place. It works outside of the node's events too. */
-  writeBackAll(): void {
+  /** Passes the changes in memory to the disk. It works outside of the node's events too. */
+  handOver(): void {
+    const { store, owner } = this;
     for (const [path, { content }] of this.overwritten) {
-      this.store.writeBack(path, content, this.owner.life.id);
+      if (store.isExact) store.cache(path, content, owner.life.id);
+      else store.writeBack(path, content, owner.life.id);
     }
     this.overwritten.clear();
   }
@@ -292,7 +307,7 @@ export class FileSystem {
     }
   }
 
-  /** Like {@link sync}, but returns when the data is durable. `env.disk` has no such call. */
+  /** Like {@link sync}, but returns when the data is durable. Even a clean file can fail. */
   syncNow(path: string): void {
     const { env, life, world } = this.owner;
     const { store } = this;

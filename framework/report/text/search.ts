@@ -51,6 +51,7 @@ export function smallSearchText(runs: number, remedy: string): string {
 const MEANINGS: Partial<Record<AutoFaultKind, string>> = {
   disk: 'I/O errors',
   corruption: 'of files',
+  writeback: 'holes in files',
   unsynced: 'lost and torn writes',
   reset: 'of TCP connections',
   terminate: 'SIGTERM',

@@ -1,0 +1,16 @@
+import { LeakError } from '../kernel/failure.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { formatUs } from '../kernel/time.ts';
+
+/** Fails the run because the running code has used a global of the host, and returns the error. */
+export function failWithLeak(kernel: Kernel, globalName: string, alternative: string): Error {
+  const { current, now } = kernel;
+  const who = current === undefined ? 'the scenario' : `node ${current.id}#${current.incarnation}`;
+  const error = new LeakError(
+    `${who} used ${globalName} at ${formatUs(now)}, which differs from run to run; ` +
+      `use ${alternative} instead`,
+    globalName,
+  );
+  kernel.fail('crash', 'leak', error);
+  return error;
+}
