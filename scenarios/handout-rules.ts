@@ -34,6 +34,8 @@ export interface RuleList {
   readonly rules: Readonly<Record<number, readonly RuleCheck[]>>;
   /** The checks of the part's table of limits. */
   readonly limits?: readonly string[];
+  /** Matches the disks whose loss the lab must survive. By default, it may rely on every disk. */
+  readonly expendableDisks?: RegExp;
 }
 
 /**
@@ -53,9 +55,10 @@ export function withRules(scenarios: readonly Scenario[], lists: readonly RuleLi
   }
   const ruleOf: Scenario['ruleOf'] = (check, { field = '' } = {}) =>
     rules.get(`${check}/${String(field)}`) ?? rules.get(check);
+  const trustedDisks = { expendable: lists[0]?.expendableDisks };
   return scenarios.map(withSkippableFaults).map((scenario) => {
     const params = scenario.params.extend({ [CHECK_RULES]: checkRulesField });
-    return { ...scenario, params, ruleOf, observers, checkClasses, isBuiltIn: true };
+    return { ...scenario, params, ruleOf, observers, checkClasses, trustedDisks, isBuiltIn: true };
   });
 }
 

@@ -5,6 +5,8 @@ export const lab1Rules: readonly RuleList[] = [
     name: 'lab 1',
     part: '1',
     handout: 'handouts/lab1-mapreduce.md#rules',
+    // The map tasks whose output was on a worker's own disk run again (§3.3).
+    expendableDisks: /^w\d+$/,
     rules: {
       1: [],
       2: ['the output equals the output of a sequential run'],

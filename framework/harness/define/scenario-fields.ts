@@ -3,6 +3,7 @@ import type { FaultBudget, Subject } from '../../../sim/index.ts';
 import type { CheckClasses } from '../judge/check-class.ts';
 import type { CheckTitles } from '../judge/check-titles.ts';
 import type { CrashLimits } from './assumptions.ts';
+import type { TrustedDisks } from './trusted-disks.ts';
 import type { HandoutRule } from './handout-rule.ts';
 import type { JsonObject, Plan } from './plan.ts';
 import type { ExperimentSupport } from './experiment-support.ts';
@@ -107,6 +108,8 @@ export interface FaultLimitFields<P> {
    * plan that exceeds this budget is rejected.
    */
   budget?(params: P): FaultBudget | undefined;
+  /** If set, a run that wipes or damages a disk says that it breaks an assumption. */
+  readonly trustedDisks?: TrustedDisks | undefined;
   /** Returns the assumptions of the protocol that a plan's faults break. Default: none. */
   brokenAssumptions?(plan: Plan): readonly { readonly id: string; readonly message: string }[];
   /** Returns the crashes that the protocol is not designed to survive. Default: none. */
