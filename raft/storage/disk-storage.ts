@@ -13,11 +13,15 @@ import {
 } from './state-files.ts';
 import { recordOf, replayRecords, type Storage, wholeRecord } from './storage.ts';
 
-/** The disk operations that the storage uses. */
+/**
+ * The disk operations that the storage uses. A disk may lack `fsyncSync` only if everything that a
+ * new process can read from it is durable.
+ */
 export type StateDisk = Pick<
   Disk,
   'list' | 'exists' | 'read' | 'write' | 'rename' | 'remove' | 'flush'
->;
+> &
+  Partial<Pick<Disk, 'fsyncSync'>>;
 
 /** A batch of changes that become durable together, as one file. */
 interface Batch {
@@ -62,6 +66,10 @@ class DiskStorage implements Storage {
     if (disk.exists(UNFINISHED)) disk.remove(UNFINISHED);
     this.next = base.first + additions.length;
     this.oldest = oldest;
+    // The previous process may have ended between a rename and its fsync. The server is about to
+    // acknowledge what it has read, so a later power cut must not undo that rename.
+    disk.fsyncSync?.(BASE);
+    if (additions.length > 0) disk.fsyncSync?.(fileOf(this.next - 1));
     const records = [
       ...readRecords(BASE, base.state),
       ...additions.flatMap((text, place) => readRecords(fileOf(base.first + place), text)),

@@ -34,6 +34,7 @@ import { oldMatches } from './scripted/old-matches.ts';
 import { slowSnapshots } from './scripted/slow-snapshots.ts';
 import { hour } from './hour/hour.ts';
 import { raftHunt } from './chaos/shifting-majority.ts';
+import { latePowerCut } from './scripted/late-power-cut.ts';
 import { lateReplies } from './scripted/late-replies.ts';
 import { lateVotes } from './scripted/late-votes.ts';
 import { tests3A } from './official-3a.ts';
@@ -157,6 +158,7 @@ export const lab3: Pack = definePack({
       everything,
       wrongClocks,
       staleDisk,
+      scriptedScenario(latePowerCut),
       hour,
       leaderless,
     ],

@@ -9,7 +9,7 @@ import {
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { viewField } from '../../framework/harness/define/params.ts';
 import { limitFactorField, Official } from './assertions.ts';
-import { Cluster, raftLayers } from './cluster.ts';
+import { Cluster, raftLayers, type ClusterOptions } from './cluster.ts';
 import { promises, type Promises } from './invariants/watch.ts';
 import { raftFields } from './settings.ts';
 import { brokenFixedTiming } from './timing.ts';
@@ -48,6 +48,8 @@ export interface ScriptedTest {
   readonly snapshotMs?: number;
   /** Name of a crash point that is reached after each save. By default there is none. */
   readonly savePoint?: string;
+  /** See {@link ClusterOptions.storage}. */
+  readonly storage?: ClusterOptions['storage'];
   /** True if the test restarts servers, but is graded before persistence (3C). Default: false. */
   readonly mayForget?: boolean;
   /**
@@ -76,6 +78,7 @@ export function scriptedScenario({
   applyMs,
   snapshotMs,
   savePoint,
+  storage,
   mayForget,
   switches = {},
   plan = () => ({ profile: 'lab-reliable-long-delays' }),
@@ -106,6 +109,7 @@ export function scriptedScenario({
         applyMs,
         snapshotMs,
         savePoint,
+        storage,
         mayForget,
         ...t.params,
       }),

@@ -295,6 +295,8 @@ export class Replica {
   // --- The disk ---------------------------------------------------------------------------------
 
   private recover(): void {
+    // The previous process may have ended between its rename and the flush.
+    this.env.disk.fsyncSync(FILE);
     const saved = this.env.disk.read(FILE);
     if (saved === undefined) return;
     const { epoch, isSealed, ...state } = JSON.parse(String(saved)) as SavedState;

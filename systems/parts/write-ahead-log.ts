@@ -14,11 +14,11 @@ export const checkpointCrashPoints = [
 
 /**
  * A log of JSON records in the node's file `log`, one record per line. All records up
- * to the last completed `force` survive a crash. Of the later records, any prefix may survive, or
- * any subset on a `reordered` disk. A partly written record is dropped. Create one log per node.
+ * to the last completed `force` survive a crash. Of the later records, any prefix may survive.
+ * A partly written record is dropped. Create one log per node.
  */
 export class WriteAheadLog<Record> {
-  /** The records that were on disk when the log was opened, oldest first. */
+  /** The records that were in the log when it was opened, oldest first. They are durable. */
   readonly found: readonly Record[];
   private readonly env: Env;
   /** The length of this incarnation's last checkpoint, and of the log after it. */
@@ -28,12 +28,17 @@ export class WriteAheadLog<Record> {
 
   constructor(env: Env) {
     this.env = env;
+    // The previous process may have ended before it synced its last records.
+    env.disk.fsyncSync(FILE);
     const content = String(env.disk.read(FILE) ?? '');
-    const lines = content.split('\n');
+    // Zeros are a block that never reached the disk, so no record after them has been forced.
+    const intact = content.split('\0', 1)[0]!;
+    const lines = intact.split('\n');
     this.lengths = { checkpoint: 0, tail: content.length };
     this.found = lines.flatMap((line) => parsed<Record>(line));
-    // Remove a torn last line, because the next record would otherwise be appended to it.
-    if (lines.at(-1) !== '') env.disk.save(FILE, this.found.map(lineOf).join(''));
+    // Remove a damaged end, because the next record would otherwise be appended to it.
+    if (intact !== content || lines.at(-1) !== '')
+      env.disk.save(FILE, this.found.map(lineOf).join(''));
   }
 
   /**

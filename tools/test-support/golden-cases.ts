@@ -226,11 +226,19 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'forgets its keys',
       'The server does not restore its idempotency keys after a crash.',
     ),
-    shows: /After the restart .* is undefined.*> 13 \| const writes = new Map/,
+    shows: /After the restart .* is undefined.*> 14 \| const writes = new Map/,
   },
   'nodejs-no-fsync': {
     ...planted('does not sync', 'The server replies before its log is durable.'),
     shows: /accepted order ann-0.*orders\.log is deleted, and held/,
+  },
+  'nodejs-zeroed-log': {
+    ...planted(
+      'does not sync',
+      'The server replies before its log is durable, and a crash leaves zeros in the log.',
+      'run orders/orders.scenario.ts --seed 2 --set server=server-fixed.js --disk writeback',
+    ),
+    shows: /orders\.log has zeros in bytes \d+-\d+/,
   },
 
   'go-skipped-index': {

@@ -14,6 +14,7 @@ const withDisk = (change: (disk: StateDisk) => Partial<StateDisk>): Wrong =>
         rename: (from, to) => disk.rename(from, to),
         remove: (file) => disk.remove(file),
         flush: (file, done) => disk.flush(file, done),
+        fsyncSync: (file) => disk.fsyncSync(file),
       };
       return diskStorage({ ...right, ...change(right) });
     },
@@ -179,6 +180,18 @@ export const disks: readonly Entry[] = [
         },
       };
     }),
+  },
+  {
+    id: 'R79',
+    title: 'Recovered state is assumed to be durable',
+    guarantee: 'externally visible state is durable',
+    class: 'safety',
+    lesson:
+      'If a process ends before its fsync, the next process still reads the data from the ' +
+      "operating system's cache. A later power cut can lose that data, so sync the recovered " +
+      'files before acknowledging anything in them.',
+    scenarios: ['raft/late-power-cut'],
+    ...withDisk(() => ({ fsyncSync: nothing })),
   },
 ];
 

@@ -130,4 +130,5 @@ export const NOT_GRADED: readonly string[] = [
   'R73',
   'R75',
   'R77',
+  'R79',
 ];
