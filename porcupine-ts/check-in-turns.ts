@@ -17,6 +17,9 @@ import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch } from './search/partition-search.ts';
 import { simplifyPart } from './search/simplify-part.ts';
 import { withoutStaleShortcuts } from './model/built-in.ts';
+import { buildTimeline } from './history/timeline.ts';
+import { readHistory } from './reading/read-history.ts';
+import { describeMalformed, MALFORMED, type UnreadResult } from './reading/unchecked.ts';
 
 const MAYBE_ADVICE =
   'This assumes that a put cannot take effect after it has returned ErrMaybe. If it can, check ' +
@@ -39,17 +42,22 @@ export type CheckInTurns<I, O> = Generator<
 /** Checks a history, and yields after every few thousand steps so that the caller can stop it. */
 export function* checkInTurns<S, I, O>(
   given: Model<S, I, O>,
-  history: readonly Operation<I, O>[],
+  recorded: readonly Operation<I, O>[],
   { maxSteps = Infinity, algorithm = 'auto', verbose = false, closedMaybe = false }: CheckOptions,
 ): CheckInTurns<I, O> {
   const model = withoutStaleShortcuts(given);
-  const parts = partitionHistory(model, history, validateHistory(history));
+  const timeline = validateHistory(recorded);
+  const { operations: history, unchecked, malformed } = readHistory(model, recorded);
+  // Reading can turn an operation without a result into a pending one.
+  const isSameOrder = history === recorded || unchecked === undefined;
+  const parts = partitionHistory(model, history, isSameOrder ? timeline : buildTimeline(history));
   const inputs = new InputSample(history);
   const findings = new Findings(model, parts, verbose);
   const undecided: number[] = [];
   let stopped: UnknownReason | undefined;
   for (const [number, part] of parts.entries()) {
-    const decision = algorithm === 'auto' ? decisionOn(model, part) : undefined;
+    const decision =
+      malformedIn(part, malformed) ?? (algorithm === 'auto' ? decisionOn(model, part) : undefined);
     if (decision === undefined) undecided.push(number);
     else if (decision.verdict === 'ok') findings.ok(number, decision.order);
     else findings.proven(number, decision);
@@ -78,9 +86,15 @@ export function* checkInTurns<S, I, O>(
   }
   if (verbose && stopped === undefined) yield* findings.explore();
   inputs.assertUnchanged(model.name);
-  const size = { steps, partitions: parts.length, operations: history.length };
+  const size = {
+    steps,
+    partitions: parts.length,
+    operations: history.length,
+    ...(unchecked && { unchecked }),
+  };
   const result = findings.result(size, stopped);
   const { violation } = result;
+  if (violation?.kind === MALFORMED) return result;
   if (violation === undefined || closedMaybe || !model.name.startsWith('versioned-kv'))
     return result;
   const key = model.partitionKey?.(violation.operation.input);
@@ -101,4 +115,18 @@ function decisionOn<S, I, O>(model: Model<S, I, O>, part: Part<I, O>): Decision 
   if (decision !== undefined) return decision;
   const order = model.findOrder?.(part);
   return order && { verdict: 'ok', order };
+}
+
+/** Returns the violation for the first of the malformed results that belongs to a partition. */
+function malformedIn<I, O>(
+  part: Part<I, O>,
+  malformed: readonly UnreadResult[],
+): Decision | undefined {
+  if (malformed.length === 0) return undefined;
+  const indices = new Set(part.indices);
+  const first = malformed.find(({ index }) => indices.has(index));
+  if (first === undefined) return undefined;
+  const culprit = part.indices.indexOf(first.index);
+  const reason = describeMalformed(part.operations[culprit]!.clientId, first);
+  return { verdict: 'illegal', kind: MALFORMED, reason, culprit, operations: [culprit] };
 }

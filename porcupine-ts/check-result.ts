@@ -2,17 +2,21 @@
 // such as one per key.
 
 import type { Operation } from './history/operation.ts';
+import type { UncheckedResults } from './reading/unchecked.ts';
 
 /**
  * The verdict of a check:
  * - `ok`: the history is linearizable, and the result has a linearization.
  * - `illegal`: the history is not linearizable, and the result has a violation.
- * - `unknown`: the check did not finish. Never treat this as a pass.
+ * - `unknown`: the check did not finish, or could read no result. Never treat this as a pass.
  */
 export type CheckVerdict = 'ok' | 'illegal' | 'unknown';
 
-/** Why a check did not finish: it hit the step, time or memory limit, or its signal was aborted. */
-export type UnknownReason = 'steps' | 'time' | 'aborted' | 'memory';
+/**
+ * Why a check has no verdict: it hit the step, time or memory limit, its signal was aborted, or the
+ * model could read none of the results that it needs.
+ */
+export type UnknownReason = 'steps' | 'time' | 'aborted' | 'memory' | 'unreadable';
 
 /** The result of a linearizability check. */
 export interface CheckResult<I, O> {
@@ -26,7 +30,9 @@ export interface CheckResult<I, O> {
   readonly partitions: number;
   /** Number of operations, pending ones included. */
   readonly operations: number;
-  /** Why the check did not finish. Set if and only if the verdict is `unknown`. */
+  /** The results that the verdict does not cover. Absent if every needed result was checked. */
+  readonly unchecked?: UncheckedResults;
+  /** Why the check has no verdict. Set if and only if the verdict is `unknown`. */
   readonly reason?: UnknownReason;
   /**
    * Shows why the search was expensive for one partition (such as one key) that it did not finish.

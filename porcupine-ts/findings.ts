@@ -17,6 +17,7 @@ import { ModelError } from './model/model-error.ts';
 import type { Model } from './model/model.ts';
 import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch, type SearchOutcome } from './search/partition-search.ts';
+import { isUnreadable } from './reading/unchecked.ts';
 
 /**
  * With the `verbose` option, the result shows the longest legal order for each partition that is
@@ -114,7 +115,7 @@ export class Findings<S, I, O> {
 
   /** Builds the final result. `stopped` is the reason why the check ended early, if it did. */
   result(
-    size: Pick<CheckResult<I, O>, 'steps' | 'partitions' | 'operations'>,
+    size: Pick<CheckResult<I, O>, 'steps' | 'partitions' | 'operations' | 'unchecked'>,
     stopped: UnknownReason | undefined,
   ): CheckResult<I, O> {
     const { found, verbose, violation, bottleneck } = this;
@@ -124,6 +125,8 @@ export class Findings<S, I, O> {
       const reason = stopped ?? (this.isOutOfMemory ? 'memory' : 'steps');
       return { verdict: 'unknown', ...size, reason, ...(bottleneck && { bottleneck }), ...parts };
     }
+    if (isUnreadable(size.unchecked))
+      return { verdict: 'unknown', ...size, reason: 'unreadable', ...parts };
     const linearization = found.map(({ partialLinearizations: [only] }) => only!);
     return { verdict: 'ok', ...size, linearization, ...parts };
   }

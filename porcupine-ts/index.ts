@@ -38,6 +38,7 @@ export { toModel, type NondeterministicModel } from './nondeterministic-model.ts
 export { ModelError } from './model/model-error.ts';
 export { isPending, type Operation } from './history/operation.ts';
 export type { AnyHistory, RecordedOperation } from './history/recorded.ts';
+export type { UncheckedResults, UnreadResult } from './reading/unchecked.ts';
 export { validateHistory } from './history/validate-history.ts';
 
 export { consistencyLevels, type ConsistencyLevel } from './levels/consistency/anomalies.ts';

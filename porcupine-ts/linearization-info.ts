@@ -9,6 +9,7 @@ import { operationsOf, type AnyHistory } from './history/recorded.ts';
 import { ILLEGAL, type Model } from './model/model.ts';
 import { ModelError } from './model/model-error.ts';
 import { withoutStaleShortcuts } from './model/built-in.ts';
+import { readHistory } from './reading/read-history.ts';
 
 /**
  * Everything needed to visualise a checked history, as plain JSON with the model's descriptions
@@ -116,7 +117,7 @@ export function linearizationInfo<S, I, O>(
   annotations: readonly Annotation[] = [],
   limits: InfoLimits = {},
 ): LinearizationInfo {
-  const history = operationsOf(given, model.name);
+  const history = readHistory(model, operationsOf(given, model.name)).operations;
   const own = withoutStaleShortcuts(model);
   const { parts, reason, steps, verdict } = result;
   if (parts === undefined) throw new TypeError('the check must be verbose: pass verbose: true');

@@ -6,6 +6,7 @@ export { z } from 'zod';
 export type { Env, FaultAction, Program, Random, Timer } from '../../sim/index.ts';
 export type { AutoFaults } from './define/auto-faults.ts';
 export { addFleet, fleet } from './define/fleet.ts';
+export { NO_ANSWER, NO_EFFECT } from './define/history.ts';
 export type { ClientPlan, Intent, Plan } from './define/plan.ts';
 export { defineScenario, type ClusterInvariant, type Scenario } from './define/scenario.ts';
 export type {

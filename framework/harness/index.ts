@@ -70,7 +70,7 @@ export type {
 } from './define/panels.ts';
 export type { RunSpec } from './live/run-spec.ts';
 export type { Figure, FigureCurve, FigureKind, FigurePoint } from './define/figure.ts';
-export type { HistoryLine } from './define/history.ts';
+export { type HistoryLine, NO_ANSWER, NO_EFFECT } from './define/history.ts';
 export { addFleet, fleet, runsReference } from './define/fleet.ts';
 export type { Hint, Pack } from './define/pack.ts';
 export {

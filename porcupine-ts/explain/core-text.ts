@@ -4,6 +4,7 @@ import type { Model } from '../model/model.ts';
 import { describeCall } from './describe.ts';
 import { drawIntervals } from './interval-diagram.ts';
 import type { MinimalHistory } from './minimise.ts';
+import { readHistory } from '../reading/read-history.ts';
 
 /** Options for {@link describeMinimal}. */
 export interface DescribeMinimalOptions {
@@ -36,7 +37,8 @@ export function describeMinimal<S, I, O>(
   { placeOf = (index) => index, placeName = 'operation' }: DescribeMinimalOptions = {},
 ): string {
   const listed = core.slice(-MAX_LISTED);
-  const operations = listed.map((index) => history[index]!);
+  const read = readHistory(model, history).operations;
+  const operations = listed.map((index) => read[index]!);
   const columns = [
     ['', ...(core.length <= MAX_DRAWN ? drawIntervals(operations) : [])],
     [placeName, ...listed.map((index) => String(placeOf(index)))],

@@ -12,6 +12,8 @@ import { simplifyPart } from '../search/simplify-part.ts';
 import { searchRelaxed } from './relaxed-search.ts';
 import { StatesBefore } from './states-before.ts';
 import { withoutStaleShortcuts } from '../model/built-in.ts';
+import { readHistory } from '../reading/read-history.ts';
+import { MALFORMED } from '../reading/unchecked.ts';
 
 /** Options for {@link minimise}. */
 export interface MinimiseOptions {
@@ -94,13 +96,17 @@ const MAX_SEARCHED_TWICE = 12;
  */
 export function minimise<S, I, O>(
   model: Model<S, I, O>,
-  history: readonly Operation<I, O>[],
+  recorded: readonly Operation<I, O>[],
   violation: Violation<I, O>,
   options: MinimiseOptions = {},
 ): MinimalHistory<I, O> {
+  const history = readHistory(model, recorded).operations;
   const part = partOf(model, history, violation);
   const trials = new Trials(withoutStaleShortcuts(model), part, options.maxSteps ?? MAX_STEPS);
-  const kept = shrink(trials, part, violation);
+  const kept =
+    violation.kind === MALFORMED
+      ? [part.indices.indexOf(violation.index)]
+      : shrink(trials, part, violation);
   const { operations, indices } = trials.relaxation.keeping(kept);
   const core = new Set(kept.map((operation) => part.indices[operation]!));
   const start = trials.startOf(kept);

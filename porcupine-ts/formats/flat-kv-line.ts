@@ -1,9 +1,14 @@
-import { appendModel } from '../models/append.ts';
-import { models } from '../models/index.ts';
-import { isRecord } from '../model/shape.ts';
 import type { Operation } from '../history/operation.ts';
+import { builtInOf } from '../model/built-in.ts';
+import { shown } from '../model/excerpt.ts';
+import type { AnyModel } from '../model/model.ts';
+import { isRecord } from '../model/shape.ts';
+import { appendModel } from '../models/append.ts';
+import type { HistoryWarning } from './annotated-history.ts';
 import type { ReadOperation } from './history-line.ts';
 import type { JsonLine } from './json-fields.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
 
 /** The models whose fields are exactly those of the flat format. */
 const KV_MODELS = new Set(['versioned-kv', 'versioned-kv-lab', appendModel.name]);
@@ -11,71 +16,134 @@ const KV_MODELS = new Set(['versioned-kv', 'versioned-kv-lab', appendModel.name]
 /** The fields of a line that are not arguments of its operation. */
 const FRAMING = new Set(['id', 'client', 'call', 'return', 'output']);
 
-/**
- * Parses a line in the flat key/value format that other tools use: `{client, call, return, op, key,
- * value, version, output: {value, version, error}}`.
- *
- * An operation without `return` is pending, and an absent or empty `error` means OK. The
- * `append` model ignores versions and errors. A model that is not a key/value store also receives
- * the line's other arguments and results, such as `from` and `to`.
- *
- * @throws HistoryError with the line number and field
- */
-export function readFlatKvLine(line: JsonLine, modelName: string): ReadOperation {
-  const { fields } = line;
-  const returned = line.has('return');
-  if (returned && !isRecord(fields['output']))
-    throw line.unexpected('output', 'an object with the results, or {} if there are none');
-  const output = isRecord(fields['output']) ? fields['output'] : {};
-  const convert = modelName === appendModel.name ? appendOutput : versionedOutput;
-  const isKv = KV_MODELS.has(modelName);
-  if (!isKv && Object.hasOwn(models, modelName) && errorOf(output) !== 'OK') {
-    const advice = 'Write a general operation with the status "failed" or "pending".';
-    throw line.error(`the model ${modelName} has no errors. ${advice}`, 'output.error');
-  }
-  const result = convert(fields['op'], output);
-  const operation: Operation<unknown, unknown> = {
-    clientId: line.identity('client'),
-    input: isKv ? inputOf(fields) : { ...argumentsOf(fields), ...inputOf(fields) },
-    call: line.timestamp('call', 'start'),
-    ...(returned
-      ? {
-          output: isKv ? result : { ...otherResultsOf(fields['op'], output), ...result },
-          return: line.timestamp('return', 'end'),
-        }
-      : {}),
-    metadata: line.has('id') ? { line: line.number, id: fields['id'] } : { line: line.number },
-  };
-  return { operation, counts: true };
-}
+/** The spellings of the error field. Go capitalizes the name of a field that has no JSON tag. */
+const ERROR_FIELDS = ['error', 'err', 'Error', 'Err'];
 
-type Fields = Readonly<Record<string, unknown>>;
+/**
+ * Parses the lines of one file in the flat key/value format that other tools use: `{client, call,
+ * return, op, key, value, version, output: {value, version, error}}`.
+ *
+ * An operation without `return` is pending, and an absent or empty `error` or `err` means OK. The
+ * `append` model ignores versions and errors. Any other model than a built-in key/value store also
+ * receives the line's other arguments and results, such as `from` and `to`.
+ */
+export class FlatLines {
+  private readonly name: string;
+  private readonly isBuiltIn: boolean;
+  private readonly isKv: boolean;
+  /** The outputs of the appends so far, while all of them have returned the empty string. */
+  private emptyAppends: { value?: unknown }[] | undefined = [];
+  /** For each reason why a result was not read, the first such result and their number. */
+  private readonly unread = new Map<string, { line: number; output: unknown; count: number }>();
+
+  constructor(model: AnyModel) {
+    const builtIn = builtInOf(model)?.model;
+    this.name = (builtIn ?? model).name;
+    this.isBuiltIn = builtIn !== undefined;
+    this.isKv = builtIn === model && KV_MODELS.has(this.name);
+  }
+
+  /** @throws HistoryError with the line number and field */
+  read(line: JsonLine): ReadOperation {
+    const { fields } = line;
+    const { output } = fields;
+    const returned = line.has('return');
+    if (returned && !isRecord(output))
+      throw line.unexpected('output', 'an object with the results, or {} if there are none');
+    if (!returned && isRecord(output) && Object.values(output).some(Boolean))
+      this.noteUnread(line, 'the operation has no "return", and so counts as pending');
+    const operation: Operation<unknown, unknown> = {
+      clientId: line.identity('client'),
+      input: this.isKv ? inputOf(fields) : { ...argumentsOf(fields), ...inputOf(fields) },
+      call: line.timestamp('call', 'start'),
+      ...(returned && {
+        output: this.outputOf(line, output as Fields),
+        return: line.timestamp('return', 'end'),
+      }),
+      metadata: line.has('id') ? { line: line.number, id: fields['id'] } : { line: line.number },
+    };
+    return { operation, counts: true };
+  }
+
+  /** Completes the operations after the last line, and returns warnings about unread results. */
+  finish(): HistoryWarning[] {
+    // A recorder that uses one struct for all results writes "" for an append that has no result.
+    for (const output of this.emptyAppends ?? []) delete output.value;
+    return Array.from(this.unread, ([reason, { line, output, count }]) => {
+      const others = count === 1 ? '' : ` (${count} lines in all)`;
+      const message = `the result ${shown(output)} was not checked, because ${reason}${others}`;
+      return { line, message };
+    });
+  }
+
+  private outputOf(line: JsonLine, output: Fields): Fields {
+    const { op } = line.fields;
+    if (this.name === appendModel.name && (op === 'append' || this.isBuiltIn)) {
+      if (op === 'append') return this.appendOutput(line, output);
+      return op === 'get' ? { value: output['value'] } : {};
+    }
+    const error = errorOf(line, output);
+    if (!this.isBuiltIn) return { ...output, err: error ?? 'OK' };
+    if (KV_MODELS.has(this.name)) return this.versionedOutput(line, output, error);
+    // A read has no effect, so it does not matter whether it has failed or may still complete.
+    const isFailedRead = op === 'read' && !output['error'] && !('value' in output);
+    if (error === undefined || error === 'OK' || isFailedRead) return output;
+    const advice = 'Write a general operation with the status "failed" or "pending".';
+    const field = ERROR_FIELDS.find((name) => output[name] === error)!;
+    throw line.error(`the model ${this.name} has no errors. ${advice}`, `output.${field}`);
+  }
+
+  private appendOutput(line: JsonLine, { value }: Fields): Fields {
+    if (typeof value !== 'string') {
+      if (value != null) this.noteUnread(line, 'an append returns the previous string');
+      return {};
+    }
+    const output = { value };
+    if (value === '') this.emptyAppends?.push(output);
+    else this.emptyAppends = undefined;
+    return output;
+  }
+
+  private versionedOutput(line: JsonLine, output: Fields, error: unknown): Fields {
+    const err = error ?? errorOf(line, line.fields);
+    const { value, version } = output;
+    if (line.fields['op'] === 'get') return { value, version, err: err ?? 'OK' };
+    if (err === undefined && Object.keys(output).some((name) => !/^(value|version)$/.test(name)))
+      this.noteUnread(line, 'a put without {"error": ...} counts as OK');
+    return { err: err ?? 'OK' };
+  }
+
+  private noteUnread({ number: line, fields: { output } }: JsonLine, reason: string): void {
+    const earlier = this.unread.get(reason);
+    if (earlier === undefined) this.unread.set(reason, { line, output, count: 1 });
+    else earlier.count++;
+  }
+}
 
 function inputOf({ op, key, value, version }: Fields): Fields {
   if (op === 'get') return { op, key };
   return version === undefined ? { op, key, value } : { op, key, value, version };
 }
 
-/** The three fields of a get's or a put's output are converted, and not passed on as they are. */
-function otherResultsOf(op: unknown, output: Fields): Fields {
-  const { value: _value, version: _version, error: _error, ...others } = output;
-  return op === 'get' || op === 'put' ? others : output;
-}
-
 function argumentsOf(fields: Fields): Fields {
   return Object.fromEntries(Object.entries(fields).filter(([name]) => !FRAMING.has(name)));
 }
 
-function errorOf({ error }: Fields): unknown {
-  return error === undefined || error === '' ? 'OK' : error;
-}
-
-function appendOutput(op: unknown, { value }: Fields): Fields {
-  return op === 'get' ? { value } : {};
-}
-
-function versionedOutput(op: unknown, output: Fields): Fields {
-  const { value, version } = output;
-  const err = errorOf(output);
-  return op === 'get' ? { value, version, err } : { err };
+/**
+ * Returns the error in any of its spellings, or undefined if there is no such field.
+ * @throws HistoryError if two spellings contradict each other
+ */
+function errorOf(line: JsonLine, fields: Fields): unknown {
+  let found: unknown;
+  let isPresent = false;
+  for (const name of ERROR_FIELDS) {
+    const error = fields[name];
+    isPresent ||= error !== undefined;
+    // Programs write an empty string, null, false or 0 if there is no error.
+    if (!error) continue;
+    if (found !== undefined && found !== error)
+      throw line.error(`expected one error, got ${shown(found)} and ${shown(error)}`, 'output');
+    found = error;
+  }
+  return isPresent ? (found ?? 'OK') : undefined;
 }

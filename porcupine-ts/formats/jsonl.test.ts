@@ -163,7 +163,7 @@ describe('flat key/value lines', () => {
   test('become append operations for that model', () => {
     const append = { ...flat, client: 8, op: 'append', value: 'b', version: 0 };
     const history = parseJsonl(file(flat, append), models['append']!);
-    expect(history.map(({ output }) => output)).toEqual([{ value: 'a' }, {}]);
+    expect(history.map(({ output }) => output)).toEqual([{ value: 'a' }, { value: 'a' }]);
     expect(history[1]!.input).toMatchObject({ op: 'append', key: 'x', value: 'b' });
     for (const { input, output } of history) {
       expect(appendModel.validate?.(input, output)).toBeUndefined();

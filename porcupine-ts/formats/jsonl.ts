@@ -11,7 +11,7 @@ import {
 } from '../history/validate-history.ts';
 import { isAnnotationLine, readAnnotationLine } from './annotation-line.ts';
 import { ExactTimestamps } from './exact-timestamps.ts';
-import { readFlatKvLine } from './flat-kv-line.ts';
+import { FlatLines } from './flat-kv-line.ts';
 import type { AnnotatedHistory } from './annotated-history.ts';
 import { type HistoryLineMetadata, type ReadOperation, readHistoryLine } from './history-line.ts';
 import { JsonLine } from './json-fields.ts';
@@ -24,7 +24,7 @@ export const HISTORY_FORMAT_VERSION = 1;
 
 /**
  * Parses a history with one JSON object per line. Each line may be a history line (see
- * {@link readHistoryLine}) or a flat key/value line (see {@link readFlatKvLine}). The first line
+ * {@link readHistoryLine}) or a flat key/value line (see {@link FlatLines}). The first line
  * may be the header `{"kind": "history", "format": 1}`.
  *
  * Blank lines are skipped. Annotations and failed operations are validated and then omitted.
@@ -60,11 +60,13 @@ export function parseAnnotatedJsonl(
 export class LineReader {
   readonly annotations: Annotation[] = [];
   readonly timestamps: ExactTimestamps = new ExactTimestamps();
+  readonly flatLines: FlatLines;
   private readonly model: AnyModel;
   private isFirst = true;
 
   constructor(model: AnyModel) {
     this.model = model;
+    this.flatLines = new FlatLines(model);
   }
 
   /**
@@ -80,7 +82,8 @@ export class LineReader {
       const index = this.annotations.push(readAnnotationLine(line)) - 1;
       if (line.exact !== undefined) this.timestamps.ofAnnotation.set(index, line.exact);
     } else {
-      const read = readOperation(line, this.model);
+      const read = isFlat(line) ? this.flatLines.read(line) : readHistoryLine(line);
+      checkOperation(line, read.operation, this.model);
       if (line.exact !== undefined) this.timestamps.ofLine.set(line.number, line.exact);
       return read;
     }
@@ -108,19 +111,14 @@ export class LineReader {
     if (!isInTurn || rebased !== undefined) checkOverlaps(operations);
     const failedLines = new Set(failed.map(lineOf));
     const isFailed = (each: Operation<unknown, unknown>): boolean => failedLines.has(lineOf(each));
+    const warnings = [...(rebased ? [rebased.warning] : []), ...this.flatLines.finish()];
     return {
       history: failed.length === 0 ? operations : operations.filter((each) => !isFailed(each)),
       failed: failed.length === 0 ? [] : operations.filter(isFailed),
       annotations: rebased?.annotations ?? annotations,
-      ...(rebased !== undefined && { warnings: [rebased.warning] }),
+      ...(warnings.length > 0 && { warnings }),
     };
   }
-}
-
-function readOperation(line: JsonLine, model: AnyModel): ReadOperation {
-  const read = isFlat(line) ? readFlatKvLine(line, model.name) : readHistoryLine(line);
-  checkOperation(line, read.operation, model);
-  return read;
 }
 
 function isHeader(line: JsonLine): boolean {

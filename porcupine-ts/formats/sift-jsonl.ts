@@ -11,8 +11,8 @@ import { inLineOrder, PackedKey } from './packed-key.ts';
  * Parses a `versioned-kv` history like `parseAnnotatedHistory`, and checks it key by key. Only one
  * key's operations exist as objects at a time, which halves the time and memory for a large file.
  * The result's `history` holds the operations of the first key that fails the check, and is empty
- * if all keys pass. If the file's IDs or timestamps need further validation, or no operation
- * returned, no key is checked, and `history` holds all operations.
+ * if all keys pass. If the file's IDs or timestamps need further validation, no operation
+ * returned, or a result is missing, no key is checked, and `history` holds all operations.
  *
  * @param passes - returns true if one key's operations are linearizable
  * @throws HistoryError with the number of the first invalid line
@@ -32,6 +32,7 @@ export function siftJsonl(
   const shapes = new LineShapes();
   const reader = new LineReader(versionedKvModel);
   let hasReturn = false;
+  let lacksResult = false;
   for (const line of numberedLines(text)) {
     const known = shapes.read(line);
     if (known !== undefined) {
@@ -44,7 +45,9 @@ export function siftJsonl(
     if (read === undefined) continue;
     const operation = read.operation as VersionedKvOperation;
     const learned = shapes.learn(line, operation);
-    hasReturn ||= read.counts && operation.return !== undefined;
+    const isCompleted = read.counts && operation.return !== undefined;
+    hasReturn ||= isCompleted;
+    lacksResult ||= isCompleted && operation.output === undefined;
     order.add(operation);
     if (!read.counts) failed.push(operation);
     else if (learned === undefined) keyOf(operation.input.key).addOther(operation);
@@ -55,11 +58,13 @@ export function siftJsonl(
   const { annotations } = reader;
   const whole = (): VersionedKvOperation[] =>
     inLineOrder([...keys.values()].flatMap((key) => key.operations()));
-  if (!hasReturn || !order.isUsual || reader.timestamps.isNeeded) {
+  if (!hasReturn || lacksResult || !order.isUsual || reader.timestamps.isNeeded) {
     const all = inLineOrder([...whole(), ...failed]);
     return { ...reader.finish(all, failed, order), size: { operations, partitions: keys.size } };
   }
-  const result = { failed, annotations, whole, size: { operations, partitions: keys.size } };
+  const warnings = reader.flatLines.finish();
+  const size = { operations, partitions: keys.size };
+  const result = { failed, annotations, whole, size, ...(warnings.length > 0 && { warnings }) };
   for (const key of keys.values()) {
     if (key.isLinearizable()) continue;
     const history = key.operations();

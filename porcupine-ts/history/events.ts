@@ -1,4 +1,4 @@
-import { HistoryError } from './history-error.ts';
+import { HistoryError, assertList } from './history-error.ts';
 import type { Operation } from './operation.ts';
 import { buildTimeline } from './timeline.ts';
 import { findClientOverlap } from './validate-history.ts';
@@ -42,6 +42,7 @@ export type Event<I, O> = CallEvent<I> | ReturnEvent<O>;
  * @throws HistoryError with the index of the first invalid event
  */
 export function operationsOf<I, O>(events: readonly Event<I, O>[]): Operation<I, O>[] {
+  assertList(events, 'events');
   const operations: Operation<I, O>[] = [];
   /** Maps each id to the index of its operation. */
   const byId = new Map<string | number, number>();

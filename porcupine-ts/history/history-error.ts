@@ -42,3 +42,23 @@ function describePlace(place: HistoryErrorPlace): string {
   if (place.field !== undefined) parts.push(place.field);
   return parts.map((part) => `${part}: `).join('');
 }
+
+/**
+ * Rejects anything but an array, which a check would mistake for an empty history.
+ * @throws HistoryError that says what to pass instead
+ */
+export function assertList(history: unknown, items: 'operations' | 'events' = 'operations'): void {
+  if (!Array.isArray(history))
+    throw new HistoryError(`expected an array of ${items}, got ${describeNonList(history)}`);
+}
+
+function describeNonList(given: unknown): string {
+  if (typeof given === 'string') return 'a string; parse the content of a file with parseHistory';
+  if (typeof given === 'function') return 'a function; pass its result';
+  if (typeof given !== 'object' || given === null) return String(given);
+  if ('then' in given) return 'a promise; await it first';
+  if (Symbol.iterator in given) return 'an iterable; convert it with Array.from';
+  const field = ['history', 'lines'].find((name) => name in given);
+  if (field !== undefined) return `an object; pass its field "${field}"`;
+  return 'an object; pass a list such as the "history" of a run';
+}

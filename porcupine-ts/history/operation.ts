@@ -12,7 +12,7 @@
  * a history, because others may have read their effect.
  *
  * An operation with a `return` but no `output` took effect within its interval, with an unknown
- * result.
+ * result. If the model needs that result, the check reports it as `unchecked`.
  */
 export interface Operation<I, O> {
   /**
@@ -30,6 +30,9 @@ export interface Operation<I, O> {
   /** Arbitrary data for the caller's own use. The checker ignores it. */
   readonly metadata?: unknown;
 }
+
+/** Name of the synthetic client that sets up initial states. */
+export const INITIAL_CLIENT = '(initial state)';
 
 /** A list of operations that may be created on demand. An array satisfies this interface. */
 export interface OperationList<I, O> {

@@ -1,4 +1,5 @@
 import type { Operation } from './operation.ts';
+import { assertList } from './history-error.ts';
 
 /** An operation as Faultlab records it in the `history` of a run. */
 export interface RecordedOperation {
@@ -38,6 +39,7 @@ export function operationsOf<I, O>(
   history: AnyHistory<I, O>,
   model: string,
 ): readonly Operation<I, O>[] {
+  assertList(history);
   if (!isRecorded(history)) return history;
   return history
     .filter(({ status }) => status !== 'failed')

@@ -1,4 +1,4 @@
-import { HistoryError } from './history-error.ts';
+import { HistoryError, assertList } from './history-error.ts';
 import type { Operation } from './operation.ts';
 import { buildTimeline, NEVER, type Timeline } from './timeline.ts';
 
@@ -24,6 +24,7 @@ type AnyOperation = Operation<unknown, unknown>;
  * @throws HistoryError with the index of the first invalid operation
  */
 export function validateHistory(history: readonly AnyOperation[]): Timeline {
+  assertList(history);
   for (let index = 0; index < history.length; index++) {
     const problem = timestampProblem(history[index]!);
     if (problem !== undefined) throw new HistoryError(problem, { operation: index });
@@ -57,6 +58,9 @@ export function overlapProblem(
  * Describes what is wrong with an operation's timestamps, or returns undefined if they are valid.
  */
 export function timestampProblem(operation: AnyOperation): string | undefined {
+  if (typeof operation !== 'object' || operation === null) {
+    return `expected {clientId, input, call, output, return}, got ${String(operation)}`;
+  }
   if (!Number.isFinite(operation.call)) {
     return `call must be a finite number, not ${String(operation.call)}`;
   }

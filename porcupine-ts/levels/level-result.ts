@@ -2,6 +2,7 @@ import { type CheckOptions, interruptionOf } from '../check-options.ts';
 import type { CheckVerdict, UnknownReason } from '../check-result.ts';
 import { StepBudget } from '../order/budget.ts';
 import { Edge } from '../order/graph.ts';
+import { isUnreadable, type UncheckedResults } from '../reading/unchecked.ts';
 
 /** One reason why an operation must come before another. Both are indices into the history. */
 export interface Dependency {
@@ -82,6 +83,8 @@ export interface LevelResult<Level extends string = string> {
    * level depends on real time, but the history does not say when its transactions were called.
    */
   readonly reason?: UnknownReason | 'duplicates' | 'untimed' | undefined;
+  /** The results that the verdicts do not cover. Absent if every needed result was checked. */
+  readonly unchecked?: UncheckedResults;
   /** Number of search steps. */
   readonly steps: number;
 }
@@ -162,8 +165,14 @@ export class LevelVerdicts<Level extends string> {
     requested: Level,
     duplicates: readonly DuplicateWrite[],
     steps: number,
+    unchecked: UncheckedResults | undefined,
   ): LevelResult<Level> {
     const { levels, verdicts } = this;
+    for (const level of isUnreadable(unchecked) ? verdicts.keys() : []) {
+      if (verdicts.get(level) === 'illegal') continue;
+      verdicts.set(level, 'unknown');
+      this.reasons.set(level, 'unreadable');
+    }
     const examined = levels.filter((level) => verdicts.has(level));
     const isNone = verdicts.get(levels.at(-1)!) === 'illegal';
     const undecided = [...this.reasons.keys()].filter((level) => !this.isDecided(level));
@@ -179,6 +188,7 @@ export class LevelVerdicts<Level extends string> {
       duplicates,
       reason: this.reasons.get(undecided.includes(requested) ? requested : undecided[0]!),
       steps,
+      ...(unchecked && { unchecked }),
     };
   }
 }

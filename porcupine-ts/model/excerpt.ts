@@ -10,6 +10,9 @@ export function excerpt(text: string): string {
 export function shown(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (typeof value === 'string') return excerpt(JSON.stringify(value.slice(0, SHOWN + 1)));
+  if (value instanceof Promise) return 'a promise';
+  if (['bigint', 'symbol', 'number'].includes(typeof value)) return String(value);
+  if (typeof value === 'function') return 'a function';
   try {
     return excerpt(JSON.stringify(value));
   } catch {

@@ -68,6 +68,40 @@ export function optional(type: FieldType): FieldType {
 export interface OperationShape {
   readonly input: Readonly<Record<string, FieldType>>;
   readonly output: Readonly<Record<string, FieldType>>;
+  /**
+   * The result without which the operation cannot be checked. It is `success` if the mere return
+   * is the result, as for a lock. Default: the operation needs no result.
+   */
+  readonly result?: NeededResult | 'success';
+}
+
+/** Describes where an output holds its result, and how a program may abbreviate the output. */
+export interface NeededResult {
+  readonly field: string;
+  /**
+   * The outputs that stand for the value of `field`: a written value, a concatenation of written
+   * strings, a list, or a value of a type. Default: none.
+   */
+  readonly bare?: 'written' | 'appended' | 'list' | FieldType;
+  /** The value for which the output null stands. Default: null is no result. */
+  readonly absent?: unknown;
+  /** True if the model's `step` rejects an output without `field`. By default it accepts that. */
+  readonly isStrict?: boolean;
+  /** Returns false if this input needs no result after all. */
+  isNeeded?(input: unknown): boolean;
+  /** Returns false if the value of `field` covers only a part of this input. */
+  isComplete?(input: unknown, value: unknown): boolean;
+}
+
+/** The result of an operation that reads one value. */
+export const VALUE_RESULT: NeededResult = { field: 'value', bare: 'written', absent: null };
+/** The result of an operation that reads a whole collection. */
+export const LIST_RESULT: NeededResult = { field: 'values', bare: 'list', absent: [] };
+
+/** Formats the fields of an operation's output, as in `{"value": ...}`. */
+export function outputForm({ output }: OperationShape): string {
+  const fields = Object.keys(output).map((name) => `"${name}": ...`);
+  return `{${fields.join(', ')}}`;
 }
 
 /** The shape of each kind of operation of a model, by the `op` of its input. */
@@ -93,8 +127,7 @@ export function operationProblem(
   const problem = fieldsProblem('input', input, shape.input);
   if (problem !== undefined || output === undefined) return problem;
   if (isRecord(output)) return fieldsProblem('output', output, shape.output);
-  const fields = Object.keys(shape.output).map((name) => `"${name}": ...`);
-  return `output: expected an object like {${fields.join(', ')}} for ${kind}, got ${shown(output)}`;
+  return `output: expected an object like ${outputForm(shape)} for ${kind}, got ${shown(output)}`;
 }
 
 /** Returns true if the value is an object and not an array. */

@@ -3,7 +3,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Model } from '../model/model.ts';
 import { resultText, callText, keyOf, withKey } from './key-field.ts';
 import { EMPTY, type Sequence } from './sequence.ts';
-import { ELEMENT, ELEMENTS, operationProblem } from '../model/shape.ts';
+import { ELEMENT, ELEMENTS, operationProblem, LIST_RESULT } from '../model/shape.ts';
 import { appendListStep, type AppendListInput, type AppendListOutput } from './steps.ts';
 import { declareBuiltIn } from '../model/built-in.ts';
 
@@ -11,7 +11,7 @@ export type { AppendListInput, AppendListOutput };
 
 const SHAPES = withKey({
   append: { input: { value: ELEMENT }, output: {} },
-  read: { input: {}, output: { values: ELEMENTS } },
+  read: { input: {}, output: { values: ELEMENTS }, result: LIST_RESULT },
 });
 
 /** Models initially empty, append-only lists, as in Jepsen's list-append tests. */

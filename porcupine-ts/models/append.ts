@@ -19,7 +19,11 @@ export interface AppendOutput {
 }
 
 const SHAPES: Readonly<Record<string, OperationShape>> = {
-  get: { input: { key: TEXT }, output: { value: TEXT } },
+  get: {
+    input: { key: TEXT },
+    output: { value: TEXT },
+    result: { field: 'value', bare: 'appended', absent: '' },
+  },
   put: { input: { key: TEXT, value: TEXT }, output: {} },
   append: { input: { key: TEXT, value: TEXT }, output: { value: optional(TEXT) } },
 };

@@ -4,7 +4,7 @@ import { decideUniqueValues, type ValueEffect } from '../exact/unique-values.ts'
 import type { Operation } from '../history/operation.ts';
 import type { Model } from '../model/model.ts';
 import { resultText, callText, keyOf, withKey } from './key-field.ts';
-import { FLAG, operationProblem, optional, SCALAR } from '../model/shape.ts';
+import { FLAG, operationProblem, optional, SCALAR, VALUE_RESULT } from '../model/shape.ts';
 import {
   casRegisterStep,
   type CasRegisterInput,
@@ -16,9 +16,13 @@ import { declareBuiltIn } from '../model/built-in.ts';
 export type { CasRegisterInput, CasRegisterOutput };
 
 const SHAPES = withKey({
-  read: { input: {}, output: { value: optional(SCALAR) } },
+  read: { input: {}, output: { value: optional(SCALAR) }, result: VALUE_RESULT },
   write: { input: { value: SCALAR }, output: {} },
-  cas: { input: { from: SCALAR, to: SCALAR }, output: { ok: FLAG } },
+  cas: {
+    input: { from: SCALAR, to: SCALAR },
+    output: { ok: FLAG },
+    result: { field: 'ok', bare: FLAG },
+  },
 });
 
 /** Models compare-and-set registers that start as null, as in Jepsen's etcd test. */

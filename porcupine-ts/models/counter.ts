@@ -15,7 +15,11 @@ export interface CounterOutput {
 
 const SHAPES = withKey({
   add: { input: { delta: INTEGER }, output: { value: optional(INTEGER) } },
-  read: { input: {}, output: { value: INTEGER } },
+  read: {
+    input: {},
+    output: { value: INTEGER },
+    result: { field: 'value', bare: INTEGER, absent: 0, isStrict: true },
+  },
 });
 
 /** Models counters that start at 0. */

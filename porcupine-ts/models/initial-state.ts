@@ -1,5 +1,5 @@
 import { HistoryError } from '../history/history-error.ts';
-import type { Operation } from '../history/operation.ts';
+import { INITIAL_CLIENT, type Operation } from '../history/operation.ts';
 import type { AnyModel } from '../model/model.ts';
 import { isRecord } from '../model/shape.ts';
 import { models } from './index.ts';
@@ -8,9 +8,6 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** The input and output of an operation that sets up an initial state. */
 type Step = readonly [input: Fields, output: Fields];
-
-/** Name of the synthetic client that sets up initial states. */
-export const INITIAL_CLIENT = '(initial state)';
 
 const one =
   (op: string) =>

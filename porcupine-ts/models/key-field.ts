@@ -14,9 +14,9 @@ export function keyOf(input: KeyField): string {
 export function withKey(
   shapes: Readonly<Record<string, OperationShape>>,
 ): Readonly<Record<string, OperationShape>> {
-  const keyed = Object.entries(shapes).map(([op, { input, output }]): [string, OperationShape] => [
+  const keyed = Object.entries(shapes).map(([op, shape]): [string, OperationShape] => [
     op,
-    { input: { key: optional(TEXT), ...input }, output },
+    { ...shape, input: { key: optional(TEXT), ...shape.input } },
   ]);
   return Object.fromEntries(keyed);
 }

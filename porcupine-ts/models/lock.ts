@@ -16,8 +16,16 @@ export type LockOutput = Readonly<Record<string, never>>;
 /** The lock's holder, or null if it is free. */
 export type LockState = string | number | null;
 
-const FIELDS: OperationShape = { input: { name: TEXT, owner: CLIENT_ID }, output: {} };
-const SHAPES: Readonly<Record<string, OperationShape>> = { acquire: FIELDS, release: FIELDS };
+const FIELDS: OperationShape = {
+  input: { name: TEXT, owner: CLIENT_ID },
+  output: {},
+  result: 'success',
+};
+// The reader of results tells the kinds of operations apart by the identity of their shapes.
+const SHAPES: Readonly<Record<string, OperationShape>> = {
+  acquire: FIELDS,
+  release: { ...FIELDS },
+};
 
 /**
  * Models named locks without leases or re-entrance.

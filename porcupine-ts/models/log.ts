@@ -4,7 +4,15 @@ import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import { type Element, elementAt, EMPTY, holdsExactly, push, type Sequence } from './sequence.ts';
-import { COUNT, ELEMENT, ELEMENTS, operationProblem, orNull } from '../model/shape.ts';
+import {
+  COUNT,
+  ELEMENT,
+  ELEMENTS,
+  operationProblem,
+  orNull,
+  VALUE_RESULT,
+  LIST_RESULT,
+} from '../model/shape.ts';
 import { declareBuiltIn } from '../model/built-in.ts';
 import { isSameValue } from '../model/same-value.ts';
 
@@ -33,9 +41,9 @@ export interface LogOptions {
 }
 
 const SHAPES = withKey({
-  append: { input: { value: ELEMENT }, output: { index: COUNT } },
-  get: { input: { index: COUNT }, output: { value: orNull(ELEMENT) } },
-  read: { input: {}, output: { values: ELEMENTS } },
+  append: { input: { value: ELEMENT }, output: { index: COUNT }, result: { field: 'index' } },
+  get: { input: { index: COUNT }, output: { value: orNull(ELEMENT) }, result: VALUE_RESULT },
+  read: { input: {}, output: { values: ELEMENTS }, result: LIST_RESULT },
 });
 
 /** Creates a model of initially empty, append-only logs whose appends return their index. */

@@ -7,7 +7,10 @@ import { declareBuiltIn } from '../model/built-in.ts';
 /** Acquires or releases a mutex. */
 export type MutexInput = KeyField & { readonly op: 'acquire' | 'release' };
 
-const SHAPES = withKey({ acquire: { input: {}, output: {} }, release: { input: {}, output: {} } });
+const SHAPES = withKey({
+  acquire: { input: {}, output: {}, result: 'success' },
+  release: { input: {}, output: {}, result: 'success' },
+});
 
 /**
  * Models mutexes without owners, as Knossos does: any client may release a mutex that is held. This

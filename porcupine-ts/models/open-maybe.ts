@@ -1,4 +1,5 @@
 import type { VersionedKvOperation } from '../exact/versioned-kv/operation.ts';
+import { assertList } from '../history/history-error.ts';
 
 /**
  * Returns the history with every put that returned ErrMaybe turned into a pending operation.
@@ -9,8 +10,9 @@ import type { VersionedKvOperation } from '../exact/versioned-kv/operation.ts';
  * late.
  */
 export function openMaybe(history: readonly VersionedKvOperation[]): VersionedKvOperation[] {
+  assertList(history);
   return history.map((operation) => {
-    if (operation.output?.err !== 'ErrMaybe') return operation;
+    if ((operation.output?.err ?? operation.output) !== 'ErrMaybe') return operation;
     const { output: _output, return: _return, ...pending } = operation;
     return pending;
   });

@@ -3,7 +3,7 @@ import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
-import { ELEMENT, operationProblem, orNull } from '../model/shape.ts';
+import { ELEMENT, operationProblem, orNull, VALUE_RESULT } from '../model/shape.ts';
 import { declareBuiltIn } from '../model/built-in.ts';
 import { isSameValue } from '../model/same-value.ts';
 
@@ -18,7 +18,11 @@ export interface QueueOutput {
 
 const SHAPES = withKey({
   enqueue: { input: { value: ELEMENT }, output: {} },
-  dequeue: { input: {}, output: { value: orNull(ELEMENT) } },
+  dequeue: {
+    input: {},
+    output: { value: orNull(ELEMENT) },
+    result: { ...VALUE_RESULT, isStrict: true },
+  },
 });
 
 /** Models unbounded FIFO queues that start empty. */

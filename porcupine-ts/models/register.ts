@@ -4,7 +4,7 @@ import { decideUniqueValues, type ValueEffect } from '../exact/unique-values.ts'
 import type { Operation } from '../history/operation.ts';
 import type { Model } from '../model/model.ts';
 import { resultText, callText, keyOf, withKey } from './key-field.ts';
-import { operationProblem, SCALAR } from '../model/shape.ts';
+import { operationProblem, SCALAR, VALUE_RESULT } from '../model/shape.ts';
 import {
   registerStep,
   type RegisterValue,
@@ -16,7 +16,7 @@ import { declareBuiltIn } from '../model/built-in.ts';
 export type { RegisterValue, RegisterInput, RegisterOutput };
 
 const SHAPES = withKey({
-  read: { input: {}, output: { value: SCALAR } },
+  read: { input: {}, output: { value: SCALAR }, result: { ...VALUE_RESULT, isStrict: true } },
   write: { input: { value: SCALAR }, output: {} },
 });
 

@@ -4,7 +4,14 @@ import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
-import { ELEMENT, ELEMENTS, FLAG, operationProblem, optional } from '../model/shape.ts';
+import {
+  ELEMENT,
+  ELEMENTS,
+  FLAG,
+  operationProblem,
+  optional,
+  LIST_RESULT,
+} from '../model/shape.ts';
 import { declareBuiltIn } from '../model/built-in.ts';
 import { isSameValue, objectKey } from '../model/same-value.ts';
 
@@ -29,8 +36,12 @@ const CHANGE = { input: { value: ELEMENT }, output: { changed: optional(FLAG) } 
 const SHAPES = withKey({
   add: CHANGE,
   remove: CHANGE,
-  contains: { input: { value: ELEMENT }, output: { present: FLAG } },
-  read: { input: {}, output: { values: ELEMENTS } },
+  contains: {
+    input: { value: ELEMENT },
+    output: { present: FLAG },
+    result: { field: 'present', bare: FLAG, isStrict: true },
+  },
+  read: { input: {}, output: { values: ELEMENTS }, result: { ...LIST_RESULT, isStrict: true } },
 });
 
 /** Models sets that start empty. A state lists the elements in ascending order, numbers first. */

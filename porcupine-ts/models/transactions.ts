@@ -1,8 +1,17 @@
 import { shown } from '../model/excerpt.ts';
 import { type AnyModel, ILLEGAL, type Model } from '../model/model.ts';
-import { ELEMENT, ELEMENTS, isRecord, SCALAR } from '../model/shape.ts';
+import {
+  ELEMENT,
+  ELEMENTS,
+  isRecord,
+  SCALAR,
+  type FieldType,
+  type Shapes,
+} from '../model/shape.ts';
 import type { RegisterValue } from './register.ts';
 import type { Element } from './sequence.ts';
+import { declareBuiltIn } from '../model/built-in.ts';
+import { isSameValue } from '../model/same-value.ts';
 
 /** The content of one key: a register's value or a list. Null means that it was never written. */
 export type StoredValue = RegisterValue | readonly Element[];
@@ -32,6 +41,21 @@ export type Database = Readonly<Record<string, StoredValue>>;
 
 /** A model of a whole database. A history is linearizable if it is strictly serializable. */
 export type TransactionModel = Model<Database, TransactionInput, TransactionOutput>;
+
+const STEPS: FieldType = { expected: 'a list of steps', accepts: Array.isArray };
+const SHAPES: Shapes = {
+  txn: {
+    input: { value: STEPS },
+    output: { value: STEPS },
+    result: {
+      field: 'value',
+      isStrict: true,
+      isNeeded: (input: TransactionInput) => input.value.some(([f]) => f === 'r'),
+      isComplete: (input: TransactionInput, steps) =>
+        Array.isArray(steps) && steps.length === input.value.length,
+    },
+  },
+};
 
 /** Models transactions that append to lists and read them, as in Jepsen's `list-append` test. */
 export const listAppendModel: TransactionModel = createModel('list-append', 'append');
@@ -63,17 +87,20 @@ export function describeDatum(value: StoredValue): string {
 }
 
 function createModel(name: string, write: 'w' | 'append'): TransactionModel {
-  return {
+  const model: TransactionModel = {
     name,
     init: () => ({}),
     step: applyTransaction,
     isReadOnly: (input) => input.value.every(([f]) => f === 'r'),
     validate: (input, output) => transactionProblem(write, input, output),
     describeOperation: (input, output) => {
-      const { value: steps } = output ?? input;
-      return steps.map((step) => describeMicroOperation(step, output !== undefined)).join(', ');
+      const isKnown = Array.isArray(output?.value);
+      const { value: steps } = isKnown ? output : input;
+      return steps.map((step) => describeMicroOperation(step, isKnown)).join(', ');
     },
   };
+  declareBuiltIn(model, SHAPES);
+  return model;
 }
 
 function applyTransaction(
@@ -81,6 +108,7 @@ function applyTransaction(
   input: TransactionInput,
   output: TransactionOutput | undefined,
 ): Database | typeof ILLEGAL {
+  if (output !== undefined && output.value?.length !== input.value.length) return ILLEGAL;
   let database = before;
   for (const [f, key, value] of (output ?? input).value) {
     const name = JSON.stringify(key);
@@ -88,8 +116,7 @@ function applyTransaction(
     if (f === 'w') database = { ...database, [name]: value };
     else if (f === 'append') {
       database = { ...database, [name]: [...((stored ?? []) as Element[]), value] };
-    } else if (output !== undefined && JSON.stringify(stored ?? []) !== JSON.stringify(value ?? []))
-      return ILLEGAL;
+    } else if (output !== undefined && !isSameValue(stored ?? [], value ?? [])) return ILLEGAL;
   }
   return database;
 }

@@ -3,7 +3,7 @@ import type { Operation } from '../history/operation.ts';
 import { ILLEGAL, type Model } from '../model/model.ts';
 import { resultText, callText, type KeyField, keyOf, withKey } from './key-field.ts';
 import type { Element } from './sequence.ts';
-import { ELEMENT, FLAG, operationProblem, orNull } from '../model/shape.ts';
+import { ELEMENT, FLAG, operationProblem, orNull, VALUE_RESULT } from '../model/shape.ts';
 import { declareBuiltIn } from '../model/built-in.ts';
 import { isSameValue } from '../model/same-value.ts';
 
@@ -21,8 +21,8 @@ export interface WriteOnceOutput {
 }
 
 const SHAPES = withKey({
-  read: { input: {}, output: { value: orNull(ELEMENT) } },
-  write: { input: { value: ELEMENT }, output: { ok: FLAG } },
+  read: { input: {}, output: { value: orNull(ELEMENT) }, result: VALUE_RESULT },
+  write: { input: { value: ELEMENT }, output: { ok: FLAG }, result: { field: 'ok' } },
 });
 
 /** Models write-once registers, in which the first write decides the value, as in consensus. */

@@ -135,6 +135,11 @@ function agreement<S, I, O>(
       expect(operations).toBe(history.length);
       expect(violation !== undefined).toBe(verdict === 'illegal');
       if (verdict !== 'illegal') return;
+      // Only later events show whether a lock operation without a result has timed out.
+      const lacksResult = history.some(
+        (one) => one.return !== undefined && one.output === undefined,
+      );
+      if (model.name === 'lock' && lacksResult) return;
       // Binary search for the first event after which the history is illegal.
       let [legal, illegal] = [0, events.length];
       while (illegal - legal > 1) {

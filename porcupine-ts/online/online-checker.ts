@@ -1,11 +1,15 @@
 import { HistoryError } from '../history/history-error.ts';
 import type { UnknownReason } from '../check-result.ts';
 import type { Model } from '../model/model.ts';
+import type { OperationShape } from '../model/shape.ts';
+import { EventReader } from './event-reader.ts';
 import { GeneralPart } from './general-part.ts';
 import type { OnlineOperation, OperationId } from '../model/online-operation.ts';
 import type { OnlineBudget, OnlineEvidence, OnlinePart } from '../model/online-part.ts';
 import type { OnlineResult, OnlineVerdict, OnlineViolation } from './online-result.ts';
 import { withoutStaleShortcuts } from '../model/built-in.ts';
+import { TIMED_OUT } from '../reading/result-reader.ts';
+import { describeMalformed, isUnreadable, MALFORMED } from '../reading/unchecked.ts';
 
 const CONFIGURATIONS_MAX_DEFAULT = 1_000_000;
 
@@ -41,6 +45,7 @@ interface WatchedPart<I, O> {
 interface OpenCall<I, O> {
   readonly operation: OnlineOperation<I, O>;
   readonly part: WatchedPart<I, O>;
+  readonly shape: OperationShape;
 }
 
 /**
@@ -51,7 +56,8 @@ interface OpenCall<I, O> {
  * Report events in the order in which they happen. An operation can be checked once all operations
  * in progress at its return have settled, that is, returned or been abandoned. A violation is
  * reported by then at the latest. An `illegal` verdict always means that the history so far, with
- * open calls pending, is not linearizable.
+ * open calls pending, is not linearizable. If lock operations return no result, the report can take
+ * until `finish` or 1,000 further events, because later results would show that they timed out.
  *
  * To check a long run:
  * - Call `call` when a client sends a request, and `return` when it gets the result.
@@ -66,6 +72,7 @@ interface OpenCall<I, O> {
 export class OnlineChecker<S, I, O> {
   private readonly model: Model<S, I, O>;
   private readonly algorithm: 'auto' | 'search';
+  private readonly reader: EventReader;
   private readonly budget: OnlineBudget;
   private readonly parts = new Map<string | undefined, WatchedPart<I, O>>();
   private readonly open = new Map<OperationId, OpenCall<I, O>>();
@@ -75,11 +82,8 @@ export class OnlineChecker<S, I, O> {
   private operations = 0;
   private heldNow = 0;
   private violationFound: OnlineViolation<I, O> | undefined;
-  /**
-   * The first limit (steps or memory) that made the checker give up on a partition, such as one
-   * key. Undefined if no limit has been reached.
-   */
-  private exceededLimit: UnknownReason | undefined;
+  /** The first reason why the history cannot pass, such as a limit that a partition reached. */
+  private unknownReason: UnknownReason | undefined;
   private result: OnlineResult<I, O> | undefined;
 
   /**
@@ -96,6 +100,7 @@ export class OnlineChecker<S, I, O> {
       if (!(limit >= 0)) throw new RangeError(`${name} must be 0 or more, not ${limit}`);
     }
     this.model = withoutStaleShortcuts(model);
+    this.reader = new EventReader(model);
     this.algorithm = algorithm;
     this.budget = { steps: 0, maxSteps, maxConfigurations };
   }
@@ -103,7 +108,7 @@ export class OnlineChecker<S, I, O> {
   /** The verdict so far. */
   get verdict(): OnlineVerdict {
     if (this.violationFound !== undefined) return 'illegal';
-    return this.exceededLimit === undefined ? 'ok so far' : 'unknown';
+    return this.unknownReason === undefined ? 'ok so far' : 'unknown';
   }
 
   /** The violation, as soon as one is certain. */
@@ -121,8 +126,8 @@ export class OnlineChecker<S, I, O> {
    *
    * @param id - identifies the operation until it returns or is abandoned. The id may then be
    * reused.
-   * @throws HistoryError if the id is in use, the client has a call in progress, or `finish` was
-   * called. The event is then ignored.
+   * @throws HistoryError if the id is in use, the client has a call in progress, the model does not
+   * have the operation, or `finish` was called. The event is then ignored.
    * @throws ModelError if the model breaks its contract
    */
   call(id: OperationId, clientId: string | number, input: I): void {
@@ -138,6 +143,8 @@ export class OnlineChecker<S, I, O> {
           'a client calls one operation at a time',
       );
     }
+    const shape = this.reader.results.shapeOf(input);
+    if (shape === undefined) throw this.misuse(this.reader.results.describeUnknown(input));
     const part = this.partOf(input);
     const operation: OnlineOperation<I, O> = {
       id,
@@ -152,9 +159,9 @@ export class OnlineChecker<S, I, O> {
     this.events++;
     this.operations++;
     part.operations++;
-    this.open.set(id, { operation, part });
+    this.open.set(id, { operation, part, shape });
     this.callOf.set(clientId, id);
-    this.notify(part, operation);
+    this.reader.called(shape, input, () => this.notify(part, operation));
   }
 
   /**
@@ -166,10 +173,9 @@ export class OnlineChecker<S, I, O> {
    * @throws ModelError if the model breaks its contract
    */
   return(id: OperationId, output: O | undefined): void {
-    const { operation, part } = this.close(id, 'return');
-    operation.output = output;
-    operation.return = this.events++;
-    this.notify(part, operation);
+    const call = this.close(id, 'return');
+    const event = this.events++;
+    this.reader.returned(call.shape, output, () => this.complete(call, output, event));
   }
 
   /**
@@ -182,25 +188,51 @@ export class OnlineChecker<S, I, O> {
    * @throws ModelError if the model breaks its contract
    */
   abandon(id: OperationId): void {
-    const { operation, part } = this.close(id, 'abandon');
+    const call = this.close(id, 'abandon');
     this.events++;
-    this.notify(part, operation);
+    this.reader.enqueue(() => this.settle(call));
   }
 
   /** Ends the history, treating open calls as pending. Calling it again returns the same result. */
   finish(): OnlineResult<I, O> {
     if (this.result !== undefined) return this.result;
     for (const id of this.open.keys()) this.abandon(id);
-    const { verdict, exceededLimit } = this;
+    this.reader.flush(0);
+    const { unchecked } = this.reader.results;
+    if (isUnreadable(unchecked)) this.unknownReason ??= 'unreadable';
+    const { verdict, unknownReason } = this;
     this.result = {
       verdict: verdict === 'ok so far' ? 'ok' : verdict,
       steps: this.budget.steps,
       partitions: this.parts.size,
       operations: this.operations,
-      ...(verdict === 'unknown' ? { reason: exceededLimit! } : {}),
+      ...(unchecked && { unchecked }),
+      ...(verdict === 'unknown' ? { reason: unknownReason! } : {}),
       ...(this.violationFound === undefined ? {} : { violation: this.violationFound }),
     };
     return this.result;
+  }
+
+  /** Reads the result of an operation that returned at the given event. */
+  private complete(call: OpenCall<I, O>, output: unknown, event: number): void {
+    const { operation, part, shape } = call;
+    const { results } = this.reader;
+    const read = results.read(shape, operation.index, operation.input, output);
+    if (read !== TIMED_OUT) {
+      operation.output = read as O | undefined;
+      operation.return = event;
+    }
+    const malformed = results.malformed.pop();
+    if (malformed !== undefined && this.violationFound === undefined) {
+      const reason = describeMalformed(operation.clientId, malformed);
+      this.refute(part, { kind: MALFORMED, reason, culprit: operation, operations: [operation] });
+    }
+    this.settle(call);
+  }
+
+  private settle({ operation, part }: OpenCall<I, O>): void {
+    operation.open = false;
+    this.notify(part, operation);
   }
 
   /** Notifies a partition's checker that an operation was called, returned or was abandoned. */
@@ -218,7 +250,7 @@ export class OnlineChecker<S, I, O> {
     }
     part.checker = undefined;
     this.heldNow -= heldBefore;
-    if (typeof outcome === 'string') this.exceededLimit ??= outcome;
+    if (typeof outcome === 'string') this.unknownReason ??= outcome;
     else this.refute(part, outcome);
   }
 
@@ -261,7 +293,6 @@ export class OnlineChecker<S, I, O> {
     }
     this.open.delete(id);
     this.callOf.delete(call.operation.clientId);
-    call.operation.open = false;
     return call;
   }
 

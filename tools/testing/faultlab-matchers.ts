@@ -34,9 +34,19 @@ export const faultlabMatchers: FaultlabMatchers = {
   },
 
   toBeLinearizable(received, model, { maxSteps } = {}) {
+    const { isLinearizable, isInconclusive, text, warning } = judgeHistory(
+      received,
+      model,
+      maxSteps,
+    );
     if (received.length === 0)
       warnOnce('toBeLinearizable: the history is empty, because no operation was recorded.');
-    const { isLinearizable, isInconclusive, text } = judgeHistory(received, model, maxSteps);
+    // A property calls the matcher many times, and each history has other counts and values.
+    if (warning !== undefined)
+      warnOnce(
+        `toBeLinearizable: ${warning}`,
+        `${model.name} ${warning.replaceAll(/\d+|"[^"]*"/g, '')}`,
+      );
     // Returning `pass: false` would make the negated assertion succeed.
     if (isInconclusive === true && (this as { isNot?: boolean } | undefined)?.isNot === true)
       throw new Error(text);

@@ -8,13 +8,18 @@ import { operationsOf } from '../../porcupine-ts/history/recorded.ts';
 import { MAX_STEPS } from '../../framework/harness/judge/linearizable.ts';
 import type { HistoryLine } from '../../framework/harness/define/history.ts';
 import { wrap } from '../../framework/report/text/run.ts';
+import { readHistory } from '../../porcupine-ts/reading/read-history.ts';
+import { describeUnchecked } from '../../porcupine-ts/reading/unchecked.ts';
+import { withoutStaleShortcuts } from '../../porcupine-ts/model/built-in.ts';
 
 /** The result of {@link judgeHistory}. */
 export interface HistoryVerdict {
   readonly isLinearizable: boolean;
-  /** True if the search gave up. */
+  /** True if the search gave up, or the model could read no result. */
   readonly isInconclusive?: boolean;
   readonly text: string;
+  /** Describes the results that a pass does not cover. */
+  readonly warning?: string | undefined;
 }
 
 /** Maximum number of operations to print per section of the explanation. */
@@ -30,10 +35,17 @@ export function judgeHistory<S, I, O>(
   model: Model<S, I, O>,
   maxSteps: number = MAX_STEPS,
 ): HistoryVerdict {
-  const operations = operationsOf(history, model.name);
-  const { verdict, steps, violation } = checkOperations(model, operations, { maxSteps });
-  const count = `${operations.length} operations`;
-  if (verdict === 'ok') return { isLinearizable: true, text: `${count} are linearizable` };
+  const recorded = operationsOf(history, model.name);
+  const result = checkOperations(model, recorded, { maxSteps });
+  const { verdict, steps, violation, unchecked } = result;
+  const count = `${recorded.length} operations`;
+  const warning = unchecked && describeUnchecked(unchecked, `operation ${unchecked.first.index}`);
+  if (verdict === 'ok') {
+    const text = `${count} are linearizable${warning === undefined ? '' : `, but ${warning}`}`;
+    return { isLinearizable: true, text, warning };
+  }
+  if (result.reason === 'unreadable')
+    return { isLinearizable: false, isInconclusive: true, text: `inconclusive: ${warning}` };
   if (violation === undefined) {
     return {
       isLinearizable: false,
@@ -41,7 +53,9 @@ export function judgeHistory<S, I, O>(
       text: `inconclusive: the search gave up after ${steps} steps on ${count}; raise maxSteps`,
     };
   }
-  const lineOf = (index: number): string => `     ${describeOperation(model, operations[index]!)}`;
+  const { operations } = readHistory(model, recorded);
+  const own = withoutStaleShortcuts(model);
+  const lineOf = (index: number): string => `     ${describeOperation(own, operations[index]!)}`;
   const { operations: involved, attempt, index, reason } = violation;
   const others = involved.filter((other) => other !== index).slice(0, MAX_SHOWN);
   const lines = [`not linearizable for the model ${model.name}`, ...wrap(reason, '   ')];

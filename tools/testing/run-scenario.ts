@@ -3,7 +3,7 @@ import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { reproLine } from '../../framework/report/repro.ts';
 import { worldChoicesOf } from '../../framework/harness/define/world-choices.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
+import { isAsExpected, type RunResult, asSingleRun } from '../../framework/harness/judge/result.ts';
 import type { PlanOverrides } from '../../framework/harness/run/make-plan.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
@@ -47,7 +47,9 @@ export async function runScenario(
     return runUnchecked(scenario, from, inCall);
   });
   warnOfPass(scenario, run.result, typeof from !== 'object');
-  return run;
+  // A plan is usually one of many that a property has generated.
+  const result = typeof from === 'object' ? run.result : asSingleRun(run.result);
+  return result === run.result ? run : { ...run, result };
 }
 
 /** Like {@link runScenario}, for callers that check the arguments and print warnings themselves. */

@@ -14,7 +14,10 @@ import {
 } from '../../../porcupine-ts/index.ts';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
 import { checkHistory, levelsOf } from '../../../framework/harness/judge/check-history.ts';
-import { duplicateWarnings } from '../../../framework/harness/judge/history-messages.ts';
+import {
+  duplicateWarnings,
+  uncheckedWarnings,
+} from '../../../framework/harness/judge/history-messages.ts';
 import { ExitCode, exitCodeOfVerdict } from '../../../framework/harness/judge/exit-code.ts';
 import type { PicturedHistory } from '../../../framework/report/page/judged-page.ts';
 import { visible } from '../../../framework/report/text/fold.ts';
@@ -102,6 +105,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const mayLackInitial =
     outcome.verdict === 'violation' && options.initial === undefined && format !== 'textbook';
   const notes = [
+    ...uncheckedWarnings(outcome),
     ...(read.warnings ?? []),
     ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
     ...(mayLackInitial ? initialNotes(outcome) : []),

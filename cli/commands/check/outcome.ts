@@ -57,19 +57,21 @@ export function outcomeText(outcome: HistoryOutcome, warnings: readonly HistoryW
 }
 
 function headline({ model, requested, verdict, result, levels }: HistoryOutcome): string {
-  const { operations, partitions, steps } = result;
+  const { operations, partitions, steps, unchecked } = result;
   if (verdict === 'vacuous') {
-    const lacking = operations === 0 ? 'operations to check' : 'operation with a known outcome';
+    const known = unchecked ? 'result that the model can check' : 'operation with a known outcome';
+    const lacking = operations === 0 ? 'operations to check' : known;
     return `${verdictText(verdict)}  the history has no ${lacking}`;
   }
+  const gap = unchecked ? ` (${counted(unchecked.count, 'result')} not checked)` : '';
   if (requested !== 'linearizable') {
     const count = counted(operations, isTransactional(model) ? 'transaction' : 'operation');
     const prefix = { ok: '', illegal: 'not ', unknown: 'checked for ' }[levels!.verdict];
-    return `${verdictText(verdict)}  ${count}, model ${model.name}: ${prefix}${requested}`;
+    return `${verdictText(verdict)}  ${count}${gap}, model ${model.name}: ${prefix}${requested}`;
   }
   const counts = `${counted(operations, 'operation')} in ${counted(partitions, 'partition')}`;
   const how = steps === 0 ? 'decided without search' : counted(steps, 'search step');
-  return `${verdictText(verdict)}  ${counts}, model ${model.name}: ${how}`;
+  return `${verdictText(verdict)}  ${counts}${gap}, model ${model.name}: ${how}`;
 }
 
 /** Explains why the history is not linearizable, unless a weaker level was requested. */
@@ -144,6 +146,10 @@ export function outcomeJson(
     model: model.name,
     verdict,
     operations: result.operations,
+    unchecked: result.unchecked && {
+      ...result.unchecked,
+      first: described(result.unchecked.first.index),
+    },
     partitions: result.partitions,
     steps: result.steps,
     undecided: verdict === 'unknown' ? (levels?.reason ?? result.reason) : undefined,

@@ -2,7 +2,11 @@ import { basename } from 'node:path';
 import pc from 'picocolors';
 import type { TraceLevel } from '../../../sim/index.ts';
 import type { ExpectedFailure } from '../../../framework/harness/files/regression-file.ts';
-import { isAsExpected, type RunResult } from '../../../framework/harness/judge/result.ts';
+import {
+  isAsExpected,
+  type RunResult,
+  asSingleRun,
+} from '../../../framework/harness/judge/result.ts';
 import type { Plan } from '../../../framework/harness/define/plan.ts';
 import { misfitTexts } from '../../../framework/harness/regression/misfits.ts';
 import { compareWithSaved } from '../../../framework/harness/regression/saved-failure.ts';
@@ -64,9 +68,11 @@ async function runOnce(
     const isTraced = !runs.info.once;
     const isMetered = options.metrics === true;
     const order = { ...job, isTraced, isMetered };
-    const report = await runWithTrace(runs, order, options).catch(blaming(file));
-    if (report === undefined) return ExitCode.interrupted;
-    const { result } = report;
+    const done = await runWithTrace(runs, order, options).catch(blaming(file));
+    if (done === undefined) return ExitCode.interrupted;
+    // A regression asks only whether its failure has gone.
+    const result = expected === undefined ? asSingleRun(done.result) : done.result;
+    const report = { ...done, result };
     const folder = writeRun(target, report);
     if (options.out !== undefined && isAsExpected(result))
       writeOutFolder(options.out, report.outputs);

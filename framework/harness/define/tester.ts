@@ -135,7 +135,11 @@ export interface Tester<P, L> {
    * its result, from code that runs on that node.
    */
   ask<T>(id: string, work: (done: (answer: T) => void) => void): Promise<T | undefined>;
-  /** Runs one client operation and records it in the history; see {@link History.record}. */
+  /**
+   * Runs one client operation and records it in the history; see {@link History.record}.
+   * @param toOutput converts the result to the model's output. Return `NO_ANSWER` if the call has
+   *   timed out and may still take effect, or `NO_EFFECT` if it has certainly had no effect
+   */
   record<T>(
     client: { readonly id: string },
     input: unknown,

@@ -26,6 +26,7 @@ import {
   type TransactionOptions,
 } from '../../../porcupine-ts/index.ts';
 import type { Verdict } from './verdict.ts';
+import { builtInOf, withoutStaleShortcuts } from '../../../porcupine-ts/model/built-in.ts';
 
 type History = readonly Operation<unknown, unknown>[];
 
@@ -110,11 +111,15 @@ export function checkHistory(request: HistoryRequest): HistoryOutcome {
   // A history in which no operation returned proves nothing, so it is not a pass.
   const isAllPending =
     decided === 'ok' && history.length === operations && history.every(isPending);
+  // Neither does a history without a result. A custom model may need none, so it gets a warning.
+  const { unchecked } = result;
+  const isAllUnchecked = unchecked !== undefined && unchecked.count === unchecked.needed;
+  const isUnread = isAllUnchecked && decided !== 'illegal' && builtInOf(model) !== undefined;
   return {
-    model,
+    model: withoutStaleShortcuts(model),
     history,
     requested,
-    verdict: operations === 0 || isAllPending ? 'vacuous' : VERDICTS[decided],
+    verdict: operations === 0 || isAllPending || isUnread ? 'vacuous' : VERDICTS[decided],
     result: { ...explained, operations, partitions },
     minimal,
     levels,
@@ -162,8 +167,14 @@ function checkIsolation(request: HistoryRequest, level: AnyIsolationLevel): Resu
   const failed = request.failed as readonly TransactionOperation[];
   const options = { ...limits(), level, failed, initialValueOf };
   const levels = checkTransactions(model as typeof listAppendModel, history, options);
-  const { verdict, steps, anomalies } = levels;
-  const result = { verdict, steps, partitions: 1, operations: history.length };
+  const { verdict, steps, anomalies, unchecked } = levels;
+  const result = {
+    verdict,
+    steps,
+    partitions: 1,
+    operations: history.length,
+    ...(unchecked && { unchecked }),
+  };
   const all = { ...levels, operations: [...history, ...failed] };
   if (verdict !== 'illegal') return { result, levels: all };
   const { kind, reason, operations: involved } = anomalies[0]!;

@@ -12,6 +12,11 @@ export interface FinishedRun {
   readonly counters: Counters;
   /** The scenario's activity counters; see {@link Tester.count}. */
   readonly activity: ReadonlyMap<string, number>;
+  /**
+   * Adds a warning to a pass that some results of the history were not checked.
+   * @param isUnreadable true if the check could read no result, so that a pass proves nothing
+   */
+  readonly noteUnchecked?: (text: string, isUnreadable: boolean) => void;
 }
 
 /** A check that examines the history and the cluster after a run has ended. */

@@ -11,12 +11,14 @@ import {
   lineOf,
   MAX_OPERATIONS_FOR_LEVELS,
 } from './check-history.ts';
+import { describeUnchecked } from '../../../porcupine-ts/reading/unchecked.ts';
 
 const STOP_REASONS: Readonly<Record<NonNullable<LevelResult['reason']>, string>> = {
   steps: 'the search reached --max-steps',
   memory: 'the search reached its memory limit',
   time: 'the search reached --timeout',
   aborted: 'the search was aborted',
+  unreadable: 'the model could read none of the results',
   duplicates: 'a read returned a value that was written twice, so it may have seen either write',
   untimed: 'the history has no :invoke events, so its real-time order is unknown',
 };
@@ -90,6 +92,16 @@ export function duplicateWarnings({ levels }: HistoryOutcome): HistoryWarning[] 
     const message = `writes ${description}, ${earlier}${advice}`;
     return { line: lineOf(levels.operations[second]!), message };
   });
+}
+
+/** Returns a warning about the results that were not checked, if there are any. */
+export function uncheckedWarnings({
+  result: { unchecked },
+  history,
+}: HistoryOutcome): HistoryWarning[] {
+  if (unchecked === undefined) return [];
+  const line = lineOf(history[unchecked.first.index]!);
+  return [{ message: describeUnchecked(unchecked, `line ${line}`) }];
 }
 
 /** Formats a warning with its line or range of lines. */

@@ -20,6 +20,8 @@ import { linearizable, type LinearizableOptions, MAX_STEPS } from './linearizabl
 import { toOperation } from '../../../porcupine-ts/history/recorded.ts';
 import { subjectOfOperations } from './subject.ts';
 import { withoutValues, type Finding, type StoryLine } from './verdict.ts';
+import { reportUnchecked, withOutputsOf } from './unchecked-results.ts';
+import { readHistory } from '../../../porcupine-ts/reading/read-history.ts';
 
 /** Maximum number of operations that a failure report shows. */
 const MAX_STORY_LINES = 12;
@@ -52,7 +54,11 @@ export function consistent<S, I, O>(
       const lines = run.history.filter((line) => line.status !== 'failed');
       const recorded = lines.map((line) => toOperation<I, O>({ ...line, client: sessionOf(line) }));
       const operations = reading === undefined ? recorded : recorded.map(reading(run));
-      return toFinding(model, lines, checkConsistency(model, operations, { level, maxSteps }));
+      const result = checkConsistency(model, operations, { level, maxSteps });
+      reportUnchecked(run, lines, result.unchecked);
+      if (result.verdict !== 'illegal') return toFinding(model, lines, result);
+      const checked = readHistory(model, operations, true).operations;
+      return toFinding(model, withOutputsOf(checked, lines), result);
     },
   };
 }
@@ -82,6 +88,7 @@ export function isolated(
       const convert = (line: HistoryLine): TransactionOperation => toOperation(line);
       const failed = aborted.map(convert);
       const result = checkTransactions(model, lines.map(convert), { level, failed, maxSteps });
+      reportUnchecked(run, lines, result.unchecked);
       return toFinding(model, [...lines, ...aborted], result);
     },
   };
@@ -95,6 +102,8 @@ function toFinding(
   const { verdict, anomalies, duplicates, reason, steps } = result;
   if (verdict === 'ok') return undefined;
   if (verdict === 'unknown') {
+    // The run reports this through `noteUnchecked`.
+    if (reason === 'unreadable') return undefined;
     const message =
       reason === 'duplicates'
         ? `the workload wrote ${duplicates[0]?.description} twice; this check needs unique values`

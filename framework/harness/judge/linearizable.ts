@@ -3,6 +3,7 @@ import {
   checkOperations,
   describeLevel,
   hasConsistencyLevels,
+  HistoryError,
   linearizationInfo,
   OnlineChecker,
   type CheckResult,
@@ -18,6 +19,9 @@ import { subjectOfOperations } from './subject.ts';
 import { withoutValues, type Finding, type StoryLine } from './verdict.ts';
 import { valueText } from '../value-text.ts';
 import { withoutStaleShortcuts } from '../../../porcupine-ts/model/built-in.ts';
+import { readHistory } from '../../../porcupine-ts/reading/read-history.ts';
+import { MALFORMED } from '../../../porcupine-ts/reading/unchecked.ts';
+import { reportUnchecked, withOutputsOf } from './unchecked-results.ts';
 
 /**
  * Default limit of search steps per check, which takes a few seconds at worst. It counts steps
@@ -63,11 +67,13 @@ export function linearizable<S, I, O>(
       try {
         result = checkOperations(model, operations, { maxSteps, closedMaybe: true });
       } catch (error) {
+        if (error instanceof HistoryError) throw error;
         const malformed = malformedResult(model, operations, lines);
         if (malformed === undefined) throw error;
         return malformed;
       }
-      if (result.verdict === 'unknown') {
+      reportUnchecked(run, lines, result.unchecked);
+      if (result.verdict === 'unknown' && result.reason !== 'unreadable') {
         const message = `the linearizability search gave up after ${result.steps} steps`;
         return {
           verdict: 'unknown',
@@ -77,11 +83,12 @@ export function linearizable<S, I, O>(
       }
       const { violation } = result;
       if (violation === undefined) return undefined;
+      const checked = readHistory(model, operations).operations;
       return {
         verdict: 'violation',
         class: 'safety',
-        message: explainViolation(model, operations, violation, lines[violation.index]?.label),
-        note: levelNote(model, operations),
+        message: explainViolation(model, checked, violation, lines[violation.index]?.label),
+        note: violation.kind === MALFORMED ? undefined : levelNote(model, checked),
         kind: violation.kind,
         event: lines[violation.index]?.event,
         subject: subjectOfOperations(lines, [
@@ -90,7 +97,7 @@ export function linearizable<S, I, O>(
           // Without partitions, the previous operation may concern other data.
           ...(violation.partition ? (violation.attempt?.prefix.slice(-1) ?? []) : []),
         ]),
-        story: story(model, violation, lines),
+        story: story(model, violation, withOutputsOf(checked, lines)),
       };
     },
     // Check operations during the run only if the model has its own fast online checker. With the
@@ -109,7 +116,7 @@ export function linearizable<S, I, O>(
   };
 }
 
-/** Returns a violation for the first valid call whose result does not have the model's form. */
+/** Explains an error in a model by the first result that the model's own `validate` rejects. */
 function malformedResult<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
@@ -121,7 +128,7 @@ function malformedResult<S, I, O>(
     return {
       verdict: 'violation',
       class: 'safety',
-      kind: 'a malformed result',
+      kind: MALFORMED,
       message: `${clientId} got a malformed result for ${valueText(input)}: ${problem}`,
       event: lines[i]!.event,
       subject: subjectOfOperations(lines, [i]),

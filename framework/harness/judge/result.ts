@@ -125,6 +125,8 @@ export interface RunResult {
   readonly brokenAssumptions?: readonly string[] | undefined;
   /** The reason why a pass proves nothing. A sweep in which every run has one is `vacuous`. */
   readonly vacuity?: string | undefined;
+  /** True if a check could read none of the results that its model needs. */
+  readonly isUnreadable?: boolean | undefined;
   /** The checks and layers that a passing run did not use, each with its reason. */
   readonly unchecked?: readonly string[] | undefined;
   /** The faults that a search has left out. Set only for a seed that has passed a search. */
@@ -138,6 +140,15 @@ export interface RunResult {
 /** Returns true if the run's verdict is the one that its scenario expects. */
 export function isAsExpected(result: RunResult): boolean {
   return result.verdict === result.expected;
+}
+
+/**
+ * Returns the result of a run that the user has asked for alone, which is `vacuous` if its results
+ * were unreadable. Among many runs, one such run passes, because all its calls may have failed.
+ */
+export function asSingleRun(result: RunResult): RunResult {
+  if (result.isUnreadable !== true) return result;
+  return { ...result, verdict: 'vacuous', reason: result.vacuity };
 }
 
 /** Returns a string of the fields that must be identical every time a plan is run. */

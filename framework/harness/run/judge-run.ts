@@ -201,7 +201,12 @@ function fromFailure(failure: Failure, tester: ScenarioTester): Finding {
 
 /** Runs the checks. Returns the first violation, or otherwise the first inconclusive result. */
 function judge(scenario: Scenario, tester: ScenarioTester): Finding | undefined {
-  const run = finished(tester);
+  const { uncheckedResults } = tester.evidence;
+  uncheckedResults.clear();
+  const run: FinishedRun = {
+    ...finished(tester),
+    noteUnchecked: (text, isUnreadable) => void uncheckedResults.set(text, isUnreadable),
+  };
   let inconclusive: Finding | undefined;
   for (const check of scenario.checks) {
     if (!tester.checks.isCounted(check.name)) continue;

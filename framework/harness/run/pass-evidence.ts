@@ -7,6 +7,8 @@ const NO_OPERATION =
   'no operation ran. Check that the scenario draws its clients, adds them with t.addClient ' +
   'and awaits t.clientsDone(), and that their operations return.';
 
+const NO_RESULT = 'no result was checked, because none has the form that the model expects.';
+
 /** The maximum number of unpublished fields in a result. A scenario may look up one per key. */
 const MAX_FIELDS = 5;
 
@@ -30,6 +32,8 @@ export class PassEvidence {
   isHealedAtStart = false;
   /** The fields that the scenario looked up, but that no node passed to `env.show`. */
   unpublishedFields: readonly string[] = [];
+  /** The warnings about results that were not checked, each with true if none could be read. */
+  readonly uncheckedResults: Map<string, boolean> = new Map();
   private readonly earlierAssertions = libraryAssertions.count;
   private readonly usedLayers = new Set<string>();
   /** The layers that the code under test replaces. Undefined until the scenario asks for layers. */
@@ -81,6 +85,18 @@ export class PassEvidence {
     return {
       vacuity,
       unchecked: [...layers, ...this.unusedChecks(scenario), ...this.scriptGaps()],
+    };
+  }
+
+  /** Returns the fields that tell which results of a passing run were not checked. */
+  resultGaps({
+    warnings = [],
+  }: RunResult): Pick<RunResult, 'warnings' | 'vacuity' | 'isUnreadable'> {
+    const texts = [...this.uncheckedResults.keys()];
+    const isUnreadable = [...this.uncheckedResults.values()].includes(true);
+    return {
+      ...(texts.length > 0 && { warnings: [...texts, ...warnings] }),
+      ...(isUnreadable && { vacuity: NO_RESULT, isUnreadable }),
     };
   }
 

@@ -246,6 +246,7 @@ function withGaps(
     ...tester.faultPhase.passFields(),
     ...(vacuity !== undefined && { vacuity }),
     ...(unchecked.length > 0 && { unchecked }),
+    ...tester.evidence.resultGaps(result),
   };
 }
 

@@ -31,5 +31,5 @@ export function outcomeText(
 }
 
 export function hasTimeline({ result, trace }: TracedFailure): boolean {
-  return result.verdict !== 'pass' && trace.numbers.event.length > 0;
+  return !['pass', 'vacuous'].includes(result.verdict) && trace.numbers.event.length > 0;
 }

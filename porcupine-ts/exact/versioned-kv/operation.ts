@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.ts';
 import { COUNT, oneOf, operationProblem, type OperationShape, TEXT } from '../../model/shape.ts';
-import { objectKey } from '../../model/same-value.ts';
+import { isObject, objectKey } from '../../model/same-value.ts';
 
 /** Reads a key. */
 export interface VersionedGet {
@@ -49,15 +49,19 @@ export interface VersionedKvState {
 /** A key that was never written. */
 export const ABSENT: VersionedKvState = { value: '', version: 0 };
 
+const PUT_ERROR = oneOf('OK', 'ErrVersion', 'ErrNoKey', 'ErrMaybe');
+
 /** The fields of gets and puts. */
 export const SHAPES: Readonly<Record<string, OperationShape>> = {
   get: {
     input: { key: TEXT },
     output: { value: TEXT, version: COUNT, err: oneOf('OK', 'ErrNoKey') },
+    result: { field: 'value', isStrict: true },
   },
   put: {
     input: { key: TEXT, value: TEXT, version: COUNT },
-    output: { err: oneOf('OK', 'ErrVersion', 'ErrNoKey', 'ErrMaybe') },
+    output: { err: PUT_ERROR },
+    result: { field: 'err', bare: PUT_ERROR, isStrict: true },
   },
 };
 
@@ -92,6 +96,7 @@ export function describeVersionedKv(
       ? `get(${key})`
       : `put(${key}, ${JSON.stringify(input.value)}, version ${input.version})`;
   if (output === undefined) return `${call} -> ?`;
+  if (!isObject(output)) return `${call} -> ${JSON.stringify(output)}`;
   if (!('value' in output)) return `${call} -> ${output.err}`;
   return `${call} -> ${JSON.stringify(output.value)}, version ${output.version}, ${output.err}`;
 }

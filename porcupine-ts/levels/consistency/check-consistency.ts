@@ -23,6 +23,7 @@ import { findCausalAnomaly, findConvergenceAnomaly, withWriteOrder } from './cau
 import { interpretationOf, MODELS_WITH_LEVELS } from './effects.ts';
 import { ReadsFrom } from './reads-from.ts';
 import { checkSequential } from './sequential.ts';
+import { readHistory } from '../../reading/read-history.ts';
 
 /** Options of {@link checkConsistency}. */
 export interface ConsistencyOptions extends LevelLimits {
@@ -70,21 +71,25 @@ export function checkConsistency<S, I, O>(
         `they are defined for ${MODELS_WITH_LEVELS}`,
     );
   }
-  const history = operationsOf(given, model.name);
-  validateHistory(history);
+  const recorded = operationsOf(given, model.name);
+  validateHistory(recorded);
+  const { operations: history, unchecked } = readHistory(model, recorded, true);
   const budget = budgetOf(options, history.length);
   const verdicts = new LevelVerdicts(consistencyLevels);
   const checkLinearizable = (): void => {
     if (verdicts.isDecided('linearizable')) return;
     const { verdict, reason } =
       options.linearizability ??
-      checkOperations(model, history, { ...options, maxSteps: budget.stepsLeft });
+      checkOperations(model, level === 'linearizable' ? recorded : history, {
+        ...options,
+        maxSteps: budget.stepsLeft,
+      });
     if (verdict === 'ok') verdicts.confirm('linearizable');
     else if (verdict === 'illegal') verdicts.refute('linearizable');
     else if (level === 'linearizable') verdicts.leaveUnknown(level, reason);
   };
   if (level === 'linearizable') checkLinearizable();
-  if (verdicts.isDecided('causal')) return verdicts.toResult(level, [], 0);
+  if (verdicts.isDecided('causal')) return verdicts.toResult(level, [], 0, unchecked);
 
   const readsFrom = new ReadsFrom(model, history, interpretation);
   const graph = checkCausalLevels(readsFrom, verdicts);
@@ -100,7 +105,7 @@ export function checkConsistency<S, I, O>(
     else if (typeof outcome === 'string') verdicts.leaveUnknown('sequential', outcome);
     else verdicts.addAnomaly(outcome);
   }
-  return verdicts.toResult(level, readsFrom.duplicates, budget.steps);
+  return verdicts.toResult(level, readsFrom.duplicates, budget.steps, unchecked);
 }
 
 /**

@@ -1,6 +1,5 @@
-import type { Operation } from '../../history/operation.ts';
+import { INITIAL_CLIENT, type Operation } from '../../history/operation.ts';
 import type { AnyModel } from '../../model/model.ts';
-import { INITIAL_CLIENT } from '../../models/initial-state.ts';
 import { addSessionEdges } from '../../order/client-edges.ts';
 import { DependencyGraph, Edge, NONE } from '../../order/graph.ts';
 import { Versions } from '../../order/problem.ts';

@@ -1,6 +1,6 @@
 import { checkOperations } from '../../check.ts';
 import type { HistoryLineMetadata } from '../../formats/history-line.ts';
-import { HistoryError } from '../../history/history-error.ts';
+import { HistoryError, assertList } from '../../history/history-error.ts';
 import { NEVER, type Timeline, timelineOfStamps } from '../../history/timeline.ts';
 import { validateHistory } from '../../history/validate-history.ts';
 import type { Element } from '../../models/sequence.ts';
@@ -40,6 +40,7 @@ import {
 import { TransactionHistory } from './key-accesses.ts';
 import { checkReadUncommitted } from './read-uncommitted.ts';
 import { inferVersions, type KeyVersions, type Version, withTotalOrder } from './version-order.ts';
+import { readHistory } from '../../reading/read-history.ts';
 
 /** The variants of `read-uncommitted` are examined together with that level itself. */
 type BaseOf<Level> = Level extends `${string}read-uncommitted` ? 'read-uncommitted' : never;
@@ -98,6 +99,7 @@ export function checkTransactions<Level extends AnyIsolationLevel = IsolationLev
   if (model !== listAppendModel && model !== rwRegisterModel) {
     throw new RangeError(`model must be list-append or rw-register, not "${model.name}"`);
   }
+  assertList(history);
   for (const [operation, { input, output }] of [...history, ...failed].entries()) {
     const problem = model.validate!(input, output);
     if (problem !== undefined) throw new HistoryError(problem, { operation });
@@ -128,7 +130,8 @@ export function checkTransactions<Level extends AnyIsolationLevel = IsolationLev
       verdicts.addAnomaly({ kind, level: 'strict-serializable', reason, operations, cycle: [] });
     }
   }
-  const result = verdicts.toResult(level, transactions.duplicates, budget.steps);
+  const { unchecked } = readHistory(model, history);
+  const result = verdicts.toResult(level, transactions.duplicates, budget.steps, unchecked);
   const anomalies = result.anomalies.map((each) => ({
     ...each,
     elle: each.elle ?? elleNameOf(each.kind),

@@ -7,7 +7,10 @@ import {
   transactionModels,
 } from '../../../porcupine-ts/index.ts';
 import { checkHistory, levelsOf } from '../../../framework/harness/judge/check-history.ts';
-import { duplicateWarnings } from '../../../framework/harness/judge/history-messages.ts';
+import {
+  duplicateWarnings,
+  uncheckedWarnings,
+} from '../../../framework/harness/judge/history-messages.ts';
 import { defaultModelName } from '../../../framework/harness/judge/model-of-format.ts';
 import { judgedPage } from '../../../framework/report/page/judged-page.ts';
 
@@ -58,7 +61,7 @@ function checkToPage({ text, model: chosen, level }: CheckRequest): Uint8Array {
     level: level || undefined,
   });
   const file = 'pasted history';
-  const allWarnings = [...warnings, ...duplicateWarnings(outcome)];
+  const allWarnings = [...uncheckedWarnings(outcome), ...warnings, ...duplicateWarnings(outcome)];
   const encode = judgedPage(
     { ...outcome, file, annotations, warnings: allWarnings, algorithm },
     file,

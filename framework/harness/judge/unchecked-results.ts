@@ -1,0 +1,31 @@
+/** Reports the results of a run's operations that a check of its history could not read. */
+import type { Operation } from '../../../porcupine-ts/index.ts';
+import {
+  describeUnchecked,
+  isUnreadable,
+  type UncheckedResults,
+} from '../../../porcupine-ts/reading/unchecked.ts';
+import type { HistoryLine } from '../define/history.ts';
+import type { FinishedRun } from './check.ts';
+
+const TIMEOUT_ADVICE = 'If a call has timed out, record NO_ANSWER as its result.';
+
+/** @param lines the history lines of the checked operations, in the same order */
+export function reportUnchecked(
+  run: FinishedRun,
+  lines: readonly HistoryLine[],
+  unchecked: UncheckedResults | undefined,
+): void {
+  if (unchecked === undefined) return;
+  const { client, event } = lines[unchecked.first.index]!;
+  const text = describeUnchecked(unchecked, `event ${event} on ${client}`);
+  run.noteUnchecked?.(`${text}. ${TIMEOUT_ADVICE}`, isUnreadable(unchecked));
+}
+
+/** Returns the lines with their outputs in the model's form, which the model can then describe. */
+export function withOutputsOf(
+  checked: readonly Operation<unknown, unknown>[],
+  lines: readonly HistoryLine[],
+): HistoryLine[] {
+  return lines.map((line, i) => ({ ...line, output: checked[i]!.output ?? line.output }));
+}

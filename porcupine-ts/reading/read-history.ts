@@ -1,0 +1,89 @@
+import { HistoryError } from '../history/history-error.ts';
+import { INITIAL_CLIENT, type Operation } from '../history/operation.ts';
+import { builtInOf } from '../model/built-in.ts';
+import type { AnyModel, Model } from '../model/model.ts';
+import { isObject } from '../model/same-value.ts';
+import type { OperationShape } from '../model/shape.ts';
+import { noteWrite, ResultReader, TIMED_OUT } from './result-reader.ts';
+import { withSharedObjects } from './shared-objects.ts';
+import type { UncheckedResults, UnreadResult } from './unchecked.ts';
+import { WrittenValues } from './written-values.ts';
+
+type AnyOperation = Operation<unknown, unknown>;
+
+/** A history in the form in which it is checked. Every operation has kept its index. */
+export interface ReadHistory<I, O> {
+  readonly operations: readonly Operation<I, O>[];
+  readonly unchecked: UncheckedResults | undefined;
+  /** The results whose form the model rejects in every state. */
+  readonly malformed: readonly UnreadResult[];
+}
+
+/**
+ * Reads every operation of a history with a {@link ResultReader}. A history that already has the
+ * model's form is not copied.
+ *
+ * @param isLenient - true for the levels below linearizability
+ * @throws HistoryError if a built-in model does not have one of the operations
+ */
+export function readHistory<S, I, O>(
+  model: Model<S, I, O>,
+  history: readonly Operation<I, O>[],
+  isLenient: boolean = false,
+): ReadHistory<I, O> {
+  const reader = readerOf(model, history, isLenient);
+  const original = builtInOf(model)?.model;
+  const comparesValues = (original?.decide ?? original?.simplifyPending) !== undefined;
+  let hasObjects = false;
+  let copy: AnyOperation[] | undefined;
+  for (let index = 0; index < history.length; index++) {
+    const operation = history[index]!;
+    const { input, output } = operation;
+    const shape = reader.shapeOf(input);
+    if (shape === undefined) {
+      throw new HistoryError(reader.describeUnknown(input), { operation: index });
+    }
+    hasObjects ||= comparesValues && hasObjectArgument(input as Arguments);
+    if (operation.return === undefined || operation.clientId === INITIAL_CLIENT) continue;
+    const read = reader.read(shape, index, input, output);
+    if (read === output) continue;
+    (copy ??= [...history])[index] =
+      read === TIMED_OUT ? { ...operation, return: undefined } : { ...operation, output: read };
+  }
+  const operations = hasObjects ? withSharedObjects(copy ?? history) : (copy ?? history);
+  const { unchecked, malformed } = reader;
+  return { operations: operations as readonly Operation<I, O>[], unchecked, malformed };
+}
+
+/** The fields in which the inputs of the built-in models hold values. */
+type Arguments = Partial<Record<'value' | 'to' | 'owner', unknown>>;
+
+function hasObjectArgument({ value, to, owner }: Arguments): boolean {
+  return isObject(value) || isObject(to) || isObject(owner);
+}
+
+/** Creates a reader that surveys the whole history only if a result is written loosely. */
+function readerOf(
+  model: AnyModel,
+  history: readonly AnyOperation[],
+  isLenient: boolean,
+): ResultReader {
+  let found: { written: WrittenValues; withResults: Set<OperationShape> } | undefined;
+  const survey = (): NonNullable<typeof found> => {
+    if (found !== undefined) return found;
+    found = { written: new WrittenValues(), withResults: new Set() };
+    for (const { clientId, input, output } of history) {
+      const shape = reader.shapeOf(input);
+      if (shape === undefined) continue;
+      noteWrite(found.written, shape, input);
+      if (output !== undefined && clientId !== INITIAL_CLIENT) found.withResults.add(shape);
+    }
+    return found;
+  };
+  const reader: ResultReader = new ResultReader(model, {
+    isLenient,
+    written: () => survey().written,
+    hasResults: (shape) => survey().withResults.has(shape),
+  });
+  return reader;
+}

@@ -1,0 +1,174 @@
+// Reads the results of operations for a model. A model allows any result if it finds none, so every
+// check passes its operations through this module, which either converts a result to the model's
+// form or counts it as not checked.
+
+import { builtInOf } from '../model/built-in.ts';
+import type { AnyModel } from '../model/model.ts';
+import {
+  isRecord,
+  type NeededResult,
+  operationProblem,
+  type OperationShape,
+  outputForm,
+  type Shapes,
+} from '../model/shape.ts';
+import type { UncheckedResults, UnreadResult } from './unchecked.ts';
+import type { WrittenValues } from './written-values.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Returned by {@link ResultReader.read} for an operation that must be treated as pending. */
+export const TIMED_OUT: unique symbol = Symbol('timed out');
+
+const EMPTY: Fields = Object.freeze({});
+/** Stands for every operation of a custom model, whose shapes are unknown. */
+const CUSTOM: OperationShape = { input: {}, output: {} };
+
+/** The facts about the other operations of a history that a loosely written result depends on. */
+export interface ReadingContext {
+  written(): WrittenValues;
+  /** Returns true if any operation of this kind has a result. */
+  hasResults(shape: OperationShape): boolean;
+  /**
+   * True for the levels below linearizability. They do not call `step`, so they cannot reject a
+   * result for its form.
+   */
+  readonly isLenient: boolean;
+}
+
+/** Reads the results of one history. A custom model gets its results unchanged. */
+export class ResultReader {
+  /** The results whose form the model rejects in every state. Each is a violation. */
+  readonly malformed: UnreadResult[] = [];
+  private readonly model: AnyModel;
+  private readonly context: ReadingContext;
+  private readonly shapes: Shapes | undefined;
+  /** The keys and values of `shapes`. Scanning a few names is faster than looking one up. */
+  private readonly names: readonly unknown[];
+  private readonly kinds: readonly OperationShape[];
+  private needed = 0;
+  private count = 0;
+  private missing = 0;
+  private first: UnreadResult | undefined;
+
+  constructor(model: AnyModel, context: ReadingContext) {
+    this.model = model;
+    this.context = context;
+    this.shapes = builtInOf(model)?.shapes;
+    this.names = Object.keys(this.shapes ?? {});
+    this.kinds = Object.values(this.shapes ?? {});
+  }
+
+  /** The results so far that cannot be checked, or undefined if there are none. */
+  get unchecked(): UncheckedResults | undefined {
+    const { count, missing, needed, first } = this;
+    // A custom model does not declare which results it needs. It certainly lacks some if its `step`
+    // takes a result, and no operation has one.
+    const isUnsure = this.shapes === undefined && (count < needed || this.model.step.length < 3);
+    return first === undefined || isUnsure ? undefined : { count, missing, needed, first };
+  }
+
+  /** Returns the shape of an operation, or undefined if the model does not have the operation. */
+  shapeOf(input: unknown): OperationShape | undefined {
+    if (this.shapes === undefined) return CUSTOM;
+    const { names, kinds } = this;
+    const op = (input as Fields | undefined)?.['op'];
+    for (let place = 0; place < names.length; place++) {
+      if (names[place] === op) return kinds[place];
+    }
+    // A model with only one operation does not need its name.
+    return kinds.length === 1 && isRecord(input) ? kinds[0] : undefined;
+  }
+
+  /** Returns the error message for an input that has no shape. */
+  describeUnknown(input: unknown): string {
+    return `model ${this.model.name}: ${operationProblem(this.shapes!, input, undefined)}`;
+  }
+
+  /** Returns the output of a completed operation in the model's form, or {@link TIMED_OUT}. */
+  read(shape: OperationShape, index: number, input: unknown, output: unknown): unknown {
+    const { result } = shape;
+    if (shape === CUSTOM) {
+      this.needed++;
+      if (output === undefined) this.skip({ index, input, output, expected: 'a result' }, true);
+      return output;
+    }
+    if (result === undefined) return output === null ? EMPTY : output;
+    if (result === 'success') return this.readSuccess(shape, index, input, output);
+    if (output === undefined && result.isNeeded?.(input) === false) return output;
+    if (result.isNeeded?.(input) !== false) this.needed++;
+    const value = isRecord(output) ? output[result.field] : undefined;
+    // A `Set` or a `Map` has a method that is named like the field `values`.
+    const isPresent = value !== undefined && typeof value !== 'function';
+    if (isPresent && result.isComplete?.(input, value) !== false) return output;
+    return this.readLoose(result, { index, input, output, expected: outputForm(shape) });
+  }
+
+  private readSuccess(
+    shape: OperationShape,
+    index: number,
+    input: unknown,
+    output: unknown,
+  ): unknown {
+    this.needed++;
+    if (output !== undefined || !this.context.hasResults(shape)) return output ?? EMPTY;
+    const expected = 'a result like those of the other calls, so this call may have timed out';
+    this.skip({ index, input, output, expected }, true);
+    return TIMED_OUT;
+  }
+
+  /** Reads an output that lacks the field with the result. */
+  private readLoose(result: NeededResult, unread: UnreadResult): unknown {
+    const { output } = unread;
+    if (output === undefined) return this.skip(unread, true);
+    const isStrict = result.isStrict === true && !this.context.isLenient;
+    const value = output === null ? result.absent : this.bareValue(result, output, isStrict);
+    if (value !== undefined) return { [result.field]: value };
+    // A register that may hold undefined cannot reject a result for lacking a value.
+    const mayBeUndefined = isStrict && result.bare === 'written' && this.isWritten(undefined);
+    if (isStrict && !mayBeUndefined) {
+      this.malformed.push(unread);
+      return isRecord(output) ? output : EMPTY;
+    }
+    if (mayBeUndefined && isEmpty(output)) return output;
+    this.skip(unread, isEmpty(output));
+    // The search is faster with an output, because it then knows that a read changes nothing.
+    return result.isStrict === true ? undefined : EMPTY;
+  }
+
+  /** Returns the value that an output stands for, or undefined if its form is unknown. */
+  private bareValue({ bare }: NeededResult, output: unknown, isStrict: boolean): unknown {
+    if (bare === undefined) return undefined;
+    if (bare === 'list') {
+      return Array.isArray(output) || output instanceof Set ? [...output] : undefined;
+    }
+    if (typeof bare === 'object') return bare.accepts(output) ? output : undefined;
+    if ((isStrict && !isRecord(output)) || this.isWritten(output)) return output;
+    const isText = bare === 'appended' && typeof output === 'string';
+    return isText && this.context.written().canSpell(output) ? output : undefined;
+  }
+
+  private isWritten(value: unknown): boolean {
+    return value === this.model.init() || this.context.written().has(value);
+  }
+
+  private skip(unread: UnreadResult, isMissing: boolean): undefined {
+    this.first ??= unread;
+    this.count++;
+    if (isMissing) this.missing++;
+    return undefined;
+  }
+}
+
+/** Adds the value that an operation of a built-in model writes, if it has one. */
+export function noteWrite(written: WrittenValues, shape: OperationShape, input: unknown): void {
+  if ('value' in shape.input) written.add((input as Fields)['value']);
+  else if ('to' in shape.input) written.add((input as Fields)['to']);
+}
+
+/** Returns true for an output without content, such as null, `{}` or `{value: undefined}`. */
+function isEmpty(output: unknown): boolean {
+  if (output === null) return true;
+  const isPlain = Object.prototype.toString.call(output) === '[object Object]';
+  return isPlain && Object.values(output as Fields).every((field) => field === undefined);
+}

@@ -1,0 +1,57 @@
+import { shown } from '../model/excerpt.ts';
+
+/** A result that the model needs, but that is missing or has a form that it does not know. */
+export interface UnreadResult {
+  /** The index of the operation in the history. */
+  readonly index: number;
+  readonly input: unknown;
+  /** The result as it was recorded. Undefined if the operation returned nothing. */
+  readonly output: unknown;
+  /** The form that the model expects, such as `{"value": ...}`. */
+  readonly expected: string;
+}
+
+/** The results of completed operations that a check could not verify. */
+export interface UncheckedResults {
+  /** The number of results that were not checked. It is at least 1. */
+  readonly count: number;
+  /** The number of unchecked results that are missing. The others have an unknown form. */
+  readonly missing: number;
+  /** The number of completed operations whose result the model needs, including unchecked ones. */
+  readonly needed: number;
+  readonly first: UnreadResult;
+}
+
+/** The `kind` of a violation that consists of one result whose form the model rejects. */
+export const MALFORMED = 'a malformed result';
+
+/**
+ * Returns true if the history has results, but the model could read none of them. Results that are
+ * all missing do not count, because the calls may have timed out.
+ */
+export function isUnreadable(unchecked: UncheckedResults | undefined): boolean {
+  if (unchecked === undefined) return false;
+  return unchecked.count === unchecked.needed && unchecked.missing < unchecked.count;
+}
+
+/** Returns the reason for a violation of the kind {@link MALFORMED}. */
+export function describeMalformed(clientId: string | number, result: UnreadResult): string {
+  return `client ${clientId} got a malformed result: ${describeUnread(result)}`;
+}
+
+function describeUnread({ input, output, expected }: UnreadResult): string {
+  return `${shown(input)} returned ${shown(output)}, but the model expects ${expected}`;
+}
+
+/**
+ * Says how many results were not checked, and shows the first one.
+ * @param place - the location of the first result, such as `line 3`
+ */
+export function describeUnchecked(
+  { count, needed, first }: UncheckedResults,
+  place: string,
+): string {
+  const share = `${count} of ${needed} ${needed === 1 ? 'result' : 'results'}`;
+  const summary = count === 1 ? 'was not checked. It is' : 'were not checked. The first is';
+  return `${share} ${summary} at ${place}: ${describeUnread(first)}`;
+}
