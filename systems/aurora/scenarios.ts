@@ -29,6 +29,7 @@ import {
   vdlNeverFalls,
 } from './invariants.ts';
 import { type AuroraLayers, makeClient, REPLICAS, volumeOf, WRITERS, zoneOf } from './reference.ts';
+import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
 
 type AuroraParams = SystemParams<{ readonly groups: number; readonly leaseMs: number }, ClientLoad>;
 export type AuroraScenario = SystemScenario<
@@ -121,7 +122,10 @@ export const scenarios: readonly AuroraScenario[] = [
     description:
       'injects random faults while clients read from the read replica, which may return stale ' +
       'data but only committed data',
-    clientSide: { workload: bankWorkload(), client: (env) => makeClient(env, REPLICAS) },
+    clientSide: {
+      workload: bankWorkload(),
+      client: (env) => withAllBalances(makeClient(env, REPLICAS)),
+    },
     checks: [readsMayLag],
   },
   {
@@ -352,7 +356,10 @@ export const scenarios: readonly AuroraScenario[] = [
     name: 'aurora/replica-restart',
     description:
       'the read replica restarts, and receives reads before it can fetch the log from the writer',
-    clientSide: { workload: bankWorkload(), client: (env) => makeClient(env, REPLICAS) },
+    clientSide: {
+      workload: bankWorkload(),
+      client: (env) => withAllBalances(makeClient(env, REPLICAS)),
+    },
     checks: [readsMayLag],
     invariants: [vdlNeverFalls, replicaFollowsVdl, replicaNeverGoesBack],
     ...scripted(() => [

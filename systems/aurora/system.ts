@@ -40,6 +40,7 @@ import {
 import { QUORUM_CHECK, scenarios } from './scenarios.ts';
 import { SINGLE_READ_CHECK, smartStorage, smartStorageHints } from './smart-storage.ts';
 import { views } from './view.ts';
+import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
 
 /** Returns the storage nodes of each availability zone, by names such as `zoneA`. */
 function zonesOf(nodes: readonly string[]): Record<string, string[]> {
@@ -123,7 +124,7 @@ export const aurora: Pack = defineSystem({
       isSynchronous: true,
     },
   },
-  client: (env) => makeClient(env),
+  client: (env) => withAllBalances(makeClient(env)),
   tolerates: ({ groups }) =>
     inEachGroup([anyOf(WRITERS), ...volumeOf(groups).groups.map((nodes) => anyOf(nodes, 2))]),
   clientsRestart: true,

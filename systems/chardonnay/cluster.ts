@@ -18,6 +18,7 @@ import { withoutLateEpochs } from './earlier.ts';
 import type { ChardonnayLayers } from './layers.ts';
 import type { ChardonnayObserver } from './observer.ts';
 import { TransactionStore } from './services.ts';
+import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
 
 export interface ClusterParams {
   readonly ranges: number;
@@ -116,10 +117,12 @@ export function connect(
   readsSnapshots = false,
 ): Transact {
   const client = layers.makeChardonnayClient(env, observer.layout, layers.rules);
-  return (steps) =>
-    new Promise((resolve) => {
-      const keys = steps.map(({ key }) => key);
-      if (readsSnapshots && steps.every(isRead)) client.readSnapshot(keys, resolve);
-      else client.transact(steps, resolve);
-    });
+  return withAllBalances(
+    (steps) =>
+      new Promise((resolve) => {
+        const keys = steps.map(({ key }) => key);
+        if (readsSnapshots && steps.every(isRead)) client.readSnapshot(keys, resolve);
+        else client.transact(steps, resolve);
+      }),
+  );
 }

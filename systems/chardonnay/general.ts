@@ -8,6 +8,7 @@ import {
 } from '../../framework/harness/index.ts';
 import type { ChardonnayScenario } from './cluster.ts';
 import type { Program } from './contract.ts';
+import { checkedBalances } from '../../framework/harness/workload/transactions.ts';
 
 /** The account whose balance selects the account that a transaction pays into. */
 const POINTER = 'k0';
@@ -63,7 +64,9 @@ export const generalTransactions: ChardonnayScenario = {
             payment,
             () =>
               new Promise((resolve) =>
-                client.runProgram!(programOf(payment), (values) => resolve({ values })),
+                client.runProgram!(programOf(payment), (values) =>
+                  resolve({ values: checkedBalances(values, [true, true]) }),
+                ),
               ),
           );
         }

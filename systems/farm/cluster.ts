@@ -21,6 +21,7 @@ import type { FarmObserver } from './observer.ts';
 import type { FarmLayers } from './reference.ts';
 import { REMOVED, Server, type Session } from './server.ts';
 import { withUniqueIds } from './unique-ids.ts';
+import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
 
 export interface ClusterParams {
   readonly machines: number;
@@ -121,7 +122,9 @@ function memoryOf(machine: Machine): RevealedMemory {
 export function connect(env: Env, layout: Layout, index: number, session?: Session): Transact {
   const classes = classesOf(layout);
   const application = new classes.Application(env, layout, index % layout.machines.length, session);
-  return (steps) => new Promise((resolve) => application.transact(steps, resolve));
+  const transact: Transact = (steps) =>
+    new Promise((resolve) => application.transact(steps, resolve));
+  return withAllBalances(transact, { mayGiveUp: true });
 }
 
 /** Creates an application on a machine that has not crashed and is in the current configuration. */

@@ -150,7 +150,8 @@ const publishedBytes: Check = {
       const chunks = job.positions?.map((position) => device[position]!) ?? device;
       // If the handler ran, expect its result for the correct chunks. If the function failed
       // earlier, report the image's chunks as the expected result.
-      const hasRun = !('error' in outcome) || outcome.error.startsWith(`task ${taskOf(job)} `);
+      const { error } = outcome as { readonly error?: unknown };
+      const hasRun = typeof error !== 'string' || error.startsWith(`task ${taskOf(job)} `);
       const expected = describeOutcome(
         hasRun ? callHandler(job, chunks, () => 0) : { value: chunks },
       );

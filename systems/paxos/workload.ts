@@ -81,7 +81,9 @@ export const proposalWorkload: Workload<ClientLoad, Proposer> = {
       for (const [i, intent] of remainingIntents(intents)) {
         const { seq, server, value = `${env.id}.${i}`, thinkMs } = intent;
         const label = `propose ${value}${seq === 0 ? '' : ` in instance ${seq}`}`;
-        await t.record(env, { seq, value }, () => proposer(seq, value, server), undefined, label);
+        const work = (): Promise<unknown> => proposer(seq, value, server);
+        // The model rejects null, whereas it allows a missing result.
+        await t.record(env, { seq, value }, work, (chosen) => chosen ?? null, label);
         await env.sleep(thinkMs);
       }
     });

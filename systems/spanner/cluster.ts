@@ -18,6 +18,7 @@ import type { SpannerEvent, Universe } from './contract.ts';
 import { plannedRules } from './earlier.ts';
 import type { SpannerObserver } from './observer.ts';
 import type { SpannerLayers } from './reference.ts';
+import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
 
 export interface ClusterParams {
   readonly groups: number;
@@ -91,15 +92,17 @@ export function connect(
   const client = new SpannerClient(env, observer.universe, t.layers(env).rules);
   observer.addClient(env.id, client);
   let nextNumber = firstRequestNumber(env);
-  return (steps) =>
-    new Promise((resolve) => {
-      const [number, isReadOnly] = [nextNumber++, steps.every(isRead)];
-      client.transact(steps, (result) => {
-        observer.onReturn(env.id, number, result.ts, isReadOnly);
-        if (!isReadOnly) env.setTimer(READ_BACK_MS, () => readBack(t, client, steps, result));
-        resolve(result.values);
-      });
-    });
+  return withAllBalances(
+    (steps) =>
+      new Promise((resolve) => {
+        const [number, isReadOnly] = [nextNumber++, steps.every(isRead)];
+        client.transact(steps, (result) => {
+          observer.onReturn(env.id, number, result.ts, isReadOnly);
+          if (!isReadOnly) env.setTimer(READ_BACK_MS, () => readBack(t, client, steps, result));
+          resolve(result.values);
+        });
+      }),
+  );
 }
 
 /** Asserts that a snapshot read at a transaction's commit timestamp returns its final values. */

@@ -14,6 +14,7 @@ import { TransactionClient } from './client.ts';
 import type { CommitConfig, CommitEvent } from './contract.ts';
 import type { CommitObserver } from './invariants.ts';
 import type { CommitLayers } from './layers.ts';
+import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
 
 export interface ClusterParams {
   readonly workers: number;
@@ -66,5 +67,5 @@ export function startCoordinator(env: Env, { params, layers, report }: Context):
 export function connect(env: Env, params: ClusterParams, index: number): Transact {
   const group = coordinatorGroups(params)[index % params.coordinators]!;
   const client = new TransactionClient(env, group, 3 * TIMEOUTS.repeatMs);
-  return (steps) => new Promise((resolve) => client.transact(steps, resolve));
+  return withAllBalances((steps) => new Promise((resolve) => client.transact(steps, resolve)));
 }

@@ -46,13 +46,14 @@ interface Operation {
  * key's string, and TOKEN is a random value that the guest picks when the key is first used. The
  * first reply may contain any token, and all later replies must contain the same one.
  */
-const tokenModel: Model<{ token: string; text: string }, Operation, { value: string }> = {
+const tokenModel: Model<{ token: string; text: string }, Operation, { value?: string }> = {
   name: 'texts with tokens',
   partitionKey: ({ key }) => key,
   init: () => ({ token: '', text: '' }),
   step({ token, text }, { value = '' }, output) {
     const next = text + value;
     if (output === undefined) return { token, text: next };
+    if (typeof output.value !== 'string') return ILLEGAL;
     const end = output.value.indexOf(' ');
     const returned = output.value.slice(0, end);
     const isSame = (token === '' || token === returned) && output.value.slice(end + 1) === text;

@@ -4,6 +4,7 @@ import { type HistoryLine, sessionOf } from '../define/history.ts';
 import type { JsonObject } from '../define/plan.ts';
 import type { Check } from '../judge/check.ts';
 import { consistent } from '../judge/levels.ts';
+import { subjectOfOperations } from '../judge/subject.ts';
 
 /** The input of a recorded operation. A snapshot reads several keys at once. */
 export type CausalInput =
@@ -23,7 +24,8 @@ export const LEVEL_CHECK = 'the history satisfies the promised consistency level
 /**
  * Returns a check that the history satisfies a consistency level. Snapshots are checked too, but
  * only the levels `causal` and `causal+` are meaningful for them.
- * @param levelOf returns the level for a run's parameters, or undefined if no level is promised
+ * @param levelOf returns the level for a run's parameters, or undefined if no level is promised.
+ *   Even then, a read must return null or a value that a client has written to its key
  */
 export function satisfiesLevel(
   levelOf: (params: JsonObject) => ConsistencyLevel | undefined,
@@ -33,11 +35,36 @@ export function satisfiesLevel(
     description: 'the reads and writes satisfy the promised consistency level',
     judge(run, cluster) {
       const level = levelOf(run.plan.params);
-      if (level === undefined) return undefined;
       const history = withSnapshotsAsReads(run.history);
+      if (level === undefined) return unwrittenRead(history);
       return consistent(registerModel, level).judge({ ...run, history }, cluster);
     },
   };
+}
+
+/** Returns a violation for the first read of a value that no client wrote to the key. */
+function unwrittenRead(history: readonly HistoryLine[]): ReturnType<Check['judge']> {
+  const written = new Set<string>();
+  for (const line of history) {
+    const input = line.input as CausalInput;
+    if (input.op === 'write') written.add(JSON.stringify([input.key, input.value]));
+  }
+  for (const [i, line] of history.entries()) {
+    const input = line.input as CausalInput;
+    const value = (line.output as CausalOutput | undefined)?.value ?? null;
+    if (input.op !== 'read' || value === null) continue;
+    if (written.has(JSON.stringify([input.key, value]))) continue;
+    const text = JSON.stringify(value);
+    return {
+      verdict: 'violation',
+      class: 'safety',
+      kind: 'a value that no client wrote',
+      message: `${line.client} read ${text}, which no client wrote to ${input.key}`,
+      event: line.event,
+      subject: subjectOfOperations(history, [i]),
+    };
+  }
+  return undefined;
 }
 
 /**

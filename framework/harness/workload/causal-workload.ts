@@ -20,6 +20,7 @@ import { workFields } from './keyed.ts';
 import { type ClientLoad, loadOfClient, type Workload } from './workload.ts';
 import { checkedResult } from '../judge/checked-result.ts';
 import { noteLateness } from '../define/lateness.ts';
+import { valueText } from '../value-text.ts';
 
 /**
  * A client session of a store in which every key starts as null. Each method's `site` argument is
@@ -221,12 +222,17 @@ function intentProblem(
   return 'reads a snapshot, but these settings allow only single reads';
 }
 
+/** Executes an operation. A read without a value claims that its key has not been written. */
 async function execute(clerk: CausalClerk, input: CausalInput, site: number): Promise<object> {
-  if (input.op === 'read') return { value: await clerk.read(input.key, site) };
+  if (input.op === 'read') return { value: (await clerk.read(input.key, site)) ?? null };
   if (input.op === 'snapshot') {
-    return {
-      values: checkedResult('getTransaction', await clerk.snapshot!(input.keys, site), 'array'),
-    };
+    const { keys } = input;
+    const values = checkedResult('getTransaction', await clerk.snapshot!(keys, site), 'array');
+    if (values.length === keys.length) return { values: Array.from(values, (one) => one ?? null) };
+    throw new TypeError(
+      `getTransaction() must return one value for each of the keys ${valueText(keys)}, ` +
+        `not ${valueText(values)}`,
+    );
   }
   await clerk.write(input.key, input.value, site);
   return {};
@@ -270,7 +276,9 @@ async function auditSites(
         const isLastRound = t.world.now() >= deadlineMs;
         for (const key of keys) {
           const read = (): Promise<string | null> => clerk.read(key, site);
-          const value = await t.record(env, { op: 'read', key }, read, (one) => ({ value: one }));
+          const value = await t.record(env, { op: 'read', key }, read, (one) => ({
+            value: one ?? null,
+          }));
           latest[site]!.set(key, value);
         }
         isSettled ||= keys.every((key) => problemOf(key) === undefined);

@@ -102,7 +102,8 @@ export function recorded(
         env,
         { op: 'get', key },
         () => clerk.get(key),
-        (value) => ({ value }),
+        // A get without a value claims that the key is absent. It must not escape the check.
+        (value: string | undefined) => ({ value: value === undefined ? '' : value }),
       ),
     put: write('put'),
     append: write('append'),

@@ -13,6 +13,7 @@ import { withReplacements } from './awkward-inputs.ts';
 import { bankSteps } from './bank-registers.ts';
 import { remainingIntents } from './clients.ts';
 import { sleepUntil, startField } from './follow-faults.ts';
+import { valueText } from '../value-text.ts';
 
 /** One step of a transaction. It reads an account and may change it. */
 export interface Step {
@@ -29,7 +30,7 @@ export interface Transaction {
   readonly steps: readonly Step[];
 }
 
-/** The balance that each step read, or null if the client did not learn it. */
+/** The balance that each step read. It may be null only for a step that writes without reading. */
 export type Told = readonly (number | null)[];
 
 export interface TransactionAnswer {
@@ -269,7 +270,41 @@ export function recordedTransact(
       env,
       transaction,
       () => transact(transaction.steps),
-      (values) => (values === undefined ? NO_ANSWER : { values }),
+      (values) => {
+        const declared = fullResults.get(transact);
+        if (values === undefined && declared?.mayGiveUp !== false) return NO_ANSWER;
+        const isDue = transaction.steps.map((step) => declared !== undefined || isRead(step));
+        return { values: checkedBalances(values, isDue) };
+      },
       transactionText(transaction),
     );
+}
+
+/** The clients that were passed to {@link withAllBalances}. */
+const fullResults = new WeakMap<Transact, { readonly mayGiveUp: boolean }>();
+
+/**
+ * Declares that a client's writing steps also return the balance that they read, and by default
+ * that the client never gives up. {@link recordedTransact} holds the client to that.
+ */
+export function withAllBalances(
+  transact: Transact,
+  { mayGiveUp = false }: { readonly mayGiveUp?: boolean } = {},
+): Transact {
+  fullResults.set(transact, { mayGiveUp });
+  return transact;
+}
+
+/**
+ * Validates the result of a committed transaction, because the model skips a balance that is null.
+ * @param isDue for each step, true if it must have a balance
+ * @throws TypeError if a balance is missing
+ */
+export function checkedBalances(values: Told | undefined, isDue: readonly boolean[]): Told {
+  const step = Array.isArray(values) ? isDue.findIndex((due, i) => due && values[i] === null) : 0;
+  if (step < 0) return values!;
+  throw new TypeError(
+    'a committed transaction must return the balance that each step read, but ' +
+      `${valueText(values)} has none for step ${step + 1}`,
+  );
 }

@@ -176,7 +176,8 @@ export function recordedClerk(
   const recorded = wrapOperations(clerk, (op, args, call) =>
     t.record(env, { op, ...args }, call, (result) => {
       if (op === 'put' && result === 'OK') acknowledged(args.key, args.version + 1);
-      return outputOf(KV_OPERATIONS[op]!, result);
+      // The model rejects an empty result, whereas it allows a missing one.
+      return outputOf(KV_OPERATIONS[op]!, result) ?? {};
     }),
   );
   return countedClerk(
