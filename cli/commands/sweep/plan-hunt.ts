@@ -128,7 +128,8 @@ async function openWrittenTest(
 
 function partsOf(candidates: readonly Candidate[], swept: string | undefined): SweptPart[] {
   const parts = groupBy(
-    candidates.map(({ test }) => test).toSorted(byPart),
+    // A test that demands more than the course is no part of a lab in Go.
+    candidates.flatMap(({ test }) => (test.unscored === 'all' ? [] : test)).toSorted(byPart),
     ({ lab, part, component }) => (part === String(lab) ? component : part),
   );
   return Array.from(parts, ([part, tests]) => ({
