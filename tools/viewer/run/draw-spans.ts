@@ -6,6 +6,7 @@ import { fitted, topOf } from '../canvas/frame.ts';
 import { forEachVisible, type DiagramFrame } from './diagram-frame.ts';
 
 const BAR_PX = TRACK_PX - 3;
+const LABEL_GAP_PX = 5;
 
 /**
  * Calls `draw` for each interval, such as an operation, that is on screen, with the box of its bar.
@@ -41,15 +42,69 @@ export function drawOperationRow(
   diagram: DiagramFrame,
   row: Extract<Row, { kind: 'operations' }>,
 ): void {
-  eachBar(diagram, row.tracks, topOf(diagram, row) + 2, (operation, box) => {
-    drawBar(diagram, box, lookOf(diagram, operation));
+  const bars: (readonly [Operation, Box])[] = [];
+  eachBar(
+    diagram,
+    row.tracks,
+    topOf(diagram, row) + 2,
+    (operation, box) => void bars.push([operation, box]),
+  );
+  // The right end of everything that has been drawn in each track, by the track's top.
+  const taken = new Map<number, number>();
+  for (const [i, [operation, box]] of bars.entries()) {
+    const look = lookOf(diagram, operation);
+    const next = bars[i + 1]?.[1];
+    const free = {
+      left: taken.get(box.top) ?? 0,
+      right: next?.top === box.top ? next.left : diagram.width,
+    };
+    const end = conflicts(diagram, operation)
+      ? labelBeside(diagram, look.text(), box, free)
+      : undefined;
+    drawBar(diagram, box, end === undefined ? look : { ...look, text: () => '' });
+    taken.set(box.top, Math.max(box.right, end ?? 0));
     if (operation.id === diagram.state.operation) drawSelected(diagram, box);
-  });
+  }
 }
 
-function lookOf({ palette, model }: DiagramFrame, operation: Operation): BarLook {
-  const { id, checked, result, status, text } = operation;
-  const isConflicting = checked?.blame !== undefined || model.failure?.operations.has(id) === true;
+/**
+ * Writes a text next to its bar, if it does not fit into the bar and a side has more room. Returns
+ * the right end of the text, or undefined if nothing was written.
+ */
+function labelBeside(
+  diagram: DiagramFrame,
+  text: string,
+  box: Box,
+  free: Pick<Box, 'left' | 'right'>,
+): number | undefined {
+  const { context, palette } = diagram;
+  context.font = `11px ${palette.sans}`;
+  const wanted = Math.ceil(context.measureText(diagram.named(text)).width) + 2 * LABEL_GAP_PX;
+  const [before, after] = [box.left - free.left, free.right - box.right];
+  const room = Math.min(wanted, Math.max(before, after));
+  if (room <= Math.min(box.right, diagram.width) - Math.max(box.left, 0)) return undefined;
+  const left = after >= room ? box.right : box.left - room;
+  context.fillStyle = palette.bad;
+  context.textBaseline = 'middle';
+  context.textAlign = 'left';
+  fitted(
+    diagram,
+    text,
+    left + LABEL_GAP_PX,
+    box.top + box.height / 2 + 0.5,
+    room - 2 * LABEL_GAP_PX,
+  );
+  return left + room;
+}
+
+function conflicts({ model }: DiagramFrame, { id, checked }: Operation): boolean {
+  return checked?.blame !== undefined || model.failure?.operations.has(id) === true;
+}
+
+function lookOf(diagram: DiagramFrame, operation: Operation): BarLook {
+  const { palette } = diagram;
+  const { result, status, text } = operation;
+  const isConflicting = conflicts(diagram, operation);
   const outcome = result === '' ? (status === 'ok' ? '' : `  (${status})`) : ` returns ${result}`;
   return {
     hue: isConflicting ? palette.bad : status === 'ok' ? palette.good : palette.grey,
