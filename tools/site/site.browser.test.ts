@@ -98,6 +98,22 @@ describePages('the site', (pages) => {
     },
   );
 
+  test.each(['index.html', 'docs/debugging.html'])(
+    '%s shows whole reports on a laptop',
+    async (file) => {
+      const page = await pages.open(site.url + file, { width: 1366 });
+      const blocks = await page.locator('.vp-doc pre:has(code)').evaluateAll((all) =>
+        all.map((pre) => {
+          const line = pre.querySelector('code')!.appendChild(document.createElement('span'));
+          line.before('\n');
+          line.textContent = 'x'.repeat(100);
+          return `${pre.scrollWidth - pre.clientWidth} hidden, ${line.getClientRects().length} line`;
+        }),
+      );
+      expect(new Set(blocks)).toEqual(new Set(['0 hidden, 1 line']));
+    },
+  );
+
   test('the sidebar of the reference is accessible', async () => {
     const page = await pages.open(`${site.url}api/index.html`, { width: 1280 });
     expect(await problemsIn(page, { part: '.VPSidebar' })).toEqual([]);

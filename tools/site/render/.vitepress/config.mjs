@@ -10,12 +10,12 @@ const { base, repository, links, tokens, contents, api } = JSON.parse(
   readFileSync(path.join(work, 'settings.json'), 'utf8'),
 );
 
-const modules = api.filter(({ kind }) => kind === 'Module');
+const modules = api.filter(({ kind }) => kind === 'Module').toSorted((a, b) => (a.name < b.name ? -1 : 1));
 const isSystem = ({ name }) => name.startsWith('faultlab/systems/');
 const linkTo = ({ name, url }) => ({ text: name, link: `/${url}` });
 const apiSidebar = [
   { text: 'Start here', link: '/api/' },
-  { text: 'Advanced', items: modules.filter((one) => !isSystem(one)).map(linkTo) },
+  { text: 'Modules', items: modules.filter((one) => !isSystem(one)).map(linkTo) },
   // A group that can be collapsed has a button inside a button, which screen readers cannot use.
   { text: 'Systems', items: modules.filter(isSystem).map(linkTo) },
 ];
