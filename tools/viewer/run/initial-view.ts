@@ -92,7 +92,12 @@ function aroundViolation(model: RunModel, violation: number, bounds: TimeWindow)
   ];
   const numbered = moments.filter(({ number }) => number !== undefined).map(({ timeUs }) => timeUs);
   const story = { ...bounds, fromUs: Math.min(atUs, ...numbered), untilUs: atUs };
-  const context = Math.min(near, story.fromUs, ...causes.filter((us) => us >= farthest));
+  // An operation that returns within the story is shown from its call.
+  const calls = [...(model.failure?.operations ?? [])]
+    .flatMap((id) => operations.get(id) ?? [])
+    .filter(({ untilUs }) => untilUs >= story.fromUs)
+    .map(({ fromUs }) => fromUs);
+  const context = Math.min(near, story.fromUs, ...calls, ...causes.filter((us) => us >= farthest));
   // The numbered events get at least a third of the diagram.
   const fromUs = story.fromUs < atUs ? Math.max(context, toUs(-2, story, 1)) : context;
   const led = { ...bounds, fromUs, untilUs: Math.max(atUs, fromUs + SHORTEST_US) };
