@@ -46,12 +46,14 @@ function describeUnread({ input, output, expected }: UnreadResult): string {
 /**
  * Says how many results were not checked, and shows the first one.
  * @param place - the location of the first result, such as `line 3`
+ * @param separator - precedes the first result. Default: a space
  */
 export function describeUnchecked(
   { count, needed, first }: UncheckedResults,
   place: string,
+  separator: string = ' ',
 ): string {
   const share = `${count} of ${needed} ${needed === 1 ? 'result' : 'results'}`;
   const summary = count === 1 ? 'was not checked. It is' : 'were not checked. The first is';
-  return `${share} ${summary} at ${place}: ${describeUnread(first)}`;
+  return `${share} ${summary} at ${place}:${separator}${describeUnread(first)}`;
 }

@@ -145,7 +145,7 @@ export class Coverage {
 
   report(seed: string, replayed: RegressionReport, ending?: string): PropertyReport {
     const { runs, faults, probes, scenario, extent: search } = this;
-    const { activity, simMs, unchecked = [] } = this.tally.summary(false);
+    const { activity, simMs, unchecked = [], uncheckedResults = 0 } = this.tally.summary(false);
     const totalOf = (counter: string): number =>
       activity.find(({ name }) => name === counter)?.total ?? 0;
     const [operations, messages] = [totalOf('operations'), totalOf('messages')];
@@ -174,6 +174,7 @@ export class Coverage {
       operations > 0 && `recorded operations: ${operations}`,
       Object.keys(probes).length > 0 && `runs that reached a probe: ${listed(probes)}`,
       ...unreached.map(({ name }) => `probe not reached: ${name}`),
+      uncheckedResults > 0 && `not checked: ${counted(uncheckedResults, 'result')}`,
       ...unchecked.map((name) => `not checked: ${name}`),
       `regressions: ${regressions}, and ${counted(nearbyPlans, 'variation')} of their plans`,
       ...skipped.map((file) => `not replayed, because it belongs to another test: ${file}`),

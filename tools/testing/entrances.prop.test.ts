@@ -114,7 +114,7 @@ test.each(Object.keys(OPERATIONS))('every entrance agrees on histories of %s', a
       RUN_VERDICTS[verdict],
     ]);
     expect(matched.warning !== undefined).toBe(verdict === 'ok' && unchecked !== undefined);
-    expect(run.warnings !== undefined).toBe(verdict !== 'illegal' && unchecked !== undefined);
+    expect(run.uncheckedResults).toBe(verdict === 'illegal' ? undefined : unchecked?.count);
 
     // With one client the levels coincide, but the weaker ones do not reject a result for its form.
     for (const level of hasConsistencyLevels(model) ? (['sequential', 'causal'] as const) : []) {
@@ -139,6 +139,7 @@ test('a sweep is vacuous only if no run has a readable result', async () => {
   expect(summarise('recorded', [unreadable, unreadable], [], false).verdict).toBe('vacuous');
   expect(summarise('recorded', [unreadable, readable], [], false)).toMatchObject({
     verdict: 'pass',
+    uncheckedResults: 1,
     warning: { seeds: 1 },
   });
 });

@@ -1,4 +1,8 @@
-import type { LinearizationInfo, Operation } from '../../../porcupine-ts/index.ts';
+import type {
+  LinearizationInfo,
+  Operation,
+  UncheckedResults,
+} from '../../../porcupine-ts/index.ts';
 import type { Counters } from '../../../sim/index.ts';
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
 import type { Plan } from '../define/plan.ts';
@@ -12,11 +16,8 @@ export interface FinishedRun {
   readonly counters: Counters;
   /** The scenario's activity counters; see {@link Tester.count}. */
   readonly activity: ReadonlyMap<string, number>;
-  /**
-   * Adds a warning to a pass that some results of the history were not checked.
-   * @param isUnreadable true if the check could read no result, so that a pass proves nothing
-   */
-  readonly noteUnchecked?: (text: string, isUnreadable: boolean) => void;
+  /** Adds a warning to a pass that some results of the history were not checked. */
+  readonly noteUnchecked?: (text: string, results: UncheckedResults) => void;
 }
 
 /** A check that examines the history and the cluster after a run has ended. */

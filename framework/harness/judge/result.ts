@@ -125,6 +125,8 @@ export interface RunResult {
   readonly brokenAssumptions?: readonly string[] | undefined;
   /** The reason why a pass proves nothing. A sweep in which every run has one is `vacuous`. */
   readonly vacuity?: string | undefined;
+  /** The number of operations of a passing run whose result was not checked, if there are any. */
+  readonly uncheckedResults?: number | undefined;
   /** True if a check could read none of the results that its model needs. */
   readonly isUnreadable?: boolean | undefined;
   /** The checks and layers that a passing run did not use, each with its reason. */

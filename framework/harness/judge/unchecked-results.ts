@@ -2,7 +2,6 @@
 import type { Operation } from '../../../porcupine-ts/index.ts';
 import {
   describeUnchecked,
-  isUnreadable,
   type UncheckedResults,
 } from '../../../porcupine-ts/reading/unchecked.ts';
 import type { HistoryLine } from '../define/history.ts';
@@ -18,8 +17,8 @@ export function reportUnchecked(
 ): void {
   if (unchecked === undefined) return;
   const { client, event } = lines[unchecked.first.index]!;
-  const text = describeUnchecked(unchecked, `event ${event} on ${client}`);
-  run.noteUnchecked?.(`${text}. ${TIMEOUT_ADVICE}`, isUnreadable(unchecked));
+  const text = describeUnchecked(unchecked, `event ${event} on ${client}`, '\n');
+  run.noteUnchecked?.(`${text}.\n${TIMEOUT_ADVICE}`, unchecked);
 }
 
 /** Returns the lines with their outputs in the model's form, which the model can then describe. */

@@ -1,11 +1,14 @@
 import { ILLEGAL, type Model } from '../../../porcupine-ts/index.ts';
 import { firstRequestNumber } from '../../../sim/index.ts';
 import { type HistoryLine, sessionOf } from '../define/history.ts';
-import type { Check } from './check.ts';
+import type { Check, FinishedRun } from './check.ts';
 import { subjectOfOperations } from './subject.ts';
 import type { Finding } from './verdict.ts';
 import { valueText } from '../value-text.ts';
 import { operationText } from './explain-violation.ts';
+import { toOperation } from '../../../porcupine-ts/history/recorded.ts';
+import { readHistory } from '../../../porcupine-ts/reading/read-history.ts';
+import { reportUnchecked, withOutputsOf } from './unchecked-results.ts';
 
 /** The position of one client operation in the order in which the servers applied operations. */
 export interface Witnessed {
@@ -50,9 +53,10 @@ export function witnessed<S, I, O, C>(
     description: "applying the operations in the servers' order gives the results that clients saw",
     unchecked: (cluster) =>
       orderOf(cluster) === undefined ? `${NAME} (its events were not reported)` : undefined,
-    judge({ history }, cluster) {
+    judge(run, cluster) {
       const order = orderOf(cluster);
       if (order === undefined) return undefined;
+      const history = readLines(model, run);
       const lines = byRequest(history);
       const seen = new Set<HistoryLine>();
       let state = model.init();
@@ -95,6 +99,17 @@ export function witnessed<S, I, O, C>(
       return violation(message, `answered, but never carried out: ${kindOf(lost)}`, lost);
     },
   };
+}
+
+/** Returns the run's history with its results in the model's form, and reports unchecked ones. */
+function readLines<S, I, O>(model: Model<S, I, O>, run: FinishedRun): HistoryLine[] {
+  const recorded = run.history.map((line) => {
+    const operation = toOperation<I, O>(line);
+    return line.status === 'failed' ? { ...operation, return: undefined } : operation;
+  });
+  const { operations, unchecked } = readHistory(model, recorded);
+  reportUnchecked(run, run.history, unchecked);
+  return withOutputsOf(operations, run.history);
 }
 
 /** @param kind determines the failure signature, which saved regressions contain; do not reword */

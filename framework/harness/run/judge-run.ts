@@ -205,7 +205,7 @@ function judge(scenario: Scenario, tester: ScenarioTester): Finding | undefined 
   uncheckedResults.clear();
   const run: FinishedRun = {
     ...finished(tester),
-    noteUnchecked: (text, isUnreadable) => void uncheckedResults.set(text, isUnreadable),
+    noteUnchecked: (text, results) => void uncheckedResults.set(text, results),
   };
   let inconclusive: Finding | undefined;
   for (const check of scenario.checks) {

@@ -2,6 +2,7 @@
 import type { Layers, Scenario } from '../define/scenario.ts';
 import type { RunResult } from '../judge/result.ts';
 import { libraryAssertions } from './library-assertions.ts';
+import { isUnreadable, type UncheckedResults } from '../../../porcupine-ts/reading/unchecked.ts';
 
 const NO_OPERATION =
   'no operation ran. Check that the scenario draws its clients, adds them with t.addClient ' +
@@ -32,8 +33,8 @@ export class PassEvidence {
   isHealedAtStart = false;
   /** The fields that the scenario looked up, but that no node passed to `env.show`. */
   unpublishedFields: readonly string[] = [];
-  /** The warnings about results that were not checked, each with true if none could be read. */
-  readonly uncheckedResults: Map<string, boolean> = new Map();
+  /** The results that the checks could not read, by the text of their warning. */
+  readonly uncheckedResults: Map<string, UncheckedResults> = new Map();
   private readonly earlierAssertions = libraryAssertions.count;
   private readonly usedLayers = new Set<string>();
   /** The layers that the code under test replaces. Undefined until the scenario asks for layers. */
@@ -89,14 +90,14 @@ export class PassEvidence {
   }
 
   /** Returns the fields that tell which results of a passing run were not checked. */
-  resultGaps({
-    warnings = [],
-  }: RunResult): Pick<RunResult, 'warnings' | 'vacuity' | 'isUnreadable'> {
-    const texts = [...this.uncheckedResults.keys()];
-    const isUnreadable = [...this.uncheckedResults.values()].includes(true);
+  resultGaps({ warnings = [] }: RunResult): Partial<RunResult> {
+    const all = [...this.uncheckedResults.values()];
+    if (all.length === 0) return {};
     return {
-      ...(texts.length > 0 && { warnings: [...texts, ...warnings] }),
-      ...(isUnreadable && { vacuity: NO_RESULT, isUnreadable }),
+      warnings: [...this.uncheckedResults.keys(), ...warnings],
+      // Several checks may have read the same history.
+      uncheckedResults: Math.max(...all.map(({ count }) => count)),
+      ...(all.some(isUnreadable) && { vacuity: NO_RESULT, isUnreadable: true }),
     };
   }
 

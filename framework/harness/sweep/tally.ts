@@ -71,6 +71,7 @@ export class SweepTally {
   private idleFaults: readonly string[] | undefined = undefined;
   /** The invariants that no passing run has checked so far. Undefined until a run has passed. */
   private unchecked: readonly string[] | undefined = undefined;
+  private uncheckedResults = 0;
   private untried: RunResult['untried'] = undefined;
   private search: RunResult['search'] = undefined;
   private warning: SweepSummary['warning'] = undefined;
@@ -113,6 +114,7 @@ export class SweepTally {
     if (!isAsExpected(result)) this.addFailure(result);
     this.addActivity(result);
     this.addWarning(result);
+    this.uncheckedResults += result.uncheckedResults ?? 0;
     this.addLatency(result.latency);
     this.addMeasurements(result);
     // A run that killed its worker has no digest and no information about faults.
@@ -171,6 +173,7 @@ export class SweepTally {
       ...(this.unserved > 0 && { unserved: this.unserved }),
       ...(this.survival && { survival: this.survival }),
       ...(unchecked.length > 0 && { unchecked }),
+      ...(this.uncheckedResults > 0 && { uncheckedResults: this.uncheckedResults }),
       ...(this.untried && { untried: this.untried }),
       ...(this.search && { search: this.search }),
       ...(this.warning && { warning: this.warning }),

@@ -12,6 +12,8 @@ export interface HistoryAbout {
   readonly verdict: Verdict;
   /** If the verdict is inconclusive, the reason. */
   readonly undecided?: string;
+  /** Describes the results that the verdict does not cover, if there are any. */
+  readonly unchecked?: string;
   /** Number of steps of the general search, or 0 if an exact algorithm decided everything. */
   readonly steps: number;
   /** The encoding of timestamps: `whole` for packed integers, `real` for floating-point numbers. */

@@ -13,6 +13,7 @@ import {
   describeStrongestLevel,
   describeUnknown,
   describeWarning,
+  uncheckedWarnings,
 } from '../../harness/judge/history-messages.ts';
 import type { HistoryLevelsAbout } from './history-parts.ts';
 import { historyPage, type OperationNote } from './history-page.ts';
@@ -48,6 +49,7 @@ const LIMITS = { places: 1_000_000, stateCharacters: 20_000_000 };
 export function judgedPage(judged: PicturedHistory, file: string): (textMax: number) => Uint8Array {
   const { model, history, verdict, minimal, result } = judged;
   const undecided = describeUnknown(judged);
+  const [unchecked] = uncheckedWarnings(judged);
   const pictured = verbose(judged);
   const info = linearizationInfo(model, history, pictured, judged.annotations, LIMITS);
   const checked = {
@@ -55,6 +57,7 @@ export function judgedPage(judged: PicturedHistory, file: string): (textMax: num
     model: model.name,
     verdict,
     ...(undecided === undefined ? {} : { undecided }),
+    ...(unchecked && { unchecked: unchecked.message }),
     steps: result.steps,
     remarks: remarksOf(judged, pictured),
     levels: levelsAbout(judged),

@@ -13,12 +13,18 @@ import { duration } from './measurements.ts';
 const MAX_NAMED_CLIENTS = 5;
 
 /** Returns the limits of a pass that belong in its first line. */
-export function runCaveats({ isUnserved, unrecovered, availability }: RunResult): string[] {
+export function runCaveats({
+  isUnserved,
+  unrecovered,
+  availability,
+  uncheckedResults,
+}: RunResult): string[] {
   const stalledMs = isUnserved === true ? undefined : availability?.stalledMs;
   return [
     ...(isUnserved === true ? ['nothing was served'] : []),
     ...(stalledMs === undefined ? [] : [`the service stalled for ${duration(stalledMs)}`]),
     ...(unrecovered === undefined ? [] : ['recovery was not checked']),
+    ...uncheckedCaveats(uncheckedResults),
   ];
 }
 
@@ -26,14 +32,21 @@ export function runCaveats({ isUnserved, unrecovered, availability }: RunResult)
 export function sweepCaveats({
   unserved,
   survival,
-}: Pick<SweepSummary, 'unserved' | 'survival'>): string[] {
+  uncheckedResults,
+}: Pick<SweepSummary, 'unserved' | 'survival' | 'uncheckedResults'>): string[] {
   const unrecovered = survival?.unrecovered?.seeds;
   const stalled = survival?.stalled;
   return [
     ...(unserved === undefined ? [] : [`nothing was served in ${seedsText(unserved)}`]),
     ...(stalled === undefined ? [] : [`the service stalled in ${seedsText(stalled)}`]),
     ...(unrecovered === undefined ? [] : [`recovery was not checked in ${seedsText(unrecovered)}`]),
+    ...uncheckedCaveats(uncheckedResults),
   ];
+}
+
+function uncheckedCaveats(count: number | undefined): string[] {
+  if (count === undefined) return [];
+  return [`${count} ${count === 1 ? 'result was' : 'results were'} not checked`];
 }
 
 /** Explains why a run did not have to recover, and names the assumptions that it has broken. */

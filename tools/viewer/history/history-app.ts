@@ -61,7 +61,7 @@ export class HistoryApp extends App<HistoryRow> {
     super();
     this.data = data;
     this.axes = axesOf(data);
-    const { file, model, undecided, verdict } = data.about;
+    const { file, model, undecided, unchecked, verdict } = data.about;
     const [first] = data.violations;
     // Show only the file name here. The About tab has the full path.
     const name = file.split(/[/\\]/).at(-1) ?? file;
@@ -69,7 +69,8 @@ export class HistoryApp extends App<HistoryRow> {
     // The violations are those of linearizability, which may not be the level of the verdict.
     const anomaly = verdict === 'violation' ? anomalies[0] : undefined;
     const violation = requested === 'linearizable' ? first : anomaly;
-    this.head = { verdict, name, title: file, note: model, violation, undecided };
+    const note = unchecked === undefined ? model : `${model}, with unchecked results`;
+    this.head = { verdict, name, title: file, note, violation, undecided };
     this.store = new Store<HistoryState>({
       ...FIRST_STATE,
       axis: 'time',

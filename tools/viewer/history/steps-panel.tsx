@@ -42,6 +42,11 @@ export function StepsPanel({ app }: { readonly app: HistoryApp }): VNode {
       <div class="cards">
         {verdict === 'illegal' && <ViolationCard app={app} />}
         {verdict === 'unknown' && <UndecidedCard app={app} />}
+        {data.about.unchecked !== undefined && (
+          <section class="card undecided" aria-label="Not checked">
+            <p>{data.about.unchecked}</p>
+          </section>
+        )}
         {shown !== undefined && step === shown.order.operations.length && verdict !== 'ok' && (
           <StuckCard app={app} />
         )}
