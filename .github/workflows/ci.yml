@@ -37,6 +37,9 @@ jobs:
       matrix:
         # The suites are spread over the supported versions of Node.
         include:
+          - suite: first-steps
+            node: 20
+            command: .ci/first-steps
           - suite: main
             node: 20
             command: npm test

@@ -31,6 +31,18 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - run: npm run test:deep -- --shard ${{ matrix.shard }}/4
 
+  sweeps:
+    name: the default sweep of every lab and system
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: .ci/first-steps --systems
+
   lessons:
     name: every lesson and challenge in a browser
     runs-on: ubuntu-latest

@@ -10,7 +10,9 @@ const { base, repository, links, tokens, contents, api } = JSON.parse(
   readFileSync(path.join(work, 'settings.json'), 'utf8'),
 );
 
-const modules = api.filter(({ kind }) => kind === 'Module').toSorted((a, b) => (a.name < b.name ? -1 : 1));
+const modules = api
+  .filter(({ kind }) => kind === 'Module')
+  .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 const isSystem = ({ name }) => name.startsWith('faultlab/systems/');
 const linkTo = ({ name, url }) => ({ text: name, link: `/${url}` });
 const apiSidebar = [
