@@ -115,7 +115,7 @@ function labSeeds({ scenarios }: Pack, isAll: boolean): SeedCounts {
 }
 
 /** Chooses the scenario that stands for a system. Without a chaos scenario, there is none. */
-export function systemSeeds({ scenarios }: Pack): SeedCounts {
+function systemSeeds({ scenarios }: Pack): SeedCounts {
   const chaos = scenarios.filter(({ isChaos }) => isChaos === true);
   const chosen = chaos.find(({ name }) => name.endsWith('/chaos')) ?? chaos[0];
   return new Map(chosen === undefined ? [] : [[chosen.name, SYSTEM_SEEDS]]);

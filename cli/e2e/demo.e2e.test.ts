@@ -1,10 +1,8 @@
-/** Runs every lab and system once with the built command. */
+/** Runs the demo with the built command. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { packs } from '../../scenarios/catalogue.ts';
-import { systemSeeds } from '../commands/demo.ts';
 import { run, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-demo-'));
@@ -29,12 +27,4 @@ test('--all adds the official tests and the probes, and stops on Ctrl-C', async 
 
   expect(out).toMatch(/^ 1 MapReduce +27 .*pass$[^]*coverage probes reached[^]*^ Interrupted/m);
   expect(code).toBe(130);
-});
-
-test.each(packs.filter(({ lab }) => lab === undefined))('$name runs', async (pack) => {
-  const [name = pack.scenarios[0]!.name] = systemSeeds(pack).keys();
-
-  const { code, out } = await run(`sweep ${name} --count 1 --jobs 1`, { cwd });
-
-  expect({ code, out }).toMatchObject({ code: 0 });
 });

@@ -11,7 +11,7 @@ import { aurora } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as wholeDatabase from './testing/whole-database.ts';
 
-testSystem(aurora, { seeds: 1, firstSeeds: { AU10: 5 } });
+testSystem(aurora, { firstSeeds: { AU10: 5 } });
 testFake(aurora, 'aurora/no-quorum', lazy);
 testFake(aurora, 'aurora/redo-log', wholeDatabase);
 

@@ -13,7 +13,7 @@ import * as noPrepare from './testing/no-prepare.ts';
 
 const chaos = chardonnay.scenarios.find(({ name }) => name === 'chardonnay/chaos')!;
 
-testSystem(chardonnay, { seeds: 1 });
+testSystem(chardonnay);
 testFake(chardonnay, 'chardonnay/lost-range', lazy);
 testFake(chardonnay, 'chardonnay/epochs', lazy);
 testFake(chardonnay, 'chardonnay/contention', noPrepare);

@@ -9,7 +9,7 @@ import * as noDependencies from './testing/no-dependencies.ts';
 
 const accessList: Scenario = cops.scenarios.find(({ name }) => name === 'cops/access-list')!;
 
-testSystem(cops, { seeds: 1 });
+testSystem(cops);
 testFake(cops, 'cops/one-server', lazy);
 testFake(cops, 'cops/album', noDependencies);
 

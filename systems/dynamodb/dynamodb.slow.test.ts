@@ -16,7 +16,7 @@ import * as noRecovery from './testing/no-recovery.ts';
 
 const scenarioNamed = (name: string) => dynamodb.scenarios.find((one) => one.name === name)!;
 
-testSystem(dynamodb, { seeds: 1 });
+testSystem(dynamodb);
 testFake(dynamodb, 'dynamodb/partition', withoutTimestamps);
 testFake(dynamodb, 'dynamodb/ledger', withoutLedger);
 testFake(dynamodb, 'dynamodb/abandoned', noRecovery);

@@ -19,7 +19,6 @@ const quiet = scenarios.find(({ name }) => name === 'farm/quiet')!;
 const withoutRejoining = { params: { rejoins: false } };
 
 testSystem(farm, {
-  seeds: 1,
   firstSeeds: { FA1: 12, FA2: 18, FA3: 50, FA4: 5, FA8: 11 },
 });
 testFake(farm, 'farm/commit-order', lazy);

@@ -11,7 +11,7 @@ import { frangipani } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as oneBlock from './testing/one-block.ts';
 
-testSystem(frangipani, { seeds: 1 });
+testSystem(frangipani);
 testFake(frangipani, 'frangipani/cached', lazy);
 testFake(frangipani, 'frangipani/inodes', oneBlock);
 

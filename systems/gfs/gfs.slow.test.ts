@@ -15,7 +15,7 @@ import * as noOrder from './testing/no-order.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 
 // The figure transfers 1 GB per client.
-testSystem(gfs, { seeds: 1, figures: { [figure3.name]: { set: { megabytes: 64 }, runs: 1 } } });
+testSystem(gfs, { figures: { [figure3.name]: { set: { megabytes: 64 }, runs: 1 } } });
 testFake(gfs, 'gfs/outage', lazy);
 testFake(gfs, 'gfs/rival-writes', noOrder);
 

@@ -16,7 +16,7 @@ import { imageOf } from './workload.ts';
 import { decode, encode, FOUR_OF_FIVE } from './zone.ts';
 
 // The figure's first points need about 100,000 reads.
-testSystem(lambda, { seeds: 1, figures: { [fifthStripe.name]: { x: 10 } } });
+testSystem(lambda, { figures: { [fifthStripe.name]: { x: 10 } } });
 testFake(lambda, 'lambda/lost-cache', plainCopies);
 testFake(lambda, 'lambda/burst', lazyLayers);
 

@@ -13,7 +13,6 @@ import * as lazy from './testing/lazy.ts';
 import * as oneView from './testing/one-view.ts';
 
 testSystem(pbft, {
-  seeds: 1,
   firstSeeds: { PB4: 3 },
   figures: { 'silent-primaries': { x: 3, set: { f: 3 } } },
 });

@@ -11,7 +11,7 @@ import { raftBeyond } from './system.ts';
 import { type ChangeRequest, EPISODES, makeAdministrator, type RaftParams } from './workload.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 
-testSystem(raftBeyond, { seeds: 1, firstSeeds: { RB15: 4 } });
+testSystem(raftBeyond, { firstSeeds: { RB15: 4 } });
 testFake(raftBeyond, 'raft-beyond/cheap-reads', plainRaft);
 
 const quiet = raftBeyond.scenarios.find(({ name }) => name === 'raft-beyond/quiet')!;

@@ -7,7 +7,7 @@ import { ray } from './system.ts';
 import { lazyLayers } from './testing/lazy.ts';
 import * as oneWorker from './testing/one-worker.ts';
 
-testSystem(ray, { seeds: 1 });
+testSystem(ray);
 testFake(ray, 'ray/fan-out', oneWorker);
 
 test.each([

@@ -12,7 +12,6 @@ const chaos = spanner.scenarios.find(({ name }) => name === 'spanner/chaos')!;
 const FEW_GROUPS = { groups: 20, replicas: 3 };
 
 testSystem(spanner, {
-  seeds: 1,
   firstSeeds: { SP2: 7, SP4: 6 },
   params: { [leaderHard.name]: FEW_GROUPS },
   figures: { 5: { x: 50, set: FEW_GROUPS }, '5-reads': { x: 9 } },

@@ -11,7 +11,7 @@ import { lazyLayers } from './testing/lazy.ts';
 
 const job = { id: 'c0.0', seed: 1, width: 3 };
 
-testSystem(spark, { seeds: 1 });
+testSystem(spark);
 testFake(spark, 'spark/all-lost', driverCache);
 testFake(spark, 'spark/growth', driverCache);
 

@@ -17,7 +17,7 @@ import { type Subtransaction, Worker } from './worker.ts';
 
 const scenario = (name: string) => twoPhaseCommit.scenarios.find((one) => one.name === name)!;
 
-testSystem(twoPhaseCommit, { seeds: 1, firstSeeds: { TP4: 26 } });
+testSystem(twoPhaseCommit, { firstSeeds: { TP4: 26 } });
 testFake(twoPhaseCommit, '2pc/lost-worker', lazy);
 testFake(twoPhaseCommit, '2pc/half-committed', onePhase);
 

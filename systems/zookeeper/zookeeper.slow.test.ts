@@ -11,7 +11,7 @@ import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import type { Cluster } from '../../framework/harness/index.ts';
 import type { ZooKeeperObserver } from './invariants.ts';
 
-testSystem(zookeeper, { seeds: 1, firstSeeds: { ZK4: 19 } });
+testSystem(zookeeper, { firstSeeds: { ZK4: 19 } });
 testFake(zookeeper, 'zookeeper/watches', lazy);
 
 test.each([
