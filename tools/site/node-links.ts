@@ -9,6 +9,7 @@ const RENAMED: Readonly<Record<string, string>> = {
   'docs/api.md': 'api/index.md',
   'tools/bench/README.md': 'docs/benchmarks.md',
   'porcupine-ts/README.md': 'docs/porcupine-ts.md',
+  'systems/CONTRIBUTING.md': 'docs/add-a-system.md',
   'systems/README.md': 'systems/index.md',
 };
 
