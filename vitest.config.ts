@@ -51,6 +51,7 @@ const scaled = [
 ];
 /** Builds dist/ before the first test, and removes the copies of Go modules after the last. */
 const buildAndCleanUp = ['./cli/bootstrap.mjs', './framework/go/testing/node-temporary.ts'];
+const currentBuild = './tools/test-support/current-build.ts';
 const isGitHub = process.env['GITHUB_ACTIONS'] === 'true';
 const deep = process.env['FAULTLAB_DEEP'] === '1';
 
@@ -106,7 +107,7 @@ export default defineConfig({
     maxWorkers: '100%',
     // Hooks start processes and run simulations too, so the default of 10 s is too short.
     hookTimeout: testTimeout,
-    setupFiles: ['./tools/test-support/setup.ts', './tools/test-support/costs.ts'],
+    setupFiles: [currentBuild, './tools/test-support/setup.ts', './tools/test-support/costs.ts'],
     server: { deps: { external: [native] } },
     execArgv: [`--import=data:text/javascript,${encodeURIComponent(register)}`],
     // Vite does not track natively loaded files, so rerun all watched tests if a source changes.
@@ -125,6 +126,7 @@ export default defineConfig({
         test: {
           name: 'own',
           include: ['*.test.ts'],
+          setupFiles: [currentBuild],
           server: { deps: { external: [/\/dist\//] } },
           ...common,
           globalSetup: ['./cli/bootstrap.mjs'],

@@ -19,18 +19,30 @@ const tsc = path.join(root, 'node_modules', 'typescript', 'bin', 'tsc');
 const vite = path.join(root, 'node_modules', 'vite', 'package.json');
 const nodeMin = [20, 19];
 
-const ALL_PARTS = ['command', 'library', 'viewer', 'playground'];
+const ALL_PARTS = ['command', 'library', 'declarations', 'viewer', 'playground'];
 
-/** The parts that a project of Vitest needs. The command builds a page when it first needs one. */
+/**
+ * The parts that a project of Vitest needs. The command builds a page when it first needs one.
+ * @type {Record<string, string[]>}
+ */
 const PARTS_OF_PROJECT = { own: ['library'], e2e: ['command'], browser: ALL_PARTS };
 
-/** Vitest's globalSetup. It also updates the build before each run of the watch mode. */
+/**
+ * Vitest's globalSetup. It also updates the build before each run of the watch mode.
+ * @type {(project: import('vitest/node').TestProject) => void}
+ */
 export function setup(project) {
-  const update = () => build(PARTS_OF_PROJECT[project.name] ?? ['command', 'library']);
+  const update = () => {
+    const isBuilt = tryToBuild(PARTS_OF_PROJECT[project.name] ?? ['command', 'library']);
+    // An error would end the watch mode, so tools/test-support/current-build.ts throws instead.
+    if (!isBuilt && !project.vitest.config.watch) throw new Stop('The build failed.');
+    project.provide('hasBuildFailed', !isBuilt);
+  };
   update();
   project.onTestsRerun(update);
 }
 
+/** @type {(words: string[]) => void} */
 function main([mode, ...rest]) {
   requireNode();
   switch (mode) {
@@ -56,6 +68,7 @@ function main([mode, ...rest]) {
 
 /** An error that ends the process with only its message, without a stack trace. */
 class Stop extends Error {
+  /** @param {string} message */
   constructor(message, code = 1) {
     super(message);
     this.code = code;
@@ -86,6 +99,7 @@ function installIfNeeded(cwd = root) {
 /**
  * Returns true if node_modules matches package-lock.json, using npm's own lock file in
  * node_modules. It compares contents instead of times, because a git checkout touches every file.
+ * @type {(folder: string) => boolean}
  */
 function isInstalled(folder) {
   const wanted = readLock(path.join(folder, 'package-lock.json'));
@@ -99,6 +113,7 @@ function isInstalled(folder) {
   });
 }
 
+/** @type {(file: string) => Record<string, { version: string, optional?: boolean }> | undefined} */
 function readLock(file) {
   try {
     return JSON.parse(fs.readFileSync(file, 'utf8')).packages;
@@ -111,13 +126,19 @@ function readLock(file) {
 
 /** Builds those of the parts that are out of date. */
 function build(parts = ALL_PARTS) {
+  if (!tryToBuild(parts)) throw new Stop('The build failed.');
+}
+
+/** @type {(parts: string[]) => boolean} */
+function tryToBuild(parts) {
   const args = [path.join(root, 'cli', 'build', 'build.mjs'), ...parts];
   const { status } = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
-  if (status !== 0) throw new Stop('The build failed.');
+  return status === 0;
 }
 
 // --- deep tests ---------------------------------------------------------------------------------
 
+/** @type {(args: string[]) => void} */
 function testDeep(args) {
   const vitest = path.join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const env = { ...process.env, FAULTLAB_DEEP: '1' };
@@ -130,7 +151,8 @@ if (process.argv[1] && import.meta.url === pathToFileURL(fs.realpathSync(process
   try {
     main(process.argv.slice(2));
   } catch (error) {
-    process.stderr.write(`${error instanceof Stop ? error.message : error.stack}\n`);
+    const { message, stack } = /** @type {Error} */ (error);
+    process.stderr.write(`${error instanceof Stop ? message : stack}\n`);
     process.exitCode = error instanceof Stop ? error.code : 70;
   }
 }

@@ -5,6 +5,7 @@ import { createRequire } from 'node:module';
 
 // Importing node:fs would also load its streams and promises.
 const require = createRequire(import.meta.url);
+/** @type {(file: string) => boolean} */
 const exists = (file) => require('node:fs').existsSync(new URL(file, import.meta.url));
 
 // On Windows, picocolors would write colour codes even into a file or a pipe.
@@ -27,7 +28,7 @@ let command;
 try {
   command = findCommand();
 } catch (error) {
-  process.stderr.write(`faultlab: ${error.message}\n`);
+  process.stderr.write(`faultlab: ${/** @type {Error} */ (error).message}\n`);
   process.exitCode = 64;
 }
 if (command !== undefined) require(command);

@@ -21,6 +21,7 @@ import type { TargetOptions } from './options/target-options.ts';
 import { planCode, targetSpec } from './options/target-spec.ts';
 import { unusedProjectNotes } from './options/unused-project.ts';
 import { printNotes } from './terminal/output.ts';
+import { labStateWarning } from '../framework/harness/files/node-clone.ts';
 
 /** The module from which workers load the scenarios. The build puts it next to the command. */
 export const CATALOGUE: URL = new URL('./node-on-demand.js', import.meta.url);
@@ -197,6 +198,8 @@ export class Runs {
   /** Warns if a pass may say nothing about the code that the user means to test. */
   async warnOfIdleCode(): Promise<void> {
     printNotes('Note', await unusedProjectNotes(this.info, this.options));
+    const labState = labStateWarning();
+    if (labState !== undefined) printNotes('warning', [labState]);
     this.warnsOfIdleBug = true;
   }
 

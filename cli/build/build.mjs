@@ -1,5 +1,5 @@
-// Builds those parts of dist/ whose inputs have changed. One process builds at a time, in a folder
-// of its own. A part has a record only while its files are complete.
+// Builds those parts of dist/ that are out of date or incomplete. One process builds at a time, in
+// a folder of its own. A part has a record only while its files are complete.
 //
 //   node cli/build/build.mjs [--force] PART...
 
@@ -14,34 +14,42 @@ import * as records from './records.cjs';
 const { dist, hashOf, root } = records;
 const next = path.join(root, 'dist-next');
 
+const library = () => import('./library.mjs');
 const pages = () => import('./pages.mjs');
 
 /**
- * Each part's `build` writes to `next`, and returns the files that it has read. It receives all
- * `sources`, and the `edited` ones unless it must start afresh. `install` moves the files to dist/.
+ * The last build and the sources that have changed since, if nothing else has changed.
+ * @typedef {{ before: records.BuildRecord, changed: string[] }} Edit
  */
+
+/**
+ * @typedef {object} Recipe
+ * @property {(edit: Edit | undefined) => Promise<string[]>} build writes the part to `next`, and
+ *   returns the files that it has read
+ * @property {RegExp} [owns] matches the files of dist/ that are removed unless the build wrote them
+ * @property {boolean} [isIncremental] true if `build` writes only what an edit has changed
+ * @property {records.Part} [needs]
+ * @property {boolean} [testsLabs] true if the part warns of the labs' module-level state
+ */
+
+/** @type {Record<records.Part, Recipe>} */
 const PARTS = {
   command: {
-    build: async ({ sources, edited }) =>
-      (await import('./command.mjs')).buildCommand(next, sources, edited),
-    install: installCommand,
+    build: async (edit) => (await import('./command.mjs')).buildCommand(next, edit),
+    testsLabs: true,
   },
   library: {
-    build: async ({ edited }) => (await import('./library.mjs')).buildLibrary(next, edited),
-    install: installLibrary,
+    build: async (edit) => (await library()).buildLibrary(next, edit),
+    isIncremental: true,
+    owns: /^(?!\.|cli\/|tools\/viewer\/).*\.js$/,
+    testsLabs: true,
   },
-  viewer: {
-    needs: 'library',
-    build: async () => (await pages()).buildViewer(next),
-    install: moveFiles,
-  },
+  declarations: { build: async () => (await library()).buildDeclarations(next), owns: /\.d\.ts$/ },
+  viewer: { needs: 'library', build: async () => (await pages()).buildViewer(next) },
   playground: {
     needs: 'library',
     build: async () => (await pages()).buildPlayground(next),
-    install() {
-      remove(path.join(dist, 'tools/viewer/chunks'));
-      moveFiles();
-    },
+    owns: /^tools\/viewer\/chunks\//,
   },
 };
 
@@ -51,31 +59,51 @@ const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfi
 /** @type {(part: records.Part, isForced?: boolean) => Promise<void>} */
 async function update(part, isForced = false) {
   const before = records.readRecord(part);
-  const now = before && records.compareInputs(before.inputs);
-  if (!isForced && now?.changed.length === 0)
-    return records.writeRecord(part, { ...before, inputs: now.inputs });
-  const { needs, build, install } = PARTS[part];
+  const { inputs: current, changed } = records.compareInputs(before?.inputs ?? []);
+  const missing = before && records.missingOutput(before);
+  const cause =
+    changed.length > 0 ? `${changed[0]} has changed` : missing && `dist/${missing} is missing`;
+  if (before && !isForced && !cause)
+    return records.writeRecord(part, { ...before, inputs: current });
+  const { needs, build, owns, testsLabs, isIncremental } = PARTS[part];
   if (needs !== undefined) await update(needs);
-  const cause = now?.changed[0] === undefined ? '' : `, because ${now.changed[0]} has changed`;
-  process.stderr.write(`Building the ${part}${cause} ...\n`);
+  process.stderr.write(`Building the ${part}${cause ? `, because ${cause}` : ''} ...\n`);
 
   const sources = folders().flatMap(sourcesBelow);
-  const settings = [...SETTINGS, ...sources.filter((file) => file.startsWith('cli/build/'))];
-  const known = new Map(now?.inputs.map((input) => [input[0], input]));
+  // A compiler names only the file to which a link leads, so the links are inputs of every part.
+  const links = [...folders(), ...sources].filter(records.isLink);
+  const common = [
+    ...SETTINGS,
+    ...links,
+    ...sources.filter((file) => file.startsWith('cli/build/')),
+  ];
+  const known = new Map(current.map((input) => [input[0], input]));
+  /** @type {(file: string) => records.Input} */
   const inputOf = (file) => known.get(file) ?? records.readInput(file);
   // Read the sources first, so that an edit during the build is noticed.
-  for (const file of [...SETTINGS, ...sources]) known.set(file, inputOf(file));
-  const sourceNames = hashOf(sources.join());
-  const isEdit = !isForced && sourceNames === before?.sourceNames;
+  for (const file of [...common, ...sources]) known.set(file, inputOf(file));
+  const sourceNames = hashOf([...sources, ...links.map((link) => inputOf(link)[2])].join());
+  const isAfresh =
+    isForced || changed.some((file) => common.includes(file) || file.startsWith('node_modules/'));
+  const isEdit = !isAfresh && missing === undefined && sourceNames === before?.sourceNames;
   remove(next);
-  const read = await build({ sources, edited: isEdit ? now.changed : undefined });
-  const inputs = [...new Set([...settings, ...read.map(inputFileOf)])].toSorted().map(inputOf);
+  fs.mkdirSync(next);
+  const read = (await build(isEdit ? { before, changed } : undefined)).map(inputFileOf);
+  const labVariables = testsLabs
+    ? await (await import('./lab-state.mjs')).labVariablesIn(read)
+    : [];
+  const inputs = [...new Set([...common, ...read])].toSorted().map(inputOf);
   if (inputs.some((input) => records.refreshInput(input) !== input)) startAgain();
 
   const id = hashOf(inputs.map(([file, , hash]) => file + hash).join());
+  const record = { id, sourceNames, inputs, labVariables };
   remove(records.recordFile(part));
-  install({ id, inputs }, before);
-  records.writeRecord(part, { id, builtMs: Date.now(), sourceNames, inputs });
+  const kept = isEdit && isIncremental ? (before.outputs ?? []) : [];
+  const copies = part === 'command' ? installCommand(record) : [];
+  const outputs = [
+    ...new Set([...kept, ...copies, ...moveFiles(kept.length > 0 ? undefined : owns)]),
+  ];
+  records.writeRecord(part, { ...record, builtMs: Date.now(), outputs });
 }
 
 /** Hands over to a new process, because this one has cached modules of the outdated sources. */
@@ -85,13 +113,18 @@ function startAgain() {
   process.exit(status ?? 1);
 }
 
-/** @type {(folder: string) => string[]} */
+/**
+ * Returns the source files and the links below a folder.
+ * @type {(folder: string) => string[]}
+ */
 function sourcesBelow(folder) {
   return fs.readdirSync(path.join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const file = `${folder}/${entry.name}`;
     if (/^(\.|node_modules$|dist-)/.test(entry.name)) return [];
     if (entry.isDirectory()) return sourcesBelow(file);
-    return /(?<!\.test)\.(tsx?|[cm]js|css|html)$/.test(file) ? [file] : [];
+    return entry.isSymbolicLink() || /(?<!\.test)\.(tsx?|[cm]js|css|html)$/.test(file)
+      ? [file]
+      : [];
   });
 }
 
@@ -105,39 +138,38 @@ function inputFileOf(file) {
   return folder === undefined ? relative : `${folder}/package.json`;
 }
 
-/** Gives the build a folder of its own, and puts a copy for the package in dist/cli/. */
-function installCommand({ id, inputs }) {
+/**
+ * Copies the command to a folder of its own, and returns the paths of the copies from dist/.
+ * @type {(record: Omit<records.BuildRecord, 'builtMs'>) => string[]}
+ */
+function installCommand({ id, inputs, labVariables }) {
   const built = path.join(next, 'cli');
   const hashes = Object.fromEntries(inputs.map(([file, , hash]) => [file, hash]));
-  fs.writeFileSync(path.join(built, '.sources.json'), JSON.stringify({ id, hashes }));
+  fs.writeFileSync(path.join(built, '.sources.json'), JSON.stringify({ id, hashes, labVariables }));
   for (const name of fs.readdirSync(dist).filter((one) => one.startsWith('.cli-')))
     if (claimants(path.join(dist, name)).length === 0) remove(path.join(dist, name));
   const folder = records.commandFolder(id);
-  if (!fs.existsSync(folder)) fs.cpSync(built, folder, { recursive: true });
-  moveFiles();
+  fs.cpSync(built, folder, { recursive: true, force: false });
+  return filesBelow(built).map((file) => `${path.basename(folder)}/${file}`);
 }
 
-/** Moves the library's files, and removes those whose source is no longer an input. */
-function installLibrary({ inputs }) {
-  const sources = new Set(inputs.map(([file]) => file));
-  for (const file of filesBelow(dist)) {
-    const isOfOtherPart = /^(\.|inputs-|cli\/|tools\/viewer\/)/.test(file);
-    const source = file
-      .replace(/^(?=testing\/matchers\.js)/, 'tools/')
-      .replace(/\.(js|d\.ts)$/, '.ts');
-    if (!isOfOtherPart && !sources.has(source)) remove(path.join(dist, file));
+/**
+ * Moves the built files to dist/, and returns them. A file with the same content keeps its time.
+ * @type {(owns: Recipe['owns']) => string[]}
+ */
+function moveFiles(owns) {
+  const files = new Set(filesBelow(next));
+  if (owns !== undefined) {
+    const stale = filesBelow(dist).filter((file) => owns.test(file) && !files.has(file));
+    for (const file of stale) remove(path.join(dist, file));
   }
-  moveFiles();
-}
-
-/** Moves the built files to dist/. A file whose content is the same keeps its time. */
-function moveFiles() {
-  for (const file of filesBelow(next)) {
+  for (const file of files) {
     const [from, to] = [path.join(next, file), path.join(dist, file)];
     if (fs.existsSync(to) && fs.readFileSync(to).equals(fs.readFileSync(from))) continue;
     fs.mkdirSync(path.dirname(to), { recursive: true });
     fs.renameSync(from, to);
   }
+  return [...files];
 }
 
 /** @type {(folder: string, prefix?: string) => string[]} */
@@ -165,7 +197,10 @@ async function lock() {
   }
 }
 
-/** Set while this process holds the lock. */
+/**
+ * Set while this process holds the lock.
+ * @type {(() => void) | undefined}
+ */
 let unlock;
 
 function cleanUp() {
@@ -175,15 +210,26 @@ function cleanUp() {
   unlock = undefined;
 }
 
+/** The build evaluates the labs, whose call of `process.exit(0)` must not look like a success. */
+function onExit() {
+  if (unlock !== undefined && !process.exitCode) {
+    process.stderr.write('A source file ended the process while it was being loaded.\n');
+    process.exitCode = 1;
+  }
+  cleanUp();
+}
+
 try {
   const words = process.argv.slice(2);
   unlock = await lock();
-  process.on('exit', cleanUp);
+  process.on('exit', onExit);
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
   for (const part of words.filter((word) => word !== '--force'))
-    await update(part, words.includes('--force'));
+    await update(/** @type {records.Part} */ (part), words.includes('--force'));
+  cleanUp();
 } catch (error) {
-  const isMissing = String(error.code).endsWith('MODULE_NOT_FOUND');
-  process.stderr.write(`${error.message}\n${isMissing ? `Run "npm install" in ${root}\n` : ''}`);
+  const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
+  const isMissing = String(code).endsWith('MODULE_NOT_FOUND');
+  process.stderr.write(`${message}\n${isMissing ? `Run "npm install" in ${root}\n` : ''}`);
   process.exitCode = 1;
 }

@@ -7,10 +7,12 @@
 import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { commandFolder, readRecord, root } from './records.cjs';
-import { writeScript } from './script.mjs';
+import { codeCacheOf } from './load.cjs';
+import { commandFolder, isLink, root } from './records.cjs';
+import { importGraph, writeScript } from './script.mjs';
 
-/** @typedef {Record<string, string[]>} CoreExports the exported names of each file in core.js */
+/** @typedef {Record<string, string[]>} CoreExports the exports of the core's imported files */
+/** @typedef {import('esbuild').Metafile['inputs']} ImportGraph */
 
 const CORE_FOLDERS = '(sim|raft|kvsrv|mapreduce|shardkv)';
 const CORE_FILE = new RegExp(String.raw`^${CORE_FOLDERS}(?!.*/testing/)/.*(?<!\.d)\.ts$`);
@@ -33,28 +35,41 @@ const parts = {
 };
 
 /**
+ * Returns the files that the selected sources import.
+ * @type {(graph: ImportGraph, isSelected: (file: string) => boolean) => string[]}
+ */
+function importsOf(graph, isSelected) {
+  const imports = Object.keys(graph)
+    .filter(isSelected)
+    .flatMap((file) => graph[file].imports);
+  return [...new Set(imports.map((one) => one.path))];
+}
+
+/**
  * Returns the code of a table with the modules that the labs, the systems and their scenarios
  * import. A replay that loads a pack from its sources uses these, and so gets no second simulator.
- * @type {(sources: string[]) => string}
+ * @type {(graph: ImportGraph) => string}
  */
-function sharedModules(sources) {
-  const imported =
-    /^(?:import|export) (?!type)[^']*'(?:\.\.\/)+((?:sim|porcupine-ts|framework)\/.*)';$/gm;
-  const names = sources
-    .filter((file) => /^(scenarios|systems)\/.+\//.test(file) && !/\/(testing\/|node-)/.test(file))
-    .flatMap((file) => [...fs.readFileSync(path.join(root, file), 'utf8').matchAll(imported)])
-    .map(([, name]) => name);
-  const rows = [...new Set(names)].map((name) => `'${name}': () => require('./${name}')`);
+function sharedModules(graph) {
+  const rows = importsOf(graph, (file) => /^(scenarios|systems)(?!.*\/node-)\/.+\//.test(file))
+    .filter((file) => /^(sim|porcupine-ts|framework)\//.test(file))
+    .map((file) => `'${file}': () => require('./${file}')`);
   return `{ zod: () => import('zod'), ${rows.join(', ')} }`;
 }
 
-/** Removes Zod's messages in fifty other languages, which would be a quarter of the script. */
+/**
+ * Removes Zod's messages in fifty other languages, which would be a quarter of the script.
+ * @type {import('esbuild').Plugin}
+ */
 const oneLanguage = {
   name: 'one-language',
-  setup({ onLoad }) {
-    onLoad({ filter: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({
-      contents: `export { default as en } from './en.js';`,
-    }));
+  setup({ onLoad, onEnd }) {
+    const filter = /zod[\\/]v4[\\/]locales[\\/]index\.js$/;
+    onLoad({ filter }, () => ({ contents: `export { default as en } from './en.js';` }));
+    onEnd(({ metafile }) => {
+      if (metafile && !Object.keys(metafile.inputs).some((file) => filter.test(file)))
+        throw new Error(`no file matches ${String(filter)}; update the pattern in cli/build/`);
+    });
   },
 };
 
@@ -69,7 +84,11 @@ const fromCore = (exported) => ({
     onLoad({ filter: new RegExp(String.raw`[\\/]${CORE_FOLDERS}[\\/]`) }, (loaded) => {
       const file = path.relative(root, loaded.path).replaceAll(path.sep, '/');
       if (!(file in exported)) return undefined;
-      return { contents: `export const { ${exported[file].join(', ')} } = __core('${file}');` };
+      const names = exported[file].filter((name) => name !== 'default');
+      const lines = [`export const { ${names.join(', ')} } = __core('${file}');`];
+      if (exported[file].includes('default'))
+        lines.push(`export default __core('${file}').default;`);
+      return { contents: lines.join('') };
     });
   },
 });
@@ -77,27 +96,35 @@ const fromCore = (exported) => ({
 /**
  * Writes the command to `out/cli/`, and returns the files on which it depends.
  * @param {string} out
- * @param {string[]} sources
- * @param {string[] | undefined} edited if set, the only inputs that changed since the last build
+ * @param {import('./build.mjs').Edit | undefined} edit
  * @returns {Promise<string[]>}
  */
-export async function buildCommand(out, sources, edited) {
+export async function buildCommand(out, edit) {
   const folder = path.join(out, 'cli');
   writeEntryPoints(folder);
+  /** @type {typeof import('./load.cjs')} */
   const { load } = createRequire(import.meta.url)(path.join(folder, 'load.js'));
+  /** @type {(name: 'core.js' | 'script.js') => void} */
   const saveCodeCache = (name) =>
-    fs.writeFileSync(path.join(folder, `${name}.compiled`), load(name).script.createCachedData());
+    fs.writeFileSync(path.join(folder, codeCacheOf(name)), load(name).script.createCachedData());
 
-  const files = sources.filter((file) => CORE_FILE.test(file));
-  const modules = files.map((file) => [file, `require('./${file}')`]);
+  const last = edit && reusableScript(edit);
+  let graph = last ? undefined : await importGraph(Object.values(parts));
+  const files = graph ? coreEntries(graph) : Object.keys(last?.needed ?? {});
+  const modules = requiring(files.map((file) => [file, file]));
   const read = await writeScript(path.join(folder, 'core.js'), modules);
   const exported = exportsOf(load('core.js').members);
   saveCodeCache('core.js');
-  if (edited?.every((file) => file in exported) && reuseScript(folder, exported))
-    return [...read, ...readRecord('command').inputs.map(([file]) => file)];
+  if (
+    last &&
+    files.every((file) => last.needed[file].every((name) => exported[file].includes(name)))
+  ) {
+    for (const file of last.files) fs.copyFileSync(file, path.join(folder, path.basename(file)));
+    return [...read, ...last.inputs];
+  }
 
-  const members = Object.entries(parts).map(([name, file]) => [name, `require('./${file}')`]);
-  members.push(['shared-modules', sharedModules(sources)]);
+  graph ??= await importGraph(Object.values(parts));
+  const members = { ...requiring(Object.entries(parts)), 'shared-modules': sharedModules(graph) };
   const plugins = [oneLanguage, fromCore(exported)];
   read.push(...(await writeScript(path.join(folder, 'script.js'), members, plugins)));
   fs.writeFileSync(path.join(folder, CORE_EXPORTS), JSON.stringify(exported));
@@ -105,6 +132,17 @@ export async function buildCommand(out, sources, edited) {
   saveCodeCache('script.js');
   return ['node_modules/esbuild', ...read];
 }
+
+/**
+ * Returns the files of the core that the rest of the command imports.
+ * @type {(graph: ImportGraph) => string[]}
+ */
+const coreEntries = (graph) =>
+  importsOf(graph, (file) => !CORE_FILE.test(file)).filter((file) => CORE_FILE.test(file));
+
+/** @type {(files: [name: string, file: string][]) => Record<string, string>} */
+const requiring = (files) =>
+  Object.fromEntries(files.map(([name, file]) => [name, `require('./${file}')`]));
 
 /** @type {(folder: string) => void} */
 function writeEntryPoints(folder) {
@@ -129,24 +167,26 @@ function exportsOf(modules) {
     return Object.fromEntries(entries.map(([file, module]) => [file, Object.keys(module)]));
   } catch (error) {
     // In a script, each module is a function that is named after its file.
-    const file = /at (\S+\.ts) \(/.exec(error?.stack)?.[1] ?? 'a module';
+    const file =
+      /at (\S+\.ts) \(/.exec(error instanceof Error ? String(error.stack) : '')?.[1] ?? 'a module';
     throw new Error(`${file} throws when it is loaded: ${String(error)}`, { cause: error });
   }
 }
 
 /**
- * Copies script.js from the last build. Returns false instead if the core has lost an export.
- * @type {(folder: string, exported: CoreExports) => boolean}
+ * Describes the last build's script.js. Returns undefined unless only the core was edited.
+ * @param {import('./build.mjs').Edit} edit
+ * @returns {{ files: string[], inputs: string[], needed: CoreExports } | undefined}
  */
-function reuseScript(folder, exported) {
-  const last = (name) => path.join(commandFolder(readRecord('command').id), name);
-  const files = [CORE_EXPORTS, 'script.js', 'script.js.map', 'script.js.compiled'];
-  if (!files.every((name) => fs.existsSync(last(name)))) return false;
-  const needed = Object.entries(JSON.parse(fs.readFileSync(last(CORE_EXPORTS), 'utf8')));
-  if (!needed.every(([file, names]) => names.every((name) => exported[file].includes(name))))
-    return false;
-  for (const name of files) fs.copyFileSync(last(name), path.join(folder, name));
-  return true;
+function reusableScript({ before, changed }) {
+  const names = [CORE_EXPORTS, 'script.js', 'script.js.map', codeCacheOf('script.js')];
+  const files = names.map((name) => path.join(commandFolder(before.id), name));
+  if (!changed.every((file) => CORE_FILE.test(file)) || !files.every(fs.existsSync))
+    return undefined;
+  const inputs = before.inputs
+    .map(([file]) => file)
+    .filter((file) => !CORE_FILE.test(file) && !isLink(file));
+  return { files, inputs, needed: JSON.parse(fs.readFileSync(files[0], 'utf8')) };
 }
 
 /**

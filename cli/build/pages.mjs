@@ -9,34 +9,56 @@ import * as fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { transform } from 'esbuild';
-import { build } from 'vite';
+import { build, normalizePath } from 'vite';
 import { dist, root } from './records.cjs';
+import { rewrite } from './rewrite.mjs';
+
+/**
+ * @typedef {import('vite').Plugin} Plugin
+ * @typedef {import('vite').Rolldown.OutputChunk} Chunk
+ * @typedef {import('vite').Rolldown.OutputOptions} OutputOptions
+ * @typedef {{ name: string, file: string }} Pack
+ */
 
 // Force a production build, because tests also run this script and write to dist/.
 process.env.NODE_ENV = 'production';
 const folder = path.join(root, 'tools/viewer');
 
-/** The folder that the current build writes to, and the files that it has read. */
-let out;
+/** The folder that the current build writes to. */
+let out = '';
+/**
+ * The files that the current build has read.
+ * @type {string[]}
+ */
 let inputs;
 
-/** Imports a source file from the compiled library. */
+/**
+ * Imports a source file from the compiled library.
+ * @type {(file: string) => Promise<any>}
+ */
 function importBuilt(file) {
   inputs.push(file);
   return import(pathToFileURL(path.join(dist, file.replace(/\.ts$/, '.js'))).href);
 }
 
+/** @type {(name: string) => string} */
 function read(name) {
   inputs.push(path.join(folder, name));
   return fs.readFileSync(path.join(folder, name), 'utf8');
 }
 
-/** Bundles entry points for a browser, and returns the chunks. */
+/**
+ * Bundles entry points for a browser, and returns the chunks.
+ * @type {(input: string | Record<string, string>, output: OutputOptions) => Promise<Chunk[]>}
+ */
 async function bundle(input, output) {
   const result = await build({
     root: folder,
     configFile: false,
     logLevel: 'error',
+    // Accept the same imports as the command does.
+    resolve: { tsconfigPaths: true },
+    oxc: { typescript: { onlyRemoveTypeImports: false } },
     build: {
       write: false,
       target: 'es2022',
@@ -53,12 +75,17 @@ async function bundle(input, output) {
         },
       },
     },
-    plugins: [listInputs, rejectNodeImports, withoutUnlisted, withoutUnusedZod],
+    plugins: [listInputs, rejectNodeImports, ...removeUnused],
   });
-  return [result].flat().flatMap(({ output: chunks }) => chunks);
+  return [result]
+    .flat()
+    .flatMap((one) => ('output' in one ? /** @type {Chunk[]} */ (one.output) : []));
 }
 
-/** Bundles one entry point into a single script. */
+/**
+ * Bundles one entry point into a single script.
+ * @type {(entry: string, format: 'es' | 'iife') => Promise<string>}
+ */
 async function bundleOne(entry, format) {
   const [chunk, ...others] = await bundle(path.join(folder, entry), {
     format,
@@ -68,6 +95,7 @@ async function bundleOne(entry, format) {
   return chunk.code;
 }
 
+/** @type {Plugin} */
 const listInputs = {
   name: 'list-inputs',
   buildEnd() {
@@ -75,6 +103,7 @@ const listInputs = {
   },
 };
 
+/** @type {Plugin} */
 const rejectNodeImports = {
   name: 'reject-node-imports',
   enforce: 'pre',
@@ -83,16 +112,13 @@ const rejectNodeImports = {
   },
 };
 
-/** Leaves out the labs' unlisted scenarios and the grader's hints, which no page uses. */
-const withoutUnlisted = {
-  name: 'without-unlisted',
-  enforce: 'pre',
-  transform: {
-    filter: { id: /scenarios\/lab[^/]+\/pack\.ts$/ },
-    handler: (code) =>
-      code.replaceAll(/^(import .* '\.\/(driven|hints)\.ts';| {2}(unlisted: .*|hints),)$/gm, ''),
-  },
-};
+/** The labs' unlisted scenarios and the grader's hints, which no page uses. */
+const UNLISTED = [
+  /^import .* '\.\/driven\.ts';$/gm,
+  /^import .* '\.\/hints\.ts';$/gm,
+  /^ {2}unlisted: .*,$/gm,
+  /^ {2}hints,$/gm,
+];
 
 /**
  * The parts of Zod that every schema refers to but no page uses: the conversions to JSON Schema,
@@ -104,23 +130,36 @@ const UNUSED_ZOD = [
   /^ +\w+\(params\) \{\n +return (createToJSON|this\.check\(core\._\w+\(Zod).*\n +\},$/gm,
 ];
 
-const withoutUnusedZod = {
-  name: 'without-unused-zod',
-  transform: {
-    filter: { id: /zod\/v4\/classic\/schemas\.js$/ },
-    handler: (code) => UNUSED_ZOD.reduce((rest, unused) => rest.replaceAll(unused, ''), code),
-  },
-};
+/** The text that the pages leave out, by the files that contain it. */
+const REMOVALS = [
+  { id: /scenarios\/lab[1-5][^/]+\/pack\.ts$/, patterns: UNLISTED },
+  { id: /zod\/v4\/classic\/schemas\.js$/, patterns: UNUSED_ZOD },
+];
 
+/** @type {Plugin[]} */
+const removeUnused = REMOVALS.map(({ id, patterns }) => ({
+  name: 'remove-unused',
+  enforce: 'pre',
+  transform: {
+    filter: { id },
+    handler: (code, file) => patterns.reduce((rest, one) => rewrite(file, rest, one, ''), code),
+  },
+}));
+
+/** @type {(name: string, content: string) => void} */
 function write(name, content) {
   const file = path.join(out, 'tools/viewer', name);
   fs.mkdirSync(path.dirname(file), { recursive: true });
   fs.writeFileSync(file, content);
 }
 
+/** @type {(text: string) => string} */
 const hashOf = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
-/** Returns a page's CSS. Only the page without a simulator shows histories and the checker. */
+/**
+ * Returns a page's CSS. Only the page without a simulator shows histories and the checker.
+ * @type {(page: string) => Promise<string>}
+ */
 async function styleOf(page) {
   const { TOKENS } = await importBuilt('framework/report/page/tokens.ts');
   const { SITE_BAR_STYLE } = await importBuilt('framework/report/page/site-links.ts');
@@ -144,6 +183,7 @@ async function styleOf(page) {
   return style;
 }
 
+/** @type {(name: string, codes: string[]) => Promise<void>} */
 async function writePage(name, codes) {
   const html = read('page.html');
   const { scriptId, TIMELINE_SCRIPT } = await importBuilt(
@@ -165,7 +205,10 @@ async function writePage(name, codes) {
     `form-action 'none'`,
   ].join('; ');
   const parts = { policy, style, script, timeline };
-  const page = html.replace(/<!--build:(\w+)-->/g, (_mark, part) => parts[part]);
+  const page = Object.entries(parts).reduce(
+    (text, [part, content]) => rewrite('page.html', text, `<!--build:${part}-->`, content),
+    html,
+  );
   write(`${name}.html`, page);
 }
 
@@ -184,15 +227,20 @@ function load(name) {
 }
 `;
 
-/** Returns the code that registers a chunk with the {@link LOADER}. */
+/**
+ * Returns the code that registers a chunk with the {@link LOADER}.
+ * @type {(chunk: Chunk) => string}
+ */
 const defineChunk = ({ fileName, code }) =>
   `${FACTORIES}['./${fileName}'] = (require, module, exports) => {'use strict';${code}\n};\n`;
 
 /** Returns the main script of the page that runs simulations, and the script of its timeline. */
 async function bundleLivePage() {
   const names = { entryFileNames: '[name].js', chunkFileNames: '[name].js' };
+  /** @type {OutputOptions} */
   const output = { format: 'cjs', dynamicImportInCjs: false, ...names };
   const chunks = await bundle(path.join(folder, 'live-main.ts'), output);
+  /** @type {(isLater: boolean) => string} */
   const codeOf = (isLater) =>
     chunks
       .filter(({ isDynamicEntry }) => isDynamicEntry === isLater)
@@ -201,7 +249,10 @@ async function bundleLivePage() {
   return [`${LOADER}${codeOf(false)}load('./live-main.js');\n`, codeOf(true)];
 }
 
-/** Returns the name of the export through which the module `pack.file` provides `pack`. */
+/**
+ * Returns the name of the export through which the module `pack.file` provides `pack`.
+ * @type {(pack: Pack) => Promise<string>}
+ */
 async function exportOf(pack) {
   const exported = pack.file === undefined ? {} : await importBuilt(pack.file);
   const name = Object.keys(exported).find((key) => exported[key] === pack);
@@ -209,11 +260,15 @@ async function exportOf(pack) {
   throw new Error(`pack ${pack.name}: "file" must name the file that exports it, got ${pack.file}`);
 }
 
-/** Returns the chunk of an entry point, and all chunks that it imports. */
+/**
+ * Returns the chunk of an entry point, and all chunks that it imports.
+ * @type {(chunks: Chunk[], entry: string) => Chunk[]}
+ */
 function chunksOf(chunks, entry) {
-  const named = (file) => chunks.find(({ fileName }) => fileName === file);
-  const found = new Set([named(`${entry}.js`)]);
-  for (const { imports } of found) for (const file of imports) found.add(named(file));
+  /** @type {(files: string[]) => Chunk[]} */
+  const named = (files) => files.flatMap((file) => chunks.filter((one) => one.fileName === file));
+  const found = new Set(named([`${entry}.js`]));
+  for (const { imports } of found) for (const chunk of named(imports)) found.add(chunk);
   return [...found];
 }
 
@@ -223,6 +278,7 @@ function chunksOf(chunks, entry) {
  */
 async function writeWorkerScripts() {
   const { isPlayable } = await importBuilt('framework/harness/live/playground-spec.ts');
+  /** @type {Pack[]} */
   const packs = (await importBuilt('scenarios/catalogue.ts')).packs.filter(isPlayable);
   const { CORE_SCRIPT, systemEntry } = await importBuilt(
     'framework/report/page/playground-config.ts',
@@ -232,6 +288,7 @@ async function writeWorkerScripts() {
     [CORE_SCRIPT, path.join(folder, 'live', 'worker.ts')],
     ...packs.map(({ name, file }) => [name, path.join(root, file)]),
   ]);
+  /** @type {OutputOptions} */
   const output = {
     format: 'cjs',
     entryFileNames: '[name].js',
@@ -243,18 +300,23 @@ async function writeWorkerScripts() {
   // them into one chunk, which is smaller than many chunks that import from each other.
   const draft = await bundle(input, output);
   const needed = packs.map(({ name }) => chunksOf(draft, name));
+  /** @type {(chunk: Chunk) => number} */
   const shareOf = (chunk) =>
     needed.filter((chunks) => chunks.includes(chunk)).length / packs.length;
+  /** @type {(chunk: Chunk) => boolean} */
   const isChecker = ({ moduleIds }) => moduleIds.every((id) => id.includes('porcupine-ts'));
+  /** @type {(chunk: Chunk) => boolean} */
   const isCommon = (chunk) => shareOf(chunk) > (isChecker(chunk) ? 1 / 3 : 0.9);
   const common = [...chunksOf(draft, CORE_SCRIPT), ...draft.filter(isCommon)];
   const modules = new Set(common.flatMap(({ moduleIds }) => moduleIds));
-  const groups = [{ name: 'common', test: (id) => modules.has(id) }];
+  const groups = [{ name: 'common', test: (/** @type {string} */ id) => modules.has(id) }];
   const codeSplitting = { groups, includeDependenciesRecursively: false };
   const chunks = await bundle(input, { ...output, codeSplitting });
   for (const chunk of chunks) write(`chunks/${chunk.fileName}`, defineChunk(chunk));
+  /** @type {(entry: string) => string[]} */
   const filesOf = (entry) => chunksOf(chunks, entry).map(({ fileName }) => fileName);
   const core = filesOf(CORE_SCRIPT);
+  /** @type {Record<string, { chunks: string[], start: string }>} */
   const scripts = { [CORE_SCRIPT]: { chunks: core, start: LOADER } };
   for (const [i, { name }] of packs.entries()) {
     const own = filesOf(name).filter((file) => !core.includes(file));
@@ -265,7 +327,10 @@ async function writeWorkerScripts() {
   write('systems.json', JSON.stringify(packs.map(systemEntry)));
 }
 
-/** Returns a function that builds below the folder in its argument, and returns its inputs. */
+/**
+ * Returns a function that builds below the folder in its argument, and returns its inputs.
+ * @type {(writeFiles: () => Promise<void>) => (target: string) => Promise<string[]>}
+ */
 const builder = (writeFiles) => async (target) => {
   out = target;
   inputs = ['node_modules/vite'];
@@ -282,5 +347,8 @@ export const buildViewer = builder(async () => {
 /** Builds the page that runs simulations, and the scripts of its workers. */
 export const buildPlayground = builder(async () => {
   await writeWorkerScripts();
+  const unmatched = REMOVALS.find(({ id }) => !inputs.some((file) => id.test(normalizePath(file))));
+  if (unmatched !== undefined)
+    throw new Error(`no file matches ${String(unmatched.id)}; update the pattern in cli/build/`);
   await writePage('live-page', await bundleLivePage());
 });

@@ -6,9 +6,19 @@ const fs = require('node:fs');
 const path = require('node:path');
 
 /**
- * @typedef {'command' | 'library' | 'viewer' | 'playground'} Part
+ * @typedef {'command' | 'library' | 'declarations' | 'viewer' | 'playground'} Part
  * @typedef {[file: string, stamp: string, hash: string]} Input
- * @typedef {{ id: string, builtMs: number, sourceNames: string, inputs: Input[] }} BuildRecord
+ * @typedef {{ name: string, where: string }} LabVariable
+ */
+
+/**
+ * @typedef {object} BuildRecord
+ * @property {string} id a hash of the inputs
+ * @property {number} builtMs
+ * @property {string} sourceNames a hash of the sources' names, and of the targets of their links
+ * @property {Input[]} inputs
+ * @property {string[]} [outputs] the part's files, by their paths from dist/
+ * @property {LabVariable[]} labVariables the module-level state of the labs in this part
  */
 
 const root = path.resolve(__dirname, '../..');
@@ -25,13 +35,25 @@ const hashOf = (data) =>
  */
 function stampOf(file) {
   const stats = fs.statSync(`${root}/${file}`, { throwIfNoEntry: false });
-  return stats === undefined ? MISSING : `${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
+  if (stats === undefined) return MISSING;
+  return `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
 }
 
-/** @type {(file: string) => Input} */
+/** @type {(file: string) => boolean} */
+const isLink = (file) =>
+  fs.lstatSync(`${root}/${file}`, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+
+/**
+ * Hashes a file's content. The hash of a link also covers the path to which it leads.
+ * @type {(file: string) => Input}
+ */
 function readInput(file) {
   const stamp = stampOf(file);
-  return [file, stamp, stamp === MISSING ? MISSING : hashOf(fs.readFileSync(`${root}/${file}`))];
+  if (stamp === MISSING) return [file, stamp, MISSING];
+  const full = `${root}/${file}`;
+  const content = fs.statSync(full).isFile() ? hashOf(fs.readFileSync(full)) : '';
+  if (!isLink(file)) return [file, stamp, content];
+  return [file, stamp, hashOf(path.relative(root, fs.realpathSync(full)) + content)];
 }
 
 /** @type {(input: Input) => Input} */
@@ -66,6 +88,12 @@ function compareInputs(before) {
 }
 
 /**
+ * Returns one of a part's files that no longer exists, or undefined if the part is complete.
+ * @type {(record: BuildRecord) => string | undefined}
+ */
+const missingOutput = ({ outputs }) => outputs?.find((file) => !fs.existsSync(`${dist}/${file}`));
+
+/**
  * Returns the folder of one build of the command. Its code never changes, so that a thread that
  * starts after a later build still runs the same code as its process.
  * @type {(id: string) => string}
@@ -76,6 +104,8 @@ module.exports = {
   root,
   dist,
   hashOf,
+  isLink,
+  missingOutput,
   readInput,
   refreshInput,
   compareInputs,

@@ -4,11 +4,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { build } from 'esbuild';
 import { root } from './records.cjs';
 
+/** @satisfies {import('esbuild').BuildOptions} */
 const OPTIONS = {
   absWorkingDir: root,
   bundle: true,
   format: 'cjs',
-  banner: { js: `(function (require, __url, __core) { const module = {};` },
+  banner: { js: `(function (require, __url, __core) { 'use strict'; const module = {};` },
   footer: { js: 'return module.exports; })' },
   define: { 'import.meta.url': '__url' },
   // A script that is loaded from V8's code cache cannot use dynamic import.
@@ -28,20 +29,45 @@ const OPTIONS = {
 };
 
 /**
+ * Follows the imports of some files without running them, and returns every source that it finds.
+ * @param {string[]} files paths from the root
+ * @returns {Promise<import('esbuild').Metafile['inputs']>}
+ */
+export async function importGraph(files) {
+  const contents = files.map((file) => `import './${file}';`).join('');
+  const { metafile } = await build({
+    absWorkingDir: root,
+    stdin: { contents, resolveDir: root },
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    packages: 'external',
+    write: false,
+    metafile: true,
+    logLevel: 'silent',
+  });
+  const { '<stdin>': _, ...inputs } = metafile.inputs;
+  return inputs;
+}
+
+/**
  * Writes a script and its source map, and returns the files that it has read.
  * @param {string} outfile
- * @param {[name: string, expression: string][]} members the script's exports, each of which is
+ * @param {Record<string, string>} members the expression of each of the script's exports, which is
  *   evaluated on access
  * @param {import('esbuild').Plugin[]} plugins
  * @returns {Promise<string[]>}
  */
 export async function writeScript(outfile, members, plugins = []) {
-  const getters = members.map(([name, value]) => `get '${name}'() { return ${value}; }`);
+  const getters = Object.entries(members).map(
+    ([name, value]) => `get '${name}'() { return ${value}; }`,
+  );
   const stdin = { contents: `module.exports = { ${getters.join(', ')} };`, resolveDir: root };
   const { metafile } = await build({ ...OPTIONS, stdin, outfile, plugins });
   // esbuild escapes other characters than ASCII, except in regular expressions. A single one would
   // double the script's memory in each thread, and make it five times as slow to read.
-  const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const escaped = (/** @type {string} */ unit) =>
+    `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
   writeFileSync(outfile, readFileSync(outfile, 'utf8').replaceAll(/[\u0080-\uffff]/g, escaped));
   return Object.keys(metafile.inputs).filter((file) => file !== '<stdin>');
 }

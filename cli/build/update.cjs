@@ -5,17 +5,19 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const { claim } = require('./claims.cjs');
-const { commandFolder, compareInputs, dist, readRecord, root } = require('./records.cjs');
+const records = require('./records.cjs');
+
+const { commandFolder, compareInputs, dist, missingOutput, readRecord, root } = records;
 
 /**
- * Builds a part if its inputs have changed, and returns its record. Progress and the compiler's
- * errors go to stderr.
+ * Builds a part if its inputs have changed or one of its files is missing, and returns its record.
+ * Progress and the compiler's errors go to stderr.
  * @type {(part: import('./records.cjs').Part) => import('./records.cjs').BuildRecord}
  * @throws Error if the part is out of date and cannot be built
  */
 function update(part) {
   const record = readRecord(part);
-  if (record !== undefined) {
+  if (record !== undefined && missingOutput(record) === undefined) {
     const { inputs, changed } = compareInputs(record.inputs);
     // After a copy or a checkout, the builder only records the files' new times.
     const isTouched = inputs.some((input, i) => input !== record.inputs[i]);

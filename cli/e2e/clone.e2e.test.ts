@@ -116,6 +116,7 @@ test('a syntax error gives its place and no verdict', async () => {
 
 test.each([
   ['throws while loading', 'throw new Error("x");\nexport const', /server-rules\.ts throws/],
+  ['exits while loading', 'process.exit(0);\nexport const', /ended the process/],
   ['loses an export', 'const', /\.ts:\d+.*No matching export/],
 ])('a lab that %s gets no verdict', async (_, head, message) => {
   edit('kvsrv/server-rules.ts', 'export const serverRules', `${head} serverRules`);
@@ -217,6 +218,39 @@ test('a program that imports the library runs an edited lab', async () => {
   // The simulator is loaded before the library can notice the edit.
   edit('sim/world.ts', 'export class World', 'export const edited = 1;\nexport class World');
   expect((await node('stale-put.js')).out).toMatch(/world\.js was rebuilt.*run the test again/);
+});
+
+test('the command and the library accept the same code, and ignore a scratch file', async () => {
+  const files = {
+    'kvsrv/scratch.ts': 'process.exit(0); {',
+    'kvsrv/one.ts': `import { Env } from '../sim/index.ts';
+      enum Step { One = 1 }
+      const seen = new Map();
+      export default (env?: Env) => [seen, (undeclared = Step.One)];`,
+    'kvsrv/two.ts': 'export default () => {};',
+    'get.js': `import { withCluster } from 'faultlab/testing/labs';
+      await withCluster('kvsrv', { seed: 1 }, (cluster) => cluster.client().get('k'));`,
+  };
+  for (const [name, text] of Object.entries(files)) fs.writeFileSync(join(root, name), text);
+  const link = join(root, 'kvsrv/helper.ts');
+  fs.symlinkSync('one.ts', link);
+  edit('kvsrv/server.ts', '= ports.recover(env);', '= ports.recover(env); help();');
+  fs.appendFileSync(join(root, 'kvsrv/server.ts'), "import help from './helper';");
+  const line = 'run kv/reliable-put --json';
+  await node('cli/build/build.mjs library');
+  for (const { code, out, err } of [await faultlab(line), await node('get.js')]) {
+    expect(code).toBe(1);
+    expect(out + err).toContain('undeclared is not defined');
+    expect(err).toContain('seen (kvsrv/one.ts:3)');
+  }
+
+  fs.rmSync(link);
+  fs.symlinkSync('two.ts', link);
+  expect((await faultlab(line)).code).toBe(0);
+
+  const build = fs.readdirSync(join(root, 'dist')).find((name) => name.startsWith('.cli-'))!;
+  fs.rmSync(join(root, 'dist', build, 'core.js'));
+  expect((await faultlab(line)).code).toBe(0);
 });
 
 test("a copied project replays its own code, and not the original's", async () => {

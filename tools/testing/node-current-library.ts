@@ -4,7 +4,7 @@ import type * as inspector from 'node:inspector';
 import { createRequire } from 'node:module';
 import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { updateBuild } from '../../framework/harness/files/node-clone.ts';
+import { labStateWarning, updateBuild } from '../../framework/harness/files/node-clone.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 
 /**
@@ -16,6 +16,8 @@ export function updateLibrary(): string | undefined {
   if (!import.meta.url.endsWith('.js')) return undefined;
   try {
     const record = updateBuild('library');
+    const labState = labStateWarning();
+    if (labState !== undefined) process.stderr.write(`warning: ${labState}\n`);
     if (record === undefined || record.builtMs < startedMs()) return undefined;
   } catch (error) {
     return (error as Error).message;

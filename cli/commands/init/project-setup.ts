@@ -25,6 +25,7 @@ const HOOKS = ['postinstall', 'dependencies'];
 export function setUpProject(folder: string): string[] {
   // The project imports the library, which a clone may not have built yet.
   updateBuild('library');
+  updateBuild('declarations');
   const manifest = readManifest(folder);
   delete manifest.dependencies?.['faultlab'];
   delete manifest.devDependencies?.['faultlab'];

@@ -5,12 +5,17 @@ import { UsageError } from '../judge/usage-error.ts';
 import { packageFile } from './node-package-file.ts';
 
 /** A part of dist/ that is built separately. */
-export type BuildPart = 'command' | 'library' | 'viewer' | 'playground';
+export type BuildPart = 'command' | 'library' | 'declarations' | 'viewer' | 'playground';
 
 /** A file that a build has read, by its path from the root. */
 export type BuildInput = readonly [file: string, stamp: string, hash: string];
 
-export interface BuildRecord {
+interface LabState {
+  /** The module-level variables of the five labs that appear to hold state. */
+  readonly labVariables: readonly { readonly name: string; readonly where: string }[];
+}
+
+export interface BuildRecord extends LabState {
   /** A hash of the inputs. */
   readonly id: string;
   /** The time at which the build ended, in ms since 1970. */
@@ -47,7 +52,7 @@ export function updateBuild(part: BuildPart): BuildRecord | undefined {
 }
 
 /** The sources from which a clone's command was built. */
-export interface CommandSources {
+export interface CommandSources extends LabState {
   /** A hash of all sources. */
   readonly id: string;
   /** The hash of each file, by its path from the root. */
@@ -76,4 +81,16 @@ export function isCurrentBuild(id: string | undefined): boolean {
   const library = build?.readRecord('library');
   if (library === undefined || library.id !== id) return false;
   return build!.compareInputs(library.inputs).changed.length === 0;
+}
+
+/** Returns a warning if a lab in the running command or library has module-level state. */
+export function labStateWarning(): string | undefined {
+  const { labVariables = [] } = commandSources() ?? updated.get('library') ?? {};
+  if (labVariables.length === 0) return undefined;
+  const names = labVariables.map(({ name, where }) => `${name} (${where})`).join(', ');
+  return (
+    `a lab appears to keep state in module-level variables: ${names}. All nodes and runs share ` +
+    'such state, and it survives a simulated crash, so a test can pass although the code loses ' +
+    'data. Create the state in the function that starts the node.'
+  );
 }

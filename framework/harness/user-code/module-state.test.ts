@@ -18,7 +18,7 @@ describe('a variable of a module', () => {
     ['takes a key', 'n.set(k, 1)'],
     ['loses one', 'n.byKey.delete(k)'],
   ])('that %s is reported', (_what, change) => {
-    expect(names(`var n = [];\nfunction f(i, k) {\n  ${change};\n}`)).toEqual(['n']);
+    expect(names(`var n = [0];\nfunction f(i, k) {\n  ${change};\n}`)).toEqual(['n']);
   });
 
   test.each([
@@ -29,7 +29,15 @@ describe('a variable of a module', () => {
     ['is asked', 'return n.get(k) + n.has(k) + n.slice(1)'],
     ['is handed to an arrow', 'return (n => 1)'],
   ])('that %s is not reported', (_what, use) => {
-    expect(names(`var n = [];\nfunction f(k, o) {\n  ${use};\n}`)).toEqual([]);
+    expect(names(`var n = [0];\nfunction f(k, o) {\n  ${use};\n}`)).toEqual([]);
+  });
+
+  test.each([
+    ['var kept = /* @__PURE__ */ new Map();\nfill(kept);', ['kept']],
+    ['var Store = class _Store {\n  put() { _Store.size++; }\n};', ['Store']],
+    ['var NONE = [];\nvar log_exports = {};\nuse(NONE, log_exports);', []],
+  ])('may be modified under another name: %j', (bundle, expected) => {
+    expect(names(bundle)).toEqual(expected);
   });
 
   test('is reported with its location, even if several share a line', () => {
@@ -45,6 +53,7 @@ describe('a variable of a module', () => {
 
   test('does not include local variables or those that the bundler adds', () => {
     expect(names('function f() {\n  let n = 0;\n  n++;\n}')).toEqual([]);
+    expect(names('var f = (a, n, b) => {\n  n++;\n};')).toEqual([]);
     expect(moduleVariables('var made = 0;\nmade++;', () => undefined)).toEqual([]);
   });
 });

@@ -1,0 +1,54 @@
+// Finds module-level state in the labs. Unlike a user's file, a lab is evaluated only once per
+// thread, so such state survives a simulated crash.
+
+import { SourceMap } from 'node:module';
+import { build } from 'esbuild';
+import { root } from './records.cjs';
+
+/** @typedef {typeof import('../../framework/harness/user-code/module-state.ts')} Analysis */
+
+const ANALYSIS = 'framework/harness/user-code/module-state.ts';
+const LAB_FILE = /^(raft|kvsrv|mapreduce|shardkv)\/(?!testing\/)/;
+
+/**
+ * Bundles files without the simulator.
+ * @type {(files: string[]) => Promise<{ code: string, map: string }>}
+ */
+async function bundle(files) {
+  const contents = files.map((file, i) => `export * as file${i} from './${file}';`).join('');
+  const { outputFiles } = await build({
+    absWorkingDir: root,
+    stdin: { contents, resolveDir: root },
+    outfile: 'bundle.js',
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    packages: 'external',
+    external: ['./sim/*'],
+    sourcemap: 'external',
+    write: false,
+    logLevel: 'silent',
+  });
+  const [map, code] = outputFiles.map(({ text }) => text);
+  return { code, map };
+}
+
+/**
+ * Returns the variables of the labs that appear to hold state.
+ * @param {string[]} files the sources that a build has read
+ * @returns {Promise<import('./records.cjs').LabVariable[]>}
+ */
+export async function labVariablesIn(files) {
+  const labFiles = files.filter((file) => LAB_FILE.test(file));
+  const [labs, analysis] = await Promise.all([bundle(labFiles), bundle([ANALYSIS])]);
+  /** @type {{ file0: Analysis }} */
+  const { file0 } = await import(`data:text/javascript,${encodeURIComponent(analysis.code)}`);
+  const map = new SourceMap(JSON.parse(labs.map));
+  const variables = file0.moduleVariables(labs.code, (line, column) => {
+    const entry = map.findEntry(line - 1, column - 1);
+    // The bundler's own variables have no place in the sources.
+    if (!('originalSource' in entry) || entry.generatedLine !== line - 1) return undefined;
+    return `${entry.originalSource}:${entry.originalLine + 1}`;
+  });
+  return [...variables];
+}
