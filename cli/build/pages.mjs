@@ -114,7 +114,7 @@ const rejectNodeImports = {
 
 /** The labs' unlisted scenarios and the grader's hints, which no page uses. */
 const UNLISTED = [
-  /^import .* '\.\/driven\.ts';$/gm,
+  /^import .* '\.\/(driven|known-output)\.ts';$/gm,
   /^import .* '\.\/hints\.ts';$/gm,
   /^ {2}unlisted: .*,$/gm,
   /^ {2}hints,$/gm,

@@ -100,3 +100,11 @@ test.each([
   expect(out.trim().split('\n').length).toBeLessThanOrEqual(6);
   expect(code).toBe(0);
 });
+
+test('a sweep of our own lab also runs its ungraded scenarios, and names the rest', async () => {
+  const { otherTests } = (await linesOf('sweep mapreduce --count 1')).summary;
+
+  expect(otherTests!.passed).toContain('mapreduce/known-output');
+  expect(otherTests!.skipped).toMatchObject([{ test: 'mapreduce/cluster-sort' }]);
+  expect((await linesOf('sweep mapreduce/known-output --count 10')).summary.exitCode).toBe(0);
+});

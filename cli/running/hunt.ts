@@ -1,4 +1,4 @@
-/** Runs the other graded tests of a lab or system between the seeds of a sweep. */
+/** Runs the other tests of a lab or system between the seeds of a sweep. */
 import type { GradedTest } from '../../tools/grade/grading.ts';
 import { unwrittenPart } from '../../tools/grade/outcome.ts';
 import { costOf, roundsOfTurns } from '../../tools/grade/test-order.ts';
@@ -16,11 +16,20 @@ import {
 import type { TargetOptions } from '../options/target-options.ts';
 import type { OtherTarget, RunOther, Runs } from '../runs.ts';
 
+/** A scenario that only a sweep of a lab's reference implementation runs. */
+export interface UngradedTest {
+  readonly name: string;
+  /** The number of its runs in every hundred rounds, at most 100. */
+  readonly seeds: number;
+}
+
 /** The tests that a sweep runs in addition to its scenario. */
 export interface HuntPlan extends Omit<OtherTests, 'planned'> {
   readonly tests: readonly GradedTest[];
   /** The tests that are single measurements, and so run only once. */
   readonly measurements: readonly GradedTest[];
+  /** These take no turns away from the graded tests. Default: none. */
+  readonly ungraded?: readonly UngradedTest[];
   /** True if every test needs unwritten code, so that not even the seeds run. */
   readonly isEmpty?: boolean;
 }
@@ -47,15 +56,29 @@ export function* roundsOf(
   range: SeedRange,
   whole: SeedRange,
 ): Generator<Round, void, void> {
-  const { tests = [], measurements = [] } = plan ?? {};
+  const { tests = [], measurements = [], ungraded = [] } = plan ?? {};
   const rounds = roundsOfTurns(tests, costOf({ scenario }), (test) => measurements.includes(test));
   if (tests.length > 0) for (let seed = whole.first; seed < range.first; seed++) rounds.next();
+  let position = range.first - whole.first;
   for (const seed of seedsIn(range)) {
-    const turns = rounds.next().value.map(({ test, index }) => {
-      return { test: test.name, seed: `${whole.prefix}${whole.first + index}` };
-    });
+    const turns = [...rounds.next().value, ...ungradedTurns(ungraded, position++)].map(
+      ({ test, index }) => {
+        return { test: test.name, seed: `${whole.prefix}${whole.first + index}` };
+      },
+    );
     yield { seed, turns };
   }
+}
+
+/** Returns the ungraded runs of a round. Each round starts one test, which then recurs evenly. */
+function ungradedTurns(
+  tests: readonly UngradedTest[],
+  round: number,
+): { readonly test: UngradedTest; readonly index: number }[] {
+  return tests.slice(0, round + 1).flatMap((test, firstRound) => {
+    const indexAt = (at: number): number => Math.floor(((at - firstRound) * test.seeds) / 100);
+    return indexAt(round) > indexAt(round - 1) ? { test, index: indexAt(round) } : [];
+  });
 }
 
 /** Returns the scenario and the options with which a sweep runs one of its other tests. */
@@ -64,7 +87,9 @@ export function targetOfTest(
   name: string,
   options: TargetOptions,
 ): OtherTarget {
-  const { scenario, isOfficial, set, schedule, faults } = tests.find((one) => one.name === name)!;
+  const graded = tests.find((one) => one.name === name);
+  if (graded === undefined) return { scenario: name, options };
+  const { scenario, isOfficial, set, schedule, faults } = graded;
   return { scenario: isOfficial ? name : scenario, options: { ...options, set, schedule, faults } };
 }
 
@@ -165,7 +190,9 @@ async function runTurn(
     if (part !== undefined) return { ...done, skipped: notWritten(part) };
     return isAsExpected(result) ? done : { ...done, failure: result };
   } catch (error) {
-    if (!isUsage(error)) throw error;
+    // Other code may not fit every test, but the reference implementation must.
+    const { impl, bug, pack } = target.options;
+    if (!isUsage(error) || (impl ?? bug ?? pack) === undefined) throw error;
     return { ...turn, events: 0, skipped: cannotRun(error.message) };
   }
 }

@@ -50,7 +50,7 @@ export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart
     probes: info.probes.map(({ name, within }) => ({ name, within })),
     atLeast: runs.hasOwnSettings ? info.atLeast : {},
     otherTests: hunt && {
-      planned: hunt.tests.map(({ name }) => name),
+      planned: [...hunt.tests, ...(hunt.ungraded ?? [])].map(({ name }) => name),
       skipped: hunt.skipped,
       code: hunt.code,
       parts: hunt.parts,

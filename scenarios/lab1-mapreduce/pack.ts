@@ -14,6 +14,7 @@ import { anyPairsJob, longJob, officialTests } from './official.ts';
 import { variants } from './variants.ts';
 import { drivenMapReduce } from './driven.ts';
 import { hints } from './hints.ts';
+import { knownOutput } from './known-output.ts';
 import { lastTask } from './lesson.ts';
 import { mapReduceViews } from './views.ts';
 import { withRules } from '../handout-rules.ts';
@@ -61,7 +62,7 @@ export const lab1: Pack = definePack({
     ].map(asJob),
     lab1Rules,
   ),
-  unlisted: withRules([asJob(drivenMapReduce)], lab1Rules),
+  unlisted: withRules([drivenMapReduce, knownOutput].map(asJob), lab1Rules),
   bugs,
   beyond: [
     { scenario: 'mapreduce/each-rpc', part: '1', weight: 0.2 },

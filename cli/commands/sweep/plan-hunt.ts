@@ -1,4 +1,4 @@
-/** Chooses the graded tests that a sweep of a lab or system runs in addition to its scenario. */
+/** Chooses the tests that a sweep of a lab or system runs in addition to its scenario. */
 import { relative } from 'node:path';
 import { findModules } from '../../../framework/go/build/node-module.ts';
 import { findGoStubs } from '../../../framework/go/build/node-unwritten.ts';
@@ -29,6 +29,7 @@ import {
 import { groupBy } from '../../../framework/harness/group-by.ts';
 import { byPart, costOf } from '../../../tools/grade/test-order.ts';
 import { unwrittenPart } from '../../../tools/grade/outcome.ts';
+import { ungradedTests } from './ungraded-tests.ts';
 import { neededStubs, stubsByTest } from '../../../tools/grade/solution/unwritten-parts.ts';
 
 /** A test, and the reason why it is skipped, if it is. */
@@ -59,10 +60,14 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
   }
   // A pack's second name, such as `lock` or `craq`, stands only for the tests with that prefix.
   const isWhole = mainScenariosOf(pack)[0]!.name === main;
-  const own = candidates.filter(
-    ({ test }) => isWhole || prefixOf(test.scenario) === prefixOf(main),
-  );
+  const isCovered = (scenario: string): boolean => isWhole || prefixOf(scenario) === prefixOf(main);
+  const own = candidates.filter(({ test }) => isCovered(test.scenario));
   if (own.every(({ test }) => test.name === main)) return { runs };
+  if (impl === undefined && pack.lab !== undefined) {
+    const taken = new Set([main, ...all.map(({ scenario }) => scenario)]);
+    const rest = ungradedTests(pack, (scenario) => isCovered(scenario) && !taken.has(scenario));
+    return { runs, hunt: { ...huntWithout(main, own, packs), ...rest } };
+  }
   const hasStubs =
     own.some(({ isUnwritten }) => isUnwritten) ||
     code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));

@@ -40,8 +40,9 @@ export function omittedTestsTexts(summary: OtherTestsSummary | undefined): strin
     ([reason, { length }]) => `${length} because ${reason}`,
   );
   const rest = `not run: ${counted(notReached.length, 'more test')}, which a longer sweep reaches`;
+  const named = `${rest}: ${someTests(notReached)}`;
   return [
-    ...(notReached.length > 0 ? [rest] : []),
+    ...(notReached.length > 0 ? [named] : []),
     ...(skipped.length > 0 ? [`skipped tests: ${reasons.join('; ')}`] : []),
   ];
 }
