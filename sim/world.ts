@@ -488,7 +488,7 @@ export class World implements FaultWorld {
     this.hasStrayRejection = true;
     // When the loop yields after every event, the rejection must come from the node that ran last.
     const owner = this.yieldsEveryEvent ? this.kernel.lastEntered : undefined;
-    if (owner !== undefined && this.exitOnDiskError(owner, reason)) return;
+    if (owner !== undefined && (!owner.alive || this.exitOnDiskError(owner, reason))) return;
     this.kernel.fail('crash', 'stray rejection', reason, owner);
   }
 }

@@ -5,6 +5,7 @@ import { shortHash } from '../../framework/harness/user-code/compile.ts';
 import { orFileError } from '../../framework/report/store/node-file-errors.ts';
 import { makeFolder } from '../../framework/report/store/node-make-folder.ts';
 import { OUTPUT } from '../../framework/report/store/node-output-folder.ts';
+import { planText } from '../../framework/harness/define/stored-values.ts';
 
 /**
  * Writes a failure that was sent from the browser as a saved run, with its code in `code/`.
@@ -20,7 +21,7 @@ export function unpackSentFailure(text: string, file: string): string {
       ? { impl: join(folder, 'code'), reference }
       : { scenarioFile: join(folder, 'code', scenarioFile) };
   const contents = [
-    ['plan.json', JSON.stringify({ ...plan, code })],
+    ['plan.json', planText({ ...plan, code })],
     ['result.json', JSON.stringify({ digest })],
     ...Object.entries(files).map(([path, source]) => [`code/${path}`, source] as const),
   ] as const;

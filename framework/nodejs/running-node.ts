@@ -15,8 +15,11 @@ export interface NodeRun {
   warn(text: string): void;
   /** Records a line that a program has printed, so that `verify` can compare the output of runs. */
   printed(line: string): void;
-  /** Records the hash of code or data that a node has loaded from the host's files. */
-  loaded(hash: string): void;
+  /**
+   * Records the hash of code or data that a node has loaded from the host's files.
+   * @param source a name under which every run finds the same hash, until a file is edited
+   */
+  loaded(hash: string, source: string): void;
   /** Returns true if the run's plan was stored before a change, and must run without it. */
   predates(change: NodeChange): boolean;
 }

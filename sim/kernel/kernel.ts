@@ -82,6 +82,8 @@ export class Kernel {
    * If true, mutexes record the stack of each caller. This is slow, and does not change the run.
    */
   recordsLockStacks = false;
+  /** True while a function computes a log line. Only a traced run calls it, so it cannot fail. */
+  isLogging = false;
 
   readonly digest: Digest = new Digest();
   /** If set, hashes every write in full. `digest` leaves out long saves that nothing reads. */
@@ -397,12 +399,14 @@ export class Kernel {
    * Handles an error or rejection from node code. Errors from a crashed node are ignored. An
    * InvariantViolation or LeakError always fails the run. Any other error fails the run unless the
    * node's `endsBy` hook turns the error into a process exit.
+   * @param mayExit false for the error of a check, which is not the node's to handle
    */
-  thrown(owner: Owner | undefined, error: unknown): void {
+  thrown(owner: Owner | undefined, error: unknown, mayExit: boolean = true): void {
     if (owner !== undefined && !owner.alive) return;
     if (isA(error, InvariantViolation)) this.fail('violation', error.rule, error, owner);
     else if (isA(error, LeakError)) this.fail('crash', 'leak', error, owner);
-    else if (owner?.endsBy?.(error) !== true) this.fail('crash', 'uncaught error', error, owner);
+    else if (!mayExit || owner?.endsBy?.(error) !== true)
+      this.fail('crash', 'uncaught error', error, owner);
   }
 
   /** Ends the run with a failure. Only the first failure is recorded. */
@@ -412,6 +416,7 @@ export class Kernel {
     reason: unknown,
     owner: Owner | undefined = this.current,
   ): void {
+    if (this.isLogging) return;
     this.stopped = true;
     if (this.failure !== undefined) return;
     this.trace?.failed?.();

@@ -189,7 +189,8 @@ export interface Env {
   /**
    * Writes a line to the trace. Does not affect the run.
    * @param text the line, or a function that returns any number of lines and is only called when
-   * tracing is on
+   * tracing is on. The function may read the clock. If it throws, or makes an env call that would
+   * change the run, the trace gets the error instead
    */
   log(text: string | (() => string | readonly string[])): void;
   /**

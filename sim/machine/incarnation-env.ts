@@ -11,18 +11,21 @@ import type {
 } from '../network/endpoint.ts';
 import type { Network } from '../network/network.ts';
 import type { Rpc } from '../network/rpc.ts';
-import type { Random } from '../random/random.ts';
+import { AleaRandom, type Random } from '../random/random.ts';
 import { Channel, selectFrom, type Received } from '../node/channel.ts';
 import type { Env, Interval, Peer, TypedPeer } from './env.ts';
 import type { Timer } from '../node/timer.ts';
-import type { Incarnation } from '../node/incarnation.ts';
+import { isPromise, type Incarnation } from '../node/incarnation.ts';
 import { Condition, Mutex } from '../node/mutex.ts';
 import type { StateBoard } from './state-board.ts';
 import { WaitGroup } from '../node/wait-group.ts';
 import { SleepWatch } from './sleep-watch.ts';
+import { describeThrown } from '../kernel/thrown.ts';
 
 const SLEEP = eventLabel('sleep');
 const TIMER = eventLabel('timer');
+
+const forever = (): Promise<never> => new Promise(() => {});
 
 /** The world's services that a node's `Env` uses. */
 export interface Surroundings {
@@ -76,13 +79,26 @@ export class NodeEnv implements Env {
     this.id = self.id;
     this.incarnation = self.incarnation;
     this.labels = self.labels;
-    this.random = around.random;
+    this.random = this.unlessLogging(around.random);
     this.disk = new Disk(self, around.disk);
   }
 
   // Like `random`, this does not count as an env call, so it does not renumber crash points.
   stream(name: string): Random {
-    return this.around.stream(name);
+    return this.unlessLogging(this.around.stream(name));
+  }
+
+  /** Returns a view of a random stream from which a log line cannot draw. */
+  private unlessLogging(random: Random): Random {
+    const { kernel } = this.self;
+    if (!kernel.isTraced) return random;
+    return new AleaRandom({
+      int32() {
+        if (kernel.isLogging)
+          throw new Error('it drew a random number, which would change the run');
+        return random.uint32() | 0;
+      },
+    });
   }
 
   now(): number {
@@ -104,6 +120,7 @@ export class NodeEnv implements Env {
   }
 
   sleep(ms: number): Promise<void> {
+    if (this.self.ignoresCrash) return forever();
     const call = this.self.enter('sleep');
     const promise = new Promise<void>((resolve) => void this.self.timer(ms, SLEEP, resolve));
     this.sleeps.add(this.self.kernel.event, promise);
@@ -119,6 +136,7 @@ export class NodeEnv implements Env {
   }
 
   compute(ms: number): Promise<void> {
+    if (this.self.ignoresCrash) return forever();
     const call = this.self.enter('compute');
     const us = msToUs(ms, 'compute');
     const promise = new Promise<void>((resolve) => this.self.compute(us, resolve));
@@ -139,6 +157,7 @@ export class NodeEnv implements Env {
   }
 
   call(to: string, method: string, args: unknown, options?: CallOptions): Promise<unknown> {
+    if (this.self.ignoresCrash) return forever();
     const call = this.self.enter('call');
     let resolve!: (reply: unknown) => void;
     const reply = new Promise<unknown>((settle) => (resolve = settle));
@@ -250,11 +269,27 @@ export class NodeEnv implements Env {
 
   log(text: string | (() => string | readonly string[])): void {
     this.self.check('log');
-    // A function may call `env`, so a monitor must not decide whether it runs.
     if (typeof text === 'string') this.self.kernel.monitor?.onLog?.(text);
     if (!this.self.kernel.isTraced) return;
-    for (const line of [typeof text === 'string' ? text : text()].flat())
+    for (const line of [typeof text === 'string' ? text : this.linesOf(text)].flat())
       traceLine(this, 'log', line);
+  }
+
+  /** Computes log lines. An untraced run skips this, so nothing in it may affect the run. */
+  private linesOf(compute: () => string | readonly string[]): string | readonly string[] {
+    const { kernel } = this.self;
+    const { isLogging } = kernel;
+    kernel.isLogging = true;
+    try {
+      const lines = compute();
+      if (!isPromise(lines)) return lines;
+      lines.then(undefined, () => {});
+      throw new TypeError('it cannot be async');
+    } catch (error) {
+      return `the function passed to env.log failed: ${describeThrown(error).message}`;
+    } finally {
+      kernel.isLogging = isLogging;
+    }
   }
 
   probe(name: string): void {

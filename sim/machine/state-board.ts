@@ -2,6 +2,8 @@ import { InvariantViolation, type Problem, type Subject } from '../kernel/failur
 import type { Kernel } from '../kernel/kernel.ts';
 import { usToMs } from '../kernel/time.ts';
 import { pack } from '../network/payload.ts';
+import { plainJson } from '../network/canonical-json.ts';
+import { isPromise } from '../node/incarnation.ts';
 
 /**
  * The state that nodes have published with {@link Env.show}, by node and field, as in
@@ -122,13 +124,28 @@ export class StateBoard {
       for (const invariant of this.watching.get(field) ?? []) called.add(invariant);
     }
     for (const invariant of called) {
-      const problem = invariant.check(this.shown, change);
+      const problem = this.problemOf(invariant, change);
       if (problem === undefined) continue;
       // Fail the run directly instead of throwing, because node code could catch the error.
       const { name, watches } = invariant;
       const field = Object.keys(change.fields).filter((one) => watches?.includes(one) !== false);
       const named = withSubject(problem, { node: change.node, field });
       this.kernel.fail('violation', name, new InvariantViolation(name, named));
+    }
+  }
+
+  /** Calls an invariant. Its error fails the run, whatever the node does with that error. */
+  private problemOf(invariant: Invariant, change: StateChange): Problem | undefined {
+    try {
+      const problem = invariant.check(this.shown, change);
+      if (!isPromise(problem)) return problem;
+      problem.then(undefined, () => {});
+      throw new TypeError(
+        `the invariant "${invariant.name}" returned a promise; it cannot be async`,
+      );
+    } catch (error) {
+      this.kernel.thrown(this.kernel.current, error, false);
+      throw error;
     }
   }
 }
@@ -141,10 +158,12 @@ function isSame(before: unknown, value: unknown): boolean {
 }
 
 /** Completes a problem's subject with the change that revealed it. */
-function withSubject(problem: Problem | boolean, change: Subject): Problem {
-  // The types forbid a boolean, but JavaScript allows it.
-  const advice = 'return undefined if it holds, and otherwise a message';
-  if (typeof problem === 'boolean') return `the invariant returned ${problem}; ${advice}`;
+function withSubject(problem: Problem, change: Subject): Problem {
   const named = typeof problem === 'string' ? { message: problem } : problem;
+  // The types forbid other results, such as a boolean, but JavaScript allows them.
+  if (typeof named?.message !== 'string') {
+    const advice = 'return undefined if it holds, and otherwise a message';
+    return `the invariant returned ${plainJson(problem)}; ${advice}`;
+  }
   return { ...named, subject: { ...change, ...named.subject } };
 }

@@ -15,6 +15,12 @@ import { ShortSet } from './short-set.ts';
 const WAKE = eventLabel('wake');
 const COMPUTE = eventLabel('compute');
 
+/** The env calls that a function may make while it computes a log line. */
+const CLOCK_READS: ReadonlySet<string> = new Set(['now', 'monotonic', 'interval']);
+
+/** A dead incarnation that makes more env calls than this is catching its crash in a loop. */
+const MAX_DEAD_CALLS = 1000;
+
 /** The properties that all incarnations of a node share. */
 export interface NodeInfo {
   readonly id: string;
@@ -72,6 +78,7 @@ export class Incarnation implements Owner {
   contendedMutexes: Set<{ blocked(): BlockedMutex }> | undefined = undefined;
   /** Number of env calls so far. */
   calls = 0;
+  private deadCalls = 0;
 
   constructor(kernel: Kernel, machine: NodeInfo, incarnation: number, synchronous: boolean) {
     this.kernel = kernel;
@@ -83,6 +90,11 @@ export class Incarnation implements Owner {
     this.takesDamaged = machine.takesDamaged;
     this.clock = machine.clock;
     this.dueUs = kernel.meter === undefined ? undefined : new WeakMap();
+  }
+
+  /** True if the code keeps catching its {@link CrashSignal}, so that throwing cannot stop it. */
+  get ignoresCrash(): boolean {
+    return this.deadCalls > MAX_DEAD_CALLS && this.kernel.event === this.diedIn;
   }
 
   /**
@@ -102,6 +114,10 @@ export class Incarnation implements Owner {
    */
   enter(call: string): number {
     this.check(call);
+    if (this.kernel.isLogging) {
+      if (CLOCK_READS.has(call)) return this.calls;
+      throw new Error(`it called env.${call}, which would change the run`);
+    }
     const n = ++this.calls;
     if (this.recorder !== undefined) this.recorder(this.id, this.incarnation, call, n);
     if (this.traps !== undefined) this.reach({ call: n, when: 'before' });
@@ -277,6 +293,11 @@ export class Incarnation implements Owner {
     if (!this.alive) {
       if (kernel.event !== this.diedIn) {
         this.leak(call, 'after its crash: do not keep using the env of a crashed node');
+      }
+      // Only a watchdog can end a loop that never waits. Its report shows this name.
+      if (this.deadCalls++ === MAX_DEAD_CALLS) {
+        const id = `${this.id}#${this.incarnation} (which catches its own crash)`;
+        kernel.monitor?.({ id, incarnation: 0 }, kernel.now, kernel.event);
       }
       throw CrashSignal.instance;
     }

@@ -16,6 +16,7 @@ import {
 import { runOrigin } from '../../framework/report/store/node-run-origin.ts';
 import { familyOf } from './failure-keeping.ts';
 import type { VitestTask } from './node-vitest.ts';
+import { planText } from '../../framework/harness/define/stored-values.ts';
 
 /**
  * Returns a short name that no other test has. Only Vitest says which test is running. Elsewhere,
@@ -48,7 +49,7 @@ export function keepPlan(plan: Plan, result: RunResult, name: string): string {
     rmSync(join(folder, 'trace.ndjson'), { force: true });
     const stored = { ...result, ...runOrigin(plan) };
     writeFileSync(join(folder, 'result.json'), `${JSON.stringify(stored, undefined, 2)}\n`);
-    writeFileSync(file, `${JSON.stringify(plan, undefined, 2)}\n`);
+    writeFileSync(file, planText(plan));
   } catch (error) {
     throw new FileError(file, `cannot be written: ${(error as Error).message}`);
   }

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { z } from 'zod';
-import { parseParams, ParamsError } from '../../framework/harness/define/params.ts';
+import { ParamsError, storedParams } from '../../framework/harness/define/params.ts';
 import type { Json, JsonObject } from '../../framework/harness/define/plan.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 
@@ -16,7 +16,7 @@ export function paramsOf(
   scenario: Scenario,
   names: readonly string[] = Object.keys(scenario.params.shape),
 ): fc.Arbitrary<JsonObject> {
-  const defaults = parseParams(scenario, {});
+  const defaults = storedParams(scenario, {});
   const { shape } = scenario.params;
   const fields = names.map((name): [string, fc.Arbitrary<Json>] => {
     if (!Object.hasOwn(shape, name)) {

@@ -26,6 +26,7 @@ import { subject } from '../../options/subject.ts';
 import { recordState } from './record-state.ts';
 import type { ReplayOptions } from './replay.ts';
 import { driftOf } from '../../running/drift.ts';
+import { planText } from '../../../framework/harness/define/stored-values.ts';
 
 /** The options of `replay` that cannot be combined with `--step`. */
 const INCOMPATIBLE = [
@@ -160,7 +161,7 @@ function asStepped(report: JobReport, name: string): SteppedRun {
 
 function savePlan(file: string, plan: Plan): void {
   try {
-    writeFileSync(file, `${JSON.stringify(plan, undefined, 2)}\n`, { flag: 'wx' });
+    writeFileSync(file, planText(plan), { flag: 'wx' });
   } catch (error) {
     throw new FileError(file, `cannot be written: ${(error as Error).message}`);
   }

@@ -1,4 +1,4 @@
-import { hashString, pack, type Digest, type Kernel } from '../../../sim/index.ts';
+import { CrashSignal, hashString, pack, type Digest, type Kernel } from '../../../sim/index.ts';
 
 /**
  * One client operation. `invoked` and `completed` are unique sequence numbers across the whole
@@ -93,6 +93,10 @@ export class History {
     label?: string,
     dueUs?: number,
   ): Promise<T> {
+    // A client that has caught its own crash can neither start nor complete an operation.
+    const caller = this.kernel.current;
+    const isDead = (): boolean => caller?.alive === false && caller === this.kernel.current;
+    if (isDead()) throw CrashSignal.instance;
     const id = this.lines.length;
     const invoked = this.sequence++;
     const { value } = pack(input);
@@ -109,6 +113,7 @@ export class History {
     this.observer?.called(line);
     this.watcher?.called(line);
     const result = await work();
+    if (isDead()) throw CrashSignal.instance;
     const output = toOutput(result);
     if (output === NO_ANSWER) line.abandonedUs = this.kernel.now;
     else this.complete(line, output);

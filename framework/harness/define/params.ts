@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import type { Json, JsonObject } from './plan.ts';
 import { describeField } from './schema-problem.ts';
+import { unstorableIn } from './stored-values.ts';
+import { canonicalJson } from '../../../sim/network/canonical-json.ts';
 
 /** The schema of a scenario's parameters. Every field has a default and a description. */
 export type ParamsSchema = z.ZodObject<z.ZodRawShape>;
@@ -9,6 +11,7 @@ export type ParamsSchema = z.ZodObject<z.ZodRawShape>;
 interface Parameterized {
   readonly name: string;
   readonly params: ParamsSchema;
+  readonly isBuiltIn?: boolean | undefined;
 }
 
 /** Thrown if parameters do not match a scenario's schema. The message lists the valid names. */
@@ -47,6 +50,33 @@ export function parseParams(scenario: Parameterized, params: JsonObject): JsonOb
   throw new ParamsError(
     `invalid parameters for ${scenario.name}: ${problems.join('; ')} (${hint})`,
   );
+}
+
+/**
+ * Returns the parameters as a plan holds them. Each run parses them, so a value that the schema
+ * transforms stays as it was given. The others get their defaults, which may change later.
+ */
+export function storedParams(
+  scenario: Parameterized,
+  given: JsonObject,
+  parsed: JsonObject = parseParams(scenario, given),
+): JsonObject {
+  if (scenario.isBuiltIn === true) return parsed;
+  const isStable = (some: JsonObject): boolean => {
+    if (unstorableIn(some) !== undefined) return false;
+    try {
+      const again = parseParams(scenario, { ...given, ...some });
+      return Object.keys(some).every(
+        (name) => canonicalJson(again[name]) === canonicalJson(some[name]),
+      );
+    } catch {
+      // The schema does not accept its own output.
+      return false;
+    }
+  };
+  if (isStable(parsed)) return parsed;
+  const stable = Object.entries(parsed).filter(([name, value]) => isStable({ [name]: value }));
+  return { ...given, ...Object.fromEntries(stable) };
 }
 
 /**

@@ -54,7 +54,10 @@ export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
    */
   readonly seed: string;
   readonly streamSeed: string;
+  /** The parameters before the schema's transforms. A running scenario sees their results. */
   readonly params: JsonObject;
+  /** Names a value that no file can hold, such as a Map. A file with this field is refused. */
+  readonly unstored?: string | undefined;
   /** A limit of virtual time in ms, which applies if it is lower than the scenario's own. */
   readonly timeoutMs?: number | undefined;
   /**

@@ -121,7 +121,10 @@ export interface Tester<P, L> {
   sleep(ms: number): Promise<void>;
   /** Resolves when the programs of all clients have returned. */
   clientsDone(): Promise<void>;
-  /** Resolves with true when `work` is done, or with false after `ms`. */
+  /**
+   * Resolves with true when `work` is done, or with false after `ms`. If `work` rejects after that,
+   * the run fails, unless the scenario waits for `work` again.
+   */
   inTime(ms: number, work: Promise<unknown>): Promise<boolean>;
   /** Sends an RPC over the network from the tester's own node; see {@link Env.call}. */
   call(to: string, method: string, args: unknown): Promise<unknown>;

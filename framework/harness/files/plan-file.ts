@@ -11,6 +11,7 @@ import {
   type JsonFormat,
 } from './json-file.ts';
 import type { ExperimentIdentity, Intent, Json, Plan } from '../define/plan.ts';
+import { withoutTags } from '../define/stored-values.ts';
 
 /** The version of plan files that this Faultlab reads and writes. */
 export const PLAN_FORMAT = 1;
@@ -83,6 +84,7 @@ const plan = z.strictObject({
   strategy: z.string().optional(),
   isDiskSearched: z.boolean().optional(),
   experiment: experimentIdentity.optional(),
+  unstored: z.string().optional(),
   code: z
     .strictObject({
       scenarioFile: z.string().optional(),
@@ -97,12 +99,36 @@ const plan = z.strictObject({
     .optional(),
 });
 
+/** Explains why the file of a plan with {@link Plan.unstored} cannot repeat its run. */
+function unstoredProblem(unstored: string): string {
+  return (
+    `the plan's ${unstored} cannot be stored in a file. Run the seed again instead, or use ` +
+    'only plain objects, arrays and primitives in the plan'
+  );
+}
+
+/** Validates a stored plan, and restores its tagged values. */
+const storedPlan = z.unknown().transform((stored, { issues }): Plan => {
+  let hasTags = false;
+  // Zod rejects infinite numbers, so a finite one takes the place of each tag.
+  const finite = withoutTags(stored, () => {
+    hasTags = true;
+    return 1;
+  });
+  const { data, error } = plan.safeParse(finite);
+  if (error !== undefined) issues.push(...(error.issues as typeof issues));
+  else if (data.unstored !== undefined)
+    issues.push({ code: 'custom', input: stored, message: unstoredProblem(data.unstored) });
+  else return hasTags ? { ...data, ...(withoutTags(stored) as object) } : data;
+  return z.NEVER;
+});
+
 /** The format of plan files. */
 export const planFormat: JsonFormat<Plan> = {
   kind: 'plan',
   format: PLAN_FORMAT,
   shape: `{"format": ${PLAN_FORMAT}, "kind": "plan", "scenario": ..., ...}`,
-  schema: plan,
+  schema: storedPlan,
 };
 
 /**

@@ -4,6 +4,7 @@ import { parsePlan, planFormat } from './plan-file.ts';
 import type { JsonObject, Plan } from '../define/plan.ts';
 import { verdicts, type Verdict } from '../judge/verdict.ts';
 import { worldChoices, type WorldChoices } from '../define/world-choices.ts';
+import { withoutTags } from '../define/stored-values.ts';
 
 /** A saved plan that once failed, together with the failure that it caused. */
 export interface Regression {
@@ -44,7 +45,12 @@ const regressionFormat: JsonFormat<Regression> = {
     test: z
       .strictObject({
         ...Object.fromEntries(worldChoices.map((choice) => [choice, z.string().optional()])),
-        params: z.record(z.string(), z.json()).optional(),
+        params: z
+          .record(
+            z.string(),
+            z.json().transform((value) => withoutTags(value) as typeof value),
+          )
+          .optional(),
         file: z.string().optional(),
       })
       .optional(),

@@ -63,6 +63,8 @@ export interface RunResult {
    * hash in the plan covers only the code that is loaded before the run.
    */
   readonly programsHash?: string | undefined;
+  /** The hash of each of those programs and files. Another seed may load others. */
+  readonly programs?: Readonly<Record<string, string>> | undefined;
   /** The advice that the code did not follow. Reports print it only if the run has failed. */
   readonly advice?: readonly IgnoredAdvice[] | undefined;
   /** Problems that did not decide the verdict, such as uncaught exceptions with their stacks. */

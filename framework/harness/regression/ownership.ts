@@ -1,10 +1,11 @@
 /** Decides which of a scenario's property tests a regression belongs to. */
-import { parseParams } from '../define/params.ts';
+import { parseParams, storedParams } from '../define/params.ts';
 import type { JsonObject, Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { worldChoices } from '../define/world-choices.ts';
 import type { Regression, TestSettings } from '../files/regression-file.ts';
 import { aimedEntries, Tolerance, type FaultLimits } from '../define/tolerance.ts';
+import { plainJson } from '../../../sim/network/canonical-json.ts';
 
 /**
  * Describes a setting of a regression that the current test does not have, such as `memory=1`.
@@ -15,16 +16,16 @@ export function conflictingSetting(
   scenario: Scenario,
   current: TestSettings,
 ): string | undefined {
-  const params = parseParams(scenario, current.params ?? {});
+  const params = (test === undefined ? storedParams : parseParams)(scenario, current.params ?? {});
   // Without a record of the test, only the parameters that the current test sets are compared.
   const saved =
     test === undefined
       ? unshrunkParams(plan, scenario, Object.keys(current.params ?? {}))
       : (scenario.params.safeParse(test.params ?? {}).data ?? {});
   const param = Object.keys(saved).find(
-    (name) => JSON.stringify(saved[name]) !== JSON.stringify(params[name]),
+    (name) => plainJson(saved[name]) !== plainJson(params[name]),
   );
-  if (param !== undefined) return `${param}=${JSON.stringify(saved[param])}`;
+  if (param !== undefined) return `${param}=${plainJson(saved[param])}`;
   const choice = test && worldChoices.find((name) => test[name] !== current[name]);
   return choice && `${choice}=${test?.[choice] ?? 'default'}`;
 }

@@ -10,7 +10,7 @@ import {
   type FaultAction,
   type Ties,
 } from '../../../sim/index.ts';
-import { parseParams } from '../define/params.ts';
+import { parseParams, storedParams } from '../define/params.ts';
 import type { Decisions, JsonObject, Plan } from '../define/plan.ts';
 import { hasDefaultDisk, type DrawStream, type Scenario } from '../define/scenario.ts';
 import { schedules, type WorldChoices } from '../define/world-choices.ts';
@@ -72,6 +72,7 @@ export function makePlan(scenario: Scenario, seed: string, overrides: CommandOve
   const faults = [...(overrides.faults ?? []), ...(isKept ? drawn.faults : []), ...schedule.faults];
   return {
     ...drawn,
+    params: storedParams(scenario, given, drawn.params),
     profile: profile ?? drawn.profile,
     // `network` adjusts the profile that was drawn. Omit it if the user chose the profile instead.
     ...(profile === undefined && network !== undefined && { network }),
@@ -131,10 +132,12 @@ export function isDiskChosen(
   plan: Pick<Plan, 'seed' | 'params'>,
   overrides: PlanOverrides,
 ): boolean {
-  return overrides.disk !== undefined || !hasDefaultDisk(decisionsOf(scenario, plan));
+  if (overrides.disk !== undefined) return true;
+  const params = parseParams(scenario, plan.params);
+  return !hasDefaultDisk(decisionsOf(scenario, { seed: plan.seed, params }));
 }
 
-/** Returns what a scenario itself draws for the seed and the parameters of a plan. */
+/** Returns what a scenario itself draws for a seed and parsed parameters. */
 export function decisionsOf(
   scenario: Scenario,
   { seed, params }: Pick<Plan, 'seed' | 'params'>,

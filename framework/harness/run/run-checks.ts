@@ -94,7 +94,7 @@ export class RunChecks {
       // Node code may be further up the stack and catch the error, so record it here.
       if (this.isBuiltIn && !(error instanceof InvariantViolation)) {
         kernel.fail('crash', INTERNAL_ERROR, error);
-      }
+      } else kernel.thrown(kernel.current, error, false);
       throw error;
     }
   }
@@ -103,7 +103,7 @@ export class RunChecks {
   assert(kind: ViolationClass, check: string, holds: boolean, why?: Description): void {
     this.output.evidence.hasAsserted = true;
     this.asserted?.add(check);
-    if (typeof holds !== 'boolean') checkCondition(check, holds, why);
+    if (typeof holds !== 'boolean') this.checking(() => checkCondition(check, holds, why));
     if (holds && this.essential === undefined) return;
     if (!this.isCounted(check, kind) || holds) return;
     const problem = (): Problem => problemOf(check, why);

@@ -1,7 +1,7 @@
 import { hashString, type World } from '../../../sim/index.ts';
 import type { Span } from '../define/span.ts';
 import { CHECKED_FIELDS, type Revealed } from '../define/view.ts';
-import type { TableRow } from '../judge/result.ts';
+import type { RunResult, TableRow } from '../judge/result.ts';
 import { PassEvidence } from './pass-evidence.ts';
 import type { WindowedTrace } from './trace-window.ts';
 
@@ -16,8 +16,8 @@ export class RunOutput {
   readonly evidence: PassEvidence = new PassEvidence();
   /** A hash of the lines that Node.js programs have printed. Undefined if there were none. */
   outputHash: number | undefined = undefined;
-  /** The hashes of the Node.js code and the copied files that nodes have loaded. */
-  readonly loadedHashes: Set<string> = new Set();
+  /** The hashes of the Node.js code and the copied files that nodes have loaded, by source. */
+  readonly loadedHashes: Map<string, string> = new Map();
   readonly table: TableRow[] = [];
   /** The run's timeline. A span that is still open has no `toMs`. */
   private readonly spans: (Omit<Span, 'toMs'> & { toMs: number | undefined })[] = [];
@@ -50,8 +50,23 @@ export class RunOutput {
     this.outputHash = hashString(`${this.outputHash} ${line}`);
   }
 
-  loaded(hash: string): void {
-    this.loadedHashes.add(hash);
+  /** Returns the fields of the run's result that identify the files that nodes have loaded. */
+  programFields(): Pick<RunResult, 'programs' | 'programsHash'> {
+    const { loadedHashes } = this;
+    if (loadedHashes.size === 0) return {};
+    const all = [...new Set(loadedHashes.values())].toSorted().join();
+    const programs = Array.from(
+      loadedHashes,
+      ([source, hash]) => [source, hash.slice(0, 12)] as const,
+    );
+    return {
+      programs: Object.fromEntries(programs),
+      programsHash: (hashString(all) >>> 0).toString(16),
+    };
+  }
+
+  loaded(hash: string, source: string): void {
+    this.loadedHashes.set(source, hash);
   }
 
   row(cells: TableRow): void {

@@ -1,6 +1,5 @@
 import {
   checkBudget,
-  hashString,
   PlanError,
   YIELD_EVERY,
   type CallRecorder,
@@ -20,7 +19,7 @@ import type { PlannedNode } from '../define/auto-faults.ts';
 import type { HistoryLine } from '../define/history.ts';
 import { ours } from '../define/implementation.ts';
 import { latencyOf } from '../define/latency.ts';
-import { parseParams } from '../define/params.ts';
+import { parseParams, storedParams } from '../define/params.ts';
 import { endRun } from '../define/per-run.ts';
 import type { Plan } from '../define/plan.ts';
 import { isPremise } from '../define/premises.ts';
@@ -37,6 +36,7 @@ import { withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
 import { type HostPorts, ScenarioTester, type ReadInput } from './scenario-tester.ts';
+import { withAsyncErrors } from './late-errors.ts';
 import { isIdle } from './idle-run.ts';
 import { ScenarioWorld, type Injected } from './scenario-world.ts';
 import { runToLimit } from './time-limit.ts';
@@ -153,8 +153,8 @@ export interface Run {
  * @throws UserCodeError if the scenario rejects the user's input
  */
 export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptions): Promise<Run> {
-  const params = parseParams(scenario, upgradeParams(scenario, drawn));
-  const plan: Plan = { ...drawn, params };
+  const given = upgradeParams(scenario, drawn);
+  const plan: Plan = { ...drawn, params: parseParams(scenario, given) };
   const budget = options.hasBudget === false ? undefined : scenario.budget?.(plan.params);
   if (budget !== undefined) checkBudget(plan.faults, budget);
   let tester = await execute(scenario, plan, options, YIELD_EVERY);
@@ -171,7 +171,9 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   if (hit.length > 0) tester.count('under faults', hit.length);
   if (options.metrics !== undefined) measureOperations(options.metrics, history.lines, hit);
   options.judging?.();
-  const found = verdictOf(scenario, tester);
+  const judge = (): Finding | undefined => verdictOf(scenario, tester);
+  const hasOwnChecks = scenario.isBuiltIn !== true && scenario.checks.length > 0;
+  const found = hasOwnChecks ? await withAsyncErrors(options.host, judge) : judge();
   if (found?.verdict === 'crash' && scenario.isBuiltIn !== true) rejectRunnerError(found.thrown);
   const finding = found && (await explainStuckMutexes(found, scenario, tester, options));
   const limits = faultLimitsOf(scenario, tester, options);
@@ -182,7 +184,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     finding && withFaultNotes(finding, scenario, started, tester),
   );
   const run: Run = {
-    plan: started,
+    plan: { ...started, params: storedParams(scenario, given, plan.params) },
     result: finding === undefined ? withGaps(result, scenario, tester, options) : result,
     ...(finding?.verdict === 'crash' && { thrown: finding.thrown }),
     history: tester.history.lines,
@@ -377,9 +379,7 @@ function resultOf(
     ...(tester.outputHash !== undefined && {
       outputDigest: (tester.outputHash >>> 0).toString(16),
     }),
-    ...(tester.loadedHashes.size > 0 && {
-      programsHash: (hashString([...tester.loadedHashes].toSorted().join()) >>> 0).toString(16),
-    }),
+    ...tester.programFields(),
     probes: hitProbes(scenario, tester),
     awaited: scenario.probes.filter((probe) => appliesTo(probe, plan)).map((probe) => probe.name),
     repro: '',

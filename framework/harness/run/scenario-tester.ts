@@ -38,6 +38,7 @@ import { isTimedPlan } from '../experiment/identity.ts';
 import { RunSelectors } from '../experiment/selectors.ts';
 import { topologyOf, type Topology } from '../experiment/topology.ts';
 import { RunFaultPhase } from './fault-phase.ts';
+import { OverdueWork } from './late-errors.ts';
 
 /** Name of the node that runs the scenario itself. Faults never affect it. */
 export const TESTER = 'tester';
@@ -95,6 +96,7 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   private readonly evaluated = new WeakMap<Env, Layers>();
   private declared: Layers | undefined = undefined;
   private readonly programs: Machine[] = [];
+  private readonly overdue = new OverdueWork();
   private env: Env | undefined = undefined;
   /** The nodes that the plan's faults can name. */
   plannedNodes: readonly PlannedNode[] = [];
@@ -154,13 +156,17 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   begin(): void {
     this.cluster = this.scenario.setup(this);
     // The cluster must exist before virtual time starts, so `setup` cannot be asynchronous.
-    if (this.cluster instanceof Promise) throw new Error('setup() must not return a promise');
+    if (this.cluster instanceof Promise) {
+      this.cluster.catch(() => {});
+      throw new Error('setup() must not return a promise');
+    }
     const clients = new Set(this.programs.map(({ id }) => id));
     this.plannedNodes = this.world.targets().map((id) => ({ id, isClient: clients.has(id) }));
     this.faultPhase.begin();
     const program: Program = async (env) => {
       this.env = env;
       await this.scenario.run(this, this.cluster);
+      this.overdue.rethrow();
       const { evidence, lastCall, world } = this;
       if (lastCall?.event === world.kernel.event) evidence.abandonedCall = lastCall.method;
       evidence.unpublishedFields = world.unpublishedFields;
@@ -300,11 +306,17 @@ export class ScenarioTester extends RunOutput implements Tester<unknown, Layers>
   inTime(ms: number, work: Promise<unknown>): Promise<boolean> {
     return new Promise((resolve, reject) => {
       const resumeWatch = this.stallWatch.suspend();
+      let isSettled = false;
       const end = (isInTime: boolean) => (): void => {
+        if (!isSettled && !isInTime) this.overdue.add(work, this.scenario.isBuiltIn !== true);
+        isSettled = true;
         resumeWatch();
         resolve(isInTime);
       };
-      work.then(end(true), reject);
+      work.then(end(true), (error: Error) => {
+        isSettled = true;
+        reject(error);
+      });
       void this.own().sleep(ms).then(end(false));
     });
   }

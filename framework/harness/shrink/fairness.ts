@@ -15,6 +15,7 @@ import {
 import { TESTER } from '../run/scenario-tester.ts';
 import { skipping } from './edit-plan.ts';
 import { RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
+import { plainJson } from '../../../sim/network/canonical-json.ts';
 
 /** A run that passes may need this many times the events of the run that has failed. */
 const SLACK = 4;
@@ -66,7 +67,7 @@ export class Fairness {
     // Other changes rarely fail the reference, so they are left to the confirmation.
     if (this.premises.hasReference && changes.length === 0) return true;
     if (!(await this.hasReference())) return await this.passesControl(plan, found);
-    return await this.referencePasses(plan, found, JSON.stringify(changes));
+    return await this.referencePasses(plan, found, plainJson(changes));
   }
 
   /** Returns false if the reference implementation passes the original plan, but not this one. */
@@ -86,7 +87,7 @@ export class Fairness {
   private hasWholeWorkload(plan: Plan): boolean {
     const faults = this.failed.injected?.faults ?? [];
     const workloadOf = ({ clients, skipped = [] }: Plan): string =>
-      JSON.stringify([clients, skipped.filter((name) => !faults.includes(name))]);
+      plainJson([clients, skipped.filter((name) => !faults.includes(name))]);
     return workloadOf(plan) === workloadOf(this.original);
   }
 
@@ -129,7 +130,7 @@ export class Fairness {
   private async outcomeOf(
     plan: Plan,
     similar?: Outcome,
-    key: string = JSON.stringify(plan),
+    key: string = plainJson(plan),
     isReference: boolean = false,
   ): Promise<Outcome> {
     if (!this.outcomes.has(key)) {

@@ -33,6 +33,7 @@ import { fewerTargets } from './targets.ts';
 import { thinOut } from './thin-out.ts';
 import type { RunPlan, TrialRun } from './trial-run.ts';
 import { Trials } from './trials.ts';
+import { plainJson } from '../../../sim/network/canonical-json.ts';
 
 /** Default of {@link ShrinkLimits.maxRuns}. */
 export const MAX_RUNS = 1000;
@@ -139,8 +140,7 @@ export async function shrinkPlan(
   smallest = await repeat(smallest, trials, passes);
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
   // Late faults alone are not worth a second plan, because no report shows them.
-  if (JSON.stringify(smallest) !== JSON.stringify(plan))
-    smallest = await noLateFaults(smallest, trials);
+  if (plainJson(smallest) !== plainJson(plan)) smallest = await noLateFaults(smallest, trials);
   const last = trials.runOf(smallest);
   return {
     plan: smallest,
@@ -197,13 +197,13 @@ async function repeat(plan: Plan, trials: Trials, passes: readonly Pass[]): Prom
   let smallest = plan;
   let before: string;
   do {
-    before = JSON.stringify(smallest);
+    before = plainJson(smallest);
     const size = planSize(smallest, trials.runOf(smallest));
     for (const pass of passes) smallest = await pass(smallest, trials);
     // With a budget, a round that has only adjusted numbers is the last.
-    if (trials.budgetLeft > 0 && JSON.stringify(smallest) !== before)
+    if (trials.budgetLeft > 0 && plainJson(smallest) !== before)
       trials.hasGivenUp ||= !isGain(size, planSize(smallest, trials.runOf(smallest)));
-  } while (JSON.stringify(smallest) !== before && !trials.hasGivenUp);
+  } while (plainJson(smallest) !== before && !trials.hasGivenUp);
   return smallest;
 }
 

@@ -4,6 +4,7 @@ import { Tolerance } from '../define/tolerance.ts';
 import { failureKey, isSameFailure } from '../judge/failure-key.ts';
 import { Fairness } from './fairness.ts';
 import { isRefusal, RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
+import { plainJson } from '../../../sim/network/canonical-json.ts';
 
 /** Options of {@link Trials}: the failure to reproduce, and how to run plans. */
 export interface TrialOptions {
@@ -99,7 +100,7 @@ export class Trials {
   async reproduces(plan: Plan, maxEvents: number = Infinity): Promise<boolean> {
     // The passes may propose thousands of further plans, and serializing those takes minutes.
     if (this.hasGivenUp) return false;
-    const text = JSON.stringify(plan);
+    const text = plainJson(plan);
     if (!this.known.has(text)) {
       if (!(await this.fairness.mayTry(plan)) || !this.mayRun()) return false;
       const found = await this.reproduce(plan, maxEvents);
@@ -111,7 +112,7 @@ export class Trials {
 
   /** Returns the run of a plan that is known to fail. */
   runOf(plan: Plan): TrialRun {
-    return this.known.get(JSON.stringify(plan)) ?? this.options.originalRun;
+    return this.known.get(plainJson(plan)) ?? this.options.originalRun;
   }
 
   /** The share of the budget of events that has not been spent. It is 0 if there is no budget. */
@@ -149,7 +150,7 @@ export class Trials {
    * their end, and also on the reference.
    */
   async confirm(plan: Plan): Promise<boolean> {
-    const text = JSON.stringify(plan);
+    const text = plainJson(plan);
     if (!this.known.has(text) || this.options.isStopped()) return true;
     this.runs++;
     this.endsEarly = false;

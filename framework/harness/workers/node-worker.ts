@@ -16,6 +16,7 @@ import { WatchdogWriter } from './node-watchdog.ts';
 import { BundleCache, withBundleCache } from '../user-code/node-compile.ts';
 import { isJson } from './is-json.ts';
 import { onInputs, reportEdit } from '../../nodejs/load/inputs.ts';
+import { unstorableIn, withUnstored } from '../define/stored-values.ts';
 
 /** The data that a worker is started with. */
 export interface WorkerData {
@@ -92,11 +93,11 @@ async function openTarget({
  * Calls `send`, and reports a cloning error as the fault of the scenario's `plan()`.
  * @throws UserCodeError if the plan is not plain data
  */
-function requirePlainData(send: () => void): void {
+function requirePlainData(plan: Plan, send: () => void): void {
   try {
     send();
   } catch (error) {
-    const { message } = describeThrown(error);
+    const message = unstorableIn(plan) ?? describeThrown(error).message;
     throw new UserCodeError(`plan() must return plain data: ${message}`, { cause: error });
   }
 }
@@ -106,7 +107,7 @@ function requirePlainData(send: () => void): void {
  * the plan to the main thread. `sweep` sends no plans, so it needs this check to fail as well.
  */
 const check = (plan: Plan): void =>
-  requirePlainData(() => {
+  requirePlainData(plan, () => {
     // Nearly all plans are JSON, and testing for that takes a tenth of the time of cloning.
     if (!isJson(plan)) structuredClone(plan);
   });
@@ -144,7 +145,9 @@ async function handleRequest(order: Order): Promise<Answer> {
       return { kind: 'results', results };
     }
     const planned = (plan: Plan): void =>
-      requirePlainData(() => parentPort?.postMessage({ kind: 'planned', plan }));
+      requirePlainData(plan, () =>
+        parentPort?.postMessage({ kind: 'planned', plan: withUnstored(plan) }),
+      );
     const { plan, ...report } = await target.run(order.job, { planned, monitor, judging });
     return { kind: 'done', report, settled: { params: plan.params, faults: plan.faults } };
   } catch (error) {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { posix, resolve } from 'node:path';
+import { posix, relative, resolve } from 'node:path';
 import { currentProcess } from '../runtime/current.ts';
 import { fileSystem } from './file-system.ts';
 import { reportInputs } from '../load/inputs.ts';
@@ -39,7 +39,8 @@ export function installFiles(
     reportInputs([real]);
     if (!statSync(real).isDirectory()) {
       const content = readFileSync(real);
-      run.loaded(createHash('sha256').update(`${name}\0`).update(content).digest('hex'));
+      const hash = createHash('sha256').update(`${name}\0`).update(content).digest('hex');
+      run.loaded(hash, `${relative('.', folder) || '.'}/${name}`);
       return save(name, content);
     }
     fileSystem().install(posix.resolve(fileSystem().cwd, name));

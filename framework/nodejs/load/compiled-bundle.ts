@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { builtinModules, createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { builtinModule } from '../builtin-modules.ts';
 import { realPathOf } from '../disk/file-system.ts';
@@ -23,6 +23,7 @@ import { simulatedPathOf } from './simulated-path.ts';
 import { sectionsOf, splitByMode, type Section } from './sections.ts';
 import { onEdit } from './inputs.ts';
 import { sourceLocator, type SourceLocator } from './source-locator.ts';
+import { hashString } from '../../../sim/index.ts';
 
 /** The `faultlab/*` modules that a bundle imports, by name. */
 export type ProvidedModules = ReadonlyMap<string, unknown>;
@@ -170,8 +171,22 @@ export function compiledFile(file: string, options: BundleOptions = {}): Compile
     logBundle({ filename: bundle.filename, entry: file, options });
   }
   const code = compiled.get(key)!;
-  runningNode()?.run.loaded(code.hash);
+  runningNode()?.run.loaded(code.hash, sourceName(file, options));
   return code;
+}
+
+/** Names a bundle by its entry file, and by the options that make it differ from others of it. */
+function sourceName(
+  file: string,
+  { source, mayAwait = false, replace = {} }: BundleOptions,
+): string {
+  const portable = (path: string): string => (isAbsolute(path) ? relative('.', path) : path);
+  return [
+    portable(file),
+    ...(mayAwait ? [] : ['as a library']),
+    ...(source === undefined ? [] : [`with the code ${hashString(source) >>> 0}`]),
+    ...Object.entries(replace).map(([name, other]) => `with ${portable(other)} for ${name}`),
+  ].join(' ');
 }
 
 /**

@@ -24,6 +24,7 @@ import { metricsFile } from '../export/metrics-json.ts';
 import { quoted } from '../shell-word.ts';
 import type { JobReport } from '../../harness/run/job.ts';
 import type { Plan } from '../../harness/define/plan.ts';
+import { planText, withTags } from '../../harness/define/stored-values.ts';
 
 /** The folder for results, relative to the working directory. */
 export const OUTPUT = '.faultlab';
@@ -124,13 +125,13 @@ function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb
   const stored = {
     ...result,
     ...runOrigin(plan),
-    planHash: planHash(plan),
+    planHash: planHash(withTags(plan)),
     look: `npx faultlab view ${quoted(folder)}`,
   };
   const writeResult = (traceOmitted?: string): void =>
     write('result.json', `${JSON.stringify({ ...stored, traceOmitted }, undefined, 2)}\n`);
   writeResult();
-  write('plan.json', `${JSON.stringify(plan, undefined, 2)}\n`);
+  write('plan.json', planText(plan));
   const { scenario, seed } = plan;
   const about = { format: 1, kind: 'history', scenario, seed, model };
   writeLines(join(folder, 'history.jsonl'), about, history);
@@ -179,7 +180,7 @@ function writeOtherPlan(folder: string, name: string, plan: Plan): string | unde
   const file = `${folder}/${name}`;
   const isSaved = trySaving(folder, () => {
     prepareFolder(folder);
-    writeExport(file, [`${JSON.stringify(plan, undefined, 2)}\n`]);
+    writeExport(file, [planText(plan)]);
   });
   if (isSaved) copyToSharedFolder(folder, [name]);
   return isSaved ? file : undefined;
@@ -194,7 +195,7 @@ function removeStale(file: string): void {
  * Returns the hash of a plan. A saved result includes it, so that an edited plan can be detected.
  */
 export function planHash(plan: unknown): string {
-  return createHash('sha256').update(JSON.stringify(plan)).digest('hex').slice(0, 12);
+  return createHash('sha256').update(toJson(plan)).digest('hex').slice(0, 12);
 }
 
 /** Writes JSON lines. If they exceed `maxBytes`, it removes the file and returns false. */

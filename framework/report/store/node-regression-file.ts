@@ -9,6 +9,7 @@ import { packageFile } from '../../harness/files/node-package-file.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { portableCode } from '../../harness/regression/node-code-paths.ts';
+import { withTags, withUnstored } from '../../harness/define/stored-values.ts';
 
 /** The folder of Faultlab's own regressions. Other projects use `regressions/`. */
 const OWN = join('scenarios', 'regressions');
@@ -37,12 +38,12 @@ export function regressionFiles(path: string): string[] {
  * @throws FileError if the file cannot be written
  */
 export function writeRegression(file: string, regression: Regression): void {
-  const { plan } = regression;
+  const plan = withUnstored(regression.plan);
   const { code } = plan;
   const stored = { ...regression, plan: { ...plan, code: code && portableCode(code, file) } };
   orFileError(file, () => {
     makeFolder(dirname(file));
-    writeFileSync(file, `${JSON.stringify(stored, undefined, 2)}\n`);
+    writeFileSync(file, `${JSON.stringify(withTags(stored), undefined, 2)}\n`);
   });
 }
 
