@@ -21,6 +21,9 @@ export interface VerifyOptions extends TargetOptions, EachSeedOptions {
   readonly json?: boolean;
 }
 
+/** The width at which the lines of two traces are compared, so that hardly any is cut off. */
+const COMPARED_WIDTH = 1000;
+
 /** The report of running the seed in one particular way. */
 interface Trial {
   readonly way: string;
@@ -155,7 +158,7 @@ function firstDifference(first: Trial, mismatch: Trial): TraceRecord[] {
   const got = Trace.from(mismatch.report.trace).records;
   const differing = wanted.flatMap((record, i) => (isDeepStrictEqual(record, got[i]) ? [] : [i]));
   const lineOf = (record: TraceRecord | undefined): string =>
-    record === undefined ? '' : traceLine(record, Infinity);
+    record === undefined ? '' : traceLine(record, COMPARED_WIDTH);
   const at = differing.find((i) => lineOf(wanted[i]) !== lineOf(got[i])) ?? differing[0] ?? -1;
   return [wanted[at], got[at]].filter((record) => record !== undefined);
 }

@@ -27,7 +27,7 @@ export function csvReporter(file: string): Reporter {
     onClose() {
       const seeds = rows.length;
       const all = rows.concat(otherRows);
-      if (all.length === 0) return;
+      if (all.length === 0) return writeReport(file, '');
       const names = all[0]!.map((_, i) => [...new Set(all.flatMap((row) => [...row[i]!.keys()]))]);
       const cells = all.map((row) =>
         row.flatMap((section, i) => names[i]!.map((name) => section.get(name) ?? '')),

@@ -21,6 +21,7 @@ import { prepareReport } from './report-file.ts';
 import { together, type Reporter } from './reporter.ts';
 import { csvReporter } from './csv.ts';
 import { withComparisons } from './comparison.ts';
+import { comparisonsOf } from '../../framework/report/compare/comparison.ts';
 
 const PRINTING: Readonly<Record<Printer, (hasMetrics?: boolean) => Reporter>> = {
   default: (hasMetrics) => withComparisons(defaultReporter(hasMetrics)),
@@ -68,17 +69,36 @@ export async function withReporter(
     onTests: (added) => void tests.push(...added),
     onNote: (text) => void notes.push(text),
   });
+  const failedEnding = (message: string): Parameters<typeof reporter.onClose>[0] => ({
+    sweeps: [],
+    tests: [...tests, commandFailure(message)],
+    notes: [],
+    hasError: true,
+  });
+  // A closed pipe or a second Ctrl-C ends the process at once, and must not leave earlier files.
+  const onExit = (code: number): void =>
+    together(...writers).onClose(failedEnding(`the command ended early, with exit code ${code}`));
+  process.once('exit', onExit);
   let exitCode: number;
   try {
     exitCode = await command(reporter);
   } catch (error) {
-    const ending = { sweeps: [], tests, notes: [], hasError: true };
-    const failure = commandFailure(describeThrown(error).message);
-    const isRefused =
-      sweeps.length + tests.length === 0 && error instanceof Error && REFUSALS.has(error.name);
-    if (error instanceof UsageError || isRefused) printer.onClose?.({ ...ending, tests: [] });
-    else reporter.onClose({ ...ending, tests: [...tests, failure] });
+    const ending = failedEnding(describeThrown(error).message);
+    const isInvalid =
+      error instanceof UsageError || (error instanceof Error && REFUSALS.has(error.name));
+    if (isInvalid && sweeps.length + tests.length === 0)
+      printer.onClose?.({ ...ending, tests: [] });
+    else reporter.onClose(ending);
     throw error;
+  } finally {
+    process.off('exit', onExit);
+  }
+  if (
+    exitCode === ExitCode.asExpected &&
+    comparisonsOf(sweeps).some(({ missing }) => missing > 0)
+  ) {
+    exitCode = ExitCode.undecided;
+    tests.push(commandFailure('some rows of the comparison are missing'));
   }
   // The summary of a sweep says why it has failed.
   const isExplained = sweeps.length > 0 || tests.some(({ failure }) => failure);

@@ -1,12 +1,10 @@
 import { existsSync } from 'node:fs';
-import { VERSION } from '../../framework/harness/define/version.ts';
 import { FileError } from '../../framework/harness/files/file-error.ts';
 import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
-import { StoredSweep, sweepPath } from '../../framework/report/store/node-sweep-file.ts';
+import { StoredSweep } from '../../framework/report/store/node-sweep-file.ts';
 import { differences } from '../../framework/harness/sweep/same-sweep.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
-import type { Round } from './hunt.ts';
-import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import type { Runs } from '../runs.ts';
 
 /**
  * Finds the saved sweep among `paths` that matches the header. Undefined if no sweep is saved.
@@ -27,17 +25,8 @@ export function earlierSweep(
     build !== header.build ||
     code !== header.code ||
     (otherTests && header.otherTests && otherTests.code !== header.otherTests.code);
-  if (isEdited && differences(first.header, { ...header, build, code, otherTests }).length === 0) {
-    const hasFailed = Array.from(first.results()).some(
-      (result) => !isAsExpected(result) || result.otherRuns?.some(({ failure }) => failure),
-    );
-    const check = ' To see whether its failures are gone, use --only-failed without any seeds.';
-    throw new FileError(
-      first.path,
-      'cannot be resumed because the code has changed. Omit --resume to start again.' +
-        (hasFailed ? check : ''),
-    );
-  }
+  if (isEdited && differences(first.header, { ...header, build, code, otherTests }).length === 0)
+    throw editedError(first);
   const why = differences(first.header, header).join('; ');
   const message =
     `cannot be resumed because its options differ: ${why}. ` +
@@ -45,40 +34,32 @@ export function earlierSweep(
   throw new FileError(first.path, message);
 }
 
-/**
- * Returns the rounds with a failure in the last saved sweep, without the turns that passed.
- * @throws UsageError if there is no saved sweep, or it had different options
- */
-export function failedRounds({ scenario, settings, otherTests }: SweepHeader): Round[] {
-  const path = sweepPath(scenario);
-  const last = existsSync(path) ? StoredSweep.openIfStarted(path) : undefined;
-  if (last === undefined) {
-    throw new UsageError(
-      `--only-failed: there is no saved sweep of ${scenario}; run a sweep without this ` +
-        'option first',
-    );
-  }
-  if (last.header.settings !== settings) {
-    const options = last.header.options.join(' ') || 'none';
-    throw new UsageError(
-      `--only-failed needs the same options as the last sweep, which had: ${options}`,
-    );
-  }
-  warnIfOtherVersion(last.header.faultlab);
-  return Array.from(last.results()).flatMap((result) => {
-    const turns = (result.otherRuns ?? [])
-      .filter(({ test, failure }) => failure !== undefined && otherTests?.planned.includes(test))
-      .map(({ test, seed }) => ({ test, seed }));
-    return isAsExpected(result) && turns.length === 0 ? [] : { seed: result.seed, turns };
-  });
+function editedError(saved: StoredSweep): FileError {
+  const hasFailed = Array.from(StoredSweep.open(saved.path).results()).some(
+    (result) => !isAsExpected(result) || result.otherRuns?.some(({ failure }) => failure),
+  );
+  const check = ' To see whether its failures are gone, use --only-failed without any seeds.';
+  return new FileError(
+    saved.path,
+    'cannot be resumed because the code has changed. Omit --resume to start again.' +
+      (hasFailed ? check : ''),
+  );
 }
 
-/** Warns if `--only-failed` repeats seeds that failed with another version of Faultlab. */
-function warnIfOtherVersion(version: string): void {
-  if (version === VERSION) return;
-  process.stderr.write(
-    `--only-failed: these seeds failed with Faultlab ${version}. They may give other runs with ` +
-      `${VERSION}, so a pass does not show that a failure is fixed. To repeat a failure ` +
-      'exactly, pass its saved folder to "faultlab replay".\n',
-  );
+/**
+ * Repeats the first seed that has loaded each Node.js program of a saved sweep. Only a run shows
+ * which programs a scenario loads, so the sweep's header does not cover them.
+ * @throws FileError if a program has been edited
+ */
+export async function rejectEditedPrograms(saved: StoredSweep, runs: Runs): Promise<void> {
+  if (saved.header.code === undefined) return;
+  const confirmed = new Map<string, string>();
+  for (const { seed, programs = {}, programsHash } of StoredSweep.open(saved.path).results()) {
+    const loaded = Object.entries(programs);
+    if (loaded.every(([name, hash]) => confirmed.get(name) === hash)) continue;
+    const again = await runs.run({ from: { seed }, isTraced: false, tracesConsole: true });
+    if (again === undefined) return;
+    if (again.result.programsHash !== programsHash) throw editedError(saved);
+    for (const [name, hash] of loaded) confirmed.set(name, hash);
+  }
 }

@@ -11,7 +11,8 @@ import {
 } from '../../framework/report/store/node-sweep-file.ts';
 import { WorkersClosed, type WorkerCount } from '../../framework/harness/workers/node-workers.ts';
 import type { Reporter } from '../reporters/reporter.ts';
-import { earlierSweep, failedRounds } from './saved-sweep.ts';
+import { failedRounds } from './only-failed.ts';
+import { earlierSweep, rejectEditedPrograms } from './saved-sweep.ts';
 import {
   reachesBail,
   roundsOf,
@@ -91,6 +92,7 @@ export async function sweep(
   reporter: Reporter,
 ): Promise<EndedSweep> {
   const { part, path, header, before } = placeOf(runs, job);
+  if (before !== undefined) await rejectEditedPrograms(before, runs);
   const { untilMs = Infinity, bail = new Bail() } = job;
   const { hunt } = job;
   const rounds = hunt?.isEmpty === true ? [] : job.rounds;
@@ -188,8 +190,8 @@ export interface Sweeps {
 }
 
 /**
- * Sweeps scenarios one after another in the same workers, until interrupted. A scenario in which no
- * seed finished yields nothing, unless it is a half-finished lab.
+ * Sweeps scenarios one after another in the same workers, until interrupted. A scenario that is
+ * interrupted before its first result yields nothing.
  */
 export async function* sweepEach(
   sweeps: Sweeps,
@@ -217,7 +219,7 @@ export async function* sweepEach(
         continue;
       }
       const ended = await sweep(runs, { ...job, rounds }, interrupted, reporter);
-      if (ended.summary.seeds > 0 || job.hunt?.parts !== undefined) yield ended;
+      if (ended.summary.seeds > 0 || !interrupted.aborted) yield ended;
     }
   } catch (error) {
     if (!(error instanceof WorkersClosed)) throw error;

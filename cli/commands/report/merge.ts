@@ -19,6 +19,7 @@ import { drifted, type SweepSummary } from '../../../framework/harness/sweep/sum
 import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
 import { sum } from '../../../framework/harness/sum.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
 
 /**
  * Groups shards by scenario and by row of a comparison, and sorts them by seed.
@@ -103,8 +104,9 @@ export function mergeSweep(
     };
     const progress = new SweepProgress(header, reporter);
     write(header);
+    const programs: Programs = new Map();
     for (const part of parts) {
-      addCompleteShard(part, progress);
+      addCompleteShard(part, progress, programs);
       part.copyResults(file, path);
     }
     const summary = summaryOf(parts, progress);
@@ -118,10 +120,28 @@ export function mergeSweep(
   }
 }
 
+/** The hash of each Node.js program that a sweep has loaded, and a shard that has that hash. */
+type Programs = Map<string, { readonly hash: string; readonly path: string }>;
+
+/** Programs are loaded during the runs, so the header of a sweep does not cover them. */
+function requireSamePrograms({ path }: StoredSweep, result: RunResult, known: Programs): void {
+  for (const [name, hash] of Object.entries(result.programs ?? {})) {
+    const first = known.get(name);
+    if (first === undefined) known.set(name, { hash, path });
+    else if (first.hash !== hash) {
+      const why = `seed ${result.seed} ran another version of ${name} than ${first.path} did`;
+      throw new FileError(path, `${why}; run all shards with the same code`);
+    }
+  }
+}
+
 /** Reports the results of a shard, and throws if any of its seeds is missing. */
-function addCompleteShard(part: StoredSweep, progress: SweepProgress): void {
+function addCompleteShard(part: StoredSweep, progress: SweepProgress, programs: Programs): void {
   const before = progress.done;
-  for (const result of part.results()) progress.add(result);
+  for (const result of part.results()) {
+    requireSamePrograms(part, result, programs);
+    progress.add(result);
+  }
   const done = progress.done - before;
   const seeds = seedCount(part.range);
   if (done === seeds) return;

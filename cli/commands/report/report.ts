@@ -2,7 +2,7 @@ import { readdirSync, statSync, existsSync, rmSync } from 'node:fs';
 import { join, basename, dirname } from 'node:path';
 import { worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { runFolder } from '../../../framework/report/store/node-output-folder.ts';
-import { StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
+import { isSweepFile, StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
 import { drifted, groupKey, type SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import { mergeSweep, partsByScenario } from './merge.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
@@ -90,7 +90,7 @@ function filesIn(path: string): string[] {
   const isFolder = orFileError(path, () => statSync(path).isDirectory(), 'read');
   if (!isFolder) return [path];
   const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
-    .filter((name) => /(^|[/\\])sweep(-\d+-of-\d+)?(\.\d)?\.jsonl$/.test(name))
+    .filter(isSweepFile)
     .toSorted();
   if (names.length > 0) return names.map((name) => join(path, name));
   throw new FileError(path, 'this folder contains no saved sweep; run "faultlab sweep" first');

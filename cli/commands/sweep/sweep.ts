@@ -23,6 +23,7 @@ import { unlessClosed } from '../../../framework/harness/workers/node-workers.ts
 import { compare, withSameSeeds } from './compare.ts';
 import { parseVariables } from './variables.ts';
 import { Bail } from '../../../framework/harness/sweep/bail.ts';
+import { printNotes } from '../../terminal/output.ts';
 
 export interface SweepCommandOptions
   extends TargetOptions, SeedOptions, JobsOption, ReporterOptions {
@@ -42,6 +43,11 @@ export async function sweepCommand(
   options: SweepCommandOptions,
 ): Promise<number> {
   const interrupted = onInterrupt();
+  const { seeds = '' } = options;
+  if (/^\d+$/.test(seeds) && Number(seeds) > 1)
+    printNotes('Note', [
+      `--seeds ${seeds} is one seed. To run ${seeds} seeds, use --count ${seeds}.`,
+    ]);
   if (options.watch !== true) return await sweepOnce(words, options, interrupted);
   const { impl, faults, pack = [] } = options;
   const impls = parseVariables(options.vary ?? [], options).find(({ name }) => name === 'impl');

@@ -34,6 +34,7 @@ export function junitSuite(
       ({ name, within }) => `probe "${name}" was never reached; expected within ${within} seeds`,
     ),
     ...(otherTests?.parts?.every(({ outcome }) => outcome !== 'passed') ? ['no part passed'] : []),
+    ...(seeds.length === 0 && otherTests?.parts === undefined ? ['no seed ran'] : []),
     ...(drift === undefined ? [] : [drift]),
     ...(isInterrupted ? ['the sweep was interrupted'] : []),
   ];

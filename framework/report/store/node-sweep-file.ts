@@ -28,6 +28,11 @@ export function sweepPath(scenario: string, shard?: Shard, root: string = OUTPUT
   return join(root, scenario, `sweep${part}.jsonl`);
 }
 
+/** Returns true if a path ends in the name of a sweep file. */
+export function isSweepFile(path: string): boolean {
+  return /(^|[/\\])sweep(-\d+-of-\d+)?(\.\d)?\.jsonl$/.test(path);
+}
+
 /** Returns the name under which a sweep is saved. Each row of a comparison has its own. */
 export function sweepName({ scenario, row }: SweepHeader): string {
   return row === undefined ? scenario : `${scenario}/vary-${row.comparison}/${row.number}`;
