@@ -99,6 +99,8 @@ export async function lowest(
 ): Promise<number> {
   if (value <= least) return value;
   if (await stillFails(least)) return least;
+  // Halving would never end for a value such as Infinity.
+  if (value > Number.MAX_SAFE_INTEGER) return value;
   let [tooLow, low] = [least, value];
   while (low - tooLow > 1) {
     const middle = Math.floor((tooLow + low) / 2);
