@@ -13,5 +13,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '9544aed311aa',
+  hash: '4ffba3f2247e',
 };
