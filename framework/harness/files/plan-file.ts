@@ -48,6 +48,10 @@ export const experimentIdentity: z.ZodType<ExperimentIdentity> = z.strictObject(
   faults: z.array(faultAction).optional(),
 });
 
+const UNSTORED =
+  'a file cannot hold one of the values of this plan, so run its seed again instead. Expected ' +
+  'only plain objects, arrays and primitives';
+
 const plan = z.strictObject({
   format: z.literal(PLAN_FORMAT),
   kind: z.literal('plan'),
@@ -84,7 +88,7 @@ const plan = z.strictObject({
   strategy: z.string().optional(),
   isDiskSearched: z.boolean().optional(),
   experiment: experimentIdentity.optional(),
-  unstored: z.string().optional(),
+  unstored: z.custom<undefined>(() => false, UNSTORED).optional(),
   code: z
     .strictObject({
       scenarioFile: z.string().optional(),
@@ -99,14 +103,6 @@ const plan = z.strictObject({
     .optional(),
 });
 
-/** Explains why the file of a plan with {@link Plan.unstored} cannot repeat its run. */
-function unstoredProblem(unstored: string): string {
-  return (
-    `the plan's ${unstored} cannot be stored in a file. Run the seed again instead, or use ` +
-    'only plain objects, arrays and primitives in the plan'
-  );
-}
-
 /** Validates a stored plan, and restores its tagged values. */
 const storedPlan = z.unknown().transform((stored, { issues }): Plan => {
   let hasTags = false;
@@ -116,10 +112,8 @@ const storedPlan = z.unknown().transform((stored, { issues }): Plan => {
     return 1;
   });
   const { data, error } = plan.safeParse(finite);
-  if (error !== undefined) issues.push(...(error.issues as typeof issues));
-  else if (data.unstored !== undefined)
-    issues.push({ code: 'custom', input: stored, message: unstoredProblem(data.unstored) });
-  else return hasTags ? { ...data, ...(withoutTags(stored) as object) } : data;
+  if (error === undefined) return hasTags ? { ...data, ...(withoutTags(stored) as object) } : data;
+  issues.push(...(error.issues as typeof issues));
   return z.NEVER;
 });
 
