@@ -104,7 +104,9 @@ describePages('the site', (pages) => {
       const page = await pages.open(site.url + file, { width: 1366 });
       const blocks = await page.locator('.vp-doc pre:has(code)').evaluateAll((all) =>
         all.map((pre) => {
-          const line = pre.querySelector('code')!.appendChild(document.createElement('span'));
+          const line = pre
+            .querySelector('code')!
+            .appendChild(pre.ownerDocument.createElement('span'));
           line.before('\n');
           line.textContent = 'x'.repeat(100);
           return `${pre.scrollWidth - pre.clientWidth} hidden, ${line.getClientRects().length} line`;
