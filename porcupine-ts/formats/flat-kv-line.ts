@@ -2,13 +2,15 @@ import type { Operation } from '../history/operation.ts';
 import { builtInOf } from '../model/built-in.ts';
 import { shown } from '../model/excerpt.ts';
 import type { AnyModel } from '../model/model.ts';
-import { isRecord } from '../model/shape.ts';
+import { isRecord, TEXT } from '../model/shape.ts';
 import { appendModel } from '../models/append.ts';
+import { hasPayload, isAcknowledgement } from '../reading/acknowledgement.ts';
 import type { HistoryWarning } from './annotated-history.ts';
 import type { ReadOperation } from './history-line.ts';
 import type { JsonLine } from './json-fields.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
+type AppendResult = { value?: string };
 
 /** The models whose fields are exactly those of the flat format. */
 const KV_MODELS = new Set(['versioned-kv', 'versioned-kv-lab', appendModel.name]);
@@ -24,15 +26,17 @@ const ERROR_FIELDS = ['error', 'err', 'Error', 'Err'];
  * return, op, key, value, version, output: {value, version, error}}`.
  *
  * An operation without `return` is pending, and an absent or empty `error` or `err` means OK. The
- * `append` model ignores versions and errors. Any other model than a built-in key/value store also
+ * `append` model has no versions or errors. Any other model than a built-in key/value store also
  * receives the line's other arguments and results, such as `from` and `to`.
  */
 export class FlatLines {
   private readonly name: string;
   private readonly isBuiltIn: boolean;
   private readonly isKv: boolean;
-  /** The outputs of the appends so far, while all of them have returned the empty string. */
-  private emptyAppends: { value?: unknown }[] | undefined = [];
+  /** The outputs of the appends so far, while all are empty or a word such as "OK". */
+  private emptyAppends: AppendResult[] | undefined = [];
+  /** The appends so far, while each has returned a string that ends with its own argument. */
+  private echoingAppends: { line: number; output: AppendResult }[] | undefined = [];
   /** For each reason why a result was not read, the first such result and their number. */
   private readonly unread = new Map<string, { line: number; output: unknown; count: number }>();
 
@@ -69,6 +73,14 @@ export class FlatLines {
   finish(): HistoryWarning[] {
     // A recorder that uses one struct for all results writes "" for an append that has no result.
     for (const output of this.emptyAppends ?? []) delete output.value;
+    for (const { line, output } of this.echoingAppends ?? []) {
+      if (output.value === undefined) continue;
+      this.noteUnread(
+        { number: line, fields: { output: { ...output } } },
+        'every append returns a string that ends with its argument, instead of the previous string',
+      );
+      delete output.value;
+    }
     return Array.from(this.unread, ([reason, { line, output, count }]) => {
       const others = count === 1 ? '' : ` (${count} lines in all)`;
       const message = `the result ${shown(output)} was not checked, because ${reason}${others}`;
@@ -93,14 +105,23 @@ export class FlatLines {
     throw line.error(`the model ${this.name} has no errors. ${advice}`, `output.${field}`);
   }
 
-  private appendOutput(line: JsonLine, { value }: Fields): Fields {
+  private appendOutput(line: JsonLine, fields: Fields): Fields {
+    const { value } = fields;
+    if ((errorOf(line, fields) ?? 'OK') !== 'OK') {
+      this.noteUnread(line, 'an append with an error counts as applied');
+      return {};
+    }
     if (typeof value !== 'string') {
-      if (value != null) this.noteUnread(line, 'an append returns the previous string');
+      if (value != null || hasPayload(fields, TEXT))
+        this.noteUnread(line, 'an append returns the previous string as {"value": ...}');
       return {};
     }
     const output = { value };
-    if (value === '') this.emptyAppends?.push(output);
+    if (isAcknowledgement(value)) this.emptyAppends?.push(output);
     else this.emptyAppends = undefined;
+    if (value.endsWith(String(line.fields['value'])))
+      this.echoingAppends?.push({ line: line.number, output });
+    else this.echoingAppends = undefined;
     return output;
   }
 
@@ -113,7 +134,10 @@ export class FlatLines {
     return { err: err ?? 'OK' };
   }
 
-  private noteUnread({ number: line, fields: { output } }: JsonLine, reason: string): void {
+  private noteUnread(
+    { number: line, fields: { output } }: Pick<JsonLine, 'number' | 'fields'>,
+    reason: string,
+  ): void {
     const earlier = this.unread.get(reason);
     if (earlier === undefined) this.unread.set(reason, { line, output, count: 1 });
     else earlier.count++;

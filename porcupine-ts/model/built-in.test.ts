@@ -62,6 +62,20 @@ test.each([[false], [undefined], [null], ['ILLEGAL'], [[false, 'a']], [{ ok: fal
   },
 );
 
+test.each([undefined, null])('a rejection with %s is told from writes of that value', (empty) => {
+  const step = (state: unknown, { op, value }: Fields, output?: Fields): unknown =>
+    op === 'write' ? value : output?.value === state ? state : empty;
+  const model: AnyModel = { name: 'own', init: () => '', step };
+  const writes = Array.from(
+    { length: 100 },
+    (_, i) => [{ op: 'write', value: i % 2 === 0 ? empty : 'a' }, {}] as const,
+  );
+  const check = (value: string) =>
+    checkOperations(model, inSequence(...writes, [{ ...read, value: empty }, { value }]));
+  expect(check('a').verdict).toBe('ok');
+  expect(() => check('b')).toThrow(ModelError);
+});
+
 test('a nondeterministic step that rejects with false is reported', () => {
   const model = toModel({ name: 'own', init: () => [0], step: () => false as never });
   expect(() => checkOperations(model, stale)).toThrow(ModelError);

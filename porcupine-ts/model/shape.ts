@@ -73,6 +73,8 @@ export interface OperationShape {
    * is the result, as for a lock. Default: the operation needs no result.
    */
   readonly result?: NeededResult | 'success';
+  /** The field of `output` that the model checks if it is present, but does not need. */
+  readonly optionalResult?: string;
 }
 
 /** Describes where an output holds its result, and how a program may abbreviate the output. */

@@ -43,21 +43,22 @@ function isRejection(
   { input, output }: Call,
   after: unknown,
 ): boolean {
-  // The operation writes this value.
-  if (partsOf(input).includes(after)) return false;
+  // The operation may write this value, but the input of a read often has an empty `value` too.
+  const isArgument = partsOf(input).includes(after);
   const isLikeInitial = kindOf(after) === kindOf(model.init());
   // The pair `[false, state]` is the convention of Porcupine in Go.
   const isPair = Array.isArray(after) && after.length === 2 && after[1] === before;
-  if (isPair && !isLikeInitial && model.init() !== null) return true;
+  if (isPair && !isArgument && !isLikeInitial && model.init() !== null) return true;
   if (output === undefined) return false;
   const rejects = (other: unknown): boolean =>
     looksLikeRejection(tryStep(model, before, input, other));
   if (!IMPOSSIBLE.every((value) => rejects(filled(output, value)))) return false;
   // Impossible results get the same treatment as this one. That is also true of a step that ignores
   // its result, such as a delete, so look for a result that is treated differently.
-  if (!isLikeInitial && !rejects(undefined)) return true;
+  if (!isArgument && !isLikeInitial && !rejects(undefined)) return true;
   return partsOf(before)
     .slice(0, MAX_FIELDS)
+    .filter((value) => !isArgument || Boolean(value))
     .some((value) => tryStep(model, before, input, filled(output, value)) === before);
 }
 

@@ -25,7 +25,11 @@ const SHAPES: Readonly<Record<string, OperationShape>> = {
     result: { field: 'value', bare: 'appended', absent: '' },
   },
   put: { input: { key: TEXT, value: TEXT }, output: {} },
-  append: { input: { key: TEXT, value: TEXT }, output: { value: optional(TEXT) } },
+  append: {
+    input: { key: TEXT, value: TEXT },
+    output: { value: optional(TEXT) },
+    optionalResult: 'value',
+  },
 };
 
 /**

@@ -14,7 +14,7 @@ export interface CounterOutput {
 }
 
 const SHAPES = withKey({
-  add: { input: { delta: INTEGER }, output: { value: optional(INTEGER) } },
+  add: { input: { delta: INTEGER }, output: { value: optional(INTEGER) }, optionalResult: 'value' },
   read: {
     input: {},
     output: { value: INTEGER },

@@ -32,7 +32,11 @@ export interface SetOutput {
   readonly changed?: boolean;
 }
 
-const CHANGE = { input: { value: ELEMENT }, output: { changed: optional(FLAG) } };
+const CHANGE = {
+  input: { value: ELEMENT },
+  output: { changed: optional(FLAG) },
+  optionalResult: 'changed',
+};
 const SHAPES = withKey({
   add: CHANGE,
   remove: CHANGE,

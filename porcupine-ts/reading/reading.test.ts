@@ -42,6 +42,17 @@ test.each<[model: string, what: string, Call[], verdict: string, unchecked?: num
   ['set', 'objects', [write('add', [1]), write('add', [2]), call('read', [[2], [1]])], 'ok'],
   ['queue', 'an unknown form', [call('dequeue', { item: 1 })], 'illegal'],
   ['counter', 'a bare value', [call('read', 0)], 'ok'],
+  ['counter', 'a bare result of an add', [[{ op: 'add', delta: 1 }, 5]], 'ok', 1],
+  ['set', 'a renamed result', [[{ op: 'add', value: 1 }, { added: false }]], 'ok', 1],
+  ['set', 'an acknowledgement', [[{ op: 'add', value: 1 }, { ok: true }]], 'ok'],
+  ['append', 'a bare previous value', [putA, [appendB[0], 'b']], 'ok', 1],
+  [
+    'append',
+    'only a previous value to check',
+    [[appendB[0], { value: '' }], call('get', 7)],
+    'ok',
+    1,
+  ],
   ['mutex', 'two holders', [call('acquire'), call('acquire')], 'illegal'],
   ['mutex', 'a timeout', [call('acquire'), call('acquire'), call('acquire', true)], 'ok', 2],
 ])('%s with %s', (...[name, , calls, verdict, unchecked]) => {
@@ -124,6 +135,17 @@ describe('a file', () => {
     const [empty, full] = [{ value: '' }, { value: 'a' }];
     expect(parse('append', 'append', empty, full).outputs).toEqual([empty, full]);
     expect(parse('append', 'append', empty, empty).outputs).toEqual([{}, {}]);
+  });
+
+  test.each<[what: string, outputs: object[], warnings: number]>([
+    ['the new string', [{ value: 'a' }, { value: 'aa' }], 1],
+    ['an error', [{ value: 'b', error: 'timeout' }], 1],
+    ['another field', [{ old: 'b' }], 1],
+    ['an acknowledgement', [{ value: 'OK' }], 0],
+  ])('does not take %s for the previous value of an append', (_, given, count) => {
+    const { outputs, warnings = [] } = parse('append', 'append', ...given);
+    expect(outputs).toEqual(given.map(() => ({})));
+    expect(warnings).toHaveLength(count);
   });
 
   test('keeps a key without results in the fast reader', () => {

@@ -12,6 +12,7 @@ import {
   outputForm,
   type Shapes,
 } from '../model/shape.ts';
+import { hasPayload } from './acknowledgement.ts';
 import type { UncheckedResults, UnreadResult } from './unchecked.ts';
 import type { WrittenValues } from './written-values.ts';
 
@@ -93,6 +94,7 @@ export class ResultReader {
       if (output === undefined) this.skip({ index, input, output, expected: 'a result' }, true);
       return output;
     }
+    if (shape.optionalResult !== undefined) this.countOptional(shape, index, input, output);
     if (result === undefined) return output === null ? EMPTY : output;
     if (result === 'success') return this.readSuccess(shape, index, input, output);
     if (output === undefined && result.isNeeded?.(input) === false) return output;
@@ -102,6 +104,27 @@ export class ResultReader {
     const isPresent = value !== undefined && typeof value !== 'function';
     if (isPresent && result.isComplete?.(input, value) !== false) return output;
     return this.readLoose(result, { index, input, output, expected: outputForm(shape) });
+  }
+
+  /**
+   * Counts a result that the operation may omit. A value of its type in another place is reported
+   * instead of judged: the number that an add returns could be the old or the new count.
+   */
+  private countOptional(
+    shape: OperationShape,
+    index: number,
+    input: unknown,
+    output: unknown,
+  ): void {
+    const field = shape.optionalResult!;
+    if (isRecord(output) && output[field] !== undefined) {
+      this.needed++;
+      return;
+    }
+    const type = shape.output[field]!;
+    if (!hasPayload(output, type)) return;
+    this.needed++;
+    this.skip({ index, input, output, expected: outputForm(shape) }, true);
   }
 
   private readSuccess(

@@ -15,7 +15,10 @@ export interface UnreadResult {
 export interface UncheckedResults {
   /** The number of results that were not checked. It is at least 1. */
   readonly count: number;
-  /** The number of unchecked results that are missing. The others have an unknown form. */
+  /**
+   * The number of unchecked results that are missing, or that the operation may omit. The others
+   * have an unknown form.
+   */
   readonly missing: number;
   /** The number of completed operations whose result the model needs, including unchecked ones. */
   readonly needed: number;

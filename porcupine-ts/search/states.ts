@@ -18,7 +18,7 @@ export const INITIAL_STATE = 0;
  */
 const WORDS_EACH = 32;
 
-/** The maximum number of steps per search that are examined with {@link assertIsState}. */
+/** The maximum number of steps per search and `op` that {@link assertIsState} examines. */
 const MAX_EXAMINED = 32;
 
 /** Interns the states that a search visits, so that the search only handles small integers. */
@@ -37,7 +37,8 @@ export class States<S, I, O> {
   private wordsTaken = 0;
   private full = false;
   private characters = 0;
-  private examinationsLeft: number;
+  /** The number of examined steps for each `op`. Undefined for a built-in model. */
+  private readonly examined: Map<unknown, number> | undefined;
 
   /** @param memory - the budget that states are charged to; default: unlimited */
   constructor(
@@ -48,7 +49,7 @@ export class States<S, I, O> {
     this.model = model;
     this.operations = operations;
     this.memory = memory;
-    this.examinationsLeft = builtInOf(model) === undefined ? MAX_EXAMINED : 0;
+    this.examined = builtInOf(model) === undefined ? new Map() : undefined;
     this.numberOf(model.init());
   }
 
@@ -63,9 +64,11 @@ export class States<S, I, O> {
     const after = this.model.step(before, input, output);
     if (after === ILLEGAL) return NO_STATE;
     if (after === before) return state;
-    if (this.examinationsLeft > 0 && looksLikeRejection(after)) {
-      this.examinationsLeft--;
-      assertIsState(this.model, before, { input, output }, after);
+    if (this.examined !== undefined && looksLikeRejection(after)) {
+      const op = (input as { readonly op?: unknown } | undefined)?.op;
+      const count = this.examined.get(op) ?? 0;
+      this.examined.set(op, count + 1);
+      if (count < MAX_EXAMINED) assertIsState(this.model, before, { input, output }, after);
     }
     return this.numberOf(after);
   }
