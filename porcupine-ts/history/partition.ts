@@ -41,18 +41,22 @@ export function partitionHistory<I, O>(
   const { keys, partOf } = groupByKey(model, history);
   const sizes = new Int32Array(keys.length);
   /** For each operation of the history, its index among the operations of its own partition. */
-  const localOf = partOf.map((part) => sizes[part]!++);
+  const localOf = new Int32Array(partOf.length);
+  for (let index = 0; index < partOf.length; index++) localOf[index] = sizes[partOf[index]!]!++;
   if (keys.length === 1) {
     return [{ key: keys[0], operations: history, indices: localOf, timeline }];
   }
   const indices = Array.from(sizes, (size) => new Int32Array(size));
+  const operations = keys.map((): Operation<I, O>[] => []);
   for (let index = 0; index < partOf.length; index++) {
-    indices[partOf[index]!]![localOf[index]!] = index;
+    const part = partOf[index]!;
+    indices[part]![localOf[index]!] = index;
+    operations[part]!.push(history[index]!);
   }
   const entries = splitEntries(timeline, partOf, localOf, sizes);
   return keys.map((key, part) => ({
     key,
-    operations: Array.from(indices[part]!, (index) => history[index]!),
+    operations: operations[part]!,
     indices: indices[part]!,
     timeline: timelineOf(entries[part]!, sizes[part]!),
   }));
@@ -86,14 +90,14 @@ function splitEntries(
   sizes: Int32Array,
 ): Int32Array[] {
   const counts = new Int32Array(sizes.length);
-  for (const entry of entries) counts[partOf[entry % operationCount]!]!++;
-  const split = Array.from(counts, (count) => new Int32Array(count));
-  counts.fill(0);
-  for (const entry of entries) {
-    const operation = entry % operationCount;
+  const split = Array.from(sizes, (size) => new Int32Array(2 * size));
+  for (let position = 0; position < entries.length; position++) {
+    const entry = entries[position]!;
+    const operation = entry < operationCount ? entry : entry - operationCount;
     const part = partOf[operation]!;
     const offset = entry < operationCount ? 0 : sizes[part]!;
     split[part]![counts[part]!++] = offset + localOf[operation]!;
   }
-  return split;
+  // A pending operation has no return, so it leaves one place unused.
+  return split.map((all, part) => (counts[part] === all.length ? all : all.slice(0, counts[part])));
 }
