@@ -82,7 +82,14 @@ test('the added operation is checked, or reported as missing', () => {
   expect(faultlab('run kv --impl ../before').text).toContain('the clerk has no such method');
 
   edit('kvsrv/server.ts', 'value.length ?? 0', 'version ?? 0');
+  const size =
+    "async size(key) { return { err: 'OK', size: (await this.get(key)).value.length }; },";
+  edit('kvsrv/replicated/clerk.ts', 'async get(key) {', `${size} async get(key) {`);
 
+  expect(faultlab('run kvraft --time 2s --loss 0 --json')).toEqual({
+    code: 0,
+    text: expect.stringContaining('"size"') as unknown,
+  });
   expect(faultlab('run kv --no-shrink')).toEqual({
     code: 1,
     text: expect.stringContaining('linearizable') as unknown,

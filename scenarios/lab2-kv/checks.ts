@@ -1,32 +1,21 @@
-import {
-  lockModel,
-  openMaybe,
-  versionedKvLabModel,
-  versionedKvModel,
-} from '../../porcupine-ts/index.ts';
+import { lockModel, openMaybe, versionedKvLabModel } from '../../porcupine-ts/index.ts';
 import { linearizable } from '../../framework/harness/judge/linearizable.ts';
 import type { Check } from '../../framework/harness/judge/check.ts';
 import { hasCourseRules } from '../../framework/harness/define/params.ts';
 import { canGiveUp } from '../../framework/harness/workload/clients.ts';
 import { explainWrongError } from './wrong-error.ts';
-import { KV_OPERATIONS } from '../../framework/harness/workload/kv-operations.ts';
-import { declaredModel } from './declared-model.ts';
+import { isKvExtended, kvModel } from './declared-model.ts';
 
-const model = declaredModel(KV_OPERATIONS);
-
-const inAll: Check = linearizable(model, {
+const inAll: Check = linearizable(kvModel, {
   name: 'the history is linearizable',
   description: 'the history of gets and puts is linearizable for a versioned key/value store',
   // By default, the model assumes that a put that returned ErrMaybe either took effect before it
   // returned or never does. This assumption finds the most bugs. It is wrong if a clerk can give up
   // or if the network delivered a request late, so in such runs the put may take effect at any
-  // later time. So may an added operation, whose clerk is unknown.
+  // later time.
   reading({ counters, plan }) {
-    const isOpen = counters.late > 0 || plan.clients.some(canGiveUp);
-    return (operation) =>
-      isOpen || KV_OPERATIONS[operation.input.op]?.step
-        ? (openMaybe([operation])[0] ?? operation)
-        : operation;
+    const isOpen = isKvExtended || counters.late > 0 || plan.clients.some(canGiveUp);
+    return (operation) => (isOpen ? (openMaybe([operation])[0] ?? operation) : operation);
   },
 });
 
@@ -43,7 +32,7 @@ export const kvIsLinearizable: Check = {
     const isByCourse = hasCourseRules(run.plan.params);
     const found = (isByCourse ? inValues : inAll).judge(run, cluster);
     if (found?.verdict !== 'violation') return isByCourse ? undefined : found;
-    if (model !== versionedKvModel) return found;
+    if (isKvExtended) return found;
     // The lab's own terms help more than the note on which consistency level still holds.
     return { ...found, note: explainWrongError(run.history) ?? found.note };
   },

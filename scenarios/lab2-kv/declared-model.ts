@@ -3,16 +3,27 @@ import { ILLEGAL, versionedKvModel, type VersionedKvInput } from '../../porcupin
 import { canonicalJson } from '../../sim/network/canonical-json.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { valueText } from '../../framework/harness/value-text.ts';
-import type { KvArgs, KvOperation } from '../../framework/harness/workload/kv-operations.ts';
+import {
+  KV_OPERATIONS,
+  type KvArgs,
+  type KvOperation,
+} from '../../framework/harness/workload/kv-operations.ts';
+
+/** The model of the declared operations, against which labs 2, 4 and 5 are checked. */
+export const kvModel: typeof versionedKvModel = declaredModel(KV_OPERATIONS);
+
+/**
+ * True if an operation has been added or redefined. A key's version may then fall, so an operation
+ * that has returned ErrMaybe can still take effect at any later time.
+ */
+export const isKvExtended: boolean = kvModel !== versionedKvModel;
 
 /**
  * Returns the model of some operations. For the course's get and put, that is `versionedKvModel`,
  * whose shortcuts rely on versions that only rise.
  * @throws UsageError if an added operation has no `step`
  */
-export function declaredModel(
-  operations: Readonly<Record<string, KvOperation>>,
-): typeof versionedKvModel {
+function declaredModel(operations: Readonly<Record<string, KvOperation>>): typeof versionedKvModel {
   const base = versionedKvModel;
   const lacking = Object.keys(operations).find(
     (op) => !['get', 'put'].includes(op) && !operations[op]!.step,

@@ -1,13 +1,10 @@
-import {
-  openMaybe,
-  versionedKvModel,
-  type VersionedKvOperation,
-} from '../../../porcupine-ts/index.ts';
+import { openMaybe, type VersionedKvOperation } from '../../../porcupine-ts/index.ts';
 import { profileByName } from '../../../sim/index.ts';
 import { linearizable } from '../../../framework/harness/judge/linearizable.ts';
 import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
 import type { Check } from '../../../framework/harness/judge/check.ts';
 import { canGiveUp } from '../../../framework/harness/workload/clients.ts';
+import { isKvExtended, kvModel } from '../../lab2-kv/declared-model.ts';
 
 /**
  * The linearizability check for chaos runs.
@@ -18,11 +15,12 @@ import { canGiveUp } from '../../../framework/harness/workload/clients.ts';
  * versions, so the key's version was already too high, and no delayed attempt can succeed
  * afterwards.
  *
- * The put may also take effect after it returned in three cases: if the clerk can give up without a
- * reply, if the plan chooses the versions, and if the network duplicates requests. In the last
- * case, the rejection of a duplicate may reach the clerk before the reply to the original.
+ * The put may also take effect after it returned in four cases: if an operation has been added, if
+ * the clerk can give up without a reply, if the plan chooses the versions, and if the network
+ * duplicates requests. In the last case, the rejection of a duplicate may reach the clerk before
+ * the reply to the original.
  */
-export const chaosIsLinearizable: Check = linearizable(versionedKvModel, {
+export const chaosIsLinearizable: Check = linearizable(kvModel, {
   name: 'the history is linearizable',
   description: 'the history of gets and puts is linearizable for a versioned key/value store',
   reading({ plan }) {
@@ -32,7 +30,7 @@ export const chaosIsLinearizable: Check = linearizable(versionedKvModel, {
     const isRepeating = profileByName(plan.profile).duplicatePpm > 0;
     return (operation) => {
       const read = isRepeating ? withoutRefusal(operation) : operation;
-      const isOpen = isRepeating || open.has(String(operation.clientId));
+      const isOpen = isKvExtended || isRepeating || open.has(String(operation.clientId));
       return isOpen ? (openMaybe([read])[0] ?? read) : read;
     };
   },
@@ -52,6 +50,6 @@ function hasOwnVersions({ intents }: ClientPlan): boolean {
 
 function withoutRefusal(operation: VersionedKvOperation): VersionedKvOperation {
   const { input, output } = operation;
-  if (input.op !== 'put' || output?.err !== 'ErrVersion') return operation;
+  if (input.op === 'get' || output?.err !== 'ErrVersion') return operation;
   return { ...operation, output: { ...output, err: 'ErrMaybe' } };
 }
