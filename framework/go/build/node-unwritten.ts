@@ -43,13 +43,16 @@ function partMethods({ root, raft, edition, labs, started }: LabModule): PartMet
 /** Returns the first unwritten method of each part, in course order. */
 export function findGoStubs(module: LabModule): Stub[] {
   return partMethods(module).flatMap(({ part, folder, name, body = '', isReplaced }) => {
-    const stubs = ownFiles(module.root, goFilesIn(module.root, folder)).flatMap(
+    const methods = ownFiles(module.root, goFilesIn(module.root, folder)).flatMap(
       ({ file, source }) =>
         functionsIn(source)
-          .filter((one) => one.isMethod && one.name === name && one.body === body)
-          .map(({ start }) => ({ part, file, line: source.slice(0, start).split('\n').length })),
+          .filter((one) => one.isMethod && one.name === name)
+          .map((one) => ({ ...one, file, line: source.slice(0, one.start).split('\n').length })),
     );
-    return stubs.length === 0 || isReplaced?.() === true ? [] : stubs[0]!;
+    // Another type, such as a log, may have an empty method of the same name.
+    if (methods.length === 0 || methods.some((one) => one.body !== body)) return [];
+    const { file, line } = methods[0]!;
+    return isReplaced?.() === true ? [] : { part, file, line };
   });
 }
 

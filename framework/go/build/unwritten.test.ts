@@ -23,6 +23,11 @@ test.for([
   ['a Start with code', ELECTIONS.replace('term := -1', 'term := rf.term'), '3C:9 3D:12'],
   ['a persist that forgets to save', ELECTIONS.replace('//', 'rf.encode() //'), '3B:3 3D:12'],
   ['a save elsewhere', `${ELECTIONS}func save(p *P) { p.Save(nil, nil) }`, '3B:3 3D:12'],
+  [
+    'an empty Snapshot of another type',
+    `${ELECTIONS.replace('{}', '{ rf.trim(index) }')}func (l *Log) Snapshot() {}`,
+    '3B:3 3C:9',
+  ],
 ] as const)('finds the unwritten parts of a Raft with %s', ([, source, expected]) => {
   const tester = 'package raft\nfunc restart(p *P) { p.Save(nil, nil) }';
   const folder = withFiles(fixedLeader, { 'raft1/raft.go': source, 'raft1/server.go': tester });

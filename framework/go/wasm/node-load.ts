@@ -241,7 +241,8 @@ export async function loadGo(
     name: path,
     hash,
     ...details,
-    stubs: findGoStubs(module),
+    // A shard group takes its own snapshots, and does not need those of lab 4's server.
+    stubs: findGoStubs(module).filter(({ part }) => part !== '4C' || !('makeShardGroup' in layers)),
     needs: requiredStore(layers) ?? editionParam(module),
     about: `Go ${version.replace(/^go/, '')}, ${aboutOf(module)}`,
     runtime,

@@ -4,15 +4,15 @@ import { parseParams } from '../define/params.ts';
 import { notWritten } from '../sweep/other-tests.ts';
 import type { LoadedTarget } from '../user-code/bind-target.ts';
 import { findStubs } from '../user-code/node-stubs.ts';
-import type { UserCode } from '../user-code/user-code.ts';
+import type { NeededParam, UserCode } from '../user-code/user-code.ts';
 import type { TargetSpec } from './job.ts';
 import type { Stub } from '../user-code/stubs.ts';
 
-/** Returns undefined if the code needs no parameter, or if the user has set it. */
-export function neededParam(spec: TargetSpec, loaded: LoadedTarget): UserCode['needs'] {
+/** Returns the parameters that the code needs, except for those that the user has set. */
+export function neededParams(spec: TargetSpec, loaded: LoadedTarget): NeededParam[] {
   const { scenario, underTest } = loaded;
-  return [underTest?.needs, withoutSnapshots(spec, loaded)].find(
-    (needs) =>
+  return [underTest?.needs, withoutSnapshots(spec, loaded)].filter(
+    (needs): needs is NeededParam =>
       needs !== undefined &&
       needs.param in scenario.params.shape &&
       !(needs.param in (spec.overrides.params ?? {})) &&

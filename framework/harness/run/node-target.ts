@@ -10,7 +10,7 @@ import type { TargetSpec } from './job.ts';
 import { nodeHost } from './node-host.ts';
 import { readInput } from './node-input.ts';
 import { ScenarioTarget, type TargetPlatform } from './target.ts';
-import { neededParam } from './node-needed-params.ts';
+import { neededParams } from './node-needed-params.ts';
 
 /** A target whose scenario and code come from files. */
 export class Target extends ScenarioTarget {
@@ -28,20 +28,13 @@ export class Target extends ScenarioTarget {
     packsOfFile?: PacksOfFile,
   ): Promise<Target> {
     const loaded = await loadTarget(ours, spec, modules, loaders, packsOfFile);
-    const needs = neededParam(spec, loaded);
-    const target = needs
-      ? new Target(
-          withParam(spec, needs.param, needs.value),
-          {
-            ...loaded,
-            remarks: [
-              ...loaded.remarks,
-              `using ${needs.param}=${needs.value}, because ${needs.why}`,
-            ],
-          },
-          PLATFORM,
-        )
-      : new Target(spec, loaded, PLATFORM);
+    const needs = neededParams(spec, loaded);
+    const reasons = needs.map(({ param, value, why }) => `using ${param}=${value}, because ${why}`);
+    const target = new Target(
+      needs.reduce((own, { param, value }) => withParam(own, param, value), spec),
+      { ...loaded, remarks: [...loaded.remarks, ...reasons] },
+      PLATFORM,
+    );
     // Draw one plan now, so that invalid parameters fail before the first run.
     target.draw('1');
     return target;

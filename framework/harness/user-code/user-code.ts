@@ -89,7 +89,7 @@ export interface RecordingSink {
 /** Converts a source of a bundle's source map to the path that messages show. */
 export type SourcePaths = (source: string) => string;
 
-interface NeededParam {
+export interface NeededParam {
   readonly param: string;
   readonly value: string | number;
   readonly why: string;

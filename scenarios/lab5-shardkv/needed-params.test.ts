@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { neededParams } from '../../framework/harness/run/node-needed-params.ts';
+import type { LoadedTarget } from '../../framework/harness/user-code/bind-target.ts';
+import { labComponents } from '../lab-components.ts';
+import { shardChaos } from './chaos.ts';
+
+test('a lab that needs its own store also runs without its unwritten snapshots', () => {
+  const loaded = {
+    scenario: shardChaos(3),
+    pack: { components: labComponents[5] },
+    underTest: {
+      needs: { param: 'store', value: 'single', why: 'it is written in Go' },
+      stubs: [{ part: '3D', file: 'raft.go', line: 1 }],
+    },
+  } as unknown as LoadedTarget;
+
+  expect(neededParams({ scenario: 'shardkv', overrides: {} }, loaded)).toMatchObject([
+    { param: 'store', value: 'single' },
+    { param: 'maxRaftState', value: -1 },
+  ]);
+});
