@@ -109,10 +109,11 @@ describePages('the site', (pages) => {
             .appendChild(pre.ownerDocument.createElement('span'));
           line.before('\n');
           line.textContent = 'x'.repeat(100);
-          return `${pre.scrollWidth - pre.clientWidth} hidden, ${line.getClientRects().length} line`;
+          const hidden = pre.scrollWidth - pre.clientWidth;
+          return `${hidden} px hidden, ${line.getClientRects().length} line`;
         }),
       );
-      expect(new Set(blocks)).toEqual(new Set(['0 hidden, 1 line']));
+      expect(new Set(blocks)).toEqual(new Set(['0 px hidden, 1 line']));
     },
   );
 
