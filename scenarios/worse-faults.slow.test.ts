@@ -24,6 +24,7 @@ const SERIES = [
   ['mapreduce', 'latency', ['1ms', '20ms', '200ms']],
   ['kv', 'loss', ['0', '20%', '50%']],
   ['kv', 'latency', ['10ms@1s..3s', '100ms@1s..3s', '400ms@1s..3s']],
+  ['kv', 'partition', ['all@0s..1s', 'all@0s..2500ms', 'all@0s..4s']],
   ['raft', 'crash', ['all@0s..500ms', 'all@0s..1500ms', 'all@0s']],
   ['raft', 'loss', ['0', '30%', '60%']],
   ['kvraft', 'latency', ['followers=20ms', 'followers=100ms', 'followers=200ms']],
