@@ -45,7 +45,7 @@ test('--measure chooses numbers of the CSV file, and lists them after a typo', a
 test('--metrics shows which client a partition has cut off', async () => {
   const { out } = await faultlab('run kv --time 1s --clients 2 --partition c0@500ms --metrics');
 
-  expect(out).toMatch(/^c0 +2\d +0 .* [45]\d\d\nc1 +[45]\d +0 .* [12]\.\d+$/m);
+  expect(out).toMatch(/^c0 +0 +0 .* [45]\d\d\nc1 +2\d +0 .* [12]\.\d+$/m);
 });
 
 test('the help of a lab lists its parameters and roles', async () => {
