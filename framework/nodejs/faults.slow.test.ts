@@ -67,6 +67,32 @@ const parts = {
     fs.writeFileSync('page', 'a'.repeat(1024), { flush: true });
     fs.writeSync(fs.openSync('page', 'r+'), 'b'.repeat(1024), 0);
   },
+  entry() {
+    if (fs.existsSync('a')) console.log(fs.readFileSync('a', 'utf8') === 'abc');
+    fs.writeFileSync('a', 'abc');
+    fs.fsyncSync(fs.openSync('.'));
+  },
+  overlap() {
+    if (fs.existsSync('a')) return console.log('kept');
+    fs.writeFileSync('a', '');
+    fs.fsync(fs.openSync('.'), () => {});
+    fs.fsyncSync(fs.openSync('.'));
+    process.exit(1);
+  },
+  bystander() {
+    if (fs.existsSync('a')) return console.log(fs.readFileSync('a', 'utf8'));
+    fs.writeFileSync('a', 'abc');
+    fs.fsync(fs.openSync('.'), () => setTimeout(() => fs.fsyncSync(fs.openSync('a')), 50));
+  },
+  folder(synced) {
+    const list = () => ['x/a', 'x/b', 'y/a', 'y/b'].filter(fs.existsSync).join();
+    if (list() === '') {
+      fs.mkdirSync('x');
+      for (const name of ['x/a', 'x/b']) fs.writeFileSync(name, '', { flush: true });
+    } else console.log(list());
+    try { fs.renameSync(...(fs.existsSync('x') ? 'xy' : 'yx')); } catch { console.log(list()); }
+    if (synced) fs.fsyncSync(fs.openSync('.'));
+  },
   careless: () => setTimeout(() => { fs.writeFileSync('a', 'b'); console.log('written'); }, 50),
   full: () => setTimeout(() => fs.writeFile('a', 'b', ({ code }) => console.log(code)), 50),
   short() {
@@ -257,12 +283,62 @@ describe('files', () => {
     expect(lines).toEqual(['new=aXc', kept]);
   });
 
-  test('the writeback profile tears an overwrite at a block boundary', async () => {
-    const faults = Array.from({ length: 40 }, (_, i) => ({
-      ...crash(10 * i + 5, 10 * i + 6),
-      id: `c${i}`,
+  const crashes = Array.from({ length: 40 }, (_, i) => ({
+    ...crash(10 * i + 5, 10 * i + 6),
+    id: `c${i}`,
+  }));
+  const error = {
+    id: 'error',
+    kind: 'disk-error',
+    node: 'server',
+    atMs: 0,
+    untilMs: 20,
+    ppm: 1_000_000,
+  } as const;
+
+  test('with writeback, an fsync of a directory does not sync the data of a new file', async () => {
+    const { lines } = await simulate(['entry'], { disk: 'writeback', faults: crashes });
+    expect(lines).toHaveLength(crashes.length);
+    expect(new Set(lines)).toEqual(new Set(['true', 'false']));
+  });
+
+  test('an fsync of a directory covers the entries that another one is still writing', async () => {
+    const { lines } = await simulate(['overlap'], { disk: 'lossy', faults: [crash(100, 200)] });
+    expect(lines).toContain('kept');
+  });
+
+  test('a failed fsync of a directory loses no data of its files', async () => {
+    const faults: FaultAction[] = [{ ...error, ops: ['fsync'] }, crash(100, 200)];
+    expect((await simulate(['bystander'], { disk: 'lossy', faults })).lines).toEqual(['abc']);
+  });
+
+  test.each([
+    ['folder', undefined, 'x/a,x/b'],
+    ['folder synced', undefined, 'y/a,y/b'],
+    ['folder synced', '0.13.0', 'x/a,x/b'],
+  ])('a renamed directory needs an fsync of its parent: %s, %s', async (part, version, kept) => {
+    const world = { disk: 'lossy', faults: [crash(100, 200)] };
+    expect((await simulate([part], world, version ? { version } : {})).lines).toEqual([kept]);
+  });
+
+  test.each(['torn', 'writeback'])('the rename of a directory is atomic with %s', async (disk) => {
+    const points = Array.from({ length: 12 }, (_, i): FaultAction => ({
+      id: `p${i}`,
+      kind: 'crash-point',
+      node: 'server',
+      atMs: 0,
+      life: i + 2,
+      call: i + 1,
+      when: 'after',
+      downMs: 1,
     }));
-    const { lines } = await simulate(['overwrite'], { disk: 'writeback', faults });
+    const errors: FaultAction = { ...error, ops: ['write'], atMs: 300, untilMs: 400, ppm: 300_000 };
+    const { lines } = await simulate(['folder'], { disk, faults: [...crashes, ...points, errors] });
+    expect(new Set(lines)).toEqual(new Set(['x/a,x/b', 'y/a,y/b']));
+  });
+
+  test('the writeback profile tears an overwrite at a block boundary', async () => {
+    const { lines } = await simulate(['overwrite'], { disk: 'writeback', faults: crashes });
     expect(new Set(lines)).toEqual(new Set(['aa', 'ab', 'ba', 'bb']));
   });
 

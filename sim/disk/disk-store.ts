@@ -70,6 +70,8 @@ export class DiskStore implements CrashListener {
   private outlived: Incarnation | undefined = undefined;
   /** The number of crashes so far after each write; see {@link nameCrash}. */
   private readonly crashCounts = new Map<string, number>();
+  /** The last version in the group of each operation that has one; see {@link groupSince}. */
+  private groupEnds: WeakMap<Operation, number> | undefined = undefined;
   private readonly readFiles = new Set<string>();
 
   constructor(
@@ -187,16 +189,50 @@ export class DiskStore implements CrashListener {
     return this.hasFailedFsync;
   }
 
-  /** Returns the names that a node has created, emptied, renamed or removed without syncing. */
-  unsyncedNames(writer: string): string[] {
-    return [...this.unsynced]
-      .filter((op) => op.writer === writer && (op.kind === 'write' || !op.isDataWrite))
-      .flatMap(({ file, to }) => [file, to]);
+  /**
+   * Returns, in order, the unsynced operations that an fsync of a directory makes durable. With
+   * `writeback`, that leaves out the data that a file has received since it got its name.
+   */
+  unsyncedEntries(isInDirectory: (name: string) => boolean): Operation[] {
+    const names = new Set<string>();
+    const all = [...this.unsynced].reverse();
+    const isEntry = (op: Operation): boolean =>
+      (op.kind === 'write' || !op.isDataWrite) && [op.file, op.to].some(isInDirectory);
+    if (this.profile.unsynced !== 'writeback')
+      for (const op of all.filter(isEntry)) names.add(op.to);
+    const needed = all.filter((op) => {
+      const isNeeded = isEntry(op) || op.concerns(names);
+      if (isNeeded) names.add(op.file).add(op.to);
+      return isNeeded;
+    });
+    return needed.reverse();
   }
 
   /** Makes the given operations durable, skipping those that already are. */
   sync(ops: readonly Operation[]): void {
-    if (ops.length > 0) this.flush(ops.filter((op) => this.unsynced.delete(op)));
+    if (ops.length === 0) return;
+    this.syncGroups(ops);
+    this.flush(ops.filter((op) => this.unsynced.delete(op)));
+  }
+
+  /** Groups the renames after `version`, so that either all or none of them become durable. */
+  groupSince(version: number): void {
+    this.groupEnds ??= new WeakMap();
+    for (const op of this.unsynced) if (op.version > version) this.groupEnds.set(op, this.version);
+  }
+
+  /** Syncs the disk up to the end of the groups of `ops`. Returns false if they are in no group. */
+  private syncGroups(ops: readonly Operation[]): boolean {
+    const { groupEnds, unsynced } = this;
+    if (groupEnds === undefined) return false;
+    const end = Math.max(0, ...ops.map((op) => groupEnds.get(op) ?? 0));
+    if (end > 0) this.flush([...unsynced].filter((op) => op.version <= end && unsynced.delete(op)));
+    return end > 0;
+  }
+
+  /** Durably renames a file on behalf of a node's operating system. No fault makes this fail. */
+  moveBack(file: string, to: string, writer: string): void {
+    this.save(new Operation('rename', file, '', to, ++this.version, writer));
   }
 
   /** Durably replaces a file on behalf of a node's operating system. No fault makes this fail. */
@@ -219,6 +255,7 @@ export class DiskStore implements CrashListener {
    * does not retry them, although only some of them will survive a crash.
    */
   abandon(ops: readonly Operation[]): void {
+    this.syncGroups(ops);
     const given = ops.filter((op) => this.unsynced.delete(op));
     const last = given.at(-1);
     if (last === undefined) return;
@@ -286,6 +323,7 @@ export class DiskStore implements CrashListener {
     const all = [...this.unsynced];
     const own = all.filter((op) => op.writer === id);
     const survivors = survivorsOf(this.profile, own, random, this.isExact);
+    if (this.syncGroups(survivors)) return this.cutPower(node, random);
     // On a shared disk, other nodes may have unsynced operations that are older than the last
     // surviving one. Make those durable too, so that operations reach the disk in order.
     const until = survivors.at(-1)?.version ?? 0;

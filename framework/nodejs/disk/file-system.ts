@@ -64,7 +64,7 @@ export class FileSystem {
   /** The memory of files that were overwritten and then synced, so that it is not copied again. */
   private readonly synced = new Map<string, { content: Uint8Array; version: number }>();
   /** The names that were created, renamed or removed since their directory was last synced. */
-  private readonly changedNames: Set<string>;
+  private readonly changedNames = new Set<string>();
   private readonly owner: SimulatedProcess;
   /** The directories that exist without having been created. */
   private readonly givenDirectories: string[];
@@ -74,8 +74,6 @@ export class FileSystem {
     this.cwd = owner.launch?.cwd ?? APP_FOLDER;
     this.givenDirectories = [`${this.cwd}/`, '/tmp/', '/home/node/', '/var/lib/'];
     this.inodes = Inodes.of(this.store);
-    // An fsync of a directory also covers the changes that an earlier process has left unsynced.
-    this.changedNames = new Set(this.store.isExact ? this.store.unsyncedNames(owner.life.id) : []);
     fileBuffers.set(owner.life, this);
   }
 
@@ -273,15 +271,39 @@ export class FileSystem {
   private moveDirectory(from: string, to: string): void {
     if (to.startsWith(asPrefix(from))) throw new FileSystemError('EINVAL');
     if (this.kindOf(to) && this.list(to).length > 0) throw new FileSystemError('ENOTEMPTY');
-    for (const name of this.disk.list().filter((stored) => stored.startsWith(asPrefix(from)))) {
-      this.move(name, to + name.slice(from.length));
+    const { store } = this;
+    const { version, files, isExact } = store;
+    const names = this.disk.list().filter((stored) => stored.startsWith(asPrefix(from)));
+    const targetOf = (name: string): string => to + name.slice(from.length);
+    const isReplacing = files.has(asPrefix(to));
+    // The disk renames one file at a time, but the rename of a directory must be atomic.
+    let moved = 0;
+    try {
+      for (const name of names) {
+        this.move(name, targetOf(name));
+        moved++;
+      }
+    } catch (error) {
+      if (!isExact) throw error;
+      const { id } = this.owner.life;
+      for (const name of names.slice(0, moved)) this.noteMove(targetOf(name), name);
+      for (const name of names)
+        if (!files.has(name) && files.has(targetOf(name))) store.moveBack(targetOf(name), name, id);
+      if (isReplacing) store.writeBack(asPrefix(to), '', id);
+      throw error;
     }
+    if (isExact) store.groupSince(version);
     if (asPrefix(this.cwd).startsWith(asPrefix(from))) this.cwd = to + this.cwd.slice(from.length);
   }
 
   private move(from: string, to: string): void {
     if (!this.store.files.has(from)) throw new FileSystemError('EROFS');
     this.disk.rename(from, to);
+    this.noteMove(from, to);
+  }
+
+  /** Gives a file's inode and its changes in memory the new name. */
+  private noteMove(from: string, to: string): void {
     const content = this.overwritten.get(from);
     for (const name of [from, to]) this.overwritten.delete(name);
     if (content !== undefined) this.overwritten.set(to, content);
@@ -293,7 +315,7 @@ export class FileSystem {
   /** Makes a file or the entries of a directory durable, and calls `done` in a later event. */
   sync(path: string, done: (error: DiskError | undefined) => void): void {
     const { loop } = this.owner;
-    const names = this.prepareSync(path);
+    const { names, finish } = this.prepareSync(path);
     let left = names.length;
     let failure: DiskError | undefined;
     loop.references++;
@@ -301,6 +323,7 @@ export class FileSystem {
       this.disk.flush(name, (error) => {
         failure ??= error;
         if (--left > 0) return;
+        if (failure === undefined) finish?.();
         loop.references--;
         loop.run(() => done(failure));
       });
@@ -312,7 +335,8 @@ export class FileSystem {
     const { env, life, world } = this.owner;
     const { store } = this;
     env.point('fsync');
-    for (const name of this.prepareSync(path)) {
+    const { names, finish } = this.prepareSync(path);
+    for (const name of names) {
       const code = store.admit('fsync', false, 0);
       const unsynced = store.unsyncedOf(name);
       if (code !== undefined) {
@@ -322,16 +346,24 @@ export class FileSystem {
       store.sync(unsynced);
       if (store.service) life.waitUntil(store.service.sync(name, world.kernel.stepNow));
     }
+    finish?.();
     env.log(`fsync ${path}`);
   }
 
-  /** Returns the names on the disk that an fsync of `path` covers. */
-  private prepareSync(path: string): string[] {
+  /** Returns the names that an fsync of `path` flushes, and a step after its success. */
+  private prepareSync(path: string): { names: string[]; finish?: () => void } {
     this.writeBack(path);
-    if (this.kindOf(path) !== 'directory') return [path];
+    if (this.kindOf(path) !== 'directory') return { names: [path] };
+    const { store } = this;
+    if (store.isExact && store.profile.unsynced !== 'durable') {
+      // The entries include those of other processes, and those that another fsync is still
+      // writing. Their files are not flushed, because a failure here must not lose their data.
+      const entries = store.unsyncedEntries((name) => posix.dirname(name) === path);
+      return { names: [asPrefix(path)], finish: () => store.sync(entries) };
+    }
     const names = [...this.changedNames].filter((name) => posix.dirname(name) === path);
     for (const name of names) this.changedNames.delete(name);
-    return [asPrefix(path), ...names];
+    return { names: [asPrefix(path), ...names] };
   }
 
   /** Stores the changes that were made to a file in place. */
