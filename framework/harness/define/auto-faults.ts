@@ -66,8 +66,8 @@ export interface AutoFaults extends Partial<
   /**
    * The setting of every kind that is not named, as in `{ all: true, corruption: false }`. A list
    * of nodes confines all faults to those nodes. `crash: false` also keeps this from turning on
-   * `unsynced` and `terminate`, and `loss: false` from turning on `damage`. If `unsynced` or
-   * `corruption` is turned off, `writeback` must be named.
+   * `unsynced` and `terminate`, and `loss: false` from turning on `damage`. If `unsynced` is off,
+   * or `corruption` is off or a list of nodes, `writeback` must be named.
    */
   readonly all?: boolean | readonly string[];
   /**

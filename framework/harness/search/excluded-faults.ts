@@ -32,6 +32,8 @@ export function excludedFaults(observed: ObservedPlan): string[] {
     (seen.usesWriteback ||
       (plan.isDiskSearched === true && tolerance.targetsOf('writeback').length > 0)) &&
       'holes in files',
+    // Each crash is tried with one random outcome, which often keeps all data.
+    seen.usesWriteback && 'some losses of unsynced writes',
     ...LASTING_FAULTS.map(([kind, text]) => isOn(kind) && text),
   ].filter((text) => text !== false);
 }
