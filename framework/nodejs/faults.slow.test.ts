@@ -76,8 +76,7 @@ const parts = {
     if (fs.existsSync('a')) return console.log('kept');
     fs.writeFileSync('a', '');
     fs.fsync(fs.openSync('.'), () => {});
-    fs.fsyncSync(fs.openSync('.'));
-    process.exit(1);
+    setTimeout(() => fs.fsyncSync(fs.openSync('.')), 50);
   },
   bystander() {
     if (fs.existsSync('a')) return console.log(fs.readFileSync('a', 'utf8'));
@@ -303,8 +302,11 @@ describe('files', () => {
   });
 
   test('an fsync of a directory covers the entries that another one is still writing', async () => {
-    const { lines } = await simulate(['overlap'], { disk: 'lossy', faults: [crash(100, 200)] });
-    expect(lines).toContain('kept');
+    const faults: FaultAction[] = [
+      { id: 'slow', kind: 'disk-slow', node: 'server', atMs: 0, untilMs: 20, extraMs: [500, 500] },
+      crash(100, 200),
+    ];
+    expect((await simulate(['overlap'], { disk: 'lossy', faults })).lines).toEqual(['kept']);
   });
 
   test('a failed fsync of a directory loses no data of its files', async () => {
