@@ -67,6 +67,29 @@ test('a rerun shrinks again only after an edit, or if the saved result is damage
   expect((await rerun()).runs).toEqual(first.runs);
 });
 
+test('a rerun reuses a shrunk plan with values that JSON lacks', async () => {
+  writeFileSync(
+    join(cwd, 'values.ts'),
+    `import { defineScenario } from 'faultlab';
+    const intents = [1n, 2n, 3n].map((n) => ({ op: 'x', n, limit: Infinity }));
+    export default defineScenario({
+      name: 'values',
+      description: 'made for a test',
+      clients: () => [{ id: 'a', settings: {}, intents }],
+      setup() {},
+      async run(t) {
+        const own = t.clients[0]?.intents ?? [];
+        for (let i = 0; i < 30 * own.length; i++) await t.sleep(1);
+        t.expect('finite', own[0]?.limit !== Infinity);
+      },
+    });`,
+  );
+  const first = await failing('run values.ts', SHRINKING);
+  const second = await failing('run values.ts', SHRINKING);
+  expect(second.out).toBe(first.out);
+  expect(second.runs.length).toBeLessThan(first.runs.length);
+});
+
 test('a stall is recorded until its loop has repeated, and names all who wait', async () => {
   const { out, runs } = await failing('sweep gate.ts --count 1 --jobs 1');
   const code = out.slice(out.search(/^.* was called at/m));

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Plan } from '../../harness/define/plan.ts';
+import { withoutTags, withTags } from '../../harness/define/stored-values.ts';
 import { VERSION } from '../../harness/define/version.ts';
 import { runningBuild } from '../../harness/files/node-clone.ts';
 import { identityOf, type RunResult } from '../../harness/judge/result.ts';
@@ -39,14 +40,17 @@ export class ShrinkingFile {
   read(): SavedShrinking | undefined {
     try {
       const text = readFileSync(this.path, 'utf8');
-      const { hash, saved } = JSON.parse(text) as { hash: string; saved: SavedShrinking };
-      return hash === planHash([this.inputs, saved]) ? saved : undefined;
+      const { hash, saved } = JSON.parse(text) as { hash: string; saved: unknown };
+      return hash === planHash([this.inputs, saved])
+        ? (withoutTags(saved) as SavedShrinking)
+        : undefined;
     } catch {
       return undefined;
     }
   }
 
-  write(saved: SavedShrinking): void {
+  write(shrinking: SavedShrinking): void {
+    const saved = withTags(shrinking);
     trySaving(this.path, () => {
       prepareFolder(dirname(this.path));
       writeExport(this.path, [JSON.stringify({ hash: planHash([this.inputs, saved]), saved })]);
