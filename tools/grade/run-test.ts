@@ -145,7 +145,21 @@ export async function repeatLeniently(
   // A time limit has decided how many seeds ran. It must not cut their repetition short.
   const range = { ...test.range, last: test.range.first + strict.results.length - 1 };
   const again = test.hasTime === undefined ? test : { ...test, range, hasTime: () => true };
-  return { ...(await runSeeds(lenient, again, strict)), stricter: strict };
+  const repeated = await runSeeds(lenient, again, strict);
+  const excused = strict.results.find(
+    ({ verdict, digest }, i) =>
+      verdict === 'crash' && digest !== '' && repeated.results[i]?.verdict === 'pass',
+  );
+  // If the seed now passes with all checks too, then the stricter checks did not cause its crash.
+  if (excused !== undefined && (await passesNow(host, test, excused.seed))) return strict;
+  return { ...repeated, stricter: strict };
+}
+
+/** Runs one seed again with all checks, and returns true if it passes. */
+async function passesNow(host: TestHost, test: TestSpec, seed: string): Promise<boolean> {
+  const runs = await host.open(test.scenario, test.options);
+  const report = await runs.run({ from: { seed }, isTraced: false, tracesConsole: true });
+  return report?.result.verdict === 'pass';
 }
 
 /** Returns the seeds that a test should run. A single measurement needs only one. */
