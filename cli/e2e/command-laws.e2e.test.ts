@@ -90,6 +90,48 @@ test.each([
   for (const line of lines) expect([line, await codeOf(line)]).toEqual([line, 1]);
 });
 
+describe('a failure is not lost when its run is repeated or skipped', () => {
+  const CHANGE = 'Math.cbrt = () => 1';
+  const failOnce = (nth: number, statement: string): void =>
+    writeScenario(`setup(t) { if (++runs === ${nth}) ${statement}; }`, 'let runs = 0;');
+
+  test.each([
+    ['Function("return process")().reallyExit(0)', 1],
+    [CHANGE, 64],
+  ])('in a chunk of seeds: %s', async (statement, code) => {
+    failOnce(30, statement);
+    expect(await codeOf('sweep own.ts --count 40 --jobs 1 --json')).toBe(code);
+  });
+
+  test('near a regression', async () => {
+    writeScenario("run: async (t) => t.expect('holds', false)");
+    await codeOf('shrink own.ts --save --json');
+    failOnce(3, "throw new Error('once')");
+    expect(await codeOf('run regressions --json')).toBe(1);
+    failOnce(3, CHANGE);
+    expect(await codeOf('run regressions --json')).toBe(64);
+  });
+
+  test('in an experiment', async () => {
+    write(
+      'once.ts',
+      `import * as kv from 'faultlab/kvsrv';
+      export function makeKvServer(...args) {
+        if (Math.hasFailed) return kv.makeKvServer(...args);
+        Math.hasFailed = true;
+        throw new Error('once');
+      }`,
+    );
+    expect(await codeOf('run kv/chaos --impl once.ts --time 200ms --json')).toBe(1);
+  });
+
+  test("in one of a lab's other tests", async () => {
+    const lock = BAD_LOCK.replace('{}', `{ ${CHANGE}; }`);
+    write('bad.ts', `export { makeKvServer, makeKvClerk } from 'faultlab/kvsrv';${lock}`);
+    expect(await codeOf('sweep kv --impl bad.ts --count 12 --jobs 1 --json')).toBe(64);
+  });
+});
+
 describe('the exit code and the report files agree with the verdict', () => {
   const FILES = '--reporter junit=r.xml --reporter html=r.html';
   const SWEEP = 'sweep kv/chaos --jobs 1';

@@ -13,6 +13,7 @@ import {
   type OtherTests,
   type SweptSeed,
 } from '../../framework/harness/sweep/other-tests.ts';
+import { isBuiltinChange } from '../../framework/harness/user-code/user-code-error.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import type { OtherTarget, RunOther, Runs } from '../runs.ts';
 
@@ -192,7 +193,8 @@ async function runTurn(
   } catch (error) {
     // Other code may not fit every test, but the reference implementation must.
     const { impl, bug, pack } = target.options;
-    if (!isUsage(error) || (impl ?? bug ?? pack) === undefined) throw error;
+    if (!isUsage(error) || isBuiltinChange(error) || (impl ?? bug ?? pack) === undefined)
+      throw error;
     return { ...turn, events: 0, skipped: cannotRun(error.message) };
   }
 }

@@ -9,7 +9,7 @@ import { collectedHeapBytes } from '../../framework/harness/run/node-target.ts';
 import { runPlan, type Run, type RunOptions } from '../../framework/harness/run/run-plan.ts';
 import { builtins } from '../../framework/harness/user-code/builtins.ts';
 import type { UserCode } from '../../framework/harness/user-code/node-user-code.ts';
-import { UserCodeError } from '../../framework/harness/user-code/user-code-error.ts';
+import { BuiltinError, UserCodeError } from '../../framework/harness/user-code/user-code-error.ts';
 import { killedRun } from '../../framework/harness/workers/killed-run.ts';
 import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
 import { assertionOf, comparisonText } from './node-assertion.ts';
@@ -110,7 +110,8 @@ function checkBuiltins(code: UserCode, { scenario, seed }: Plan): void {
   try {
     code.checkBuiltins();
   } catch (error) {
-    throw new UserCodeError(`${scenario} seed ${seed}: ${(error as Error).message}`);
+    const { builtin, message } = error as BuiltinError;
+    throw new BuiltinError(builtin, `${scenario} seed ${seed}: ${message}`);
   }
 }
 

@@ -214,10 +214,14 @@ async function runBody<T>(
     body === undefined
       ? (body = new ClusterBody(session, () => work(cluster)))
       : new Replay(session, body.session);
+  let lastWorld = undefined as World | undefined;
   const run = await runInTest(scenario, plan, code, {
-    attach: (world) => drivers.set(world, driverOf),
+    attach(world) {
+      lastWorld = world;
+      drivers.set(world, driverOf);
+    },
   });
-  if (body !== undefined) rejectMisuse(body, run);
+  if (body !== undefined) rejectMisuse(body, lastWorld!);
   const { ending, unawaited = [] } = body ?? {};
   if (run.result.verdict === 'pass') {
     warnOfWeakPass(lab, options, run, body!.session);
@@ -269,7 +273,7 @@ function warnOfWeakPass(
 }
 
 /** Throws if the run has ended because of the body itself, in a way that no replay would show. */
-function rejectMisuse({ misuse, session }: ClusterBody<unknown>, { result }: Run): void {
+function rejectMisuse({ misuse, session }: ClusterBody<unknown>, lastWorld: World): void {
   const { failure, kernel, hasStrayRejection } = session.t.world;
   const global = failure?.node === TESTER ? failure.subject?.['global'] : undefined;
   if (global !== undefined) {
@@ -281,7 +285,7 @@ function rejectMisuse({ misuse, session }: ClusterBody<unknown>, { result }: Run
     throw Object.assign(error, { stack: [String(error), ...frames].join('\n') });
   }
   if (misuse !== undefined) throw misuse;
-  if (hasStrayRejection && failure?.rule === 'stray rejection' && result.verdict === 'pass') {
+  if (hasStrayRejection && failure?.rule === 'stray rejection' && lastWorld.failure === undefined) {
     const problem = 'a promise of the body was rejected while nothing waited for it; add an await';
     throw new Error(`withCluster: ${problem}`, { cause: kernel.failureCause });
   }

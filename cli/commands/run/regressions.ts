@@ -5,6 +5,7 @@ import type { ExpectedFailure } from '../../../framework/harness/files/regressio
 import type { JobReport } from '../../../framework/harness/run/job.ts';
 import { checkFixed } from '../../../framework/harness/regression/check-fixed.ts';
 import { exitCodeOf, ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
+import { isAsExpected } from '../../../framework/harness/judge/result.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { runFolder, writeRun } from '../../../framework/report/store/node-output-folder.ts';
 import {
@@ -100,7 +101,9 @@ export async function reportNearby(
   const { run: found, summary } = failure;
   const target = runFolder(runs.info.name, `${basename(file, '.json')}-nearby`);
   const from = { plan: found.plan!, file: join(target, 'plan.json') };
-  const traced = (await runs.run({ from, isTraced: true })) ?? found;
+  const again = await runs.run({ from, isTraced: true });
+  // A failure counts even if it does not repeat.
+  const traced = again === undefined || isAsExpected(again.result) ? found : again;
   const folder = writeRun(target, traced);
   if (update === true) updateRegression(file, traced.plan!, traced.result);
   if (json === true) {

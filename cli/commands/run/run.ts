@@ -138,7 +138,9 @@ async function runWithTrace(
     return report;
   // The trace of a very long run would exhaust the worker's memory, and the verdict with it.
   if (report.result.events > MAX_TRACED_EVENTS) return report;
-  return await runs.run(job);
+  const traced = await runs.run(job);
+  // A failure counts even if it does not repeat.
+  return traced !== undefined && isAsExpected(traced.result) ? report : traced;
 }
 
 /** Says whether a regression still fails in the way that was saved. */

@@ -88,6 +88,12 @@ describe('an error in a check fails its own run', () => {
     }
   });
 
+  test('even if a rejection does not repeat', async () => {
+    let runs = 0;
+    const { result } = await run(scenarioOf(() => void (++runs === 1 && failLater())));
+    expect(result).toMatchObject({ verdict: 'crash', reason: 'broken' });
+  });
+
   test('but a scenario may handle the error of overdue work', async () => {
     const { result } = await run(
       scenarioOf(

@@ -163,7 +163,9 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     // does not say which simulated node caused it. Repeat the run and yield after every event, to
     // find that node and the first failure. Yielding more often does not otherwise change the run.
     (options.metrics ?? options.trace)?.restart?.();
-    tester = await execute(scenario, plan, options, 1);
+    const again = await execute(scenario, plan, options, 1);
+    // The rejection counts even if it does not repeat.
+    if (again.world.hasStrayRejection || again.world.failure !== undefined) tester = again;
   }
   if (tester.refusal !== undefined) throw tester.refusal;
   const { history, world } = tester;

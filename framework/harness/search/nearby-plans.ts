@@ -15,6 +15,7 @@ import type { JobReport } from '../run/job.ts';
 import { wholeUs } from '../shrink/numbers.ts';
 import { hasDuplicates } from '../shrink/overrides.ts';
 import { isRefusal } from '../shrink/trial-run.ts';
+import { isBuiltinChange } from '../user-code/user-code-error.ts';
 
 /** The default number of nearby plans. */
 export const NEARBY_PLANS = 200;
@@ -67,7 +68,7 @@ export async function searchNearby<R extends Pick<JobReport, 'result' | 'limits'
       if (found.result.check === 'hang') break;
     } catch (error) {
       // Stretched faults may exceed the scenario's budget. Such a plan is not counted.
-      if (!isRefusal(error)) throw error;
+      if (!isRefusal(error) || isBuiltinChange(error)) throw error;
     }
   }
   return other === undefined ? { tried } : { tried, found: other };

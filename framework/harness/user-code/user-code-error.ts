@@ -14,3 +14,20 @@ export class CompileError extends UserCodeError {
     this.compilerOutput = compilerOutput;
   }
 }
+
+/** Thrown if user code has changed a JavaScript builtin, such as `Array.prototype.push`. */
+export class BuiltinError extends UserCodeError {
+  readonly builtin: string;
+  constructor(builtin: string, message: string) {
+    super(message);
+    this.builtin = builtin;
+  }
+}
+
+/**
+ * Returns true for a {@link BuiltinError}, even if it comes from a worker. That error
+ * replaces the result of its run, so skipping the run could hide a failure.
+ */
+export function isBuiltinChange(error: unknown): boolean {
+  return error instanceof Error && 'builtin' in error && error.builtin !== undefined;
+}

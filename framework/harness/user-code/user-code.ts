@@ -10,7 +10,7 @@ import type { CodeInfo } from '../run/job.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import type { CompiledCode } from './compile.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { BuiltinError, UserCodeError } from './user-code-error.ts';
 import type { Stub } from './stubs.ts';
 
 /** A user's code, loaded as one bundle that is identified by its hash. */
@@ -141,7 +141,8 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
     const where = [...placesOf(change, code)]
       .map((at) => sourceOf(traced, paths, at))
       .find((place) => place !== undefined);
-    throw new UserCodeError(changeText(path, change) + (where === undefined ? '' : ` (${where})`));
+    const place = where === undefined ? '' : ` (${where})`;
+    throw new BuiltinError(change.path, changeText(path, change) + place);
   };
   const load = (): Record<string, unknown> => {
     try {

@@ -66,6 +66,8 @@ export interface ErrorDetails {
   readonly given?: string | undefined;
   /** The compiler's output, if the user's Go code does not compile. */
   readonly compilerOutput?: string | undefined;
+  /** The builtin that the user's code has changed. */
+  readonly builtin?: string | undefined;
 }
 
 /** An error in a form that can cross threads. Its name determines the exit code. */

@@ -37,7 +37,13 @@ export class WorkersClosed extends Error {
 export type Reply =
   | Exclude<Answer, { kind: 'planned' | 'done' }>
   | { readonly kind: 'done'; readonly report: JobReport }
-  | Killed;
+  | KilledReply;
+
+/** The reply for a worker that has died. */
+export interface KilledReply extends Killed {
+  /** The seed that was running, if the request was a list of seeds. */
+  readonly seed: string | undefined;
+}
 
 /** Collects the output of node code from all workers, of which there may be many. */
 const printed = new PassThrough().setMaxListeners(0);
@@ -172,6 +178,6 @@ export class Thread {
   private reportKilled(check: string, what: string, stack?: string, kind: string = what): void {
     const finding = killedFinding(this.watchdog.lastSeen(), { check, what, kind }, stack);
     const wallMs = Math.round(performance.now() - this.askedAtMs);
-    this.settle?.({ kind: 'killed', finding, plan: this.plan, wallMs });
+    this.settle?.({ kind: 'killed', finding, plan: this.plan, wallMs, seed: this.runningSeed });
   }
 }

@@ -183,5 +183,10 @@ function detailsOf(error: unknown): ErrorDetails {
     const value = propertyValue(error, name);
     return typeof value === 'string' ? value : undefined;
   };
-  return { field: read('field'), given: read('given'), compilerOutput: read('compilerOutput') };
+  return {
+    field: read('field'),
+    given: read('given'),
+    compilerOutput: read('compilerOutput'),
+    builtin: read('builtin'),
+  };
 }

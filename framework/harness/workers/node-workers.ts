@@ -13,7 +13,7 @@ import type { Limits } from './node-limits.ts';
 import { inOwnSources } from './node-own-sources.ts';
 import { inProgramSources } from './node-program-sources.ts';
 import type { Order } from './node-protocol.ts';
-import { Thread, WorkerError, WorkersClosed, type Reply } from './node-thread.ts';
+import { Thread, WorkerError, WorkersClosed, type KilledReply, type Reply } from './node-thread.ts';
 import { isPath, loadImplementation } from '../user-code/node-load-target.ts';
 import type { CatalogueModule } from './node-worker.ts';
 
@@ -243,7 +243,7 @@ export class Workers {
 
   /**
    * Runs a chunk of seeds in one request. If a seed kills the worker or cannot be run, the seeds
-   * are rerun one at a time to find it.
+   * are rerun one at a time to find it. The failure counts even if it does not repeat.
    */
   private async runSeeds(
     at: number,
@@ -251,15 +251,18 @@ export class Workers {
     seeds: readonly string[],
   ): Promise<SeedsDone> {
     const [seed = ''] = seeds;
+    let failure: KilledReply | WorkerError;
     try {
       const answer = await this.askTarget(at, spec, { kind: 'seeds', seeds });
       if (answer.kind !== 'killed') {
         return { results: expected(answer, 'results').results.map(withOwnSources).map(shortened) };
       }
       if (seeds.length === 1) return { results: [(await this.killed(at, seed, answer)).result] };
+      failure = answer;
     } catch (error) {
       if (!(error instanceof WorkerError)) throw error;
       if (seeds.length === 1) return { results: [], error };
+      failure = error;
     }
     const results: RunResult[] = [];
     for (const one of seeds) {
@@ -267,7 +270,20 @@ export class Workers {
       results.push(...done.results);
       if (done.error !== undefined) return { results, error: done.error };
     }
-    return { results };
+    if (failure instanceof WorkerError) return { results: [], error: failure };
+    if (results.some(({ digest }) => digest === '')) return { results };
+    const index = seeds.indexOf(failure.seed ?? seed);
+    return { results: results.with(index, await this.killedOnce(at, results[index]!, failure)) };
+  }
+
+  /** Returns the result of a seed that has killed its worker, but has not done so in a new one. */
+  private async killedOnce(at: number, again: RunResult, killed: Killed): Promise<RunResult> {
+    const { check, message } = killed.finding;
+    const note = 'This did not happen again in a new worker. Look for state that outlives a run.';
+    // The memory may have been that of earlier runs, for which this seed is not to blame.
+    if (check === 'out of memory')
+      return { ...again, warnings: [...(again.warnings ?? []), `${message}. ${note}`] };
+    return { ...(await this.killed(at, again.seed, killed)).result, note };
   }
 
   private async openAt(at: number, spec: TargetSpec, isKept: boolean): Promise<TargetInfo> {
