@@ -6,11 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { folders } from '../folders.mjs';
+import { copySources } from '../testing/clone.ts';
 import { run } from '../testing/built-command.ts';
 
 const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-clone-')));
-const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
 const SOURCE_LINE = /\b(raft|kvsrv|shardkv|mapreduce)\/[\w/-]+\.ts:\d/;
 const STALE_READ = 'kvraft --bug K11 --partition leader@1s..3s --time 3s --servers 3 --rate 10';
 const POLLING = { timeout: 300_000, interval: 100 };
@@ -20,9 +19,7 @@ function linkDependencies(): void {
 }
 
 beforeAll(() => {
-  const filter = (file: string): boolean => !/node_modules$|\.claim-|\.test\.ts$/.test(file);
-  for (const name of [...folders(), ...SETTINGS, 'dist'])
-    fs.cpSync(packageFile(name), join(root, name), { recursive: true, filter });
+  copySources(root);
   linkDependencies();
 });
 afterAll(() => fs.rmSync(root, { recursive: true }));
