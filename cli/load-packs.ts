@@ -1,4 +1,4 @@
-import { checkPacks } from '../framework/harness/define/check-packs.ts';
+import { checkPacks } from '../framework/harness/pack/check-packs.ts';
 import { loadUserPack } from '../framework/harness/user-code/node-user-packs.ts';
 import { userModules } from '../scenarios/node-catalogue.ts';
 import { packs } from '../scenarios/loaded-packs.ts';

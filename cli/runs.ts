@@ -1,4 +1,4 @@
-import { bugsOf } from '../framework/harness/define/pack.ts';
+import { bugsOf } from '../framework/harness/pack/pack.ts';
 import { worldChoices } from '../framework/harness/define/world-choices.ts';
 import type { KnownBug } from '../framework/harness/define/known-bug.ts';
 import type { RunResult } from '../framework/harness/judge/result.ts';
@@ -15,7 +15,7 @@ import type {
   JobReport,
   TargetInfo,
   TargetSpec,
-} from '../framework/harness/run/job.ts';
+} from '../framework/harness/job/job.ts';
 import { blamingFaults, blamingNames } from './options/error-lines.ts';
 import type { TargetOptions } from './options/target-options.ts';
 import { planCode, targetSpec } from './options/target-spec.ts';

@@ -1,6 +1,6 @@
 /** The part of `run NAME --help` and `sweep NAME --help` that describes the named scenario. */
 import { describeParams } from '../framework/harness/define/params.ts';
-import { Registry } from '../framework/harness/define/registry.ts';
+import { Registry } from '../framework/harness/pack/registry.ts';
 import type { Scenario } from '../framework/harness/define/scenario.ts';
 import { plannedTopology } from '../framework/harness/experiment/scenario-nodes.ts';
 import { parseExperiment } from '../framework/harness/experiment/settings.ts';

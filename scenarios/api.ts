@@ -14,9 +14,9 @@ export {
 export type { FinishedRun, Probe } from '../framework/harness/judge/check.ts';
 export { History } from '../framework/harness/define/history.ts';
 export { ours, type Implementation } from '../framework/harness/define/implementation.ts';
-export type { CourseFigure } from '../framework/harness/define/pack.ts';
+export type { CourseFigure } from '../framework/harness/pack/pack.ts';
 export type { Decisions, Json, JsonObject, Plan } from '../framework/harness/define/plan.ts';
-export { Registry, UnknownNameError } from '../framework/harness/define/registry.ts';
+export { Registry, UnknownNameError } from '../framework/harness/pack/registry.ts';
 export { isAsExpected, type RunResult } from '../framework/harness/judge/result.ts';
 export type { Edit } from '../framework/harness/define/known-bug.ts';
 export {

@@ -4,7 +4,7 @@ import { RAFT_CHECKS } from '../raft/check-names.ts';
 import { packs } from './catalogue.ts';
 import { gradedTests, hintOn, labsOf, layersOf } from '../tools/grade/grading.ts';
 import { worldHints } from '../tools/grade/world-hints.ts';
-import { Registry } from '../framework/harness/define/registry.ts';
+import { Registry } from '../framework/harness/pack/registry.ts';
 import { suiteOf } from '../tools/grade/suite.ts';
 
 const scenario = (name: string): boolean =>

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import type { HandoutRule } from '../framework/harness/define/handout-rule.ts';
-import type { Hint } from '../framework/harness/define/pack.ts';
+import type { Hint } from '../framework/harness/pack/pack.ts';
 import type { Scenario } from '../framework/harness/define/scenario.ts';
 import { CHECK_RULES } from '../framework/harness/run/run-checks.ts';
 import { withSkippableFaults } from '../framework/harness/workload/rpc-faults.ts';

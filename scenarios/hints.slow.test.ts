@@ -14,7 +14,7 @@ import {
   type ShardConfig,
 } from '../shardkv/index.ts';
 import type { Layers } from '../framework/harness/define/scenario.ts';
-import { Registry } from '../framework/harness/define/registry.ts';
+import { Registry } from '../framework/harness/pack/registry.ts';
 import type { RunResult } from '../framework/harness/judge/result.ts';
 import { hintOn, hintToShow } from '../tools/grade/grading.ts';
 import { runScenario } from '../tools/testing/run-scenario.ts';

@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { Registry } from '../framework/harness/define/registry.ts';
-import { attemptSpec, gradeAttempt, type Challenge } from '../framework/harness/live/challenge.ts';
+import { Registry } from '../framework/harness/pack/registry.ts';
+import { attemptSpec, gradeAttempt, type Challenge } from '../framework/harness/pack/challenge.ts';
 import { executeSpec, type SpecOutcome } from '../framework/harness/live/execute-spec.ts';
 import {
   stepSpec,
@@ -14,11 +14,11 @@ import {
   type Lesson,
   type LessonStep,
   type Shown,
-} from '../framework/harness/live/lesson.ts';
-import type { Move } from '../framework/harness/live/moves.ts';
+} from '../framework/harness/pack/lesson.ts';
+import type { Move } from '../framework/harness/pack/moves.ts';
 import { parseRunSpec } from '../framework/harness/live/parse-run-spec.ts';
 import { isPlayable, playgroundSpec } from '../framework/harness/live/playground-spec.ts';
-import type { RunSpec } from '../framework/harness/live/run-spec.ts';
+import type { RunSpec } from '../framework/harness/pack/run-spec.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { packageFile } from '../framework/harness/files/node-package-file.ts';
 import {

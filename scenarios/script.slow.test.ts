@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Registry } from '../framework/harness/define/registry.ts';
+import { Registry } from '../framework/harness/pack/registry.ts';
 import { exampleOperations, withScript } from '../framework/harness/define/script.ts';
 import { makePlan } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';

@@ -1,14 +1,14 @@
-import type { TargetSpec } from '../framework/harness/run/job.ts';
+import type { TargetSpec } from '../framework/harness/job/job.ts';
 import { describe, expect, test } from 'vitest';
 import { packs } from './catalogue.ts';
 import type { JsonObject } from '../framework/harness/define/plan.ts';
-import { Registry } from '../framework/harness/define/registry.ts';
+import { Registry } from '../framework/harness/pack/registry.ts';
 import type { RunResult } from '../framework/harness/judge/result.ts';
 import { userModules } from './node-catalogue.ts';
 import type { SweepSummary } from '../framework/harness/sweep/summary.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
 import { activityText } from '../framework/report/text/run.ts';
-import { Target } from '../framework/harness/run/node-target.ts';
+import { Target } from '../framework/harness/target/node-target.ts';
 import { packageFile } from '../framework/harness/files/node-package-file.ts';
 
 const registry = new Registry(packs);

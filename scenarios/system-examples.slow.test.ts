@@ -4,7 +4,7 @@
  * the solutions.
  */
 import { expect, test } from 'vitest';
-import { Registry } from '../framework/harness/define/registry.ts';
+import { Registry } from '../framework/harness/pack/registry.ts';
 import { gradedTests } from '../tools/grade/grading.ts';
 import { loadUserCode, type UserCode } from '../framework/harness/user-code/node-user-code.ts';
 import { packageFile } from '../framework/harness/files/node-package-file.ts';

@@ -1,7 +1,7 @@
 /** Tests that a worse fault does not look better, on series of worsening faults in every lab. */
 import { expect, test } from 'vitest';
 import type { Settings } from '../framework/harness/experiment/settings.ts';
-import { MeasurementTally } from '../framework/harness/measure/quantities.ts';
+import { MeasurementTally } from '../framework/harness/sweep/quantities.ts';
 import { runExperiment } from './testing/run-experiment.ts';
 
 const SEEDS = process.env['FAULTLAB_DEEP'] === '1' ? 15 : 3;

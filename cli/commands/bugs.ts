@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { listedPacks, packs, packsNamed } from '../../scenarios/loaded-packs.ts';
-import { bugsOf, courseCatchOf } from '../../framework/harness/define/pack.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { bugsOf, courseCatchOf } from '../../framework/harness/pack/pack.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
 import { ExitCode } from '../../framework/harness/judge/exit-code.ts';
 import { courseText } from '../../tools/grade/matrix/words.ts';

@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import { packs } from '../../scenarios/catalogue.ts';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { suiteOf } from '../../tools/grade/suite.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import { inOrder } from '../../framework/harness/workers/in-order.ts';

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import { everyWay, type RunAll, type Scope } from '../../framework/harness/explore/every-way.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
-import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 import { inOrder } from '../../framework/harness/workers/in-order.ts';
 import { exitCodeOf, ExitCode } from '../../framework/harness/judge/exit-code.ts';
 import { runFolder, writeRun } from '../../framework/report/store/node-output-folder.ts';

@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { fieldsText } from '../../framework/harness/value-text.ts';
 import { exampleOperations } from '../../framework/harness/define/script.ts';
-import { bugsOf } from '../../framework/harness/define/pack.ts';
+import { bugsOf } from '../../framework/harness/pack/pack.ts';
 import { alignColumns } from '../../framework/report/text/table.ts';
 import {
   listedPacks,

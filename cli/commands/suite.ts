@@ -1,5 +1,5 @@
 import { labPacks } from '../../scenarios/labs.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { seedCount } from '../../framework/harness/define/seed-range.ts';
 import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
 import { inOrder } from '../../framework/harness/workers/in-order.ts';

@@ -9,7 +9,7 @@ import { traceLine } from '../../framework/report/text/trace.ts';
 import { failureBlock, gapLines, verdictText } from '../../framework/report/text/run.ts';
 import { endIdleThreads } from '../../framework/harness/workers/node-idle-threads.ts';
 import type { AloneAnswer, AloneOrder } from '../../framework/harness/workers/node-alone.ts';
-import type { Job, JobReport, TargetSpec } from '../../framework/harness/run/job.ts';
+import type { Job, JobReport, TargetSpec } from '../../framework/harness/job/job.ts';
 import { print, printJson } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import { CATALOGUE, Runs } from '../runs.ts';

@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { bugsOf } from '../../framework/harness/define/pack.ts';
+import { bugsOf } from '../../framework/harness/pack/pack.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { parseTrace } from '../../framework/harness/files/trace-file.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';

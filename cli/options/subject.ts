@@ -11,7 +11,7 @@ import { kindOf, parseJson } from '../../framework/harness/files/json-file.ts';
 import { OUTPUT, planHash, SHRUNK } from '../../framework/report/store/node-output-folder.ts';
 import type { RunOrigin } from '../../framework/report/store/node-run-origin.ts';
 import type { FailureIdentity } from '../../framework/harness/judge/failure-key.ts';
-import type { Job } from '../../framework/harness/run/job.ts';
+import type { Job } from '../../framework/harness/job/job.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import type { EachSeedOptions } from './seeds.ts';
 import { unpackSentFailure } from './sent-failure.ts';

@@ -6,7 +6,7 @@ import type { JsonObject, PlanCode } from '../../framework/harness/define/plan.t
 import { readText } from '../../framework/harness/files/node-read-text.ts';
 import { worldChoicesOf } from '../../framework/harness/define/world-choices.ts';
 import { parseFaults } from '../../framework/harness/files/plan-file.ts';
-import type { TargetSpec } from '../../framework/harness/run/job.ts';
+import type { TargetSpec } from '../../framework/harness/job/job.ts';
 import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { inputFiles } from './input-files.ts';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { TargetInfo } from '../../framework/harness/run/job.ts';
+import type { TargetInfo } from '../../framework/harness/job/job.ts';
 import { projectSolution } from '../../framework/harness/user-code/node-project.ts';
 import { exportsBelow } from '../../framework/harness/user-code/node-source-folder.ts';
 import { quoted } from '../../framework/report/shell-word.ts';

@@ -1,6 +1,6 @@
 import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { quantitiesOf } from '../../framework/harness/measure/quantities.ts';
+import { quantitiesOf } from '../../framework/harness/sweep/quantities.ts';
 import { asName, csvText, markedIfUnicode } from '../../framework/report/export/csv.ts';
 import { storedReproLines } from '../../framework/report/repro.ts';
 import { writeReport } from './report-file.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { CodeRuntime } from '../../framework/harness/define/code-runtime.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import { parseSweepHeader, type SweepHeader } from '../../framework/harness/files/sweep-file.ts';
-import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 import { differencesOfParts } from '../../framework/harness/sweep/same-sweep.ts';
 import { driftOf } from './drift.ts';
 

@@ -1,7 +1,7 @@
 import { runtimeDifferences } from '../../framework/harness/define/code-runtime.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import { isCurrentBuild } from '../../framework/harness/files/node-clone.ts';
-import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 import type { Recording } from '../options/subject.ts';
 
 type NewRun = Pick<JobReport, 'result' | 'plan'>;

@@ -13,7 +13,7 @@ import {
   type OtherTests,
   type SweptSeed,
 } from '../../framework/harness/sweep/other-tests.ts';
-import { isBuiltinChange } from '../../framework/harness/user-code/user-code-error.ts';
+import { isBuiltinChange } from '../../framework/harness/judge/user-code-error.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import type { OtherTarget, RunOther, Runs } from '../runs.ts';
 

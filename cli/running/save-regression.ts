@@ -4,7 +4,7 @@ import {
   regressionFile,
   writeRegression,
 } from '../../framework/report/store/node-regression-file.ts';
-import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /**

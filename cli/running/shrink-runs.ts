@@ -1,5 +1,5 @@
 import type { Plan } from '../../framework/harness/define/plan.ts';
-import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 import type { Shrunk } from '../../framework/harness/shrink/shrink-plan.ts';
 import { shrinkRun, type Runs } from '../../framework/harness/shrink/shrink-run.ts';
 import { sizeText } from '../../framework/report/text/shrink.ts';

@@ -17,7 +17,7 @@ import { print } from '../terminal/output.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import { targetOfTest, type Hunted } from './hunt.ts';
 import { Runs, type OtherTarget } from '../runs.ts';
-import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 
 /** Once the traces in memory have this many events, further reports repeat their runs instead. */
 const MAX_HELD_EVENTS = 200_000;

@@ -4,8 +4,8 @@
  */
 import { limitGoOutput } from '../../framework/go/wasm/flood-watch.ts';
 import { isGoCode } from '../../framework/go/wasm/node-loader.ts';
-import { bugsOf, type Pack } from '../../framework/harness/define/pack.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { bugsOf, type Pack } from '../../framework/harness/pack/pack.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { LoadedCode } from '../../framework/harness/live/execute-spec.ts';
 import { playedTarget } from '../../framework/harness/live/played-target.ts';
 import { findStubs } from '../../framework/harness/user-code/node-stubs.ts';
@@ -13,9 +13,9 @@ import {
   partialPlaygroundSpec,
   playgroundSpec,
 } from '../../framework/harness/live/playground-spec.ts';
-import { RunSpecError, type RunSpec } from '../../framework/harness/live/run-spec.ts';
-import { Target } from '../../framework/harness/run/node-target.ts';
-import type { JobWatch } from '../../framework/harness/run/target.ts';
+import { RunSpecError, type RunSpec } from '../../framework/harness/pack/run-spec.ts';
+import { Target } from '../../framework/harness/target/node-target.ts';
+import type { JobWatch } from '../../framework/harness/target/target.ts';
 import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
 import { loadUserPack } from '../../framework/harness/user-code/node-user-packs.ts';
 import type { WatchdogWriter } from '../../framework/harness/workers/node-watchdog.ts';
@@ -27,7 +27,7 @@ import { withBundler } from './bundler-process.ts';
 import { offeredPacks, playablePart, type PlayedCode } from './played-code.ts';
 import { withRunLimit } from './run-limit.ts';
 import { solutionExports } from '../../tools/grade/grading.ts';
-import { inspectCode } from '../../framework/harness/user-code/node-inspect.ts';
+import { inspectCode } from '../../framework/harness/target/node-inspect.ts';
 
 export { catalogueFor } from '../../scenarios/node-on-demand.ts';
 

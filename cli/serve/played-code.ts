@@ -1,10 +1,10 @@
 /** Decides which systems and scenarios the playground offers for a user's code. */
-import type { Pack } from '../../framework/harness/define/pack.ts';
-import { nearest } from '../../framework/harness/define/registry.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
+import { nearest } from '../../framework/harness/pack/registry.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { labsOf } from '../../tools/grade/grading.ts';
 import { isPlayable, packForExports } from '../../framework/harness/live/playground-spec.ts';
-import type { TargetSpec } from '../../framework/harness/run/job.ts';
+import type { TargetSpec } from '../../framework/harness/job/job.ts';
 import { packs, scenarioPrefixes } from '../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 

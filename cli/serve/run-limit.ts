@@ -1,4 +1,4 @@
-import { UserCodeError } from '../../framework/harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
 import { HANG_MS } from '../../framework/harness/workers/node-limits.ts';
 import { formatUs, type Monitor } from '../../sim/index.ts';
 

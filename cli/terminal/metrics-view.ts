@@ -1,6 +1,6 @@
 import { metricsFile } from '../../framework/report/export/metrics-json.ts';
 import { metricsLines } from '../../framework/report/text/metrics.ts';
-import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 import { print, printJson } from './output.ts';
 import { passDetails } from '../../framework/report/text/pass.ts';
 

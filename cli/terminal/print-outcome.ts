@@ -1,4 +1,4 @@
-import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 import { explainedOutcome } from '../../framework/report/text/node-explained-failure.ts';
 import type { Shrinking } from '../../framework/report/text/node-smaller-run.ts';
 import type { OutcomeOptions } from '../../framework/report/text/outcome.ts';

@@ -1,7 +1,7 @@
 /** Names of types that earlier releases exported. */
 import type { KnownBug } from './define/known-bug.ts';
-import type { MessageLabel } from './define/view.ts';
-import type { RunSpec } from './live/run-spec.ts';
+import type { MessageLabel } from './pack/view.ts';
+import type { RunSpec } from './pack/run-spec.ts';
 
 /** @deprecated Use `KnownBug`. */
 export type Specimen = KnownBug;

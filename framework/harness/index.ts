@@ -10,12 +10,12 @@ export {
   type ChaosPlan,
   type Worlds,
 } from './define/chaos.ts';
-export { type Bug, definePack, type PackDefinition } from './define/define-pack.ts';
+export { type Bug, definePack, type PackDefinition } from './pack/define-pack.ts';
 export type * from './earlier-names.ts';
 export type { AutoFaults } from './define/auto-faults.ts';
 export { type Script, withScript } from './define/script.ts';
 export { experiments } from './define/experiments.ts';
-export type { BugDiff, Challenge, Goal, Milestone } from './live/challenge.ts';
+export type { BugDiff, Challenge, Goal, Milestone } from './pack/challenge.ts';
 export type {
   CastEntry,
   Highlight,
@@ -25,9 +25,9 @@ export type {
   Prediction,
   Slider,
   SliderStop,
-} from './live/lesson.ts';
-export type { Move } from './live/moves.ts';
-export { CORRECT, multipleChoice } from './live/multiple-choice.ts';
+} from './pack/lesson.ts';
+export type { Move } from './pack/moves.ts';
+export { CORRECT, multipleChoice } from './pack/multiple-choice.ts';
 export type {
   ClientOperation,
   ClusterState,
@@ -35,14 +35,14 @@ export type {
   FieldUpdate,
   NodeState,
   StoredEntry,
-} from './define/cluster-state.ts';
+} from './pack/cluster-state.ts';
 export {
   type ClientRequest,
   clusterView,
   type ClusterView,
   type NodeLook,
   type NodeTimer,
-} from './define/cluster-view.ts';
+} from './pack/cluster-view.ts';
 export type {
   ColorKey,
   DataCell,
@@ -67,12 +67,12 @@ export type {
   Tone,
   Tree,
   TreeItem,
-} from './define/panels.ts';
-export type { RunSpec } from './live/run-spec.ts';
-export type { Figure, FigureCurve, FigureKind, FigurePoint } from './define/figure.ts';
+} from './pack/panels.ts';
+export type { RunSpec } from './pack/run-spec.ts';
+export type { Figure, FigureCurve, FigureKind, FigurePoint } from './pack/figure.ts';
 export { type HistoryLine, NO_ANSWER, NO_EFFECT } from './define/history.ts';
 export { addFleet, fleet, runsReference } from './define/fleet.ts';
-export type { Hint, Pack } from './define/pack.ts';
+export type { Hint, Pack } from './pack/pack.ts';
 export {
   expectClientsDone,
   expectPrompt,
@@ -92,9 +92,9 @@ export {
   type Selector,
 } from './define/scenario.ts';
 export type { KnownBug } from './define/known-bug.ts';
-export type { FieldsView, LogView, TableView, View as PackView } from './define/view.ts';
+export type { FieldsView, LogView, TableView, View as PackView } from './pack/view.ts';
 export type { Description, InjectedFault, Tester } from './define/tester.ts';
-export type { LastEntry, MessageLabel, MessagesView, Sent } from './define/view.ts';
+export type { LastEntry, MessageLabel, MessagesView, Sent } from './pack/view.ts';
 export { consistent, isolated } from './judge/levels.ts';
 export { linearizable } from './judge/linearizable.ts';
 export { namingAnomalies, type RegisterView } from './judge/name-anomaly.ts';

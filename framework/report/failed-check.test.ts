@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { definePack } from '../harness/define/define-pack.ts';
+import { definePack } from '../harness/pack/define-pack.ts';
 import { defineScenario } from '../harness/define/scenario.ts';
 import { titleOfCheck } from '../harness/judge/check-titles.ts';
 import { PREMISE } from '../harness/judge/stored-check-names.ts';

@@ -1,5 +1,5 @@
 /** Ends a test that waits forever. */
-import { BODY_CHECKS } from '../../framework/harness/record/shown-code.ts';
+import { BODY_CHECKS } from '../../framework/harness/job/shown-code.ts';
 import { describeFault, type FaultAction } from '../../sim/index.ts';
 import { describeCall, isTimer, LINGER, type Call, type Session } from './session.ts';
 

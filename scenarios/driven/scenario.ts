@@ -8,7 +8,7 @@ import {
 } from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import type { ClusterDeclaration } from '../../framework/harness/define/cluster.ts';
-import { BODY_CHECKS } from '../../framework/harness/record/shown-code.ts';
+import { BODY_CHECKS } from '../../framework/harness/job/shown-code.ts';
 import type { Check } from '../../framework/harness/judge/check.ts';
 import { withRules, type RuleList } from '../handout-rules.ts';
 import { enforceDeadlines, type Deadlines } from './deadlines.ts';

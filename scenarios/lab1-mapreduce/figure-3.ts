@@ -1,4 +1,4 @@
-import type { Figure } from '../../framework/harness/define/figure.ts';
+import type { Figure } from '../../framework/harness/pack/figure.ts';
 import type { JsonObject } from '../../framework/harness/define/plan.ts';
 import { clusterSort } from './cluster-sort.ts';
 

@@ -1,5 +1,5 @@
-import { definePack } from '../../framework/harness/define/define-pack.ts';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import { definePack } from '../../framework/harness/pack/define-pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { anyDuration } from './any-duration.ts';
 import { growth } from './growth.ts';
 import { unsynced } from './unsynced.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Span } from '../../framework/harness/define/span.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';

@@ -5,7 +5,7 @@ import { Trace, traceLevels, type TraceRecord } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { parsePlan } from '../../framework/harness/files/plan-file.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../framework/harness/run/run-plan.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';

@@ -1,5 +1,5 @@
-import { definePack } from '../../framework/harness/define/define-pack.ts';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import { definePack } from '../../framework/harness/pack/define-pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { lockAnyOutcome } from './any-outcome.ts';
 import { kvAnyRequest } from './any-request.ts';

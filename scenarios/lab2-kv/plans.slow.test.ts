@@ -3,7 +3,7 @@ import type { FaultAction } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
 import { expectCompletePlan, planned } from '../testing/complete-plan.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';

@@ -1,4 +1,4 @@
-import { describeStep } from '../../framework/harness/define/view.ts';
+import { describeStep } from '../../framework/harness/pack/view.ts';
 import {
   applier,
   DamagedState,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { raftOf, raftPorts, raftRules } from '../../raft/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
 import type { Layers } from '../../framework/harness/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';

@@ -1,4 +1,4 @@
-import type { Hint } from '../../framework/harness/define/pack.ts';
+import type { Hint } from '../../framework/harness/pack/pack.ts';
 import { RAFT_CHECKS } from '../../raft/check-names.ts';
 import { labHints } from '../handout-rules.ts';
 

@@ -3,7 +3,7 @@ import type {
   MessagesView,
   MessageLabel,
   Sent,
-} from '../../framework/harness/define/view.ts';
+} from '../../framework/harness/pack/view.ts';
 import type {
   AppendEntriesArgs,
   AppendEntriesReply,

@@ -1,4 +1,4 @@
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { lab3Bugs } from './bugs/bugs.ts';
 import { anyCommand, anyValue } from './scripted/any-command.ts';
 import { catchUp, catchUpBySnapshot } from './scripted/catch-up.ts';
@@ -64,7 +64,7 @@ import { drivenRaft } from './driven.ts';
 import { hints } from './hints.ts';
 import { raftCluster } from './cluster-view.ts';
 import { raftViews } from './views.ts';
-import { definePack } from '../../framework/harness/define/define-pack.ts';
+import { definePack } from '../../framework/harness/pack/define-pack.ts';
 import { withRules } from '../handout-rules.ts';
 import { lab3Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { makeRaft, type StartResult } from '../../raft/index.ts';
 import { closedRaft } from '../../raft/testing/closed-raft.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';
 import { lab3 } from './pack.ts';

@@ -33,7 +33,7 @@ import {
 } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { packs } from '../catalogue.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Verdict } from '../../framework/harness/judge/verdict.ts';
 import { findDiscrepancies, withTitles, type BrokenCase } from '../../tools/testing/broken-code.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../raft/index.ts';
 import { hashString, pack } from '../../sim/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
-import type { RowChange } from '../../framework/harness/define/view.ts';
+import type { RowChange } from '../../framework/harness/pack/view.ts';
 import { traceLayerCall } from '../../framework/harness/record/layer-call.ts';
 import { MutationObserver, RestoreObserver } from './machine-contract.ts';
 import { brief, excerptsAtDifference } from './quotes.ts';

@@ -39,7 +39,7 @@ import { CtrlerObserver } from './ctrler-observer.ts';
 import { FirstConfigGate } from './first-config.ts';
 import { Ownership } from './ownership.ts';
 import type { StepsUnderWay } from './ctrler-steps.ts';
-import { describeStep } from '../../framework/harness/define/view.ts';
+import { describeStep } from '../../framework/harness/pack/view.ts';
 import type { ShardChange } from './cluster-view.ts';
 import { ShardTimeline } from './shard-timeline.ts';
 import { checkedResult } from '../../framework/harness/judge/checked-result.ts';

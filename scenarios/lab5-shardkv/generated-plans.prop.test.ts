@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import type { ClientPlan, Plan } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { bearableKinds, clientIntents, faultActions, plans } from '../../tools/testing/index.ts';
 import { drawing, eachKind, passing, ActivityTotals } from '../../tools/testing/passing-plans.ts';
 

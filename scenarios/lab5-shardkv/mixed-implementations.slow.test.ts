@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { packs } from '../catalogue.ts';
 import type { Implementation } from '../../framework/harness/define/implementation.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { userModules } from '../node-catalogue.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { loadUserCode } from '../../framework/harness/user-code/node-user-code.ts';

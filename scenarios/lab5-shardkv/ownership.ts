@@ -2,7 +2,7 @@ import type { Version } from '../../kvsrv/index.ts';
 import type { MakeRsm, StateMachine } from '../../raft/index.ts';
 import type { Gid, GroupView, ShardView } from '../../shardkv/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
-import { CHECKED_FIELDS } from '../../framework/harness/define/view.ts';
+import { CHECKED_FIELDS } from '../../framework/harness/pack/view.ts';
 import { type Acknowledged, isStored } from './acknowledged-puts.ts';
 import { forwardMethods } from '../../framework/harness/workload/forward-methods.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ShardView } from '../../shardkv/index.ts';
 import { packs } from '../catalogue.ts';
 import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Span } from '../../framework/harness/define/span.ts';
 import { timelineText } from '../../framework/report/text/timeline.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';

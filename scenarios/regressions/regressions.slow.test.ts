@@ -1,4 +1,4 @@
-import type { JobReport } from '../../framework/harness/run/job.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compareWithSaved } from '../../framework/harness/regression/saved-failure.ts';
@@ -6,9 +6,9 @@ import { describe, expect, test } from 'vitest';
 import { falseLines } from '../../framework/explain/testing/false-lines.ts';
 import { packs } from '../catalogue.ts';
 import { parseRegression } from '../../framework/harness/files/regression-file.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { userModules } from '../node-catalogue.ts';
-import { Target } from '../../framework/harness/run/node-target.ts';
+import { Target } from '../../framework/harness/target/node-target.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import { isReadable } from '../testing/readable-plan.ts';
 

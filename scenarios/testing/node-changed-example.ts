@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type Implementation, withBug } from '../../framework/harness/define/implementation.ts';
 import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { loadUserCode } from '../../framework/harness/user-code/node-user-code.ts';
 import { runScenario } from '../../tools/testing/run-scenario.ts';

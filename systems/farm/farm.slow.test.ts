@@ -12,7 +12,7 @@ import { farm } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as noValidation from './testing/no-validation.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import { bugsOf } from '../../framework/harness/define/pack.ts';
+import { bugsOf } from '../../framework/harness/pack/pack.ts';
 
 const { scenarios, figures = [] } = farm;
 const quiet = scenarios.find(({ name }) => name === 'farm/quiet')!;

@@ -8,7 +8,7 @@ import { sundrLayers, type SundrLayers } from './reference.ts';
 import { sundr } from './system.ts';
 import * as lazy from './testing/lazy.ts';
 import { makeApplication } from './workload.ts';
-import { bugsOf } from '../../framework/harness/define/pack.ts';
+import { bugsOf } from '../../framework/harness/pack/pack.ts';
 
 testSystem(sundr);
 

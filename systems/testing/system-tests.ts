@@ -1,6 +1,6 @@
 /** Defines the standard tests for a system's scenarios, known bugs and figures. */
 import { expect, test } from 'vitest';
-import { bugsOf } from '../../framework/harness/define/pack.ts';
+import { bugsOf } from '../../framework/harness/pack/pack.ts';
 import type { JsonObject } from '../../framework/harness/define/plan.ts';
 import type { Figure, FigureCurve, Pack, Scenario } from '../../framework/harness/index.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';

@@ -2,12 +2,12 @@
 import { writeFileSync } from 'node:fs';
 import { gradedTests, layersOf } from '../grade/grading.ts';
 import { RECORDED_EVENTS } from '../grade/recorded-events.ts';
-import { mainScenariosOf, type Pack } from '../../framework/harness/define/pack.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { mainScenariosOf, type Pack } from '../../framework/harness/pack/pack.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
-import type { TargetSpec } from '../../framework/harness/run/job.ts';
-import { Target } from '../../framework/harness/run/node-target.ts';
+import type { TargetSpec } from '../../framework/harness/job/job.ts';
+import { Target } from '../../framework/harness/target/node-target.ts';
 import { sum } from '../../framework/harness/sum.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { overridesOf } from './mutants/trials.ts';

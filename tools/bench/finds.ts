@@ -4,10 +4,10 @@
  * first seed finds the most new bugs per unit of CPU time. Each lab's `beyond` list uses this
  * order.
  */
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { gradedTests, layersOf, type GradedTest } from '../grade/grading.ts';
-import { Target } from '../../framework/harness/run/node-target.ts';
-import { UserCodeError } from '../../framework/harness/user-code/user-code-error.ts';
+import { Target } from '../../framework/harness/target/node-target.ts';
+import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { overridesOf } from './mutants/trials.ts';
 import { median } from './measure.ts';

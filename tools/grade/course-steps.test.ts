@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
-import type { TargetInfo } from '../../framework/harness/run/job.ts';
+import type { TargetInfo } from '../../framework/harness/job/job.ts';
 import { CourseProgress, type CourseStep } from './course-progress.ts';
 import { runSteps } from './course-steps.ts';
 import type { TestHost } from './run-test.ts';

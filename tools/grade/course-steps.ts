@@ -1,5 +1,5 @@
 /** Plans and runs the tests that `grade --watch` and the course page repeat after each save. */
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { type SeedRange } from '../../framework/harness/define/seed-range.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';

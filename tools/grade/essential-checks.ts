@@ -1,6 +1,6 @@
 /** Decides whether the runs of a test show that the protocol's main idea is missing. */
 import { CheckTable } from '../../framework/harness/define/check-table.ts';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
 import { ESSENTIAL_COUNTER, ESSENTIAL_ONLY } from '../../framework/harness/run/run-checks.ts';
 import {

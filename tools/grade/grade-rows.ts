@@ -1,5 +1,5 @@
 /** The results of a grade in the form that `grade --json` prints and the reports read. */
-import type { Hint } from '../../framework/harness/define/pack.ts';
+import type { Hint } from '../../framework/harness/pack/pack.ts';
 import {
   exitCodeOfVerdict,
   ExitCode,

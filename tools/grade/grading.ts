@@ -4,7 +4,7 @@ import {
   type Hint,
   type HintedRun,
   type Pack,
-} from '../../framework/harness/define/pack.ts';
+} from '../../framework/harness/pack/pack.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { seedCount, type SeedRange } from '../../framework/harness/define/seed-range.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';

@@ -3,8 +3,8 @@
  * can earn points. `run-graded.ts` runs the tests, and `score.ts` scores their outcomes.
  */
 import { componentsOf, layersOfComponents } from '../../framework/harness/define/lab-component.ts';
-import type { Pack } from '../../framework/harness/define/pack.ts';
-import type { CodeInfo } from '../../framework/harness/run/job.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
+import type { CodeInfo } from '../../framework/harness/job/job.ts';
 import { authorshipOf, withAuthorship, type Authorship } from './authorship.ts';
 import { gradedTests, labsOf, layersOf, solutionExports, type GradedTest } from './grading.ts';
 import { MAX_SCORE_WITHOUT_PROTOCOL } from './score.ts';

@@ -3,7 +3,7 @@
  * the browser all use it, and differ only in their {@link Schedule}.
  */
 import { CheckTable } from '../../framework/harness/define/check-table.ts';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { seedCount, type SeedRange } from '../../framework/harness/define/seed-range.ts';
 import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
 import { sum } from '../../framework/harness/sum.ts';

@@ -8,7 +8,7 @@ import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import { isSameFailure } from '../../framework/harness/judge/failure-key.ts';
 import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
 import { storedCheckName } from '../../framework/harness/judge/stored-check-names.ts';
-import type { Job, JobReport, TargetInfo } from '../../framework/harness/run/job.ts';
+import type { Job, JobReport, TargetInfo } from '../../framework/harness/job/job.ts';
 import { CHECK_RULES } from '../../framework/harness/run/run-checks.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { packs } from '../../scenarios/index.ts';
 import { componentsOf } from '../../framework/harness/define/lab-component.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
-import type { LayerSource, TargetInfo } from '../../framework/harness/run/job.ts';
+import type { LayerSource, TargetInfo } from '../../framework/harness/job/job.ts';
 import { gradedTests, packWithScenario, scenarioLayers } from './grading.ts';
 import type { Outcome } from './outcome.ts';
 import { planTests } from './plan.ts';

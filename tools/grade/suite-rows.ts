@@ -1,5 +1,5 @@
 import { Digest } from '../../sim/index.ts';
-import type { CourseFigure } from '../../framework/harness/define/pack.ts';
+import type { CourseFigure } from '../../framework/harness/pack/pack.ts';
 import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
 import { failureOf, type RunFailure } from '../../framework/harness/judge/run-failure.ts';
 import type { SuiteTest } from './suite.ts';

@@ -1,4 +1,4 @@
-import type { CourseFigure, Pack } from '../../framework/harness/define/pack.ts';
+import type { CourseFigure, Pack } from '../../framework/harness/pack/pack.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 
 /** One of the course's tests, as listed by `faultlab suite`. */

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseSettings } from '../../framework/harness/define/params.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { gradedTests, layersOf, scenarioNamed } from '../grade/grading.ts';
 import type { SentFailure } from '../../framework/harness/files/sent-failure-file.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { Target } from '../../framework/harness/run/node-target.ts';
+import { Target } from '../../framework/harness/target/node-target.ts';
 import { labPacks } from '../../scenarios/labs.ts';
 import { userModules } from '../../scenarios/node-user-modules.ts';
 // This module declares the value that `describePages` injects.

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { build, transform, type BuildOptions } from 'esbuild';
 import { componentsOf } from '../../framework/harness/define/lab-component.ts';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { layersOf, OPTIONAL_LAB, scenarioLayers, scenarioNamed } from '../grade/grading.ts';
 import { packForExports } from '../../framework/harness/live/playground-spec.ts';

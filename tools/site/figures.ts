@@ -1,10 +1,6 @@
 import { groupBy } from '../../framework/harness/group-by.ts';
-import {
-  describeKind,
-  referenceLabel,
-  type Figure,
-} from '../../framework/harness/define/figure.ts';
-import { bugsOf, type Pack } from '../../framework/harness/define/pack.ts';
+import { describeKind, referenceLabel, type Figure } from '../../framework/harness/pack/figure.ts';
+import { bugsOf, type Pack } from '../../framework/harness/pack/pack.ts';
 import {
   admitsFlatLine,
   FLAT_LINE,

@@ -1,7 +1,7 @@
 /** Collects the Markdown pages of the site, from the manual and from the systems. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path/posix';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { labPacks } from '../../scenarios/labs.ts';

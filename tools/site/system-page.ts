@@ -1,5 +1,5 @@
-import { bugsOf, type Pack } from '../../framework/harness/define/pack.ts';
-import type { Lesson } from '../../framework/harness/live/lesson.ts';
+import { bugsOf, type Pack } from '../../framework/harness/pack/pack.ts';
+import type { Lesson } from '../../framework/harness/pack/lesson.ts';
 import { isPlayable } from '../../framework/harness/live/playground-spec.ts';
 import { escaped } from '../../framework/report/export/xml.ts';
 import { html, type Markup } from '../../framework/report/page/document.ts';

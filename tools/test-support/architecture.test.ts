@@ -114,7 +114,7 @@ const folders: Readonly<Record<string, Folder>> = {
  * The one import against the order of the folders. A worker explains a failure where it recorded
  * it, because the recording is too large to send. The import is dynamic, so sweeps never load it.
  */
-const UPWARD_IMPORT = 'framework/harness/run/target.ts -> framework/explain/code/explain.ts';
+const UPWARD_IMPORT = 'framework/harness/target/target.ts -> framework/explain/code/explain.ts';
 
 const MAX_COLUMNS = 100;
 

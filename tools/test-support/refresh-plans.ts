@@ -1,6 +1,6 @@
 /** Finds a new plan for a known bug whose saved plan no longer shows it. */
 import { existsSync, readFileSync } from 'node:fs';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import { parseRegression, type Regression } from '../../framework/harness/files/regression-file.ts';
 import { compareWithSaved } from '../../framework/harness/regression/saved-failure.ts';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { knownDigests } from '../../cli/commands/doctor/known-digests.ts';
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { readLayer } from '../../framework/harness/user-code/node-layer-files.ts';
 import { regressionFiles } from '../../framework/report/store/node-regression-file.ts';
 import { packs } from '../../scenarios/catalogue.ts';

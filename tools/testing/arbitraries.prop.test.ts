@@ -6,7 +6,7 @@ import { packs } from '../../scenarios/catalogue.ts';
 import { parseParams } from '../../framework/harness/define/params.ts';
 import { parseFaults, parsePlan } from '../../framework/harness/files/plan-file.ts';
 import type { Intent, JsonObject, Plan } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { defineScenario } from '../../framework/harness/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import {

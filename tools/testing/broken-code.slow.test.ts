@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { packs } from '../../scenarios/catalogue.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { findDiscrepancies, type BrokenCase } from './broken-code.ts';
 
 const registry = new Registry(packs);

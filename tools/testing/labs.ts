@@ -2,8 +2,8 @@
  * @module The part of `faultlab/testing` that a test of a lab solution needs. It starts quickly,
  *   because it loads neither fast-check nor the systems of the reading list.
  */
-import type { Pack } from '../../framework/harness/define/pack.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 
 export { loadImplementation } from './node-loader.ts';

@@ -5,7 +5,7 @@ import { registerModel, type Operation, type RegisterInput } from '../../porcupi
 import { packs } from '../../scenarios/catalogue.ts';
 import type { HistoryLine } from '../../framework/harness/define/history.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { defineScenario } from '../../framework/harness/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';

@@ -5,7 +5,7 @@ import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { runningBuild } from '../../framework/harness/files/node-clone.ts';
-import { UNASKED } from '../../framework/harness/record/shown-code.ts';
+import { UNASKED } from '../../framework/harness/job/shown-code.ts';
 import { identityOf } from '../../framework/harness/judge/result.ts';
 import { failureTimelineLines } from '../../framework/report/text/failure-timeline.ts';
 import { Trace } from '../../sim/index.ts';

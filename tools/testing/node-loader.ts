@@ -1,14 +1,14 @@
 /** Gives tests the loader of the `faultlab` command, which bundles code and simulates Node.js. */
 import { ours, type Implementation } from '../../framework/harness/define/implementation.ts';
 import type { PlanCode } from '../../framework/harness/define/plan.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { builtins } from '../../framework/harness/user-code/builtins.ts';
 import { scenarioOf } from '../../framework/harness/user-code/exported-scenario.ts';
 import { loadUserFolder } from '../../framework/harness/user-code/node-user-folder.ts';
-import { loadTarget, type LoadSpec } from '../../framework/harness/user-code/node-load-target.ts';
+import { loadTarget, type LoadSpec } from '../../framework/harness/target/node-load-target.ts';
 import { loadUserCode, type UserCode } from '../../framework/harness/user-code/node-user-code.ts';
-import { UserCodeError } from '../../framework/harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
 import { callerFile } from '../../framework/nodejs/runtime/call-sites.ts';
 import { withinLimits } from './node-hang.ts';
 import { findPath } from './node-paths.ts';

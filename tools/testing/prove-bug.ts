@@ -1,4 +1,4 @@
-import type { Pack } from '../../framework/harness/define/pack.ts';
+import type { Pack } from '../../framework/harness/pack/pack.ts';
 import type { KnownBug } from '../../framework/harness/define/known-bug.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { loadCode } from './node-loader.ts';

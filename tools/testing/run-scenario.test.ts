@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Trace } from '../../sim/index.ts';
 import { packs } from '../../scenarios/catalogue.ts';
-import { Registry } from '../../framework/harness/define/registry.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
 import { defineScenario } from '../../framework/harness/define/scenario.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { runScenario } from './index.ts';

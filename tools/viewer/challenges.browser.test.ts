@@ -2,8 +2,8 @@
 /* oxlint-disable no-await-in-loop -- a user makes one move after the other */
 import type { Page } from 'playwright-core';
 import { beforeAll, expect, test } from 'vitest';
-import { Registry } from '../../framework/harness/define/registry.ts';
-import { attemptSpec, type Challenge } from '../../framework/harness/live/challenge.ts';
+import { Registry } from '../../framework/harness/pack/registry.ts';
+import { attemptSpec, type Challenge } from '../../framework/harness/pack/challenge.ts';
 import { executeSpec } from '../../framework/harness/live/execute-spec.ts';
 import {
   DEFAULT_DELAY_MS,
@@ -12,7 +12,7 @@ import {
   type Move,
   type PartitionMove,
   type RequestMove,
-} from '../../framework/harness/live/moves.ts';
+} from '../../framework/harness/pack/moves.ts';
 import { parseRunSpec } from '../../framework/harness/live/parse-run-spec.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { clusterViewOf } from '../../framework/report/cluster/default-view.ts';

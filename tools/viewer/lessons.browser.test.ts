@@ -3,7 +3,7 @@
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import type { Lesson, LessonStep } from '../../framework/harness/live/lesson.ts';
+import type { Lesson, LessonStep } from '../../framework/harness/pack/lesson.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { legibilityProblems } from './testing/legibility.ts';
 import { problemsIn, RULES } from './testing/node-axe.ts';

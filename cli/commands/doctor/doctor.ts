@@ -1,15 +1,15 @@
-import type { Job } from '../../../framework/harness/run/job.ts';
+import type { Job } from '../../../framework/harness/job/job.ts';
 import { execFileSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pc from 'picocolors';
 import { packs } from '../../../scenarios/catalogue.ts';
-import { Registry } from '../../../framework/harness/define/registry.ts';
+import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { VERSION } from '../../../framework/harness/define/version.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
 import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
-import { Target } from '../../../framework/harness/run/node-target.ts';
+import { Target } from '../../../framework/harness/target/node-target.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { checkGo, type GoCheck } from './check-go.ts';

@@ -1,6 +1,6 @@
 import { alignColumns } from '../../../framework/report/text/table.ts';
-import type { Figure } from '../../../framework/harness/define/figure.ts';
-import type { Pack } from '../../../framework/harness/define/pack.ts';
+import type { Figure } from '../../../framework/harness/pack/figure.ts';
+import type { Pack } from '../../../framework/harness/pack/pack.ts';
 import { inOrder } from '../../../framework/harness/workers/in-order.ts';
 import { WorkersClosed } from '../../../framework/harness/workers/node-workers.ts';
 import { isAsExpected } from '../../../framework/harness/judge/result.ts';

@@ -5,7 +5,7 @@ import { isGoCode } from '../../../framework/go/wasm/node-loader.ts';
 import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
 import { layersOf, solutionExports } from '../../../tools/grade/grading.ts';
 import { DEFAULT_SEEDS } from '../../../tools/grade/limits.ts';
-import { UserCodeError } from '../../../framework/harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../../framework/harness/judge/user-code-error.ts';
 import { gradesCsv } from '../../../tools/grade/report/grade-csv.ts';
 import {
   exitCodeOfGrades,

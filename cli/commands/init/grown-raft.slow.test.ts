@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
-import { Registry } from '../../../framework/harness/define/registry.ts';
+import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { gradedTests } from '../../../tools/grade/grading.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { partialPlaygroundSpec } from '../../../framework/harness/live/playground-spec.ts';
 import { findStubs } from '../../../framework/harness/user-code/node-stubs.ts';
-import { Target } from '../../../framework/harness/run/node-target.ts';
+import { Target } from '../../../framework/harness/target/node-target.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
 import { userModules } from '../../../scenarios/node-user-modules.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { makeFolder } from '../../../framework/report/store/node-make-folder.ts';
-import type { Pack } from '../../../framework/harness/define/pack.ts';
+import type { Pack } from '../../../framework/harness/pack/pack.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';

@@ -1,5 +1,5 @@
-import type { Pack } from '../../../framework/harness/define/pack.ts';
-import type { Registry } from '../../../framework/harness/define/registry.ts';
+import type { Pack } from '../../../framework/harness/pack/pack.ts';
+import type { Registry } from '../../../framework/harness/pack/registry.ts';
 import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
 import { suiteOf } from '../../../tools/grade/suite.ts';
 

@@ -1,5 +1,5 @@
 import { ownPacks, packs } from '../../../scenarios/loaded-packs.ts';
-import { Registry } from '../../../framework/harness/define/registry.ts';
+import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
 import { summariseMatrix, type MatrixRow } from '../../../tools/grade/matrix/kill-matrix.ts';
 import { markdownMatrix } from '../../../tools/grade/matrix/markdown-matrix.ts';
@@ -14,7 +14,7 @@ import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import type { PackOptions } from '../../options/target-options.ts';
 import { scenariosLike } from '../../options/scenario-names.ts';
 import { parseCount } from '../../options/seeds.ts';
-import { bugsOf } from '../../../framework/harness/define/pack.ts';
+import { bugsOf } from '../../../framework/harness/pack/pack.ts';
 import {
   RENAMED_CHECKS,
   RENAMED_COMMON_CHECKS,

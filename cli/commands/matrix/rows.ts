@@ -1,4 +1,4 @@
-import { courseCatchOf, type Pack } from '../../../framework/harness/define/pack.ts';
+import { courseCatchOf, type Pack } from '../../../framework/harness/pack/pack.ts';
 import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
 import {
   isKilled,

@@ -2,7 +2,7 @@ import { Trace } from '../../../sim/index.ts';
 import { perfettoJson } from '../../../framework/report/export/perfetto.ts';
 import { shivizText } from '../../../framework/report/export/shiviz.ts';
 import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';
-import type { JobReport } from '../../../framework/harness/run/job.ts';
+import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import type { ViewOptions } from '../../terminal/trace-view.ts';
 

@@ -10,7 +10,7 @@ import { foldRepeats } from '../../../framework/explain/timeline/repeats.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { NO_RECORDING, type Recording } from '../../../framework/harness/record/recording.ts';
 import type { StateRequest } from '../../../framework/harness/record/state-log.ts';
-import type { JobReport } from '../../../framework/harness/run/job.ts';
+import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { stepLines, timelineRoom } from '../../../framework/report/text/failure-timeline.ts';
 import { textWidth } from '../../../framework/report/text/node-width.ts';
 import { counted } from '../../../framework/report/text/run.ts';

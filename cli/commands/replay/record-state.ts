@@ -1,7 +1,7 @@
 import pc from 'picocolors';
-import { recordRun, type Repeatable } from '../../../framework/harness/record/record-run.ts';
+import { recordRun, type Repeatable } from '../../../framework/harness/job/record-run.ts';
 import type { Recording } from '../../../framework/harness/record/recording.ts';
-import { showsCode } from '../../../framework/harness/record/shown-code.ts';
+import { showsCode } from '../../../framework/harness/job/shown-code.ts';
 import type { StateRequest } from '../../../framework/harness/record/state-log.ts';
 import type { Runs } from '../../runs.ts';
 

@@ -1,5 +1,5 @@
-import { recordRun } from '../../../framework/harness/record/record-run.ts';
-import { showsCode, UNASKED } from '../../../framework/harness/record/shown-code.ts';
+import { recordRun } from '../../../framework/harness/job/record-run.ts';
+import { showsCode, UNASKED } from '../../../framework/harness/job/shown-code.ts';
 import pc from 'picocolors';
 import { commandSources } from '../../../framework/harness/files/node-clone.ts';
 import { Trace } from '../../../sim/index.ts';
@@ -16,7 +16,7 @@ import { timelineText } from '../../../framework/report/text/timeline.ts';
 import { unmatchedTexts } from '../../../framework/report/trace/unmatched.ts';
 import { ownLogLines } from '../../../framework/report/text/own-log.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
-import type { Job, JobReport } from '../../../framework/harness/run/job.ts';
+import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import {
   explainedLines,

@@ -13,7 +13,7 @@ import { fold } from '../../../framework/report/text/fold.ts';
 import { failureBlock, runLine } from '../../../framework/report/text/run.ts';
 import { matches } from '../../../framework/report/trace/filter.ts';
 import { unmatchedTexts } from '../../../framework/report/trace/unmatched.ts';
-import type { Job, JobReport } from '../../../framework/harness/run/job.ts';
+import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print } from '../../terminal/output.ts';

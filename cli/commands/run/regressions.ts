@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import pc from 'picocolors';
 import type { ExpectedFailure } from '../../../framework/harness/files/regression-file.ts';
-import type { JobReport } from '../../../framework/harness/run/job.ts';
+import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { checkFixed } from '../../../framework/harness/regression/check-fixed.ts';
 import { exitCodeOf, ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { isAsExpected } from '../../../framework/harness/judge/result.ts';

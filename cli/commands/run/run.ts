@@ -27,7 +27,7 @@ import { forEachSeed } from '../../options/seeds.ts';
 import { blaming } from '../../options/error-lines.ts';
 import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { isTimed, parseExperiment } from '../../../framework/harness/experiment/settings.ts';
-import type { Job } from '../../../framework/harness/run/job.ts';
+import type { Job } from '../../../framework/harness/job/job.ts';
 
 const MAX_TRACED_EVENTS = 2_000_000;
 

@@ -13,7 +13,7 @@ import {
 } from '../../../framework/report/store/node-output-folder.ts';
 import { counted, runLine } from '../../../framework/report/text/run.ts';
 import { shrunkBlock } from '../../../framework/report/text/shrink.ts';
-import type { JobReport } from '../../../framework/harness/run/job.ts';
+import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { MAX_RUNS, type Shrunk } from '../../../framework/harness/shrink/shrink-plan.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';

@@ -15,8 +15,8 @@ import {
   type GradedTest,
 } from '../../../tools/grade/grading.ts';
 import { planTests } from '../../../tools/grade/plan.ts';
-import { mainScenariosOf, type Pack } from '../../../framework/harness/define/pack.ts';
-import type { CodeInfo } from '../../../framework/harness/run/job.ts';
+import { mainScenariosOf, type Pack } from '../../../framework/harness/pack/pack.ts';
+import type { CodeInfo } from '../../../framework/harness/job/job.ts';
 import { userFile } from '../../../framework/harness/user-code/node-user-code.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { cannotRun, targetOfTest, type Hunted, type HuntPlan } from '../../running/hunt.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runnableScenarios } from '../../../framework/harness/define/registry.ts';
+import { runnableScenarios } from '../../../framework/harness/pack/registry.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
 import { roundsOf, type Round } from '../../running/hunt.ts';
 import { LEFT_OUT, SEEDS, ungradedTests } from './ungraded-tests.ts';

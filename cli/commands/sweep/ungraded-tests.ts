@@ -1,5 +1,5 @@
 /** Chooses the scenarios that test the parts of our own labs which students need not write. */
-import type { Pack } from '../../../framework/harness/define/pack.ts';
+import type { Pack } from '../../../framework/harness/pack/pack.ts';
 import type { SkippedTest } from '../../../framework/harness/sweep/other-tests.ts';
 import type { UngradedTest } from '../../running/hunt.ts';
 

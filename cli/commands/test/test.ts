@@ -13,7 +13,7 @@ import { missingTestFiles, type CourseTest } from '../../../framework/go/course/
 import type { TestStatus } from '../../../framework/go/course/test-output.ts';
 import { aboutOf } from '../../../framework/go/build/node-module.ts';
 import { findToolchain, whyNoRaceDetector } from '../../../framework/go/build/node-toolchain.ts';
-import { UserCodeError } from '../../../framework/harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../../framework/harness/judge/user-code-error.ts';
 import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';

@@ -4,7 +4,7 @@ import { parseExperiment, timesOf } from '../../../framework/harness/experiment/
 import { isAsExpected } from '../../../framework/harness/judge/result.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import type { Interval } from '../../../framework/harness/measure/outages.ts';
-import type { Job, JobReport } from '../../../framework/harness/run/job.ts';
+import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
 import { MAX_RECORDS, windowRemark } from '../../../framework/report/page/run-page.ts';
 import { duration } from '../../../framework/report/text/measurements.ts';
 import type { Runs } from '../../runs.ts';

@@ -6,7 +6,7 @@
 import { describeThrown, type TraceRecord } from '../../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import { oldValues } from '../stall/old-values.ts';
 import { breakingSteps, failingSteps } from './breaking-steps.ts';
 import { placeOf } from './code-lines.ts';

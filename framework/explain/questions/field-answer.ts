@@ -1,5 +1,5 @@
 /** Answers when a field has changed, from the best source that knows the field. */
-import { nearest } from '../../harness/define/registry.ts';
+import { nearest } from '../../harness/pack/registry.ts';
 import { NO_RECORDING, type Recording, type Site } from '../../harness/record/recording.ts';
 import { reachableObjects, type StateLog } from '../../harness/record/state-log.ts';
 import { fieldChanges, fieldNames, type FieldChange } from '../state/field-changes.ts';

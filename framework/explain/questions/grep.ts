@@ -1,5 +1,5 @@
 /** Finds the lines of a run's timeline that are about one thing. */
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import { valueText } from '../../harness/value-text.ts';
 import { Trace } from '../../../sim/index.ts';
 import { changeFacts } from '../timeline/change-facts.ts';

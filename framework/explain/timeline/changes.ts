@@ -1,6 +1,6 @@
 /** Follows the state that nodes publish and save, and finds what each event changes in it. */
 import { isNodeStart } from '../code/run-index.ts';
-import { CHECKED_FIELDS } from '../../harness/define/view.ts';
+import { CHECKED_FIELDS } from '../../harness/pack/view.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import type { Past } from './fact.ts';
 import { wipedBy } from './faults.ts';

@@ -4,10 +4,10 @@
  * that mention the check's subject. It needs only the trace, and knows no protocol.
  */
 import type { HistoryLine } from '../../harness/define/history.ts';
-import { CHECKED_FIELDS } from '../../harness/define/view.ts';
+import { CHECKED_FIELDS } from '../../harness/pack/view.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import { layerCallOf } from '../../harness/record/layer-call.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import {
   isEvent,
   profileByName,

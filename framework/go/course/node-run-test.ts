@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../harness/judge/user-code-error.ts';
 import { HANG_MS, limitsOfEnvironment } from '../../harness/workers/node-limits.ts';
 import { noSpaceLine, requireSpace, rethrowDiskError } from '../build/node-disk-space.ts';
 import { switchVariables } from '../build/log-switches.ts';

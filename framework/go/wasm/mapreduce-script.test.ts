@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import { failureTimelineLines } from '../../report/text/failure-timeline.ts';
 import { ownLogLines } from '../../report/text/own-log.ts';
 import { Trace } from '../../../sim/index.ts';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import type { RunResult } from '../../harness/judge/result.ts';
-import { UserCodeError } from '../../harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../harness/judge/user-code-error.ts';
 import type { UserCode } from '../../harness/user-code/node-user-code.ts';
 import { clientsOf, silentClerk } from './clients.ts';
 import { describeOrigins, layerOrigins, layersByLab } from './layer-origins.ts';

@@ -3,8 +3,8 @@
  * user's code. {@link findStop} looks for the statement, and {@link runToStop} pauses there.
  */
 import type { Monitor } from '../../../sim/index.ts';
-import type { Job, JobReport } from '../run/job.ts';
-import type { Target } from '../run/node-target.ts';
+import type { Job, JobReport } from '../job/job.ts';
+import type { Target } from '../target/node-target.ts';
 import { UserScripts, type Statement } from './node-user-scripts.ts';
 
 /** An event in which a node runs. */

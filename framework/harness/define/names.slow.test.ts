@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import { describeParams, ParamsError, parseParams } from './params.ts';
-import { Registry, UnknownNameError } from './registry.ts';
+import { Registry, UnknownNameError } from '../pack/registry.ts';
 import { defineScenario, type Scenario } from './scenario.ts';
 import { signatureOf } from '../judge/verdict.ts';
 import { VERSION } from './version.ts';

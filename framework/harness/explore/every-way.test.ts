@@ -3,7 +3,7 @@ import { nodeHost } from '../run/node-host.ts';
 import type { Env } from '../../../sim/index.ts';
 import { ours } from '../define/implementation.ts';
 import { defineScenario, type Scenario } from '../define/scenario.ts';
-import { runJob, type JobReport } from '../run/job.ts';
+import { runJob, type JobReport } from '../job/job.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { everyWay, type RunAll, type Scope } from './every-way.ts';
 

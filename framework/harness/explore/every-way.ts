@@ -1,6 +1,6 @@
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
-import type { JobReport } from '../run/job.ts';
+import type { JobReport } from '../job/job.ts';
 
 /** The changes to a plan that an exploration combines. */
 export interface Scope {

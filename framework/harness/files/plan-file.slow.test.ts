@@ -5,7 +5,7 @@ import { makePlan } from '../run/make-plan.ts';
 import type { Plan } from '../define/plan.ts';
 import { FileError } from './file-error.ts';
 import { parseFaults, parsePlan } from './plan-file.ts';
-import { Registry } from '../define/registry.ts';
+import { Registry } from '../pack/registry.ts';
 
 const registry = new Registry(packs);
 const drawn = (): Plan => makePlan(registry.scenario('kv/chaos'), '3');

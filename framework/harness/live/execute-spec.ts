@@ -2,11 +2,11 @@ import { checkBudget, PlanError } from '../../../sim/index.ts';
 import { describeTarget } from '../../../sim/faults/target.ts';
 import { withBug } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
-import { UnknownNameError, type Registry } from '../define/registry.ts';
+import { UnknownNameError, type Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
 import { drawLinkedPlan } from '../define/upgrade.ts';
-import { runJob, type JobReport, type Platform } from '../run/job.ts';
+import { runJob, type JobReport, type Platform } from '../job/job.ts';
 import { makePlan, type CommandOverrides } from '../run/make-plan.ts';
 import {
   applyMoves,
@@ -15,8 +15,8 @@ import {
   MOVE_ID,
   moveId,
   withLateClients,
-} from './moves.ts';
-import { edited, RunSpecError, type Edits, type RunSpec } from './run-spec.ts';
+} from '../pack/moves.ts';
+import { edited, RunSpecError, type Edits, type RunSpec } from '../pack/run-spec.ts';
 import { overridesOf } from '../experiment/identity.ts';
 
 const NO_LATE_CLIENTS: ReadonlyMap<string, number> = new Map();

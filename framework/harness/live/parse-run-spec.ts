@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { worldChoices } from '../define/world-choices.ts';
 import { faultAction } from '../files/fault-file.ts';
 import { experimentIdentity, messageOverride, planFormat } from '../files/plan-file.ts';
-import { RunSpecError, withCurrentNames, type RunSpec } from './run-spec.ts';
+import { RunSpecError, withCurrentNames, type RunSpec } from '../pack/run-spec.ts';
 import { describeIssue } from '../define/schema-problem.ts';
 
 const choice = z.string().optional();

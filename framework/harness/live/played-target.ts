@@ -1,10 +1,10 @@
 /** Runs a user's code for the playground. */
 import type { Plan, PlanCode } from '../define/plan.ts';
-import { recordRun, withoutRecording } from '../record/record-run.ts';
-import type { Job, JobReport } from '../run/job.ts';
-import type { JobWatch, ScenarioTarget } from '../run/target.ts';
+import { recordRun, withoutRecording } from '../job/record-run.ts';
+import type { Job, JobReport } from '../job/job.ts';
+import type { JobWatch, ScenarioTarget } from '../target/target.ts';
 import type { LoadedCode } from './execute-spec.ts';
-import { MOVE_ID, withLateClients } from './moves.ts';
+import { MOVE_ID, withLateClients } from '../pack/moves.ts';
 
 interface PlayOptions {
   /** True if the scenario is the user's own. */

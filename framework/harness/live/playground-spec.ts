@@ -1,5 +1,5 @@
-import type { Pack } from '../define/pack.ts';
-import { withCurrentNames, type RunSpec } from './run-spec.ts';
+import type { Pack } from '../pack/pack.ts';
+import { withCurrentNames, type RunSpec } from '../pack/run-spec.ts';
 
 /** Returns true if a pack has a scenario that the playground can run. */
 export function isPlayable({ scenarios }: Pack): boolean {

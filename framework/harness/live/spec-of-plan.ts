@@ -2,12 +2,12 @@ import { isConcrete, targetsOf } from '../../../sim/faults/target.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 import { parseParams } from '../define/params.ts';
 import type { JsonObject, Plan } from '../define/plan.ts';
-import type { Registry } from '../define/registry.ts';
+import type { Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { isSwitch } from './execute-spec.ts';
-import type { RunSpec } from './run-spec.ts';
+import type { RunSpec } from '../pack/run-spec.ts';
 import { overridesOf } from '../experiment/identity.ts';
 
 const CHOSEN = ['profile', 'disk', 'clocks', 'hardware'] as const;

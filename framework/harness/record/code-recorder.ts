@@ -5,7 +5,7 @@ import {
   type RewrittenCode,
 } from '../../nodejs/load/bundle-body.ts';
 import { describeThrown, type TraceRecord } from '../../../sim/index.ts';
-import type { Job } from '../run/job.ts';
+import type { Job } from '../job/job.ts';
 import { instrument, RECORDER } from './javascript/instrument.ts';
 import { Frame } from './javascript/frame.ts';
 import { StateRecorder } from './javascript/state-recorder.ts';

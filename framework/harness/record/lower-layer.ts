@@ -1,6 +1,6 @@
 /** Decides whether a recording leaves out the unchanged reference layer below a lab. */
-import type { Pack } from '../define/pack.ts';
-import type { Job } from '../run/job.ts';
+import type { Pack } from '../pack/pack.ts';
+import type { Job } from '../job/job.ts';
 
 /** An unchanged reference layer, as a recorder treats it. */
 export interface LowerLayer {

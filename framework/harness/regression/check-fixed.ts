@@ -1,8 +1,8 @@
 import type { Plan } from '../define/plan.ts';
 import { FileError } from '../files/file-error.ts';
 import type { ExpectedFailure } from '../files/regression-file.ts';
-import type { JobReport } from '../run/job.ts';
-import { searchNearby, type NearbySearch } from '../search/nearby-plans.ts';
+import type { JobReport } from '../job/job.ts';
+import { searchNearby, type NearbySearch } from './nearby-plans.ts';
 import { compareWithSaved } from './saved-failure.ts';
 
 type Outcome = Pick<JobReport, 'result' | 'limits' | 'nodeIds'>;

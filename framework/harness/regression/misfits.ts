@@ -1,7 +1,7 @@
 /** Explains why a saved plan may no longer be a fair test of its scenario. */
 import type { Plan } from '../define/plan.ts';
 import { isAsExpected } from '../judge/result.ts';
-import type { JobReport } from '../run/job.ts';
+import type { JobReport } from '../job/job.ts';
 
 type Outcome = Pick<JobReport, 'plan' | 'result' | 'limits' | 'unmatchedSkips'>;
 

@@ -7,7 +7,7 @@ import { titleOfCheck } from '../judge/check-titles.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 import { serviceOf, workOf, type Service } from './service.ts';
 import type { RunResult } from '../judge/result.ts';
-import { measureClients, measureRun } from '../measure/measure-run.ts';
+import { measureClients, measureRun } from './measure-run.ts';
 import type { Measurements } from '../measure/measurements.ts';
 import { healingMs } from '../experiment/load.ts';
 import { isDistance, placementOf } from '../experiment/regions.ts';

@@ -1,6 +1,6 @@
 import { hashString, type World } from '../../../sim/index.ts';
 import type { Span } from '../define/span.ts';
-import { CHECKED_FIELDS, type Revealed } from '../define/view.ts';
+import { CHECKED_FIELDS, type Revealed } from '../pack/view.ts';
 import type { RunResult, TableRow } from '../judge/result.ts';
 import { PassEvidence } from './pass-evidence.ts';
 import type { WindowedTrace } from './trace-window.ts';

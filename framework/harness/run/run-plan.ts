@@ -27,7 +27,7 @@ import { ANSWERED_LATE, type RunResult } from '../judge/result.ts';
 import type { Span } from '../define/span.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { FaultLimits } from '../define/tolerance.ts';
-import type { Revealed } from '../define/view.ts';
+import type { Revealed } from '../pack/view.ts';
 import { identityOfFinding } from '../judge/failure-key.ts';
 import type { Finding } from '../judge/verdict.ts';
 import { stopAt, verdictOf } from './judge-run.ts';
@@ -43,7 +43,7 @@ import { runToLimit } from './time-limit.ts';
 import { rejectRunnerError } from './library-assertions.ts';
 import { experimentOverview, overviewOf, type Overview } from './overview.ts';
 import { impactOf, type Impact } from './service.ts';
-import { experimentFields } from '../measure/measure-run.ts';
+import { experimentFields } from './measure-run.ts';
 import { pictureOf, type Picture } from './picture.ts';
 import { WindowedTrace } from './trace-window.ts';
 

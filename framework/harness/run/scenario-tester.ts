@@ -22,8 +22,8 @@ import type {
   Tester,
 } from '../define/tester.ts';
 import { predates, type ChangeName } from '../define/upgrade.ts';
-import { describeStep } from '../define/view.ts';
-import { UserCodeError } from '../user-code/user-code-error.ts';
+import { describeStep } from '../pack/view.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 import { assignToRun } from '../define/per-run.ts';
 import { describeIssue } from '../define/schema-problem.ts';
 import { ConditionWait, type Condition } from './eventually.ts';

@@ -11,7 +11,7 @@ import { compareWithSaved } from '../regression/saved-failure.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { runPlan, type Run } from '../run/run-plan.ts';
-import { searchNearby } from '../search/nearby-plans.ts';
+import { searchNearby } from '../regression/nearby-plans.ts';
 import { SeedSearch } from '../search/seed-search.ts';
 import { shrink } from './shrink.ts';
 

@@ -2,8 +2,8 @@
 import type { Plan } from '../define/plan.ts';
 import { entriesOf, isPremise } from '../define/premises.ts';
 import type { RunResult } from '../judge/result.ts';
-import type { Repeatable } from '../record/record-run.ts';
-import type { Job, JobReport, TargetInfo } from '../run/job.ts';
+import type { Repeatable } from '../job/record-run.ts';
+import type { Job, JobReport, TargetInfo } from '../job/job.ts';
 import { countIntents, faultsOf } from './plan-size.ts';
 import { MIN_TRIALS, shrinkPlan, type ShrinkLimits, type Shrunk } from './shrink-plan.ts';
 import { trialRunOf, type RunPlan } from './trial-run.ts';

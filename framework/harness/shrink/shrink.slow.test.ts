@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { packs } from '../../../scenarios/catalogue.ts';
 import type { Implementation } from '../define/implementation.ts';
-import { Registry } from '../define/registry.ts';
+import { Registry } from '../pack/registry.ts';
 import { defineScenario } from '../define/scenario.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';

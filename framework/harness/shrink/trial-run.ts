@@ -2,7 +2,7 @@
 import type { Plan } from '../define/plan.ts';
 import type { FailureIdentity } from '../judge/failure-key.ts';
 import type { RunResult } from '../judge/result.ts';
-import type { Job, JobReport } from '../run/job.ts';
+import type { Job, JobReport } from '../job/job.ts';
 
 type Recordings = Pick<JobReport, 'fates' | 'limits' | 'injected' | 'unmatchedSkips'>;
 

@@ -8,7 +8,7 @@ import type { SweepHeader } from '../files/sweep-file.ts';
 import type { OtherTestsSummary } from './other-tests.ts';
 import type { Distribution } from './distribution.ts';
 import { percentile } from '../percentile.ts';
-import type { MeasuredSweep, Spread } from '../measure/quantities.ts';
+import type { MeasuredSweep, Spread } from './quantities.ts';
 import type { Survival } from './survival.ts';
 
 /** The runs of a sweep that fail in the same way. The signature is that of the shortest. */

@@ -18,9 +18,9 @@ import {
   type ProbeRow,
   type SweepSummary,
 } from './summary.ts';
-import { MeasurementTally, SpreadTally } from '../measure/quantities.ts';
+import { MeasurementTally, SpreadTally } from './quantities.ts';
 import { addSurvival } from './survival.ts';
-import { numbersOf } from '../measure/numbers.ts';
+import { numbersOf } from './numbers.ts';
 
 /** A sweep with fewer runs than this is not checked for a minimum median of activity. */
 const MIN_RUNS_FOR_MEDIANS = 20;

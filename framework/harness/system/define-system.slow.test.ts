@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Env } from '../../../sim/index.ts';
 import { overSeeds, runScenario } from '../../../tools/testing/index.ts';
 import { fleet } from '../define/fleet.ts';
-import type { Pack } from '../define/pack.ts';
+import type { Pack } from '../pack/pack.ts';
 import { gradedTests, hintOn, labsOf } from '../../../tools/grade/grading.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { stringWorkload } from '../workload/string-workload.ts';

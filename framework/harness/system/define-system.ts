@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { markDrawn } from '../../../sim/faults/draw/drawn.ts';
-import { definePack, PACK_FIELDS, type PackDefinition } from '../define/define-pack.ts';
-import { appliesTo, type Hint, type Pack } from '../define/pack.ts';
-import { PackError } from '../define/check-packs.ts';
+import { definePack, PACK_FIELDS, type PackDefinition } from '../pack/define-pack.ts';
+import { appliesTo, type Hint, type Pack } from '../pack/pack.ts';
+import { PackError } from '../pack/check-packs.ts';
 import { type ParamsSchema, withDefaults } from '../define/params.ts';
 import { phaseFields, type Phases } from '../define/phases.ts';
 import type { Decisions } from '../define/plan.ts';

@@ -1,7 +1,7 @@
 /** The types of {@link defineSystem}'s argument. CONTRIBUTING.md has a guide. */
 import type { Env, NodeOptions } from '../../../sim/index.ts';
 import type { ChaosPlan } from '../define/chaos.ts';
-import type { Bug, PackDefinition } from '../define/define-pack.ts';
+import type { Bug, PackDefinition } from '../pack/define-pack.ts';
 import type { Phases } from '../define/phases.ts';
 import type { ClientPlan, Decisions } from '../define/plan.ts';
 import type { DrawStream, Layers, Scenario, Selector } from '../define/scenario.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Env, FaultAction } from '../../../sim/index.ts';
 import { runScenario } from '../../../tools/testing/index.ts';
 import { fleet } from '../define/fleet.ts';
-import type { Pack } from '../define/pack.ts';
+import type { Pack } from '../pack/pack.ts';
 import { gradedTests, hintOn } from '../../../tools/grade/grading.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { stringWorkload } from '../workload/string-workload.ts';

@@ -4,7 +4,7 @@
  * remaining clients have finished.
  */
 import type { FaultAction, Random } from '../../../sim/index.ts';
-import type { Hint } from '../define/pack.ts';
+import type { Hint } from '../pack/pack.ts';
 import type { Tester } from '../define/tester.ts';
 import { unknownNameProblem } from '../define/needed.ts';
 import { type FaultTargets, longestMs as longestTimeoutMs, slowerThan } from './standard-faults.ts';

@@ -3,7 +3,7 @@
  * each other, and store what they are given. Without this check, a solution could take over their
  * jobs, or use them as its database.
  */
-import type { Hint } from '../define/pack.ts';
+import type { Hint } from '../pack/pack.ts';
 import type { Tester } from '../define/tester.ts';
 
 /** A message to a provided node. Its content is not validated yet. */

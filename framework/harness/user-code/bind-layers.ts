@@ -1,11 +1,11 @@
 /** Matches the user's exports with a scenario's layers, for the commands and the library alike. */
 import type { Implementation } from '../define/implementation.ts';
-import type { Registry } from '../define/registry.ts';
+import type { Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { completing, isClass, withOurRules } from './complete-layers.ts';
 import { isSimilarTo, isTypoOf } from './layer-names.ts';
 import type { UserCode } from './user-code.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 
 type Exports = Readonly<Record<string, unknown>>;
 

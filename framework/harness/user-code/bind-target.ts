@@ -2,11 +2,11 @@
 import { withBug, type Implementation } from '../define/implementation.ts';
 import { componentsOf, layersOfComponents } from '../define/lab-component.ts';
 import type { BugDescription } from '../judge/result.ts';
-import type { Pack } from '../define/pack.ts';
-import type { Registry } from '../define/registry.ts';
+import type { Pack } from '../pack/pack.ts';
+import type { Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { bindLayers } from './bind-layers.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 import type { UserCode } from './user-code.ts';
 
 /** A scenario and the code that runs in it. */

@@ -5,7 +5,7 @@ import type { BuildOptions, BuildResult, formatMessages, Message, Plugin } from 
 import { bundleBody, type BundleText, type RunScript } from '../../nodejs/load/bundle-body.ts';
 import { NODE_DEFINES } from '../../nodejs/load/global-names.ts';
 import { faultlabImportsIn } from './faultlab-imports.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 
 /**
  * The modules that user code imports from the host instead of bundling them. Each is loaded on

@@ -1,8 +1,8 @@
 import { partProblem } from '../define/needed.ts';
-import type { Pack } from '../define/pack.ts';
+import type { Pack } from '../pack/pack.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { UserCode } from './user-code.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 
 export function isScenario(value: unknown): value is Scenario {
   const { name, setup, plan } = (value ?? {}) as Partial<Scenario>;

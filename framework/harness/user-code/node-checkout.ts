@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { VERSION } from '../define/version.ts';
 import { readSource } from './node-source-text.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 
 const LABS = ['mapreduce', 'kvsrv', 'raft', 'shardkv'];
 

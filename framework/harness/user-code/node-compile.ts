@@ -29,7 +29,7 @@ import {
 } from './compile.ts';
 import { faultlabImportsIn, isInstalledFile } from './faultlab-imports.ts';
 import type { Entry } from './layer-files.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 import type { Bundle as NodeBundle } from '../../nodejs/load/bundle.ts';
 import { checkoutVersion } from './node-checkout.ts';
 

@@ -5,7 +5,7 @@ import type { Edit } from '../define/known-bug.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import type { UserModules } from './compile.ts';
 import { compile } from './node-compile.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 import { mapBundleFrames, userCodeOf, type SourcePaths, type UserCode } from './user-code.ts';
 
 export type { UserCode, UserModules };

@@ -1,6 +1,6 @@
 /** Loads a folder of TypeScript or JavaScript as if it were one file. */
 import { join } from 'node:path';
-import type { LayerSource } from '../run/job.ts';
+import type { LayerSource } from '../job/job.ts';
 import type { UserModules } from './compile.ts';
 import {
   entryOfFolder,
@@ -11,7 +11,7 @@ import {
 import { compile } from './node-compile.ts';
 import { readFolder } from './node-source-folder.ts';
 import { loadUserCode, sourcesBeside, userFile } from './node-user-code.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 import { describeCode, userCodeOf, type UserCode } from './user-code.ts';
 
 /** Returns a function that loads a file in this thread. */

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { type Pack } from '../define/pack.ts';
+import { type Pack } from '../pack/pack.ts';
 import { loadUserCode, type UserCode, type UserModules } from './node-user-code.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 import { onEdit } from '../../nodejs/load/inputs.ts';
 
 /** A user's pack, together with the code that defines it. */

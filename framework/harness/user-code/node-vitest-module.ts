@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isGuarded } from '../../../sim/guard/guard.ts';
 import { libraryAssertions, RunnerFeatureError } from '../run/library-assertions.ts';
-import { UserCodeError } from './user-code-error.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 
 interface AssertionContext {
   readonly soft?: boolean;

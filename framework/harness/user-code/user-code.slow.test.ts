@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { packs } from '../../../scenarios/catalogue.ts';
-import { Registry } from '../define/registry.ts';
+import { Registry } from '../pack/registry.ts';
 import { userModules } from '../../../scenarios/node-catalogue.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import { loadUserCode, type UserCode } from './node-user-code.ts';
-import { Target } from '../run/node-target.ts';
+import { Target } from '../target/node-target.ts';
 
 const registry = new Registry(packs);
 

@@ -1,16 +1,16 @@
 /** Wraps a compiled bundle, so that its errors and stack frames point to the user's files. */
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { describeThrown, guarded, isA, type TraceColumns } from '../../../sim/index.ts';
-import { PackError } from '../define/check-packs.ts';
+import { PackError } from '../pack/check-packs.ts';
 import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 import type { Site, SourceFile } from '../record/recording.ts';
 import type { StepLog } from '../record/step-log.ts';
 import type { RunResult } from '../judge/result.ts';
-import type { CodeInfo } from '../run/job.ts';
+import type { CodeInfo } from '../job/job.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import type { CompiledCode } from './compile.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
-import { BuiltinError, UserCodeError } from './user-code-error.ts';
+import { BuiltinError, UserCodeError } from '../judge/user-code-error.ts';
 import type { Stub } from './stubs.ts';
 
 /** A user's code, loaded as one bundle that is identified by its hash. */

@@ -1,6 +1,6 @@
 import { formatUs, Trace } from '../../../sim/index.ts';
 import { signatureOf, type Finding } from '../judge/verdict.ts';
-import type { JobReport, Killed, TargetInfo } from '../run/job.ts';
+import type { JobReport, Killed, TargetInfo } from '../job/job.ts';
 import { shortenMiddle } from '../shorten.ts';
 
 /** The last event that entered the code under test. */

@@ -1,6 +1,6 @@
 import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
-import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../run/job.ts';
+import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../job/job.ts';
 
 /** A request from the main thread to a worker. */
 export type Order =

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { Worker } from 'node:worker_threads';
 import type { Plan } from '../define/plan.ts';
 import type { Answer, Order, PortableError, Envelope, InputsNotice } from './node-protocol.ts';
-import type { JobReport, Killed } from '../run/job.ts';
+import type { JobReport, Killed } from '../job/job.ts';
 import { killedFinding } from './killed-run.ts';
 import { HEAP_LIMIT_MB, watchLimits, type Excess, type Limits } from './node-limits.ts';
 import { shortenMiddle } from '../shorten.ts';

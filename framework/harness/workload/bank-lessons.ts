@@ -1,6 +1,6 @@
 /** Parts of the views and lessons of systems whose clients transfer money between accounts. */
-import type { Panel } from '../define/panels.ts';
-import type { Move } from '../live/moves.ts';
+import type { Panel } from '../pack/panels.ts';
+import type { Move } from '../pack/moves.ts';
 import { transfer } from './bank-workload.ts';
 import { requestsPanel } from './latest-requests.ts';
 import { isRead, type Step, type Transaction, type TransactionAnswer } from './transactions.ts';

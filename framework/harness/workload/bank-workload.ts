@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Hint } from '../define/pack.ts';
+import type { Hint } from '../pack/pack.ts';
 import { settableMs } from '../define/phases.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { DrawStream } from '../define/scenario.ts';

@@ -1,6 +1,6 @@
 /** Panels for the cluster view of a system that uses {@link causalWorkload}. */
-import type { ClientOperation } from '../define/cluster-state.ts';
-import type { DataCell, Panel } from '../define/panels.ts';
+import type { ClientOperation } from '../pack/cluster-state.ts';
+import type { DataCell, Panel } from '../pack/panels.ts';
 import { callText } from '../value-text.ts';
 import type { CausalInput, CausalOutput } from './causal-history.ts';
 

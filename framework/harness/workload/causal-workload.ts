@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import type { Env, NodeOptions, Random } from '../../../sim/index.ts';
 import { fleet } from '../define/fleet.ts';
-import type { Hint } from '../define/pack.ts';
+import type { Hint } from '../pack/pack.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 import type { Check } from '../judge/check.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Env, Random } from '../../../sim/index.ts';
 import { NO_ANSWER } from '../define/history.ts';
-import type { Hint } from '../define/pack.ts';
+import type { Hint } from '../pack/pack.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
 import { withReplacements } from './awkward-inputs.ts';

@@ -1,7 +1,7 @@
 /** A workload for systems that run programs: each result must equal that of a sequential run. */
 import { z } from 'zod';
 import { type Env, LaterReply } from '../../../sim/index.ts';
-import type { Hint } from '../define/pack.ts';
+import type { Hint } from '../pack/pack.ts';
 import type { Check } from '../judge/check.ts';
 import { drawClients, remainingIntents } from './clients.ts';
 import { sleepUntil, startField } from './follow-faults.ts';

@@ -1,6 +1,6 @@
 /** Summaries of the clients' operations, for cluster views, sliders and milestones. */
-import type { ClientOperation, ClusterState } from '../define/cluster-state.ts';
-import type { DataRow, Panel } from '../define/panels.ts';
+import type { ClientOperation, ClusterState } from '../pack/cluster-state.ts';
+import type { DataRow, Panel } from '../pack/panels.ts';
 
 /** Returns the operations of one kind that have returned, oldest first. Audits are omitted. */
 export function completedOperations(state: ClusterState, op: string): ClientOperation[] {

@@ -3,7 +3,7 @@
  * with any implementation, because they rely neither on its crash points nor on its events.
  */
 import type { FaultAction, NodeTarget, Random } from '../../../sim/index.ts';
-import type { Hint } from '../define/pack.ts';
+import type { Hint } from '../pack/pack.ts';
 import type { Phases } from '../define/phases.ts';
 import type { ClientPlan, Decisions, Intent } from '../define/plan.ts';
 import type { DrawStream } from '../define/scenario.ts';

@@ -1,5 +1,5 @@
 import { fleet } from '../define/fleet.ts';
-import type { Hint } from '../define/pack.ts';
+import type { Hint } from '../pack/pack.ts';
 import { withReplacements } from './awkward-inputs.ts';
 import { drawClients } from './clients.ts';
 import { workFields } from './keyed.ts';

@@ -1,6 +1,6 @@
 /** Observes the calls of users' functions in a system that runs jobs, and draws them as a graph. */
 import { CrashSignal, pack } from '../../../sim/index.ts';
-import type { Graph, GraphVertex, Panel } from '../define/panels.ts';
+import type { Graph, GraphVertex, Panel } from '../pack/panels.ts';
 import type { Tester } from '../define/tester.ts';
 import { jsonText } from '../value-text.ts';
 import { canonicalJson, isSameJson, plainJson } from '../../../sim/network/canonical-json.ts';

@@ -1,6 +1,6 @@
 /** Parts of the views and lessons of systems whose clients read strings and append to them. */
-import type { Panel } from '../define/panels.ts';
-import type { Move } from '../live/moves.ts';
+import type { Panel } from '../pack/panels.ts';
+import type { Move } from '../pack/moves.ts';
 import { requestsPanel } from './latest-requests.ts';
 
 interface TextInput {

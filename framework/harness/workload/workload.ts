@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { Env } from '../../../sim/index.ts';
-import type { Hint } from '../define/pack.ts';
+import type { Hint } from '../pack/pack.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { DrawStream } from '../define/scenario.ts';
 import type { Tester } from '../define/tester.ts';

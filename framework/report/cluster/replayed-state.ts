@@ -7,9 +7,9 @@ import type {
   FieldUpdate,
   NodeState,
   StoredEntry,
-} from '../../harness/define/cluster-state.ts';
+} from '../../harness/pack/cluster-state.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
-import type { LogChange, Revealed, RowChange } from '../../harness/define/view.ts';
+import type { LogChange, Revealed, RowChange } from '../../harness/pack/view.ts';
 import { isArrival, messageOf, requestOf } from '../../explain/trace/messages.ts';
 import { NodeStatuses } from '../trace/statuses.ts';
 

@@ -1,5 +1,5 @@
 import type { ComparisonRow } from '../../harness/files/sweep-file.ts';
-import type { Spread } from '../../harness/measure/quantities.ts';
+import type { Spread } from '../../harness/sweep/quantities.ts';
 import type { EndedSweep } from '../../harness/sweep/summary.ts';
 
 export interface Row extends ComparisonRow, Pick<EndedSweep, 'summary' | 'header'> {

@@ -3,7 +3,7 @@ import {
   type Figure,
   type FigureCurve,
   type FigurePoint,
-} from '../../harness/define/figure.ts';
+} from '../../harness/pack/figure.ts';
 import type { JsonObject } from '../../harness/define/plan.ts';
 
 /** A group of a figure's runs that share the same parameters. */

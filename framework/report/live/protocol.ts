@@ -1,9 +1,9 @@
 /** The messages between a page and the worker that runs its simulations. */
 import type { FaultAction } from '../../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
-import type { Lesson } from '../../harness/live/lesson.ts';
-import type { RunSpec } from '../../harness/live/run-spec.ts';
-import type { Story } from '../../harness/live/story.ts';
+import type { Lesson } from '../../harness/pack/lesson.ts';
+import type { RunSpec } from '../../harness/pack/run-spec.ts';
+import type { Story } from '../../harness/pack/story.ts';
 import type { SliderBar } from '../cluster/slider-bar.ts';
 
 /**

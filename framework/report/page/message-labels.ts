@@ -1,11 +1,5 @@
 import { Trace, type TraceColumns } from '../../../sim/index.ts';
-import type {
-  MessageWords,
-  Revealed,
-  MessageLabel,
-  Sent,
-  View,
-} from '../../harness/define/view.ts';
+import type { MessageWords, Revealed, MessageLabel, Sent, View } from '../../harness/pack/view.ts';
 import { requestOf } from '../../explain/trace/messages.ts';
 import { Shown } from '../trace/shown.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import type { RunSpec } from '../../harness/live/run-spec.ts';
+import type { RunSpec } from '../../harness/pack/run-spec.ts';
 import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 import { updateBuild } from '../../harness/files/node-clone.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';

@@ -1,7 +1,7 @@
 /** Converts the timeline and the explanation of a failure to the form that a page stores. */
 import { explain } from '../../explain/code/explain.ts';
 import type { CallStack, Excerpt, OldValue } from '../../harness/record/explanation.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import { describeThrown, Trace } from '../../../sim/index.ts';
 import {
   failureTimeline,

@@ -1,6 +1,6 @@
 /** Limits the recording of the user's code to a size that a page can hold. */
 import { excerptWindow } from '../../explain/code/explain.ts';
-import type { Job, JobReport } from '../../harness/run/job.ts';
+import type { Job, JobReport } from '../../harness/job/job.ts';
 import { stallEventOf } from './page-explanation.ts';
 import { pageState } from './page-state.ts';
 import type { RecordedEvent, Recording, SourceFile } from '../../harness/record/recording.ts';

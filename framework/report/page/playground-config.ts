@@ -1,6 +1,6 @@
 /** The list of the systems that a page can run, with the location of their code. */
-import type { Pack } from '../../harness/define/pack.ts';
-import type { RunSpec } from '../../harness/live/run-spec.ts';
+import type { Pack } from '../../harness/pack/pack.ts';
+import type { RunSpec } from '../../harness/pack/run-spec.ts';
 import type { Repeatable } from '../../harness/live/spec-of-plan.ts';
 
 /** The facts about a system that a page needs before it has loaded the system's code. */

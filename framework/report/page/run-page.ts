@@ -1,9 +1,9 @@
 import type { TraceColumns } from '../../../sim/index.ts';
 import type { NumberColumns } from '../../../sim/trace/columns.ts';
 import { VERSION } from '../../harness/define/version.ts';
-import { TEST_STEPS, type MessageLabel, type View } from '../../harness/define/view.ts';
+import { TEST_STEPS, type MessageLabel, type View } from '../../harness/pack/view.ts';
 import { NO_RECORDING } from '../../harness/record/recording.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import { clusterData } from '../cluster/cluster-data.ts';
 import { toJson } from '../export/json.ts';
 import { packNumbers, packTexts } from './packed.ts';

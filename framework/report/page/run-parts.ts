@@ -2,7 +2,7 @@ import type { CheckedHistory } from '../../harness/judge/check.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { Span } from '../../harness/define/span.ts';
-import type { DrawnView, Revealed } from '../../harness/define/view.ts';
+import type { DrawnView, Revealed } from '../../harness/pack/view.ts';
 import type { Recording } from '../../harness/record/recording.ts';
 import type { ClusterData } from '../cluster/cluster-data.ts';
 import type { PageExplanation } from './page-explanation.ts';

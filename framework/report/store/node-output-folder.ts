@@ -22,7 +22,7 @@ import { TRACE_FORMAT, type TraceHeader } from '../../harness/files/trace-file.t
 import { toJson } from '../export/json.ts';
 import { metricsFile } from '../export/metrics-json.ts';
 import { quoted } from '../shell-word.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import { planText, withTags } from '../../harness/define/stored-values.ts';
 

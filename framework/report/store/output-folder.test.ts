@@ -17,7 +17,7 @@ import { quietPlan, Trace } from '../../../sim/index.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import { prepareFolder, runFolder, writeRun } from './node-output-folder.ts';
 
 let root = '';

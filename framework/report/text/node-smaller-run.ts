@@ -1,8 +1,8 @@
 /** Shrinks a failed run for its report, and saves the smaller plan. */
 import { failureKey } from '../../harness/judge/failure-key.ts';
 import { identityOf } from '../../harness/judge/result.ts';
-import type { Repeatable } from '../../harness/record/record-run.ts';
-import type { Job, JobReport } from '../../harness/run/job.ts';
+import type { Repeatable } from '../../harness/job/record-run.ts';
+import type { Job, JobReport } from '../../harness/job/job.ts';
 import type { ShrinkProgress, Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { shrinkForReport, type Runs } from '../../harness/shrink/shrink-run.ts';
 import { limitOf } from '../../harness/workers/node-limits.ts';

@@ -10,7 +10,7 @@ import { crashPlaceText } from '../../explain/trace/crash-place.ts';
 import { entryName } from '../../harness/define/premises.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import type { Plan } from '../../harness/define/plan.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import type { PlanSize } from '../../harness/shrink/plan-size.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { clean } from './fold.ts';

@@ -1,6 +1,6 @@
 /** Says what shrinking has removed from the run that a report explains, and what it had to keep. */
 import type { Plan } from '../../harness/define/plan.ts';
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { gainsOf } from '../../harness/shrink/shrink-run.ts';
 

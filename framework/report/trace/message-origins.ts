@@ -8,7 +8,7 @@ import { messageName } from '../../explain/trace/event-words.ts';
 import { isArrival, Messages, REPLY } from '../../explain/trace/messages.ts';
 import type { Excerpt } from '../../harness/record/explanation.ts';
 import type { Recording } from '../../harness/record/recording.ts';
-import type { Job } from '../../harness/run/job.ts';
+import type { Job } from '../../harness/job/job.ts';
 import { captureValue } from '../../harness/value-text.ts';
 import type { Trace, TraceRecord } from '../../../sim/index.ts';
 

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '../../../sim/index.ts';
-import type { LastEntry, LogChange, Revealed, RowChange, View } from '../../harness/define/view.ts';
+import type { LastEntry, LogChange, Revealed, RowChange, View } from '../../harness/pack/view.ts';
 
 type Fields = Record<string, unknown>;
 

@@ -1,4 +1,4 @@
-import type { JobReport } from '../../harness/run/job.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import { idleReason } from '../../harness/experiment/idle-reason.ts';
 
 /** Maximum number of fault IDs to print. */

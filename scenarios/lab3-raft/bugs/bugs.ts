@@ -1,4 +1,4 @@
-import { bugsOfFiles } from '../../../framework/harness/define/bug-file.ts';
+import { bugsOfFiles } from '../../../framework/harness/pack/bug-file.ts';
 import type { KnownBug } from '../../../framework/harness/define/known-bug.ts';
 import { disks } from './disks.ts';
 import { elections } from './elections.ts';

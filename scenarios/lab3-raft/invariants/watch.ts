@@ -1,7 +1,7 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { RaftView, ServerState } from '../../../raft/index.ts';
 import type { WatchInvariants } from '../../../framework/go/wasm/raft-fields/invariant-watch.ts';
-import { CHECKED_FIELDS, type LogChange } from '../../../framework/harness/define/view.ts';
+import { CHECKED_FIELDS, type LogChange } from '../../../framework/harness/pack/view.ts';
 import type { Tester } from '../../../framework/harness/define/tester.ts';
 import { fieldsText } from '../../../framework/harness/value-text.ts';
 import { commitRule } from './commit-rule.ts';

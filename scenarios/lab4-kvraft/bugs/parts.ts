@@ -10,7 +10,7 @@ import {
   type ReplicatedServerPorts,
 } from '../../../kvsrv/index.ts';
 import { rsmOf, rsmPorts, rsmRules, type RsmPorts, type RsmRules } from '../../../raft/index.ts';
-import type { Bug } from '../../../framework/harness/define/define-pack.ts';
+import type { Bug } from '../../../framework/harness/pack/define-pack.ts';
 
 /**
  * A buggy implementation. `layers` holds the components that replace the reference ones. `seam`

@@ -3,7 +3,7 @@
  * that contains the mutants.
  */
 import type { Json } from '../../../framework/harness/define/plan.ts';
-import { Registry } from '../../../framework/harness/define/registry.ts';
+import { Registry } from '../../../framework/harness/pack/registry.ts';
 import type { Layers } from '../../../framework/harness/define/scenario.ts';
 import { gradedTests, layersOf, type GradedTest } from '../../grade/grading.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';

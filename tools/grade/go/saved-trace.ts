@@ -6,13 +6,13 @@ import { pairRepliesByNumber } from '../../../framework/explain/trace/earlier-re
 import type { SeedOutcome } from '../../../framework/go/course/node-test-runner.ts';
 import type { CourseTest } from '../../../framework/go/course/node-test-suite.ts';
 import type { TracedRun } from '../../../framework/go/course/trace/node-trace-run.ts';
-import type { View } from '../../../framework/harness/define/view.ts';
+import type { View } from '../../../framework/harness/pack/view.ts';
 import type { Recording } from '../../../framework/harness/record/recording.ts';
 import { parseJson, validate } from '../../../framework/harness/files/json-file.ts';
 import { readText } from '../../../framework/harness/files/node-read-text.ts';
 import { parseTrace } from '../../../framework/harness/files/trace-file.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import type { JobReport } from '../../../framework/harness/run/job.ts';
+import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { withKinds } from './earlier-recording.ts';
 import { LOG_FILE } from './log-file.ts';
 import { RAFT_NAMES } from '../../../raft/rpc-names.ts';

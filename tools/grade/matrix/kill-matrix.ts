@@ -1,4 +1,4 @@
-import type { CourseCatch } from '../../../framework/harness/define/pack.ts';
+import type { CourseCatch } from '../../../framework/harness/pack/pack.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { median } from '../../../framework/harness/sweep/summary.ts';
 import { sum } from '../../../framework/harness/sum.ts';

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { CourseFigure } from '../../../framework/harness/define/pack.ts';
+import type { CourseFigure } from '../../../framework/harness/pack/pack.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { defineScenario } from '../../../framework/harness/define/scenario.ts';
 import type { SuiteTest } from '../suite.ts';

@@ -1,5 +1,5 @@
 import pc from 'picocolors';
-import type { CourseFigure } from '../../../framework/harness/define/pack.ts';
+import type { CourseFigure } from '../../../framework/harness/pack/pack.ts';
 import type { SeedRange } from '../../../framework/harness/define/seed-range.ts';
 import { failureLine } from '../../../framework/report/failed-check.ts';
 import {

@@ -19,7 +19,7 @@ import {
   type LabModule,
 } from '../../../framework/go/build/node-module.ts';
 import { gradedTests, layersOf, solutionExports, type GradedTest } from '../grading.ts';
-import type { CodeInfo } from '../../../framework/harness/run/job.ts';
+import type { CodeInfo } from '../../../framework/harness/job/job.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { suiteOf } from '../go/course-suite.ts';

@@ -1,7 +1,7 @@
 /** Finds the tests that need a part of a lab which still has a stub of the skeleton. */
 import { componentsOf } from '../../../framework/harness/define/lab-component.ts';
-import type { Pack } from '../../../framework/harness/define/pack.ts';
-import type { CodeInfo } from '../../../framework/harness/run/job.ts';
+import type { Pack } from '../../../framework/harness/pack/pack.ts';
+import type { CodeInfo } from '../../../framework/harness/job/job.ts';
 import { findStubs } from '../../../framework/harness/user-code/node-stubs.ts';
 import { userFile } from '../../../framework/harness/user-code/node-user-code.ts';
 import type { Stub } from '../../../framework/harness/user-code/stubs.ts';

@@ -1,5 +1,5 @@
 /** The requests that the page sends to its workers, and the results that they send back. */
-import type { Hint } from '../../../framework/harness/define/pack.ts';
+import type { Hint } from '../../../framework/harness/pack/pack.ts';
 import type { Plan } from '../../../framework/harness/define/plan.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import type {

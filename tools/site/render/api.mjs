@@ -31,12 +31,12 @@ const TOPICS = {
   metrics: 'Metrics',
   kernel: 'The kernel',
   define: 'Definitions',
+  pack: 'Packs, lessons and views',
   system: 'Systems',
   workload: 'Workloads',
   judge: 'Checks and results',
   run: 'Runs',
   shrink: 'Shrinking',
-  live: 'Lessons',
 };
 const OTHER = 'Other exports';
 

@@ -1,4 +1,4 @@
-import type { MessageMove } from '../../../framework/harness/live/moves.ts';
+import type { MessageMove } from '../../../framework/harness/pack/moves.ts';
 import type {
   ClusterData,
   ClusterNode,

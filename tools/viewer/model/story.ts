@@ -1,5 +1,5 @@
 import { failureLine } from '../../../framework/report/failed-check.ts';
-import type { View } from '../../../framework/harness/define/view.ts';
+import type { View } from '../../../framework/harness/pack/view.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import type { Failure } from './failure.ts';
 import { REPLY } from '../../../framework/explain/trace/messages.ts';

@@ -1,7 +1,7 @@
 /** Reads and writes the fragment of the playground's URL, such as `#lesson=figure-8&step=3`. */
 import { upgradeLink } from '../../../framework/harness/define/upgrade.ts';
 import { VERSION } from '../../../framework/harness/define/version.ts';
-import { withCurrentNames, type RunSpec } from '../../../framework/harness/live/run-spec.ts';
+import { withCurrentNames, type RunSpec } from '../../../framework/harness/pack/run-spec.ts';
 import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
 
 /**

@@ -6,7 +6,7 @@ import {
   isMessageMove,
   moveId,
   type Move,
-} from '../../../framework/harness/live/moves.ts';
+} from '../../../framework/harness/pack/moves.ts';
 import { callText } from '../../../framework/harness/value-text.ts';
 import { clockText } from '../time/clock-text.ts';
 import type { Session } from './session.ts';

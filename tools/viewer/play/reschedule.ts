@@ -5,8 +5,8 @@ import {
   MOVE_ID,
   moveId,
   type Move,
-} from '../../../framework/harness/live/moves.ts';
-import type { RunSpec } from '../../../framework/harness/live/run-spec.ts';
+} from '../../../framework/harness/pack/moves.ts';
+import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
 import { userMovesOf, type Activity } from './activity.ts';
 import { withMove, withoutMoves } from './spec-changes.ts';
 

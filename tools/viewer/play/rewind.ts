@@ -1,4 +1,4 @@
-import { stepSpec, type Lesson, type LessonStep } from '../../../framework/harness/live/lesson.ts';
+import { stepSpec, type Lesson, type LessonStep } from '../../../framework/harness/pack/lesson.ts';
 import { isSameSpec } from './activity.ts';
 
 function windowMsOf({ windowMs = [0, Infinity], slider }: LessonStep): readonly [number, number] {

@@ -1,4 +1,4 @@
-import type { OwnershipView, TableView } from '../../../framework/harness/define/view.ts';
+import type { OwnershipView, TableView } from '../../../framework/harness/pack/view.ts';
 import type { Fact } from '../model/over-time.ts';
 import type { RunModel } from '../model/run-model.ts';
 

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { LogView, TableView } from '../../../framework/harness/define/view.ts';
+import type { LogView, TableView } from '../../../framework/harness/pack/view.ts';
 import { fieldsText } from '../../../framework/harness/value-text.ts';
 import { hueOf } from '../model/colors.ts';
 import { useStore } from '../app/hooks.ts';

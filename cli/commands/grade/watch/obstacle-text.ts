@@ -1,6 +1,6 @@
 /** Describes the test at which a student's progress ends, and what to do next. */
 import pc from 'picocolors';
-import type { Hint } from '../../../../framework/harness/define/pack.ts';
+import type { Hint } from '../../../../framework/harness/pack/pack.ts';
 import type { BlockedStep } from '../../../../tools/grade/course-progress.ts';
 import { hintToShow, type GradedTest } from '../../../../tools/grade/grading.ts';
 import type { RunResult } from '../../../../framework/harness/judge/result.ts';

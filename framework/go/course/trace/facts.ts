@@ -1,4 +1,4 @@
-import type { Pack } from '../../../harness/define/pack.ts';
+import type { Pack } from '../../../harness/pack/pack.ts';
 import type { Diagnosis } from '../../../harness/record/diagnosis.ts';
 import type { Start } from '../../../harness/record/recording.ts';
 import type { RunResult } from '../../../harness/judge/result.ts';

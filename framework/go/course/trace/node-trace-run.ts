@@ -1,9 +1,9 @@
 /** Repeats a failed run of the course's tests with the tracer. */
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { Pack } from '../../../harness/define/pack.ts';
+import type { Pack } from '../../../harness/pack/pack.ts';
 import { withDiagnosis } from '../../../harness/record/diagnosis.ts';
-import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../../harness/judge/user-code-error.ts';
 import { findToolchain } from '../../build/node-toolchain.ts';
 import { NO_CODE, type RecordedCode } from '../../record/code-tables.ts';
 import { inferFields } from '../../wasm/node-program.ts';

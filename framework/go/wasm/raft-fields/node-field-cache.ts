@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { cloneBuild } from '../../../harness/files/node-clone.ts';
 import { packageFile } from '../../../harness/files/node-package-file.ts';
-import { UserCodeError } from '../../../harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../../harness/judge/user-code-error.ts';
 import type { GoConfig } from './node-config.ts';
 import { withoutFields, type Inference } from './node-infer-fields.ts';
 

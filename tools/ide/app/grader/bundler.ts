@@ -12,7 +12,7 @@ import {
   type DeclaredExport,
 } from '../../../../framework/harness/user-code/declared-exports.ts';
 import type { Entry, SourceFolder } from '../../../../framework/harness/user-code/layer-files.ts';
-import { UserCodeError } from '../../../../framework/harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../../../framework/harness/judge/user-code-error.ts';
 import { NODE_USE } from '../../../../framework/nodejs/load/global-names.ts';
 import type { Files } from '../../page-data.ts';
 import { placeInBundle } from '../bundle-place.ts';

@@ -1,6 +1,6 @@
 /** One version of the student's files, in which the grader opens its tests. */
 import { parseSettings } from '../../../../framework/harness/define/params.ts';
-import { Registry } from '../../../../framework/harness/define/registry.ts';
+import { Registry } from '../../../../framework/harness/pack/registry.ts';
 import { solutionExports, type GradedTest } from '../../../grade/grading.ts';
 import type { OpenTest, TestHost, TestOptions } from '../../../grade/run-test.ts';
 import type { RunResult } from '../../../../framework/harness/judge/result.ts';
@@ -9,7 +9,7 @@ import type {
   Job,
   JobReport,
   TargetSpec,
-} from '../../../../framework/harness/run/job.ts';
+} from '../../../../framework/harness/job/job.ts';
 import { wantedLayers } from '../../../../framework/harness/user-code/bind-target.ts';
 import type { Bundle } from '../../../../framework/harness/user-code/compile.ts';
 import {

@@ -1,6 +1,6 @@
 /** The worker that runs the student's code. No other part of the page evaluates that code. */
-import { Registry } from '../../../../framework/harness/define/registry.ts';
-import type { Repeatable } from '../../../../framework/harness/record/record-run.ts';
+import { Registry } from '../../../../framework/harness/pack/registry.ts';
+import type { Repeatable } from '../../../../framework/harness/job/record-run.ts';
 import {
   packForExports,
   partialPlaygroundSpec,
@@ -11,13 +11,13 @@ import type {
   Job,
   JobReport,
   TargetInfo,
-} from '../../../../framework/harness/run/job.ts';
-import type { JobWatch } from '../../../../framework/harness/run/target.ts';
+} from '../../../../framework/harness/job/job.ts';
+import type { JobWatch } from '../../../../framework/harness/target/target.ts';
 import { consoleText } from '../../../../framework/harness/run/traced-console.ts';
 import { shrinkForReport } from '../../../../framework/harness/shrink/shrink-run.ts';
 import { shrinkingText } from '../../../../framework/report/text/smaller-run.ts';
 import type { Bundle } from '../../../../framework/harness/user-code/compile.ts';
-import { UserCodeError } from '../../../../framework/harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../../../framework/harness/judge/user-code-error.ts';
 import { describeCode } from '../../../../framework/harness/user-code/user-code.ts';
 import { handleRequest } from '../../../../framework/report/live/handle-request.ts';
 import { playedTarget } from '../../../../framework/harness/live/played-target.ts';

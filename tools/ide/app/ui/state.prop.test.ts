@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { OpenTest } from '../../../grade/run-test.ts';
 import type { RunResult } from '../../../../framework/harness/judge/result.ts';
-import { UserCodeError } from '../../../../framework/harness/user-code/user-code-error.ts';
+import { UserCodeError } from '../../../../framework/harness/judge/user-code-error.ts';
 import { stubsIn } from '../../../../framework/harness/user-code/stubs.ts';
 import { packs, testsOf } from '../../packs.ts';
 import type { Assets, Files, PageData, Unit } from '../../page-data.ts';

@@ -5,7 +5,7 @@ import type {
   GraphEdge,
   GraphVertex,
   Tree,
-} from '../../../../framework/harness/define/panels.ts';
+} from '../../../../framework/harness/pack/panels.ts';
 
 export interface PlacedVertex extends GraphVertex {
   readonly column: number;

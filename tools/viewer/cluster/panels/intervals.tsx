@@ -3,7 +3,7 @@ import type {
   IntervalBar,
   IntervalRow,
   TimeIntervals,
-} from '../../../../framework/harness/define/panels.ts';
+} from '../../../../framework/harness/pack/panels.ts';
 import { niceStep } from '../../time/ticks.ts';
 import { styleClass, textWidth } from '../drawing.ts';
 import type { Point } from '../layout.ts';

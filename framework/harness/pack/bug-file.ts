@@ -1,5 +1,5 @@
 /** Names the files that define the built-in bugs, by their path from the package's root. */
-import type { KnownBug } from './known-bug.ts';
+import type { KnownBug } from '../define/known-bug.ts';
 import type { Pack } from './pack.ts';
 
 /** Joins the bugs of several files of one folder. Each key is a file's name without `.ts`. */

@@ -1,8 +1,8 @@
 import type { Figure } from './figure.ts';
-import { fieldProblem, partProblem, unknownNameProblem, type Needed } from './needed.ts';
+import { fieldProblem, partProblem, unknownNameProblem, type Needed } from '../define/needed.ts';
 import { bugsOf, type Pack } from './pack.ts';
-import type { Scenario } from './scenario.ts';
-import type { KnownBug } from './known-bug.ts';
+import type { Scenario } from '../define/scenario.ts';
+import type { KnownBug } from '../define/known-bug.ts';
 
 const PACK: Needed = { name: 'string', title: 'string', scenarios: 'object', specimens: 'object' };
 const SCENARIO: Needed = {

@@ -1,11 +1,11 @@
 /** The measurements that sweeps summarize, and that tables, CSV files and charts compare. */
-import { Distribution } from '../sweep/distribution.ts';
+import { Distribution } from './distribution.ts';
 import {
   TOLERANCE,
   type Measurements,
   type PercentileName,
   type Percentiles,
-} from './measurements.ts';
+} from '../measure/measurements.ts';
 
 /** One number of a run. */
 export interface Quantity {

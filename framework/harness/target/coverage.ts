@@ -3,9 +3,9 @@ import type { Scenario } from '../define/scenario.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { CommandOverrides } from '../run/make-plan.ts';
 import type { Run } from '../run/run-plan.ts';
-import { idleNamedFaults } from './named-faults.ts';
-import { isTimed } from './settings.ts';
-import { idleReason } from './idle-reason.ts';
+import { idleNamedFaults } from '../experiment/named-faults.ts';
+import { isTimed } from '../experiment/settings.ts';
+import { idleReason } from '../experiment/idle-reason.ts';
 
 type Outcome = Pick<Run, 'plan' | 'result' | 'idleFaults' | 'impact'>;
 

@@ -3,8 +3,8 @@ import { packs } from '../../../scenarios/catalogue.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import type { Pack } from './pack.ts';
 import { Registry } from './registry.ts';
-import { defineScenario } from './scenario.ts';
-import type { KnownBug } from './known-bug.ts';
+import { defineScenario } from '../define/scenario.ts';
+import type { KnownBug } from '../define/known-bug.ts';
 
 const scenario = defineScenario({ name: 'own/one', description: 'of a test', setup() {} });
 const bug: KnownBug = {

@@ -2,10 +2,15 @@
 import type { Scenario } from '../define/scenario.ts';
 import { healingMs } from '../experiment/load.ts';
 import { groupBy } from '../group-by.ts';
-import type { ScenarioTester } from '../run/scenario-tester.ts';
+import type { ScenarioTester } from './scenario-tester.ts';
 import { isTimedClient } from '../workload/follow-faults.ts';
-import { measure, type FaultWindow, type Measurements } from './measurements.ts';
-import { recordOfOperations, withGivenUp, type WorkItem, type WorkRecord } from './work-record.ts';
+import { measure, type FaultWindow, type Measurements } from '../measure/measurements.ts';
+import {
+  recordOfOperations,
+  withGivenUp,
+  type WorkItem,
+  type WorkRecord,
+} from '../measure/work-record.ts';
 import type { RunResult } from '../judge/result.ts';
 import { experimentTitle } from '../experiment/identity.ts';
 import { faultSettings } from '../experiment/settings.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { definePack } from './define-pack.ts';
-import { defineScenario } from './scenario.ts';
+import { defineScenario } from '../define/scenario.ts';
 
 const rules = { answers: () => 'all', asks: () => 'one' };
 const scenario = defineScenario({

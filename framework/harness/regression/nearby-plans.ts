@@ -10,12 +10,12 @@ import { settingsFor } from '../define/searched-faults.ts';
 import { AIMED, Tolerance, type FaultLimits } from '../define/tolerance.ts';
 import type { ExpectedFailure } from '../files/regression-file.ts';
 import { isAsExpected } from '../judge/result.ts';
-import { compareWithSaved } from '../regression/saved-failure.ts';
-import type { JobReport } from '../run/job.ts';
+import { compareWithSaved } from './saved-failure.ts';
+import type { JobReport } from '../job/job.ts';
 import { wholeUs } from '../shrink/numbers.ts';
 import { hasDuplicates } from '../shrink/overrides.ts';
 import { isRefusal } from '../shrink/trial-run.ts';
-import { isBuiltinChange } from '../user-code/user-code-error.ts';
+import { isBuiltinChange } from '../judge/user-code-error.ts';
 
 /** The default number of nearby plans. */
 export const NEARBY_PLANS = 200;

@@ -2,8 +2,8 @@
 import { describeThrown } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { identityOf, type RunResult } from '../judge/result.ts';
-import type { Job, JobReport } from '../run/job.ts';
-import { NO_RECORDING } from './recording.ts';
+import type { Job, JobReport } from './job.ts';
+import { NO_RECORDING } from '../record/recording.ts';
 
 /** Only this many events before the failure are recorded in full, because recording is slow. */
 const RECORDED_EVENTS = 20_000;

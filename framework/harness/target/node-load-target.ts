@@ -2,25 +2,25 @@
 import { existsSync } from 'node:fs';
 import { withBug } from '../define/implementation.ts';
 import type { KnownBug } from '../define/known-bug.ts';
-import { bugFileOf } from '../define/bug-file.ts';
-import { bugsOf, type Pack } from '../define/pack.ts';
-import { Registry } from '../define/registry.ts';
+import { bugFileOf } from '../pack/bug-file.ts';
+import { bugsOf, type Pack } from '../pack/pack.ts';
+import { Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { commandSources } from '../files/node-clone.ts';
 import { packageFile } from '../files/node-package-file.ts';
-import type { TargetSpec } from '../run/job.ts';
-import { bindTarget, wantedLayers, type LoadedTarget } from './bind-target.ts';
-import { scenarioOf } from './exported-scenario.ts';
+import type { TargetSpec } from '../job/job.ts';
+import { bindTarget, wantedLayers, type LoadedTarget } from '../user-code/bind-target.ts';
+import { scenarioOf } from '../user-code/exported-scenario.ts';
 import {
   loadUserCode,
   userFile,
   type CodeLoader,
   type UserCode,
   type UserModules,
-} from './node-user-code.ts';
-import { loadUserFolder } from './node-user-folder.ts';
-import { loadUserPack, type UserPack } from './node-user-packs.ts';
-import { isFolder } from './node-source-folder.ts';
+} from '../user-code/node-user-code.ts';
+import { loadUserFolder } from '../user-code/node-user-folder.ts';
+import { loadUserPack, type UserPack } from '../user-code/node-user-packs.ts';
+import { isFolder } from '../user-code/node-source-folder.ts';
 
 /** Names what to load. A caller that already has the scenario or the bug passes it as a value. */
 export interface LoadSpec extends Pick<
@@ -96,7 +96,7 @@ function referenceLoader(
   if (pack?.file === undefined || pack.lab === 0 || commandSources() === undefined)
     return undefined;
   return async () => {
-    const { loadReferenceSource } = await import('./node-reference-source.ts');
+    const { loadReferenceSource } = await import('../user-code/node-reference-source.ts');
     return await loadReferenceSource(pack, scenario.name, bug?.id, bugPack);
   };
 }

@@ -1,4 +1,4 @@
-import type { ClusterState } from '../define/cluster-state.ts';
+import type { ClusterState } from './cluster-state.ts';
 import type { Challenge } from './challenge.ts';
 import { withCurrentNames, type RunSpec } from './run-spec.ts';
 

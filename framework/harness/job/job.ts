@@ -10,7 +10,7 @@ import {
 } from '../../../sim/index.ts';
 import type { FaultLimits } from '../define/tolerance.ts';
 import type { HistoryLine } from '../define/history.ts';
-import type { Pack } from '../define/pack.ts';
+import type { Pack } from '../pack/pack.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
 import type { Diagnosis } from '../record/diagnosis.ts';
@@ -21,15 +21,15 @@ import type { StepLog } from '../record/step-log.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Finding, Verdict } from '../judge/verdict.ts';
-import type { CommandOverrides } from './make-plan.ts';
+import type { CommandOverrides } from '../run/make-plan.ts';
 import type { ModuleVariable } from '../user-code/module-state.ts';
-import { runPlan, type Run, type RunOptions } from './run-plan.ts';
-import { withConsoleIn } from './traced-console.ts';
+import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
+import { withConsoleIn } from '../run/traced-console.ts';
 import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 import type { Implementation } from '../define/implementation.ts';
 import type { Scenario } from '../define/scenario.ts';
-import { WindowedTrace, type WindowRequest } from './trace-window.ts';
-import type { Picture } from './picture.ts';
+import { WindowedTrace, type WindowRequest } from '../run/trace-window.ts';
+import type { Picture } from '../run/picture.ts';
 
 /** Describes what to run. It is plain data, so that it can be sent to a worker. */
 export interface TargetSpec {

@@ -6,7 +6,7 @@ import {
   type Platform,
   type TargetInfo,
   type TargetSpec,
-} from './job.ts';
+} from '../job/job.ts';
 import { describeThrown, PlanError, Trace, type Monitor } from '../../../sim/index.ts';
 import { diagnosisOfPart, withDiagnosis, type Diagnosis } from '../record/diagnosis.ts';
 import { lowerLayerOf, type LowerLayer } from '../record/lower-layer.ts';
@@ -20,13 +20,13 @@ import { VERSION } from '../define/version.ts';
 import { builtins } from '../user-code/builtins.ts';
 import type { Runner } from '../search/runner.ts';
 import { SeedSearch, type SearchedSeed } from '../search/seed-search.ts';
-import { runPlan } from './run-plan.ts';
-import { isDiskChosen, makePlan, type CommandOverrides } from './make-plan.ts';
+import { runPlan } from '../run/run-plan.ts';
+import { isDiskChosen, makePlan, type CommandOverrides } from '../run/make-plan.ts';
 import type { Recording } from '../record/recording.ts';
 import type { LoadedTarget, ReferenceSource } from '../user-code/bind-target.ts';
 import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
-import { UserCodeError } from '../user-code/user-code-error.ts';
-import { coverageOf } from '../experiment/coverage.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
+import { coverageOf } from './coverage.ts';
 
 /** Callbacks that let the watchdog follow a job; see node-watchdog.ts. */
 export interface JobWatch {

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { Registry } from '../define/registry.ts';
-import { loadTarget, type PacksOfFile } from '../user-code/node-load-target.ts';
+import type { Registry } from '../pack/registry.ts';
+import { loadTarget, type PacksOfFile } from './node-load-target.ts';
 import type { CodeLoader, UserModules } from '../user-code/node-user-code.ts';
-import type { TargetSpec } from './job.ts';
-import { nodeHost } from './node-host.ts';
-import { readInput } from './node-input.ts';
+import type { TargetSpec } from '../job/job.ts';
+import { nodeHost } from '../run/node-host.ts';
+import { readInput } from '../run/node-input.ts';
 import { ScenarioTarget, type TargetPlatform } from './target.ts';
 import { neededParams } from './node-needed-params.ts';
 

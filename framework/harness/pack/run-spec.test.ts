@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { stepSpec, type Lesson } from './lesson.ts';
-import { parseRunSpec } from './parse-run-spec.ts';
+import { parseRunSpec } from '../live/parse-run-spec.ts';
 
 const run = { scenario: 'lock/chaos', seed: '1' };
 

@@ -1,9 +1,9 @@
 import type { CheckTitles } from '../judge/check-titles.ts';
 import { checkPacks, PackError } from './check-packs.ts';
-import { unknownNameProblem } from './needed.ts';
+import { unknownNameProblem } from '../define/needed.ts';
 import type { Pack } from './pack.ts';
-import type { Layers, Scenario } from './scenario.ts';
-import type { KnownBug } from './known-bug.ts';
+import type { Layers, Scenario } from '../define/scenario.ts';
+import type { KnownBug } from '../define/known-bug.ts';
 
 /**
  * Replacements for some of a scenario's layers (its replaceable components). If a layer is an

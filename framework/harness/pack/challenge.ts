@@ -1,4 +1,4 @@
-import type { ClusterState } from '../define/cluster-state.ts';
+import type { ClusterState } from './cluster-state.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Move } from './moves.ts';
 import { withCurrentNames, type RunSpec } from './run-spec.ts';

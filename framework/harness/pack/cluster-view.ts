@@ -5,10 +5,10 @@
  * The functions of a view are pure. They are called after the run has ended, once for each moment
  * at which the state changed, and a page stores their results. They cannot affect the run.
  */
-import type { RunSpec } from '../live/run-spec.ts';
+import type { RunSpec } from './run-spec.ts';
 import type { ClusterState, Fields, NodeState } from './cluster-state.ts';
 import type { ColorKey, Panel, Tone } from './panels.ts';
-import type { Intent } from './plan.ts';
+import type { Intent } from '../define/plan.ts';
 
 /**
  * The arrangement of the servers. Clients are always drawn in a row below the servers.

@@ -5,7 +5,7 @@ import { notWritten } from '../sweep/other-tests.ts';
 import type { LoadedTarget } from '../user-code/bind-target.ts';
 import { findStubs } from '../user-code/node-stubs.ts';
 import type { NeededParam, UserCode } from '../user-code/user-code.ts';
-import type { TargetSpec } from './job.ts';
+import type { TargetSpec } from '../job/job.ts';
 import type { Stub } from '../user-code/stubs.ts';
 
 /** Returns the parameters that the code needs, except for those that the user has set. */

@@ -1,4 +1,4 @@
-import type { JsonObject } from './plan.ts';
+import type { JsonObject } from '../define/plan.ts';
 
 /** A point of a curve in the paper: the x value and the paper's y value. */
 export type FigurePoint = readonly [x: number, expected: number];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { RunResult } from '../judge/result.ts';
-import type { TargetInfo } from '../run/job.ts';
+import type { TargetInfo } from './job.ts';
 import { showsCode } from './shown-code.ts';
 
 const CLONE = { hasReferenceSource: true };

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { Trace } from '../../../sim/index.ts';
-import { Registry } from '../define/registry.ts';
+import { Registry } from './registry.ts';
 import { makePlan } from '../run/make-plan.ts';
 import { nodeHost } from '../run/node-host.ts';
 import { gradeAttempt, type Challenge } from './challenge.ts';
-import { executeSpec, type SpecOutcome } from './execute-spec.ts';
+import { executeSpec, type SpecOutcome } from '../live/execute-spec.ts';
 import { applyMoves, type Move } from './moves.ts';
-import { parseRunSpec } from './parse-run-spec.ts';
+import { parseRunSpec } from '../live/parse-run-spec.ts';
 
 const registry = new Registry(packs);
 const platform = { host: nodeHost(), clockMs: () => 0 };

@@ -1,9 +1,9 @@
 import { distance } from 'fastest-levenshtein';
 import { checkPacks } from './check-packs.ts';
-import { withoutAlias } from './lab-alias.ts';
+import { withoutAlias } from '../define/lab-alias.ts';
 import { bugsOf, mainScenarioOf, type Pack } from './pack.ts';
-import type { Scenario } from './scenario.ts';
-import type { KnownBug } from './known-bug.ts';
+import type { Scenario } from '../define/scenario.ts';
+import type { KnownBug } from '../define/known-bug.ts';
 import type { View } from './view.ts';
 
 /** Thrown for an unknown scenario or bug. `nearest` holds the most similar known names. */

@@ -1,15 +1,15 @@
-import type { ReferenceLayer } from './reference-layer.ts';
+import type { ReferenceLayer } from '../define/reference-layer.ts';
 import type { Subject, TraceRecord } from '../../../sim/index.ts';
 import type { Diagnosis } from '../record/diagnosis.ts';
-import type { Lesson } from '../live/lesson.ts';
-import type { RunSpec } from '../live/run-spec.ts';
-import type { Story } from '../live/story.ts';
+import type { Lesson } from './lesson.ts';
+import type { RunSpec } from './run-spec.ts';
+import type { Story } from './story.ts';
 import type { Figure } from './figure.ts';
-import type { Scenario } from './scenario.ts';
-import type { KnownBug } from './known-bug.ts';
+import type { Scenario } from '../define/scenario.ts';
+import type { KnownBug } from '../define/known-bug.ts';
 import type { View } from './view.ts';
-import type { WorldChoices } from './world-choices.ts';
-import type { LabComponent } from './lab-component.ts';
+import type { WorldChoices } from '../define/world-choices.ts';
+import type { LabComponent } from '../define/lab-component.ts';
 
 /** The course's published measurements of an official test, run in Go and in real time. */
 export interface CourseFigure {

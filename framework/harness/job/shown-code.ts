@@ -1,6 +1,6 @@
 /** Decides whether a report, an answer or a page shows the code of a run. */
 import { isAsExpected, type RunResult } from '../judge/result.ts';
-import type { TargetInfo } from '../run/job.ts';
+import type { TargetInfo } from './job.ts';
 
 /** The checks of the body of a user's property, which can fail although the lab is correct. */
 export const BODY_CHECKS = {
