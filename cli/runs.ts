@@ -9,19 +9,14 @@ import {
   type SeedsOptions,
   type WorkerCount,
 } from '../framework/harness/workers/node-workers.ts';
-import type {
-  CodeInfo,
-  Job,
-  JobReport,
-  TargetInfo,
-  TargetSpec,
-} from '../framework/harness/job/job.ts';
+import type { Job, JobReport, TargetInfo, TargetSpec } from '../framework/harness/job/job.ts';
 import { blamingFaults, blamingNames } from './options/error-lines.ts';
 import type { TargetOptions } from './options/target-options.ts';
 import { planCode, targetSpec } from './options/target-spec.ts';
 import { unusedProjectNotes } from './options/unused-project.ts';
 import { printNotes } from './terminal/output.ts';
 import { labStateWarning } from '../framework/harness/files/node-clone.ts';
+import type { CodeInfo } from '../framework/harness/user-code/code-info.ts';
 
 /** The module from which workers load the scenarios. The build puts it next to the command. */
 export const CATALOGUE: URL = new URL('./node-on-demand.js', import.meta.url);

@@ -4,13 +4,13 @@ import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import type { SweepSummary, EndedSweep } from '../../framework/harness/sweep/summary.ts';
 import {
   notWritten,
-  OWN_SEEDS,
   type OtherRun,
   type SweptSeed,
 } from '../../framework/harness/sweep/other-tests.ts';
 import { SweepTally } from '../../framework/harness/sweep/tally.ts';
 import type { Reporter } from './reporter.ts';
 import { unwrittenPart } from '../../tools/grade/outcome.ts';
+import { OWN_SEEDS } from '../../framework/harness/files/other-tests.ts';
 
 /** Summarizes a running or saved sweep, and forwards its results to a reporter. */
 export class SweepProgress {

@@ -10,12 +10,12 @@ import { isUsage } from '../../framework/harness/judge/usage-error.ts';
 import {
   notWritten,
   type OtherRun,
-  type OtherTests,
   type SweptSeed,
 } from '../../framework/harness/sweep/other-tests.ts';
 import { isBuiltinChange } from '../../framework/harness/judge/user-code-error.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import type { OtherTarget, RunOther, Runs } from '../runs.ts';
+import type { OtherTests } from '../../framework/harness/files/other-tests.ts';
 
 /** A scenario that only a sweep of a lab's reference implementation runs. */
 export interface UngradedTest {

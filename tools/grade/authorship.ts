@@ -1,8 +1,8 @@
 /** Decides whose code runs in each component of a lab, and which tests can earn points. */
 import { componentsOf, type LabComponent } from '../../framework/harness/define/lab-component.ts';
 import type { Pack } from '../../framework/harness/pack/pack.ts';
-import type { CodeInfo, LayerSource } from '../../framework/harness/job/job.ts';
 import { packWithScenario, scenarioLayers, type GradedTest } from './grading.ts';
+import type { CodeInfo, LayerSource } from '../../framework/harness/user-code/code-info.ts';
 
 /** The export of `faultlab/scenarios` that contains the reference code of every component. */
 const CATALOGUE = 'packs';

@@ -4,10 +4,10 @@
  */
 import { componentsOf, layersOfComponents } from '../../framework/harness/define/lab-component.ts';
 import type { Pack } from '../../framework/harness/pack/pack.ts';
-import type { CodeInfo } from '../../framework/harness/job/job.ts';
 import { authorshipOf, withAuthorship, type Authorship } from './authorship.ts';
 import { gradedTests, labsOf, layersOf, solutionExports, type GradedTest } from './grading.ts';
 import { MAX_SCORE_WITHOUT_PROTOCOL } from './score.ts';
+import type { CodeInfo } from '../../framework/harness/user-code/code-info.ts';
 
 /** The options that select the tests of a grade. */
 export interface TestSelection {

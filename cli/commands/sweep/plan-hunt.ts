@@ -16,21 +16,18 @@ import {
 } from '../../../tools/grade/grading.ts';
 import { planTests } from '../../../tools/grade/plan.ts';
 import { mainScenariosOf, type Pack } from '../../../framework/harness/pack/pack.ts';
-import type { CodeInfo } from '../../../framework/harness/job/job.ts';
 import { userFile } from '../../../framework/harness/user-code/node-user-code.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { cannotRun, targetOfTest, type Hunted, type HuntPlan } from '../../running/hunt.ts';
 import { Runs, type OtherTarget } from '../../runs.ts';
-import {
-  notWritten,
-  OWN_SEEDS,
-  type SweptPart,
-} from '../../../framework/harness/sweep/other-tests.ts';
+import { notWritten } from '../../../framework/harness/sweep/other-tests.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
 import { byPart, costOf } from '../../../tools/grade/test-order.ts';
 import { unwrittenPart } from '../../../tools/grade/outcome.ts';
 import { ungradedTests } from './ungraded-tests.ts';
 import { neededStubs, stubsByTest } from '../../../tools/grade/solution/unwritten-parts.ts';
+import { OWN_SEEDS, type SweptPart } from '../../../framework/harness/files/other-tests.ts';
+import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
 
 /** A test, and the reason why it is skipped, if it is. */
 interface Candidate {

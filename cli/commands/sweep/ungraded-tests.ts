@@ -1,7 +1,7 @@
 /** Chooses the scenarios that test the parts of our own labs which students need not write. */
 import type { Pack } from '../../../framework/harness/pack/pack.ts';
-import type { SkippedTest } from '../../../framework/harness/sweep/other-tests.ts';
 import type { UngradedTest } from '../../running/hunt.ts';
+import type { SkippedTest } from '../../../framework/harness/files/other-tests.ts';
 
 /** The seeds of an ungraded scenario for every hundred seeds of the sweep. */
 const USUAL_SEEDS = 3;

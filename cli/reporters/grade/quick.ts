@@ -13,8 +13,8 @@ import { print, ProgressLine } from '../../terminal/output.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import type { GradedTest } from '../../../tools/grade/grading.ts';
 import type { GradeJob } from '../../../tools/grade/solution/job.ts';
-import type { CodeInfo } from '../../../framework/harness/job/job.ts';
 import type { Reporter } from '../reporter.ts';
+import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
 
 const STATUS_ORDER: readonly RowStatus[] = [
   'passed',

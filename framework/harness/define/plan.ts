@@ -116,3 +116,8 @@ export interface PlanCode {
 
 /** The ID of the entry among a plan's clients that lists the depositions of `deposed-server`. */
 export const DEPOSITIONS = 'depositions';
+
+/** Returns the times of a fault that starts at `atUs`. */
+export function lasting(atUs: number, ms: number): { atMs: number; untilMs: number } {
+  return { atMs: atUs / 1000, untilMs: (atUs + ms * 1000) / 1000 };
+}

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { readAs, runtimeSchema, type JsonFormat } from './json-file.ts';
 import type { ProbeBound } from '../judge/check.ts';
-import type { OtherTests } from '../sweep/other-tests.ts';
 import { isSeedRange } from '../define/seed-range.ts';
 import type { CodeRuntime } from '../define/code-runtime.ts';
+import type { OtherTests } from './other-tests.ts';
 
 /** The version of sweep files that this Faultlab reads and writes. */
 export const SWEEP_FORMAT = 1;

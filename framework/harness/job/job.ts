@@ -13,7 +13,6 @@ import type { HistoryLine } from '../define/history.ts';
 import type { Pack } from '../pack/pack.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
-import type { Diagnosis } from '../record/diagnosis.ts';
 import type { Explanation } from '../record/explanation.ts';
 import type { Recording } from '../record/recording.ts';
 import type { StateRequest } from '../record/state-log.ts';
@@ -22,14 +21,14 @@ import type { ProbeBound } from '../judge/check.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Finding, Verdict } from '../judge/verdict.ts';
 import type { CommandOverrides } from '../run/make-plan.ts';
-import type { ModuleVariable } from '../user-code/module-state.ts';
 import { runPlan, type Run, type RunOptions } from '../run/run-plan.ts';
 import { withConsoleIn } from '../run/traced-console.ts';
-import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
+import type { CodeRuntime } from '../define/code-runtime.ts';
 import type { Implementation } from '../define/implementation.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { WindowedTrace, type WindowRequest } from '../run/trace-window.ts';
 import type { Picture } from '../run/picture.ts';
+import type { Diagnosis } from '../pack/diagnosis.ts';
 
 /** Describes what to run. It is plain data, so that it can be sent to a worker. */
 export interface TargetSpec {
@@ -87,40 +86,6 @@ export interface TargetInfo {
   readonly runtime?: CodeRuntime | undefined;
   /** Notes to print for the user, such as disabled checks or a parameter that the code needs. */
   readonly remarks?: readonly string[];
-}
-
-/** The file from which a solution exports a layer. */
-export interface LayerSource {
-  readonly layer: string;
-  readonly file: string;
-  /** A hash of the file and of everything that it imports. */
-  readonly hash: string;
-  /** The names that this code uses from Faultlab's modules. */
-  readonly imports: readonly string[];
-  /** Why the layer cannot be loaded, although others in its folder can. */
-  readonly error?: string;
-  /** True if `error` concerns only the runs that call the layer. */
-  readonly isDeferred?: boolean;
-}
-
-/** Facts about the code under test that are needed to choose scenarios for it. */
-export interface CodeInfo {
-  readonly hash: string;
-  /** A short description of the code; see {@link UserCode.about}. */
-  readonly about?: string | undefined;
-  /** The source of each export. Set only for TypeScript and JavaScript. */
-  readonly sources?: readonly LayerSource[] | undefined;
-  /** The names that the code exports. */
-  readonly exported: readonly string[];
-  /** The other files that a TypeScript or JavaScript file imports, directly or not. */
-  readonly imported?: readonly string[] | undefined;
-  /**
-   * For each component of each lab, whether the user's code or the reference implementation runs.
-   * Set only for a solution in Go.
-   */
-  readonly origins?: readonly LayerOrigin[] | undefined;
-  /** Module-level variables that the code appears to modify. */
-  readonly variables: readonly ModuleVariable[];
 }
 
 /** A request for one run. The options that it shares with `runPlan` are passed on unchanged. */

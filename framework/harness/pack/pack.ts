@@ -1,6 +1,5 @@
 import type { ReferenceLayer } from '../define/reference-layer.ts';
 import type { Subject, TraceRecord } from '../../../sim/index.ts';
-import type { Diagnosis } from '../record/diagnosis.ts';
 import type { Lesson } from './lesson.ts';
 import type { RunSpec } from './run-spec.ts';
 import type { Story } from './story.ts';
@@ -10,6 +9,7 @@ import type { KnownBug } from '../define/known-bug.ts';
 import type { View } from './view.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
 import type { LabComponent } from '../define/lab-component.ts';
+import type { Diagnosis } from './diagnosis.ts';
 
 /** The course's published measurements of an official test, run in Go and in real time. */
 export interface CourseFigure {

@@ -9,11 +9,6 @@ const MAX_FAULT_MS = 3_600_000;
 /** The simulator rejects a larger offset of a clock. */
 export const MAX_CLOCK_MS = 1e9;
 
-/** Returns the times of a fault that starts at `atUs`. */
-export function lasting(atUs: number, ms: number): { atMs: number; untilMs: number } {
-  return { atMs: atUs / 1000, untilMs: (atUs + ms * 1000) / 1000 };
-}
-
 /**
  * Gives a crash point an end if `maxMs` is set. Without one, it could fire at any time, and so
  * could not be combined with other faults. The point must be reached within 1 ms of its start.

@@ -6,11 +6,11 @@ import type {
   Random,
   World,
 } from '../../../sim/index.ts';
-import type { Plan } from '../define/plan.ts';
+import { type Plan, lasting } from '../define/plan.ts';
 import type { InjectedFault } from '../define/tester.ts';
 import type { Tolerance } from '../define/tolerance.ts';
 import { nextFaultId, type ObservedPlan } from './add-faults.ts';
-import { drawTimeoutMs, lasting, longestFaultMs, withDeadline } from './durations.ts';
+import { drawTimeoutMs, longestFaultMs, withDeadline } from './durations.ts';
 import { connectionsOf, type Ends } from './exposure.ts';
 import type { Listener, Observer } from './observer.ts';
 import type { Stage } from './stage.ts';

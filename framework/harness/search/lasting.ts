@@ -1,9 +1,9 @@
 import type { Random } from '../../../sim/index.ts';
 import { optionalKinds } from '../define/auto-faults.ts';
-import type { Plan } from '../define/plan.ts';
+import { type Plan, lasting } from '../define/plan.ts';
 import { nextFaultId, withFault, type ObservedPlan } from './add-faults.ts';
 import { addConditions, type ConditionStage } from './conditions.ts';
-import { drawTimeoutMs, lasting, longestFaultMs, MAX_CLOCK_MS } from './durations.ts';
+import { drawTimeoutMs, longestFaultMs, MAX_CLOCK_MS } from './durations.ts';
 import { connectionsOf, exposedTargets } from './exposure.ts';
 
 /** The lengths of conditions, as multiples of the run without faults. Faults prolong a run. */

@@ -1,11 +1,11 @@
 /** Lists the faults that apply at each kind of site. docs/testing.md has the same table. */
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
 import type { AutoFaultKind } from '../define/auto-faults.ts';
-import type { Plan } from '../define/plan.ts';
+import { type Plan, lasting } from '../define/plan.ts';
 import { GRACE_MS } from '../define/searched-faults.ts';
 import type { InjectedFault } from '../define/tester.ts';
 import { nextFaultId, withFault, type ObservedPlan } from './add-faults.ts';
-import { lasting, MAX_CLOCK_MS } from './durations.ts';
+import { MAX_CLOCK_MS } from './durations.ts';
 import { connectionsOf, exposedTargets } from './exposure.ts';
 import type { Site, SiteKind } from './sites.ts';
 

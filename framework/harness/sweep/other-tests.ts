@@ -2,36 +2,11 @@
 import { groupBy } from '../group-by.ts';
 import { FailureNumbers } from '../judge/failure-key.ts';
 import type { RunResult } from '../judge/result.ts';
-
-export interface SkippedTest {
-  readonly test: string;
-  /** A clause that can follow "because". */
-  readonly reason: string;
-}
-
-/** A part of a lab, such as `3B`, or a component of a lab that has only one part. */
-export interface SweptPart {
-  readonly name: string;
-  /** The names of its tests. The sweep's own seeds count as the test {@link OWN_SEEDS}. */
-  readonly tests: readonly string[];
-}
-
-export const OWN_SEEDS = 'the seeds of the sweep';
+import { type SkippedTest, OWN_SEEDS, type OtherTests } from '../files/other-tests.ts';
 
 /** A part is skipped if any of its tests is, unless one has failed. */
 export const PART_OUTCOMES = ['failed', 'passed', 'not reached', 'skipped'] as const;
 type PartOutcome = (typeof PART_OUTCOMES)[number];
-
-/** The other tests of a sweep, as they are known before it starts. */
-export interface OtherTests {
-  /** The names of the tests that take turns. */
-  readonly planned: readonly string[];
-  readonly skipped: readonly SkippedTest[];
-  /** A hash of their code under test, which may have more files than that of the sweep's seeds. */
-  readonly code?: string | undefined;
-  /** The parts of the lab in course order. Set only if the code still has a stub. */
-  readonly parts?: readonly SweptPart[] | undefined;
-}
 
 /** One run of another test. It has passed unless `failure` or `skipped` is set. */
 export interface OtherRun {

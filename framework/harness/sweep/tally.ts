@@ -5,7 +5,7 @@ import type { Latencies, Latency } from '../define/latency.ts';
 import { addExtents } from '../define/search-extent.ts';
 import { isAsExpected, type RunResult } from '../judge/result.ts';
 import type { Verdict } from '../judge/verdict.ts';
-import { OtherTestsTally, type OtherTests } from './other-tests.ts';
+import { OtherTestsTally } from './other-tests.ts';
 import { isTooRare } from './chance.ts';
 import { Distribution } from './distribution.ts';
 import { exitCodeOf, ExitCode, worstExitCode } from '../judge/exit-code.ts';
@@ -21,6 +21,7 @@ import {
 import { MeasurementTally, SpreadTally } from './quantities.ts';
 import { addSurvival } from './survival.ts';
 import { numbersOf } from './numbers.ts';
+import type { OtherTests } from '../files/other-tests.ts';
 
 /** A sweep with fewer runs than this is not checked for a minimum median of activity. */
 const MIN_RUNS_FOR_MEDIANS = 20;

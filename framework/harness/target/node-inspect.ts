@@ -1,11 +1,11 @@
 /** Describes the code under test before a scenario is chosen for it. */
-import type { CodeInfo } from '../job/job.ts';
 import { inspectFolder } from '../user-code/layer-files.ts';
 import { loadImplementation } from './node-load-target.ts';
 import { isFolder, readFolder } from '../user-code/node-source-folder.ts';
 import { userFile, type CodeLoader, type UserModules } from '../user-code/node-user-code.ts';
 import { fileInspector } from '../user-code/node-user-folder.ts';
 import { describeCode } from '../user-code/user-code.ts';
+import type { CodeInfo } from '../user-code/code-info.ts';
 
 /**
  * Loads the code under test and describes it.

@@ -8,7 +8,7 @@ import {
   type TargetSpec,
 } from '../job/job.ts';
 import { describeThrown, PlanError, Trace, type Monitor } from '../../../sim/index.ts';
-import { diagnosisOfPart, withDiagnosis, type Diagnosis } from '../record/diagnosis.ts';
+import { diagnosisOfPart, withDiagnosis } from '../record/diagnosis.ts';
 import { lowerLayerOf, type LowerLayer } from '../record/lower-layer.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import { ParamsError } from '../define/params.ts';
@@ -27,6 +27,7 @@ import type { LoadedTarget, ReferenceSource } from '../user-code/bind-target.ts'
 import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';
 import { coverageOf } from './coverage.ts';
+import type { Diagnosis } from '../pack/diagnosis.ts';
 
 /** Callbacks that let the watchdog follow a job; see node-watchdog.ts. */
 export interface JobWatch {

@@ -1,10 +1,10 @@
 /** Finds the files that export layers in a folder, which stands for the union of their exports. */
 import { groupBy } from '../group-by.ts';
-import type { CodeInfo, LayerSource } from '../job/job.ts';
 import { shortHash } from './compile.ts';
 import type { DeclaredExport } from './declared-exports.ts';
 import { isTypoOf } from './layer-names.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';
+import type { CodeInfo, LayerSource } from './code-info.ts';
 
 /** An export, with the path of its file relative to the folder. */
 export interface FileExport extends DeclaredExport {

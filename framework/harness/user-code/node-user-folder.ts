@@ -1,6 +1,5 @@
 /** Loads a folder of TypeScript or JavaScript as if it were one file. */
 import { join } from 'node:path';
-import type { LayerSource } from '../job/job.ts';
 import type { UserModules } from './compile.ts';
 import {
   entryOfFolder,
@@ -13,6 +12,7 @@ import { readFolder } from './node-source-folder.ts';
 import { loadUserCode, sourcesBeside, userFile } from './node-user-code.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';
 import { describeCode, userCodeOf, type UserCode } from './user-code.ts';
+import type { LayerSource } from './code-info.ts';
 
 /** Returns a function that loads a file in this thread. */
 export function fileInspector(modules: UserModules, isStrict: boolean = false): InspectFile {

@@ -6,12 +6,12 @@ import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
 import type { Site, SourceFile } from '../record/recording.ts';
 import type { StepLog } from '../record/step-log.ts';
 import type { RunResult } from '../judge/result.ts';
-import type { CodeInfo } from '../job/job.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import type { CompiledCode } from './compile.ts';
 import { moduleVariables, type ModuleVariable } from './module-state.ts';
 import { BuiltinError, UserCodeError } from '../judge/user-code-error.ts';
 import type { Stub } from './stubs.ts';
+import type { CodeInfo } from './code-info.ts';
 
 /** A user's code, loaded as one bundle that is identified by its hash. */
 export interface UserCode {

@@ -1,6 +1,7 @@
 import type { Plan } from '../define/plan.ts';
 import type { RunResult } from '../judge/result.ts';
-import type { CodeInfo, Job, JobReport, TargetInfo, TargetSpec } from '../job/job.ts';
+import type { Job, JobReport, TargetInfo, TargetSpec } from '../job/job.ts';
+import type { CodeInfo } from '../user-code/code-info.ts';
 
 /** A request from the main thread to a worker. */
 export type Order =

@@ -4,7 +4,7 @@ import type { RunResult } from '../judge/result.ts';
 import { shortenMiddle } from '../shorten.ts';
 import { Chunks } from './chunks.ts';
 import { inOrder } from './in-order.ts';
-import type { CodeInfo, Job, JobReport, Killed, TargetInfo, TargetSpec } from '../job/job.ts';
+import type { Job, JobReport, Killed, TargetInfo, TargetSpec } from '../job/job.ts';
 import { killedRun } from './killed-run.ts';
 import { availableCores } from './node-cores.ts';
 import { rampUp } from './node-ramp.ts';
@@ -16,6 +16,7 @@ import type { Order } from './node-protocol.ts';
 import { Thread, WorkerError, WorkersClosed, type KilledReply, type Reply } from './node-thread.ts';
 import { isPath, loadImplementation } from '../target/node-load-target.ts';
 import type { CatalogueModule } from './node-worker.ts';
+import type { CodeInfo } from '../user-code/code-info.ts';
 
 export { WorkersClosed } from './node-thread.ts';
 

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import type { Random, SentMessage } from '../../../sim/index.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { InjectedFault, Tester } from '../define/tester.ts';
-import { lasting } from '../search/durations.ts';
+import { lasting } from '../define/plan.ts';
 
 /** The activity counter of the faults that were tried. */
 export const RPC_FAULTS = 'RPC faults';

@@ -1,7 +1,7 @@
 /** Says why the connected servers of a Raft group have no lasting leader. */
-import type { Diagnosis } from '../../../framework/harness/record/diagnosis.ts';
 import { groupBy, largestGroups } from '../../../framework/harness/group-by.ts';
 import { seconds, STUCK_US, type Exchange, type GroupHistory } from './group-history.ts';
+import type { Diagnosis } from '../../../framework/harness/pack/diagnosis.ts';
 
 /** A leader that sends a follower nothing for this long risks an election. */
 const SILENCE_US = 250_000;

@@ -1,5 +1,4 @@
 /** Says why a follower does not get the entries of a leader that it can reach. */
-import type { Diagnosis, Pointer } from '../../../framework/harness/record/diagnosis.ts';
 import {
   FLOOD_RPCS,
   seconds,
@@ -7,6 +6,7 @@ import {
   type Exchange,
   type GroupHistory,
 } from './group-history.ts';
+import type { Diagnosis, Pointer } from '../../../framework/harness/pack/diagnosis.ts';
 
 /** An outcome of an RPC repeats if it occurs this often. */
 const REPEATS_MIN = 3;

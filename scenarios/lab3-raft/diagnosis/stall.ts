@@ -2,7 +2,6 @@
  * Finds the stage at which a Raft group was stuck at a missed deadline: the election, replication,
  * commit or apply. The first two need only the RPCs, and the others the servers' published state.
  */
-import type { Diagnosis } from '../../../framework/harness/record/diagnosis.ts';
 import type { Subject, TraceRecord } from '../../../sim/index.ts';
 import {
   diagnoseElection,
@@ -19,6 +18,7 @@ import {
   type GroupHistory,
 } from './group-history.ts';
 import { diagnoseReplication } from './replication.ts';
+import type { Diagnosis } from '../../../framework/harness/pack/diagnosis.ts';
 
 /**
  * Describes the first Raft group that is stuck. Returns undefined if none is, or if the clients

@@ -19,7 +19,6 @@ import {
   type LabModule,
 } from '../../../framework/go/build/node-module.ts';
 import { gradedTests, layersOf, solutionExports, type GradedTest } from '../grading.ts';
-import type { CodeInfo } from '../../../framework/harness/job/job.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { suiteOf } from '../go/course-suite.ts';
@@ -38,6 +37,7 @@ import { authorshipOf } from '../authorship.ts';
 import { planTests } from '../plan.ts';
 import { markUnstarted, unstartedTests } from '../go/unstarted-packages.ts';
 import { neededStubs } from './unwritten-parts.ts';
+import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
 
 const PORTS = "Faultlab's ports of the course's tests";
 

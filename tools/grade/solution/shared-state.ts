@@ -1,6 +1,6 @@
 import { identityOf } from '../../../framework/harness/judge/result.ts';
-import type { CodeInfo } from '../../../framework/harness/job/job.ts';
 import { runOptionsOf, type GradeHost, type GradeJob, type LastRun } from './job.ts';
+import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
 
 /** State that a solution shares between nodes or runs, which no single test can detect. */
 export interface SharedState {

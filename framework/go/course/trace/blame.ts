@@ -1,5 +1,4 @@
 /** Finds the statement that is most likely responsible for a violation of Raft's invariants. */
-import type { Pointer } from '../../../harness/record/diagnosis.ts';
 import type { Subject } from '../../../../sim/index.ts';
 import type { RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 import type { GoRaftView } from '../../wasm/raft-fields/raft-view.ts';
@@ -7,6 +6,7 @@ import { groupOf, type FieldChange, type RawSite } from './raw-trace.ts';
 import type { Actor } from './trace-builder.ts';
 import type { TracedRaft } from './traced-raft.ts';
 import { RAFT_CHECKS } from '../../../../raft/check-names.ts';
+import type { Pointer } from '../../../harness/pack/diagnosis.ts';
 
 export const APPLY_ORDER = 'a server applies entries in order';
 export const SNAPSHOT_COVERAGE = 'the saved snapshot covers the entries that the log has discarded';

@@ -2,13 +2,14 @@
  * Explains the failures of Raft's tests from what the tester itself can see: the results of Start,
  * the messages on applyCh, and the RPCs. None of this depends on Raft's fields.
  */
-import { startAt, type Pointer } from '../../../harness/record/diagnosis.ts';
+import { startAt } from '../../../harness/record/diagnosis.ts';
 import type { Recording, Start } from '../../../harness/record/recording.ts';
 import { largestGroups } from '../../../harness/group-by.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { findStatement, resultsOf } from './find-step.ts';
 import { raftRequest } from './raft-requests.ts';
 import type { Rpc } from './rpcs.ts';
+import type { Pointer } from '../../../harness/pack/diagnosis.ts';
 
 export interface ComplaintFacts {
   readonly findings: readonly string[];

@@ -1,5 +1,4 @@
 /** Applies the rules of rpc-rules.ts to the RPCs of a trace. */
-import type { Pointer } from '../../../harness/record/diagnosis.ts';
 import type { BrokenRule, TracedServer } from './blame.ts';
 import { raftRequest, type RaftRequest } from './raft-requests.ts';
 import { arrivalAt, checkAcceptance, checkRequest, RPC_RULES } from './rpc-rules.ts';
@@ -7,6 +6,7 @@ import type { Arrival, Departure } from './rpc-rules.ts';
 import { fieldOf, type Rpc } from './rpcs.ts';
 import type { TraceBuilder } from './trace-builder.ts';
 import type { FieldChange } from './raw-trace.ts';
+import type { Pointer } from '../../../harness/pack/diagnosis.ts';
 
 /** The state in which a handler has found its server. */
 interface Handling {

@@ -4,12 +4,7 @@ import { Registry } from '../../../../framework/harness/pack/registry.ts';
 import { solutionExports, type GradedTest } from '../../../grade/grading.ts';
 import type { OpenTest, TestHost, TestOptions } from '../../../grade/run-test.ts';
 import type { RunResult } from '../../../../framework/harness/judge/result.ts';
-import type {
-  CodeInfo,
-  Job,
-  JobReport,
-  TargetSpec,
-} from '../../../../framework/harness/job/job.ts';
+import type { Job, JobReport, TargetSpec } from '../../../../framework/harness/job/job.ts';
 import { wantedLayers } from '../../../../framework/harness/user-code/bind-target.ts';
 import type { Bundle } from '../../../../framework/harness/user-code/compile.ts';
 import {
@@ -27,6 +22,7 @@ import type { TargetCode } from '../runner/load.ts';
 import type { Bundler } from './bundler.ts';
 import type { RunnerPool } from './runner-pool.ts';
 import { UnfinishedRuns } from './unfinished-runs.ts';
+import type { CodeInfo } from '../../../../framework/harness/user-code/code-info.ts';
 
 const registry = new Registry(packs);
 

@@ -6,12 +6,7 @@ import {
   partialPlaygroundSpec,
   playgroundSpec,
 } from '../../../../framework/harness/live/playground-spec.ts';
-import type {
-  CodeInfo,
-  Job,
-  JobReport,
-  TargetInfo,
-} from '../../../../framework/harness/job/job.ts';
+import type { Job, JobReport, TargetInfo } from '../../../../framework/harness/job/job.ts';
 import type { JobWatch } from '../../../../framework/harness/target/target.ts';
 import { consoleText } from '../../../../framework/harness/run/traced-console.ts';
 import { shrinkForReport } from '../../../../framework/harness/shrink/shrink-run.ts';
@@ -30,6 +25,7 @@ import { LiveOutput } from './live-output.ts';
 import { loadCode, loadTarget, registry, type TargetCode } from './load.ts';
 import { ENDLESS_CODE, lastStatement, resetLoopGuard, withoutTimeLimit } from './loop-guard.ts';
 import { outputOf, RecordedRun, withoutCode } from './recorded-run.ts';
+import type { CodeInfo } from '../../../../framework/harness/user-code/code-info.ts';
 
 /** The worker reports that it is alive at most this often, in ms. */
 const HEARTBEAT_MS = 1000;
