@@ -1,5 +1,5 @@
 /** The parts that the labs' declarations of their clusters share. */
-import type { ClusterDeclaration, Tolerance } from '../framework/harness/define/cluster.ts';
+import type { ClusterDeclaration, ToleratedFaults } from '../framework/harness/define/cluster.ts';
 import type { Tester } from '../framework/harness/define/tester.ts';
 import { profileByName } from '../sim/index.ts';
 
@@ -23,7 +23,7 @@ export function toleranceOf(
   limitMs: number,
   groups: readonly (readonly string[])[],
   maxLost: (size: number) => number = minorityOf,
-): Tolerance {
+): ToleratedFaults {
   const { requestLossPpm, requestDelayMs } = profileByName('lab-unreliable');
   const servers = new Set(groups.flat());
   return {

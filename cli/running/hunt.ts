@@ -42,7 +42,7 @@ export interface Hunted {
 }
 
 /** A seed of a sweep's scenario, and the runs of other tests that follow it. */
-export interface Round {
+export interface SweepRound {
   readonly seed: string;
   readonly turns: readonly Pick<OtherRun, 'test' | 'seed'>[];
 }
@@ -56,7 +56,7 @@ export function* roundsOf(
   plan: HuntPlan | undefined,
   range: SeedRange,
   whole: SeedRange,
-): Generator<Round, void, void> {
+): Generator<SweepRound, void, void> {
   const { tests = [], measurements = [], ungraded = [] } = plan ?? {};
   const rounds = roundsOfTurns(tests, costOf({ scenario }), (test) => measurements.includes(test));
   if (tests.length > 0) for (let seed = whole.first; seed < range.first; seed++) rounds.next();
@@ -109,13 +109,13 @@ export interface SweepState {
  */
 export async function* runRounds(
   runs: Runs,
-  rounds: Iterable<Round>,
+  rounds: Iterable<SweepRound>,
   state: SweepState,
   extent: { readonly count: number; readonly untilMs: number },
 ): AsyncGenerator<SweptSeed | undefined, void, void> {
   const { hunt, bail, hasEnded } = state;
   /** The rounds with other tests that have started, and that the caller has not counted yet. */
-  const pending: Round[] = [];
+  const pending: SweepRound[] = [];
   function* seeds(): Generator<string> {
     for (const round of rounds) {
       if (round.turns.length > 0) pending.push(round);
@@ -168,7 +168,7 @@ function exitCodesOf(result: SweptSeed, { hunt, hasEnded }: Omit<SweepState, 'ba
  * Ends a round at the run that reaches `--bail`. Its worker may have run further, because it did
  * not know the failures of other workers, and the result must not depend on their number.
  */
-function cutAtBail(result: SweptSeed, { turns }: Round, state: SweepState): SweptSeed {
+function cutAtBail(result: SweptSeed, { turns }: SweepRound, state: SweepState): SweptSeed {
   if (result.otherRuns === undefined || !reachesBail(result, state)) return result;
   const isDue = ({ test }: Pick<OtherRun, 'test'>): boolean => !state.hasEnded(test);
   const otherRuns: OtherRun[] = [];
@@ -180,7 +180,7 @@ function cutAtBail(result: SweptSeed, { turns }: Round, state: SweepState): Swep
 }
 
 async function runTurn(
-  turn: Round['turns'][number],
+  turn: SweepRound['turns'][number],
   target: OtherTarget,
   run: RunOther,
 ): Promise<OtherRun> {

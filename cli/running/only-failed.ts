@@ -11,13 +11,13 @@ import {
   StoredSweep,
   sweepPath,
 } from '../../framework/report/store/node-sweep-file.ts';
-import type { Round } from './hunt.ts';
+import type { SweepRound } from './hunt.ts';
 
 /**
  * Returns the rounds with a failure in the last saved sweep, without the turns that passed.
  * @throws UsageError if there is no saved sweep, or if this sweep would not repeat its failures
  */
-export function failedRounds(header: SweepHeader): Round[] {
+export function failedRounds(header: SweepHeader): SweepRound[] {
   const parts = lastSweep(header.scenario);
   const last = parts[0]?.header;
   if (last === undefined) {
@@ -65,7 +65,7 @@ function lastSweep(scenario: string): StoredSweep[] {
   return parts.toSorted((a, b) => a.range.first - b.range.first);
 }
 
-function failedRoundsOf(saved: StoredSweep): Round[] {
+function failedRoundsOf(saved: StoredSweep): SweepRound[] {
   return Array.from(saved.results()).flatMap((result) => {
     const turns = (result.otherRuns ?? [])
       .filter(({ failure }) => failure !== undefined)

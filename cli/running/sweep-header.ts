@@ -3,7 +3,7 @@ import { commandSources } from '../../framework/harness/files/node-clone.ts';
 import {
   rangeText,
   type SeedRange,
-  type Shard,
+  type SeedShare,
 } from '../../framework/harness/define/seed-range.ts';
 import { SWEEP_FORMAT, type SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
@@ -16,7 +16,7 @@ import { targetSpec } from '../options/target-spec.ts';
 export interface SweepPart {
   readonly range: SeedRange;
   readonly whole: SeedRange;
-  readonly shard?: Shard | undefined;
+  readonly shard?: SeedShare | undefined;
   /** The tests that run between the seeds. Default: none. */
   readonly hunt?: HuntPlan | undefined;
 }

@@ -18,7 +18,7 @@ import {
   roundsOf,
   runRounds,
   type Hunted,
-  type Round,
+  type SweepRound,
   type SweepState,
 } from './hunt.ts';
 import { Runs } from '../runs.ts';
@@ -46,7 +46,7 @@ export interface SweepJob extends SweepPart {
   /** Whether Ctrl-C ends only the seeds, and the failures are still explained. Default: false. */
   readonly explainsAfterCtrlC?: boolean | undefined;
   /** Runs only these rounds, and writes no sweep file. Default: the whole range. */
-  readonly rounds?: readonly Round[] | undefined;
+  readonly rounds?: readonly SweepRound[] | undefined;
   /** Whether to continue a saved sweep with the same settings. Default: start again. */
   readonly isResumed?: boolean | undefined;
   /** The sweep's place in a comparison. Default: it stands alone. */

@@ -15,7 +15,7 @@ import {
   extentOf,
   ROUND_PARTS,
   startRound,
-  type Round,
+  type SearchRound,
 } from '../../framework/harness/search/search.ts';
 import { sampleOne } from './fast-check-versions.ts';
 import type { CodeUnderTest } from './node-code-under-test.ts';
@@ -49,7 +49,7 @@ export class Search {
   private readonly numbers: ReturnType<Streams['stream']>;
   private readonly runner: Runner;
   private origin: Origin | undefined;
-  private latest: { readonly number: number; readonly round: Round } | undefined;
+  private latest: { readonly number: number; readonly round: SearchRound } | undefined;
 
   constructor(scenario: Scenario, options: SearchOptions, warn: (text: string) => void) {
     this.scenario = scenario;

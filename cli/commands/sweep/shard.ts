@@ -2,7 +2,7 @@ import {
   seedCount,
   shardRange,
   type SeedRange,
-  type Shard,
+  type SeedShare,
 } from '../../../framework/harness/define/seed-range.ts';
 import { counted } from '../../../framework/report/text/run.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
@@ -27,7 +27,7 @@ const SYSTEMS: readonly {
  * Parses the value of `--shard`: `2/8`, `auto` or `auto/8`.
  * @throws UsageError if the shard is invalid or cannot be determined from the environment
  */
-export function parseShard(text: string, env: NodeJS.ProcessEnv = process.env): Shard {
+export function parseShard(text: string, env: NodeJS.ProcessEnv = process.env): SeedShare {
   const [, which = '', of] = /^(\d+|auto)(?:\/(\d+))?$/.exec(text) ?? [];
   const isAuto = which === 'auto';
   if (which === '' || (of === undefined && !isAuto)) {
@@ -41,7 +41,7 @@ export function parseShard(text: string, env: NodeJS.ProcessEnv = process.env): 
   );
 }
 
-function shardOfSystem(env: NodeJS.ProcessEnv, of: string | undefined): Shard {
+function shardOfSystem(env: NodeJS.ProcessEnv, of: string | undefined): SeedShare {
   if (env['SLURM_ARRAY_TASK_ID'] !== undefined) return shardOfSlurm(env, of);
   const system = SYSTEMS.find(({ index }) => env[index] !== undefined);
   if (system === undefined) {
@@ -66,7 +66,7 @@ function shardOfSystem(env: NodeJS.ProcessEnv, of: string | undefined): Shard {
  * Returns the shard of a Slurm array task. This works for ranges with any start and step, such as
  * `1-7:2`, but not for lists such as `1,5,9` or for a single resubmitted task.
  */
-function shardOfSlurm(env: NodeJS.ProcessEnv, of: string | undefined): Shard {
+function shardOfSlurm(env: NodeJS.ProcessEnv, of: string | undefined): SeedShare {
   const id = read(env, 'SLURM_ARRAY_TASK_ID');
   const count = read(env, 'SLURM_ARRAY_TASK_COUNT');
   const first = read(env, 'SLURM_ARRAY_TASK_MIN', '0');
@@ -94,7 +94,7 @@ function read(env: NodeJS.ProcessEnv, name: string, otherwise?: string): number 
  * Returns the seeds of a shard.
  * @throws UsageError if there are fewer seeds than shards
  */
-export function seedsOfShard(range: SeedRange, shard: Shard): SeedRange {
+export function seedsOfShard(range: SeedRange, shard: SeedShare): SeedRange {
   const seeds = seedCount(range);
   if (seeds >= shard.count) return shardRange(range, shard);
   throw new UsageError(

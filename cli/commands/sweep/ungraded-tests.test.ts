@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runnableScenarios } from '../../../framework/harness/pack/registry.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
-import { roundsOf, type Round } from '../../running/hunt.ts';
+import { roundsOf, type SweepRound } from '../../running/hunt.ts';
 import { LEFT_OUT, SEEDS, ungradedTests } from './ungraded-tests.ts';
 
 test('the tables name scenarios that exist', () => {
@@ -15,7 +15,7 @@ test('an ungraded test gets its seeds in a hundred rounds, however they are shar
   const raft = labPacks.find(({ lab }) => lab === 3)!;
   const plan = { tests: [], measurements: [], ...ungradedTests(raft, (name) => name in SEEDS) };
   const whole = { prefix: '', first: 1, last: 100 };
-  const turnsIn = (first: number, last: number): Round['turns'] =>
+  const turnsIn = (first: number, last: number): SweepRound['turns'] =>
     [...roundsOf('raft/chaos-5', plan, { ...whole, first, last }, whole)].flatMap(
       ({ turns }) => turns,
     );

@@ -3,7 +3,7 @@ import { healingMs } from '../../../framework/harness/experiment/load.ts';
 import { parseExperiment, timesOf } from '../../../framework/harness/experiment/settings.ts';
 import { isAsExpected } from '../../../framework/harness/judge/result.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import type { Interval } from '../../../framework/harness/measure/outages.ts';
+import type { IntervalUs } from '../../../framework/harness/measure/outages.ts';
 import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
 import { MAX_RECORDS, windowRemark } from '../../../framework/report/page/run-page.ts';
 import { duration } from '../../../framework/report/text/measurements.ts';
@@ -16,7 +16,7 @@ const WINDOW_RECORDS = { usual: 500_000, chosen: 2_000_000 };
 const LONG_MS = 300_000;
 
 /** @throws UsageError if the value of `--window` is not a rising range of times */
-export function parseWindow(text: string | undefined): Interval | undefined {
+export function parseWindow(text: string | undefined): IntervalUs | undefined {
   if (text === undefined) return undefined;
   const [fromMs = NaN, untilMs = NaN] = timesOf(text);
   if (fromMs < untilMs) return { fromUs: 1000 * fromMs, untilUs: 1000 * untilMs };
@@ -33,9 +33,9 @@ export function parseWindow(text: string | undefined): Interval | undefined {
 export async function runForPage(
   runs: Runs,
   job: Job,
-  chosen: Interval | undefined,
+  chosen: IntervalUs | undefined,
 ): Promise<JobReport | undefined> {
-  const run = (window: Interval, maxRecords: number): ReturnType<Runs['run']> =>
+  const run = (window: IntervalUs, maxRecords: number): ReturnType<Runs['run']> =>
     runs.run({ ...job, isPictured: true, traceWindow: { ...window, maxRecords } });
   if (chosen === undefined) warnIfLong(runs, job);
   let report = await (chosen === undefined

@@ -1,9 +1,9 @@
 /** Groups steps by source line, and gives each line the user's own text. */
 import type { CodeLine } from '../../harness/record/explanation.ts';
-import type { Recording, Site, SourceFile, Step } from '../../harness/record/recording.ts';
+import type { Recording, CodeSite, SourceFile, CodeStep } from '../../harness/record/recording.ts';
 
 /** Returns a string that is equal for the sites of one line. */
-export function placeOf({ file, line }: Site): string {
+export function placeOf({ file, line }: CodeSite): string {
   return `${file}:${line}`;
 }
 
@@ -12,12 +12,12 @@ const MAX_EXECUTIONS = 3;
 
 /** The steps of one execution of a line, and the number of executions that it represents. */
 interface Execution {
-  readonly steps: Step[];
+  readonly steps: CodeStep[];
   readonly times: number;
 }
 
 /** Returns the executions of lines in the order of their first step. */
-export function codeLines(recording: Recording, steps: readonly Step[]): CodeLine[] {
+export function codeLines(recording: Recording, steps: readonly CodeStep[]): CodeLine[] {
   const shown = new Set<Execution>();
   const byPlace = new Map<string, Execution[]>();
   for (const [i, step] of steps.entries()) {
@@ -39,8 +39,8 @@ export function codeLines(recording: Recording, steps: readonly Step[]): CodeLin
 function continues(
   { sites }: Recording,
   execution: Execution | undefined,
-  [site]: Step,
-  previous: Step | undefined,
+  [site]: CodeStep,
+  previous: CodeStep | undefined,
 ): boolean {
   if (execution === undefined || execution.steps.some(([one]) => one === site)) return false;
   // A line that resumes after a wait has made its call in an earlier event, so no site repeats.

@@ -3,8 +3,8 @@ import {
   isChange,
   type Dependencies,
   type RecordedEvent,
-  type Site,
-  type Step,
+  type CodeSite,
+  type CodeStep,
 } from '../../harness/record/recording.ts';
 
 /** The part of a function's call that has run in one event. */
@@ -17,8 +17,8 @@ interface Call {
 }
 
 interface CallStep extends Dependencies {
-  readonly step: Step;
-  readonly site: Site;
+  readonly step: CodeStep;
+  readonly site: CodeSite;
   readonly call: Call;
 }
 
@@ -28,10 +28,10 @@ interface CallStep extends Dependencies {
  * @param isStart true if the event starts a node, whose new objects are its state
  */
 export function unfoldedSteps(
-  sites: readonly Site[],
+  sites: readonly CodeSite[],
   event: RecordedEvent,
   isStart: boolean,
-): readonly Step[] {
+): readonly CodeStep[] {
   if (event.dependencies === undefined) return event.steps;
   const steps = callSteps(sites, event).filter((one) => isStart || !isInitializer(one));
   const parents = new Set(steps.map(({ parent }) => parent));
@@ -46,7 +46,7 @@ export function unfoldedSteps(
   return steps.filter((one) => one.call.isShown && !isRedundant(one)).map(({ step }) => step);
 }
 
-function callSteps(sites: readonly Site[], { steps, dependencies }: RecordedEvent): CallStep[] {
+function callSteps(sites: readonly CodeSite[], { steps, dependencies }: RecordedEvent): CallStep[] {
   const calls = new Map<number | undefined, Call>();
   return steps.map((step, i) => {
     const [links, site] = [dependencies![i]!, sites[step[0]]!];

@@ -10,7 +10,7 @@ import {
   type Read,
   type Recording,
 } from '../../harness/record/recording.ts';
-import type { Site, Step, Write } from '../../harness/record/recording.ts';
+import type { CodeSite, CodeStep, Write } from '../../harness/record/recording.ts';
 import { captureValue } from '../../harness/value-text.ts';
 import { isNodeStart, RunIndex, type RunEvent } from './run-index.ts';
 
@@ -19,7 +19,7 @@ export interface GraphStep extends Dependencies {
   /** The position among all recorded steps. */
   readonly order: number;
   readonly event: RunEvent;
-  readonly site: Site;
+  readonly site: CodeSite;
   readonly siteIndex: number;
   /** The texts of the values that the site's kind defines. */
   readonly values: readonly string[];
@@ -145,7 +145,7 @@ export class DependencyGraph {
   }
 
   /** Returns the start of the function in which a step ran. Names do not identify functions. */
-  functionOf(step: GraphStep): Site | undefined {
+  functionOf(step: GraphStep): CodeSite | undefined {
     return this.step(callOf(step))?.site;
   }
 
@@ -275,8 +275,8 @@ function callOf({ site, id, parent }: GraphStep): number | undefined {
 
 /** Returns what can be known about a step whose dependencies were not recorded. */
 function withoutLinks(
-  { kind, target = '' }: Site,
-  [, old, value = '']: Step,
+  { kind, target = '' }: CodeSite,
+  [, old, value = '']: CodeStep,
   order: number,
 ): Dependencies {
   const writes = kind === 'assignment' ? [{ name: target, old, value }] : [];

@@ -1,6 +1,6 @@
 /** Answers when a field has changed, from the best source that knows the field. */
 import { nearest } from '../../harness/pack/registry.ts';
-import { NO_RECORDING, type Recording, type Site } from '../../harness/record/recording.ts';
+import { NO_RECORDING, type Recording, type CodeSite } from '../../harness/record/recording.ts';
 import { reachableObjects, type StateLog } from '../../harness/record/state-log.ts';
 import { fieldChanges, fieldNames, type FieldChange } from '../state/field-changes.ts';
 import { ObjectHistory } from '../state/object-history.ts';
@@ -79,7 +79,7 @@ export function answerField(
  */
 function holderTest(
   { objects, roots }: StateLog,
-  sites: readonly Site[],
+  sites: readonly CodeSite[],
   name: string,
 ): (id: number) => boolean {
   const lasting = roots.filter(

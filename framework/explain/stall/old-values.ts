@@ -5,7 +5,7 @@
 import { groupBy } from '../../harness/group-by.ts';
 import { byName } from '../../harness/lists.ts';
 import type { OldValue, StackFrame } from '../../harness/record/explanation.ts';
-import { isChange, type Origin, type Read, type Site } from '../../harness/record/recording.ts';
+import { isChange, type Origin, type Read, type CodeSite } from '../../harness/record/recording.ts';
 import { isEvent, type TraceRecord } from '../../../sim/index.ts';
 import type { DependencyGraph, GraphStep } from '../code/graph.ts';
 import { isNodeStart } from '../code/run-index.ts';
@@ -23,7 +23,7 @@ interface Use {
 }
 
 interface OldUse extends Use {
-  readonly writer: Site;
+  readonly writer: CodeSite;
   readonly written: TraceRecord;
 }
 
@@ -43,7 +43,7 @@ export function oldValues(
   const fromUs = (1 - LAST_SHARE) * (graph.index.events.at(-1)?.record.timeUs ?? 0);
   const all = oldUses(graph, trace, fromUs);
   const upper = all.filter(({ reader }) => !lowerFiles.has(reader.site.file));
-  const frameOf = ({ file, line, within }: Site): StackFrame => {
+  const frameOf = ({ file, line, within }: CodeSite): StackFrame => {
     return { path: graph.recording.files[file]!.path, line, within };
   };
   const alike = groupBy(
@@ -112,7 +112,7 @@ function oldUses(graph: DependencyGraph, trace: Iterable<TraceRecord>, fromUs: n
     if (writer.kind === 'function' && !isDirect(use)) return [];
     // A node that starts late, or again, also sets its constants then.
     const field = /(\w+)\??\.(?:length|size)$/.exec(use.read.name)?.[1] ?? use.read.field;
-    const isAssignedElsewhere = ({ target, within }: Site): boolean =>
+    const isAssignedElsewhere = ({ target, within }: CodeSite): boolean =>
       within !== writer.within && target?.split(/[.[]/).includes(field ?? use.read.name) === true;
     const isConstant = isNodeStart(written) || writer.within === 'constructor';
     return isConstant && !sites.some(isAssignedElsewhere) ? [] : [{ ...use, writer, written }];

@@ -7,7 +7,7 @@ import { instrument, RECORDER } from '../../harness/record/javascript/instrument
 import { SiteTable } from '../../harness/record/javascript/site-table.ts';
 import { StateRecorder } from '../../harness/record/javascript/state-recorder.ts';
 import { StepRecorder } from '../../harness/record/javascript/step-recorder.ts';
-import type { Site } from '../../harness/record/recording.ts';
+import type { CodeSite } from '../../harness/record/recording.ts';
 import type { Held } from '../../harness/record/state-log.ts';
 import { StepLog } from '../../harness/record/step-log.ts';
 import { pageState } from '../../report/page/page-state.ts';
@@ -24,7 +24,7 @@ import { stateGroups } from './state-tree.ts';
 async function record(source: string, name?: string, inspect?: (result: unknown) => void) {
   const wrapped = `function start(foreign, crash) { ${source} }`;
   const { code, map } = transformSync(wrapped, { sourcemap: true, target: 'es2023' });
-  const [sites, log] = [[] as Site[], new StepLog()];
+  const [sites, log] = [[] as CodeSite[], new StepLog()];
   const recorder = new StepRecorder<Frame>(log);
   recorder.state = new StateRecorder(recorder, sites, { name });
   const body = `${instrument(code, new SiteTable(code, map, sites, () => 0))};return start`;

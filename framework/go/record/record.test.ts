@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { Dependencies, Site } from '../../harness/record/recording.ts';
+import type { Dependencies, CodeSite } from '../../harness/record/recording.ts';
 import { findToolchain, NATIVE_TARGET, runGo } from '../build/node-toolchain.ts';
 import { hasGo, withFiles } from '../testing/node-solutions.ts';
 import { instrumentForRecording } from './node-instrument.ts';
@@ -33,7 +33,7 @@ async function run(files: Iterable<[string, string]>): Promise<string[]> {
 }
 
 describe.skipIf(!hasGo)('an instrumented Go program', () => {
-  const steps: (Dependencies & Site & { values: string[] })[] = [];
+  const steps: (Dependencies & CodeSite & { values: string[] })[] = [];
   const outputs: string[] = [];
   const stepAt = (code: string): Dependencies => steps.find(({ text }) => text === code)!;
 

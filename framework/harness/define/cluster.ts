@@ -33,7 +33,7 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
    */
   readonly roles?: Readonly<Record<string, Selector<C>>> | undefined;
   /** Returns the faults during which clients must be served. Default: they never have to be. */
-  tolerance?(params: P): Tolerance;
+  tolerance?(params: P): ToleratedFaults;
   /** Returns false if these nodes now hold the last copy of some data. Default: always true. */
   canLose?(t: RunState, cluster: C, nodes: readonly string[]): boolean;
   /**
@@ -67,7 +67,7 @@ export interface NodeLoss {
 }
 
 /** The faults during which a service must keep working. */
-export interface Tolerance {
+export interface ToleratedFaults {
   /** The time within which a waiting client must be served, in ms. */
   readonly limitMs: number;
   /** The highest share of lost messages, in parts per million. */
@@ -80,7 +80,7 @@ export interface Tolerance {
    * that loses messages and cannot spare another server. Default: no progress is due there.
    */
   readonly slowNetwork?:
-    | (Pick<Tolerance, 'maxLossPpm' | 'maxRoundTripMs'> & { readonly factor: number })
+    | (Pick<ToleratedFaults, 'maxLossPpm' | 'maxRoundTripMs'> & { readonly factor: number })
     | undefined;
   /** The time for which a node still counts as lost after its fault, in ms. Default: 0. */
   readonly recoveryMs?: number | undefined;

@@ -71,7 +71,7 @@ export function rangeText({ prefix, first, last }: SeedRange): string {
 }
 
 /** One machine's part of a sweep, numbered from 1: `1/4` to `4/4`. */
-export interface Shard {
+export interface SeedShare {
   readonly index: number;
   readonly count: number;
 }
@@ -80,7 +80,7 @@ export interface Shard {
  * Returns a shard's contiguous part of a range. The shards together cover the range, and their
  * sizes differ by at most one. The range must have at least as many seeds as there are shards.
  */
-export function shardRange(range: SeedRange, { index, count }: Shard): SeedRange {
+export function shardRange(range: SeedRange, { index, count }: SeedShare): SeedRange {
   const end = (shard: number): number => Math.floor((seedCount(range) * shard) / count);
   const { prefix, first } = range;
   return { prefix, first: first + end(index - 1), last: first + end(index) - 1 };

@@ -74,7 +74,7 @@ type Excess = readonly [limit: string, amount: number];
  * Checks the plans that Faultlab derives from an original plan. The original may exceed a limit,
  * because a scenario can draw any faults. A derived plan may then exceed it too, but no further.
  */
-export class Tolerance {
+export class PlanLimiter {
   readonly limits: FaultLimits;
   readonly servers: readonly string[];
   readonly clients: readonly string[];

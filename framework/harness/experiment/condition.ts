@@ -1,16 +1,16 @@
 /** Decides whether a service must work under the faults of the moment, and describes them. */
 import type { FaultAction, World } from '../../../sim/index.ts';
-import type { Tolerance } from '../define/cluster.ts';
+import type { ToleratedFaults } from '../define/cluster.ts';
 import { networkLimitText, networkStateOf } from './network-state.ts';
 import { hasTargets, lingeringFaults, survivorsOf, type Survivors } from './survivors.ts';
 import type { Topology } from './topology.ts';
 import { quorumOdds } from './quorum-odds.ts';
 
 /** The state of a cluster between two changes of its faults. */
-export interface Condition {
+export interface ClusterHealth {
   readonly survivors: Survivors;
   readonly isTolerated: boolean;
-  /** True if the only excuse is a network within {@link Tolerance.slowNetwork}. */
+  /** True if the only excuse is a network within {@link ToleratedFaults.slowNetwork}. */
   readonly isOnlySlow?: boolean | undefined;
   /** The factor by which the limit for progress is extended. Default: 1. */
   readonly factor?: number | undefined;
@@ -34,9 +34,9 @@ const MAX_NAMED_NODES = 6;
 export function conditionOf(
   world: World,
   topology: Topology,
-  tolerance: Tolerance,
+  tolerance: ToleratedFaults,
   isNetworkProven: boolean,
-): Condition {
+): ClusterHealth {
   const active = world.activeFaults.filter(hasTargets);
   const present = survivorsOf(active, topology);
   const survivors = survivorsOf(lingeringFaults(world, topology), topology);

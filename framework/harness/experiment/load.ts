@@ -160,13 +160,13 @@ export function spreadOver(timeMs: number, intents: readonly Intent[], random: R
 }
 
 /** The time of one repetition of a scenario's faults. */
-export interface Round {
+export interface FaultCycle {
   readonly startMs: number;
   readonly endMs: number;
 }
 
 /** Moves each operation into the round that precedes it, and keeps the operations' order. */
-export function busyInRounds(plan: Plan, rounds: readonly Round[]): Plan {
+export function busyInRounds(plan: Plan, rounds: readonly FaultCycle[]): Plan {
   const move = (intent: Intent): Intent => {
     const { atMs } = intent;
     if (typeof atMs !== 'number') return intent;

@@ -1,6 +1,6 @@
 /** Compares the loss and the latency of the moment with what a service tolerates. */
 import type { FaultAction, NetworkProfile } from '../../../sim/index.ts';
-import type { Tolerance } from '../define/cluster.ts';
+import type { ToleratedFaults } from '../define/cluster.ts';
 import { longestDelayMs } from './regions.ts';
 
 export interface NetworkState {
@@ -21,7 +21,7 @@ export function isNetworkFault(
 }
 
 /** States the worst network on which progress is always checked. */
-export function networkLimitText({ maxLossPpm, maxRoundTripMs }: Tolerance): string {
+export function networkLimitText({ maxLossPpm, maxRoundTripMs }: ToleratedFaults): string {
   const percent = maxLossPpm / 10_000;
   return `the check allows ${percent}% loss and ${maxRoundTripMs} ms more per round trip`;
 }
@@ -29,7 +29,7 @@ export function networkLimitText({ maxLossPpm, maxRoundTripMs }: Tolerance): str
 export function networkStateOf(
   active: readonly FaultAction[],
   profile: NetworkProfile,
-  tolerance: Tolerance,
+  tolerance: ToleratedFaults,
 ): NetworkState {
   const faults = active.filter(isNetworkFault);
   const losses = faults.filter((fault) => fault.kind === 'loss');
@@ -38,7 +38,7 @@ export function networkStateOf(
     Math.max(profile.requestLossPpm, profile.replyLossPpm),
   );
   const delayMs = profile.requestDelayMs[1] + 2 * longestDelayMs(faults);
-  const isWithin = (limits: Tolerance | Tolerance['slowNetwork']): boolean =>
+  const isWithin = (limits: ToleratedFaults | ToleratedFaults['slowNetwork']): boolean =>
     limits !== undefined &&
     lossPpm <= limits.maxLossPpm &&
     delayMs <= limits.maxRoundTripMs &&

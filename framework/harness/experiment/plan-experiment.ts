@@ -2,7 +2,14 @@
 import { PlanError, profileByName, withinBudget, type FaultAction } from '../../../sim/index.ts';
 import type { JsonObject, Plan } from '../define/plan.ts';
 import type { DrawStream, Scenario } from '../define/scenario.ts';
-import { busyInRounds, healingMs, loadedClients, loadOf, type Load, type Round } from './load.ts';
+import {
+  busyInRounds,
+  healingMs,
+  loadedClients,
+  loadOf,
+  type Load,
+  type FaultCycle,
+} from './load.ts';
 import { namedFaults } from './named-faults.ts';
 import { plannedTopology } from './scenario-nodes.ts';
 import { isTimed, type Experiment, type NamedChange } from './settings.ts';
@@ -99,9 +106,9 @@ function repeatedFaults(
   { timeMs }: Load,
   { fragile }: Topology,
   drawRound: (round: number) => Plan,
-): { readonly faults: FaultAction[]; readonly rounds: Round[]; readonly areSpread: boolean } {
+): { readonly faults: FaultAction[]; readonly rounds: FaultCycle[]; readonly areSpread: boolean } {
   const faults: FaultAction[] = [];
-  const rounds: Round[] = [];
+  const rounds: FaultCycle[] = [];
   let areSpread = false;
   const { maxFaultRounds = Infinity } = scenario.experiment ?? {};
   if (!(maxFaultRounds >= 1)) {

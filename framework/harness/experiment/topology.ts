@@ -1,4 +1,4 @@
-import type { NodeSets, Tolerance } from '../define/cluster.ts';
+import type { NodeSets, ToleratedFaults } from '../define/cluster.ts';
 import type { PlannedNode } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
@@ -27,7 +27,7 @@ export interface Topology {
   readonly recoveryMs?: number | undefined;
   /** The servers that may be away only briefly, and the limit in ms. */
   readonly briefLosses?: { readonly nodes: readonly string[]; readonly maxMs: number } | undefined;
-  readonly tolerance?: Tolerance | undefined;
+  readonly tolerance?: ToleratedFaults | undefined;
 }
 
 /** A run whose scenario has set up its cluster. */

@@ -11,7 +11,7 @@ import { Frame } from './javascript/frame.ts';
 import { StateRecorder } from './javascript/state-recorder.ts';
 import { StepRecorder } from './javascript/step-recorder.ts';
 import type { LowerLayer } from './lower-layer.ts';
-import type { Origin, Recording, SendingStep, Site, SourceFile } from './recording.ts';
+import type { Origin, Recording, SendingStep, CodeSite, SourceFile } from './recording.ts';
 import { SiteTable } from './javascript/site-table.ts';
 import { StepLog } from './step-log.ts';
 
@@ -38,7 +38,7 @@ export class CodeRecorder {
   /** One sentence for each kind of finding, with the event that it is about. */
   readonly findings: Map<string, { readonly text: string; readonly event: number }> = new Map();
   readonly files: SourceFile[] = [];
-  readonly sites: Site[] = [];
+  readonly sites: CodeSite[] = [];
   /** The unchanged reference layer below the code, if any. Set it before the code is evaluated. */
   lowerLayer: LowerLayer | undefined = undefined;
   private readonly lowerFiles: number[] = [];

@@ -1,8 +1,8 @@
 /** Turns a protocol's diagnosis, which knows only the trace, into starting points in the code. */
-import type { Dependencies, Recording, Site, Start } from './recording.ts';
+import type { Dependencies, Recording, CodeSite, Start } from './recording.ts';
 import type { Diagnosis, Pointer } from '../pack/diagnosis.ts';
 
-type LocatedStep = Dependencies & { readonly site: Site };
+type LocatedStep = Dependencies & { readonly site: CodeSite };
 
 /** A step is looked for at most this many of a node's events away. */
 const EVENTS_MAX = 10;

@@ -1,10 +1,10 @@
 /** The explanation of a failure, as plain data that the reports and the viewer show. */
 import type { TraceRecord } from '../../../sim/index.ts';
-import type { Site, Write } from './recording.ts';
+import type { CodeSite, Write } from './recording.ts';
 
 /** The values of a site; see {@link SiteKind}. */
 export interface Result {
-  readonly site: Site;
+  readonly site: CodeSite;
   readonly values: readonly string[];
 }
 

@@ -35,7 +35,7 @@ export type SiteKind =
   | 'resume';
 
 /** A place in the user's code at which something is recorded. */
-export interface Site {
+export interface CodeSite {
   readonly kind: SiteKind;
   /** Index into {@link Recording.files}. */
   readonly file: number;
@@ -57,7 +57,7 @@ export interface Site {
  * One execution of a site: its index in {@link Recording.sites}, then the values that its kind
  * defines. Values are short text, so that 64-bit numbers stay exact.
  */
-export type Step = readonly [site: number, ...values: string[]];
+export type CodeStep = readonly [site: number, ...values: string[]];
 
 /**
  * - `list`, `object`: a value with members. A map or a struct is an object.
@@ -137,7 +137,7 @@ export interface RecordedEvent {
   readonly event: number;
   /** The node whose code ran. Default: the node of the event in the trace. */
   readonly node?: string | undefined;
-  readonly steps: readonly Step[];
+  readonly steps: readonly CodeStep[];
   /** One entry for each of `steps`. Recordings that were saved by version 0.5.0 have none. */
   readonly dependencies?: readonly Dependencies[] | undefined;
   /** The number of further steps, which were dropped from the middle of `steps`. */
@@ -161,7 +161,7 @@ export interface Origin {
 
 export interface Recording {
   readonly files: readonly SourceFile[];
-  readonly sites: readonly Site[];
+  readonly sites: readonly CodeSite[];
   /** In the order in which they ran. Events without steps are left out. */
   readonly events: readonly RecordedEvent[];
   /** If set, the steps of many events up to this one were dropped to limit memory. */

@@ -1,7 +1,7 @@
 /** Collects the steps of a replay, event by event, within a limit on memory. */
 import { isEvent, type TraceRecord, type TraceSink } from '../../../sim/index.ts';
 import { groupBy } from '../group-by.ts';
-import type { Dependencies, RecordedEvent, Step } from './recording.ts';
+import type { Dependencies, RecordedEvent, CodeStep } from './recording.ts';
 
 /** A long event keeps this many of its first steps, as many of its last, and as many rare ones. */
 const END_STEPS = 600;
@@ -45,7 +45,7 @@ export class StepLog {
   private observers: { isOpen: boolean; isPaused: boolean; isAboutCall: boolean }[] = [];
   private readonly seenSites = new Set<number>();
   private total = 0;
-  private steps: Step[] = [];
+  private steps: CodeStep[] = [];
   private dependencies: Dependencies[] = [];
   private omitted = 0;
   private readonly stepsMax: number;
@@ -103,7 +103,7 @@ export class StepLog {
   }
 
   /** @param dependencies must be given for all steps of an event, or for none */
-  add(step: Step, dependencies?: Dependencies): void {
+  add(step: CodeStep, dependencies?: Dependencies): void {
     if (!this.isOpen || !this.isWanted(step, dependencies)) return;
     if (dependencies !== undefined) this.dependencies.push(dependencies);
     if (this.steps.push(step) === 4 * END_STEPS) this.shorten();
@@ -148,7 +148,7 @@ export class StepLog {
   }
 
   /** The first step of each site is kept too, so that a reader can be told which names exist. */
-  private isWanted([site]: Step, dependencies: Dependencies | undefined): boolean {
+  private isWanted([site]: CodeStep, dependencies: Dependencies | undefined): boolean {
     const { writtenName, seenSites } = this;
     if (writtenName === undefined || seenSites.size < seenSites.add(site).size) return true;
     return dependencies?.writes.some(({ name }) => name.includes(writtenName)) === true;
@@ -161,7 +161,7 @@ export class StepLog {
 
   private shorten(): void {
     const [first, last] = [this.steps.slice(0, END_STEPS), this.steps.slice(-END_STEPS)];
-    const outcomeOf = ([site, value]: Step): number => 2 * site + Number(value === 'true');
+    const outcomeOf = ([site, value]: CodeStep): number => 2 * site + Number(value === 'true');
     const seen = new Set([...first, ...last].map(outcomeOf));
     const rare = this.steps
       .slice(END_STEPS, -END_STEPS)

@@ -7,7 +7,7 @@ import { delayMs } from '../define/combined-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import { isPremise, type PlanEntry } from '../define/premises.ts';
 import { settingsFor } from '../define/searched-faults.ts';
-import { AIMED, Tolerance, type FaultLimits } from '../define/tolerance.ts';
+import { AIMED, PlanLimiter, type FaultLimits } from '../define/tolerance.ts';
 import type { ExpectedFailure } from '../files/regression-file.ts';
 import { isAsExpected } from '../judge/result.ts';
 import { compareWithSaved } from './saved-failure.ts';
@@ -49,7 +49,7 @@ export async function searchNearby<R extends Pick<JobReport, 'result' | 'limits'
   limits = { autoFaults: {}, nodes: [] },
   run,
 }: NearbySearch<R>): Promise<{ readonly tried: number; readonly found?: R }> {
-  const tolerance = new Tolerance(limits, plan);
+  const tolerance = new PlanLimiter(limits, plan);
   let tried = 0;
   let other: R | undefined;
   let eventsLeft = count === undefined ? MAX_EVENTS : Infinity;
@@ -75,7 +75,7 @@ export async function searchNearby<R extends Pick<JobReport, 'result' | 'limits'
 }
 
 /** Returns the plan with other random streams, and usually also with slightly other faults. */
-function nearbyPlan(plan: Plan, index: number, tolerance: Tolerance): Plan {
+function nearbyPlan(plan: Plan, index: number, tolerance: PlanLimiter): Plan {
   const { maxMs = Infinity } = tolerance.limits.autoFaults;
   const random = new Streams(plan.streamSeed).stream(`nearby/${index}`);
   const reseeded = { ...plan, streamSeed: `nearby-${index}` };

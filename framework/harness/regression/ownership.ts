@@ -4,7 +4,7 @@ import type { JsonObject, Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { worldChoices } from '../define/world-choices.ts';
 import type { Regression, TestSettings } from '../files/regression-file.ts';
-import { aimedEntries, Tolerance, type FaultLimits } from '../define/tolerance.ts';
+import { aimedEntries, PlanLimiter, type FaultLimits } from '../define/tolerance.ts';
 import { plainJson } from '../../../sim/network/canonical-json.ts';
 
 /**
@@ -45,7 +45,7 @@ export function isRuledOut(
     faults: plan.faults.filter((fault) => !aimed.includes(fault)),
     overrides: plan.overrides.filter((override) => !aimed.includes(override)),
   };
-  const isAllowedBy = (some: FaultLimits): boolean => new Tolerance(some, drawn).allows(plan);
+  const isAllowedBy = (some: FaultLimits): boolean => new PlanLimiter(some, drawn).allows(plan);
   return !isAllowedBy(limits) && isAllowedBy({ ...limits, autoFaults });
 }
 

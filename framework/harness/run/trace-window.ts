@@ -1,15 +1,15 @@
 /** Records only a window of a run that is too long for a page. */
 import { Trace, type TraceRecord } from '../../../sim/index.ts';
 import { isEvent } from '../../../sim/trace/record.ts';
-import type { Interval } from '../measure/outages.ts';
+import type { IntervalUs } from '../measure/outages.ts';
 
 /** The time to record. The window ends early when the trace has `maxRecords`. */
-export interface WindowRequest extends Interval {
+export interface WindowRequest extends IntervalUs {
   readonly maxRecords: number;
 }
 
 /** The time that was recorded, if that is less than the whole run. */
-export interface RecordedWindow extends Interval {
+export interface RecordedWindow extends IntervalUs {
   /** The number of records that the whole trace would have. */
   readonly totalRecords: number;
   /** True if the logs and tables were left out, because too many changes preceded the window. */

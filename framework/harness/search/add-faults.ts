@@ -1,6 +1,6 @@
 import type { FaultAction, MessageOverride } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
-import { AIMED, type Tolerance } from '../define/tolerance.ts';
+import { AIMED, type PlanLimiter } from '../define/tolerance.ts';
 import { withDeadline } from './durations.ts';
 import type { Observer } from './observer.ts';
 
@@ -8,7 +8,7 @@ import type { Observer } from './observer.ts';
 export interface ObservedPlan {
   readonly plan: Plan;
   readonly seen: Observer;
-  readonly tolerance: Tolerance;
+  readonly tolerance: PlanLimiter;
 }
 
 /** Returns the plan with one more fault, or undefined if the protocol does not tolerate it. */

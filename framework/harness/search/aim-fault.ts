@@ -10,7 +10,7 @@ import type { ObservedPlan } from './add-faults.ts';
 import { logUniform, longestFaultMs } from './durations.ts';
 import { exposedTargets } from './exposure.ts';
 import { siteFaults, withSiteFault } from './site-faults.ts';
-import { stepName, type Site } from './sites.ts';
+import { stepName, type AimPoint } from './sites.ts';
 
 /**
  * Returns the kinds of fault for one sequence of runs. Half of the sequences use only two draws of
@@ -65,7 +65,7 @@ export function withAimedFault(
  * messages of an election or a recovery. Early sites are preferred, because they overlap the
  * previous fault and leave time for the consequences to show.
  */
-function pickSite(groups: readonly (readonly Site[])[], random: Random): Site {
+function pickSite(groups: readonly (readonly AimPoint[])[], random: Random): AimPoint {
   const steps = [...groupBy(groups, ([first]) => stepName(first!)).values()];
   const sites = random.pick(random.pick(steps));
   return random.chance(1, 2) ? random.pick(sites) : sites[logUniform(sites.length, random) - 1]!;

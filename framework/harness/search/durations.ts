@@ -1,5 +1,5 @@
 import type { FaultAction, Random } from '../../../sim/index.ts';
-import type { Tolerance } from '../define/tolerance.ts';
+import type { PlanLimiter } from '../define/tolerance.ts';
 import { wholeUs } from '../shrink/numbers.ts';
 import type { Observer } from './observer.ts';
 
@@ -13,7 +13,7 @@ export const MAX_CLOCK_MS = 1e9;
  * Gives a crash point an end if `maxMs` is set. Without one, it could fire at any time, and so
  * could not be combined with other faults. The point must be reached within 1 ms of its start.
  */
-export function withDeadline(fault: FaultAction, { limits }: Tolerance): FaultAction {
+export function withDeadline(fault: FaultAction, { limits }: PlanLimiter): FaultAction {
   const { maxMs } = limits.autoFaults;
   if (fault.kind !== 'crash-point' || maxMs === undefined) return fault;
   const downMs = Math.min(fault.downMs, maxMs - 1);
@@ -21,7 +21,7 @@ export function withDeadline(fault: FaultAction, { limits }: Tolerance): FaultAc
 }
 
 /** Returns `maxMs` of the user's settings, up to an hour, or its default. */
-export function longestFaultMs({ limits }: Tolerance, { timersMs }: Observer): number {
+export function longestFaultMs({ limits }: PlanLimiter, { timersMs }: Observer): number {
   const { maxMs } = limits.autoFaults;
   if (maxMs !== undefined) return Math.min(maxMs, MAX_FAULT_MS);
   return Math.min(60_000, Math.max(5000, 3 * Math.max(...timersMs)));

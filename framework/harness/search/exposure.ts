@@ -5,13 +5,13 @@ import {
   type AutoFaultKind,
   type UntriedFaults,
 } from '../define/auto-faults.ts';
-import type { Tolerance } from '../define/tolerance.ts';
+import type { PlanLimiter } from '../define/tolerance.ts';
 import type { Observer } from './observer.ts';
 
 /** The limits of a search, and what it has observed in a run without added faults. */
 interface Survey {
   readonly seen: Observer;
-  readonly tolerance: Tolerance;
+  readonly tolerance: PlanLimiter;
 }
 
 /** Returns false if the node has used nothing that this kind of fault affects. */

@@ -8,7 +8,7 @@ import type {
 } from '../../../sim/index.ts';
 import { type Plan, lasting } from '../define/plan.ts';
 import type { InjectedFault } from '../define/tester.ts';
-import type { Tolerance } from '../define/tolerance.ts';
+import type { PlanLimiter } from '../define/tolerance.ts';
 import { nextFaultId, type ObservedPlan } from './add-faults.ts';
 import { drawTimeoutMs, longestFaultMs, withDeadline } from './durations.ts';
 import { connectionsOf, type Ends } from './exposure.ts';
@@ -25,7 +25,7 @@ export type Strategy = (injector: Injector) => Listener;
 export class Injector implements Stage {
   readonly world: World;
   readonly random: Random;
-  readonly tolerance: Tolerance;
+  readonly tolerance: PlanLimiter;
   /** The observations of a run without added faults. */
   readonly survey: Observer;
   readonly servers: readonly string[];

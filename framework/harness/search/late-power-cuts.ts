@@ -6,7 +6,7 @@
 import { MIN_RESTART_MS } from './conditions.ts';
 import { logUniform } from './durations.ts';
 import type { Injector, Strategy } from './injector.ts';
-import type { Step } from './observer.ts';
+import type { NodeEffect } from './observer.ts';
 
 const DOWN_MS = 1;
 
@@ -49,13 +49,17 @@ function failNextFsync(injector: Injector, node: string): void {
   injector.add({ ...fault, restartMs: Math.min(MIN_RESTART_MS, ms) }, ms);
 }
 
-function crashAt(injector: Injector, { node, write }: Step, when: 'before' | 'after'): boolean {
+function crashAt(
+  injector: Injector,
+  { node, write }: NodeEffect,
+  when: 'before' | 'after',
+): boolean {
   const point = { kind: 'crash-point', node, ...write, when, downMs: DOWN_MS } as const;
   return injector.add(point, DOWN_MS) !== undefined;
 }
 
 /** Crashes the node at its write, or once its message has arrived. Returns false if it may not. */
-function cutPower(injector: Injector, step: Step): boolean {
+function cutPower(injector: Injector, step: NodeEffect): boolean {
   const { random, world } = injector;
   if (step.write !== undefined) return crashAt(injector, step, random.pick(['before', 'after']));
   const [, latencyUs] = world.network.profile.latencyUs;

@@ -6,7 +6,7 @@ import type { Strategy } from './injector.ts';
 const MAX_ROUNDS = 60;
 
 /** The requests that one node sends to servers in one event. */
-interface Round {
+interface RequestRound {
   readonly event: number;
   /** The servers that the round does not reach. */
   readonly missed: readonly string[];
@@ -26,7 +26,7 @@ export const bareMajorities: Strategy = (injector) => {
   const fromMs = random.chance(1, 2) ? 0 : injector.drawStartMs();
   /** For each type of message, true if its rounds may be late or reach only one server. */
   const roughTypes = new Map<string, boolean>();
-  const drawRound = ({ from, type }: InterceptedMessage): Round => {
+  const drawRound = ({ from, type }: InterceptedMessage): RequestRound => {
     const isRough = roughTypes.get(type) ?? random.chance(2, 3);
     roughTypes.set(type, isRough);
     const others = random.shuffle(servers.filter((id) => id !== from));
@@ -38,7 +38,7 @@ export const bareMajorities: Strategy = (injector) => {
       lateMs: isLate ? injector.drawMs(0, maxLateTimeouts) : 0,
     };
   };
-  let round: Round | undefined;
+  let round: RequestRound | undefined;
   let rounds = 0;
   return {
     onMessage(message) {

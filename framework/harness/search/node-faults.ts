@@ -1,13 +1,13 @@
 /** The faults with which the search disturbs one node. All strategies share them. */
 import type { FaultAction } from '../../../sim/index.ts';
 import { GRACE_MS } from '../define/searched-faults.ts';
-import type { Step } from './observer.ts';
+import type { NodeEffect } from './observer.ts';
 import type { Stage } from './stage.ts';
 
 /** Adds a fault of about `ms` to a node. Returns undefined if that is not possible. */
 export type Start = (
   stage: Stage,
-  victim: Pick<Step, 'node' | 'write'> & Partial<Pick<Step, 'peer'>>,
+  victim: Pick<NodeEffect, 'node' | 'write'> & Partial<Pick<NodeEffect, 'peer'>>,
   ms: number,
 ) => FaultAction | undefined;
 

@@ -9,7 +9,7 @@ import {
   type World,
 } from '../../../sim/index.ts';
 import { CheckTime } from './check-time.ts';
-import { Sites, type Site } from './sites.ts';
+import { Sites, type AimPoint } from './sites.ts';
 
 /** A message that was sent in a run. */
 interface SentMessage extends Pick<InterceptedMessage, 'from' | 'to' | 'type'> {
@@ -17,7 +17,7 @@ interface SentMessage extends Pick<InterceptedMessage, 'from' | 'to' | 'type'> {
 }
 
 /** One effect of an event on a node: a message, a write to the disk or a change of shown state. */
-export interface Step {
+export interface NodeEffect {
   /** The event's label and the effect, such as `vote>append`, `append:save2` or `timer:role`. */
   readonly kind: string;
   readonly node: string;
@@ -35,7 +35,7 @@ export interface Step {
 
 /** Reacts to a run while it is in progress. */
 export interface Listener {
-  onStep?(step: Step): void;
+  onStep?(step: NodeEffect): void;
   /** Returns the fate to force on a message. It is called after the message's step. */
   onMessage?(message: InterceptedMessage): OverrideFate | undefined;
 }
@@ -92,7 +92,7 @@ export class Observer implements TraceSink {
   /** The node of the current event. */
   private eventNode = '';
   /** The site of the current event, until that sends or writes. */
-  private silence: Site | undefined;
+  private silence: AimPoint | undefined;
   private writesInEvent = 0;
   /** The name of the latest env call that used a disk in this event. */
   private diskCall = '';
@@ -243,7 +243,7 @@ export class Observer implements TraceSink {
     this.hasVolatileWrites ||= isVolatile;
   }
 
-  private onStep(step: Step): void {
+  private onStep(step: NodeEffect): void {
     this.endUs = this.world.kernel.now;
     if (this.listener !== undefined) return this.listener.onStep?.(step);
     const { kind: type, node } = step;

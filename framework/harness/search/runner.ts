@@ -1,6 +1,6 @@
 import type { Plan } from '../define/plan.ts';
 import type { SingleFaultCount } from '../define/search-extent.ts';
-import { Tolerance } from '../define/tolerance.ts';
+import { PlanLimiter } from '../define/tolerance.ts';
 import type { Run, RunOptions } from '../run/run-plan.ts';
 import type { ObservedPlan } from './add-faults.ts';
 import type { SearchedKinds } from './exposure.ts';
@@ -29,12 +29,12 @@ export interface SearchRun extends ObservedPlan {
 }
 
 /** Runs a plan, and records its messages and steps. */
-export async function observe(plan: Plan, runner: Runner, known?: Tolerance): Promise<SearchRun> {
+export async function observe(plan: Plan, runner: Runner, known?: PlanLimiter): Promise<SearchRun> {
   let seen = new Observer();
   const run = await runner.run(plan, {
     attach: (world) => void (seen = new Observer().attach(world)),
   });
-  const tolerance = known ?? new Tolerance(run.limits ?? { autoFaults: {}, nodes: [] }, plan);
+  const tolerance = known ?? new PlanLimiter(run.limits ?? { autoFaults: {}, nodes: [] }, plan);
   return { plan, run, seen, tolerance };
 }
 

@@ -115,7 +115,7 @@ const SINGLES_PER_ROUND = 45;
 export const ROUND_PARTS: number = 1 + 2 * (1 + ROUND.length);
 
 /** Runs one part of a round. The parts do not depend on each other, so threads can share them. */
-export type Round = (part: number) => Runs;
+export type SearchRound = (part: number) => Runs;
 
 /**
  * Runs a plan, and then alternates between single faults and variants of the plan with many faults.
@@ -157,7 +157,7 @@ export async function startRound(
   first: Plan,
   runner: Runner,
   position?: RoundPosition,
-): Promise<Round> {
+): Promise<SearchRound> {
   const observed = await observe(first, runner);
   if (!isAsExpected(observed.run.result)) {
     return async function* (part) {

@@ -12,7 +12,7 @@ import {
   type Single,
   type SingleFaults,
 } from './single-faults.ts';
-import type { Site } from './sites.ts';
+import type { AimPoint } from './sites.ts';
 
 /** An outcome counts each kind of step up to this number, so that heartbeats do not affect it. */
 const MAX_COUNT = 3;
@@ -20,7 +20,7 @@ const MAX_COUNT = 3;
 /** A run with one fault. */
 interface FirstFault {
   readonly run: SearchRun;
-  readonly site: Site;
+  readonly site: AimPoint;
   /** The faults that can follow. They are listed when the first of them is due. */
   later?: readonly Single[];
 }
@@ -75,7 +75,7 @@ function outcomeOf({ seen }: SearchRun): string {
 }
 
 /** Returns true if a fault at `site` leaves the site of the first fault in place. */
-function follows(site: Site, first: Site): boolean {
+function follows(site: AimPoint, first: AimPoint): boolean {
   if (site.atUs !== first.atUs) return site.atUs > first.atUs;
   return site.kind === 'message' && first.kind === 'message' && site.link !== first.link;
 }

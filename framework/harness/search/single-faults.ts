@@ -12,7 +12,7 @@ import { excludedFaults } from './excluded-faults.ts';
 import { Observer } from './observer.ts';
 import { observe, withoutStallCheck, type Runner, type SearchRun } from './runner.ts';
 import { siteFaults, withSiteFault, type SiteFault } from './site-faults.ts';
-import { stepName, type Site } from './sites.ts';
+import { stepName, type AimPoint } from './sites.ts';
 
 /** A fault that lasts does so for this many times the run's longest timer, to outlast timeouts. */
 const TIMERS_PER_FAULT = 4;
@@ -27,7 +27,7 @@ const MAX_RECORDED_EVENTS = 50_000;
 export interface Single {
   readonly base: SearchRun;
   readonly fault: SiteFault;
-  readonly site: Site;
+  readonly site: AimPoint;
   /** The duration of the fault if it lasts, in ms. */
   readonly ms: number;
 }
@@ -35,7 +35,7 @@ export interface Single {
 /** The fields that say where in the search a plan has come from. */
 export type Labels = Pick<Plan, 'seed' | 'strategy'>;
 
-type SiteFilter = (site: Site) => boolean;
+type SiteFilter = (site: AimPoint) => boolean;
 
 /**
  * Lists the tolerated faults of a run that has passed, in the order in which they are tried.
@@ -157,7 +157,7 @@ export class SingleFaults {
 }
 
 /** Returns a plan whose late message or copy arrives before the checks of a run, at the latest. */
-function beforeChecks(plan: Plan, site: Site, { seen, run }: SearchRun): Plan {
+function beforeChecks(plan: Plan, site: AimPoint, { seen, run }: SearchRun): Plan {
   const added = plan.overrides.at(-1);
   if (site.kind !== 'message' || typeof added?.fate !== 'object') return plan;
   const { delayUs, copyLaterUs } = added.fate;

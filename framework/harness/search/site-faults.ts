@@ -7,7 +7,7 @@ import type { InjectedFault } from '../define/tester.ts';
 import { nextFaultId, withFault, type ObservedPlan } from './add-faults.ts';
 import { MAX_CLOCK_MS } from './durations.ts';
 import { connectionsOf, exposedTargets } from './exposure.ts';
-import type { Site, SiteKind } from './sites.ts';
+import type { AimPoint, SiteKind } from './sites.ts';
 
 /** One way to disturb a run at a site. */
 export interface SiteFault {
@@ -17,7 +17,7 @@ export interface SiteFault {
   /** True if the fault takes a node out of service while it lasts. Default: false. */
   readonly isOutage?: boolean;
   /** Returns undefined if the fault does not apply to the site's group. */
-  at(site: Site, aim: Aim): FaultAction | MessageOverride | undefined;
+  at(site: AimPoint, aim: Aim): FaultAction | MessageOverride | undefined;
 }
 
 interface Aim extends ObservedPlan {
@@ -32,7 +32,7 @@ interface Aim extends ObservedPlan {
 function at<K extends SiteKind>(
   siteKind: K,
   setting: AutoFaultKind,
-  fault: (site: Site<K>, aim: Aim) => ReturnType<SiteFault['at']>,
+  fault: (site: AimPoint<K>, aim: Aim) => ReturnType<SiteFault['at']>,
 ): SiteFault {
   return { setting, siteKind, at: fault as SiteFault['at'] };
 }
@@ -77,7 +77,7 @@ function duplicate(isLate: boolean): SiteFault {
 
 const ALWAYS = 1_000_000;
 
-function diskError({ node, use, nth }: Site<'disk'>, aim: Aim): FaultAction {
+function diskError({ node, use, nth }: AimPoint<'disk'>, aim: Aim): FaultAction {
   const restart = aim.tolerance.targetsOf('crash').includes(node) && { restartMs: aim.ms };
   if (use !== 'growth' && use !== 'short write')
     return aim.during({ kind: 'disk-error', node, ops: [use], ppm: ALWAYS, nth, ...restart });
@@ -147,7 +147,7 @@ export const siteFaults: readonly SiteFault[] = [
 export function withSiteFault(
   observed: ObservedPlan,
   fault: SiteFault,
-  site: Site,
+  site: AimPoint,
   ms: number,
 ): Plan | undefined {
   const { plan, tolerance } = observed;

@@ -25,7 +25,7 @@ interface SiteDetails {
 export type SiteKind = keyof SiteDetails;
 
 /** A place in a run at which a fault can be aimed. */
-export type Site<K extends SiteKind = SiteKind> = {
+export type AimPoint<K extends SiteKind = SiteKind> = {
   [Kind in K]: SiteDetails[Kind] & {
     readonly kind: Kind;
     readonly node: string;
@@ -41,7 +41,7 @@ export interface SiteGroup {
   /** The number of sites, including those that were not stored. */
   count: number;
   /** The stored sites in order of time. There is at least one. */
-  readonly stored: Site[];
+  readonly stored: AimPoint[];
 }
 
 /** Beyond this many sites, a group stores only those whose number is a power of two. */
@@ -52,7 +52,7 @@ export class Sites {
   readonly groups: Map<string, SiteGroup> = new Map();
   private storedCount = 0;
 
-  add(site: Site): void {
+  add(site: AimPoint): void {
     const key = `${site.kind} ${site.node} ${site.peer} ${site.type}`;
     let group = this.groups.get(key);
     if (group === undefined) this.groups.set(key, (group = { count: 0, stored: [] }));
@@ -64,6 +64,6 @@ export class Sites {
 }
 
 /** Names the step of the code that a site stands for. Nodes such as `s0` and `s1` share names. */
-export function stepName({ kind, node, type }: Site): string {
+export function stepName({ kind, node, type }: AimPoint): string {
   return `${kind} ${node.replace(/\d+$/, '')} ${type}`;
 }

@@ -9,7 +9,7 @@ import type { FaultAction, InterceptedMessage, OverrideFate } from '../../../sim
 import { actions, type Action } from './actions.ts';
 import { exposedTargets } from './exposure.ts';
 import type { Injector } from './injector.ts';
-import type { Listener, Step } from './observer.ts';
+import type { Listener, NodeEffect } from './observer.ts';
 
 /** The maximum number of times that the rules of one run fire. */
 const MAX_FIRINGS = 12;
@@ -84,7 +84,7 @@ export class Triggers implements Listener {
     }
   }
 
-  onStep(step: Step): void {
+  onStep(step: NodeEffect): void {
     const { injector, rules } = this;
     const { world, random } = injector;
     if (this.firingsLeft === 0 || world.now() < this.fromMs || this.firedNow() !== undefined)
@@ -117,7 +117,7 @@ export class Triggers implements Listener {
     };
   }
 
-  private fire(action: Action, victim: Pick<Step, 'node' | 'write'>): void {
+  private fire(action: Action, victim: Pick<NodeEffect, 'node' | 'write'>): void {
     const { injector, latest } = this;
     if (action === actions.terminate && !injector.survey.programs.has(victim.node)) return;
     const key = `${action.setting} ${victim.node}`;

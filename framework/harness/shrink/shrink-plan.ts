@@ -84,7 +84,7 @@ export interface Shrunk {
 }
 
 /** A failing plan, and the function that runs candidate plans. */
-export interface Failure {
+export interface FailingPlan {
   readonly plan: Plan;
   /** The plan's failure. The run that produced it counts towards `maxRuns`. */
   readonly failed: TrialRun;
@@ -103,7 +103,7 @@ export interface Failure {
  * IDs in the plan never change.
  */
 export async function shrinkPlan(
-  { plan, failed, run, sizes, lighterParams = [], metOther }: Failure,
+  { plan, failed, run, sizes, lighterParams = [], metOther }: FailingPlan,
   limits: ShrinkLimits = {},
 ): Promise<Shrunk> {
   const { maxRuns = MAX_RUNS, isStopped = () => false, seen = () => {} } = limits;

@@ -1,6 +1,6 @@
 import type { MessageOverride } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
-import { Tolerance } from '../define/tolerance.ts';
+import { PlanLimiter } from '../define/tolerance.ts';
 import { failureKey, isSameFailure } from '../judge/failure-key.ts';
 import { Fairness } from './fairness.ts';
 import { isRefusal, RUN_COST, type RunPlan, type TrialRun } from './trial-run.ts';
@@ -71,7 +71,7 @@ export class Trials {
   private readonly fairness: Fairness;
   /** False once a plan without any fault has reproduced the failure. */
   private needsFaults = true;
-  private readonly tolerance: Tolerance | undefined;
+  private readonly tolerance: PlanLimiter | undefined;
 
   constructor(options: TrialOptions) {
     this.maxEvents = options.maxEvents;
@@ -80,7 +80,7 @@ export class Trials {
     this.options = options;
     const { original, originalRun } = options;
     this.outages = outagesOf(original, originalRun);
-    this.tolerance = originalRun.limits && new Tolerance(originalRun.limits, original);
+    this.tolerance = originalRun.limits && new PlanLimiter(originalRun.limits, original);
     this.fairness = new Fairness(original, originalRun, this.run, this.eventsLeft / 10);
   }
 

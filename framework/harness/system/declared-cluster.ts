@@ -1,7 +1,7 @@
 /** Derives the declaration of a system's cluster from its roles, outages and timeouts. */
 import { nodesOf } from '../../../sim/faults/target.ts';
 import type { Selector } from '../define/scenario.ts';
-import type { ClusterDeclaration, NodeSets, Tolerance } from '../define/cluster.ts';
+import type { ClusterDeclaration, NodeSets, ToleratedFaults } from '../define/cluster.ts';
 import type { Phases } from '../define/phases.ts';
 import type { ResolvedSystem } from './cluster.ts';
 import type { Cluster } from './definition.ts';
@@ -38,7 +38,7 @@ function whileRunning(role: Selector<Cluster>): Selector<Cluster> {
     nodesOf(role(t, cluster) ?? []).filter((id) => t.world.machine(id).life !== undefined);
 }
 
-function toleranceOf(system: ResolvedSystem, params: Phases): Tolerance {
+function toleranceOf(system: ResolvedSystem, params: Phases): ToleratedFaults {
   let outages: readonly Outage[] | undefined;
   return {
     limitMs: params.convergeMs,

@@ -3,7 +3,7 @@ import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { describeThrown, guarded, isA, type TraceColumns } from '../../../sim/index.ts';
 import { PackError } from '../pack/check-packs.ts';
 import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
-import type { Site, SourceFile } from '../record/recording.ts';
+import type { CodeSite, SourceFile } from '../record/recording.ts';
 import type { StepLog } from '../record/step-log.ts';
 import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
@@ -81,7 +81,7 @@ export interface UserCode {
 /** The parts of a recording to which code in another language adds. */
 export interface RecordingSink {
   readonly files: SourceFile[];
-  readonly sites: Site[];
+  readonly sites: CodeSite[];
   readonly log: StepLog;
   readonly findings: Map<string, { readonly text: string; readonly event: number }>;
 }

@@ -6,7 +6,7 @@ const CHECK_MS = 400;
 const MIN_MS_PER_WORKER = 1500;
 
 /** The progress of a job, in any unit of work. */
-export interface Workload {
+export interface PoolProgress {
   readonly done: number;
   /** The work that no worker has started. */
   readonly waiting: number;
@@ -25,7 +25,7 @@ export interface Ramp<Worker> {
 export function rampUp<Worker>(
   all: readonly Worker[],
   initial: number,
-  measure: () => Workload,
+  measure: () => PoolProgress,
 ): Ramp<Worker> {
   const starts: (() => void)[] = [];
   const workers = all.map((worker, i) =>

@@ -8,7 +8,7 @@ import type { ClusterData } from '../cluster/cluster-data.ts';
 import type { PageExplanation } from './page-explanation.ts';
 import type { PageWork } from './page-work.ts';
 import type { Measurements } from '../../harness/measure/measurements.ts';
-import type { Interval } from '../../harness/measure/outages.ts';
+import type { IntervalUs } from '../../harness/measure/outages.ts';
 
 /** The metadata of a run's page. */
 export interface RunAbout {
@@ -16,7 +16,7 @@ export interface RunAbout {
   /** The measurements that the terminal prints for a pass. */
   readonly measured?: Measurements | undefined;
   /** The time that the trace and the history cover, if that is less than the whole run. */
-  readonly window?: Interval | undefined;
+  readonly window?: IntervalUs | undefined;
   /** The servers that the scenario declares. Any node that shows a state also counts as one. */
   readonly servers?: readonly string[] | undefined;
   /** The ID of the known bug that the run's plan enables. */

@@ -5,7 +5,7 @@ import {
   parseSeedRange,
   seedsIn,
   type SeedRange,
-  type Shard,
+  type SeedShare,
 } from '../../harness/define/seed-range.ts';
 import { parseSweepHeader } from '../../harness/files/sweep-file.ts';
 import { sweepLine, sweepLineParser } from '../../harness/files/sweep-line.ts';
@@ -23,7 +23,7 @@ const PIECE = 1 << 20;
 const NEWLINE = 10;
 
 /** Returns the path of a sweep file. Each shard has its own file. */
-export function sweepPath(scenario: string, shard?: Shard, root: string = OUTPUT): string {
+export function sweepPath(scenario: string, shard?: SeedShare, root: string = OUTPUT): string {
   const part = shard === undefined ? '' : `-${shard.index}-of-${shard.count}`;
   return join(root, scenario, `sweep${part}.jsonl`);
 }

@@ -3,7 +3,7 @@ import { sourceLines } from '../../../framework/explain/code/code-lines.ts';
 import { DependencyGraph, type GraphStep } from '../../../framework/explain/code/graph.ts';
 import { ObjectHistory } from '../../../framework/explain/state/object-history.ts';
 import { fieldOf, isChange, type Recording } from '../../../framework/harness/record/recording.ts';
-import type { Site, Step, Write } from '../../../framework/harness/record/recording.ts';
+import type { CodeSite, CodeStep, Write } from '../../../framework/harness/record/recording.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
 import type { RunData } from './run-data.ts';
 import { colouredLines, type Piece } from './syntax.ts';
@@ -21,7 +21,7 @@ export interface Place {
 export interface CodeEvent {
   readonly event: number;
   readonly node: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly CodeStep[];
   /** The number of steps that the recorder dropped from the middle of the event. */
   readonly omitted: number;
 }
@@ -88,7 +88,7 @@ export class RecordedCode {
     return [...this.byLine.keys()].filter((file) => this.byLine[file]!.size > 0);
   }
 
-  siteOf(step: Step): Site {
+  siteOf(step: CodeStep): CodeSite {
     return this.recording.sites[step[0]]!;
   }
 

@@ -1,6 +1,6 @@
 /** Converts the raw records of a native run to a trace that `view` and `replay` can show. */
 import type { Revealed } from '../../../harness/pack/view.ts';
-import type { Recording, Site } from '../../../harness/record/recording.ts';
+import type { Recording, CodeSite } from '../../../harness/record/recording.ts';
 import type { IgnoredAdvice } from '../../../harness/judge/check-class.ts';
 import { StepLog } from '../../../harness/record/step-log.ts';
 import type { Trace } from '../../../../sim/index.ts';
@@ -120,7 +120,7 @@ const KEPT_VIOLATIONS = 200;
 const UNWINDING = /^runtime\.(gopanic|Goexit) /;
 
 /** Returns true if a goroutine whose steps start at this site was woken by another goroutine. */
-function isWakeUp({ kind, awaits }: Site): boolean {
+function isWakeUp({ kind, awaits }: CodeSite): boolean {
   return kind === 'resume' && (awaits === undefined || awaits === 'condition');
 }
 

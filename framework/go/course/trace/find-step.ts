@@ -2,7 +2,7 @@ import type {
   Dependencies,
   RecordedEvent,
   Recording,
-  Site,
+  CodeSite,
 } from '../../../harness/record/recording.ts';
 import { studentFrames, type RawSite } from './raw-trace.ts';
 
@@ -10,14 +10,14 @@ import { studentFrames, type RawSite } from './raw-trace.ts';
 export interface FoundStep {
   readonly id: number;
   readonly event: number;
-  readonly site: Site;
+  readonly site: CodeSite;
 }
 
 /** Returns the last step that matches, by its site, its position in its event and its values. */
 export function findLastStep(
   { events, sites }: Recording,
   isCandidate: (event: RecordedEvent) => boolean,
-  matches: (site: Site, position: number, step: Dependencies) => boolean,
+  matches: (site: CodeSite, position: number, step: Dependencies) => boolean,
 ): FoundStep | undefined {
   for (const { event, steps, dependencies } of events.filter(isCandidate).toReversed()) {
     const i = steps.findLastIndex(([site], position) =>
@@ -32,7 +32,7 @@ export function findLastStep(
 export function isOnLine(
   { files }: Recording,
   { file, line }: { readonly file: string; readonly line: number },
-): (site: Site) => boolean {
+): (site: CodeSite) => boolean {
   // The recorded path is relative to the working directory, which may be inside the labs.
   const isSameFile = (index: number): boolean => {
     const recorded = `/${files[index]!.path.replaceAll('\\', '/').replaceAll('../', '')}`;

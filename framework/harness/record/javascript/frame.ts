@@ -9,7 +9,7 @@
 import { Condition, Mutex } from '../../../../sim/node/mutex.ts';
 import { isPlainPromise, UNREADABLE } from '../../introspection.ts';
 import { captureValue } from '../../value-text.ts';
-import type { Site, Write } from '../recording.ts';
+import type { CodeSite, Write } from '../recording.ts';
 import { prepareChange } from './collection-change.ts';
 import { accessOf, entryOf, visitedElement, type Access } from './collections.ts';
 import { Call, COMPARE, targetOf } from './operands.ts';
@@ -37,7 +37,8 @@ export class Frame {
   /** The `return` step of the getter that this frame has just called. */
   private gotten: number | undefined = undefined;
   /** The last call that blocks on a lock or a condition variable, with its result. */
-  private blocking: (Pick<Site, 'awaits' | 'lock'> & { promise: unknown }) | undefined = undefined;
+  private blocking: (Pick<CodeSite, 'awaits' | 'lock'> & { promise: unknown }) | undefined =
+    undefined;
 
   constructor(recorder: StepRecorder<Frame>, id?: number, site?: number) {
     this.scope = new Scope(site);

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { instrument, RECORDER } from './instrument.ts';
 import { Frame } from './frame.ts';
 import { StepRecorder } from './step-recorder.ts';
-import type { Site, Write } from '../recording.ts';
+import type { CodeSite, Write } from '../recording.ts';
 import { SiteTable } from './site-table.ts';
 import { StepLog } from '../step-log.ts';
 
@@ -20,7 +20,7 @@ async function record(
   writes: Write[];
 }> {
   const { code, map } = transformSync(source, { sourcemap: true, target: 'es2023', keepNames });
-  const sites: Site[] = [];
+  const sites: CodeSite[] = [];
   const instrumented = instrument(code, new SiteTable(code, map, sites, () => 0));
   expect(instrumented.split('\n')).toHaveLength(code.split('\n').length);
   const log = new StepLog();

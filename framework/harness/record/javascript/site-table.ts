@@ -1,7 +1,7 @@
 /** Maps the nodes of a bundle's syntax tree to sites in the user's own files. */
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { tokenizer, type Node } from 'acorn';
-import type { Site, SiteKind } from '../recording.ts';
+import type { CodeSite, SiteKind } from '../recording.ts';
 
 /** The longest text of a site, in characters. */
 const TEXT_MAX = 100;
@@ -10,7 +10,7 @@ const TEXT_MAX = 100;
 export class SiteTable {
   private readonly code: string;
   private readonly map: TraceMap;
-  private readonly sites: Site[];
+  private readonly sites: CodeSite[];
   private readonly fileOf: (source: string) => number | undefined;
 
   /**
@@ -20,7 +20,7 @@ export class SiteTable {
   constructor(
     code: string,
     map: string,
-    sites: Site[],
+    sites: CodeSite[],
     fileOf: (source: string) => number | undefined,
   ) {
     this.code = code;

@@ -3,7 +3,7 @@
  * an object is logged at once. Variables are logged at the end of the event, because only then is
  * it known which calls are waiting.
  */
-import type { Site } from '../recording.ts';
+import type { CodeSite } from '../recording.ts';
 import { reachableObjects } from '../state-log.ts';
 import type { StateLog, StateRequest, StateRoot } from '../state-log.ts';
 import type { StepLog } from '../step-log.ts';
@@ -24,7 +24,7 @@ const SEARCH_BUDGET = { initial: 300_000, perEvent: 10 };
 
 export class StateRecorder {
   private readonly log: StepLog;
-  private readonly sites: readonly Site[];
+  private readonly sites: readonly CodeSite[];
   private readonly request: StateRequest;
   private readonly mirrors: Mirrors;
   private readonly running = new Map<string, IncarnationRoots>();
@@ -40,7 +40,7 @@ export class StateRecorder {
 
   constructor(
     source: ChangeSource & { readonly log: StepLog },
-    sites: readonly Site[],
+    sites: readonly CodeSite[],
     request: StateRequest,
   ) {
     this.log = source.log;

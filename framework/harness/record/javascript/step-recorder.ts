@@ -1,7 +1,7 @@
 /** The state that all instrumented JavaScript of one replay shares; see instrument.ts. */
 import { isKnownToBePending, isPlainPromise, types, UNREADABLE } from '../../introspection.ts';
 import { captureValue } from '../../value-text.ts';
-import type { Location, Read, Site, Write, RecordedValue, ValueKind } from '../recording.ts';
+import type { Location, Read, CodeSite, Write, RecordedValue, ValueKind } from '../recording.ts';
 import type { StepLog } from '../step-log.ts';
 import { entryName } from './collections.ts';
 import type { Call, Named, Operand, Target } from './operands.ts';
@@ -34,7 +34,7 @@ export class StepRecorder<Frame> {
   /** The calls of async functions, by the promises that they returned. */
   readonly promises: WeakMap<object, Frame> = new WeakMap();
   /** The sites of the waits that have turned out to be for a lock or a condition variable. */
-  readonly waits: Map<number, Pick<Site, 'awaits' | 'lock'>> = new Map();
+  readonly waits: Map<number, Pick<CodeSite, 'awaits' | 'lock'>> = new Map();
   /** The innermost call that is in progress. */
   call: Call<Frame> | undefined = undefined;
   /** The frame that is accessing a property, which may have a getter. */
