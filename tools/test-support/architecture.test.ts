@@ -116,6 +116,17 @@ const folders: Readonly<Record<string, Folder>> = {
  */
 const UPWARD_IMPORT = 'framework/harness/target/target.ts -> framework/explain/code/explain.ts';
 
+/** The layers of the harness. A folder imports only from its own layer and the earlier ones. */
+const HARNESS_LAYERS: readonly (readonly string[])[] = [
+  ['define', 'measure', 'judge', 'pack', 'files', 'workload', 'experiment'],
+  ['run', 'record', 'user-code', 'job'],
+  ['shrink', 'search', 'regression', 'explore', 'sweep'],
+  ['system', 'target', 'live', 'workers', 'debug'],
+];
+
+/** The one file that imports a later layer. It sets up a world to learn a scenario's nodes. */
+const SETS_UP_A_RUN = 'framework/harness/experiment/scenario-nodes.ts';
+
 const MAX_COLUMNS = 100;
 
 // --- checks, which return a list of problems ----------------------------------------------------
@@ -170,7 +181,22 @@ function checkImport(file: string, specifier: string): string[] {
   if (from === 'viewer' && !isForTests(file) && isForNode(target) && !isForNode(file)) {
     return [`${file}: it runs in a browser, so it may not import '${target}'`];
   }
-  return checkCommandImport(file, target);
+  return [...checkLayerImport(file, target), ...checkCommandImport(file, target)];
+}
+
+/** Reports an import against the layers of the harness, or by a folder that is in none of them. */
+function checkLayerImport(file: string, target: string): string[] {
+  const [from, to] = [file, target].map((one) => /^framework\/harness\/([^/]+)\//.exec(one)?.[1]);
+  if (from === undefined || to === undefined || isForTests(file)) return [];
+  const layer = HARNESS_LAYERS.findIndex((names) => names.includes(from));
+  if (
+    HARNESS_LAYERS.slice(0, layer + 1)
+      .flat()
+      .includes(to)
+  )
+    return [];
+  if (file === SETS_UP_A_RUN && to === 'run') return [];
+  return [`${file}: ${to}/ is not in the layer of ${from}/ or in an earlier one`];
 }
 
 const commandOf = (file: string): string | undefined => /^cli\/commands\/([^/.]+)/.exec(file)?.[1];
@@ -337,6 +363,8 @@ describe('import rules', () => {
     ['shardkv/a/b.ts', `import '../../kvsrv/index.ts';`, undefined],
     ['kvsrv/a.ts', `import { z } from 'zod';`, /kvsrv\/ may not import 'zod'/],
     ['framework/harness/run/a.ts', `import '../define/b.ts'; import 'zod';`, undefined],
+    ['framework/harness/run/a.ts', `import '../search/b.ts';`, /not in the layer of run/],
+    ['framework/harness/new/a.ts', `import '../define/b.ts';`, /not in the layer of new/],
     ['framework/harness/run/a.ts', `import 'node:fs';`, /must be named node-\*.ts/],
     ['framework/harness/run/node-a.ts', `import 'node:fs';`, undefined],
     [
