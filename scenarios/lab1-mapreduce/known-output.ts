@@ -22,14 +22,14 @@ const INPUT = [
   { file: 'empty', text: '' },
 ];
 
-/** Counts words, but throws on the lines with `bad`, and on the key `ugly` (§4.6). */
+/** Counts words, but throws on the lines with `bad`, and on the first and the last key (§4.6). */
 const fragile: Application = {
   map(file, content) {
     if (content.includes('bad')) throw new Error('a bad line');
     return wordCount.map(file, content);
   },
   reduce(key, values) {
-    if (key === 'ugly') throw new Error('a bad key');
+    if (key === 'Owl' || key === 'ugly') throw new Error('a bad key');
     return wordCount.reduce(key, values);
   },
 };
@@ -45,7 +45,7 @@ const JOBS: readonly Job[] = [
   {
     name: 'word count with bad records',
     application: fragile,
-    output: ['Owl 1', `${CAFE} 1`, 'dog 4', 'fox 5'],
+    output: [`${CAFE} 1`, 'dog 4', 'fox 5'],
   },
   {
     name: 'word count',
