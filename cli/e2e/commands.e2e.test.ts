@@ -98,7 +98,7 @@ describe('metrics and exports', () => {
     expect(out).toMatch(/^ {2}service .* p50 [\d.]+ ms/m);
     expect(out).not.toContain('Metrics');
     const again = await faultlab('replay .faultlab/latest --metrics', { cwd });
-    expect(again.out).toMatch(/^ {2}call p50\/p99\/max in ms: get [\d./]+, put [\d./]+$/m);
+    expect(again.out).not.toContain('call p50/p99/max');
     expect(again.out).toMatch(/^Metrics over [^]*^operation, ms +count +p50/m);
     const tables = again.out.slice(again.out.indexOf('\ncounters\n'));
     expect(tables).toContain('the history is linearizable');

@@ -39,7 +39,7 @@ class GroupsFixture {
         const problem = why();
         this.said.push(typeof problem === 'string' ? problem : problem.message);
       },
-      world: { events: 0 } as never,
+      world: { events: 0, kernel: { inspect: <T>(work: () => T): T => work() } } as never,
       reveal: (): void => {},
     };
     this.ownership = new Ownership(t, new Acknowledged(t, 1));
