@@ -46,7 +46,7 @@ jobs:
   lessons:
     name: every lesson and challenge in a browser
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -56,7 +56,7 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - run: >-
           FAULTLAB_DEEP=1 FAULTLAB_CHROMIUM=$(command -v google-chrome)
-          npm run test:browser -- tools/viewer/lessons tools/viewer/challenges
+          npm run test:browser -- tools/viewer/lessons tools/viewer/challenges tools/viewer/digests
 
   # Fails when a new release of a peer is outside the range in package.json, or breaks a test.
   newest-peers:

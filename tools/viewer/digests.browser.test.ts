@@ -17,9 +17,9 @@ const platform = { host: nodeHost(), clockMs: () => 0 };
 
 /**
  * Returns the runs of one system whose digests must be equal in Node.js and in the browser. They
- * are the playground's default run, the solution of each challenge (a known bug with scripted
- * faults), and one chaos scenario (random faults), or the last scenario if there is none. The other
- * scenarios take much longer, and are included only if FAULTLAB_DEEP is 1.
+ * are the solution of each challenge (a known bug with scripted faults), and one chaos scenario
+ * (random faults), or the last scenario if there is none. The playground's default run and the
+ * other scenarios are included only if FAULTLAB_DEEP is 1.
  */
 function specsOf(pack: Pack): RunSpec[] {
   const solutions = (pack.lessons ?? []).flatMap(({ challenge }) =>
@@ -27,9 +27,10 @@ function specsOf(pack: Pack): RunSpec[] {
   );
   const all = pack.scenarios.filter(({ once }) => once !== true);
   const chaos = all.find(({ name }) => name.includes('chaos')) ?? all.at(-1)!;
-  const scenarios = process.env['FAULTLAB_DEEP'] === '1' ? all : [chaos];
+  const isDeep = process.env['FAULTLAB_DEEP'] === '1';
+  const scenarios = isDeep ? all : [chaos];
   const seeded = scenarios.map(({ name }) => ({ scenario: name, seed: '2' }));
-  return [playgroundSpec(pack), ...solutions, ...seeded];
+  return [...(isDeep ? [playgroundSpec(pack)] : []), ...solutions, ...seeded];
 }
 
 interface WorkerInput {
