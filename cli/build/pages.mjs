@@ -133,6 +133,9 @@ const UNUSED_ZOD = [
 /** The text that the pages leave out, by the files that contain it. */
 const REMOVALS = [
   { id: /scenarios\/lab[1-5][^/]+\/pack\.ts$/, patterns: UNLISTED },
+  // The playground's worker records no code, so it has none to explain.
+  { id: /report\/page\/page-explanation\.ts$/, patterns: [/^ +if \(report\.recording\) .*;$/gm] },
+  { id: /scenarios\/lab[3-5][^/]+\/pack\.ts$/, patterns: [/^.*\bdiagnoseRaftStall\b.*$/gm] },
   { id: /zod\/v4\/classic\/schemas\.js$/, patterns: UNUSED_ZOD },
 ];
 

@@ -1,6 +1,11 @@
 /** Converts the timeline and the explanation of a failure to the form that a page stores. */
 import { explain } from '../../explain/code/explain.ts';
-import type { CallStack, Excerpt, OldValue } from '../../harness/record/explanation.ts';
+import type {
+  CallStack,
+  Excerpt,
+  Explanation,
+  OldValue,
+} from '../../harness/record/explanation.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { describeThrown, Trace } from '../../../sim/index.ts';
 import {
@@ -64,16 +69,13 @@ export function stallEventOf(report: JobReport): number | undefined {
 
 /** Explains a failed run. Never throws, because the page is useful without an explanation. */
 export function pageExplanation(report: JobReport): PageExplanation {
-  const { result, trace } = report;
+  const { result } = report;
   if (result.verdict !== 'violation' && result.verdict !== 'crash') return NONE;
   // The causes of a failure may lie outside a window.
   if (report.picture?.window) return NONE;
   try {
     const { lines, states } = failureTimeline(report, { hiddenLines: HIDDEN_LINES });
-    const { findings, stacks, oldValues, excerpts, trail } = explain({
-      ...report,
-      trace: Trace.from(trace),
-    });
+    const { findings, stacks, oldValues, excerpts, trail } = explainCode(report);
     const hasLoop = lines.some(({ startsLoop }) => startsLoop);
     const stallEvent = hasLoop ? stallEventOf(report) : undefined;
     const statements = excerpts.map(excerptMoment);
@@ -95,6 +97,14 @@ export function pageExplanation(report: JobReport): PageExplanation {
     const finding = `No explanation: internal error: ${describeThrown(error).message}.`;
     return { ...NONE, findings: [finding] };
   }
+}
+
+/** The playground's worker records no code, so its build drops the call of `explain`. */
+function explainCode(
+  report: JobReport,
+): Pick<Explanation, 'findings' | 'stacks' | 'oldValues' | 'excerpts' | 'trail'> {
+  if (report.recording) return explain({ ...report, trace: Trace.from(report.trace) });
+  return { findings: [], stacks: [], oldValues: [], excerpts: [], trail: [] };
 }
 
 function excerptMoment({ event, step, remark, path, line, within, lines }: Excerpt): PageMoment {
