@@ -28,8 +28,9 @@ export class WriteAheadLog<Record> {
 
   constructor(env: Env) {
     this.env = env;
-    // The previous process may have ended before it synced its last records.
-    env.disk.fsyncSync(FILE);
+    // The previous process may have ended before it synced its last records. A user's wrapper of
+    // the disk may lack this method.
+    env.disk.fsyncSync?.(FILE);
     const content = String(env.disk.read(FILE) ?? '');
     // Zeros are a block that never reached the disk, so no record after them has been forced.
     const intact = content.split('\0', 1)[0]!;
