@@ -10,7 +10,8 @@ import * as lazy from './testing/lazy.ts';
 import { makeApplication } from './workload.ts';
 import { bugsOf } from '../../framework/harness/pack/pack.ts';
 
-testSystem(sundr);
+// With the first seed of `malformed-lies`, the clients detect a lie before any operation ends.
+testSystem(sundr, { seeds: 2 });
 
 const scenarioOf = (name: string) => sundr.scenarios.find((one) => one.name === `sundr/${name}`)!;
 

@@ -11,6 +11,8 @@ import { isExpected } from '../../framework/report/figure/measured.ts';
 
 /** Options of {@link testSystem}. Keep a system's tests under ten seconds. */
 export interface SystemTestOptions {
+  /** The number of seeds per scenario. Default: 1, because the deep tests run further ones. */
+  readonly seeds?: number;
   /** The first seed to try for each known bug, by the bug's ID. Default: 1. */
   readonly firstSeeds?: Readonly<Record<string, number>>;
   /** Parameters that make a costly scenario smaller, by the scenario's name. */
@@ -42,18 +44,18 @@ export const MAX_BUG_SEEDS = 60;
  * - Each figure deviates from the paper when the bug in its `brokenBy` field is injected.
  */
 export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
-  const { firstSeeds = {}, params = {}, figures = {} } = options;
+  const { seeds = 1, firstSeeds = {}, params = {}, figures = {} } = options;
 
   test.each(pack.scenarios.map((scenario) => [scenario.name, scenario] as const))(
     '%s ends as expected',
     async (name, scenario: Scenario) => {
       const { verdict, activity } = await overSeeds(scenario, {
-        seeds: 1,
+        seeds,
         params: params[name] ?? {},
       });
       expect(verdict).toBe('pass');
       const operations = activity.find((row) => row.name === 'operations')!.total;
-      expect(operations).toBeGreaterThanOrEqual(minOperations(scenario));
+      expect(operations).toBeGreaterThanOrEqual(minOperations(scenario, seeds));
     },
   );
 
@@ -87,13 +89,14 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
 }
 
 /**
- * Returns half of the operations that the plan of a scenario's first seed contains. Returns 0 if
+ * Returns half of the operations that the plans of a scenario's first seeds contain. Returns 0 if
  * the scenario may end early, as a violation or a measurement does, or declares its own minimum.
  */
-function minOperations(scenario: Scenario): number {
+function minOperations(scenario: Scenario, seeds: number): number {
   const endsEarly = scenario.expect !== 'pass' || scenario.once === true;
   if (endsEarly || scenario.atLeast?.['operations'] !== undefined) return 0;
-  return makePlan(scenario, '1').clients.flatMap(({ intents }) => intents).length / 2;
+  const plans = Array.from({ length: seeds }, (_, i) => makePlan(scenario, String(i + 1)));
+  return plans.flatMap(({ clients }) => clients.flatMap(({ intents }) => intents)).length / 2;
 }
 
 /**
