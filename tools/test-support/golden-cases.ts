@@ -248,7 +248,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'go-forgotten-peer': {
     ...planted('leaves a peer out', 'The leader sends nothing to server 0.'),
-    shows: /\* s1 s2 Apply \{index:1/,
+    shows: / s1 s2 Apply \{index:1/,
   },
 
   'pass-run': {
