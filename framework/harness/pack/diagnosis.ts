@@ -1,4 +1,4 @@
-/** What a pack can say about a failure, given only its trace. */
+/** A pack's explanation of a failure, derived only from its trace. */
 
 /** A protocol's own account of where a run went wrong. */
 export interface Diagnosis {
