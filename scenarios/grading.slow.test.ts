@@ -58,6 +58,7 @@ describe('selecting the tests to grade', () => {
       'raft/failovers',
       'raft/idle',
       'raft/endless-elections',
+      'raft/equal-clocks',
     ]);
   });
 

@@ -95,12 +95,12 @@ test('every file gets its output and its CSV row, even if other files are broken
   }
   // module.ts keeps state in a module variable. It gets a warning, but still scores 100.
   expect(row(csv, 'module.ts')).toMatch(
-    /^module\.ts,[0-9a-f]{12},100,14,14,14 of 14,,"keeps state/,
+    /^module\.ts,[0-9a-f]{12},100,15,15,15 of 15,,"keeps state/,
   );
   const report = join(folder, '.faultlab/grade/module.ts/report.txt');
   expect(readFileSync(report, 'utf8')).toContain('15 clean runs: too few');
   expect(row(csv, 'date.ts')).toMatch(
-    /^date\.ts,[0-9a-f]{12},0,0,14,0 of 14,"TestInit\w+, seed 1: leak: /,
+    /^date\.ts,[0-9a-f]{12},0,0,15,0 of 15,"TestInit\w+, seed 1: leak: /,
   );
   expect(row(csv, 'text.ts')).toMatch(/^text\.ts,,,,,,,,"text\.ts: makeRaft: expected a function/);
 });
@@ -166,9 +166,7 @@ test('grading one file prints a table, a score, the violation and the next comma
 
   expect(code).toBe(1);
   expect(out).toMatch(/^ raft\/\S+ {2}.*FAIL \d+\/\d+ seeds: /m);
-  expect(out).toMatch(
-    /^ score \d\d?: \d+ of 14 tests pass \(\d of 3 official, [0-8] of 11 extra\)$/m,
-  );
+  expect(out).toMatch(/^ score \d\d?: \d+ of 15 tests pass \(\d of 3 official, \d of 12 extra\)$/m);
   expect(out).not.toContain('clean runs');
   expect(out).toMatch(/rule\s+\d\s+of\s+lab\s+3A/);
   expect(out).not.toMatch(/must hold|consider|^ +source /m);

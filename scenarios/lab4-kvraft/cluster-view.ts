@@ -16,7 +16,7 @@ export const quietService: RunSpec = {
   scenario: 'kvraft/chaos-3',
   seed: '1',
   params: { chaosMs: 5000, maxRaftState: -1 },
-  world: { profile: 'steady', disk: 'perfect', clocks: 'perfect' },
+  world: { profile: 'steady', disk: 'perfect' },
   edits: {
     withoutFaults: true,
     clients: [

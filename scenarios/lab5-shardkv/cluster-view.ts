@@ -30,7 +30,7 @@ export function groupJoins(servers: number): RunSpec {
     scenario: 'shardkv/chaos-3',
     seed: '1',
     params: { groups: 2, servers, shards: 4, ctrlers: 1, keys: 4, chaosMs: 4000, maxRaftState: -1 },
-    world: { profile: 'steady', disk: 'perfect', clocks: 'perfect' },
+    world: { profile: 'steady', disk: 'perfect' },
     edits: {
       withoutFaults: true,
       clients: [

@@ -10,6 +10,8 @@ import { MAX_DRIFT_PPM, Rate } from './rate.ts';
  * Synchronisations are not scheduled as events. They are applied lazily when the clock is read.
  */
 export class Clock {
+  /** How much slower the clock runs than its profile says, apart from faults. */
+  slowPpm = 0;
   private readonly profile: ClockProfile;
   private readonly random: Random | undefined;
   /** Offset added by faults, in µs. Synchronisation does not correct it. */
@@ -59,7 +61,8 @@ export class Clock {
    * synchronisation and grows to the profile's `boundUs`. It does not account for faults.
    */
   uncertaintyUs(trueUs: number): number {
-    const { boundUs, driftPpm } = this.profile;
+    const { driftPpm } = this.profile;
+    const boundUs = this.profile.boundUs + Math.ceil((trueUs * this.slowPpm) / 1_000_000);
     if (this.random === undefined) return boundUs;
     this.synchronise(trueUs);
     return boundUs - Math.floor(((this.nextSyncUs - trueUs) * driftPpm) / 1_000_000);
@@ -91,6 +94,12 @@ export class Clock {
     this.driftPpm += byPpm;
     const most = MAX_DRIFT_PPM;
     this.current = new Rate(Math.max(-most, Math.min(most, this.driftPpm)));
+  }
+
+  /** Slows down a clock that has no timers yet. Unlike a fault, this widens its error bound. */
+  slowDown(trueUs: number, byPpm: number): void {
+    this.slowPpm += byPpm;
+    this.drift(trueUs, -byPpm);
   }
 
   /** Applies all synchronisations that were due up to `trueUs`. */

@@ -77,7 +77,7 @@ const INTERNAL_PARAMS = new Set(['calls', 'callbacks', 'limitsEachCall', 'revisi
 
 /** @throws UsageError, PlanError that names the invalid option */
 export function clusterPlan(scenario: DrivenScenario, options: ClusterOptions): Plan {
-  const { seed = 1, disk, clocks, hardware, schedule, callTimeoutMs } = options;
+  const { seed = 1, disk, clocks = 'perfect', hardware, schedule, callTimeoutMs } = options;
   const params = { ...paramsOf(scenario, options), limitsEachCall: callTimeoutMs !== undefined };
   const faults = parseFaults(JSON.stringify(options.faults ?? []), 'withCluster: faults');
   const plan = makePlan(scenario, String(seed), {

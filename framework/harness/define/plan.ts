@@ -72,6 +72,8 @@ export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
   readonly checksProgress?: boolean | undefined;
   /** True in new plans. Without it, the timeouts of calls do not back off. */
   readonly adaptsTimeouts?: boolean | undefined;
+  /** True if the user has chosen `clocks`. A lab then gives its servers no rates of its own. */
+  readonly hasChosenClocks?: boolean | undefined;
   /** The strategy with which a search has added faults to the plan, if it has. */
   readonly strategy?: string | undefined;
   /** True if a search has replaced the default disk profile with `disk`. */

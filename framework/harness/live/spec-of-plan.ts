@@ -43,7 +43,9 @@ export function specOfPlan(registry: Registry, plan: Plan): Repeatable | undefin
       : { wish: { ...base, experiment, plan: rest }, faults: plan.faults };
   }
   const drawn = makePlan(scenario, plan.seed, { params: plan.params });
-  const changed = CHOSEN.filter((name) => plan[name] !== drawn[name]);
+  const changed = CHOSEN.filter(
+    (name) => plan[name] !== drawn[name] || (name === 'clocks' && plan.hasChosenClocks === true),
+  );
   const world: WorldChoices = Object.fromEntries(changed.map((name) => [name, plan[name]]));
   const again = makePlan(scenario, plan.seed, { params: plan.params, ...world });
   if (!isSame(rest, again)) return { wish: { ...base, plan: rest }, faults: plan.faults };

@@ -78,6 +78,7 @@ export function makePlan(scenario: Scenario, seed: string, overrides: CommandOve
     ...(profile === undefined && network !== undefined && { network }),
     disk: disk ?? drawn.disk,
     clocks: clocks ?? drawn.clocks,
+    ...(clocks !== undefined && { hasChosenClocks: true }),
     hardware: hardware ?? drawn.hardware,
     ...(hardware === undefined && machines !== undefined && { machines }),
     ties: schedule.ties ?? drawn.ties,

@@ -17,6 +17,8 @@ import { groupBy } from '../group-by.ts';
 export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'hardware'> {
   readonly servers: number;
   readonly clients: number;
+  /** The most by which a lab has slowed down a server's clock. Undefined if it has slowed none. */
+  readonly slowPpm?: number | undefined;
   /** The time at which the phase of faults ended, in ms. Undefined if there was no such phase. */
   readonly healedMs?: number | undefined;
   /** The faults that affected a node or a message, with the nodes that they picked. */
@@ -55,10 +57,14 @@ export function overviewOf(
   const { profile, disk, clocks, hardware } = plan;
   const idle = new Set(world.idleFaults);
   const healedMs = tester.faultPhase.hasStarted ? world.healedMs : undefined;
+  const slowPpm = world
+    .nodeIds()
+    .reduce((max, id) => Math.max(max, world.machine(id).clock.slowPpm), 0);
   const measured = measureRun(scenario, tester);
   return {
     ...sizesOf(tester),
     healedMs,
+    ...(slowPpm > 0 && { slowPpm }),
     profile,
     disk,
     clocks,

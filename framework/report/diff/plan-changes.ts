@@ -31,6 +31,7 @@ function worldOf(plan: Plan): Entry[] {
   const { scenario, streamSeed, profile, disk, clocks, hardware, ties, code = {} } = plan;
   const { scenarioFile, impl, specimen: bug, hash, runtime } = code;
   const fastSaves = String(plan.fastSaves === true);
+  const hasChosenClocks = plan.hasChosenClocks?.toString();
   const named = { scenario, profile, disk, clocks, hardware, ties, streamSeed, fastSaves };
   const codeOf = {
     'scenario file': scenarioFile,
@@ -40,7 +41,7 @@ function worldOf(plan: Plan): Entry[] {
     toolchain: runtime?.version,
     'environment variables': runtime && JSON.stringify(runtime.variables),
   };
-  return Object.entries({ ...named, ...codeOf }).flatMap(([what, value]) =>
+  return Object.entries({ ...named, hasChosenClocks, ...codeOf }).flatMap(([what, value]) =>
     value === undefined ? [] : [[what, value]],
   );
 }

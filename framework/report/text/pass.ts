@@ -63,11 +63,12 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
 export function passDetails({ result, overview }: Outcome, width: number = 80): string[] {
   if (overview === undefined) return [];
   const checks = [...overview.checks, ...overview.invariants];
-  const { profile, disk, clocks, hardware, measured, unit } = overview;
+  const { profile, disk, clocks, hardware, measured, unit, slowPpm } = overview;
+  const rates = slowPpm === undefined ? '' : ` but up to ${slowPpm / 10_000}% slow`;
   const each = measured?.messagesPerOperation;
   return [
     'profiles',
-    `  network ${profile}, disk ${disk}, clocks ${clocks}, hardware ${hardware}`,
+    `  network ${profile}, disk ${disk}, clocks ${clocks}${rates}, hardware ${hardware}`,
     '',
     'counters',
     // The table of metrics has the call times of a measured run.

@@ -1,0 +1,32 @@
+/**
+ * Corrects the rounding errors in a program's readings of one clock, so that no sleep measures
+ * shorter than was asked. In floating point, 4.1 - 0.1 is less than 4, and timers are rounded to µs.
+ */
+export class Readings {
+  /** The program's latest reading. */
+  lastMs: number = -Infinity;
+  private minMs = -Infinity;
+  private readonly maxErrorMs: number;
+
+  /** @param maxErrorMs the largest correction. A clock that is further behind was set back. */
+  constructor(maxErrorMs: number) {
+    this.maxErrorMs = maxErrorMs;
+  }
+
+  /** @param isLogging true if the reading is only for the trace, and so must have no effect */
+  correct(clockMs: number, isLogging: boolean): number {
+    const minMs = this.minMs - clockMs > this.maxErrorMs ? -Infinity : this.minMs;
+    const ms = Math.max(clockMs, minMs);
+    if (isLogging) return ms;
+    this.minMs = minMs;
+    this.lastMs = ms;
+    return ms;
+  }
+
+  /** Makes later readings exceed `sinceMs` by at least `ms`, whether a program adds or subtracts. */
+  advance(sinceMs: number, ms: number): void {
+    let endMs = sinceMs + ms;
+    if (endMs - sinceMs < ms) endMs += Math.abs(endMs) * Number.EPSILON;
+    if (endMs > this.minMs) this.minMs = endMs;
+  }
+}
