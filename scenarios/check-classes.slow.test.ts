@@ -46,7 +46,7 @@ const HARM: Readonly<Record<string, readonly [Edit, test: string, seed: number]>
   ],
   [RAFT_CHECKS.commitRule]: [editOf('rule 5 of lab 3B'), 'raft/figure-8-by-hand', 1],
   [RAFT_CHECKS.conflictsOnly]: [editOf('rule 7 of lab 3B'), 'raft/network-chaos', 1],
-  [RAFT_CHECKS.snapshotKeepsSuffix]: [editOf('rule 6 of lab 3D'), 'raft/chaos-5 late-wakes', 2],
+  [RAFT_CHECKS.snapshotKeepsSuffix]: [editOf('rule 6 of lab 3D'), 'raft/chaos-5 late-wakes', 4],
   [RAFT_CHECKS.durablePromises]: [UNSAVED_VOTE, 'raft/forgetful-voter', 2],
   'a server persists its state before others depend on it': [
     change(

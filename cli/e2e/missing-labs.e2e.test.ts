@@ -30,9 +30,9 @@ test('a missing lab lowers the score, and every report says why', async () => {
   const { code, out } = await run(command(RAFT, options), { cwd });
   const [csv, xml] = ['g.csv', 'g.xml'].map((name) => readFileSync(join(cwd, name), 'utf8'));
 
-  expect(out).toContain('score 43: 14 of 32 tests count (3 of 14 official, 11 of 18 extra); 18 ');
+  expect(out).toContain('score 45: 15 of 33 tests count (3 of 14 official, 12 of 19 extra); 18 ');
   expect(out).toContain(`No points for 8 tests, ${NO_LOCK}.`);
-  expect(csv).toContain(',43,14,32,0 of 18,14 of 14,');
+  expect(csv).toContain(',45,15,33,0 of 18,15 of 15,');
   expect(csv).toContain(NO_LOCK);
   expect(xml).toContain(`not run and no points, ${NO_LOCK}`);
   expect(code).toBe(0);
@@ -56,7 +56,7 @@ test('the watch screen does not say that all tests pass', async () => {
   child.stdout!.on('data', (text: string) => (output += text));
   try {
     await expect.poll(() => output, { timeout: 120_000 }).toContain('tests pass.');
-    expect(output).toContain('14 of 32 tests pass.');
+    expect(output).toContain('15 of 33 tests pass.');
     expect(output).toContain(NO_LOCK);
   } finally {
     child.kill('SIGINT');

@@ -554,6 +554,7 @@ export const RECORDED_EVENTS: Readonly<Record<string, number>> = {
   'raft/each-rpc': 8700,
   'raft/election-chaos': 1300,
   'raft/endless-elections': 1100,
+  'raft/equal-clocks': 800,
   'raft/fail-agree': 390,
   'raft/fail-no-agree': 430,
   'raft/failovers': 2100,

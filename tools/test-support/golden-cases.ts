@@ -67,7 +67,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'lab3-refused-votes': {
     ...planted('counts refused votes', 'A candidate counts every reply as a vote.'),
-    shows: /votes\.has\(\d\): false -> true, reply = \{term:1 voteGranted:false\}/,
+    shows: /votes\.has\(\d\): false -> true, reply = \{term:\d+ voteGranted:false\}/,
   },
   'lab3-old-term': {
     ...planted(

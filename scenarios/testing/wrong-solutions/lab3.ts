@@ -169,7 +169,7 @@ env.spawn('replicator'`,
           'this.acknowledge(to, log.lastIndex);',
         ],
       ],
-      shows: ['raft/any-value', 1],
+      shows: ['raft/late-replies', 1],
       cites: 'rule 5 of lab 3B',
     },
     {

@@ -34,7 +34,7 @@ export const labBugs: readonly Program[] = [
       [
         'compares logs by length',
         'raft/chaos-5',
-        5,
+        21,
         [
           'lastLogTerm > ownTerm || (lastLogTerm === ownTerm && lastLogIndex >= log.lastIndex)',
           'lastLogIndex >= log.lastIndex',
@@ -49,13 +49,13 @@ export const labBugs: readonly Program[] = [
       [
         'takes a vote for server 0 as none',
         'raft/election-chaos',
-        1,
+        2,
         ['votedFor === undefined ||', '!votedFor ||'],
       ],
       [
         'counts refused votes',
         'raft/election-chaos',
-        1,
+        3,
         ['reply?.voteGranted === true', 'reply !== undefined'],
       ],
       [
@@ -127,7 +127,7 @@ export const labBugs: readonly Program[] = [
       [
         'installs a stale snapshot',
         'raft/snapshot-overtaken',
-        9,
+        12,
         [' && index > this.commitIndex) {', ') {'],
       ],
       [
@@ -183,7 +183,7 @@ export const labBugs: readonly Program[] = [
       [
         'ignores logs, and commits old terms',
         'raft/chaos-3',
-        1,
+        3,
         [' && isFree && isUpToDate', ' && isFree'],
         ['if (this.log.term(n) !== this.currentTerm) return;', ''],
       ],

@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest';
+import { nodeHost } from '../../framework/harness/run/node-host.ts';
+import { World } from '../world.ts';
+
+test.each([
+  ['monotonic', 0],
+  ['monotonic', 9000],
+  ['now', 0],
+  ['now', 9000],
+] as const)('%s() measures no sleep as too short on a clock %d ppm slow', async (read, ppm) => {
+  const world = new World(1, { host: nodeHost() });
+  const excessMs: number[] = [];
+  const { clock } = world.addNode('a', async (env) => {
+    for (let i = 0; i < 100; i++) {
+      const [since, ms] = [env[read](), [0.1, 4, 33.3333, 1000][i % 4]!];
+      await env.sleep(ms);
+      excessMs.push(env[read]() - since - ms, env[read]() - (since + ms));
+    }
+  });
+  clock.slowDown(0, ppm);
+  await world.run();
+
+  expect(excessMs).toHaveLength(200);
+  expect(excessMs.filter((ms) => ms < 0 || ms > 0.002)).toEqual([]);
+});
