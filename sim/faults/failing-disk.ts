@@ -38,9 +38,8 @@ export function failDisks(
   const { kernel } = site;
   const { id, node, restartMs } = action;
   const lift = overDisks(site, action, effectOf);
-  if (restartMs === undefined) return lift;
   const down = new Set<string>();
-  let downUs = msToUs(restartMs, 'restartMs');
+  let downUs = msToUs(restartMs ?? 0, 'restartMs');
   const restart = (name: string): void => void (down.delete(name) && site.letUp(name));
   const holdDown = (name: string): void => {
     down.add(name);
@@ -48,14 +47,38 @@ export function failDisks(
     // If the error has already ended the process, the disk must not see a second crash.
     site.holdDown(name, site.machine(name).life === undefined);
   };
-  for (const name of nodesOf(node)) {
-    // The handler outlasts the fault, because a node may learn of a failed fsync later.
-    site.machine(name).afterDiskError = holdDown;
-    if (!site.predates('disk errors restart all users')) site.disk(name).afterDiskError = holdDown;
-  }
+  const owners = nodesOf(node).flatMap((name) =>
+    site.predates('disk errors restart all users')
+      ? site.machine(name)
+      : [site.machine(name), site.disk(name)],
+  );
+  const fault: ErrorHandling = { afterDiskError: restartMs === undefined ? undefined : holdDown };
+  const releases = owners.map((owner) => handleErrors(site, owner, fault));
   return () => {
     lift();
+    for (const release of releases) release();
     downUs = 0;
     for (const name of down) restart(name);
   };
+}
+
+type ErrorHandling = Pick<DiskStore, 'afterDiskError'>;
+
+/** The active faults of each machine and each disk, in the order in which they started. */
+const activeFaults = new WeakMap<ErrorHandling, readonly ErrorHandling[]>();
+
+/** Lets the latest active fault that has a `restartMs` handle the errors of a machine or disk. */
+function handleErrors(site: FaultSite, owner: ErrorHandling, fault: ErrorHandling): Lift {
+  if (site.predates('disk faults end independently')) {
+    owner.afterDiskError = fault.afterDiskError ?? owner.afterDiskError;
+    return () => {};
+  }
+  const setActive = (faults: readonly ErrorHandling[]): void => {
+    activeFaults.set(owner, faults);
+    // The last handler outlasts its fault, because a node may learn of a failed fsync later.
+    if (faults.length > 0)
+      owner.afterDiskError = faults.findLast((one) => one.afterDiskError)?.afterDiskError;
+  };
+  setActive([...(activeFaults.get(owner) ?? []), fault]);
+  return () => setActive(activeFaults.get(owner)!.filter((one) => one !== fault));
 }

@@ -92,3 +92,20 @@ test.each(['fifo', 'random'] as const)('no message overtakes one in a clog (%s)'
   expect(now).toBe('12345678');
   expect(stored).not.toBe(now);
 });
+
+test('a disk fault keeps its restartMs when an overlapping one ends', async () => {
+  const full = { kind: 'disk-full', node: 'a', restartMs: 40 } as const;
+  const faults = [
+    { ...full, id: 'long', atMs: 0 },
+    { ...full, id: 'short', atMs: 10, untilMs: 20 },
+  ];
+  const [lives, storedLives] = await newAndStored({ faults }, (world) => {
+    const machine = world.addNode('a', (env) => {
+      env.setTimer(5, () => env.disk.write('file', 'x'));
+    });
+    return () => machine.lives;
+  });
+
+  expect(lives).toBe(3);
+  expect(storedLives).toBeGreaterThan(10);
+});
