@@ -2,6 +2,8 @@ import type { ShardConfig } from '../../shardkv/index.ts';
 import { keysOf, readBack } from '../../framework/harness/workload/keyed.ts';
 import type { ShardCluster } from './cluster.ts';
 import type { Changes } from './random-ctrler.ts';
+import { isCtrler } from './chaos-plan.ts';
+import { predates } from '../../framework/harness/define/upgrade.ts';
 
 /** Interval between two checks of whether the cluster has converged, in ms. */
 const POLL_MS = 50;
@@ -24,7 +26,10 @@ export async function waitForConvergence(
   progress.lacks = 'clients are not done';
   await t.clientsDone();
   progress.lacks = 'controllers are not done';
-  while (!changes.isQuiet) await t.sleep(POLL_MS);
+  const isStarting = (): boolean =>
+    !predates(t.plan, 'final checks wait for work in progress') &&
+    t.plan.clients.filter(isCtrler).some(({ id }) => changes.isStarting(t.world.machine(id)));
+  while (!changes.isQuiet || isStarting()) await t.sleep(POLL_MS);
   progress.lacks = 'a change is half-done';
   const config = await settled(cluster);
   changes.judge(config);

@@ -9,7 +9,7 @@ import {
   moved,
   type ShardConfig,
 } from '../../shardkv/index.ts';
-import type { Env } from '../../sim/index.ts';
+import type { Env, Machine } from '../../sim/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { type Attempt, FIRST_GID, type ShardCluster } from './cluster.ts';
 import { StepsUnderWay } from './ctrler-steps.ts';
@@ -66,6 +66,8 @@ export class Changes {
   /** The configuration of each successful change, by configuration number. */
   private readonly made = new Map<number, string>();
   private readonly busy = new Set<string>();
+  /** The latest incarnation of each controller whose program has started. */
+  private readonly started = new Map<string, number>();
   private readonly changing = new Set<string>();
   private readonly steps = new Map<string, StepsUnderWay>();
 
@@ -77,13 +79,19 @@ export class Changes {
     return this.busy.size === 0;
   }
 
+  /** Returns true if a controller's node has restarted, but has not taken its first step yet. */
+  isStarting({ id, life }: Machine): boolean {
+    return life !== undefined && life.incarnation !== this.started.get(id);
+  }
+
   /**
    * Records that a controller has started or restarted. Returns an object that tracks the
    * controller's pending requests to groups.
    */
-  began(ctrler: string): StepsUnderWay {
+  began({ id: ctrler, incarnation }: Env): StepsUnderWay {
     const { t, busy, changing, steps } = this;
     busy.add(ctrler);
+    this.started.set(ctrler, incarnation);
     for (const step of steps.get(ctrler)?.now ?? []) {
       t.count(`crashes while ${step}`);
       t.probe(`a controller crashed while ${step}`);
@@ -163,7 +171,7 @@ export async function runCtrler(
   changes: Changes,
   isOver: () => boolean,
 ): Promise<void> {
-  const ctrler = cluster.ctrler(env, changes.began(env.id));
+  const ctrler = cluster.ctrler(env, changes.began(env));
   const recover = async (): Promise<void> => {
     if (await ctrler.initController()) changes.recovered();
   };

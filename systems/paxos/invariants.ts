@@ -30,6 +30,8 @@ export class PaxosObserver {
   readonly peers: Map<string, PaxosPeer> = new Map();
   /** The JSON of the first value that a majority accepted, by instance. */
   readonly chosen: Map<number, string> = new Map();
+  /** The number of commands that each server's store has executed and saved. */
+  readonly executed: Map<string, number> = new Map();
   private readonly t: Pick<Tester<unknown, unknown>, 'reveal'>;
 
   constructor(t: Pick<Tester<unknown, unknown>, 'reveal'>, servers: readonly string[]) {
@@ -39,6 +41,7 @@ export class PaxosObserver {
 
   /** Validates an acceptor's or proposer's event, and records it for display in the viewer. */
   onEvent(event: ServerEvent, { node }: EventSource): void {
+    if (event.type === 'done') this.executed.set(node, event.seq + 1);
     if (event.type !== 'promised' && event.type !== 'proposed' && event.type !== 'accepted') return;
     const earlier = event.type === 'promised' ? event.accepted : undefined;
     for (const { n } of earlier ? [event, earlier] : [event]) {

@@ -142,7 +142,7 @@ export const scenarios: readonly PaxosScenario[] = [
       await cluster.healAndFinish(0);
       // A server tells the others which instances it is done with only by piggybacking on its Paxos
       // messages. Read at every server again, so that each one sends such messages.
-      await readAtEveryServer(t, 'second reader');
+      await readAtEveryServer(t, cluster.observer, 'second reader');
       await t.sleep(FORGET_MS);
       for (const [id, peer] of cluster.observer.peers) {
         const status = await t.enter(id, () => peer.status(0).is);

@@ -88,7 +88,7 @@ export const paxos: Pack = defineSystem({
   },
   timeouts: ({ waitMs }) => ({ round: waitMs, client: CLIENT_TIMEOUT_MS }),
   tolerates: ({ servers }) => anyMinority(fleet('s', servers)),
-  afterHealing: (t) => readAtEveryServer(t),
+  afterHealing: (t, { observer }) => readAtEveryServer(t, observer),
   scenarios,
   measurements: [agreement],
   // A promise for a lower number is harmless as long as the acceptor rejects that proposal.

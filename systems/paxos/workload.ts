@@ -21,6 +21,9 @@ import type { Env } from '../../sim/index.ts';
 import { withReplacements } from '../../framework/harness/workload/awkward-inputs.ts';
 import { connectToStore, proposeValue } from './clients.ts';
 import type { PaxosLayers } from './reference.ts';
+import type { PaxosObserver } from './invariants.ts';
+import { predates } from '../../framework/harness/define/upgrade.ts';
+import { sum } from '../../framework/harness/sum.ts';
 
 /**
  * The sequential model of consensus. The first proposal for an instance wins, and every proposal
@@ -94,9 +97,15 @@ export const proposalWorkload: Workload<ClientLoad, Proposer> = {
   minimumActivity: ({ clients, operations }) => ({ operations: clients * operations }),
 };
 
-/** Asserts that every server catches up, by reading the whole state from each one. */
+const CATCH_UP_CHECK = 'every server learns what was chosen';
+
+/**
+ * Asserts that every server catches up, by reading the whole state from each one. The servers get
+ * more time for as long as their backlog of commands shrinks.
+ */
 export async function readAtEveryServer(
   t: Tester<ClientLoad & { servers: number; waitMs: number }, PaxosLayers>,
+  { executed }: PaxosObserver,
   prefix: string = 'reader',
 ): Promise<void> {
   const { servers, keys, operations, waitMs } = t.params;
@@ -111,11 +120,21 @@ export async function readAtEveryServer(
       proposalWorkload.addClient(t, { ...reader, intents: proposals }, connect);
     }
   }
-  // Use a generous deadline. A proposer may have just started its longest backoff, and a server may
-  // have to catch up on every instance.
-  const ms = Math.max(2000, 100 * waitMs);
-  await t.expectDone('every server learns what was chosen', ms, t.clientsDone(), () => ({
+  // A proposer may have just started its longest backoff.
+  const periodMs = Math.max(2000, 100 * waitMs);
+  // The readers' own commands do not count, so the backlog cannot shrink forever.
+  const chosen = Math.max(0, ...executed.values());
+  const backlog = (): number =>
+    sum(fleet('s', servers), (id) => Math.max(0, chosen - (executed.get(id) ?? 0)));
+  const done = t.clientsDone();
+  let ms = periodMs;
+  let before = predates(t.plan, 'final checks wait for work in progress') ? 0 : Infinity;
+  for (; 0 < backlog() && backlog() < before; ms += periodMs) {
+    before = backlog();
+    if (await t.inTime(periodMs, done)) return t.expectInTime(CATCH_UP_CHECK, true);
+  }
+  await t.expectDone(CATCH_UP_CHECK, periodMs, done, () => ({
     message: `a server has not caught up ${ms} ms after the clients finished`,
-    kind: `a server still misses something, ${ms} ms after the others`,
+    kind: `a server still misses something, ${periodMs} ms after the others`,
   }));
 }
