@@ -268,6 +268,14 @@ export class Membership extends JsonMachine<State> {
   }
 }
 
+/** Returns the membership of epoch 1, which has the first incarnations of these nodes. */
+export function firstMembership(nodes: readonly string[], now: () => number): Membership {
+  return new Membership(
+    nodes.map((node) => nameOf(node, 1, 0)),
+    now,
+  );
+}
+
 /**
  * Runs a master (a replica of the membership service), which grants leases and removes the members
  * whose leases expire.
@@ -282,8 +290,7 @@ export function serveMembership(
   machineOf: (membership: Membership) => StateMachine = (membership) => membership,
   canTakeOver?: CanTakeOver,
 ): Membership {
-  const members = first.map((node) => nameOf(node, 1, 0));
-  const membership = new Membership(members, () => env.monotonic());
+  const membership = firstMembership(first, () => env.monotonic());
   const replica = serveMachine(env, masters, machineOf(membership));
   const watch = (): void => {
     if (replica.isLeader()) {

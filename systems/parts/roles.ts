@@ -1,6 +1,13 @@
 import { type Env, usToMs, type World } from '../../sim/index.ts';
 import { type Member, participate, type Participant } from './member.ts';
-import { type Group, lifeOf, type Membership, nodeOf, serveMembership } from './membership.ts';
+import {
+  firstMembership,
+  type Group,
+  lifeOf,
+  type Membership,
+  nodeOf,
+  serveMembership,
+} from './membership.ts';
 
 /** Options of {@link GroupWatch}. */
 export interface GroupWatchOptions {
@@ -106,6 +113,8 @@ export class GroupWatch<P extends Participant> {
 
   /** Returns the name and state of the membership service's node that has the newest view. */
   private latestMaster(): [id: string, membership: Membership] {
-    return [...this.masters].toSorted(([, a], [, b]) => b.view.epoch - a.view.epoch)[0]!;
+    const [latest] = [...this.masters].toSorted(([, a], [, b]) => b.view.epoch - a.view.epoch);
+    // Until a master has started, the first view holds, and no lease has expired.
+    return latest ?? [this.group.masters[0]!, firstMembership(this.first, () => Infinity)];
   }
 }
