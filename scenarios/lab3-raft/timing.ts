@@ -6,6 +6,7 @@ import { CALL_TIMEOUT_MS } from '../../kvsrv/replicated/clerk.ts';
 import { raftPorts, type raftOf, type MakeRaft } from '../../raft/index.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { isBuiltFromParts } from '../../framework/harness/user-code/complete-layers.ts';
+import { peakDelayMs } from '../../framework/harness/experiment/regions.ts';
 
 export interface TimingParams {
   /** A range such as `150..300`, or a number T for the range from T to 2T. */
@@ -65,7 +66,7 @@ export function brokenTiming({ params, faults }: Plan): BrokenAssumption[] {
   const [minMs, maxMs] = electionRange(timing);
   const { heartbeatMs = raftPorts.heartbeatMs } = timing;
   // The reliable network takes up to 1 ms per message.
-  const delayMs = 1 + Math.max(0, ...faults.map((f) => (f.kind === 'delay' ? f.extraMs[1] : 0)));
+  const delayMs = 1 + peakDelayMs(faults);
   const isUsual = (timing.electionMs ?? timing.heartbeatMs) === undefined;
   const assumptions = [
     [

@@ -56,6 +56,8 @@ export class DiskStore implements CrashListener {
   recordUse: ((use: DiskUse) => void) | undefined = undefined;
   /** Writes and fsyncs from nodes with a lower fencing epoch than this fail. See `Disk.fence`. */
   fencedBelow = 0;
+  /** The time at which the last operation that has started during a fault ends, in µs. */
+  delayedUntilUs = 0;
   /** Number of changes that nodes have requested so far. */
   version = 0;
   /** Number of times that changes have become durable. */
@@ -396,6 +398,11 @@ export class DiskStore implements CrashListener {
     let total = lo + scale(draw, hi - lo + 1);
     for (const effect of this.effects) total += effect.extraFsyncUs?.() ?? 0;
     return total;
+  }
+
+  /** Records that an operation starts, and when it will end. */
+  startOperation(untilUs: number): void {
+    if (this.effects.length > 0) this.delayedUntilUs = Math.max(this.delayedUntilUs, untilUs);
   }
 
   /** Applies a fault's effect to the disk. Returns a function that removes the effect. */

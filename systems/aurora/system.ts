@@ -129,6 +129,7 @@ export const aurora: Pack = defineSystem({
     inEachGroup([anyOf(WRITERS), ...volumeOf(groups).groups.map((nodes) => anyOf(nodes, 2))]),
   clientsRestart: true,
   cluster: {
+    trustedDisks: { expendable: /^s\d/ },
     resize: (servers) =>
       servers % 6 === 0 && servers <= 24
         ? { groups: servers / 6 }

@@ -12,7 +12,7 @@ import {
   stringWorkload,
   textsAreLinearizable,
 } from '../../framework/harness/index.ts';
-import { maxRenewalMs } from '../parts/lease.ts';
+import { maxRenewalMs, boundedDrift } from '../parts/lease.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { GroupClient } from '../parts/group-client.ts';
 import { membershipProblem } from '../parts/membership.ts';
@@ -81,6 +81,7 @@ export const chainReplication: Pack = defineSystem({
   variants: { 'craq/': { layers: craqLayers } },
   clientsRestart: true,
   cluster: {
+    assumes: boundedDrift,
     size: 'servers',
     servers: ({ servers }) => fleet('s', servers),
     canLose: (_, { observer }, nodes) => observer.survivors().some((id) => !nodes.includes(id)),

@@ -118,6 +118,9 @@ export const chardonnay: Pack = defineSystem({
   client: (env, context) => connect(env, context, context.params.readsSnapshots),
   clientsRestart: true,
   cluster: {
+    assumes: ({ readsSnapshots }) => ({
+      'a read that must be up to date waits for the next epoch': !readsSnapshots,
+    }),
     size: 'replicas',
     servers: replicasOf,
     groups: (params) => layoutOf(params).ranges,

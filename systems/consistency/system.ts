@@ -108,6 +108,10 @@ export const consistency: Pack = defineSystem({
   client: (env, { layers, params }) => layers.makeRegisterClient(env, configOf(params)),
   clientsRestart: true,
   cluster: {
+    assumes: ({ strength, checkedAs }) => ({
+      [`clients expect no more than the ${strength} register promises`]:
+        checkedAs === 'promised' || STRENGTHS.indexOf(checkedAs) >= STRENGTHS.indexOf(strength),
+    }),
     resize: (servers) =>
       servers === REPLICAS.length ? {} : `${REPLICAS.length} replicas, one per region`,
     fixedRoles: () => Object.fromEntries(regionNames.map((name, i) => [name, [REPLICAS[i]!]])),

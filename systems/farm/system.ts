@@ -9,7 +9,7 @@ import {
   roles,
   settableMs,
 } from '../../framework/harness/index.ts';
-import { maxRenewalMs } from '../parts/lease.ts';
+import { maxRenewalMs, boundedDrift } from '../parts/lease.ts';
 import { membershipProblem } from '../parts/membership.ts';
 import { bugs } from './bugs.ts';
 import {
@@ -97,6 +97,7 @@ export const farm: Pack = defineSystem({
     env.id === 'auditor' ? connectAuditor(env, observer) : connect(env, observer.layout, index),
   clientsRestart: true,
   cluster: {
+    assumes: boundedDrift,
     resize: (machines) => ({ machines, ...(machines === 2 && { backups: 1 }) }),
     servers: ({ machines }) => fleet('s', machines),
     // The regions share their machines, so these roles are those of the first region.

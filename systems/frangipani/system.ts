@@ -35,6 +35,7 @@ import { PETAL } from './petal.ts';
 import { frangipaniLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
+import { boundedDrift } from '../parts/lease.ts';
 
 const retryMs = RETRY_MS;
 
@@ -117,6 +118,7 @@ export const frangipani: Pack = defineSystem({
       })),
   clientsRestart: true,
   cluster: {
+    assumes: boundedDrift,
     size: 'servers',
     servers: ({ servers }) => fleet('s', servers),
     // A server writes only in the first two thirds of a lease, which must cover the next renewal.

@@ -25,6 +25,7 @@ import { gfsLayers, RETRY_MS, settingsOf } from './reference.ts';
 import { ATTEMPTS } from './rpc.ts';
 import { RESUME_CHECK, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
+import { boundedDrift } from '../parts/lease.ts';
 
 export const gfs: Pack = defineSystem({
   name: 'gfs',
@@ -84,6 +85,8 @@ export const gfs: Pack = defineSystem({
   variants: { 'hdfs/': hdfsVariant },
   clientsRestart: true,
   cluster: {
+    assumes: boundedDrift,
+    trustedDisks: { expendable: /^s\d/, checksummed: /^s\d/ },
     size: 'chunkservers',
     servers: ({ chunkservers }) => fleet('s', chunkservers),
     // Each chunk has its own primary, so these roles are those of the latest lease.

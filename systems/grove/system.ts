@@ -107,6 +107,9 @@ export const grove: Pack = defineSystem({
   client: (env, { params, layers }) => makeClient(env, params, layers),
   clientsRestart: true,
   cluster: {
+    assumes: (_, { isDisturbed }) => ({
+      "a clock's bound covers every source of its error": !isDisturbed,
+    }),
     size: 'servers',
     servers: serversOf,
     roles: {

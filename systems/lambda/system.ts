@@ -116,6 +116,8 @@ export const lambda: Pack = defineSystem({
   client: () => undefined,
   clientsRestart: true,
   cluster: {
+    assumes: ({ handler }) => ({ 'tasks are deterministic': handler !== 'nondeterministic' }),
+    trustedDisks: { expendable: /^[wz]\d/, checksummed: /^[wz]\d/ },
     size: 'workers',
     groups: ({ caches }) => ({ zone: fleet('z', caches) }),
     delayLimits: () => ({ 'the timeout of a read from the caches': CACHE_TIMEOUT_MS }),

@@ -52,3 +52,11 @@ export function isOver(ms: number, grantedAt: number, now: number): boolean {
 export function maxRenewalMs(leaseMs: number): number {
   return (3 * leaseMs) / 4;
 }
+
+/** Declares the assumption of a protocol whose safety relies on leases. */
+export function boundedDrift(
+  _: unknown,
+  clocks: { readonly driftPpm: number },
+): Record<string, boolean> {
+  return { 'clocks drift by at most 10%': clocks.driftPpm <= 100_000 };
+}

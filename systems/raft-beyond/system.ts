@@ -21,6 +21,7 @@ import { raftNodeLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { revealReplica, views } from './view.ts';
 import { makeClient, type RaftSettings, raftWorkload, withFixedTimes } from './workload.ts';
+import { boundedDrift } from '../parts/lease.ts';
 
 /**
  * Returns the initial voters of each group, with the leader first. Leaders are assigned to the
@@ -132,6 +133,7 @@ export const raftBeyond: Pack = defineSystem({
   client: (env, { params }) => makeClient(env, params),
   clientsRestart: true,
   cluster: {
+    assumes: (params, clocks) => (params.reads === 'round' ? {} : boundedDrift(params, clocks)),
     resize: (nodes) => ({ nodes, ...(nodes < 3 && { replicas: nodes }) }),
     // The groups share their nodes, so roles such as `follower` are those of the first group.
     groups: ({ replicas }) => ({ g0: fleet('s', replicas) }),

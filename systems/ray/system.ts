@@ -75,6 +75,7 @@ export const ray: Pack = defineSystem({
   client: (env) => jobClient(env, 'driver'),
   clientsRestart: true,
   cluster: {
+    assumes: ({ program }) => ({ 'tasks are deterministic': program !== 'nondeterministic' }),
     size: 'workers',
     servers: ({ workers }) => fleet('w', workers),
     delayLimits: ({ timeoutMs }) => ({ timeoutMs }),

@@ -72,6 +72,9 @@ export const spanner: Pack = defineSystem({
   client: (env, { t, observer }) => connect(env, t, observer),
   clientsRestart: true,
   cluster: {
+    assumes: (_, { isDisturbed }) => ({
+      "a clock's bound covers every source of its error": !isDisturbed,
+    }),
     size: 'replicas',
     groups: (params) => universeOf(params).groups,
     roles: {

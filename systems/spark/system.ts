@@ -159,6 +159,8 @@ export const spark: Pack = defineSystem({
   client: (env) => jobClient(env, 'driver'),
   clientsRestart: true,
   cluster: {
+    assumes: ({ program }) => ({ 'tasks are deterministic': program !== 'nondeterministic' }),
+    trustedDisks: { expendable: /^w\d/ },
     size: 'workers',
     servers: ({ workers }) => fleet('w', workers),
     // A worker also gives up a fetch from another worker after this time.

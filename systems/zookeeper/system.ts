@@ -89,6 +89,7 @@ export const zookeeper: Pack = defineSystem({
     textClient(env, connect(env, context), context.params.syncsReads || env.id === 'auditor'),
   clientsRestart: true,
   cluster: {
+    assumes: ({ syncsReads }) => ({ 'a read that must be up to date follows a sync': syncsReads }),
     size: 'servers',
     servers: ({ servers }) => fleet('s', servers),
     // A follower gives a write, which takes up to three round trips, a third of a session.

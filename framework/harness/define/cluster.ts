@@ -1,6 +1,7 @@
 /** How a lab or a system declares its nodes, their roles, and the faults that it tolerates. */
 import type { JsonObject } from './plan.ts';
 import type { RunState, Tester } from './tester.ts';
+import type { TrustedDisks } from './trusted-disks.ts';
 
 /** Lists of nodes, by name. */
 export type NodeSets = Readonly<Record<string, readonly string[]>>;
@@ -34,6 +35,8 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
   readonly roles?: Readonly<Record<string, Selector<C>>> | undefined;
   /** Returns the faults during which clients must be served. Default: they never have to be. */
   tolerance?(params: P): ToleratedFaults;
+  /** Like {@link Scenario.trustedDisks}, but only for faults that a user has chosen. */
+  readonly trustedDisks?: TrustedDisks | undefined;
   /** Returns false if these nodes now hold the last copy of some data. Default: always true. */
   canLose?(t: RunState, cluster: C, nodes: readonly string[]): boolean;
   /**

@@ -84,6 +84,7 @@ export async function throughPhases<P extends Phases, L>(
   if (safetyOnly) return true;
   if (core === undefined) t.heal();
   else t.world.heal(core);
+  await t.faultPhase?.settle?.();
   if (await whileProgressing(t, convergeMs, work())) return true;
   await t.faultPhase?.endIfExcused();
   return false;

@@ -70,6 +70,12 @@ export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
    * outlast their phase until each waiting client has been answered. Default: false.
    */
   readonly checksProgress?: boolean | undefined;
+  /**
+   * True if a user has chosen the faults or the machines, so that the scenario's deadlines were not
+   * made for them. A harsh network profile then counts as a fault, and deadlines start when the
+   * work that faults have delayed is done. Default: false.
+   */
+  readonly hasChosenEnvironment?: boolean | undefined;
   /** True in new plans. Without it, the timeouts of calls do not back off. */
   readonly adaptsTimeouts?: boolean | undefined;
   /** True if the user has chosen `clocks`. A lab then gives its servers no rates of its own. */

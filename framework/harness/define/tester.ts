@@ -269,6 +269,11 @@ export interface FaultPhase {
    */
   waitUntil(endMs: number, excuse?: () => string | undefined): Promise<void>;
   /**
+   * Call this after healing, and before a deadline starts; see {@link Plan.hasChosenEnvironment}.
+   * Returns undefined if there is nothing to wait for.
+   */
+  settle?(): Promise<void> | undefined;
+  /**
    * Call this if the service has not recovered. If an experiment has broken an assumption of the
    * protocol, the run ends with its checks of safety, and the promise never resolves.
    */

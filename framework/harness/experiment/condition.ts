@@ -1,10 +1,11 @@
 /** Decides whether a service must work under the faults of the moment, and describes them. */
-import type { FaultAction, World } from '../../../sim/index.ts';
+import type { FaultAction } from '../../../sim/index.ts';
 import type { ToleratedFaults } from '../define/cluster.ts';
 import { networkLimitText, networkStateOf } from './network-state.ts';
 import { hasTargets, lingeringFaults, survivorsOf, type Survivors } from './survivors.ts';
-import type { Topology } from './topology.ts';
+import type { ClusterRun, Topology } from './topology.ts';
 import { quorumOdds } from './quorum-odds.ts';
+import { extraLatencyMs } from '../define/environment.ts';
 
 /** The state of a cluster between two changes of its faults. */
 export interface ClusterHealth {
@@ -32,15 +33,16 @@ const MAX_NAMED_NODES = 6;
  * @param isNetworkProven true if the service has started and answered on the present network
  */
 export function conditionOf(
-  world: World,
-  topology: Topology,
+  { world, topology, plan }: ClusterRun,
   tolerance: ToleratedFaults,
   isNetworkProven: boolean,
 ): ClusterHealth {
   const active = world.activeFaults.filter(hasTargets);
   const present = survivorsOf(active, topology);
   const survivors = survivorsOf(lingeringFaults(world, topology), topology);
-  const network = networkStateOf(active, world.network.profile, tolerance);
+  const { profile } = world.network;
+  const latencyMs = plan.hasChosenEnvironment === true ? extraLatencyMs(profile) : 0;
+  const network = networkStateOf(active, profile, latencyMs, tolerance);
   const unknown = active.find((fault) => !isUnderstood(fault, topology));
   const excuse =
     (unknown && `"${world.describedFault(unknown.id).text}" was in force`) ??

@@ -26,9 +26,11 @@ export function networkLimitText({ maxLossPpm, maxRoundTripMs }: ToleratedFaults
   return `the check allows ${percent}% loss and ${maxRoundTripMs} ms more per round trip`;
 }
 
+/** @param latencyMs the part of the profile's latency that counts as a fault */
 export function networkStateOf(
   active: readonly FaultAction[],
   profile: NetworkProfile,
+  latencyMs: number,
   tolerance: ToleratedFaults,
 ): NetworkState {
   const faults = active.filter(isNetworkFault);
@@ -37,7 +39,7 @@ export function networkStateOf(
     (total, { ppm }) => total + ppm - Math.round((total * ppm) / MILLION),
     Math.max(profile.requestLossPpm, profile.replyLossPpm),
   );
-  const delayMs = profile.requestDelayMs[1] + 2 * longestDelayMs(faults);
+  const delayMs = profile.requestDelayMs[1] + 2 * (latencyMs + longestDelayMs(faults));
   const isWithin = (limits: ToleratedFaults | ToleratedFaults['slowNetwork']): boolean =>
     limits !== undefined &&
     lossPpm <= limits.maxLossPpm &&
@@ -46,7 +48,7 @@ export function networkStateOf(
   const isEverywhere = ({ from, to, between, types, typePpm }: (typeof faults)[number]): boolean =>
     (from ?? to ?? between ?? types ?? typePpm) === undefined;
   // An answer shows that timeouts suit the survivors' links only if all links are alike. The other
-  // style of profile has latencies of its own, which `delayMs` does not cover.
+  // style of profile has rare long latencies, which `delayMs` does not cover.
   const isSlow =
     isWithin(tolerance.slowNetwork) && faults.every(isEverywhere) && profile.style === 'labrpc';
   const share = `${lossPpm / 10_000}%`;

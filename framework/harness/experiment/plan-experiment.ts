@@ -178,7 +178,7 @@ function withNamedFaults(
   return {
     ...rest,
     ...reliableNetwork(scenario, plan, delayMs),
-    ...(delayMs > 0 && { flushOnHeal: true }),
+    ...((delayMs > 0 || listed.length > 0) && { flushOnHeal: true }),
     ...(keepsFaults && { checksProgress: true }),
     faults,
     clients,

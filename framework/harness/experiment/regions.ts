@@ -60,3 +60,11 @@ export function longestDelayMs(faults: readonly FaultAction[]): number {
   const others = faults.filter((fault) => !isDistance(fault));
   return sum(others, delayMs) + Math.max(0, ...faults.filter(isDistance).map(delayMs));
 }
+
+/** Returns the highest {@link longestDelayMs} of the faults that are in force at the same time. */
+export function peakDelayMs(faults: readonly FaultAction[]): number {
+  const delays = faults.filter((fault) => fault.kind === 'delay');
+  const delayAt = (ms: number): number =>
+    longestDelayMs(delays.filter(({ atMs, untilMs = Infinity }) => atMs <= ms && ms < untilMs));
+  return Math.max(0, ...delays.map(({ atMs }) => delayAt(atMs)));
+}

@@ -87,17 +87,26 @@ export function unknownTargetProblem(
   return `unknown node "${unknown}"; choose from ${targetChoices(topology)}`;
 }
 
+/** Returns the roles that a user can name. */
+export function roleNames(topology: Topology): string[] {
+  const fixed = Object.keys(topology.fixedRoles).filter((role) => isKnown(role, topology));
+  return [...new Set([...fixed, ...publicRoles(topology), 'all'])];
+}
+
+/** A selector with spaces in its name exists for the scenario's own faults. */
+function publicRoles(topology: Topology): string[] {
+  return movingRoles(topology).filter((role) => !role.includes(' '));
+}
+
 /** Lists the nodes, groups and roles that a fault can name. */
 export function targetChoices(topology: Topology): string {
-  const { servers, others, clients, fixedRoles } = topology;
+  const { servers, others, clients } = topology;
   const groups = Object.keys(topology.groups);
-  // A selector with spaces in its name exists for the scenario's own faults.
-  const moving = movingRoles(topology).filter((role) => !role.includes(' '));
-  const roles = new Set([...Object.keys(fixedRoles), ...moving, 'all']);
+  const moving = publicRoles(topology);
   const nodes = [servers, others, clients, groups].flatMap(abridged).join(', ');
   const scoped =
     groups.length > 1 ? `, or a role in one group, as in ${groups[0]}.${moving[0]}` : '';
-  return `${nodes}, or the roles ${[...roles].join(', ')}${scoped}`;
+  return `${nodes}, or the roles ${roleNames(topology).join(', ')}${scoped}`;
 }
 
 function abridged(names: readonly string[]): readonly string[] {

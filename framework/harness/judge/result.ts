@@ -123,7 +123,7 @@ export interface RunResult {
   readonly availability?: Availability | undefined;
   /** The reason why a passing run did not have to recover from its faults. */
   readonly unrecovered?: string | undefined;
-  /** The assumptions of the protocol that a passing experiment has broken. */
+  /** The assumptions of the protocol that a passing experiment or a failing run has broken. */
   readonly brokenAssumptions?: readonly string[] | undefined;
   /** The reason why a pass proves nothing. A sweep in which every run has one is `vacuous`. */
   readonly vacuity?: string | undefined;

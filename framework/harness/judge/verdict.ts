@@ -44,6 +44,8 @@ export interface Finding {
    * level that still holds.
    */
   readonly note?: string | undefined;
+  /** The assumptions of the protocol that the run breaks. `note` names them too. */
+  readonly brokenAssumptions?: readonly string[] | undefined;
   /** Distinguishes the ways in which one check can fail. Default: they are all one failure. */
   readonly kind?: string | undefined;
   /** The data that the failure is about. */

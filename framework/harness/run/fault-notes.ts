@@ -3,7 +3,7 @@ import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { aimedEntries } from '../define/tolerance.ts';
 import type { Finding } from '../judge/verdict.ts';
-import { makePlan } from './make-plan.ts';
+import { isOpenScenario, makePlan } from './make-plan.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 
 /** Adds notes on the faults of its run to a failure. */
@@ -13,12 +13,14 @@ export function withFaultNotes(
   plan: Plan,
   tester: ScenarioTester,
 ): Finding {
-  const added = [assumptionsNote(scenario, plan, tester), confinementNote(tester), diskNote(plan)];
+  const broken = brokenAssumptions(scenario, plan, tester);
+  const added = [assumptionsNote(broken), confinementNote(tester), diskNote(plan)];
   const notes = [finding.note, ...added].filter((note) => note !== undefined);
   const { strategy } = plan;
   return {
     ...finding,
     ...(notes.length > 0 && { note: notes.join(' ') }),
+    ...(broken.length > 0 && { brokenAssumptions: broken }),
     ...(strategy !== undefined && aimedEntries(plan).length > 0 && { strategy }),
   };
 }
@@ -41,22 +43,21 @@ function confinementNote({ faults: { confinement }, world }: ScenarioTester): st
 }
 
 /**
- * Returns a note if a plan breaks an assumption of the protocol, because a correct implementation
- * may then fail too. An assumption does not count if the plan that the scenario itself draws for
+ * Returns the assumptions of the protocol that a plan breaks, so that a correct implementation
+ * may fail too. An assumption does not count if the plan that the scenario itself draws for
  * the seed breaks it, since the scenario then demands that the code survives it.
  */
-function assumptionsNote(
-  scenario: Scenario,
-  plan: Plan,
-  tester: ScenarioTester,
-): string | undefined {
+function brokenAssumptions(scenario: Scenario, plan: Plan, tester: ScenarioTester): string[] {
   const broken = tester.faultPhase.brokenBy(plan);
-  if (broken.length === 0) return undefined;
+  if (broken.length === 0) return [];
   // An experiment with named faults has none of the scenario's own.
   const own = plan.checksProgress === true ? [] : brokenByScenario(scenario, tester);
-  const added = broken.filter(({ id }) => !own.includes(id));
-  if (added.length === 0) return undefined;
-  const assumptions = added.map(({ message }) => message).join(', and that ');
+  return broken.filter(({ id }) => !own.includes(id)).map(({ message }) => message);
+}
+
+function assumptionsNote(broken: readonly string[]): string | undefined {
+  if (broken.length === 0) return undefined;
+  const assumptions = broken.join(', and that ');
   return (
     `This run breaks the system's assumption that ${assumptions}. ` +
     'A correct implementation may fail it too.'
@@ -65,7 +66,7 @@ function assumptionsNote(
 
 /** Returns the ids of the assumptions that the scenario's own plan for this seed breaks. */
 function brokenByScenario(scenario: Scenario, tester: ScenarioTester): string[] {
-  const { seed, params } = tester.plan;
+  const { seed, params, hasChosenEnvironment } = tester.plan;
   let own: Plan;
   try {
     own = makePlan(scenario, seed, { params });
@@ -73,5 +74,8 @@ function brokenByScenario(scenario: Scenario, tester: ScenarioTester): string[] 
     // A stored plan is complete, so it keeps its verdict even if the generator no longer works.
     return [];
   }
-  return tester.faultPhase.brokenBy(own).map(({ id }) => id);
+  const idsOf = (plan: Plan): string[] => tester.faultPhase.brokenBy(plan).map(({ id }) => id);
+  // If the main scenario of a lab or system breaks one without faults, the user's `--set` has.
+  const byParams = isOpenScenario(scenario) ? idsOf({ ...own, faults: [] }) : [];
+  return idsOf({ ...own, hasChosenEnvironment }).filter((id) => !byParams.includes(id));
 }

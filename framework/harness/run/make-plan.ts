@@ -85,8 +85,21 @@ export function makePlan(scenario: Scenario, seed: string, overrides: CommandOve
     faults,
     ...(endsAtStall === true && faults.length === 0 && { endsAtStall }),
     ...(overrides.timeoutMs !== undefined && { timeoutMs: overrides.timeoutMs }),
+    ...(choosesEnvironment(scenario, overrides) && { hasChosenEnvironment: true }),
     ...identityField(scenario.name, overrides),
   };
+}
+
+/** Returns true for a built-in scenario that accepts the user's faults, unlike a scripted one. */
+export function isOpenScenario({ isBuiltIn, experiment }: Scenario): boolean {
+  return isBuiltIn === true && experiment !== undefined;
+}
+
+/** Returns true for an experiment, and for a lab or a system with another network or faults. */
+function choosesEnvironment(scenario: Scenario, overrides: CommandOverrides): boolean {
+  const { experiment, profile, hardware, faults } = overrides;
+  if (experiment !== undefined && isTimed(experiment)) return true;
+  return isOpenScenario(scenario) && (profile ?? hardware ?? faults?.[0]) !== undefined;
 }
 
 /** Returns the plan as the scenario draws it. */

@@ -431,6 +431,7 @@ function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult>
     story: finding.story,
     ...(finding.subject !== undefined && { subject: finding.subject }),
     ...(finding.note !== undefined && { note: finding.note }),
+    ...(finding.brokenAssumptions && { brokenAssumptions: finding.brokenAssumptions }),
     ...(finding.strategy !== undefined && { strategy: finding.strategy }),
   };
 }

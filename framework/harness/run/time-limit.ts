@@ -27,7 +27,9 @@ export async function runToLimit(tester: ScenarioTester, yieldEvery: number): Pr
 }
 
 /** Returns the time at which a run is stopped, given the faults that it has had so far. */
-export function timeLimitMs({ world, maxSimMs }: ScenarioTester): number {
+export function timeLimitMs(tester: ScenarioTester): number {
+  const { world, isLimitSoft, faultPhase } = tester;
+  const maxSimMs = tester.maxSimMs + (isLimitSoft ? faultPhase.settleMs : 0);
   if (world.plan.flushOnHeal !== true) return maxSimMs;
   const { healedMs = Infinity } = world;
   const added = world.faultsStarted.filter(({ id }) => id.startsWith(AIMED));

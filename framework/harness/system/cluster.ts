@@ -17,6 +17,7 @@ import { lastFaultEndMs } from './standard-faults.ts';
 import type { ClientSide, Cluster, NodeContext, SystemModel } from './definition.ts';
 import { checksEvents, EventDispatcher, type SystemEvent } from './events.ts';
 import { whileProgressing } from '../define/progress.ts';
+import { healProfile } from '../define/environment.ts';
 
 /**
  * A system's definition with the overrides of one scenario applied. Its type parameters are widened
@@ -76,6 +77,7 @@ export class SystemCluster implements Cluster {
     await waitForFaults(t, atMs ?? warmUpMs + chaosMs, () => system.unrecoverable?.(t, this));
     if (safetyOnly) return;
     t.heal();
+    await t.faultPhase?.settle?.();
     const areDone = this.isAudited || (await whileProgressing(t, convergeMs, this.audit()));
     if (this.isExcused()) return;
     if (!areDone) await t.faultPhase?.endIfExcused();
@@ -148,12 +150,13 @@ export class SystemCluster implements Cluster {
 }
 
 /**
- * Like {@link Cluster.healAndFinish}, but also switches to the `lan` network profile. Use it as the
- * `run` of a scenario whose protocol promises progress only once messages arrive in time.
+ * Like {@link Cluster.healAndFinish}, but also switches to the `lan` network profile, or from a
+ * profile of the labs to `lab-reliable`. Use it as the `run` of a scenario whose protocol promises
+ * progress only once messages arrive in time.
  */
 export async function healToLan(t: Tester<Phases, unknown>, cluster: Cluster): Promise<void> {
   const { warmUpMs, chaosMs, safetyOnly } = t.params;
   await waitForFaults(t, t.now() + warmUpMs + chaosMs);
-  if (!safetyOnly) t.world.network.setProfile('lan');
+  if (!safetyOnly) healProfile(t.world);
   await cluster.healAndFinish();
 }

@@ -16,6 +16,7 @@ import type { EventInvariant, Report, SystemEvent } from './events.ts';
 import type { ExperimentSupport } from '../define/experiment-support.ts';
 import type { Spares } from './spares.ts';
 import type { ClusterDeclaration } from '../define/cluster.ts';
+import type { TrustedDisks } from '../define/trusted-disks.ts';
 
 /** The context that is passed to the code that starts a server or a client. */
 export interface NodeContext<P, L, O, E> {
@@ -171,6 +172,14 @@ export type StandardScenarioName =
   | 'derived-lies'
   | 'malformed-lies';
 
+/** The errors of the worst clock in an experiment. */
+export interface ClockErrors {
+  /** True if a fault changes a clock, which the bound that the clock reports does not cover. */
+  readonly isDisturbed: boolean;
+  /** The drift that faults add, in parts per million. It is infinite for a clock that skips. */
+  readonly driftPpm: number;
+}
+
 /** The facts about a system's cluster that experiments need. */
 export interface SystemTopology<P, O> extends Partial<
   Pick<
@@ -197,6 +206,16 @@ export interface SystemTopology<P, O> extends Partial<
    * that its latency exceeds. Default: none, because every retry backs off.
    */
   delayLimits?(params: P): Readonly<Record<string, number>>;
+  /**
+   * Returns the protocol's other assumptions, each with true if it holds. A key completes the
+   * phrase "the assumption that". Default: none.
+   */
+  assumes?(params: P, clocks: ClockErrors): Readonly<Record<string, boolean>>;
+  /**
+   * The disks on which the protocol relies. The result of an experiment that wipes or damages one
+   * of them says so. Default: all disks of a built-in system, and none of another.
+   */
+  readonly trustedDisks?: TrustedDisks | undefined;
 }
 
 /** The parts of a system that describe its nodes and faults. `P` is the type of all parameters. */

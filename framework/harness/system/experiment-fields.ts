@@ -8,7 +8,7 @@ import type { ClientLoad } from '../workload/workload.ts';
 import type { ResolvedSystem } from './cluster.ts';
 import { declaredCluster } from './declared-cluster.ts';
 import type { SystemScenario } from './definition.ts';
-import { exceededDelayLimits } from './delay-limits.ts';
+import { brokenDeclarations } from './declared-assumptions.ts';
 
 type Spec = SystemScenario<Phases, Layers, unknown>;
 
@@ -29,8 +29,7 @@ export function experimentFieldsOf(
   return {
     experiment: experimentSupportOf(system, spec),
     cluster: declaredCluster(system, fields),
-    brokenAssumptions: (plan) =>
-      exceededDelayLimits(plan, system.cluster?.delayLimits?.(plan.params as unknown as Phases)),
+    brokenAssumptions: (plan) => brokenDeclarations(plan, system.cluster),
   };
 }
 

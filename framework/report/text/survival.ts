@@ -53,7 +53,10 @@ function uncheckedCaveats(count: number | undefined): string[] {
 export function assumptionTexts({
   unrecovered,
   brokenAssumptions = [],
-}: Pick<RunResult, 'unrecovered' | 'brokenAssumptions'>): string[] {
+  reason,
+}: Pick<RunResult, 'unrecovered' | 'brokenAssumptions' | 'reason'>): string[] {
+  // A failure names the assumptions in its note.
+  if (reason !== undefined && unrecovered === undefined) return [];
   return [
     ...(unrecovered === undefined ? [] : [`not checked: recovery, because ${unrecovered}`]),
     ...brokenAssumptions.map((text) => `note: the run breaks the assumption that ${text}`),

@@ -21,6 +21,7 @@ import {
 import { Supervisor } from '../supervisor.ts';
 import { raftFields } from '../settings.ts';
 import { brokenFixedTiming } from '../timing.ts';
+import { healProfile } from '../../../framework/harness/define/environment.ts';
 
 /** Returns true if the fault is an outage of a whole zone. */
 function isOutage({ id }: FaultAction): boolean {
@@ -62,7 +63,7 @@ const FAULTY = ['vopr', 'jepsen'];
 export async function healNetwork(t: Tester<Phases, unknown>): Promise<void> {
   const { warmUpMs, chaosMs, safetyOnly } = t.params;
   await t.sleep(warmUpMs + chaosMs);
-  if (!safetyOnly && FAULTY.includes(t.plan.profile)) t.world.network.setProfile('lan');
+  if (!safetyOnly && FAULTY.includes(t.plan.profile)) healProfile(t.world);
 }
 
 /** The settings that differ between the scenarios in this file. */

@@ -1,0 +1,48 @@
+/** Compares the parameters and faults that a user has chosen with what a system assumes. */
+import type { BrokenAssumption } from '../define/assumptions.ts';
+import type { Phases } from '../define/phases.ts';
+import type { Plan } from '../define/plan.ts';
+import { peakDelayMs } from '../experiment/regions.ts';
+import { sum } from '../sum.ts';
+import type { ClockErrors, SystemTopology } from './definition.ts';
+
+/** Returns the declared assumptions that a plan breaks. None of them excuses a failed recovery. */
+export function brokenDeclarations(
+  plan: Plan,
+  cluster: Pick<SystemTopology<Phases, unknown>, 'assumes' | 'delayLimits'> = {},
+): BrokenAssumption[] {
+  const [params, faults] = [plan.params as unknown as Phases, chosenFaults(plan)];
+  const roundTripMs = 2 * peakDelayMs(faults);
+  const delays = Object.entries(cluster.delayLimits?.(params) ?? {})
+    .filter(([, limitMs]) => roundTripMs > limitMs)
+    .map(([name, limitMs]) => {
+      const timeout = name in params ? `${name}=${JSON.stringify(plan.params[name])}` : name;
+      const limit = `${Math.floor(limitMs)} ms, the limit for ${timeout}`;
+      return { id: `delay of ${name}`, message: `a round trip takes at most ${limit}` };
+    });
+  const others = Object.entries(cluster.assumes?.(params, clockErrors(faults)) ?? {})
+    .filter(([, holds]) => !holds)
+    .map(([message]) => ({ id: message, message }));
+  return [...delays, ...others].map((broken) => ({ ...broken, endsWithFaults: true }));
+}
+
+/** Leaves out a scenario's own faults, which are meant to trip timeouts. */
+function chosenFaults({ faults, checksProgress, hasChosenEnvironment }: Plan): Plan['faults'] {
+  if (checksProgress === true) return faults;
+  return hasChosenEnvironment === true ? faults.filter(({ isOptional }) => !isOptional) : [];
+}
+
+function clockErrors(faults: Plan['faults']): ClockErrors {
+  const all = faults.filter((fault) => fault.kind === 'clock');
+  // The drifts that a node has at the same time add up.
+  const driftWith = (first: (typeof all)[number]): number =>
+    sum(all, ({ node, atMs, untilMs = Infinity, driftPpm = 0, skipMs = 0 }) => {
+      const isSameNode = [node].flat().some((id) => [first.node].flat().includes(id));
+      if (!isSameNode || first.atMs < atMs || first.atMs >= untilMs) return 0;
+      return skipMs > 0 ? Infinity : driftPpm;
+    });
+  return {
+    isDisturbed: all.some(({ offsetMs, driftPpm, skipMs }) => offsetMs || driftPpm || skipMs),
+    driftPpm: Math.max(0, ...all.map((fault) => Math.abs(driftWith(fault)))),
+  };
+}
