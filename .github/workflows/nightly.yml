@@ -43,6 +43,19 @@ jobs:
           cache: npm
       - run: .ci/first-steps --systems
 
+  fairness:
+    name: random experiments on the reference implementation
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      - run: npm run bench -- fairness --seed "nightly-$GITHUB_RUN_ID" --count 5000
+
   lessons:
     name: every lesson and challenge in a browser
     runs-on: ubuntu-latest

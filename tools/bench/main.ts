@@ -57,6 +57,18 @@ addBenchmark('labs', 'time an experiment on each lab', () => import('./labs.ts')
 addBenchmark('grade', 'time a grade of each lab', () => import('./grade.ts'));
 addBenchmark('growth', 'time experiments of growing size', () => import('./growth.ts'));
 addBenchmark('catches', 'count the known bugs that tests catch', () => import('./catches.ts'));
+addBenchmark(
+  'fairness',
+  'look for experiments that blame the reference implementation',
+  () => import('./fairness/run.ts'),
+)
+  .addArgument(
+    new Argument('[groups...]', 'the code to run')
+      .choices(['labs', 'systems'])
+      .default(['labs', 'systems'], 'both'),
+  )
+  .option('--seed <seed>', 'seed from which the experiments are drawn', '1')
+  .option('--count <n>', 'number of experiments per group', parsePositiveInteger, 500);
 addBenchmark('checker', 'time the linearizability checker', () => import('./checker.ts'));
 addBenchmark('nodejs', 'time simulated Node.js programs', () => import('./nodejs.ts'));
 addBenchmark('explain', 'time the explanation of a failure', () => import('./explain/cost.ts'));

@@ -1,0 +1,163 @@
+/**
+ * Draws experiments from the declarations of options, parameters, roles and kinds of fault, so that
+ * a new one of these is tried without a change here.
+ */
+import * as fc from 'fast-check';
+import { z } from 'zod';
+import { phaseFields } from '../../../framework/harness/define/phases.ts';
+import type { Json, JsonObject } from '../../../framework/harness/define/plan.ts';
+import { schedules, type WorldChoice } from '../../../framework/harness/define/world-choices.ts';
+import { plannedTopology } from '../../../framework/harness/experiment/scenario-nodes.ts';
+import type { Settings } from '../../../framework/harness/experiment/settings.ts';
+import { roleNames } from '../../../framework/harness/experiment/targets.ts';
+import type { Topology } from '../../../framework/harness/experiment/topology.ts';
+import { faultKinds } from '../../../sim/faults/kinds.ts';
+import {
+  clockProfiles,
+  diskProfiles,
+  hardwareProfiles,
+  profiles,
+  type FaultAction,
+  type Random,
+} from '../../../sim/index.ts';
+import { faultActions, type FaultKindName } from '../../testing/fault-actions.ts';
+import { isRefusal, planOf, registry, type Trial } from './law.ts';
+
+const WORLDS: Readonly<Record<WorldChoice, readonly string[]>> = {
+  profile: [...profiles.keys()],
+  disk: [...diskProfiles.keys()],
+  clocks: [...clockProfiles.keys()],
+  hardware: [...hardwareProfiles.keys()],
+  schedule: schedules,
+};
+
+/** The values of the options for size and load. Undefined leaves the default. */
+const LOADS = {
+  servers: [undefined, undefined, undefined, 1, 2, 3, 4, 5, 7],
+  clients: [undefined, undefined, 1, 2, 8],
+  time: [1, 300, 1000, 2000, 2000, 3000, 3000, 10_000],
+  rate: [undefined, undefined, 0.1, 5, 10, 30],
+} as const;
+
+export function topologyOfTrial(trial: Trial): Topology {
+  return plannedTopology(registry.scenario(trial.name), planOf({ ...trial, loss: 0 }));
+}
+
+/** Draws an experiment. Its size, load and parameters are ones that the scenario accepts. */
+export function drawTrial(name: string, random: Random): Trial {
+  const sized: Trial = {
+    name,
+    seed: random.between(1, 999),
+    ...drawOptions(LOADS, 1, random),
+    ...drawOptions(WORLDS, 3, random),
+    params: random.below(3) === 0 ? drawParams(name, random) : {},
+  };
+  let topology: Topology;
+  try {
+    topology = topologyOfTrial(sized);
+  } catch (error) {
+    return isRefusal(error) ? drawTrial(name, random) : sized;
+  }
+  const timeMs = Number(sized.time);
+  return {
+    ...sized,
+    ...drawNamedFaults(name, topology, timeMs, random),
+    ...(random.below(4) === 0 && { faults: drawFile(topology, timeMs, random) }),
+  };
+}
+
+/** Gives each option one of its values, in one of `odds` cases. */
+function drawOptions(
+  values: Readonly<Record<string, readonly unknown[]>>,
+  odds: number,
+  random: Random,
+): object {
+  const chosen = Object.entries(values).filter(() => random.below(odds) === 0);
+  return Object.fromEntries(chosen.map(([option, all]) => [option, random.pick(all)]));
+}
+
+function drawParams(name: string, random: Random): JsonObject {
+  const schema = registry.scenario(name).params;
+  const { properties = {} } = z.toJSONSchema(schema, { unrepresentable: 'any', io: 'input' });
+  // The parameters of the phases are the test's deadlines, and do not describe the system.
+  const fields = Object.entries(properties).filter(([key]) => !(key in phaseFields));
+  const chosen = random.shuffle(fields).slice(0, random.between(1, 2));
+  return Object.fromEntries(
+    chosen.map(([key, field]) => [
+      key,
+      random.pick(valuesOf(key, field as z.core.JSONSchema.Schema)),
+    ]),
+  );
+}
+
+/** Returns all values of a choice, and numbers within a factor of three of the default. */
+function valuesOf(key: string, field: z.core.JSONSchema.Schema): readonly Json[] {
+  if (field.enum !== undefined) return field.enum;
+  if (field.type === 'boolean') return [true, false];
+  const usual = field.default;
+  if (typeof usual !== 'number' || usual === 0)
+    return key.endsWith('Ms') ? [20, 50, 150, 500] : [0, 1, 2, 5, 50, 500];
+  return [Math.ceil(usual / 3), Math.ceil(usual / 2), usual + 1, 2 * usual, 3 * usual];
+}
+
+function drawNamedFaults(
+  name: string,
+  topology: Topology,
+  timeMs: number,
+  random: Random,
+): Record<Exclude<keyof Settings, keyof typeof LOADS>, string[] | undefined> {
+  const { servers, others, clients, cannotRestart } = topology;
+  const groups = Object.keys(topology.groups);
+  const nodes = [...servers, ...others, ...groups, ...clients.slice(0, 1)];
+  const target = (except: readonly string[] = []): string =>
+    random.pick(random.pick([nodes.filter((id) => !except.includes(id)), roleNames(topology)]));
+  const who = (except?: readonly string[]): string =>
+    random.pick(['random', target(except), target(except), `${target(except)},${target(except)}`]);
+  const amount = (values: readonly string[]): string =>
+    random.pick(['', '', `${target()}=`]) + random.pick(values);
+  const window = (): string => {
+    const fromMs = random.pick([0, random.below(timeMs), random.below(timeMs)]);
+    return random.pick([
+      '',
+      `@${fromMs}ms`,
+      `@${fromMs}ms..${random.between(fromMs + 1, timeMs)}ms`,
+    ]);
+  };
+  const some = (value: () => string): string[] | undefined =>
+    random.below(3) > 0 ? undefined : Array.from({ length: random.pick([1, 1, 2]) }, value);
+  const change = (): string[] | undefined =>
+    registry.scenario(name).experiment?.reconfigure !== undefined && random.below(6) === 0
+      ? [`${random.pick(groups)}@${random.below(timeMs)}ms`]
+      : undefined;
+  return {
+    loss: some(() => amount(['0', '1%', '5%', '10%', '20%', '40%', '100%']) + window()),
+    latency: some(
+      () => amount(['1ms', '0..13ms', '5..50ms', '150ms', '0..900ms', '1m']) + window(),
+    ),
+    crash: some(() => who(cannotRestart) + window()),
+    partition: some(() => who() + window()),
+    join: change(),
+    leave: change(),
+  };
+}
+
+/** Draws faults of few kinds on few nodes, so that they often overlap. */
+function drawFile(
+  { servers, others, clients }: Topology,
+  untilMs: number,
+  random: Random,
+): FaultAction[] {
+  const server = random.pick(servers);
+  const rest = [...servers, ...others, ...clients.slice(0, 1)].filter((id) => id !== server);
+  if (rest.length === 0) return [];
+  const kinds = [random.pick(faultKinds), random.pick(faultKinds)] as FaultKindName[];
+  const lists = faultActions({ nodes: [server, random.pick(rest)], untilMs, kinds, most: 4 });
+  const [faults] = fc.sample(lists, { seed: random.uint32(), numRuns: 1, unbiased: true });
+  const restarts = random.below(4) > 0;
+  return faults!.map(({ untilMs: endMs, ...fault }) => ({
+    ...fault,
+    ...(random.below(4) > 0 && { untilMs: endMs }),
+    ...(fault.kind === 'crash' && random.below(4) === 0 && { wipe: true }),
+    ...(restarts && ['disk-error', 'disk-full'].includes(fault.kind) && { restartMs: 200 }),
+  }));
+}

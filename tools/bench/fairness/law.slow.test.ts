@@ -1,0 +1,50 @@
+/** Tries the law of fair verdicts on each role and each style of network. */
+import { describe, expect, test } from 'vitest';
+import { profileFaults } from '../../../framework/harness/define/environment.ts';
+import { roleNames } from '../../../framework/harness/experiment/targets.ts';
+import { groupBy } from '../../../framework/harness/group-by.ts';
+import { profiles, Streams } from '../../../sim/index.ts';
+import { drawTrial, topologyOfTrial } from './draw.ts';
+import { commandOf, runTrial, subjects, type Trial } from './law.ts';
+
+/** For each style of network, the last of the profiles that do the most kinds of harm. */
+const HARSHEST = [...groupBy([...profiles.values()], ({ style }) => style).values()].map(
+  (same) => same.toSorted((a, b) => profileFaults(a).length - profileFaults(b).length).at(-1)!.name,
+);
+
+/** Expects that no trial breaks the law, and that not all of them are refused. */
+async function expectFair(trials: readonly Trial[]): Promise<void> {
+  const results = [];
+  for (const trial of trials) results.push({ ...(await runTrial(trial)), by: commandOf(trial) });
+
+  expect(results.filter(({ outcome }) => outcome === 'broke the law')).toEqual([]);
+  expect(results.filter(({ outcome }) => outcome !== 'refused')).not.toEqual([]);
+}
+
+describe.for([...subjects.labs, ...subjects.systems])('%s gets a fair verdict', (name) => {
+  const short: Trial = { name, seed: 1, time: 300 };
+
+  test('if any role or helper is down from the start', async () => {
+    const topology = topologyOfTrial(short);
+    const targets = [...roleNames(topology), ...topology.others];
+
+    await expectFair(targets.map((target) => ({ ...short, crash: `${target}@0ms` })));
+  });
+
+  test('on each style of network', async () => {
+    await expectFair(HARSHEST.map((profile) => ({ ...short, profile, loss: 0 })));
+  });
+});
+
+test.for(subjects.labs)('%s gets a fair verdict in random experiments', async (name) => {
+  const streams = new Streams(name);
+
+  await expectFair(['a', 'b', 'c', 'd'].map((key) => drawTrial(name, streams.stream(key))));
+});
+
+test('a failure without a broken assumption breaks the law', async () => {
+  const trial = { name: 'raft', seed: 1, time: 1, params: { convergeMs: 1 } };
+
+  expect((await runTrial(trial)).outcome).toBe('broke the law');
+  expect(commandOf(trial)).toBe('npx faultlab run raft --seed 1 --time 1ms --set convergeMs=1');
+});

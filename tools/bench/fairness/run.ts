@@ -1,0 +1,26 @@
+/** Tries the law of fair verdicts on random experiments, and prints each failure as a command. */
+import { Streams } from '../../../sim/index.ts';
+import type { Table } from '../table.ts';
+import { drawTrial } from './draw.ts';
+import { commandOf, outcomes, runTrial, subjects, type TrialResult } from './law.ts';
+
+export async function run(
+  groups: readonly (keyof typeof subjects)[],
+  { seed, count }: { readonly seed: string; readonly count: number },
+): Promise<Table[]> {
+  const rows = [];
+  for (const group of groups) {
+    const results: TrialResult[] = [];
+    for (let i = 0; i < count; i++) {
+      const name = subjects[group][i % subjects[group].length]!;
+      const trial = drawTrial(name, new Streams(seed).stream(`${group}/${i}`));
+      const result = await runTrial(trial);
+      results.push(result);
+      if (result.outcome !== 'broke the law') continue;
+      console.error(`# ${result.text}\n${commandOf(trial)}`);
+      process.exitCode = 1;
+    }
+    rows.push([group, ...outcomes.map((is) => results.filter((one) => one.outcome === is).length)]);
+  }
+  return [{ title: `Random experiments of seed ${seed}`, columns: ['on', ...outcomes], rows }];
+}
