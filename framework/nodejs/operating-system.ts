@@ -1,6 +1,6 @@
 /** Lets faults send signals to a program, and reset its connections. */
 import { operatingSystems } from '../../sim/index.ts';
-import { deliverSignal } from './modules/process.ts';
+import { deliverSignal } from './modules/signals.ts';
 import { tcpStack } from './network/tcp.ts';
 import type { SimulatedProcess } from './runtime/simulated-process.ts';
 

@@ -23,6 +23,11 @@ const file = writeSources({
   'pinger.cjs': `
     const socket = require('net').connect(7, 'server').on('error', () => {});
     for (const n of [1, 2, 3]) setTimeout(() => socket.write('ping' + n), 50 * n);`,
+  'reader.cjs': `
+    (function connect() {
+      const socket = require('net').connect(7, 'server', () => console.log('connected'));
+      socket.on('error', () => {}).on('close', () => setTimeout(connect, 100));
+    })();`,
   'client.cjs': `
     for (const n of [1, 2, 3]) setTimeout(() => fetch('http://server/' + n).catch(() => {}), 50 * n);`,
 });
@@ -85,7 +90,38 @@ test('"all" terminates only programs that may crash, and a pass names what was o
   });
 
   expect(Object.keys(all.faults)).toEqual(expect.arrayContaining(['reset', 'terminate']));
-  expect(all.text).not.toContain('not tried');
+  expect(all.text).toContain('not tried: halfOpen (crashes that TCP peers miss);');
   expect(some.faults).not.toHaveProperty('terminate');
-  expect(some.text).toContain('faults not tried: crash, terminate (SIGTERM); turn each on in');
+  expect(some.text).toContain(
+    'crash, halfOpen (crashes that TCP peers miss), terminate (SIGTERM); turn',
+  );
+});
+
+test('only halfOpen finds a reader that never reconnects, and the timeline says why', async () => {
+  const scenario = defineScenario({
+    name: 'reader',
+    description: 'a client that only reads reconnects after a restart',
+    setup(t) {
+      const state = { isConnected: false };
+      const server = nodeProgram(file('echo.cjs'), { args: ['careful'] });
+      t.addNode('server', (env) => {
+        state.isConnected = false;
+        return server(env);
+      });
+      const onOutput = (): void => void (state.isConnected = true);
+      t.addNode('client', nodeProgram(file('reader.cjs'), { onOutput }));
+      return state;
+    },
+    async run(t, state) {
+      await t.sleep(200);
+      t.heal();
+      await t.sleep(10_000);
+      t.expect('the client is connected', state.isConnected);
+    },
+  });
+
+  await testProperty(scenario, { ...briefly, runs: 20 });
+  await expect(
+    testProperty(scenario, { ...briefly, autoFaults: { halfOpen: true } }),
+  ).rejects.toThrow(/fault +client was never told that server crashed/);
 });

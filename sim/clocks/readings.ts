@@ -1,6 +1,6 @@
 /**
  * Corrects the rounding errors in a program's readings of one clock, so that no sleep measures
- * shorter than was asked. In floating point, 4.1 - 0.1 is less than 4, and timers are rounded to µs.
+ * shorter than was asked. In floating point, 4.1 - 0.1 is less than 4, and timers round to µs.
  */
 export class Readings {
   /** The program's latest reading. */
@@ -23,7 +23,7 @@ export class Readings {
     return ms;
   }
 
-  /** Makes later readings exceed `sinceMs` by at least `ms`, whether a program adds or subtracts. */
+  /** Makes later readings exceed `sinceMs` by at least `ms`, in a sum and in a difference. */
   advance(sinceMs: number, ms: number): void {
     let endMs = sinceMs + ms;
     if (endMs - sinceMs < ms) endMs += Math.abs(endMs) * Number.EPSILON;

@@ -68,8 +68,6 @@ export class DiskStore implements CrashListener {
   private hasFailedFsync = false;
   /** For each node, the disk's version when one of its processes last ended without a power cut. */
   private readonly inherited = new Map<string, number>();
-  /** The incarnation whose end does not cut the power. */
-  private outlived: Incarnation | undefined = undefined;
   /** The number of crashes so far after each write; see {@link nameCrash}. */
   private readonly crashCounts = new Map<string, number>();
   /** The last version in the group of each operation that has one; see {@link groupSince}. */
@@ -271,18 +269,13 @@ export class DiskStore implements CrashListener {
     this.hasFailedFsync = true;
   }
 
-  /** Declares that the machine keeps its power when this incarnation ends. */
-  outlive(life: Incarnation): void {
-    this.outlived = life;
-  }
-
   /** Handles the end of an incarnation, which is usually a power cut. */
   ownerDied(life: Incarnation): void {
     const { id } = life;
     if (!this.hasFailedFsync && !this.hasUnsynced(id)) return this.service?.forget(id);
     const random = this.streams.once(`disk/${this.name}/crash/${id}/${this.nameCrash(life)}`);
-    if (life === this.outlived || (this.profile.unsynced === 'writeback' && random.chance(1, 3)))
-      this.endProcess(life);
+    const mayKeepPower = life.ending === 'crash' && this.profile.unsynced === 'writeback';
+    if (life.ending === 'exit' || (mayKeepPower && random.chance(1, 3))) this.endProcess(life);
     else this.cutPower(life, random);
   }
 

@@ -50,4 +50,9 @@ export interface Endpoint {
   up: Incarnation | undefined;
   calls: Map<string, CallHandler>;
   messages: Map<string, MessageHandler>;
+  /**
+   * The sockets that ended processes have left to the operating system, until the power is cut.
+   * Each function is offered every one-way message first, and returns true if it has taken it.
+   */
+  orphans?: Set<(payload: unknown, from: string) => boolean>;
 }

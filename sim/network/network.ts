@@ -36,6 +36,8 @@ export class Network {
    * Called when a network fault starts, so that the RPC layer can fail calls on links that it cuts.
    */
   whenRuled: (rule: LinkRule) => void = () => {};
+  /** Called after a network fault has started or ended. */
+  readonly ruleListeners: Set<() => void> = new Set();
   profile: NetworkProfile;
   /**
    * If set, collects the latency, loss and duplication of every message, in the form of plan
@@ -162,7 +164,11 @@ export class Network {
   addRule(rule: LinkRule): () => void {
     const remove = this.rules.add(rule);
     this.whenRuled(rule);
-    return remove;
+    for (const listener of this.ruleListeners) listener();
+    return () => {
+      remove();
+      for (const listener of this.ruleListeners) listener();
+    };
   }
 
   /**
@@ -358,6 +364,8 @@ export class Network {
   private readonly land = (message: Message): void => {
     const { link, lane, n } = message;
     const endpoint = this.endpointOf(link);
+    if (endpoint?.orphans !== undefined)
+      for (const take of endpoint.orphans) if (take(message.payload.value, link.from)) return;
     const up = endpoint?.up;
     if (up === undefined) return this.lose(link, lane, n);
     const handler = endpoint?.messages.get(lane.type);

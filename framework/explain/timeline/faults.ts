@@ -39,7 +39,7 @@ export function faultFacts(
     .map((record) => ({ ...faultAt(record, record.text!), nodes: [record.node!] }));
   const crashes = crashFacts(records, crashEvents);
   const losses = records.flatMap((record) => {
-    const text = diskLossText(record);
+    const text = isHalfOpen(record) ? record.text : diskLossText(record);
     return text === undefined ? [] : faultAt(record, text);
   });
   return [...lasting, ...crashes, ...losses, ...exits, ...errors, ...calls.map(callFact)];
@@ -86,6 +86,11 @@ export function isWithoutEffect(
 /** Returns true for the record of a Node.js program's call that a fault has hit. */
 export function isFaultedCall({ kind, label }: TraceRecord): boolean {
   return kind === 'log' && label === 'faulted call';
+}
+
+/** Returns true for the record of a TCP connection whose other end has crashed unnoticed. */
+export function isHalfOpen({ kind, label }: TraceRecord): boolean {
+  return kind === 'log' && label === 'half open';
 }
 
 /** Returns true for the record of a process that has ended itself while its node stays up. */

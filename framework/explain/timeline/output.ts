@@ -14,7 +14,7 @@ import {
   type Row,
   type Selection,
 } from './fact.ts';
-import { isExit, isFaultedCall } from './faults.ts';
+import { isExit, isFaultedCall, isHalfOpen } from './faults.ts';
 import { mentionsIn } from './mentions.ts';
 import { foldRepeats } from './repeats.ts';
 
@@ -26,6 +26,7 @@ export function isOwnLine(record: TraceRecord): boolean {
   const isAdded =
     record.label === 'note' ||
     isFaultedCall(record) ||
+    isHalfOpen(record) ||
     isExit(record) ||
     layerCallOf(record) !== undefined;
   return record.kind === 'log' && !isAdded;

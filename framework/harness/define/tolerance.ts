@@ -137,7 +137,9 @@ export class PlanLimiter {
 
   /** Returns the nodes that a kind of fault may affect. */
   targetsOf(kind: AutoFaultKind): string[] {
-    const never = kind === 'crash' || kind === 'terminate' ? this.limits.crashes?.never : undefined;
+    const never = ['crash', 'halfOpen', 'terminate'].includes(kind)
+      ? this.limits.crashes?.never
+      : undefined;
     return [...this.nodes.keys()].filter((id) => this.covers(kind, id) && !never?.includes(id));
   }
 

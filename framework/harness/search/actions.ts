@@ -31,6 +31,7 @@ export const actions: Readonly<Record<NodeFault | 'linger' | 'forget', Action>> 
   forget: { setting: 'crash', start: nodeFaults.restart, onMessage: linger },
   pause: { setting: 'pause', start: nodeFaults.pause },
   skew: { setting: 'clock', start: nodeFaults.skew },
+  halfOpen: { setting: 'halfOpen', start: nodeFaults.halfOpen },
   reset: { setting: 'reset', start: nodeFaults.reset },
   terminate: { setting: 'terminate', start: nodeFaults.terminate },
 };

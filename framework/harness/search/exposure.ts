@@ -28,6 +28,8 @@ function isExposed(survey: Survey, kind: AutoFaultKind, node: string): boolean {
       return seen.sparedWriters.has(node);
     case 'terminate':
       return seen.programs.has(node);
+    case 'halfOpen':
+      return seen.tcpPeers.has(node);
     case 'reset':
       return connectionsOf(survey, node).length > 0;
     case 'damage':

@@ -80,6 +80,7 @@ export const nodeFaults: Readonly<Record<NodeFault, Start>> = {
   restart,
   reset,
   terminate,
+  halfOpen: (stage, { node }, ms) => stage.add({ kind: 'crash', node, halfOpen: true }, ms),
   pause: (stage, { node }, ms) => stage.add({ kind: 'pause', node }, ms),
   repeat(stage, { node }, ms) {
     const copies = { between: [node], ppm: 1_000_000, laterMs: [0, ms] } as const;
@@ -101,5 +102,6 @@ export type NodeFault =
   | 'pause'
   | 'repeat'
   | 'skew'
+  | 'halfOpen'
   | 'reset'
   | 'terminate';

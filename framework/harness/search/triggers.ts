@@ -33,6 +33,7 @@ const PROGRAM_THEMES: readonly (readonly [Action, ...Action[]])[] = [
   [actions.reset],
   [actions.reset, hold, linger],
   [actions.terminate],
+  [actions.halfOpen],
 ];
 
 /** A rule fires at one in `odds` steps of its kind, and then takes one of its actions. */

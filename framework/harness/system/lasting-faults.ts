@@ -21,6 +21,7 @@ const CHAOS_KINDS: Readonly<Record<ConditionKind, readonly (keyof Kinds)[]>> = {
   disk: ['disk-error', 'disk-full'],
   corruption: ['bit-rot', 'misdirected-write', 'stale-read'],
   buggify: ['buggify'],
+  halfOpen: [],
   reset: [],
   terminate: [],
   damage: [],

@@ -1,8 +1,10 @@
-import type { Random } from '../../../sim/index.ts';
+import type { Random, World } from '../../../sim/index.ts';
 import { perProcess } from '../runtime/current.ts';
 import type { SimulatedProcess } from '../runtime/simulated-process.ts';
-import { Connection, otherEnd, type ConnectionHost, type Segment } from './connection.ts';
+import { Connection, type ConnectionHost } from './connection.ts';
+import { Driver } from './driver.ts';
 import { networkInterface, type NetworkInterface, type Route } from './interface.ts';
+import { isSegment, otherEnd, type Segment } from './segment.ts';
 
 /** A listening socket. */
 export interface Listener {
@@ -11,10 +13,14 @@ export interface Listener {
   accept(connection: Connection): void;
 }
 
+const endsOfRuns = new WeakMap<World, Map<string, Connection>>();
+
 /** The TCP ports and connections of one process. */
 export class TcpStack implements ConnectionHost {
   readonly nic: NetworkInterface;
+  readonly driver: Driver;
   readonly random: Random;
+  readonly allEnds: Map<string, Connection>;
   readonly listeners: Map<number, Listener> = new Map();
   /** The port that stands for each Unix domain socket. These ports are negative. */
   private readonly pathPorts = new Map<string, number>();
@@ -23,12 +29,38 @@ export class TcpStack implements ConnectionHost {
 
   constructor(owner: SimulatedProcess) {
     this.nic = networkInterface(owner);
+    this.driver = new Driver(this.nic);
+    this.allEnds = endsOfRuns.get(owner.world) ?? new Map<string, Connection>();
+    endsOfRuns.set(owner.world, this.allEnds);
     this.random = owner.randomStream('tcp');
     this.nic.onPacket('tcp', (segment: Segment, from) => this.receive(segment, from));
+    const isOutlived = !owner.run.predates('the kernel outlives a process');
     owner.closers.push(() => {
       this.listeners.clear();
       for (const connection of this.connections.values()) connection.close();
+      if (!isOutlived) return;
+      owner.loop.flush();
+      if (owner.life.alive) this.orphan();
     });
+    // A process that is killed runs no closers.
+    if (isOutlived)
+      owner.life.crashListeners.add({
+        ownerDied: ({ ending }) => void (ending === 'exit' && this.orphan()),
+      });
+  }
+
+  /** Lets the connections of the ended process deliver their data and close. */
+  private orphan(): void {
+    const { driver, connections, nic } = this;
+    if (driver.isOrphaned) return;
+    this.listeners.clear();
+    driver.orphan((packet, node) => {
+      if (connections.size === 0 && !nic.isLatest) driver.stop();
+      if (!isSegment(packet) || !(connections.has(packet.socket) || nic.isLatest)) return false;
+      driver.run(() => this.receive(packet, { node, isLocal: false }));
+      return true;
+    });
+    for (const connection of new Set(connections.values())) driver.run(() => connection.orphan());
   }
 
   portOfPath(path: string): number {
@@ -49,6 +81,7 @@ export class TcpStack implements ConnectionHost {
   }
 
   forget(connection: Connection): void {
+    this.allEnds.delete(connection.id);
     for (const name of [connection.id, otherEnd(otherEnd(connection.id))]) {
       if (this.connections.get(name) === connection) this.connections.delete(name);
     }
@@ -61,7 +94,8 @@ export class TcpStack implements ConnectionHost {
   private open(socket: string, route: Route, ports: readonly [number, number]): Connection {
     const connection = new Connection(this, socket, route, ports);
     this.connections.set(socket, connection);
-    this.nic.owner.loop.atEndOfEvent(() => connection.start());
+    this.allEnds.set(socket, connection);
+    this.driver.atEndOfEvent(() => connection.start());
     return connection;
   }
 
@@ -70,7 +104,7 @@ export class TcpStack implements ConnectionHost {
     const connection = this.connections.get(socket) ?? this.admit(segment, from);
     if (connection !== undefined) return connection.receive(segment);
     if (seq === undefined && flag !== 'probe') return;
-    this.nic.send(from, 'tcp.reset', { flag: 'reset', socket: otherEnd(socket), ack: 0 });
+    this.driver.send(from, 'tcp.reset', { flag: 'reset', socket: otherEnd(socket), ack: 0 });
   }
 
   /** Creates the server's end of a connection, if the segment is a SYN for a listening port. */
@@ -92,6 +126,7 @@ export class TcpStack implements ConnectionHost {
       onOpen: () =>
         this.listeners.get(port) === listener ? listener.accept(connection) : connection.reset(),
       onData: () => true,
+      onProgress() {},
       onError() {},
     };
     return connection;

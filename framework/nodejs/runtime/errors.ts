@@ -4,6 +4,7 @@ import { inspect } from 'node:util';
 /** The number and the description of each system error that the simulated modules report. */
 const SYSTEM_ERRORS = {
   ENOENT: [-2, 'no such file or directory'],
+  ESRCH: [-3, 'no such process'],
   EIO: [-5, 'i/o error'],
   EBADF: [-9, 'bad file descriptor'],
   EACCES: [-13, 'permission denied'],
@@ -23,6 +24,7 @@ const SYSTEM_ERRORS = {
   ETIMEDOUT: [-110, 'connection timed out'],
   ECONNREFUSED: [-111, 'connection refused'],
   EHOSTUNREACH: [-113, 'host is unreachable'],
+  ECANCELED: [-125, 'operation canceled'],
   ENOTFOUND: [-3008, 'unknown node or service'],
 } as const;
 

@@ -43,6 +43,8 @@ export interface Exit {
 /** Node's exit code if the event loop is empty while the entry file still awaits a promise. */
 const UNSETTLED_AWAIT = 13;
 
+const FIRST_PID = 100;
+
 /** Code that reads a clock this often in one event is waiting for that clock to advance. */
 const FREE_CLOCK_READS = 10_000;
 /** The time that each further read takes. */
@@ -124,6 +126,12 @@ export class SimulatedProcess implements LoopOwner {
     this.life.hold(kernel.stepNow);
   }
 
+  /** Differs between machines, and is the same after a restart, as in a container. */
+  get pid(): number {
+    if (this.run.predates('the kernel outlives a process')) return FIRST_PID;
+    return FIRST_PID + this.world.nodeIds().indexOf(this.life.id);
+  }
+
   get exitCode(): number {
     return Number(this.events.exitCode ?? 0);
   }
@@ -153,7 +161,9 @@ export class SimulatedProcess implements LoopOwner {
   exitNow(code: number): never {
     this.end({ code, cause: 'process.exit' });
     if (this.launch === undefined) {
-      this.world.machine(this.life.id).ownExit = new Error(`process.exit(${code})`);
+      const machine = this.world.machine(this.life.id);
+      machine.ownExit = new Error(`process.exit(${code})`);
+      if (!this.run.predates('the kernel outlives a process')) machine.keepPower();
       this.world.crash(this.life.id);
     }
     throw CrashSignal.instance;

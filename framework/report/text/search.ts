@@ -53,6 +53,7 @@ const MEANINGS: Partial<Record<AutoFaultKind, string>> = {
   corruption: 'of files',
   writeback: 'holes in files',
   unsynced: 'lost and torn writes',
+  halfOpen: 'crashes that TCP peers miss',
   reset: 'of TCP connections',
   terminate: 'SIGTERM',
   damage: 'to messages',

@@ -1,4 +1,5 @@
 // Runs named cases one after another. Each prints what it observed, on one line.
+const net = require('node:net');
 const { inspect } = require('node:util');
 
 exports.sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -17,6 +18,19 @@ exports.watch = (emitter, names, log) => {
   return emitter;
 };
 exports.event = (emitter, name) => new Promise((resolve) => emitter.once(name, resolve));
+
+/** Starts a server, and passes both ends of a connection to `use`. */
+exports.withPair = async (options, use) => {
+  const { event } = exports;
+  const server = net.createServer(options).listen(0, '127.0.0.1');
+  await event(server, 'listening');
+  const client = net.connect({ ...options, port: server.address().port, host: '127.0.0.1' });
+  const [peer] = await Promise.all([event(server, 'connection'), event(client, 'connect')]);
+  await use(client, peer, server);
+  client.destroy();
+  peer.destroy();
+  await event(server.close(), 'close');
+};
 
 exports.run = async (cases) => {
   for (const [name, observe] of Object.entries(cases)) {

@@ -1,21 +1,9 @@
 const net = require('node:net');
 const { buffer, text } = require('node:stream/consumers');
-const { run, sleep, codeOf, watch, event } = require('./cases.cjs');
+const { run, sleep, codeOf, watch, event, withPair } = require('./cases.cjs');
 
 const HOST = '127.0.0.1';
 const EVENTS = 'connect ready end finish error close';
-
-/** Starts a server, and passes both ends of a connection to `use`. */
-async function withPair(options, use) {
-  const server = net.createServer(options).listen(0, HOST);
-  await event(server, 'listening');
-  const client = net.connect({ ...options, port: server.address().port, host: HOST });
-  const [peer] = await Promise.all([event(server, 'connection'), event(client, 'connect')]);
-  await use(client, peer, server);
-  client.destroy();
-  peer.destroy();
-  await event(server.close(), 'close');
-}
 
 void run({
   async 'an echo from start to end'(log) {
