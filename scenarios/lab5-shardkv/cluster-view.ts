@@ -7,7 +7,7 @@ import {
   type RunSpec,
   type ShardOwners,
 } from '../../framework/harness/index.ts';
-import { shardOf, type Gid, type ShardView } from '../../shardkv/index.ts';
+import { shardOf, SHARDS, type Gid, type ShardView } from '../../shardkv/index.ts';
 import {
   clientLook,
   keyRequests,
@@ -46,13 +46,21 @@ function groupOf(id: string): string | undefined {
   return gid && `Group ${gid}`;
 }
 
+/** Returns the number of shards, which is no parameter of the scripted tests. */
+function shardCount(state: ClusterState<RaftFields>): number {
+  return (
+    state.node('').revealed<number>('shard count').at(-1) ??
+    Number(state.params['shards'] ?? SHARDS)
+  );
+}
+
 function shardOwners(state: ClusterState<RaftFields>): ShardOwners {
   const groups = new Map<string, Map<number, OwnedShard>>();
   for (const group of state.servers.flatMap(({ id }) => groupOf(id) ?? []))
     groups.set(group, new Map());
   const changes = state.node('').revealed<ShardChange>('shards');
   // The first configuration gives all shards to group 1, which serves them once it has a leader.
-  for (let shard = 0; changes.length === 0 && shard < Number(state.params['shards']); shard++) {
+  for (let shard = 0; changes.length === 0 && shard < shardCount(state); shard++) {
     groups.get('Group 1')?.set(shard, { id: String(shard), detail: 'starting', isInactive: true });
   }
   for (const { gid, shard, status } of changes) {
@@ -78,7 +86,7 @@ function keyOwners(state: ClusterState<RaftFields>): DataTable {
     .filter(({ client }) => state.clients.some(({ id }) => id === client))
     .flatMap(({ input }) => (input as { readonly key?: string }).key ?? []);
   const rows = [...new Set(used)].slice(0, MAX_KEYS).map((key) => {
-    const shard = String(shardOf(key, Number(state.params['shards'])));
+    const shard = String(shardOf(key, shardCount(state)));
     const serving = owners.filter(({ shards }) =>
       shards.some(({ id, isInactive }) => id === shard && isInactive !== true),
     );

@@ -155,6 +155,7 @@ export class ShardCluster {
     this.plannedGroupClerk(t.declaredLayers());
     const { makeShardGroup: declaredGroup, makeKvServer: declaredStore } = t.declaredLayers();
     this.shards = declaredGroup.shards ?? this.options.shards;
+    t.reveal('shard count', '', () => this.shards);
     const timeline = new ShardTimeline(t, this.shards);
     const acknowledged = new Acknowledged(t, this.shards);
     this.moves = new Moves(t);

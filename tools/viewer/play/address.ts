@@ -107,7 +107,7 @@ export function mismatchWarning(
   if (sent.digest === digest) return undefined;
   const cause =
     faultlab === VERSION
-      ? 'the code has changed since the link was made'
-      : `the link was made by Faultlab ${faultlab}, and this is ${VERSION}`;
-  return `This run differs from the one that was shared, because ${cause}.`;
+      ? 'The code may have changed since the link was made'
+      : `The link was made by Faultlab ${faultlab}, and this is ${VERSION}`;
+  return `This run differs from the one that was shared. ${cause}.`;
 }

@@ -3,7 +3,14 @@ import { isInSight, topOf, xOf } from '../canvas/frame.ts';
 import { drawFact } from './draw-facts.ts';
 import { drawCausalChain, drawFlights } from './draw-flights.ts';
 import { drawLabels } from './draw-labels.ts';
-import { drawFaultShades, drawLane, drawLine, drawMarks, drawVeil } from './draw-lanes.ts';
+import {
+  drawFaultShades,
+  drawLane,
+  drawLine,
+  drawMarks,
+  drawOutages,
+  drawVeil,
+} from './draw-lanes.ts';
 import { drawMoments, placeMoments } from './draw-moments.ts';
 import { drawFaultRow, drawOperationRow, drawSpanRow } from './draw-spans.ts';
 import { hitAt, type Hit } from './hit.ts';
@@ -22,7 +29,10 @@ export const DIAGRAM: Drawing<RunApp, DiagramFrame, Hit> = {
 function draw(now: DiagramFrame): void {
   const visible = now.rows.filter((row) => isInSight(now, row));
   drawFaultShades(now);
-  for (const row of visible) if (row.kind === 'lane') drawLine(now, row);
+  for (const row of visible.filter((one) => one.kind === 'lane')) {
+    drawLine(now, row);
+    drawOutages(now, row);
+  }
   drawFlights(now);
   for (const row of visible) drawRow(now, row);
   drawVeil(now);

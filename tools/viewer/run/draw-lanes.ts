@@ -19,14 +19,10 @@ export function drawLine({ context, palette, width, laneY }: DiagramFrame, row: 
   context.stroke();
 }
 
-/**
- * Draws a node's coloured role strip and the intervals in which it is down or paused. Call it after
- * drawing the messages, so that their lines do not cover the strip.
- */
+/** Draws a node's coloured role strip. Call it after the messages, so that they do not cover it. */
 export function drawLane(diagram: DiagramFrame, row: LaneRow): void {
   const strip = diagram.model.strips[row.lane]!;
   if (row.stripHeight > 0) drawStrip(diagram, strip, topOf(diagram, row) + 4);
-  drawOutages(diagram, row);
 }
 
 function drawStrip(diagram: DiagramFrame, strip: readonly FieldInterval[], y: number): void {
@@ -84,12 +80,14 @@ function coloursOf(
   }
 }
 
-function drawOutages(diagram: DiagramFrame, row: LaneRow): void {
+/** Draws the intervals in which a node is down or paused. The messages are drawn on top of them. */
+export function drawOutages(diagram: DiagramFrame, row: LaneRow): void {
   const { context, palette, model, window } = diagram;
   const { id } = model.lanes[row.lane]!;
   const outages = model.histories.get(id)?.outages(model.data) ?? [];
   const top = topOf(diagram, row) + 3;
   const height = row.height - 5;
+  const middle = top + (height + row.stripHeight) / 2;
   for (const { fromUs, untilUs, status } of outages) {
     if (untilUs < window.fromUs || fromUs > window.untilUs) continue;
     const x = Math.max(-2, xOf(diagram, fromUs));
@@ -104,9 +102,9 @@ function drawOutages(diagram: DiagramFrame, row: LaneRow): void {
     const left = Math.max(0, x) + 6;
     const box = context.measureText(text).width + 8;
     context.fillStyle = palette.raised;
-    context.fillRect(left - 4, top + height / 2 - 7, box, 14);
+    context.fillRect(left - 4, middle - 7, box, 14);
     context.fillStyle = status === 'down' ? palette.bad : palette.odd;
-    context.fillText(text, left, top + height / 2 + 0.5);
+    context.fillText(text, left, middle + 0.5);
   }
 }
 

@@ -49,6 +49,8 @@ export const TRACK_PX = 17;
  */
 const MAX_TRACKS = 6;
 const LANE_PX = 52;
+/** The lanes of a failure start lower, so that more of its nodes fit on the screen. */
+const TIGHT_LANE_PX = 42;
 const PLAIN_LANE_PX = 26;
 /** More lanes may not fit on a screen, so the nodes of a failure then come first. */
 const VISIBLE_LANES = 5;
@@ -207,15 +209,14 @@ function laneRows(model: RunModel, { hiddenNodes, expanded, pinned }: RowChoices
     const isIdle = !isInStory && (part === 'tester' || marks[lane]!.length === 0);
     return !hiddenNodes.has(id) && !(isIdle && hiddenNodes.has('idle'));
   });
-  const numbered = new Set(model.moments.map(({ number, nodes }) => number && nodes[0]));
-  const rankOf = ([, { id }]: (typeof shown)[number]): number =>
-    Number(model.failure?.nodes.has(id) !== true) + (numbered.has(id) ? 0 : 2);
-  if (shown.length > VISIBLE_LANES) shown.sort((a, b) => rankOf(a) - rankOf(b));
+  if (shown.length > VISIBLE_LANES)
+    shown.sort(([, a], [, b]) => rankOf(model, a.id) - rankOf(model, b.id));
+  const lanePx = model.failure === undefined ? LANE_PX : TIGHT_LANE_PX;
   return [
     section('nodes', 'Nodes', String(shown.length)),
     ...shown.flatMap(([lane, { id }]): Content[] => {
       const stripHeight = strips[lane]!.length > 0 ? STRIP_PX : 0;
-      const height = stripHeight > 0 ? LANE_PX : PLAIN_LANE_PX;
+      const height = stripHeight > 0 ? lanePx : PLAIN_LANE_PX;
       const facts = expanded.has(id) ? factsOf(model, id, pinned) : [];
       return [
         { kind: 'lane', key: `lane ${id}`, title: id, lane, stripHeight, height },
@@ -223,6 +224,16 @@ function laneRows(model: RunModel, { hiddenNodes, expanded, pinned }: RowChoices
       ];
     }),
   ];
+}
+
+/** Orders the lanes of a failure: the nodes of its check and its code, then those of its story. */
+function rankOf({ failure, moments, operations }: RunModel, id: string): number {
+  const own = moments.filter(({ number, nodes }) => number !== undefined && nodes[0] === id);
+  const isNamed = failure?.nodes.has(id) === true;
+  if (isNamed && !operations.clients.includes(id)) return 0;
+  if (own.some(({ step }) => step !== undefined)) return 1;
+  // Many clients may take part in a conflict, and must not displace the numbered events.
+  return (own.length > 0 ? 2 : 4) + Number(!isNamed);
 }
 
 function operationRows(

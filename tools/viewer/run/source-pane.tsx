@@ -9,6 +9,9 @@ import { CodeInspector } from './code-inspector.tsx';
 import type { RunApp } from './run-app.ts';
 import { LineValues } from './why-panel.tsx';
 
+/** A failure with more lanes than this opens with a lower pane, to leave room for them. */
+const FEW_LANES = 4;
+
 /** The maximum length of a displayed line, in characters. Generated code has very long lines. */
 const MAX_LINE_LENGTH = 400;
 
@@ -29,6 +32,7 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
     [code, event, trail],
   );
   const [height, setHeight] = useState<number>();
+  const isLow = model.failure !== undefined && model.lanes.length > FEW_LANES;
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => scrollToCode(box.current), [event, place, hasSource]);
   const { viewHeight } = useStore(app.store, 'viewHeight');
@@ -38,7 +42,11 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
   if (!hasSource || code.isEmpty) return null;
   const omitted = code.at(event).reduce((sum, one) => sum + one.omitted, 0);
   return (
-    <section class="source-pane" aria-label="Source" style={{ height: height && `${height}vh` }}>
+    <section
+      class={isLow ? 'source-pane is-low' : 'source-pane'}
+      aria-label="Source"
+      style={{ height: height && `${height}vh` }}
+    >
       <ResizeHandle label="Height of the source" edge="top" onResize={setHeight} />
       <div class="source" ref={box} tabIndex={0} role="region" aria-label="Source code">
         {ran.size === 0 && <p class="source-note">{whyNoCode(app)}</p>}
