@@ -4,7 +4,7 @@ import { VERSION } from '../../framework/harness/define/version.ts';
 import { parseSweepHeader, type SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import type { JobReport } from '../../framework/harness/job/job.ts';
 import { differencesOfParts } from '../../framework/harness/sweep/same-sweep.ts';
-import { driftOf } from './drift.ts';
+import { changeText, driftOf } from './drift.ts';
 
 const OLD: CodeRuntime = { version: 'go1.22.1', variables: { VERBOSE: '1' } };
 const NEW: CodeRuntime = { version: 'go1.26.0', variables: {} };
@@ -47,4 +47,14 @@ test('sweep shards must have the same runtime, unless one does not record it', (
     'environment variable VERBOSE: "1", but now unset',
   ]);
   expect(differencesOfParts(header(undefined), header(NEW))).toEqual([]);
+});
+
+test('only two known hashes show that the code has changed', () => {
+  const outcome = { verdict: 'crash' } as const;
+  const run = { result: { ...outcome, digest: 'a' }, plan: { code: { hash: 'h' } } } as JobReport;
+  const saved = { digest: 'a', faultlab: VERSION, outcome, build: undefined, codeHash: undefined };
+
+  expect(changeText({ ...saved, codeHash: 'g' }, run)).toContain('the code has changed');
+  expect(changeText(saved, run)).toBeUndefined();
+  expect(changeText({ ...saved, digest: 'b' }, run)).toContain('a hash is missing');
 });

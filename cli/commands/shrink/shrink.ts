@@ -14,6 +14,7 @@ import {
 import { counted, runLine } from '../../../framework/report/text/run.ts';
 import { shrunkBlock } from '../../../framework/report/text/shrink.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
+import { isSmaller } from '../../../framework/harness/shrink/plan-size.ts';
 import { MAX_RUNS, type Shrunk } from '../../../framework/harness/shrink/shrink-plan.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
@@ -56,7 +57,9 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     // Warn before the long wait if the result cannot be saved.
     trySaving(target, () => prepareFolder(target));
     const saved = options.save === undefined ? undefined : regressionName(options.save, plan);
-    const shrunk = await shrinkRuns(runs, { ...first, plan }, maxRuns, interrupted);
+    const smallest = await shrinkRuns(runs, { ...first, plan }, maxRuns, interrupted);
+    const isShrunk = isSmaller(smallest.after, smallest.before);
+    const shrunk = isShrunk ? smallest : { ...smallest, plan, after: smallest.before };
     // A fresh worker shows whether the failure depends on earlier runs.
     const from = { plan: shrunk.plan, file: join(ownFolder(target, plan), 'plan.json') };
     const report = await Runs.runOnce(found.scenario, found.choices, { from, isTraced: true });
@@ -67,7 +70,7 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     if (saved !== undefined) saveRegression(saved, report);
     const end = { folder, saved, maxRuns, isInterrupted: interrupted.aborted };
     printShrunk(shrunk, report, end, options);
-    const shown = { ...report, isShrunk: true };
+    const shown = { ...report, isShrunk };
     if (options.json !== true) await printExplainedOutcome(runs, shown, { folder });
     return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(report.result);
   } finally {

@@ -2,6 +2,7 @@
 import { isNodeStart } from '../code/run-index.ts';
 import { CHECKED_FIELDS } from '../../harness/pack/view.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
+import { writtenDifferences } from './compaction.ts';
 import type { Past } from './fact.ts';
 import { wipedBy } from './faults.ts';
 import { isRecord, NodeState, type File } from './known-state.ts';
@@ -144,7 +145,12 @@ export class Changes {
       (old === undefined || old === value) &&
       (typeof path.at(-1) === 'number' || (Array.isArray(old) && old.length > 0)) &&
       [value].flat().every((entry) => state.hasEntryElsewhere(name, entry));
-    const found = differences(files.get(name)?.value, file?.value, [name])
+    const [before, after] = [files.get(name)?.value, file?.value];
+    const all =
+      record.label === 'revert'
+        ? differences(before, after, [name])
+        : writtenDifferences(before, after, name);
+    const found = all
       .slice(0, PARTS_MAX)
       .filter((one) => !isMoved(one) && !isHousekeeping(record.label, one.path));
     const more =

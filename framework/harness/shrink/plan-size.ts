@@ -40,3 +40,9 @@ export function countIntents({ clients }: Plan): number {
 export function faultsOf({ faults, overrides }: PlanSize): number {
   return faults + overrides;
 }
+
+/** Returns true if any count is lower than before. */
+export function isSmaller(after: PlanSize, before: PlanSize): boolean {
+  const counts = Object.keys(before) as (keyof PlanSize)[];
+  return counts.some((count) => (after[count] ?? 0) < before[count]!);
+}

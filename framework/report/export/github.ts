@@ -85,8 +85,8 @@ export function markdown(sweeps: readonly SweepSummary[]): string {
     '| scenario | verdict | seeds | failures | simulated | wall | digest |',
     '|---|---|--:|--:|--:|--:|---|',
     ...rows,
-    ...sweeps.flatMap(({ scenario, otherTests }) =>
-      otherTestsTexts(otherTests).map((text) => `\n${cell(`${scenario}, ${text}`)}`),
+    ...sweeps.flatMap(({ scenario, otherTests, failures }) =>
+      otherTestsTexts(otherTests, failures > 0).map((text) => `\n${cell(`${scenario}, ${text}`)}`),
     ),
     ...failures,
     '',

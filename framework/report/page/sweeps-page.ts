@@ -92,8 +92,8 @@ function section(sweep: SweepOnPage, i: number): Markup {
   return html`<section id="s${i}">
     <h2>${verdictMark(summary.verdict)} ${titleOf(summary)}</h2>
     <p class="dim">seeds ${header.seeds}${options}</p>
-    ${otherTestsTexts(summary.otherTests).map((text) => html`<p>${text}</p>`)} ${remarks(summary)}
-    ${summary.groups.map((group) => failure(group, sweep))}
+    ${otherTestsTexts(summary.otherTests, summary.failures > 0).map((text) => html`<p>${text}</p>`)}
+    ${remarks(summary)} ${summary.groups.map((group) => failure(group, sweep))}
     ${
       summary.measured &&
       html`<h3>Service: median (range) of the runs that passed</h3>

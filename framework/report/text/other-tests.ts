@@ -11,14 +11,17 @@ export function someTests(names: readonly string[]): string {
 }
 
 /** Says how many of a sweep's other tests have run, and why the rest have not. */
-export function otherTestsTexts(summary: OtherTestsSummary | undefined): string[] {
+export function otherTestsTexts(
+  summary: OtherTestsSummary | undefined,
+  hasFailed: boolean = false,
+): string[] {
   if (summary === undefined) return [];
   const { passed, failed, runs } = summary;
   const failures = failed.length > 0 ? `${failed.length} failed and ` : '';
   return [
     ...partsTexts(summary),
     `other tests: ${failures}${passed.length} passed in ${counted(runs, 'run')}`,
-    ...omittedTestsTexts(summary),
+    ...omittedTestsTexts(summary, hasFailed),
   ];
 }
 
@@ -33,13 +36,17 @@ export function partsTexts(summary: OtherTestsSummary | undefined): string[] {
 }
 
 /** Counts the other tests that did not run, and says why. */
-export function omittedTestsTexts(summary: OtherTestsSummary | undefined): string[] {
+export function omittedTestsTexts(
+  summary: OtherTestsSummary | undefined,
+  hasFailed: boolean = false,
+): string[] {
   const { notReached = [], skipped = [] } = summary ?? {};
   const reasons = Array.from(
     groupBy(skipped, ({ reason }) => reason),
     ([reason, { length }]) => `${length} because ${reason}`,
   );
-  const rest = `not run: ${counted(notReached.length, 'more test')}, which a longer sweep reaches`;
+  const advice = hasFailed || summary?.failed.length !== 0 ? '' : ', which a longer sweep reaches';
+  const rest = `not run: ${counted(notReached.length, 'more test')}${advice}`;
   const named = `${rest}: ${someTests(notReached)}`;
   return [
     ...(notReached.length > 0 ? [named] : []),

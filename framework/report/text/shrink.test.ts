@@ -14,3 +14,7 @@ test('clients and operations are counted only if the original plan lists some', 
   expect(shrunkFrom(2, 6)).toMatch(/clients +2 +0\n +operations +6 +0/);
   expect(shrunkFrom(0, 0)).not.toMatch(/clients|operations/);
 });
+
+test('a shrink that has removed nothing says so', () => {
+  expect(shrunkFrom(0, 0)).toMatch(/^Shrinking removed nothing.*\n.*original plan is kept/);
+});

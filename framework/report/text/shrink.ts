@@ -11,7 +11,7 @@ import { entryName } from '../../harness/define/premises.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import type { JobReport } from '../../harness/job/job.ts';
-import type { PlanSize } from '../../harness/shrink/plan-size.ts';
+import { isSmaller, type PlanSize } from '../../harness/shrink/plan-size.ts';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { clean } from './fold.ts';
 import { counted, wrap } from './run.ts';
@@ -58,6 +58,12 @@ export function shrunkBlock(
   maxRuns: number,
   run: PlanRun = {},
 ): string {
+  const { scenario, seed } = plan;
+  const attempt = `${scenario} seed ${seed} in ${counted(runs, 'run')} (limit: ${maxRuns})`;
+  if (!isSmaller(after, before)) {
+    const kept = `  The original plan is kept: ${sizeText(before)}`;
+    return [`Shrinking removed nothing from ${attempt}`, kept, ...planLines(plan, run)].join('\n');
+  }
   const rows = sizeRows(before).map(([noun, count]) => [
     `  ${noun}s`,
     `${before[count]}`,
@@ -65,12 +71,7 @@ export function shrunkBlock(
   ]);
   const table = [['', 'before', 'after'], ...rows];
   const [heading = '', ...sizes] = alignColumns(table, { isRight: (column) => column > 0 });
-  const lines = [
-    `Shrunk ${plan.scenario} seed ${plan.seed} in ${counted(runs, 'run')} (limit: ${maxRuns})`,
-    pc.dim(heading),
-    ...sizes,
-    ...planLines(plan, run),
-  ];
+  const lines = [`Shrunk ${attempt}`, pc.dim(heading), ...sizes, ...planLines(plan, run)];
   return lines.join('\n');
 }
 

@@ -184,7 +184,7 @@ function caveatLines(summary: SweepSummary, width: number): string[] {
   const wrapped = (texts: readonly string[]): string[] =>
     texts.flatMap((text) => wrap(text, '  ', width));
   return [
-    ...wrapped(omittedTestsTexts(summary.otherTests)),
+    ...wrapped(omittedTestsTexts(summary.otherTests, summary.failures > 0)),
     ...row('progress', unshown.join('; '), width),
     ...wrapped(sweepAssumptionTexts(summary)),
     ...uncheckedLines(summary.unchecked),
@@ -209,7 +209,8 @@ function doubtsOf(summary: SweepSummary): string[] {
   return [
     // A failure ends its run early, which explains such a gap.
     ...(summary.failures === 0 ? gaps : []),
-    summary.isFaultless && 'no fault was injected in any seed; try --faults auto',
+    summary.isFaultless &&
+      `no fault was injected in any seed${summary.failures === 0 ? '; try --faults auto' : ''}`,
     ...idleFaultTexts(summary),
     drift,
     summary.isBailed && 'stopped early because of --bail',
