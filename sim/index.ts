@@ -21,7 +21,7 @@ export { Digest, hashString } from './kernel/digest.ts';
 export { fnv1a } from './random/fnv-1a.ts';
 export { EventQueue } from './kernel/event-queue.ts';
 export { Kernel, type Monitor } from './kernel/kernel.ts';
-export { describeThrown, isA, type Thrown } from './kernel/thrown.ts';
+export { describeThrown, isA, stackFromCause, WRAPPED_IN, type Thrown } from './kernel/thrown.ts';
 export type { Owner } from './kernel/event.ts';
 export { MAX_EVENTS_AT_ONE_INSTANT } from './kernel/step-loop.ts';
 export { formatUs, msToUs, usToMs } from './kernel/time.ts';

@@ -41,6 +41,11 @@ export function addReplay(root: Command): void {
         'its statement and cause',
     )
     .option(
+      '--function <name>',
+      'print only the last calls of a function in TypeScript or JavaScript, with their ' +
+        'arguments, statements and results; --all prints up to 1000',
+    )
+    .option(
       '--grep <text>',
       'print only the lines of the timeline, or of --log, whose values or names contain this ' +
         'text, such as shard:11, and the faults',

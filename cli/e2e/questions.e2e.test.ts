@@ -59,6 +59,29 @@ export default defineScenario({ name: 'till', description: 'a wrong total', setu
 } });`,
 );
 
+writeFileSync(
+  path.join(cwd, 'shelf.ts'),
+  `import { defineScenario } from 'faultlab/scenarios';
+function sizeOf(box) {
+  return box.lid.size + '${'a long line '.repeat(12)}ends here'.length;
+}
+async function weigh(env, box) {
+  await env.sleep(1);
+  try {
+    return sizeOf(box);
+  } catch (cause) {
+    await env.sleep(1);
+    throw new Error('cannot weigh', { cause });
+  }
+}
+export const unused = () => 1;
+export default defineScenario({ name: 'shelf', description: 'a wrapped error', setup(t) {
+  t.addClient('client', async (env) => {
+    for (const box of [{ lid: { size: 1 } }, {}]) await weigh(env, box);
+  });
+} });`,
+);
+
 const faultlab = (line: string) => run(line.split(' '), { cwd });
 
 test('a stall names its old value, and says how to list its changes', async () => {
@@ -81,11 +104,22 @@ test('a line has the number with which --event shows its code and its sender', a
   expect(out).toMatch(/builds the message[^]*> +21 \| +const args = [^]*row = 11/);
 });
 
-test('--node --until starts with the state of that node, and has no report', async () => {
+test('--node --until ends with the state of that node, and has no report', async () => {
   const { out } = await faultlab('replay desk.ts --node desk --until 1s');
 
-  expect(out).toMatch(/^Node state at 1000\.000 ms\n {2}desk +up[^]*The last 10 of \d+ events/);
+  expect(out).toMatch(/The last 10 of \d+ events[^]*Node state at 1000\.000 ms\n {2}desk +up/);
   expect(out).not.toMatch(/client +up|Timeline/);
+});
+
+test('a wrapped error is shown at its cause, whose line is neither cut nor folded', async () => {
+  const { out } = await faultlab('run shelf.ts --no-shrink');
+  const [, event] = /On client in event (\d+).*box = \{\}[^]*throws at box\.lid\.size/.exec(
+    (await faultlab('replay --function sizeOf')).out,
+  )!;
+
+  expect(out).toMatch(/cannot weigh\n +caused by TypeError.*\n +at sizeOf \(shelf\.ts:3:/);
+  expect(out).toMatch(/wrapped at .*shelf\.ts:11:[^]*> +3 \|[^]*here'\.length;/);
+  expect((await faultlab(`replay --event ${event}`)).out).toMatch(/shelf\.ts:3 [^]*here'\.length;/);
 });
 
 test('--field folds a long list by statement', async () => {
@@ -155,6 +189,18 @@ test.each([
   ['desk.ts --event 1 --node client', /None of these events involves client/],
   ['desk.ts --field isBuzy', /no node sets a field "isBuzy" in this run; similar names: isBusy/],
   ['desk.ts --field seats --from 1s', /has no change\. The whole run has 4 changes, .* on desk/],
+  [
+    'desk.ts --function book',
+    /^10 of \d+ calls[^]*On desk .*book\(row = 12\)[^]*returns \{err:ErrBusy\}\n$/,
+  ],
+  ['desk.ts --function book --node client', /no call of book\. The whole run has \d+\./],
+  ['desk.ts --function boko', /no function "boko"; similar names: book/],
+  ['shelf.ts --function unused', /unused never ran/],
+  [
+    'shelf.ts --function weigh --until 1',
+    /continues in[^]*returns 154[^]*not returned from the wait at line 6\n$/,
+  ],
+  ['raft/basic-agree --node s0 --until 9s', /Node state[^]*log \[1\.\.\d+:t\d+\]/],
   ['desk.ts --field seats[', /expected a name or a path/],
   ['raft/initial-election --field role', /election\.ts:\d+.*\n.*candidate -> leader/],
 ])('replay %s', async (args, expected) => {

@@ -1,5 +1,6 @@
 import { topics, type Topic, type Trace, type TraceRecord } from '../../sim/index.ts';
-import type { Recording } from '../../framework/harness/record/recording.ts';
+import { logTermsAfter } from '../../framework/explain/state/log-terms.ts';
+import type { JobReport } from '../../framework/harness/job/job.ts';
 import { periodicMessages } from '../../framework/report/trace/periodic.ts';
 import { causesOf } from '../../framework/report/trace/event-groups.ts';
 import { HeldState, type HeldGroup } from '../../framework/report/trace/held-state.ts';
@@ -86,36 +87,37 @@ export function validateView(view: View, trace: Trace, events: number): void {
   }
 }
 
+/** The parts of a run's report that add to its trace. */
+type RunFacts = Partial<Pick<JobReport, 'recording' | 'result' | 'focus' | 'checkedFields'>>;
+
 /** Yields the selected part of the trace as lines of text. */
 export function* viewLines(
   trace: Trace,
   view: View,
   width: number,
-  recording?: Recording,
+  run: RunFacts = {},
 ): Generator<string, undefined> {
   const { filter, why, events, hasState, showsAllCode } = view;
   const { isComplete, nodes } = filter;
-  const state = hasState ? heldLines(trace, view, width, recording) : [];
-  if (startsWithState(view)) yield* [...state, ''];
   if (why !== undefined) yield* whyLines(trace, why, { width, isComplete, nodes });
   else if (events === undefined) yield* selectedLines(trace, view, width);
-  else yield* eventLines(trace, events[0], events[1], width, { recording, nodes, showsAllCode });
-  if (hasState && !startsWithState(view)) yield* ['', ...state];
+  else yield* eventLines(trace, events[0], events[1], width, { ...run, nodes, showsAllCode });
+  if (hasState) yield* ['', ...heldLines(trace, view, width, run)];
 }
 
-/** Returns true if a view asks what some nodes hold. The state of all nodes ends a trace. */
-export function startsWithState({ hasState, filter }: View): boolean {
+/** Returns true if a view asks what some nodes hold. */
+export function isAboutNodeState({ hasState, filter }: View): boolean {
   return hasState && filter.nodes !== undefined;
 }
 
-/** The number of events that follow the state of a node, unless the user selects others. */
+/** The number of events that precede the state of a node, unless the user selects others. */
 const RECENT_EVENTS = 10;
 
 function* selectedLines(trace: Trace, view: View, width: number): Generator<string, undefined> {
   const { filter, isLines } = view;
   const { isComplete, fromMs, topics: chosen } = filter;
   let first = 0;
-  if (startsWithState(view) && (isComplete ?? fromMs ?? chosen) === undefined) {
+  if (isAboutNodeState(view) && (isComplete ?? fromMs ?? chosen) === undefined) {
     const own = [...trace].filter((record) => matches(record, filter));
     const events = [...new Set(own.map(({ event }) => event))];
     if (events.length > RECENT_EVENTS) {
@@ -134,25 +136,29 @@ function* selectedLines(trace: Trace, view: View, width: number): Generator<stri
   if (isEmpty && isComplete !== true) yield 'No events match. --all also shows timers.';
 }
 
-function heldLines(trace: Trace, view: View, width: number, recording?: Recording): string[] {
-  const [held, event] = [new HeldState(trace, recording), stateEventOf(trace, view)];
+function heldLines(trace: Trace, view: View, width: number, run: RunFacts): string[] {
+  const [held, event] = [new HeldState(trace, run.recording), stateEventOf(trace, view)];
   const groupsOf = (node: string): HeldGroup[] => held.groupsAfter(node, event);
   return [
-    ...stateLines(trace, momentUs(trace, view), width, groupsOf, statesOf(trace, view)),
+    ...stateLines(trace, momentUs(trace, view), width, groupsOf, statesOf(trace, view, run)),
     ...held.notesAfter(event),
   ];
 }
 
-function statesOf(trace: Trace, view: View): NodeState[] {
-  const [states = []] = statesAfter(trace, [stateEventOf(trace, view)]);
-  return states.filter(({ node }) => view.filter.nodes?.includes(node) ?? true);
+function statesOf(trace: Trace, view: View, { checkedFields }: RunFacts): NodeState[] {
+  const event = stateEventOf(trace, view);
+  const [states = []] = statesAfter(trace, [event]);
+  const logs = logTermsAfter(trace, checkedFields, event);
+  return states
+    .filter(({ node }) => view.filter.nodes?.includes(node) ?? true)
+    .map((state) => (logs.has(state.node) ? { ...state, log: logs.get(state.node) } : state));
 }
 
 /** Yields the selected records for `--json`, followed by the node states if they were requested. */
 export function* viewData(
   trace: Trace,
   view: View,
-  recording?: Recording,
+  run: RunFacts = {},
 ): Generator<object, undefined> {
   const { filter, why, events } = view;
   if (why !== undefined)
@@ -161,10 +167,10 @@ export function* viewData(
   else for (const record of trace) if (matches(record, filter)) yield record;
   if (!view.hasState) return;
   const atUs = momentUs(trace, view);
-  const [held, event] = [new HeldState(trace, recording), stateEventOf(trace, view)];
-  const nodes = statesOf(trace, view).map((state) => ({
+  const [held, event] = [new HeldState(trace, run.recording), stateEventOf(trace, view)];
+  const nodes = statesOf(trace, view, run).map((state) => ({
     ...state,
-    ...(recording?.state && { objects: held.groupsAfter(state.node, event) }),
+    ...(run.recording?.state && { objects: held.groupsAfter(state.node, event) }),
   }));
   yield { format: 1, kind: 'state', atMs: atUs / 1000, nodes };
 }

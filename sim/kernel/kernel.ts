@@ -11,7 +11,7 @@ import {
   type Work,
 } from './event.ts';
 import { InvariantViolation, kindOfError, LeakError, type Failure } from './failure.ts';
-import { describeThrown, isA } from './thrown.ts';
+import { describeThrown, isA, stackFromCause } from './thrown.ts';
 import { unwrittenSubject } from './not-implemented.ts';
 
 /**
@@ -435,7 +435,7 @@ export class Kernel {
       incarnation: owner?.incarnation,
       timeUs: this.now,
       event: this.event,
-      stack: describeThrown(reason).stack,
+      stack: stackFromCause(reason),
     };
   }
 

@@ -29,7 +29,7 @@ const FAILURE = ['failure', 'wrong-step'];
 /** The options of `replay` that select or export the trace, which `--debug` does not print. */
 const INCOMPATIBLE = [
   ...['from', 'until', 'node', 'topic', 'why', 'state', 'all', 'lines'],
-  ...['step', 'metrics', 'perfetto', 'shiviz', 'json', 'field', 'grep'],
+  ...['step', 'metrics', 'perfetto', 'shiviz', 'json', 'field', 'function', 'grep'],
 ];
 
 /** @throws UsageError that names the invalid option */

@@ -23,13 +23,16 @@ import { validateView, type View } from '../../terminal/trace-view.ts';
 
 export interface QuestionOptions {
   readonly field?: string;
+  readonly function?: string;
   readonly grep?: string;
+  /** The packages whose code an explanation or `--function` follows. */
+  readonly package?: readonly string[];
   readonly json?: boolean;
 }
 
 /** The options that ask for another output. */
 const OTHER_OUTPUTS =
-  'grep topic event why state lines log explain more package metrics perfetto shiviz';
+  'field grep topic event why state lines log explain more package metrics perfetto shiviz';
 
 /**
  * Returns true if the options ask a question.
@@ -38,14 +41,27 @@ const OTHER_OUTPUTS =
 export function hasQuestion(options: QuestionOptions): boolean {
   const { field, grep } = options;
   if (grep?.trim() === '') throw new UsageError('--grep: the text is empty');
+  if (options.function?.trim() === '') throw new UsageError('--function: the name is empty');
+  const own = (['function', 'field', 'grep'] as const).find((name) => options[name] !== undefined);
   // With --log, the text only selects lines of the log.
-  if (field === undefined && (grep === undefined || 'log' in options)) return false;
-  const own = field === undefined ? 'grep' : 'field';
-  const other = OTHER_OUTPUTS.split(' ').find((name) => name !== own && name in options);
+  if (own === undefined || (own === 'grep' && 'log' in options)) return false;
+  const allowed = own === 'function' ? 'package' : own;
+  const other = OTHER_OUTPUTS.split(' ').find((name) => name !== allowed && name in options);
   if (other !== undefined) throw new UsageError(`--${own} cannot be combined with --${other}`);
   if (field !== undefined && parsePath(field) === undefined)
     throw new UsageError(`--field: expected a name or a path such as log[3].term, not "${field}"`);
   return true;
+}
+
+/** @throws UsageError if the run has no trace, or lacks a node that the view names */
+export function traceToAsk(report: JobReport, view: View): Trace {
+  const trace = Trace.from(report.trace);
+  if (trace.length === 0) {
+    const { verdict, reason = 'it is a single measurement' } = report.result;
+    throw new UsageError(`this run has no trace to search (${verdict}: ${reason})`);
+  }
+  validateView(view, trace, report.result.events);
+  return trace;
 }
 
 /** @param record returns the run's code with some state, if that can be recorded */
@@ -55,12 +71,7 @@ export async function printAnswer(
   { field, grep, json = false }: QuestionOptions,
   record: (request: StateRequest) => Promise<Recording | undefined>,
 ): Promise<void> {
-  const trace = Trace.from(report.trace);
-  if (trace.length === 0) {
-    const { verdict, reason = 'it is a single measurement' } = report.result;
-    throw new UsageError(`this run has no trace to search (${verdict}: ${reason})`);
-  }
-  validateView(view, trace, report.result.events);
+  const trace = traceToAsk(report, view);
   if (field === undefined) return printMatches(report, grep!, view.filter, json);
   const path = field.replace(/^len\((.+)\)$/, '$1');
   const recording = await record({ name: parsePath(path)![0] });
@@ -134,6 +145,6 @@ function elsewhereText(all: readonly { nodes: Nodes; timeUs: number }[], noun: s
   );
 }
 
-function warn(text: string): void {
+export function warn(text: string): void {
   process.stderr.write(`${pc.yellow(text)}\n`);
 }

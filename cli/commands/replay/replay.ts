@@ -28,11 +28,12 @@ import { print, printJson } from '../../terminal/output.ts';
 import { pageWidth, textWidth } from '../../../framework/report/text/node-width.ts';
 import { printMetrics } from '../../terminal/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
+import { NOT_FOR_GO, printCalls } from './function-calls.ts';
 import { hasQuestion, printAnswer, type QuestionOptions } from './questions.ts';
 import { printSavedLog } from './saved-log.ts';
 import { recordState } from './record-state.ts';
 import {
-  startsWithState,
+  isAboutNodeState,
   stateEventOf,
   validateView,
   viewData,
@@ -59,8 +60,6 @@ import type { TimelineOptions } from '../../../framework/report/text/failure-tim
 export interface ReplayOptions extends SubjectOptions, ViewOptions, ExportOptions, QuestionOptions {
   readonly step?: boolean;
   readonly explain?: boolean;
-  /** The packages whose code the explanation follows. */
-  readonly package?: readonly string[];
 }
 
 const NOT_WITH_LOG = [
@@ -121,7 +120,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   if (options.log !== undefined && ignored !== undefined)
     throw new UsageError(`--log prints only your log, so it cannot be used with --${ignored}`);
   prepareExports(options);
-  noteIgnoredFilter(options);
+  if (!isQuestion) noteIgnoredFilter(options);
   const edit = changeSinceTest(what);
   if (edit !== undefined) process.stderr.write(`${pc.yellow(edit)}\n`);
   const logFile = options.log === undefined ? undefined : savedLogFile(what, options);
@@ -132,6 +131,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   const test = savedTestRun(what, options);
   if (test !== undefined) {
     if (options.metrics === true) throw new UsageError("the course's tests have no --metrics");
+    if (options.function !== undefined) throw new UsageError(NOT_FOR_GO);
     if (options.package !== undefined) throw new UsageError('--package is only for JavaScript');
     if (options.log !== undefined) process.stderr.write(`${ONLY_TRACED_LINES}\n`);
     const { report } = test;
@@ -163,7 +163,8 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (!isTraced) print(`${runs.info.name} is a single measurement, so it runs without a trace`);
     if (asksForCode(options) && runs.info.codeHash === undefined && commandSources() === undefined)
       process.stderr.write(`${NO_SOURCES}\n`);
-    if (isQuestion)
+    if (options.function !== undefined) await printCalls(runs, report, view, options);
+    else if (isQuestion)
       await printAnswer(report, view, options, (one) => recordState(runs, report, one));
     else if (printsOnlyReport(report, options))
       await printReport(runs, report, file === undefined || isOtherCode ? undefined : what);
@@ -275,7 +276,10 @@ async function printRun(
     : undefined;
   const recorded = hasCode
     ? await recordEvents(runs, report, view, recordsState)
-    : { recording: recordsState && (await recordState(runs, report, recordsState)) };
+    : {
+        recording:
+          recordsState && (await recordState(runs, report, recordsState, isAboutNodeState(view))),
+      };
   await printReplay(
     typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report,
     view,
@@ -329,12 +333,10 @@ async function printReplay(
   if (trace.level !== 'off') validateView(view, trace, report.result.events);
   const isJson = options.json === true;
   const hasTrace = hasPage(options);
-  if (isJson && hasTrace)
-    for (const item of viewData(trace, view, report.recording)) printJson(item);
+  if (isJson && hasTrace) for (const item of viewData(trace, view, report)) printJson(item);
   else if (!isJson) {
-    if (!startsWithState(view)) printHeading(report);
-    if (hasTrace)
-      for (const line of viewLines(trace, view, pageWidth(), report.recording)) print(line);
+    printHeading(report);
+    if (hasTrace) for (const line of viewLines(trace, view, pageWidth(), report)) print(line);
     if (report.spans.length > 0 && !isPartial(options))
       print(`\n${timelineText(report.spans, textWidth())}`);
     print('');

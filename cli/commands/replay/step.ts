@@ -31,6 +31,7 @@ import { planText } from '../../../framework/harness/define/stored-values.ts';
 /** The options of `replay` that cannot be combined with `--step`. */
 const INCOMPATIBLE = [
   'field',
+  'function',
   'grep',
   'event',
   'why',

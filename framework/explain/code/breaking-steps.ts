@@ -3,10 +3,11 @@ import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { countMentions, type SubjectParts } from '../../harness/judge/subject.ts';
 import { placeOf } from './code-lines.ts';
+import { errorOrigin } from './error-origin.ts';
 import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { fieldOf, isChange, type Write } from '../../harness/record/recording.ts';
-import { HANDOVER_EVENTS, resultBefore } from './judged-result.ts';
+import { resultBefore } from './judged-result.ts';
 import { isNodeStart } from './run-index.ts';
 
 /** The remark for a change that may only reveal an earlier bug. */
@@ -25,13 +26,7 @@ export function breakingSteps(
   subject: SubjectParts,
 ): CitedStep[] {
   if (result.verdict === 'crash') {
-    // The callers that an exception passes through resume after the step that threw it.
-    const steps = graph.stepsOf(graph.index.at(result.event ?? -1));
-    // The harness may rethrow it in a later event, in which none of the user's code runs.
-    const earlier = graph.index.causesOf(graph.index.at(result.event ?? -1), HANDOVER_EVENTS);
-    const step =
-      steps.findLast(({ site }) => site.kind !== 'resume') ??
-      earlier.flatMap((one) => graph.stepsOf(one)).find(({ site }) => /^throw\b/.test(site.text));
+    const step = errorOrigin(graph, result);
     return step === undefined ? [] : [{ step, remark: 'the last statement before the error' }];
   }
   const events = subject.events.length > 0 ? subject.events.slice(0, 2) : [result.event ?? -1];

@@ -102,7 +102,7 @@ export function explain(run: ExplainedRun): Explanation {
     excerpts: [...main, ...sources].map((cited) => excerpts.of(cited)),
     trail: excerpts.ofTrail(trail, [...main, ...sources]),
     missing,
-    limits: [...new Set(recording.problems)],
+    limits: [...new Set(recording.problems), ...foldedLimit(recording)],
     trailLimits: trailLimits(recording, missing),
   };
 }
@@ -163,6 +163,11 @@ function missingSources(graph: DependencyGraph, trail: readonly Lead[]): number[
   const near = trail.filter(({ sought }) => sought !== 'ran').slice(0, NEAREST_STEPS);
   const sources = near.flatMap(({ step }) => step.reads.flatMap(({ from }) => from ?? []));
   return [...new Set(sources)].filter((id) => graph.step(id) === undefined).slice(0, MISSING_MAX);
+}
+
+function foldedLimit({ foldedLayer }: Recording): string[] {
+  if (foldedLayer === undefined) return [];
+  return [`the code of the unchanged reference ${foldedLayer} is folded. replay --more adds it`];
 }
 
 function trailLimits({ packages = [] }: Recording, missing: readonly number[]): string[] {

@@ -1,6 +1,7 @@
 /** Leaves out the calls of an event that have changed and decided nothing. */
 import {
   isChange,
+  isThrow,
   type Dependencies,
   type RecordedEvent,
   type CodeSite,
@@ -26,11 +27,13 @@ interface CallStep extends Dependencies {
  * Returns the steps of the calls that have had an effect or made a decision, and of their callers.
  * The caller's line still has the result of a call that is left out.
  * @param isStart true if the event starts a node, whose new objects are its state
+ * @param ending the IDs of the steps at which the run has failed, whose calls are shown whole
  */
 export function unfoldedSteps(
   sites: readonly CodeSite[],
   event: RecordedEvent,
   isStart: boolean,
+  ending: readonly number[],
 ): readonly CodeStep[] {
   if (event.dependencies === undefined) return event.steps;
   const steps = callSteps(sites, event).filter((one) => isStart || !isInitializer(one));
@@ -39,9 +42,10 @@ export function unfoldedSteps(
     // Code that is not recorded may send a message, write to a disk or set a timer.
     const leavesCode = site.kind === 'wait' || (site.kind === 'call' && !parents.has(id));
     // A function without a result may have decided to do nothing.
-    const hasDecided = (call.hasCondition && !call.hasResult) || /^throw\b/.test(site.text);
+    const hasDecided = (call.hasCondition && !call.hasResult) || isThrow(site);
     if (leavesCode || hasDecided || writes.some(isChange)) show(call);
   }
+  for (const id of ending) showWholeCall(steps, id);
   showDecidingCalls(steps);
   return steps.filter((one) => one.call.isShown && !isRedundant(one)).map(({ step }) => step);
 }
@@ -64,6 +68,18 @@ function callSteps(sites: readonly CodeSite[], { steps, dependencies }: Recorded
 
 function show(call: Call | undefined): void {
   for (let at = call; at?.isShown === false; at = at.caller) at.isShown = true;
+}
+
+/** Shows a step's call, and all other code that the calling statement has run. */
+function showWholeCall(steps: readonly CallStep[], stepId: number): void {
+  const own = steps.find(({ id }) => id === stepId);
+  const entry = steps.find(({ call, site }) => call === own?.call && site.kind === 'function');
+  const inside = new Set<number | undefined>([stepId, entry?.parent ?? stepId]);
+  for (const { id, parent, call } of steps) {
+    if (!inside.has(id) && !inside.has(parent)) continue;
+    inside.add(id);
+    show(call);
+  }
 }
 
 /**

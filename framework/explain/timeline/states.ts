@@ -1,6 +1,8 @@
 /** Describes the state of each node at the failure. */
 import { groupBy } from '../../harness/group-by.ts';
 import { byName } from '../../harness/lists.ts';
+import type { Revealed } from '../../harness/pack/view.ts';
+import { logTermsAfter } from '../state/log-terms.ts';
 import type { Fact, Past } from './fact.ts';
 import { nodesText } from './lines.ts';
 import { isNamedField, mentionsInChange } from './mentions.ts';
@@ -28,7 +30,12 @@ export function statesOf(
   states: ReadonlyMap<string, NodeState>,
   facts: readonly Fact[],
   room: number,
+  checkedFields: readonly Revealed[] | undefined,
 ): TimelineState[] {
+  const logs = logTermsAfter(past.records, checkedFields, past.records.at(-1)?.event ?? 0);
+  const hasLogs = !past.isHidden('term') && [...logs.values()].some((log) => log !== '[]');
+  const withLog = (node: string, text: string): string =>
+    hasLogs && logs.has(node) ? `log=${logs.get(node)} ${text}` : text;
   const { nodes: first, data, fields } = past.subject;
   const places = new Set(facts.flatMap((fact) => fact.places ?? []));
   // A file may have the subject's number by chance.
@@ -45,7 +52,10 @@ export function statesOf(
   };
   const described = [...states]
     .toSorted(([a], [b]) => Number(first.includes(b)) - Number(first.includes(a)) || byName(a, b))
-    .map(([node, state]) => ({ node, text: stateText(past, state, tierOf, room - NAMES_ROOM) }))
+    .map(([node, state]) => ({
+      node,
+      text: withLog(node, stateText(past, state, tierOf, room - NAMES_ROOM)),
+    }))
     .filter(({ text }) => text !== '');
   // A long list of nodes is abbreviated, which must not hide one that the subject names.
   const lines = [...groupBy(described, ({ text }) => text).values()].flatMap((same) => {

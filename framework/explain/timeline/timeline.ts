@@ -136,7 +136,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const later = past.records.filter(({ event }) => event > past.lastEvent);
   if (later.some(({ kind }) => kind === 'fault' || kind === 'crash'))
     omissions.push(`without the faults after ${timeText(all.at(-1)?.timeUs ?? 0)}`);
-  const states = statesOf(past, changes.states, rows.filter(isFact), room);
+  const states = statesOf(past, changes.states, rows.filter(isFact), room, failure.checkedFields);
   return {
     lines: size.hiddenLines ? openableLinesOf(rows, room, size.hiddenLines) : linesOf(rows, room),
     omissions,

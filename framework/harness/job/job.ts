@@ -14,7 +14,7 @@ import type { Pack } from '../pack/pack.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
 import type { Explanation } from '../record/explanation.ts';
-import type { Recording } from '../record/recording.ts';
+import type { CallRequest, Recording } from '../record/recording.ts';
 import type { StateRequest } from '../record/state-log.ts';
 import type { StepLog } from '../record/step-log.ts';
 import type { ProbeBound } from '../judge/check.ts';
@@ -118,6 +118,8 @@ export interface Job extends Pick<
   readonly recordsFrom?: number | undefined;
   /** The first and the last of some earlier events to record too. Default: none. */
   readonly recordsEvents?: readonly [number, number] | undefined;
+  /** The calls to record instead of whole events. Only for JavaScript. Default: none. */
+  readonly recordsCalls?: CallRequest | undefined;
   /** True to also record which step has sent each message. Default: false. */
   readonly recordsSends?: boolean | undefined;
   /** The IDs of earlier steps to record too, with the steps that preceded them. Default: none. */

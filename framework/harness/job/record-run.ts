@@ -38,6 +38,7 @@ export async function recordRun(
     | 'recordsState'
     | 'recordsEvents'
     | 'recordsSends'
+    | 'recordsCalls'
     | 'foldsLowerLayer'
   > = {},
 ): Promise<JobReport | string | undefined> {
@@ -65,8 +66,8 @@ export async function recordRun(
       const start = await runs.run({ from, isTraced: false, tracesConsole: true, ...part });
       if (start?.result.digest === again.result.digest) return { ...again, result };
     }
-    // The message of a TypeError quotes the code, which the recording has rewritten.
-    const same = { ...again.result, reason: result.reason };
+    // A stack and the message of a TypeError refer to the code, which the recording has rewritten.
+    const same = { ...again.result, reason: result.reason, stack: result.stack };
     if (identityOf(same) === identityOf(result)) return { ...again, result: same };
     // Only a run without the recorder can show which of the two is at fault.
     const plain = await runs.run({ from, isTraced: true, tracesConsole: true });

@@ -13,7 +13,7 @@ export const BODY_CHECKS = {
  * A user's code is always shown. The reference implementation solves the labs, so it is shown only
  * on request, or if it has failed without a known bug. The same holds for a solution in
  * `examples/` that a known bug has edited.
- * @param isAsked true if the user has given `--field`, `--event` or `--explain`
+ * @param isAsked true if the user has asked about the code or its state, as with `--event`
  */
 export function showsCode(info: TargetInfo, result: RunResult, isAsked: boolean = false): boolean {
   if (info.isEditedSolution === true) return isAsked;

@@ -182,6 +182,9 @@ export interface Revealed {
  */
 export const CHECKED_FIELDS = 'checked fields';
 
+/** The checked field that sums up a node's log, such as `[1..5:t1 6:t3]`, for the node's state. */
+export const LOG_TERMS = 'logTerms';
+
 /**
  * The name under which a test reveals what it does next, such as `disconnect s3`. The viewer lists
  * these strings in its Test tab.

@@ -6,6 +6,7 @@ import {
 } from '../../nodejs/load/bundle-body.ts';
 import { describeThrown, type TraceRecord } from '../../../sim/index.ts';
 import type { Job } from '../job/job.ts';
+import { CallLog } from './call-log.ts';
 import { instrument, RECORDER } from './javascript/instrument.ts';
 import { Frame } from './javascript/frame.ts';
 import { StateRecorder } from './javascript/state-recorder.ts';
@@ -60,6 +61,7 @@ export class CodeRecorder {
       | 'recordsState'
       | 'recordsEvents'
       | 'recordsSends'
+      | 'recordsCalls'
     >,
     sources: SourceFiles,
   ) {
@@ -72,6 +74,7 @@ export class CodeRecorder {
     this.log.onRestart = () => {
       const request = job.recordsState;
       this.recorder.state = request && new StateRecorder(this.recorder, this.sites, request);
+      this.recorder.calls = job.recordsCalls && new CallLog(job.recordsCalls, this.sites, this.log);
     };
     this.log.onRestart();
     this.log.onSave = () => {
@@ -128,6 +131,7 @@ export class CodeRecorder {
       ...this.failure,
       ...(this.lowerLayer && { lowerFiles: this.lowerFiles }),
       ...(this.lowerLayer?.isFolded === true && { foldedLayer: this.lowerLayer.name }),
+      ...(this.recorder.calls && { calls: this.recorder.calls.finish() }),
       saves: this.saves,
       ...(this.sends.length > 0 && { sends: this.sends }),
       unsettled: this.recorder.unsettled(),

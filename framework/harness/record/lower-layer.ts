@@ -1,6 +1,7 @@
 /** Decides whether a recording leaves out the unchanged reference layer below a lab. */
 import type { Pack } from '../pack/pack.ts';
 import type { Job } from '../job/job.ts';
+import { isInFile, stackPlaces } from './stack-places.ts';
 
 /** An unchanged reference layer, as a recorder treats it. */
 export interface LowerLayer {
@@ -19,12 +20,14 @@ export function lowerLayerOf(
 ): LowerLayer | undefined {
   if (pack?.lowerLayerSource === undefined || texts === undefined) return undefined;
   const { name, lab } = pack.lowerLayerSource;
-  const { verdict, rule } = original?.result ?? {};
-  // Any layer may have thrown an error.
-  const hasFailed = verdict === 'crash' || Number.parseInt(rule?.part ?? '', 10) === lab;
+  const { stack, rule } = original?.result ?? {};
+  const files = [...texts.keys()];
+  const [origin] = stackPlaces(stack);
+  const hasThrown = origin !== undefined && files.some((file) => isInFile(origin, file));
+  const hasFailed = hasThrown || Number.parseInt(rule?.part ?? '', 10) === lab;
   const field = recordsState?.name;
   const hasField =
     field !== undefined &&
     [...texts.values()].some((text) => text.split(/[^\w$#]+/).includes(field));
-  return { name, files: [...texts.keys()], isFolded: foldsLowerLayer && !hasFailed && !hasField };
+  return { name, files, isFolded: foldsLowerLayer && !hasFailed && !hasField };
 }

@@ -159,6 +159,37 @@ export interface Origin {
   readonly event: number;
 }
 
+/** Selects the calls of the functions that have one name. */
+export interface CallRequest {
+  readonly name: string;
+  /** Default: all nodes. */
+  readonly nodes?: readonly string[] | undefined;
+  /** A call must start within these events, and is followed up to the last one. */
+  readonly events: readonly [first: number, last: number];
+  /** The number of calls to keep of each function. */
+  readonly max: number;
+}
+
+/** One call of a function, with its inline callbacks, but without the functions that it calls. */
+export interface RecordedCall {
+  readonly site: CodeSite;
+  /** The step that has entered the function. Its writes are the arguments. */
+  readonly entry: Dependencies;
+  /** The event in which the call has started, and the last ones in which it has continued. */
+  readonly events: readonly RecordedEvent[];
+  readonly omittedEvents: number;
+  /** The call's `return` step, or else its latest step outside of callbacks. */
+  readonly end: CodeStep;
+}
+
+export interface RecordedCalls {
+  /** The last of the selected calls, in the order in which they started. */
+  readonly kept: readonly RecordedCall[];
+  /** The number of calls that the request selects, and of those in the whole run. */
+  readonly selected: number;
+  readonly total: number;
+}
+
 export interface Recording {
   readonly files: readonly SourceFile[];
   readonly sites: readonly CodeSite[];
@@ -170,6 +201,8 @@ export interface Recording {
   readonly origins?: Readonly<Record<number, Origin>> | undefined;
   /** The nodes' objects. Set only on request, and only for TypeScript and JavaScript. */
   readonly state?: StateLog | undefined;
+  /** The answer to a {@link CallRequest}. `events` is then empty. */
+  readonly calls?: RecordedCalls | undefined;
   /** Why some of the code could not be recorded. */
   readonly problems?: readonly string[] | undefined;
   /** Facts that only the runner of this language knows, such as a failed call of Go's `Decode`. */
@@ -210,4 +243,21 @@ export function fieldOf({ name, field = name }: Location): string {
 /** Returns true if a write gave a field, an element or a shared variable another value. */
 export function isChange({ old, value, isReplaced }: Write): boolean {
   return isReplaced === true || (old !== undefined && old !== value);
+}
+
+/**
+ * Returns true if a step of JavaScript returns normally. A `return` site also records a `throw`,
+ * and, without a value, a property access that is about to throw.
+ */
+export function isNormalReturn(site: CodeSite, value: string | undefined): boolean {
+  return site.kind === 'return' && (value === undefined ? site.text === 'return' : !isThrow(site));
+}
+
+export function isThrow({ text }: CodeSite): boolean {
+  return /^throw\b/.test(text);
+}
+
+/** Returns the name of the function that starts at a site. Undefined for an anonymous one. */
+export function functionNameAt({ kind, text, within }: CodeSite): string | undefined {
+  return kind === 'function' && !text.startsWith('(') ? within : undefined;
 }

@@ -4,7 +4,7 @@ import { groupBy } from '../group-by.ts';
 import type { Dependencies, RecordedEvent, CodeStep } from './recording.ts';
 
 /** A long event keeps this many of its first steps, as many of its last, and as many rare ones. */
-const END_STEPS = 600;
+export const END_STEPS = 600;
 
 /** Of the events that took one path on one node, this many at each end are dropped last. */
 const KEPT = 3;

@@ -182,7 +182,8 @@ export class ScenarioTarget {
       .during(() => this.runJob({ ...reloaded(), steps, judging }, plan, job))
       .finally(stop);
     const whole = job.maxEvents === undefined ? undefined : job.original;
-    const { result } = whole ?? report;
+    // Only the original run's stack has the places in the sources.
+    const result = { ...(whole ?? report).result, stack: job.original?.result.stack };
     const trace = Trace.from(report.trace);
     const isPartOfStall =
       whole?.result.class === 'liveness' && job.maxEvents! <= (result.event ?? result.events);

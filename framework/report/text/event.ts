@@ -1,9 +1,16 @@
 import pc from 'picocolors';
 import { codeLines } from '../../explain/code/code-lines.ts';
 import { unfoldedSteps } from '../../explain/code/fold-calls.ts';
+import { errorOrigin } from '../../explain/code/error-origin.ts';
+import { DependencyGraph } from '../../explain/code/graph.ts';
+import type { JobReport } from '../../harness/job/job.ts';
 import { isNodeStart } from '../../explain/code/run-index.ts';
 import { layerCallOf } from '../../harness/record/layer-call.ts';
-import { NO_RECORDING, type Recording } from '../../harness/record/recording.ts';
+import {
+  NO_RECORDING,
+  type RecordedEvent,
+  type Recording,
+} from '../../harness/record/recording.ts';
 import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
 import { toJson } from '../export/json.ts';
 import { Messages } from '../../explain/trace/messages.ts';
@@ -15,8 +22,9 @@ import { LineForm } from './lines.ts';
 /** The number of lines for the statement that built a message. */
 const ORIGIN_LINES = 16;
 
-interface EventOptions {
-  readonly recording?: Recording | undefined;
+export const CODE_INDENT: string = ' '.repeat(8);
+
+interface EventOptions extends Partial<Pick<JobReport, 'recording' | 'result' | 'focus'>> {
   /** Default: the events of all nodes. */
   readonly nodes?: readonly string[] | undefined;
   /** True to also show the calls that have changed and decided nothing. Default: false. */
@@ -32,19 +40,23 @@ export function eventLines(
   first: number,
   last: number,
   width: number,
-  { recording = NO_RECORDING, nodes, showsAllCode = false }: EventOptions = {},
+  { recording = NO_RECORDING, result, focus, nodes, showsAllCode = false }: EventOptions = {},
 ): string[] {
   const records = eventRecords(trace, first, last, nodes);
   if (records.length === 0 && nodes !== undefined)
     return [`None of these events involves ${nodes.join(' or ')}.`];
   const earlier = first === last ? earlierWork(trace, recording, first) : [];
-  const origins = first === last ? messageOrigins(trace, recording, first) : [];
+  const origins =
+    first === last ? messageOrigins(trace, recording, first, focus?.lowerLayerNames) : [];
   const form = new LineForm(records, width, new Messages(trace));
   const numbers = new Set([...records.map(({ event }) => event), ...earlier]);
   const whole = recording.events.filter(({ event }) => numbers.has(event));
+  const ending = endingSteps(trace, recording, result);
   const events = whole.map((one) => {
     const isStart = trace.of(one.event).some(isNodeStart);
-    return showsAllCode ? one : { ...one, steps: unfoldedSteps(recording.sites, one, isStart) };
+    return showsAllCode
+      ? one
+      : { ...one, steps: unfoldedSteps(recording.sites, one, isStart, ending) };
   });
   const shown = { ...recording, events };
   const folded = [
@@ -74,16 +86,35 @@ export function eventLines(
   ];
 }
 
+/** Returns the IDs of the steps at which a run's check has failed or its error has started. */
+function endingSteps(trace: Trace, recording: Recording, result: EventOptions['result']): number[] {
+  const origin =
+    result?.verdict === 'crash'
+      ? errorOrigin(new DependencyGraph(trace, recording, result.event), result)
+      : undefined;
+  return [origin?.id, recording.failedStep, recording.rejectedStep].filter(
+    (id) => id !== undefined,
+  );
+}
+
 function code(recording: Recording, event: number, width: number): string[] {
-  const indent = ' '.repeat(8);
   const own = recording.events.filter((recorded) => recorded.event === event);
   if (own.length === 0 && event <= (recording.droppedUntil ?? 0)) {
-    return [pc.yellow(`${indent}To limit memory, the code of this event was not kept.`)];
+    return [pc.yellow(`${CODE_INDENT}To limit memory, the code of this event was not kept.`)];
   }
-  return own.flatMap(({ steps, omitted }) => [
-    ...codeText(codeLines(recording, steps), indent, width),
-    ...(omitted ? [pc.yellow(`${indent}${omitted} steps in the middle were not kept.`)] : []),
-  ]);
+  return own.flatMap((one) => recordedLines(recording, one, width));
+}
+
+/** Formats the steps of an event, one row for each execution of a line. */
+export function recordedLines(
+  recording: Recording,
+  { steps, omitted }: RecordedEvent,
+  width: number,
+): string[] {
+  return [
+    ...codeText(codeLines(recording, steps), CODE_INDENT, width),
+    ...(omitted ? [pc.yellow(`${CODE_INDENT}${omitted} steps in the middle were not kept.`)] : []),
+  ];
 }
 
 /** Returns the records of a range of events, or of those events in it that involve some nodes. */

@@ -16,7 +16,7 @@ import {
   valuesText,
   namedValuesText,
 } from '../trace/code-words.ts';
-import { clean, ellipsized, splitLine } from './fold.ts';
+import { clean, ellipsized, fold, widthOf } from './fold.ts';
 import { wrap } from './run.ts';
 
 /** The number of lines of an explanation whose caller sets no limit. */
@@ -27,6 +27,9 @@ const SOURCE_LINES = 8;
 
 /** The distance at which the text of a line on the path counts; see {@link ExcerptLine}. */
 const PATH_DISTANCE = 1.2;
+
+/** Only a line of generated code, such as a minified package, needs more rows than this. */
+const SOURCE_ROWS_MAX = 12;
 
 /** A stack has at most this many frames. */
 const FRAMES_MAX = 3;
@@ -165,6 +168,17 @@ function labelOf({ within, functionLine, isOfOtherCall }: ExcerptLine, excerpt: 
   return isOfOtherCall ? '  (in another call)' : '';
 }
 
+/** Wraps a line of source code, and adds a label to its end. */
+export function sourceRows(text: string, room: number, label: string = ''): string[] {
+  const indent = ' '.repeat(Math.max(0, Math.min(text.search(/\S|$/), room >> 1)));
+  const rows = fold(text.trimStart(), Math.max(20, room - indent.length), SOURCE_ROWS_MAX).map(
+    (row) => indent + row,
+  );
+  if (label === '') return rows;
+  const start = widthOf(rows.at(-1)! + label) <= room ? rows.pop()! : indent;
+  return [...rows, start + pc.dim(label)];
+}
+
 function excerptLines(excerpt: Excerpt, width: number): string[] {
   const { lines, event, remark, callers } = excerpt;
   const texts = lines.map(({ text }) => text.replaceAll('\t', '  ').trimEnd());
@@ -176,10 +190,7 @@ function excerptLines(excerpt: Excerpt, width: number): string[] {
   const rows = lines.flatMap((one, i) => {
     const text = clean(texts[i]!.slice(margin));
     const label = labelOf(one, excerpt);
-    const [code, rest] =
-      one.line === excerpt.line
-        ? splitLine(text, room)
-        : [ellipsized(text, Math.max(room >> 1, room - label.length)) + (label && pc.dim(label))];
+    const [code = '', ...rest] = sourceRows(text, room, label);
     const pad = ' '.repeat(Math.min(code.search(/\S|$/), 12) + 2);
     const time = timeText(one.timeUs ?? event.timeUs);
     const start = `${pad}^ ${time === timeText(event.timeUs) ? '' : `at ${time} s: `}`;
@@ -189,7 +200,7 @@ function excerptLines(excerpt: Excerpt, width: number): string[] {
     const below = values === '' ? '' : ` ${pc.green(ellipsized(start + clean(values), room))}`;
     return [
       `${mark} ${gutter(String(one.line))} ${code}`.trimEnd(),
-      ...(rest === undefined ? [] : [`  ${gutter('')} ${ellipsized(`${pad}  ${rest}`, room)}`]),
+      ...rest.map((row) => `  ${gutter('')} ${row}`),
       ...(gap + below === '' ? [] : [`  ${gutter(gap)}${below}`]),
     ];
   });
@@ -209,15 +220,15 @@ export function codeText(code: readonly CodeLine[], indent: string, width: numbe
   const nameWidth = Math.max(0, ...code.map(({ within }) => within.length));
   // A long path must not take the room of the values.
   const room = Math.max(width - indent.length - placeWidth - nameWidth - 6, 130);
-  return code.map((line, i) => {
+  return code.flatMap((line, i) => {
     const values = clean(valuesText(line, 45));
-    const text = ellipsized(clean(line.text), Math.max(100, room - values.length));
-    const columns = [
-      pc.dim(places[i]!.padEnd(placeWidth)),
-      clean(line.within).padEnd(nameWidth),
-      text,
-      values === '' ? '' : pc.green(`// ${ellipsized(values, Math.max(60, room - text.length))}`),
-    ];
-    return indent + columns.join('  ').trimEnd();
+    const rows = sourceRows(clean(line.text), Math.max(100, room - values.length));
+    const last = rows.pop()!;
+    const comment = `// ${ellipsized(values, Math.max(60, room - last.length))}`;
+    const name = clean(line.within).padEnd(nameWidth);
+    const head = `${pc.dim(places[i]!.padEnd(placeWidth))}  ${name}`;
+    return [...rows, values === '' ? last : `${last}  ${pc.green(comment)}`].map((row, n) =>
+      `${indent}${n === 0 ? head : ' '.repeat(placeWidth + nameWidth + 2)}  ${row}`.trimEnd(),
+    );
   });
 }

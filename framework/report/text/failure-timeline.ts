@@ -67,9 +67,14 @@ export function failureTimelineLines(
 }
 
 /** Returns the line that says how to ask about a timeline, or none if the run was not saved. */
-export function questionHint(folder: string | undefined, hasCode: boolean = true): string[] {
+export function questionHint(
+  folder: string | undefined,
+  hasCode: boolean = true,
+  isJavaScript: boolean = false,
+): string[] {
   if (folder === undefined) return [];
-  const other = hasCode ? '--field NAME' : '--grep TEXT';
+  const names = isJavaScript ? '--field NAME, --function NAME' : '--field NAME';
+  const other = hasCode ? names : '--grep TEXT';
   return [`${INDENT}Ask the run: ${replayCommand(folder)} --event N (or ${other})`];
 }
 

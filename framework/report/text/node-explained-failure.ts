@@ -121,6 +121,7 @@ export async function explanationOf(
     width,
     filter: options.filter,
     hasCode: showsCode(runs.info, run.result, true),
+    isJavaScript: runs.info.runtime === undefined,
     maxLines: maxLines && maxLines - 2 * note.length,
     folder: isShrunk ? folder && smaller.file : folder,
   });
@@ -143,11 +144,18 @@ function codeLinesWithin(maxLines: number | undefined): number | undefined {
 function withTimeline(
   run: TracedFailure | undefined,
   explanation: Explanation | string | undefined,
-  { maxLines, folder, filter, hasCode, width = textWidth() }: ExplanationOptions,
+  {
+    maxLines,
+    folder,
+    filter,
+    hasCode,
+    isJavaScript,
+    width = textWidth(),
+  }: ExplanationOptions & { readonly isJavaScript?: boolean },
 ): string[] {
   const code =
     explanation === undefined ? [] : formatted(explanation, codeLinesWithin(maxLines), width);
-  const question = questionHint(folder, hasCode);
+  const question = questionHint(folder, hasCode, isJavaScript);
   if (run === undefined) return code;
   const timeline = failureTimelineLines(run, width, {
     maxLines: maxLines && maxLines - code.length - question.length - 1,

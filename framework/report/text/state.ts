@@ -50,10 +50,11 @@ function statusPaint({ status }: NodeState): (text: string) => string {
 
 /** Returns the lines about one node, starting with its status. */
 function detailsOf(state: NodeState): string[] {
-  const { fields, operations, calls, files } = state;
+  const { fields, log, operations, calls, files } = state;
   return [
     statusText(state),
     ...(Object.keys(fields).length === 0 ? [] : [`shows ${fieldsText(fields, VALUE_ROOM)}`]),
+    ...(log === undefined ? [] : [`log ${log} (indexes:term)`]),
     ...operations.map((record) => operationText(record, VALUE_ROOM)),
     ...calls.map(callText),
     ...(files.length === 0 ? [] : [filesText(files)]),

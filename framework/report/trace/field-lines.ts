@@ -8,7 +8,8 @@ import { fitting, timeText, type Past } from '../../explain/timeline/fact.ts';
 import { ARROW } from '../../explain/timeline/lines.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { Recording } from '../../harness/record/recording.ts';
-import { clean, ellipsized, padded } from '../text/fold.ts';
+import { clean, padded } from '../text/fold.ts';
+import { sourceRows } from '../text/explanation.ts';
 import { counted } from '../text/run.ts';
 
 /** A list that would take more lines than this is folded by statement. */
@@ -96,9 +97,10 @@ export class FieldLines {
     const source = this.recording.files[file]!;
     const place = clean(`${source.path}:${line}`);
     const room = this.width - Math.min(place.length, PLACE_ROOM) - count.length - 2;
-    // Of a long line, the expression itself says more than the line's start.
     const whole = sourceLines(source)[line - 1]?.trim() || text;
-    const code = ellipsized(clean(whole.length <= room ? whole : text), room);
+    const code = sourceRows(clean(whole), room).join(
+      `\n${' '.repeat(Math.min(place.length, PLACE_ROOM) + 2)}`,
+    );
     return `${pc.cyan(place)}  ${code}${pc.dim(count)}`;
   }
 

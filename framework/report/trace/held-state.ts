@@ -24,6 +24,9 @@ export interface HeldGroup {
 /** Of the calls of one function, or the instances of one class, this many are listed. */
 const ALIKE_MAX = 3;
 
+/** Matches the name of a constant, which is left out unless the node has set it. */
+const CONSTANT = /^[A-Z][A-Z\d_]+$/;
+
 const VALUE_ROOM = 60;
 
 export class HeldState {
@@ -47,7 +50,13 @@ export class HeldState {
   groupsAfter(node: string, event: number): HeldGroup[] {
     const { history, recording } = this;
     if (history === undefined) return [];
-    const kinds = groupBy(stateGroups(history, node, event), ({ title }) => title);
+    const groups = stateGroups(history, node, event).flatMap((group) => {
+      const entries = group.entries.filter(
+        ({ name, change }) => change.site !== undefined || !CONSTANT.test(name),
+      );
+      return entries.length === 0 ? [] : [{ ...group, entries }];
+    });
+    const kinds = groupBy(groups, ({ title }) => title);
     return [...kinds].flatMap(([title, all]) => [
       ...all.slice(0, ALIKE_MAX).map(({ root: { from, isSingle }, entries }) => ({
         title: isSingle ? title : `${title}, from ${timeText(this.timeUs(from))} s`,

@@ -50,24 +50,32 @@ export function hasLayerEvent(
   return false;
 }
 
-export function messageOrigins(trace: Trace, recording: Recording, event: number): MessageOrigin[] {
+/** @param lowerNames matches the messages of the layer below the code, if there is one */
+export function messageOrigins(
+  trace: Trace,
+  recording: Recording,
+  event: number,
+  lowerNames?: RegExp,
+): MessageOrigin[] {
   const sends = sendsAround(trace, event);
   if (sends.length === 0) return [];
   const graph = new DependencyGraph(trace, recording, Math.max(event, sends.at(-1)!.event));
   const excerpts = new Excerpts(graph);
+  const isFolded =
+    recording.foldedLayer !== undefined || graph.filesHandling(lowerNames).size === 0;
   return sends.map((send) => {
     const isReply = send.label.endsWith(REPLY);
+    const name = isReply ? 'the reply' : messageName(send.label);
+    const text = `${send.from} sent ${name} to ${send.to} in event ${send.event}.`;
+    // Recorded code may have run just before such a message, but has not built it.
+    if (isFolded && lowerNames?.test(send.label) === true) return { text, excerpt: undefined };
     const builder = isReply ? replyBuilder(graph, send) : requestBuilder(graph, send);
     const cited =
       builder ??
       (send.event < event
         ? (fieldWriter(graph, send, event) ?? lastBefore(graph, send))
         : undefined);
-    const name = isReply ? 'the reply' : messageName(send.label);
-    return {
-      text: `${send.from} sent ${name} to ${send.to} in event ${send.event}.`,
-      excerpt: cited && excerpts.of(cited),
-    };
+    return { text, excerpt: cited && excerpts.of(cited) };
   });
 }
 

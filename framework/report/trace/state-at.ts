@@ -5,6 +5,8 @@ import { NodeStatuses, type NodeStatus } from './statuses.ts';
 
 /** The state of a node at one time, reconstructed from a trace. */
 export interface NodeState {
+  /** The terms of the node's log, if the scenario reveals them. */
+  readonly log?: string | undefined;
   readonly node: string;
   status: NodeStatus;
   /** The node's current or last incarnation, or 0 if the trace does not say. */

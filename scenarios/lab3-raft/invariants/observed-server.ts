@@ -1,6 +1,7 @@
 import type { Command, LogView, RaftView } from '../../../raft/index.ts';
 import type { ObservedMessage } from './observed-message.ts';
 import { canonicalHash } from '../../../sim/network/canonical-json.ts';
+import { LogTerms } from './log-terms.ts';
 
 /** A copy of a server's state at its last inspection. */
 export type ServerSnapshot = Readonly<
@@ -37,6 +38,7 @@ interface Start extends Pick<ObservedServer, 'id' | 'view' | 'isUp'> {
  * same hash at an index are identical up to that index.
  */
 export class ObservedServer {
+  readonly logTerms: LogTerms = new LogTerms();
   readonly id: string;
   readonly view: RaftView;
   /**

@@ -1,7 +1,7 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { RaftView, ServerState } from '../../../raft/index.ts';
 import type { WatchInvariants } from '../../../framework/go/wasm/raft-fields/invariant-watch.ts';
-import { CHECKED_FIELDS, type LogChange } from '../../../framework/harness/pack/view.ts';
+import { CHECKED_FIELDS, LOG_TERMS, type LogChange } from '../../../framework/harness/pack/view.ts';
 import type { Tester } from '../../../framework/harness/define/tester.ts';
 import { fieldsText } from '../../../framework/harness/value-text.ts';
 import { commitRule } from './commit-rule.ts';
@@ -13,6 +13,7 @@ import { electionSafety } from './election-safety.ts';
 import type { Harmless, RaftInvariant, MessageInvariant } from './invariant.ts';
 import { leaderAppendOnly } from './leader-append-only.ts';
 import { leaderCompleteness } from './leader-completeness.ts';
+import type { LogTerms } from './log-terms.ts';
 import { logMatching } from './log-matching.ts';
 import { MatchIndex } from './match-index.ts';
 import { monotone, monotoneTerm } from './monotone.ts';
@@ -141,7 +142,10 @@ export class Watch {
     if (this.checksDurability) this.restarting.set(server, isLoading);
     else this.wire.forget(id);
     this.look(server);
-    view.inspection?.onUncheckedState?.((current) => this.showFields(id, current));
+    view.inspection?.onUncheckedState?.((current) => {
+      this.showFields(id, current);
+      this.t.reveal(CHECKED_FIELDS, id, () => ({ [LOG_TERMS]: undefined }));
+    });
     let deadline: number | undefined;
     const revealTimer = (): void => {
       if (view.electionDeadline === deadline) return;
@@ -228,7 +232,8 @@ export class Watch {
       this.t.count('Raft groups whose logs could not be checked to the end');
     }
     const look = server.look(this.committed);
-    this.t.reveal(CHECKED_FIELDS, server.id, () => this.checkedFields(view));
+    if (look !== undefined) server.logTerms.changedFrom(look.newFrom);
+    this.t.reveal(CHECKED_FIELDS, server.id, () => this.checkedFields(view, server.logTerms));
     const { spoken } = server;
     for (const message of spoken) {
       for (const invariant of this.ofMessages) {
@@ -321,11 +326,12 @@ export class Watch {
     else this.t.advise?.(name, () => problem.harmless);
   }
 
-  private checkedFields({ votedFor, matchIndex = [] }: RaftView): object {
+  private checkedFields({ votedFor, matchIndex = [], log }: RaftView, terms: LogTerms): object {
     const matched = this.ids.map((id, i) => [id, matchIndex[i] ?? 0] as const);
     return {
       votedFor: this.ids[votedFor ?? -1] ?? votedFor ?? null,
       matchIndex: Object.fromEntries(matched),
+      [LOG_TERMS]: this.checksLog ? terms.text(log) : undefined,
     };
   }
 

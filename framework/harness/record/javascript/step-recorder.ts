@@ -2,6 +2,7 @@
 import { isKnownToBePending, isPlainPromise, types, UNREADABLE } from '../../introspection.ts';
 import { captureValue } from '../../value-text.ts';
 import type { Location, Read, CodeSite, Write, RecordedValue, ValueKind } from '../recording.ts';
+import type { CallLog } from '../call-log.ts';
 import type { StepLog } from '../step-log.ts';
 import { entryName } from './collections.ts';
 import type { Call, Named, Operand, Target } from './operands.ts';
@@ -31,6 +32,8 @@ export class StepRecorder<Frame> {
   readonly origins: StepOrigins = new StepOrigins();
   /** Undefined unless the replay records the nodes' state. */
   state: StateRecorder | undefined = undefined;
+  /** If set, only the steps of some calls are recorded, and go here instead of to the log. */
+  calls: CallLog | undefined = undefined;
   /** The calls of async functions, by the promises that they returned. */
   readonly promises: WeakMap<object, Frame> = new WeakMap();
   /** The sites of the waits that have turned out to be for a lock or a condition variable. */
@@ -59,6 +62,10 @@ export class StepRecorder<Frame> {
     const { log, wanted, runs } = this;
     const id = this.origins.add(site, log.event);
     if (log.isPaused) return id;
+    if (this.calls !== undefined) {
+      log.isOpen = this.calls.visit(site);
+      return id;
+    }
     const outcome = 2 * site + Number(isTrue);
     while (runs.length <= outcome) runs.push(0);
     if (runs[outcome]!++ < FIRST_RUNS) log.isOpen = true;
@@ -87,7 +94,7 @@ export class StepRecorder<Frame> {
       reads.push({ name, field, keys, value, kind, from });
     }
     this.lastAdded = id;
-    this.log.add([site, ...values], { id, parent, reads, writes });
+    (this.calls ?? this.log).add([site, ...values], { id, parent, reads, writes });
   }
 
   /** Notes that a step has assigned or deleted a property. */

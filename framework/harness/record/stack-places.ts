@@ -1,0 +1,26 @@
+/** Relates the stack of a JavaScript error to the files that a replay records. */
+
+interface StackPlace {
+  readonly path: string;
+  readonly line: number;
+}
+
+const ROOT = '<faultlab>';
+
+const FRAME = /^\s+at (?:.*? \()?(?:async )?(.*):(\d+):\d+\)?$/gm;
+
+/** Matches the files of Node.js and of the simulator, which throw for their callers. */
+const PLATFORM = /^node:|^<faultlab>\/(sim|framework)\//;
+
+/** Returns the places of a stack that are outside the platform, innermost first. */
+export function stackPlaces(stack: string = ''): StackPlace[] {
+  return [...stack.matchAll(FRAME)]
+    .map(([, path, line]) => ({ path: path!, line: Number(line) }))
+    .filter(({ path }) => !PLATFORM.test(path));
+}
+
+/** Returns true if a place is in a file. Faultlab's own files have a path from its root. */
+export function isInFile({ path }: StackPlace, file: string): boolean {
+  const [own, other] = [path, file].map((one) => one.replaceAll('\\', '/'));
+  return own!.startsWith(ROOT) ? `/${other}`.endsWith(own!.slice(ROOT.length)) : own === other;
+}
