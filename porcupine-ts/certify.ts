@@ -4,6 +4,7 @@ import type { Operation, OperationList } from './history/operation.ts';
 import { NEVER, type Timeline } from './history/timeline.ts';
 import { ModelError } from './model/model-error.ts';
 import { ILLEGAL, type Model } from './model/model.ts';
+import type { StepProbe } from './reading/step-probe.ts';
 
 /**
  * Verifies that `order` is a linearization of one partition of a history, such as one key. The
@@ -19,6 +20,7 @@ export function certify<S, I, O>(
   model: Model<S, I, O>,
   part: { readonly operations: OperationList<I, O>; readonly timeline: Timeline },
   order: ArrayLike<number>,
+  probe?: StepProbe,
 ): void {
   const isInvalidInThisWay = orderProblem(part.timeline, order);
   if (isInvalidInThisWay !== undefined) {
@@ -28,7 +30,7 @@ export function certify<S, I, O>(
   // `replay` runs the model step by step and reports the illegal step.
   const sequence = (): Operation<I, O>[] =>
     Array.from(order, (index) => part.operations.at(index)!);
-  if (model.isLegalSequence?.(sequence()) !== true) replay(model, part.operations, order);
+  if (model.isLegalSequence?.(sequence()) !== true) replay(model, part.operations, order, probe);
 }
 
 /**
@@ -44,11 +46,13 @@ export function replay<S, I, O>(
   model: Model<S, I, O>,
   operations: OperationList<I, O>,
   order: ArrayLike<number>,
+  probe?: StepProbe,
 ): void {
   let state = model.init();
   for (let place = 0; place < order.length; place++) {
     const index = order[place]!;
-    const { input, output } = operations.at(index)!;
+    const operation = operations.at(index)!;
+    const { input, output } = operation;
     const after = model.step(state, input, output);
     if (after === ILLEGAL) {
       const otherPossibleCause =
@@ -59,6 +63,7 @@ export function replay<S, I, O>(
           `(${JSON.stringify(input)})${otherPossibleCause}`,
       );
     }
+    probe?.observe(state, operation, after);
     state = after;
   }
 }

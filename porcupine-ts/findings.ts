@@ -18,6 +18,7 @@ import type { Model } from './model/model.ts';
 import { MemoryBudget } from './search/memory-budget.ts';
 import { PartitionSearch, type SearchOutcome } from './search/partition-search.ts';
 import { isUnreadable } from './reading/unchecked.ts';
+import { StepProbe } from './reading/step-probe.ts';
 
 /**
  * With the `verbose` option, the result shows the longest legal order for each partition that is
@@ -31,6 +32,7 @@ type Finding<I, O> = Pick<PartResult<I, O>, 'verdict' | 'violation' | 'partialLi
 
 /** Collects the results for the parts of a history during a check. */
 export class Findings<S, I, O> {
+  readonly probe: StepProbe | undefined;
   private readonly model: Model<S, I, O>;
   private readonly parts: readonly Part<I, O>[];
   private readonly verbose: boolean;
@@ -43,6 +45,7 @@ export class Findings<S, I, O> {
 
   constructor(model: Model<S, I, O>, parts: readonly Part<I, O>[], verbose: boolean) {
     this.model = model;
+    this.probe = StepProbe.of(model);
     this.parts = parts;
     this.verbose = verbose;
     this.found = parts.map(() => ({ verdict: 'unknown', partialLinearizations: [] }));
@@ -59,7 +62,7 @@ export class Findings<S, I, O> {
    */
   ok(number: number, order: ArrayLike<number>): void {
     const part = this.parts[number]!;
-    certify(this.model, part, order);
+    certify(this.model, part, order, this.probe);
     const linearization = globalOrder(part, order);
     this.found[number] = { verdict: 'ok', partialLinearizations: [linearization] };
   }

@@ -21,6 +21,10 @@ export interface HistoryLineMetadata {
   readonly isUntimed?: boolean;
   readonly id?: string | number;
   readonly session?: unknown;
+  /** The client's incarnation, if it has restarted. Each incarnation is a session of its own. */
+  readonly incarnation?: number;
+  /** The field, in the output or next to it, that reports a failure which the model ignores. */
+  readonly reportedFailure?: unknown;
   readonly tags?: unknown;
   /**
    * The simulated times of the operation's call and return, in µs. They are for display, in files
@@ -75,8 +79,9 @@ function metadataOf({ number, fields }: JsonLine, id: string | number): HistoryL
     line: number,
     id,
   };
-  const { session, tags, invokedUs, completedUs } = fields;
+  const { session, incarnation, tags, invokedUs, completedUs } = fields;
   if (session !== undefined) metadata.session = session;
+  if (typeof incarnation === 'number') metadata.incarnation = incarnation;
   if (tags !== undefined) metadata.tags = tags;
   // `invokedUs` and `completedUs` are only displayed. They never affect the order of the operations
   // or the verdict.

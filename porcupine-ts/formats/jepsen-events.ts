@@ -30,6 +30,7 @@ export interface JepsenEvent {
   readonly value: unknown;
   /** Time of the event, in nanoseconds. */
   readonly time: unknown;
+  readonly error: unknown;
   /**
    * True for a line in the undated log format of Jepsen's first etcd test, if the line has no error
    * after its value.
@@ -85,8 +86,8 @@ function* ednEvents(text: string): Generator<JepsenEvent, void> {
       const got = shown(map);
       throw new HistoryError(`expected {:process 0, :type :invoke, ...}, got ${got}`, { line });
     }
-    const { ':process': process, ':type': type, ':f': f, ':value': value } = map;
-    yield toEvent(line, { process, type, f, value, key: map[':key'], time: map[':time'] });
+    const { ':process': process, ':type': type, ':f': f, ':value': value, ':error': error } = map;
+    yield toEvent(line, { process, type, f, value, error, key: map[':key'], time: map[':time'] });
   }
   if (closing !== undefined) reader.expected(`"${closing}" after the last event`);
 }
@@ -141,7 +142,8 @@ function readLineEvents(text: string, warnings: HistoryWarning[]): JepsenEvent[]
     if (EVENT_START.test(body)) {
       const reader = new EdnReader(body, 0, line);
       const [process, type, f, value] = [0, 1, 2, 3].map(() => reader.read());
-      const event = toEvent(line, { process, type, f, value: value === END ? null : value });
+      const error = type === ':ok' && !reader.isAtEnd && body.trim().split(/\s*\t/)[4];
+      const event = toEvent(line, { process, type, f, error, value: value === END ? null : value });
       event.isEtcdLine = reader.isAtEnd && ETCD_PREFIX.test(whole);
       events.push(event);
       const mayHaveError = type === ':fail' || type === ':info' || !reader.isAtEnd;
@@ -164,14 +166,14 @@ function readLineEvents(text: string, warnings: HistoryWarning[]): JepsenEvent[]
 }
 
 function toEvent(line: number, fields: Readonly<Record<string, unknown>>): JepsenEvent {
-  const { process, f, key, value = null, time } = fields;
+  const { process, f, key, value = null, time, error } = fields;
   const type = TYPES.get(fields['type']);
   if (type === undefined) {
     const problem = `expected one of :invoke, :ok, :fail, :info, got ${shown(fields['type'])}`;
     throw new HistoryError(problem, { line, field: ':type' });
   }
   const id = typeof process === 'number' ? process : nameOf(process);
-  return { line, process: id, type, name: nameOf(f), key: key ?? undefined, value, time };
+  return { line, process: id, type, name: nameOf(f), key: key ?? undefined, value, time, error };
 }
 
 /**

@@ -10,6 +10,8 @@ import { expandDrains } from './jepsen-drain.ts';
 import { type JepsenEvent, readJepsenEvents } from './jepsen-events.ts';
 import { inputOf, isTransactional, outputOf } from './jepsen-operation.ts';
 import { assertSupportedWorkload } from './jepsen-workloads.ts';
+import { timeWarnings } from './time-warnings.ts';
+import { failureIn } from '../reading/reported-failure.ts';
 
 /** The value that Jepsen's first etcd test logs in place of an unknown result. */
 const TIMED_OUT = ':timed-out';
@@ -78,6 +80,14 @@ export function parseJepsenHistory(
   }
   const annotations = toAnnotations(others);
   const { operations } = pairing;
+  warnings.push(...timeWarnings(operations));
+  const failed = ofClients.find(({ type, error }) => type === 'ok' && failureIn({ error }, {}));
+  if (failed !== undefined) {
+    const message =
+      `this event reports the failure ${textOf(failed.error)}, but counts as :ok. ` +
+      'Write :fail if it had no effect, and :info if its outcome is unknown';
+    warnings.push({ line: failed.line, message });
+  }
   const history = model === queueModel ? expandDrains(operations, warnings) : operations;
   return { history, annotations, failed: pairing.failed, warnings };
 }

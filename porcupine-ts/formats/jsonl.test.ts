@@ -136,7 +136,7 @@ describe('flat key/value lines', () => {
       { input: { op: 'read' }, output: { value: 2 } },
     ]);
     expect(() => parseJsonl(file({ ...cas, output: { error: 'timeout' } }), register)).toThrow(
-      'line 1: output.error: the model cas-register has no errors',
+      /line 1: output.ok: .* If it had no effect/,
     );
   });
 

@@ -18,9 +18,20 @@ import { JsonLine } from './json-fields.ts';
 import { isNestedDeeper, MAX_DEPTH } from './limits.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
+import { codeOf, failureIn, FILE_ADVICE } from '../reading/reported-failure.ts';
+import { builtInOf } from '../model/built-in.ts';
+import type { Shapes } from '../model/shape.ts';
+import { timeWarnings } from './time-warnings.ts';
 
 /** The version of the history file format that is read and written. */
 export const HISTORY_FORMAT_VERSION = 1;
+
+/** The usual fields of a line, none of which can report a failure of a completed operation. */
+const NOT_FAILURES = Object.fromEntries(
+  'id client call return invoked completed status input output op key value'
+    .split(' ')
+    .map((name) => [name, true]),
+);
 
 /**
  * Parses a history with one JSON object per line. Each line may be a history line (see
@@ -36,15 +47,22 @@ export function parseJsonl(text: string, model: AnyModel): Operation<unknown, un
   return [...parseAnnotatedJsonl(text, model).history];
 }
 
+/** Reads a line in a looser form. `read` parses the line after `fields` have been changed. */
+export type LineAdapter = (
+  fields: Record<string, unknown>,
+  read: () => ReadOperation,
+) => ReadOperation;
+
 /** Like {@link parseJsonl}, but also returns the annotations and the failed operations. */
 export function parseAnnotatedJsonl(
   text: Lines,
   model: AnyModel,
+  adapt?: LineAdapter,
 ): AnnotatedHistory<unknown, unknown> {
   const operations: Operation<unknown, unknown>[] = [];
   const failed: Operation<unknown, unknown>[] = [];
   const order = new LineOrder();
-  const reader = new LineReader(model);
+  const reader = new LineReader(model, adapt);
   // Parse one line at a time, because a parsed line takes more memory than its operation.
   for (const line of numberedLines(text)) {
     const read = reader.read(line);
@@ -62,9 +80,13 @@ export class LineReader {
   readonly timestamps: ExactTimestamps = new ExactTimestamps();
   readonly flatLines: FlatLines;
   private readonly model: AnyModel;
+  private readonly adapt: LineAdapter | undefined;
+  private readonly shapes: Shapes | undefined;
   private isFirst = true;
 
-  constructor(model: AnyModel) {
+  constructor(model: AnyModel, adapt?: LineAdapter) {
+    this.adapt = adapt;
+    this.shapes = builtInOf(model)?.shapes;
     this.model = model;
     this.flatLines = new FlatLines(model);
   }
@@ -82,12 +104,29 @@ export class LineReader {
       const index = this.annotations.push(readAnnotationLine(line)) - 1;
       if (line.exact !== undefined) this.timestamps.ofAnnotation.set(index, line.exact);
     } else {
-      const read = isFlat(line) ? this.flatLines.read(line) : readHistoryLine(line);
+      const read = this.adapt?.(line.fields, () => this.parse(line)) ?? this.parse(line);
       checkOperation(line, read.operation, this.model);
       if (line.exact !== undefined) this.timestamps.ofLine.set(line.number, line.exact);
       return read;
     }
     return undefined;
+  }
+
+  private parse(line: JsonLine): ReadOperation {
+    const read = isFlat(line) ? this.flatLines.read(line) : readHistoryLine(line);
+    const { input, output, metadata, return: end } = read.operation;
+    const used = this.shapes?.[(input as { op: string } | null)?.op ?? '']?.output;
+    if (used === undefined || end === undefined || !read.counts) return read;
+    // The operation lacks the fields next to the output, and may lack some of those in it.
+    for (const fields of [line.fields['output'], line.fields]) {
+      const reportedFailure = failureIn(fields, fields === line.fields ? NOT_FAILURES : used);
+      if (reportedFailure === undefined) continue;
+      const code = codeOf(reportedFailure);
+      if (Object.keys(used).some((name) => Reflect.get(Object(output), name) === code)) continue;
+      Object.assign(metadata as object, { reportedFailure });
+      break;
+    }
+    return read;
   }
 
   /**
@@ -111,7 +150,11 @@ export class LineReader {
     if (!isInTurn || rebased !== undefined) checkOverlaps(operations);
     const failedLines = new Set(failed.map(lineOf));
     const isFailed = (each: Operation<unknown, unknown>): boolean => failedLines.has(lineOf(each));
-    const warnings = [...(rebased ? [rebased.warning] : []), ...this.flatLines.finish()];
+    const warnings = [
+      ...(rebased ? [rebased.warning] : []),
+      ...this.flatLines.finish(),
+      ...timeWarnings(operations),
+    ];
     return {
       history: failed.length === 0 ? operations : operations.filter((each) => !isFailed(each)),
       failed: failed.length === 0 ? [] : operations.filter(isFailed),
@@ -160,7 +203,10 @@ function checkOperation(
     throw line.error(`values may be nested at most ${MAX_DEPTH} deep`);
   }
   const problem = timestampProblem(operation) ?? model.validate?.(input, output);
-  if (problem !== undefined) throw line.error(problem);
+  if (problem === undefined) return;
+  const hasFailed =
+    problem.startsWith('output') && failureIn(line.fields['output'], {}) !== undefined;
+  throw line.error(hasFailed ? `${problem}. The line reports a failure. ${FILE_ADVICE}` : problem);
 }
 
 function checkIdentities(operations: readonly Operation<unknown, unknown>[]): void {

@@ -151,7 +151,9 @@ export class LineShapes {
     if (this.examples === MAX_EXAMPLES || operation.output === undefined) return undefined;
     this.examples++;
     const { text } = line;
-    if (text.length > EXAMPLE_LENGTH_MAX || /\\|"call"/.test(text)) return undefined;
+    // An empty error next to the output may be set in a later line with the same layout.
+    if (text.length > EXAMPLE_LENGTH_MAX || /\\|"call"|"error"|"err".*"err"/i.test(text))
+      return undefined;
     const shape = new LineShape(text, operation);
     const found = shape.read(line);
     if (found === undefined || contentKey(operationOf(found)) !== contentKey(operation)) {

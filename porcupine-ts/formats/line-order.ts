@@ -15,6 +15,8 @@ export class LineOrder {
    * operations of one client can then overlap.
    */
   isInTurn: boolean = true;
+  /** True if a client has called at the time at which its previous operation returned. */
+  hasTies: boolean = false;
   private lastId = -Infinity;
   private readonly endOf = new Map<string | number, number>();
 
@@ -33,7 +35,9 @@ export class LineOrder {
   follow(id: unknown, clientId: string | number, call: number, end: number = call): void {
     if (typeof id === 'number' && id > this.lastId) this.lastId = id;
     else if (id !== undefined) this.isRising = false;
-    if (call < (this.endOf.get(clientId) ?? -Infinity)) this.isInTurn = false;
+    const previousEnd = this.endOf.get(clientId) ?? -Infinity;
+    if (call < previousEnd) this.isInTurn = false;
+    if (call === previousEnd) this.hasTies = true;
     this.endOf.set(clientId, end);
   }
 }

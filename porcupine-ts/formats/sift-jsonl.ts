@@ -6,13 +6,14 @@ import { LineShapes } from './kv-line.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, numberedLines } from './lines.ts';
 import { inLineOrder, PackedKey } from './packed-key.ts';
+import type { HistoryLineMetadata } from './history-line.ts';
 
 /**
  * Parses a `versioned-kv` history like `parseAnnotatedHistory`, and checks it key by key. Only one
  * key's operations exist as objects at a time, which halves the time and memory for a large file.
  * The result's `history` holds the operations of the first key that fails the check, and is empty
  * if all keys pass. If the file's IDs or timestamps need further validation, no operation
- * returned, or a result is missing, no key is checked, and `history` holds all operations.
+ * returned, or a warning is possible, no key is checked, and `history` holds all operations.
  *
  * @param passes - returns true if one key's operations are linearizable
  * @throws HistoryError with the number of the first invalid line
@@ -32,7 +33,7 @@ export function siftJsonl(
   const shapes = new LineShapes();
   const reader = new LineReader(versionedKvModel);
   let hasReturn = false;
-  let lacksResult = false;
+  let mayWarn = false;
   for (const line of numberedLines(text)) {
     const known = shapes.read(line);
     if (known !== undefined) {
@@ -47,7 +48,9 @@ export function siftJsonl(
     const learned = shapes.learn(line, operation);
     const isCompleted = read.counts && operation.return !== undefined;
     hasReturn ||= isCompleted;
-    lacksResult ||= isCompleted && operation.output === undefined;
+    mayWarn ||= isCompleted && operation.output === undefined;
+    const { reportedFailure, invokedUs } = operation.metadata as HistoryLineMetadata;
+    mayWarn ||= (reportedFailure ?? invokedUs) !== undefined;
     order.add(operation);
     if (!read.counts) failed.push(operation);
     else if (learned === undefined) keyOf(operation.input.key).addOther(operation);
@@ -58,7 +61,7 @@ export function siftJsonl(
   const { annotations } = reader;
   const whole = (): VersionedKvOperation[] =>
     inLineOrder([...keys.values()].flatMap((key) => key.operations()));
-  if (!hasReturn || lacksResult || !order.isUsual || reader.timestamps.isNeeded) {
+  if (!hasReturn || mayWarn || order.hasTies || !order.isUsual || reader.timestamps.isNeeded) {
     const all = inLineOrder([...whole(), ...failed]);
     return { ...reader.finish(all, failed, order), size: { operations, partitions: keys.size } };
   }

@@ -4,6 +4,7 @@ import { assertList } from './history-error.ts';
 /** An operation as Faultlab records it in the `history` of a run. */
 export interface RecordedOperation {
   readonly client: string;
+  readonly incarnation?: number;
   readonly invoked: number;
   readonly completed?: number;
   readonly status: 'ok' | 'pending' | 'failed';
@@ -29,7 +30,10 @@ export function toOperation<I, O>(line: RecordedOperation): Operation<I, O> {
   const { client: clientId, invoked: call, completed } = line;
   const input = line.input as I;
   // The checker quotes the virtual times of the call and the return in its messages.
-  const metadata = { invokedUs: line.invokedUs, completedUs: line.completedUs };
+  const { invokedUs, completedUs, incarnation } = line;
+  const metadata = incarnation
+    ? { invokedUs, completedUs, incarnation }
+    : { invokedUs, completedUs };
   if (completed === undefined) return { clientId, input, call, metadata };
   return { clientId, input, call, output: line.output as O, return: completed, metadata };
 }

@@ -78,13 +78,15 @@ export interface LevelResult<Level extends string = string> {
   /** One pair of writes for each value that was written more than once. */
   readonly duplicates: readonly DuplicateWrite[];
   /**
-   * Why a consistency or isolation level could not be decided. `duplicates` means that a value was
-   * written twice, so the checker could not tell which write a read saw. `untimed` means that the
+   * Why a consistency or isolation level could not be decided. `duplicates` means that a value or a
+   * version was written twice, so it is unclear which write was seen. `untimed` means that the
    * level depends on real time, but the history does not say when its transactions were called.
    */
   readonly reason?: UnknownReason | 'duplicates' | 'untimed' | undefined;
   /** The results that the verdicts do not cover. Absent if every needed result was checked. */
   readonly unchecked?: UncheckedResults;
+  /** Doubts about the model or the history that the reader should see. Absent if there are none. */
+  readonly warnings?: readonly string[];
   /** Number of search steps. */
   readonly steps: number;
 }
@@ -129,6 +131,16 @@ export class LevelVerdicts<Level extends string> {
   /** Returns true if the level is known to hold or known to be violated. */
   isDecided(level: Level): boolean {
     return (this.verdicts.get(level) ?? 'unknown') !== 'unknown';
+  }
+
+  holds(level: Level): boolean {
+    return this.verdicts.get(level) === 'ok';
+  }
+
+  /** Replaces the verdict for a level with `unknown`. */
+  withdraw(level: Level, reason: LevelResult['reason']): void {
+    this.verdicts.delete(level);
+    this.leaveUnknown(level, reason);
   }
 
   /** Records that a level holds, and therefore all weaker levels. */

@@ -57,7 +57,7 @@ test.each([[false], [undefined], [null], ['ILLEGAL'], [[false, 'a']], [{ ok: fal
       op === 'write' ? value : output?.value === state ? state : rejection;
     for (const initial of ['', null, undefined]) {
       const model: AnyModel = { name: 'own', init: () => initial, step };
-      expect(() => checkOperations(model, stale)).toThrow(ModelError);
+      expect(checkOperations(model, stale).warnings?.join()).toContain('return ILLEGAL');
     }
   },
 );
@@ -72,8 +72,8 @@ test.each([undefined, null])('a rejection with %s is told from writes of that va
   );
   const check = (value: string) =>
     checkOperations(model, inSequence(...writes, [{ ...read, value: empty }, { value }]));
-  expect(check('a').verdict).toBe('ok');
-  expect(() => check('b')).toThrow(ModelError);
+  expect(check('a').warnings).toBeUndefined();
+  expect(check('b').warnings).toHaveLength(1);
 });
 
 test('a nondeterministic step that rejects with false is reported', () => {

@@ -7,6 +7,7 @@ import type { OnlineOperation } from '../model/online-operation.ts';
 import type { OnlineBudget, OnlineOutcome, OnlinePart } from '../model/online-part.ts';
 import { clearBit, hasBit, OpenSlots, setBit } from './open-slots.ts';
 import { Queue } from './queue.ts';
+import type { StepProbe } from '../reading/step-probe.ts';
 
 /**
  * The checker stores every model state that it has seen in a table. To free memory, it rebuilds the
@@ -37,6 +38,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   private readonly model: Model<S, I, O>;
   private readonly budget: OnlineBudget;
   private readonly slots: OpenSlots<I, O>;
+  private readonly probe: StepProbe | undefined;
   private states: States<S, I, O>;
   /** The calls and returns that the checker has received but not processed yet. */
   private readonly queue = new Queue<QueuedEvent<I, O>>();
@@ -61,7 +63,8 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
   private maskBefore: Int32Array = new Int32Array(0);
   private maskAfter: Int32Array = new Int32Array(0);
 
-  constructor(model: Model<S, I, O>, budget: OnlineBudget) {
+  constructor(model: Model<S, I, O>, budget: OnlineBudget, probe?: StepProbe) {
+    this.probe = probe;
     this.model = model;
     this.budget = budget;
     this.slots = new OpenSlots(
@@ -153,7 +156,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
       // Skip read-only operations, because `arrive` applies each of them as soon as it is legal.
       if (slots.readOnly[slot] === 1 || !slots.mayFollow(maskBefore, slot)) continue;
       this.budget.steps++;
-      const after = this.states.step(state, slot);
+      const after = this.step(state, slot);
       if (after === NO_STATE) continue;
       // Skip an abandoned operation that would have no effect here. An abandoned operation never
       // has to take effect, and applying it now would only prevent it from being applied later.
@@ -162,6 +165,14 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
       setBit(maskAfter, slot);
       this.arrive(after, target, entry + 1);
     }
+  }
+
+  private step(state: number, slot: number): number {
+    const { states, slots, probe } = this;
+    const after = states.step(state, slot);
+    if (after !== NO_STATE)
+      probe?.observe(states.get(state), slots.operations[slot]!, states.get(after));
+    return after;
   }
 
   /**
@@ -175,7 +186,7 @@ export class GeneralPart<S, I, O> implements OnlinePart<I, O> {
     for (const slot of slots.used) {
       if (slots.readOnly[slot] !== 1 || hasBit(maskAfter, slot)) continue;
       this.budget.steps++;
-      if (this.states.step(state, slot) !== NO_STATE) setBit(maskAfter, slot);
+      if (this.step(state, slot) !== NO_STATE) setBit(maskAfter, slot);
     }
     if (hasBit(maskAfter, target)) {
       // Clear the returning operation's bit, because another operation will reuse that bit.

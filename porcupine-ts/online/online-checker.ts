@@ -10,6 +10,7 @@ import type { OnlineResult, OnlineVerdict, OnlineViolation } from './online-resu
 import { withoutStaleShortcuts } from '../model/built-in.ts';
 import { TIMED_OUT } from '../reading/result-reader.ts';
 import { describeMalformed, isUnreadable, MALFORMED } from '../reading/unchecked.ts';
+import { StepProbe } from '../reading/step-probe.ts';
 
 const CONFIGURATIONS_MAX_DEFAULT = 1_000_000;
 
@@ -73,6 +74,7 @@ export class OnlineChecker<S, I, O> {
   private readonly model: Model<S, I, O>;
   private readonly algorithm: 'auto' | 'search';
   private readonly reader: EventReader;
+  private readonly probe: StepProbe | undefined;
   private readonly budget: OnlineBudget;
   private readonly parts = new Map<string | undefined, WatchedPart<I, O>>();
   private readonly open = new Map<OperationId, OpenCall<I, O>>();
@@ -101,6 +103,7 @@ export class OnlineChecker<S, I, O> {
     }
     this.model = withoutStaleShortcuts(model);
     this.reader = new EventReader(model);
+    this.probe = StepProbe.of(this.model);
     this.algorithm = algorithm;
     this.budget = { steps: 0, maxSteps, maxConfigurations };
   }
@@ -149,7 +152,7 @@ export class OnlineChecker<S, I, O> {
     const operation: OnlineOperation<I, O> = {
       id,
       clientId,
-      input,
+      input: this.reader.results.inputOf(input),
       call: this.events,
       output: undefined,
       return: undefined,
@@ -198,7 +201,8 @@ export class OnlineChecker<S, I, O> {
     if (this.result !== undefined) return this.result;
     for (const id of this.open.keys()) this.abandon(id);
     this.reader.flush(0);
-    const { unchecked } = this.reader.results;
+    const { unchecked, warnings } = this.reader.results;
+    warnings.push(...(this.probe?.warnings(unchecked !== undefined) ?? []));
     if (isUnreadable(unchecked)) this.unknownReason ??= 'unreadable';
     const { verdict, unknownReason } = this;
     this.result = {
@@ -207,6 +211,7 @@ export class OnlineChecker<S, I, O> {
       partitions: this.parts.size,
       operations: this.operations,
       ...(unchecked && { unchecked }),
+      ...(warnings.length > 0 && { warnings }),
       ...(verdict === 'unknown' ? { reason: unknownReason! } : {}),
       ...(this.violationFound === undefined ? {} : { violation: this.violationFound }),
     };
@@ -217,7 +222,7 @@ export class OnlineChecker<S, I, O> {
   private complete(call: OpenCall<I, O>, output: unknown, event: number): void {
     const { operation, part, shape } = call;
     const { results } = this.reader;
-    const read = results.read(shape, operation.index, operation.input, output);
+    const read = results.read(shape, operation.index, { input: operation.input, output });
     if (read !== TIMED_OUT) {
       operation.output = read as O | undefined;
       operation.return = event;
@@ -276,7 +281,7 @@ export class OnlineChecker<S, I, O> {
     let part = this.parts.get(key);
     if (part === undefined) {
       const exact = this.algorithm === 'auto' ? this.model.online?.() : undefined;
-      const checker = exact ?? new GeneralPart(this.model, this.budget);
+      const checker = exact ?? new GeneralPart(this.model, this.budget, this.probe);
       part = { key, operations: 0, checker };
       this.parts.set(key, part);
     }

@@ -1,7 +1,7 @@
 import { type FieldType, isRecord } from '../model/shape.ts';
 
 /** The names of the fields that only say whether a call has succeeded. */
-const STATUS_FIELD = /^(ok|success|status|err|error)$/i;
+export const STATUS_FIELD: RegExp = /^(ok|success|status|err|error)$/i;
 
 /** Returns true for an output that only confirms a call, such as `true` or "OK". */
 export function isAcknowledgement(output: unknown): boolean {

@@ -31,6 +31,8 @@ test.each<[model: string, what: string, Call[], verdict: string, unchecked?: num
   ['append', 'only unknown forms', [putA, call('get', { val: 'a' })], 'unknown', 1],
   ['append', 'only missing results', [putA, call('get'), call('get', {})], 'ok', 2],
   ['register', 'an unknown form', [writeA, call('read', { val: 'a' })], 'illegal'],
+  ['register', 'get for read', [writeA, call('get', 'a')], 'ok'],
+  ['register', 'a wrong get', [writeA, call('get', null)], 'illegal'],
   ['register', 'a marker', [writeA, call('read', 'timeout')], 'illegal'],
   [
     'register',
@@ -115,20 +117,22 @@ describe('a file', () => {
   const fields = { client: 1, key: 'k', value: 'a', version: 0 };
   const parse = (model: string, op: string, ...outputs: object[]) => {
     const lines = outputs.map((output, i) =>
-      JSON.stringify({ ...fields, op, call: i, return: i, output }),
+      JSON.stringify({ ...fields, op, call: 2 * i, return: 2 * i, output }),
     );
     const { history, warnings } = parseAnnotatedHistory(lines.join('\n'), 'jsonl', models[model]!);
-    return { outputs: history.map(({ output }) => output), warnings };
+    const all = [...(warnings ?? []), ...(checkOperations(models[model]!, history).warnings ?? [])];
+    return { outputs: history.map(({ output }) => output), warnings: all };
   };
 
   test.each(['error', 'err', 'Err'])('keeps the error in "%s"', (name) => {
     const output = { [name]: 'ErrVersion' };
     expect(parse('versioned-kv', 'put', output).outputs).toEqual([{ err: 'ErrVersion' }]);
-    expect(() => parse('register', 'write', output)).toThrow(`line 1: output.${name}`);
+    expect(parse('versioned-kv', 'put', output).warnings).toEqual([]);
+    expect(parse('register', 'write', output).warnings).toEqual([expect.stringMatching(/^line 1/)]);
   });
 
   test('gets a warning for a put with another result', () => {
-    expect(parse('versioned-kv', 'put', {}, { ok: false }).warnings).toMatchObject([{ line: 2 }]);
+    expect(parse('versioned-kv', 'put', {}, { done: 1 }).warnings).toMatchObject([{ line: 2 }]);
   });
 
   test('keeps the previous values of appends, unless all are empty', () => {
@@ -143,7 +147,7 @@ describe('a file', () => {
     ['another field', [{ old: 'b' }], 1],
     ['an acknowledgement', [{ value: 'OK' }], 0],
   ])('does not take %s for the previous value of an append', (_, given, count) => {
-    const { outputs, warnings = [] } = parse('append', 'append', ...given);
+    const { outputs, warnings } = parse('append', 'append', ...given);
     expect(outputs).toEqual(given.map(() => ({})));
     expect(warnings).toHaveLength(count);
   });

@@ -42,10 +42,10 @@ export const faultlabMatchers: FaultlabMatchers = {
     if (received.length === 0)
       warnOnce('toBeLinearizable: the history is empty, because no operation was recorded.');
     // A property calls the matcher many times, and each history has other counts and values.
-    if (warning !== undefined)
+    for (const line of warning?.split('\n') ?? [])
       warnOnce(
-        `toBeLinearizable: ${warning}`,
-        `${model.name} ${warning.replaceAll(/\d+|"[^"]*"/g, '')}`,
+        `toBeLinearizable: ${line}`,
+        `${model.name} ${line.replaceAll(/-?\d+|"[^"]*"| \(.*?\)/g, '')}`,
       );
     // Returning `pass: false` would make the negated assertion succeed.
     if (isInconclusive === true && (this as { isNot?: boolean } | undefined)?.isNot === true)

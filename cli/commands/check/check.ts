@@ -3,33 +3,34 @@ import {
   checkOperations,
   formatOf,
   models,
-  openMaybe,
   parseAnnotatedHistory,
   siftJsonl,
   transactionModels,
   type AnyModel,
   type HistoryFormat,
   type Operation,
-  type VersionedKvOperation,
 } from '../../../porcupine-ts/index.ts';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
 import { checkHistory, levelsOf } from '../../../framework/harness/judge/check-history.ts';
 import {
   duplicateWarnings,
-  uncheckedWarnings,
+  checkerWarnings,
 } from '../../../framework/harness/judge/history-messages.ts';
 import { ExitCode, exitCodeOfVerdict } from '../../../framework/harness/judge/exit-code.ts';
 import type { PicturedHistory } from '../../../framework/report/page/judged-page.ts';
 import { visible } from '../../../framework/report/text/fold.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../../terminal/output.ts';
-import { nameOfInput, openHistory } from './history-input.ts';
+import { nameOfInput, openHistory, startingWith } from './history-input.ts';
 import { withInitialState, modelNamed, modelOfFile } from './model.ts';
 import { outcomeJson, outcomeText } from './outcome.ts';
 import { SearchLimits } from './search-limits.ts';
 import { EVENTUAL_WORKLOADS, workloadNotes } from './workload-notes.ts';
 import { clockNotes } from './clock-notes.ts';
 import { initialNotes } from './initial-notes.ts';
+import { mayBePlainStore } from '../../../framework/harness/judge/model-of-format.ts';
+import { savedReading, withPending } from '../../../framework/harness/judge/run-reading.ts';
+import { plainStoreOf } from '../../../porcupine-ts/formats/plain-store.ts';
 
 type History = readonly Operation<unknown, unknown>[];
 
@@ -62,20 +63,23 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const limits = new SearchLimits(options.maxSteps, options.timeout);
   const named = options.model === undefined ? undefined : await modelNamed(options.model);
   const page = options.html === undefined ? undefined : await pageFor(options.html, file);
-  const { start, lines } = await openHistory(file);
+  const { start, lines: chunks } = await openHistory(file);
   const format = (options.format as HistoryFormat | undefined) ?? formatOf(start);
   if (format === 'textbook' && options.initial !== undefined) {
     throw new UsageError(
       '--initial cannot be used with this notation; write R(x)NIL for a read of the initial value',
     );
   }
-  const asked = named ?? (await modelOfFile(start, format));
-  const level = parseLevel(options.consistency, asked);
-  // In the key/value models, a put that returned ErrMaybe is "open": the request may still arrive
-  // and take effect later. `--closed-maybe` turns this assumption off.
-  const isOpen = asked.name.startsWith('versioned-kv') && options.closedMaybe !== true;
+  const usual = named ?? (await modelOfFile(start, format));
+  const seen: string[] = [];
+  const plain =
+    named === undefined && mayBePlainStore(start, usual) ? plainStoreOf(chunks, seen) : undefined;
+  const lines = startingWith(seen, chunks);
+  const asked = plain?.model ?? usual;
+  const ofRun = savedReading(start, asked.name);
+  const level = parseLevel(options.consistency ?? ofRun?.level, asked);
   const opened = (history: History): History =>
-    isOpen ? openMaybe(history as readonly VersionedKvOperation[]) : history;
+    options.closedMaybe === true ? history : withPending(history, asked, ofRun);
   const algorithm = options.search === true ? 'search' : 'auto';
   const isWhole = [options.html, options.initial, options.search, level].some(
     (each) => each !== undefined,
@@ -84,7 +88,9 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const passes = (key: History): boolean =>
     checkOperations(asked, opened(key), limits.remaining()).verdict === 'ok';
   const read = reading(file, () =>
-    isSifted ? siftJsonl(lines, passes) : parseAnnotatedHistory(lines, format, asked),
+    isSifted
+      ? siftJsonl(lines, passes)
+      : (plain?.parse() ?? parseAnnotatedHistory(lines, format, asked)),
   );
   const { annotations, failed = [], size, whole = () => read.history } = read;
   const initialized = withInitialState(asked, read.history, options.initial);
@@ -94,6 +100,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
     failed,
     whole: size && { ...size, build: () => opened(whole()) },
     level,
+    isOfRun: ofRun !== undefined,
     algorithm,
     limits: () => limits.remaining(),
   });
@@ -105,7 +112,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const mayLackInitial =
     outcome.verdict === 'violation' && options.initial === undefined && format !== 'textbook';
   const notes = [
-    ...uncheckedWarnings(outcome),
+    ...checkerWarnings(outcome),
     ...(read.warnings ?? []),
     ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
     ...(mayLackInitial ? initialNotes(outcome) : []),

@@ -13,7 +13,7 @@ export function nameOfInput(file: string): string {
  */
 export interface HistoryInput {
   readonly start: string;
-  readonly lines: Iterable<string>;
+  readonly lines: IterableIterator<string>;
 }
 
 /**
@@ -25,11 +25,15 @@ export async function openHistory(file: string): Promise<HistoryInput> {
   const pieces = file === '-' ? [(await standardInput()).text()].values() : textPieces(file);
   const first = pieces.next();
   const start = first.done === true ? '' : first.value;
-  return { start, lines: startingWith(start, pieces) };
+  return { start, lines: startingWith([start], pieces) };
 }
 
-function* startingWith(start: string, rest: Iterable<string>): Generator<string, void> {
-  yield start;
+/** Puts chunks that were already read back in front of the others. */
+export function* startingWith(
+  start: readonly string[],
+  rest: Iterable<string>,
+): Generator<string, void> {
+  yield* start;
   yield* rest;
 }
 

@@ -19,6 +19,7 @@ import {
 } from '../../../framework/harness/judge/check-history.ts';
 import { defaultModelName } from '../../../framework/harness/judge/model-of-format.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { headerOf } from '../../../framework/harness/judge/run-reading.ts';
 
 const BUILT_IN: Readonly<Record<string, AnyModel>> = { ...models, ...transactionModels };
 
@@ -73,17 +74,6 @@ async function modelOfRun(text: string): Promise<string | undefined> {
     .filter(({ name }) => name === scenario)
     .flatMap((found) => found.checks);
   return checks.find((check) => check.model !== undefined)?.model;
-}
-
-function headerOf(text: string): { readonly model?: unknown; readonly scenario?: unknown } {
-  const [first = ''] = text.trimStart().split(/[\r\n]/, 1);
-  if (!first.includes('"kind"')) return {};
-  try {
-    return JSON.parse(first) as { model?: unknown; scenario?: unknown };
-  } catch {
-    // Ignore the error here, because the history parser reports it.
-    return {};
-  }
 }
 
 /** Applies `--initial`, by changing either the history or the model's initial state. */

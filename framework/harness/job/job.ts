@@ -86,6 +86,8 @@ export interface TargetInfo {
   readonly runtime?: CodeRuntime | undefined;
   /** Notes to print for the user, such as disabled checks or a parameter that the code needs. */
   readonly remarks?: readonly string[];
+  /** The warning about module-level state in the scenario's file, which a sweep prints. */
+  readonly stateWarning?: string | undefined;
 }
 
 /** A request for one run. The options that it shares with `runPlan` are passed on unchanged. */
@@ -176,6 +178,7 @@ export interface JobReport {
   readonly history: readonly HistoryLine[];
   /** Name of the model that the history was checked against, if any. */
   readonly model?: string | undefined;
+  readonly reading?: Run['reading'];
   readonly trace: TraceColumns;
   readonly checkedFields?: Run['checkedFields'];
   /** The pack's choice of what the timeline of a failure shows. */
@@ -283,6 +286,7 @@ export async function runJob(
     injected: run.injected,
     history: isTraced ? run.history : [],
     model: scenario.checks.find(({ model }) => model !== undefined)?.model,
+    reading: run.reading,
     trace: trace.toColumns(),
     checkedFields: run.checkedFields,
     writesDigest: writes?.hex(),

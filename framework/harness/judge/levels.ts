@@ -12,10 +12,11 @@ import {
   type LevelResult,
   type listAppendModel,
   type Model,
+  type Operation,
   type TransactionOperation,
 } from '../../../porcupine-ts/index.ts';
-import { type HistoryLine, sessionOf } from '../define/history.ts';
-import type { Check } from './check.ts';
+import type { HistoryLine } from '../define/history.ts';
+import type { Check, FinishedRun } from './check.ts';
 import { linearizable, type LinearizableOptions, MAX_STEPS } from './linearizable.ts';
 import { toOperation } from '../../../porcupine-ts/history/recorded.ts';
 import { subjectOfOperations } from './subject.ts';
@@ -46,16 +47,21 @@ export function consistent<S, I, O>(
   // Reject an unsupported model or level when the scenario is defined, and not after its first run.
   checkConsistency(model, [], { level });
   const { maxSteps = MAX_STEPS, reading } = options;
+  const operationsOf = (run: FinishedRun): Operation<I, O>[] => {
+    const recorded = run.history.filter(({ status }) => status !== 'failed').map(toOperation<I, O>);
+    return reading === undefined ? recorded : recorded.map(reading(run));
+  };
   return {
     name: options.name ?? level,
     description: options.description ?? `the history is ${level} for the model "${model.name}"`,
     model: model.name,
+    level,
+    operations: operationsOf,
     judge(run) {
       const lines = run.history.filter((line) => line.status !== 'failed');
-      const recorded = lines.map((line) => toOperation<I, O>({ ...line, client: sessionOf(line) }));
-      const operations = reading === undefined ? recorded : recorded.map(reading(run));
+      const operations = operationsOf(run);
       const result = checkConsistency(model, operations, { level, maxSteps });
-      reportUnchecked(run, lines, result.unchecked);
+      reportUnchecked(run, lines, result);
       if (result.verdict !== 'illegal') return toFinding(model, lines, result);
       const checked = readHistory(model, operations, true).operations;
       return toFinding(model, withOutputsOf(checked, lines), result);
@@ -82,13 +88,14 @@ export function isolated(
     name: options.name ?? level,
     description: options.description ?? `the transactions satisfy the isolation level ${level}`,
     model: model.name,
+    level,
     judge(run) {
       const lines = run.history.filter((line) => line.status !== 'failed');
       const aborted = run.history.filter((line) => line.status === 'failed');
       const convert = (line: HistoryLine): TransactionOperation => toOperation(line);
       const failed = aborted.map(convert);
       const result = checkTransactions(model, lines.map(convert), { level, failed, maxSteps });
-      reportUnchecked(run, lines, result.unchecked);
+      reportUnchecked(run, lines, result);
       return toFinding(model, [...lines, ...aborted], result);
     },
   };
@@ -104,9 +111,10 @@ function toFinding(
   if (verdict === 'unknown') {
     // The run reports this through `noteUnchecked`.
     if (reason === 'unreadable') return undefined;
+    const repeated = duplicates[0]?.description ?? 'a version';
     const message =
       reason === 'duplicates'
-        ? `the workload wrote ${duplicates[0]?.description} twice; this check needs unique values`
+        ? `the workload wrote ${repeated} twice; this check needs unique values`
         : `the search for an order gave up after ${steps} steps`;
     return { verdict, message, kind: withoutValues(`undecided: ${reason}`) };
   }

@@ -1,4 +1,4 @@
-/** Reports the results of a run's operations that a check of its history could not read. */
+/** Reports the warnings about a run's history, and the results that a check could not read. */
 import type { Operation } from '../../../porcupine-ts/index.ts';
 import {
   describeUnchecked,
@@ -13,8 +13,12 @@ const TIMEOUT_ADVICE = 'If a call has timed out, record NO_ANSWER as its result.
 export function reportUnchecked(
   run: FinishedRun,
   lines: readonly HistoryLine[],
-  unchecked: UncheckedResults | undefined,
+  {
+    unchecked,
+    warnings = [],
+  }: { readonly unchecked?: UncheckedResults | undefined; readonly warnings?: readonly string[] },
 ): void {
+  for (const text of warnings) run.warn?.(text);
   if (unchecked === undefined) return;
   const { client, event } = lines[unchecked.first.index]!;
   const text = describeUnchecked(unchecked, `event ${event} on ${client}`, '\n');

@@ -107,8 +107,8 @@ function readLines<S, I, O>(model: Model<S, I, O>, run: FinishedRun): HistoryLin
     const operation = toOperation<I, O>(line);
     return line.status === 'failed' ? { ...operation, return: undefined } : operation;
   });
-  const { operations, unchecked } = readHistory(model, recorded);
-  reportUnchecked(run, run.history, unchecked);
+  const { operations, ...doubts } = readHistory(model, recorded);
+  reportUnchecked(run, run.history, doubts);
   return withOutputsOf(operations, run.history);
 }
 

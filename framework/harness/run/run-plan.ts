@@ -30,7 +30,7 @@ import type { FaultLimits } from '../define/tolerance.ts';
 import type { Revealed } from '../pack/view.ts';
 import { identityOfFinding } from '../judge/failure-key.ts';
 import type { Finding } from '../judge/verdict.ts';
-import { stopAt, verdictOf } from './judge-run.ts';
+import { finished, stopAt, verdictOf } from './judge-run.ts';
 import { faultLimitsOf, withTargets, type LimitOptions } from './fault-limits.ts';
 import { withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
@@ -46,6 +46,7 @@ import { impactOf, type Impact } from './service.ts';
 import { experimentFields } from './measure-run.ts';
 import { pictureOf, type Picture } from './picture.ts';
 import { WindowedTrace } from './trace-window.ts';
+import { readingOf, type RunReading } from '../judge/run-reading.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions extends LimitOptions {
@@ -99,6 +100,8 @@ export interface Run {
   /** The value that the code threw, if that has failed the run. */
   readonly thrown?: unknown;
   readonly history: readonly HistoryLine[];
+  /** How the run has read its history. Set only if `hasOverview` was set. */
+  readonly reading?: RunReading | undefined;
   /**
    * Number of the plan's message overrides (drops, delays, duplicates) whose message was never
    * sent.
@@ -190,6 +193,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     result: finding === undefined ? withGaps(result, scenario, tester, options) : result,
     ...(finding?.verdict === 'crash' && { thrown: finding.thrown }),
     history: tester.history.lines,
+    ...(options.hasOverview === true && { reading: readingOf(scenario.checks, finished(tester)) }),
     unmatchedOverrides: tester.world.network.overrides.unmatched,
     unmatchedSkips: [...world.unmatchedSkips],
     idleFaults: tester.world.idleFaults,

@@ -87,6 +87,7 @@ export function runPage(
       ...(window ? [windowRemark(window)] : []),
       ...remarks,
       ...misfits,
+      ...(result.warnings ?? []),
       ...cluster.problems,
     ],
     whyReadOnly,

@@ -119,7 +119,7 @@ export function fillRunFolder(folder: string, write: () => void, root: string = 
 }
 
 function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb: number): void {
-  const { result, history, model, trace, metrics } = report;
+  const { result, history, model, reading, trace, metrics } = report;
   // Write atomically, because the plan may be the one from which this run was started.
   const write = (name: string, text: string): void => writeExport(join(folder, name), [text]);
   const stored = {
@@ -133,7 +133,7 @@ function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb
   writeResult();
   write('plan.json', planText(plan));
   const { scenario, seed } = plan;
-  const about = { format: 1, kind: 'history', scenario, seed, model };
+  const about = { format: 1, kind: 'history', scenario, seed, model, reading };
   writeLines(join(folder, 'history.jsonl'), about, history);
   if (trace.level === 'off') removeStale(join(folder, TRACE));
   else if (!writeTrace(folder, plan, Trace.from(trace), maxTraceMb * 2 ** 20)) {

@@ -60,6 +60,10 @@ export class ReadsFrom {
   readonly unwrittenReads: number[] = [];
   /** True if a read returned a value that several operations wrote. */
   isAmbiguous: boolean = false;
+  /** Describes the first version that several puts may have made. */
+  fork: string | undefined;
+  /** True if a put was matched with the likeliest of several puts that it may have replaced. */
+  hasGuessed: boolean = false;
   /** The operations that read a value, and that have not been matched with its write yet. */
   private readonly unresolved: number[] = [];
 
@@ -67,6 +71,7 @@ export class ReadsFrom {
     model: AnyModel,
     history: readonly Operation<unknown, unknown>[],
     { isList, effectOf }: Interpretation,
+    mayGuess: boolean = true,
   ) {
     this.model = model;
     this.history = history;
@@ -85,7 +90,7 @@ export class ReadsFrom {
     // Match the gets with their writes first. If several pending puts may have created a version,
     // the gets show which one did, and `resolveVersion` needs to know that.
     for (const index of this.unresolved) this.resolveValues(index);
-    const read = this.hasWritten.slice();
+    const read = mayGuess ? this.hasWritten.slice() : new Uint8Array();
     for (const index of this.unresolved) this.resolveVersion(index, read);
     this.graph = new DependencyGraph(history.length);
     addSessionEdges(this.graph, history, INITIAL_CLIENT);
@@ -109,7 +114,8 @@ export class ReadsFrom {
     else if (this.history[index]!.return !== undefined) key.needsSimulation = true;
     if (writes === undefined) return;
     if (isUncertain !== true) this.hasWritten[index] = 1;
-    if (replacesVersion !== undefined) append(key.putsAt, replacesVersion, index);
+    if (replacesVersion !== undefined && append(key.putsAt, replacesVersion, index).length > 1)
+      this.fork ??= `version ${replacesVersion + 1} of key ${JSON.stringify(key.name)}`;
     const [first, ...others] = append(key.writersOf, writes, index).slice(0, 3);
     if (others.length !== 1) return;
     const target = key.name === '' ? '' : ` to key ${JSON.stringify(key.name)}`;
@@ -147,6 +153,7 @@ export class ReadsFrom {
     const key = this.keyOf[index]!;
     const puts = key.putsAt.get(replacesVersion - 1) ?? [];
     const candidates = puts.length === 1 ? puts : puts.filter((put) => isKnown[put] === 1);
+    this.hasGuessed ||= puts.length > 1 && candidates.length === 1;
     if (puts.length === 0) this.unwrittenReads.push(index);
     else if (candidates.length === 1) this.setSources(index, candidates);
     else key.needsSimulation = true;

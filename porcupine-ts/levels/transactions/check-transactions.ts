@@ -41,6 +41,9 @@ import { TransactionHistory } from './key-accesses.ts';
 import { checkReadUncommitted } from './read-uncommitted.ts';
 import { inferVersions, type KeyVersions, type Version, withTotalOrder } from './version-order.ts';
 import { readHistory } from '../../reading/read-history.ts';
+import { withSureOrder } from '../unsure-order.ts';
+import { withWarnings } from '../../check-result.ts';
+import { isPending } from '../../history/operation.ts';
 
 /** The variants of `read-uncommitted` are examined together with that level itself. */
 type BaseOf<Level> = Level extends `${string}read-uncommitted` ? 'read-uncommitted' : never;
@@ -94,17 +97,31 @@ export function checkTransactions<Level extends AnyIsolationLevel = IsolationLev
   history: readonly TransactionOperation[],
   options: TransactionOptions<Level> = {},
 ): LevelResult<IsolationLevel | Level | BaseOf<Level>> {
+  const check = (all: readonly TransactionOperation[]) => checkIsolation(model, all, options);
+  const hasSessions = String(options.level).startsWith('strong-session-');
+  return hasSessions ? withSureOrder(history, check) : check(history);
+}
+
+function checkIsolation<Level extends AnyIsolationLevel>(
+  model: TransactionModel,
+  recorded: readonly TransactionOperation[],
+  options: TransactionOptions<Level>,
+): LevelResult<IsolationLevel | Level | BaseOf<Level>> {
   const { level = 'strict-serializable', failed = [], initialValueOf = () => null } = options;
   assertLevel(level, allIsolationLevels);
   if (model !== listAppendModel && model !== rwRegisterModel) {
     throw new RangeError(`model must be list-append or rw-register, not "${model.name}"`);
   }
-  assertList(history);
-  for (const [operation, { input, output }] of [...history, ...failed].entries()) {
+  assertList(recorded);
+  for (const [operation, { input, output }] of [...recorded, ...failed].entries()) {
     const problem = model.validate!(input, output);
     if (problem !== undefined) throw new HistoryError(problem, { operation });
   }
-  const timeline = validateHistory(history);
+  const asRecorded = validateHistory(recorded);
+  const { operations, unchecked, warnings } = readHistory(model, recorded);
+  // Reading turns a transaction that reports ErrMaybe into a pending one.
+  const history = recorded.map((one, i) => (isPending(operations[i]!) ? operations[i]! : one));
+  const timeline = operations === recorded ? asRecorded : validateHistory(history);
   const budget = budgetOf(options, history.length);
   const transactions = new TransactionHistory(history, failed, model === listAppendModel);
   const keys = inferVersions(transactions, initialValueOf);
@@ -130,13 +147,14 @@ export function checkTransactions<Level extends AnyIsolationLevel = IsolationLev
       verdicts.addAnomaly({ kind, level: 'strict-serializable', reason, operations, cycle: [] });
     }
   }
-  const { unchecked } = readHistory(model, history);
   const result = verdicts.toResult(level, transactions.duplicates, budget.steps, unchecked);
   const anomalies = result.anomalies.map((each) => ({
     ...each,
     elle: each.elle ?? elleNameOf(each.kind),
   }));
-  return { ...result, anomalies } as LevelResult<IsolationLevel | Level | BaseOf<Level>>;
+  return withWarnings({ ...result, anomalies }, warnings) as LevelResult<
+    IsolationLevel | Level | BaseOf<Level>
+  >;
 }
 
 /**

@@ -2,17 +2,21 @@
 import {
   formatOf,
   models,
-  openMaybe,
   parseAnnotatedHistory,
   transactionModels,
 } from '../../../porcupine-ts/index.ts';
 import { checkHistory, levelsOf } from '../../../framework/harness/judge/check-history.ts';
 import {
   duplicateWarnings,
-  uncheckedWarnings,
+  checkerWarnings,
 } from '../../../framework/harness/judge/history-messages.ts';
-import { defaultModelName } from '../../../framework/harness/judge/model-of-format.ts';
+import {
+  defaultModelName,
+  mayBePlainStore,
+} from '../../../framework/harness/judge/model-of-format.ts';
 import { judgedPage } from '../../../framework/report/page/judged-page.ts';
+import { savedReading, withPending } from '../../../framework/harness/judge/run-reading.ts';
+import { plainStoreOf } from '../../../porcupine-ts/formats/plain-store.ts';
 
 /** The worker's reply: the encoded page of the history, or the error that prevented the check. */
 export type Judged = { readonly page: Uint8Array } | { readonly why: string };
@@ -32,24 +36,26 @@ export interface CheckRequest {
   readonly level: string;
 }
 
-function checkToPage({ text, model: chosen, level }: CheckRequest): Uint8Array {
+function checkToPage({ text, model: chosen, level: chosenLevel }: CheckRequest): Uint8Array {
   const format = formatOf(text);
   // The history of a Faultlab run names its model in the first line.
   const [, name = ''] = /^\s*\{[^\n]*"model":"([\w-]+)"/.exec(text) ?? [];
   const builtIn = new Map(Object.entries({ ...models, ...transactionModels }));
-  const model =
+  const usual =
     builtIn.get(chosen) ?? builtIn.get(name) ?? builtIn.get(defaultModelName(text, format))!;
+  const plain =
+    chosen === '' && mayBePlainStore(text, usual) ? plainStoreOf([text].values()) : undefined;
+  const model = plain?.model ?? usual;
+  const ofRun = savedReading(text, model.name);
+  const level = chosenLevel || (ofRun?.level ?? '');
   const levels = levelsOf(model);
   if (level !== '' && !levels.includes(level)) {
     const advice = `Choose another model, or one of its levels: ${levels.join(', ')}.`;
     throw new Error(`The model ${model.name} has no level "${level}". ${advice}`);
   }
-  const parsed = parseAnnotatedHistory(text, format, model);
+  const parsed = plain?.parse() ?? parseAnnotatedHistory(text, format, model);
   const { history: recorded, annotations, failed = [], warnings = [] } = parsed;
-  // A put that returned ErrMaybe may still take effect after it returned. Treat it as an operation
-  // that never returned, as `faultlab check` does.
-  const isOpen = model.name.startsWith('versioned-kv');
-  const history = isOpen ? openMaybe(recorded as Parameters<typeof openMaybe>[0]) : recorded;
+  const history = withPending(recorded, model, ofRun);
   const algorithm = 'auto';
   const limits = (): { maxSteps: number } => ({ maxSteps: MAX_STEPS });
   const outcome = checkHistory({
@@ -58,10 +64,11 @@ function checkToPage({ text, model: chosen, level }: CheckRequest): Uint8Array {
     failed,
     algorithm,
     limits,
+    isOfRun: ofRun !== undefined,
     level: level || undefined,
   });
   const file = 'pasted history';
-  const allWarnings = [...uncheckedWarnings(outcome), ...warnings, ...duplicateWarnings(outcome)];
+  const allWarnings = [...checkerWarnings(outcome), ...warnings, ...duplicateWarnings(outcome)];
   const encode = judgedPage(
     { ...outcome, file, annotations, warnings: allWarnings, algorithm },
     file,

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import {
+  type AnyModel,
+  mutexModel,
+  parseHistory,
+  registerModel,
+} from '../../../porcupine-ts/index.ts';
+import type { HistoryLine } from '../define/history.ts';
+import { checkHistory } from './check-history.ts';
+import type { Check, FinishedRun } from './check.ts';
+import { consistent } from './levels.ts';
+import { linearizable } from './linearizable.ts';
+import { readingOf, withPending } from './run-reading.ts';
+
+const write = { input: { op: 'write', value: 1 }, output: {} };
+const stale = { input: { op: 'read' }, output: { value: null } };
+const [acquire, release] = [{ input: { op: 'acquire' } }, { input: { op: 'release' } }];
+const causal = [registerModel, consistent(registerModel, 'causal')] as const;
+const lock = [mutexModel, linearizable(mutexModel)] as const;
+
+test.each<[string, string, readonly [AnyModel, Check], Partial<HistoryLine>[]]>([
+  ['a stale read', 'violation', causal, [write, stale]],
+  ['a stale read after a restart', 'pass', causal, [write, { ...stale, incarnation: 2 }]],
+  ['only acquires without results', 'pass', lock, [acquire, acquire]],
+  ['two acquires and a release', 'violation', lock, [acquire, acquire, release]],
+])('a run with %s is a %s, and so is its saved history', (_, verdict, [model, check], calls) => {
+  const lines = calls.map((call, id) => ({
+    id,
+    client: 'c',
+    invoked: 2 * id,
+    completed: 2 * id + 1,
+    invokedUs: id,
+    status: 'ok',
+    ...call,
+  }));
+  const run = { history: lines } as unknown as FinishedRun;
+  expect(check.judge(run, undefined)?.verdict ?? 'pass').toBe(verdict);
+
+  const reading = readingOf([check], run)!;
+  const saved = parseHistory(lines.map((line) => JSON.stringify(line)).join('\n'), 'jsonl', model);
+  const request = { model, history: withPending(saved, model, reading), level: reading.level };
+  expect(
+    checkHistory({ ...request, failed: [], algorithm: 'auto', limits: () => ({}) }).verdict,
+  ).toBe(verdict);
+});

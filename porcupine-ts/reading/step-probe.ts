@@ -1,0 +1,146 @@
+// Looks for signs that a custom `step` accepts what it means to reject. It may return false in the
+// way of another library, or look for a result in the wrong place. Correct models can behave alike,
+// so the signs lead only to warnings.
+
+import type { Operation } from '../history/operation.ts';
+import { builtInOf } from '../model/built-in.ts';
+import { shown } from '../model/excerpt.ts';
+import { type AnyModel, ILLEGAL } from '../model/model.ts';
+import { isObject } from '../model/same-value.ts';
+import { isRecord } from '../model/shape.ts';
+import { isAcknowledgement, STATUS_FIELD } from './acknowledgement.ts';
+
+type AnyOperation = Operation<unknown, unknown>;
+
+/** A truthy and a falsy value that no operation returns. */
+const IMPOSSIBLE: readonly unknown[] = ['\0impossible', NaN];
+/** A result in which every field is impossible. */
+const NONSENSE: object = /* @__PURE__ */ new Proxy({}, { get: () => IMPOSSIBLE[0] });
+/** The maximum number of a state's fields that are tried as the result. */
+const MAX_FIELDS = 8;
+/** The maximum number of similar steps that are examined, and of the kinds of operations. */
+const MAX_SAMPLES = 32;
+const THROWN: unique symbol = Symbol('thrown');
+
+/** Returns true for the values with which a `step` might try to reject a result. */
+export function looksLikeRejection(value: unknown): boolean {
+  if (typeof value === 'string') return value === 'ILLEGAL' || value === 'illegal';
+  if (!isObject(value)) return value === false || value === undefined || value === null;
+  return (Array.isArray(value) ? value[0] : (value as { ok?: unknown }).ok) === false;
+}
+
+/** Repeats a sample of the steps that a custom model has accepted, with other results. */
+export class StepProbe {
+  private readonly model: AnyModel;
+  /** For each `op`, the number of examined steps of each kind. */
+  private readonly samples = new Map<unknown, Record<string, number>>();
+  private usesIllegal: boolean;
+  /** Describes a step that looks like a rejection, but only if the model never uses ILLEGAL. */
+  private suspect: string | undefined;
+  private rejection: string | undefined;
+  private unread: string | undefined;
+
+  /** Returns undefined for a built-in model. */
+  static of(model: AnyModel): StepProbe | undefined {
+    return builtInOf(model) === undefined ? new StepProbe(model) : undefined;
+  }
+
+  private constructor(model: AnyModel) {
+    this.model = model;
+    this.usesIllegal = /ILLEGAL(?!['"`])/.test(String(model.step));
+  }
+
+  /** @param hasUnchecked - true if the check already reports its missing results */
+  warnings(hasUnchecked: boolean): string[] {
+    const rejection = this.rejection ?? (this.usesIllegal ? undefined : this.suspect);
+    return [rejection, hasUnchecked ? undefined : this.unread].flatMap((text) =>
+      text === undefined ? [] : `model ${this.model.name}: ${text}`,
+    );
+  }
+
+  /** Takes note of a step from `before` to `after`. */
+  observe(before: unknown, operation: AnyOperation, after: unknown): void {
+    const { input, output } = operation;
+    if (looksLikeRejection(after) && this.isSampled(input, after === before ? 'same' : 'new'))
+      this.examineRejection(before, operation, after);
+    if (operation.return === undefined || !this.isSampled(input, typeof output)) return;
+    if (this.unread !== undefined || !this.isUnread(before, operation)) return;
+    this.unread =
+      `${shown(input)} returned ${shown(output)}, which step seems to accept unchecked. ` +
+      'Record the result in the form that step reads';
+  }
+
+  private isSampled(input: unknown, kind: string): boolean {
+    const { samples } = this;
+    const op = (input as { readonly op?: unknown } | undefined)?.op;
+    if (samples.size < MAX_SAMPLES && !samples.has(op)) samples.set(op, {});
+    const counts = samples.get(op);
+    return counts !== undefined && (counts[kind] = (counts[kind] ?? 0) + 1) <= MAX_SAMPLES;
+  }
+
+  private examineRejection(before: unknown, { input, output }: AnyOperation, after: unknown): void {
+    const describe = (): string =>
+      `step returned ${shown(after)} for ${shown(input)}, which counts as the next state. ` +
+      'To reject a result, return ILLEGAL';
+    const stepWith = (value: unknown): unknown => this.step(before, input, filled(output, value));
+    const others = IMPOSSIBLE.map(stepWith);
+    if (!others.every(looksLikeRejection)) return;
+    // An operation such as a release is illegal the second time.
+    this.step(after, input, output);
+    // The operation may write this value, but the input of a read often has an empty `value` too.
+    const isArgument = partsOf(input).includes(after);
+    if (!isArgument) this.suspect ??= describe();
+    // A step that ignores its result, such as a delete, also treats all impossible results alike.
+    const acceptsOther = partsOf(before)
+      .slice(0, MAX_FIELDS)
+      .some((value) => (!isArgument || Boolean(value)) && stepWith(value) === before);
+    const isOtherType =
+      after === false && !isArgument && typeof (this.model.init() ?? after) !== 'boolean';
+    if (!others.includes(before) && (acceptsOther || isOtherType)) this.rejection ??= describe();
+  }
+
+  /** Returns true if `step` checks some result of this operation, but not the one that it has. */
+  private isUnread(state: unknown, { input, output }: AnyOperation): boolean {
+    const isAccepted = (after: unknown): boolean => after !== ILLEGAL && after !== THROWN;
+    if (isRecord(output) ? !this.missesFields(state, input, output) : isAcknowledgement(output))
+      return false;
+    if (this.step(state, input, NONSENSE) !== ILLEGAL) return false;
+    // A missing result may stand for an absent value, which the model then compares with its state.
+    if (output === undefined) return this.step(IMPOSSIBLE[0], input, output) !== ILLEGAL;
+    return IMPOSSIBLE.every((value) => isAccepted(this.step(state, input, filled(output, value))));
+  }
+
+  /** Returns true if `step` looks only for fields that a result lacks, apart from its status. */
+  private missesFields(state: unknown, input: unknown, output: object): boolean {
+    const isPayload = (name: PropertyKey): boolean => !STATUS_FIELD.test(String(name));
+    if (!Object.keys(output).some(isPayload)) return false;
+    const names: PropertyKey[] = [];
+    const get = (_: object, name: PropertyKey): unknown => {
+      names.push(name);
+      return Reflect.get(output, name);
+    };
+    this.step(state, input, new Proxy(output, { get }));
+    return names.some(isPayload) && !names.some((name) => name in output);
+  }
+
+  private step(state: unknown, input: unknown, output: unknown): unknown {
+    try {
+      const after = this.model.step(state, input, output);
+      this.usesIllegal ||= after === ILLEGAL;
+      return after;
+    } catch {
+      return THROWN;
+    }
+  }
+}
+
+/** Returns a result of the same form as `output`, with `value` in each of its fields. */
+function filled(output: unknown, value: unknown): unknown {
+  const fill = (field: unknown): unknown => (Array.isArray(field) ? [value].flat() : value);
+  if (!isRecord(output)) return fill(output);
+  return Object.fromEntries(Object.entries(output).map(([name, field]) => [name, fill(field)]));
+}
+
+function partsOf(value: unknown): unknown[] {
+  return isObject(value) ? [value, ...(Object.values(value) as unknown[])] : [value];
+}

@@ -1,0 +1,172 @@
+import { describe, expect, test } from 'vitest';
+import { plainStoreOf } from '../formats/plain-store.ts';
+import {
+  type AnyModel,
+  checkConsistency,
+  checkOperations,
+  ILLEGAL,
+  models,
+  OnlineChecker,
+  parseAnnotatedHistory,
+} from '../index.ts';
+import { done, inSequence } from '../testing/build-history.ts';
+
+type Call = readonly [input: object, output: unknown];
+
+const register = models['register']!;
+const [write, read] = [{ op: 'write', value: 1 }, { op: 'read' }];
+const file = (...lines: object[]): string =>
+  lines
+    .map((one, i) => JSON.stringify({ client: 1, call: 2 * i, return: 2 * i + 1, ...one }))
+    .join('\n');
+
+/** Returns the verdict and the number of warnings, on which both checkers must agree. */
+function outcomeOf(model: AnyModel, ...calls: Call[]): [string, number] {
+  const { verdict, warnings } = checkOperations(model, inSequence(...calls));
+  const online = new OnlineChecker(model);
+  for (const [input, output] of calls) {
+    online.call(1, 1, input);
+    online.return(1, output);
+  }
+  expect([online.finish().verdict, online.finish().warnings]).toEqual([verdict, warnings]);
+  return [verdict, warnings?.length ?? 0];
+}
+
+describe('a custom step', () => {
+  test.each<[unknown, number]>([
+    [{ value: 1 }, 0],
+    [2, 1],
+    [undefined, 1],
+    [{ val: 2 }, 1],
+  ])('with the result %j has %i warnings', (output, count) => {
+    const base = models['cas-register']!;
+    const model: AnyModel = { ...base, step: (...args) => base.step(...args) };
+    expect(outcomeOf(model, [write, {}], [read, output])).toEqual(['ok', count]);
+  });
+
+  test.each([
+    [ILLEGAL, 'illegal', 0],
+    [false, 'ok', 1],
+  ])('may have a state of booleans, and rejects with %s', (rejection, ...outcome) => {
+    const step = (taken: boolean[]): unknown => (taken[1] ? rejection : taken.with(1, true));
+    const model: AnyModel = { name: 'seats', init: () => [false, false], step };
+    expect(outcomeOf(model, [{}, {}])).toEqual(['ok', outcome[1]]);
+    expect(outcomeOf(model, [{}, {}], [{}, {}])).toEqual(outcome);
+  });
+});
+
+describe('a reported failure', () => {
+  test.each([false, 'timeout', { ok: false }, { Err: 'ErrWrongLeader' }, { status: 503 }])(
+    '%j gets a warning with either verdict',
+    (output) => {
+      expect(outcomeOf(register, [write, output], [read, 1])).toEqual(['ok', 1]);
+      expect(outcomeOf(register, [write, output], [read, null])).toEqual(['illegal', 1]);
+    },
+  );
+
+  test.each([1, null])('is pending if it is ErrMaybe, so %j may be read', (value) => {
+    expect(outcomeOf(register, [write, { err: 'ErrMaybe' }], [read, value])).toEqual(['ok', 0]);
+  });
+
+  test('is neither the result of a cas, nor a value that was read', () => {
+    const value = { ok: false };
+    const calls: Call[] = [
+      [{ op: 'cas', from: 1, to: 2 }, value],
+      [{ ...write, value }, { error: '' }],
+      [read, value],
+    ];
+    expect(outcomeOf(models['cas-register']!, ...calls)).toEqual(['ok', 0]);
+  });
+
+  test.each([{ output: { error: 'ErrWrongLeader' } }, { output: {}, error: 'ErrWrongLeader' }])(
+    'is found in a line with %j',
+    (fields) => {
+      const text = file({ op: 'put', key: 'k', value: 'a', ...fields });
+      const { history } = parseAnnotatedHistory(text, 'jsonl', models['append']!);
+      expect(checkOperations(models['append']!, history).warnings).toEqual([
+        expect.stringMatching(/^line 1: .*ErrWrongLeader.*"failed".*"pending"/),
+      ]);
+    },
+  );
+});
+
+test.each([
+  [5, 1],
+  [15, 0],
+])('a call at time %i after a return at 10 has %i warnings', (time, count) => {
+  const events = [
+    ['invoke', 0],
+    ['ok', 10],
+    ['invoke', time],
+  ].map(([type, at]) => `{:process 0, :type :${type}, :f :read, :time ${at}}`);
+  expect(parseAnnotatedHistory(events.join('\n'), 'jepsen', register).warnings).toHaveLength(count);
+});
+
+describe('with tied timestamps, a client that misses its own write', () => {
+  const stale = (call: number, value: unknown = null) => [
+    done(1, call, 5, write, {}),
+    done(1, 5, 9, read, { value }),
+  ];
+
+  test('is linearizable with a warning, but satisfies no weaker level', () => {
+    expect(checkOperations(register, stale(0)).warnings?.join()).toContain('swap');
+    expect(checkConsistency(register, stale(0)).verdicts).toMatchObject({
+      linearizable: 'ok',
+      sequential: 'illegal',
+      causal: 'illegal',
+    });
+    expect(checkConsistency(register, stale(0, 1)).warnings).toBeUndefined();
+  });
+
+  test('gets only a warning if its calls have the same time', () => {
+    expect(checkConsistency(register, stale(5), { level: 'causal' })).toMatchObject({
+      verdict: 'ok',
+      warnings: [expect.stringContaining('not causal if')],
+    });
+  });
+
+  test('is still found next to calls with the same time', () => {
+    const history = [...stale(5), done(1, 9, 9, read, { value: null })];
+    expect(checkConsistency(register, history, { level: 'causal' }).verdict).toBe('illegal');
+  });
+});
+
+test('a violation that depends on which put has made a version is unknown', () => {
+  const put = (client: number, key: string, version: number, err: string = 'OK') =>
+    [client, { op: 'put', key, value: `v${client}`, version }, { err }] as const;
+  const get = [3, { op: 'get', key: 'y' }, { value: '', version: 0, err: 'ErrNoKey' }] as const;
+  const check = (err: string) => {
+    const calls = [put(1, 'y', 0), put(1, 'x', 0), put(2, 'x', 0, err), put(3, 'x', 1), get];
+    const history = calls.map(([id, input, output], i) =>
+      done(id, 2 * i, 2 * i + 1, input, output),
+    );
+    return checkConsistency(models['versioned-kv']!, history, { level: 'causal' });
+  };
+  expect(check('ErrVersion').verdict).toBe('illegal');
+  expect(check('ErrMaybe')).toMatchObject({
+    verdict: 'unknown',
+    verdicts: { sequential: 'illegal' },
+    warnings: [expect.stringContaining('version 1 of key "x"')],
+  });
+});
+
+describe('a plain store', () => {
+  const put = { op: 'put', key: 'k', value: 1 };
+
+  test.each<[object, string]>([
+    [{ output: { value: 1 } }, 'ok'],
+    [{ output: 1 }, 'ok'],
+    [{ value: 2 }, 'illegal'],
+    [{ output: null }, 'illegal'],
+    [{ output: { error: 'ErrNoKey' } }, 'illegal'],
+    [{ output: { value: '', error: 'timeout' } }, 'ok'],
+    [{ key: 7, output: { value: '' } }, 'ok'],
+  ])('with a get that has %j is %s', (fields, verdict) => {
+    const store = plainStoreOf([file(put, { op: 'get', key: 'k', ...fields })].values())!;
+    expect(checkOperations(store.model, store.parse().history).verdict).toBe(verdict);
+  });
+
+  test('has no put with a version, even in a later chunk', () => {
+    expect(plainStoreOf([file(put), file({ ...put, version: 0 })].values())).toBeUndefined();
+  });
+});
