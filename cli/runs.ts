@@ -125,6 +125,7 @@ export class Runs {
     mayBeLast?: (result: RunResult) => boolean,
     { followUp, ...extent }: SeedsOptions<OtherTarget> = {},
   ): AsyncGenerator<RunResult | undefined, void, void> {
+    if (this.info.stateWarning !== undefined) printNotes('warning', [this.info.stateWarning]);
     const options: SeedsOptions = {
       ...extent,
       ...(followUp && {

@@ -13,7 +13,7 @@ import {
   type Session,
 } from '../../scenarios/driven/session.ts';
 import { libraryAssertions } from '../../framework/harness/run/library-assertions.ts';
-import { WatchedPromise } from './watched-promise.ts';
+import { WatchedPromise, WatchedSleep } from './watched-promise.ts';
 
 /** The reason of a run whose body has returned false, which fails a property of fast-check. */
 export const RETURNED_FALSE = 'the test returned false';
@@ -98,9 +98,11 @@ export class ClusterBody<T> implements Driver {
   }
 
   promise<R>(call: Call, result: Promise<R>): Promise<R> {
-    const promise = new WatchedPromise<R>((resolve) => resolve(result));
+    const Watched = isTimer(call) ? WatchedSleep : WatchedPromise;
+    const promise = new Watched<R>((resolve) => resolve(result));
     // The body may await a rejected call later. If it never does, that is reported at its end.
     void Promise.prototype.then.call(promise, undefined, () => {});
+    if (promise instanceof WatchedSleep) promise.firstUse = undefined;
     this.promises.set(call, promise);
     return promise;
   }
@@ -143,11 +145,27 @@ export class ClusterBody<T> implements Driver {
     const isBusy = [...pending].some(
       (call) => call.name !== LINGER && (!isTimer(call) || calls.includes(call, this.earlierCalls)),
     );
-    if (isOver || !isBusy) session.invoke(END, [null]);
-    else if (this.lingerIndex === undefined) {
+    if (isOver || !isBusy) {
+      this.warnOfCutOffTask();
+      session.invoke(END, [null]);
+    } else if (this.lingerIndex === undefined) {
       this.lingerIndex = lingerIndex;
       session.invoke(LINGER, [LINGER_LIMITS.ms]);
     }
+  }
+
+  private warnOfCutOffTask(): void {
+    const { pending, calls, t } = this.session;
+    const call = [...pending].find((one) => {
+      const promise = this.promises.get(one);
+      const isTimeout = promise instanceof WatchedSleep && promise.mayBeTimeout;
+      return one.name !== LINGER && (!isTimeout || calls.includes(one, this.earlierCalls));
+    });
+    if (call === undefined) return;
+    t.warn(
+      `withCluster cut off a task that still waited for ${call.name} after the body had ` +
+        'returned, so the rest of that task did not run. If it has assertions, await it',
+    );
   }
 
   private reject(problem: string): UsageError {

@@ -6,7 +6,11 @@ import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { builtins } from '../../framework/harness/user-code/builtins.ts';
 import { scenarioOf } from '../../framework/harness/user-code/exported-scenario.ts';
 import { loadUserFolder } from '../../framework/harness/user-code/node-user-folder.ts';
-import { loadTarget, type LoadSpec } from '../../framework/harness/target/node-load-target.ts';
+import {
+  loadTarget,
+  scenarioStateWarning,
+  type LoadSpec,
+} from '../../framework/harness/target/node-load-target.ts';
 import { loadUserCode, type UserCode } from '../../framework/harness/user-code/node-user-code.ts';
 import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
 import { callerFile } from '../../framework/nodejs/runtime/call-sites.ts';
@@ -27,6 +31,12 @@ const bundles = new WeakMap<object, readonly UserCode[]>();
 /** Returns the file of a value that `loadImplementation` or `loadScenario` has returned. */
 export function loadedFileOf(loaded: object): UserCode | undefined {
   return files.get(loaded);
+}
+
+/** Warns if a scenario of `loadScenario` appears to pass state from one run to the next. */
+export function warnOfModuleState(scenario: Scenario, implementation: object = {}): void {
+  const warning = scenarioStateWarning(files.get(scenario), files.get(implementation));
+  if (warning !== undefined) warnOnce(warning);
 }
 
 /** Returns the bundles of those values that this module has loaded. */

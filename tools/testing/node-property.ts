@@ -23,7 +23,7 @@ import { timelineOf, tracedRunOf } from './node-explanation.ts';
 import { failureText, plain } from './node-failure-text.ts';
 import { candidatePaths } from './node-paths.ts';
 import { PropertyFailed, replayOwn, type RegressionOptions } from './node-regressions.ts';
-import { loadedFileOf } from './node-loader.ts';
+import { loadedFileOf, warnOfModuleState } from './node-loader.ts';
 import { filesOf } from './node-regression-owner.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { planInTest } from './node-run-plan.ts';
@@ -84,6 +84,7 @@ export async function testProperty(
   options: PropertyOptions = {},
 ): Promise<PropertyReport> {
   checkCall('testProperty', [scenario], options, options.plans !== undefined);
+  warnOfModuleState(scenario, options.implementation);
   const { regressions = 'regressions' } = options;
   const folders =
     regressions === false ? [] : candidatePaths(regressions, callerFile(testProperty));

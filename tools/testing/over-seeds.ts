@@ -12,6 +12,7 @@ import { runUnchecked, type RunScenarioOptions } from './run-scenario.ts';
 import { checkCall } from './node-check-call.ts';
 import { awaitedInTest, type TestCall } from './node-test-runner.ts';
 import { warnOfGaps, warnOnce } from './node-warning.ts';
+import { warnOfModuleState } from './node-loader.ts';
 
 /** Options of {@link overSeeds}. */
 export interface OverSeedsOptions extends Omit<RunScenarioOptions, 'trace'> {
@@ -39,6 +40,7 @@ export async function overSeeds(
   options: OverSeedsOptions,
 ): Promise<SweepSummary> {
   checkCall('overSeeds', [scenario], options);
+  warnOfModuleState(scenario, options.implementation);
   if (options.seeds === undefined) throw new TypeError('overSeeds: "seeds" is missing');
   const summary = await awaitedInTest('overSeeds', options, (inCall) => sweep(scenario, inCall));
   warnOfGaps(summary);

@@ -161,8 +161,7 @@ const firstRuns = new WeakMap<Scenario, RunResult[]>();
 /** Prints what the run of a seed, or the first runs of a property, did not test. */
 function warnOfPass(scenario: Scenario, result: RunResult, isFromSeed: boolean): void {
   const { name } = scenario;
-  const [text] = result.verdict === 'pass' ? (result.warnings ?? []) : [];
-  if (text !== undefined)
+  for (const text of result.verdict === 'pass' ? (result.warnings ?? []) : [])
     warnOfGaps({ scenario: name, warning: { text, seed: result.seed, seeds: 1 } });
   const results = isFromSeed ? [] : (firstRuns.get(scenario) ?? []);
   if (results.length === PLANS_BEFORE_WARNING) return;

@@ -15,3 +15,24 @@ export class WatchedPromise<T> extends Promise<T> {
     return super.then(onValue, onError);
   }
 }
+
+/** The promise of a sleep. It tells a task that sleeps from the timeout of a race. */
+export class WatchedSleep<T> extends WatchedPromise<T> {
+  /** Holds the stack of the code that first used the promise. */
+  firstUse: Error | undefined;
+
+  static {
+    // `await` and `Promise.race` call `then` in a later job, but read the constructor at once.
+    Reflect.defineProperty(this.prototype, 'constructor', {
+      get(this: WatchedSleep<unknown>) {
+        this.firstUse ??= new Error('the first use');
+        return WatchedSleep;
+      },
+    });
+  }
+
+  /** True if the promise was first passed to a race, or chained as the timeout of one would be. */
+  get mayBeTimeout(): boolean {
+    return /\.(race|any|then) \(<anonymous>/.test(this.firstUse?.stack ?? '');
+  }
+}

@@ -76,10 +76,10 @@ testLab('mapreduce', (cluster, n, step) => {
   );
 });
 
-test('a client rejects an undeclared operation, and says where to declare it', () =>
+test('a field that a client does not have is undefined', () =>
   withCluster('kv', { seed: 1 }, async (cluster) => {
     const client = await Promise.resolve(cluster.client());
     await client.get('k');
 
-    expect(Reflect.get(client, 'append')).toThrow(/append is not a declared .*kv-operations/);
+    expect(Reflect.get(client, 'append')).toBeUndefined();
   }));

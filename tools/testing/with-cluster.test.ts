@@ -1,6 +1,6 @@
 import { setTimeout as realSleep } from 'node:timers/promises';
 import * as fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { checkOperations, versionedKvModel } from '../../porcupine-ts/index.ts';
 import { ClusterFailed, loadImplementation, withCluster, type KvRaftCluster } from './labs.ts';
 
@@ -154,4 +154,20 @@ test.each<[string, (slow: Slow) => unknown]>([
   });
 
   await expect(run).rejects.toThrow(/add an await/);
+});
+
+test('a task that is cut off gets a warning, but the timeout of a race does not', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  await withCluster('kv', {}, async (cluster) => {
+    const timeouts = [cluster.sleep(9000), cluster.sleep(9000).then(() => 'late')];
+    await Promise.race([cluster.client().get('k'), ...timeouts]);
+  });
+  expect(warn).not.toHaveBeenCalled();
+
+  await withCluster('kv', {}, async (cluster) => {
+    void (async () => await cluster.sleep(9000))();
+    await cluster.sleep(1);
+  });
+  expect(warn.mock.calls.join()).toContain('cut off a task that still waited for sleep');
 });

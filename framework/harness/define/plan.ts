@@ -56,7 +56,7 @@ export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
   readonly streamSeed: string;
   /** The parameters before the schema's transforms. A running scenario sees their results. */
   readonly params: JsonObject;
-  /** Names a value that no file can hold, such as a Map. A file with this field is refused. */
+  /** Names a value that no file can hold, such as a Map. A replay may then differ. */
   readonly unstored?: string | undefined;
   /** A limit of virtual time in ms, which applies if it is lower than the scenario's own. */
   readonly timeoutMs?: number | undefined;

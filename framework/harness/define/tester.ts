@@ -123,7 +123,7 @@ export interface Tester<P, L> {
   clientsDone(): Promise<void>;
   /**
    * Resolves with true when `work` is done, or with false after `ms`. If `work` rejects after that,
-   * the run fails, unless the scenario waits for `work` again.
+   * the run gets a warning. To fail the run instead, wait for `work` again.
    */
   inTime(ms: number, work: Promise<unknown>): Promise<boolean>;
   /** Sends an RPC over the network from the tester's own node; see {@link Env.call}. */

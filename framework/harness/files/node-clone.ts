@@ -83,14 +83,22 @@ export function isCurrentBuild(id: string | undefined): boolean {
   return build!.compareInputs(library.inputs).changed.length === 0;
 }
 
+/** Returns the warning about the variables of a lab or scenario, or undefined if there are none. */
+export function moduleStateWarning(
+  owner: string,
+  variables: readonly { readonly name: string; readonly where: string }[],
+): string | undefined {
+  if (variables.length === 0) return undefined;
+  const names = variables.map(({ name, where }) => `${name} (${where})`).join(', ');
+  return (
+    `${owner} appears to keep state in module-level variables: ${names}. All nodes and runs ` +
+    'share such state, and it survives a simulated crash, so a test can pass although the code ' +
+    'loses data. Create the state in the function that starts the node.'
+  );
+}
+
 /** Returns a warning if a lab in the running command or library has module-level state. */
 export function labStateWarning(): string | undefined {
   const { labVariables = [] } = commandSources() ?? updated.get('library') ?? {};
-  if (labVariables.length === 0) return undefined;
-  const names = labVariables.map(({ name, where }) => `${name} (${where})`).join(', ');
-  return (
-    `a lab appears to keep state in module-level variables: ${names}. All nodes and runs share ` +
-    'such state, and it survives a simulated crash, so a test can pass although the code loses ' +
-    'data. Create the state in the function that starts the node.'
-  );
+  return moduleStateWarning('a lab', labVariables);
 }

@@ -80,7 +80,7 @@ describe('an error in a check fails its own run', () => {
     ["an assertion's description throws", (_, t) => t.expect('e', false, fail), {}, 'broken'],
     ['a condition is a function', (_, t) => t.expect('e', fail as never), {}, 'call it'],
     ['the setup is async', show, { setup: failLater }, 'promise'],
-    ['work fails after its time', show, overdue(() => {}), 'broken'],
+    ['overdue work is awaited', show, overdue((work) => work), 'broken'],
   ])('%s', async (_, action, parts, reason) => {
     for (const program of [action, catching(action)]) {
       expect((await run(scenarioOf(program, parts))).result.reason).toContain(reason);
@@ -92,6 +92,18 @@ describe('an error in a check fails its own run', () => {
     let runs = 0;
     const { result } = await run(scenarioOf(() => void (++runs === 1 && failLater())));
     expect(result).toMatchObject({ verdict: 'crash', reason: 'broken' });
+  });
+
+  test('a late error fails a built-in scenario, and is a warning in any other', async () => {
+    const own = scenarioOf(
+      show,
+      overdue(() => {}),
+    );
+    expect((await run(own)).result).toMatchObject({
+      verdict: 'pass',
+      warnings: [expect.stringContaining('broken')],
+    });
+    expect((await run({ ...own, isBuiltIn: true })).result.reason).toContain('broken');
   });
 
   test('but a scenario may handle the error of overdue work', async () => {
@@ -146,6 +158,7 @@ describe('a dead node does nothing', () => {
 describe('watching a run does not change it', () => {
   test.each<[string, Action, string]>([
     ['reads the clock', (env) => [env.now(), env.monotonic(), env.interval().latest], '1,1,1'],
+    ['reads the disk', ({ disk }) => [disk.load('f', 7), disk.exists('f'), disk.list()], '7,false'],
     ['draws a number', (env) => env.random.uint32(), 'random number'],
     ['draws from a stream', (env) => env.stream('s').token(), 'random number'],
     ['sends', (env) => env.send('n', 'm', 0), 'env.send'],
@@ -196,7 +209,7 @@ describe('a stored plan repeats its run', () => {
   test.each([new Map(), new Date(0), new Uint8Array(1), new Trace()])(
     'or names its value %#',
     (value) => {
-      expect(() => reread(holding(value))).toThrow(
+      expect(reread(holding(value)).unstored).toContain(
         `clients[0].intents[0].value (${value.constructor.name})`,
       );
     },

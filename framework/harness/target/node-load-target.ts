@@ -6,7 +6,7 @@ import { bugFileOf } from '../pack/bug-file.ts';
 import { bugsOf, type Pack } from '../pack/pack.ts';
 import { Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
-import { commandSources } from '../files/node-clone.ts';
+import { commandSources, moduleStateWarning } from '../files/node-clone.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import type { TargetSpec } from '../job/job.ts';
 import { bindTarget, wantedLayers, type LoadedTarget } from '../user-code/bind-target.ts';
@@ -79,12 +79,22 @@ export async function loadTarget(
     ...(underTest === undefined && { implementation: withBug(bug) }),
     code,
     remarks: [...bound.remarks, ...missingLayerRemarks(underTest, layers)],
+    stateWarning: scenarioStateWarning(file, underTest),
     reloadScenario() {
       if (file !== undefined) return scenarioOf(file, scenarioName);
       const fresh = packs.flatMap(({ code }) => (code.load()['default'] as Pack).scenarios);
       return fresh.find(({ name }) => name === scenario.name) ?? scenario;
     },
   };
+}
+
+/** Returns a warning if a scenario file appears to pass state from one run to the next. */
+export function scenarioStateWarning(file?: UserCode, underTest?: UserCode): string | undefined {
+  // The scenario may import the code under test, which each node evaluates afresh.
+  const variables = (file?.lastingVariables?.() ?? []).filter(
+    ({ where }) => underTest?.variables().some((one) => one.where === where) !== true,
+  );
+  return moduleStateWarning('the scenario', variables);
 }
 
 /** Returns undefined unless the command of a clone runs one of the five labs or a system. */

@@ -100,6 +100,7 @@ export class ScenarioTarget {
       codeHash,
       hasReferenceSource: loaded.loadReferenceSource !== undefined,
       bug: loaded.bug,
+      stateWarning: loaded.stateWarning,
       isEditedSolution: loaded.isEditedSolution,
       isScripted: scenario.isBuiltIn === true && scenario.experiment === undefined,
       layers: loaded.layers,

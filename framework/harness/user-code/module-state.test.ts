@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { moduleVariables } from './module-state.ts';
+import { isFreshInEachRun, moduleVariables } from './module-state.ts';
 
 const at = (line: number, column: number): string => `${line}:${column}`;
 const names = (bundle: string): string[] => moduleVariables(bundle, at).map(({ name }) => name);
@@ -56,4 +56,22 @@ describe('a variable of a module', () => {
     expect(names('var f = (a, n, b) => {\n  n++;\n};')).toEqual([]);
     expect(moduleVariables('var made = 0;\nmade++;', () => undefined)).toEqual([]);
   });
+});
+
+test.each<[statement: string, isFresh: boolean]>([
+  ['seen = [];', true],
+  ['seen.length = 0;', true],
+  ['reset();', true],
+  ['log(seen);', false],
+  ['seen = [...seen, 1];', false],
+  ['serve((next) => {\n    seen = next;\n  });', false],
+])('a setup with %j resets its variable: %s', (statement, isFresh) => {
+  const helper = 'function reset() {\n  seen.splice(0);\n}';
+  const bundle = `var seen = [];\n${helper}\nfunction setup(t) {\n  ${statement}\n}`;
+  expect(isFreshInEachRun({ name: 'seen', where: '' }, bundle)).toBe(isFresh);
+});
+
+test('a table that is filled at load time is the same in each run', () => {
+  const bundle = 'var keys = [];\nfor (const key of "ab") {\n  keys.push(key);\n}';
+  expect(isFreshInEachRun({ name: 'keys', where: '' }, bundle)).toBe(true);
 });

@@ -8,7 +8,7 @@ import type { StepLog } from '../record/step-log.ts';
 import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
 import type { CompiledCode } from './compile.ts';
-import { moduleVariables, type ModuleVariable } from './module-state.ts';
+import { isFreshInEachRun, moduleVariables, type ModuleVariable } from './module-state.ts';
 import { BuiltinError, UserCodeError } from '../judge/user-code-error.ts';
 import type { Stub } from './stubs.ts';
 import type { CodeInfo } from './code-info.ts';
@@ -58,6 +58,8 @@ export interface UserCode {
   frameOf(exported: string): string | undefined;
   /** Returns the module-level variables that the code appears to modify. */
   variables(): readonly ModuleVariable[];
+  /** Returns those `variables` of a scenario file whose values appear to reach the next run. */
+  lastingVariables?(): readonly ModuleVariable[];
   /**
    * Checks that the code did not modify a JavaScript builtin, and undoes any such change. Call it
    * after the code has run.
@@ -182,6 +184,7 @@ export function userCodeOf(compiled: CompiledCode, path: string, paths: SourcePa
     load,
     mapStack,
     variables,
+    lastingVariables: () => variables().filter((one) => !isFreshInEachRun(one, code)),
     frameOf,
     checkBuiltins,
   };
