@@ -68,6 +68,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'framework/harness/judge/history-messages.ts',
     'framework/harness/judge/model-of-format.ts',
     'framework/harness/judge/result.ts',
+    'framework/harness/judge/run-reading.ts',
     'framework/harness/judge/usage-error.ts',
     'framework/harness/shorten.ts',
     'framework/harness/workers/node-idle-threads.ts',
