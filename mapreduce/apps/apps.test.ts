@@ -8,6 +8,7 @@ const splits = Object.keys(texts).map((file) => ({ file }));
 test.each([
   ['word count', wordCount, ['a 3', 'b 2', 'c 1']],
   ['inverted index', invertedIndex, ['a 2 x,y', 'b 1 x', 'c 1 x']],
+  ['grep with a global pattern', grep(/^.? ?a$/gu), ['a 2', 'b a 1']],
   ['grep', grep(/^.? ?a$/u), ['a 2', 'b a 1']],
   ['sort', sort([]), ['a 2', 'b a 1', 'c b 1']],
 ] as const)('%s', async (_name, app, lines) => {

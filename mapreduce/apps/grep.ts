@@ -6,7 +6,8 @@ export function grep(pattern: RegExp): Application {
   return {
     map: (_file, content) =>
       textLinesOf(content)
-        .filter((line) => pattern.test(line))
+        // Unlike `test`, `search` ignores where a pattern with the flag g or y has last matched.
+        .filter((line) => line.search(pattern) >= 0)
         .map((key) => ({ key, value: '1' })),
     reduce: (_key, values) => String(values.length),
   };
