@@ -44,7 +44,7 @@ const scaled = [
   'tools/bench/explain/harmless.e2e.test.ts',
   'cli/e2e/demo.e2e.test.ts',
   'examples/gallery/gallery.test.ts',
-  'scenarios/{regressions/regressions,worse-faults}.slow.test.ts',
+  'scenarios/{recovery,regressions/regressions,worse-faults}.slow.test.ts',
   'framework/go/{record/library,wasm/observers}.test.ts',
   'framework/harness/search/twins.slow.test.ts',
   '{sim,porcupine-ts/online}/memory.slow.test.ts',

@@ -20,7 +20,7 @@ export interface Ports {
     done: () => void,
   ): void;
   /** Creates the storage for a server that uses the labs' persister. */
-  storage(persister: Persister): Storage;
+  storage(persister: Persister, env?: Env): Storage;
   /** Creates the storage for a server that writes directly to its disk. */
   storageOnDisk(env: Env): Storage;
   /** Sends a request. `done` receives the reply, or undefined if the call failed. */

@@ -1,4 +1,5 @@
 import { type Env, LaterReply, pack, type Peer, UNKNOWN } from '../sim/index.ts';
+import { plannedParts } from '../systems/parts/earlier-raft.ts';
 import { type Apply, CommandTooLarge, type MakeRaft, type Raft } from './contract.ts';
 import { Core } from './core/core.ts';
 import type { Effects } from './core/effects.ts';
@@ -31,14 +32,16 @@ class Server {
     peers: readonly Peer[],
     me: number,
     apply: Apply,
-    { rules, ports, storage }: Parts & { readonly storage: Storage },
+    parts: Parts & { readonly openStorage: (ports: Ports) => Storage },
   ) {
+    // A plan that an earlier release has stored runs with the behaviour of that release.
+    const { rules, ports, flow } = plannedParts(env, parts.rules, parts.ports);
     this.env = env;
     this.peers = peers;
     this.apply = apply;
     this.ports = ports;
-    this.storage = storage;
-    this.core = new Core(rules, me, peers.length, storage.recover());
+    this.storage = parts.openStorage(ports);
+    this.core = new Core(rules, me, peers.length, this.storage.recover(), flow);
     this.restartElectionTimer();
     this.watchElectionTimer();
   }
@@ -168,10 +171,14 @@ export interface Parts {
  * its state through a `Persister`. Its `onDisk` variant writes to the node's disk directly.
  */
 export function raftOf({ rules, ports }: Parts): MakeRaft & Parts {
-  const make: MakeRaft = (env, peers, me, persister, apply) =>
-    new Server(env, peers, me, apply, { rules, ports, storage: ports.storage(persister) }).raft;
-  const onDisk: MakeRaft = (env, peers, me, _persister, apply) =>
-    new Server(env, peers, me, apply, { rules, ports, storage: ports.storageOnDisk(env) }).raft;
+  const make: MakeRaft = (env, peers, me, persister, apply) => {
+    const openStorage = (planned: Ports): Storage => planned.storage(persister, env);
+    return new Server(env, peers, me, apply, { rules, ports, openStorage }).raft;
+  };
+  const onDisk: MakeRaft = (env, peers, me, _persister, apply) => {
+    const openStorage = (planned: Ports): Storage => planned.storageOnDisk(env);
+    return new Server(env, peers, me, apply, { rules, ports, openStorage }).raft;
+  };
   const isSynchronous = true;
   const onDiskVariant = Object.assign(onDisk, { isSynchronous });
   // A scenario builds the same Raft with other settings. `self` tells it from a wrapper's copy.

@@ -2,13 +2,13 @@
 import { expect, test } from 'vitest';
 import { weighted } from '../tools/grade/grading.ts';
 import { DEFAULT_SEEDS } from '../tools/grade/limits.ts';
-import type { RunResult } from '../framework/harness/judge/result.ts';
 import { storedCheckName } from '../framework/harness/judge/stored-check-names.ts';
 import { partsOfRules } from './testing/rule-lists.ts';
 import { registry } from './testing/caught.ts';
 import { runGraded, testsOf } from './testing/graded-run.ts';
 import { knownBugs, NOT_GRADED } from './testing/wrong-solutions/known-bugs.ts';
 import { wrongSolutions } from './testing/wrong-solutions/table.ts';
+import { forSomeSeed } from './testing/some-seed.ts';
 
 const LABS = ['1', '2', '3', '4', '5'];
 
@@ -25,30 +25,28 @@ test.each(wrongSolutions.map((row) => [row.title, row] as const))('%s', async (_
   const graded = tests.find(({ name }) => name === shows[0])!;
   const params = { ...row.params, ...(rule && graded.isOfficial && { rules: 'course' }) };
   const { last } = weighted({ prefix: '', first: 1, last: DEFAULT_SEEDS }, graded);
-  const isFound = ({ verdict, advice }: RunResult): boolean =>
-    verdict !== 'pass' || (isAdvice && advice !== undefined);
-
-  // A change of the scenario can move the bug to another seed, so the others are tried too.
   const implementation = await row.load();
-  let result = await runGraded(graded, shows[1], implementation, { params });
-  for (let seed = 1; seed <= last && !isFound(result); seed++)
-    result = await runGraded(graded, seed, implementation, { params });
+  const assertFound = async (seed: number): Promise<void> => {
+    const result = await runGraded(graded, seed, implementation, { params });
+    const failure = isAdvice ? result.advice?.[0] : result;
 
-  const failure = isAdvice ? result.advice?.[0] : result;
-  expect(Number(result.seed)).toBeLessThanOrEqual(last);
-  expect(result.reason ?? '').toMatch(says);
-  expect(result.verdict).toBe(
-    isAdvice ? 'pass' : check === 'uncaught error' ? 'crash' : 'violation',
-  );
-  if (rule !== undefined) {
-    const { ruleOf } = registry.scenario(graded.scenario);
-    const cited = isAdvice ? ruleOf!(failure!.check!, failure!.subject) : result.rule;
-    expect(cited?.title ?? null).toBe(cites);
-    return;
-  }
-  expect(storedCheckName(failure?.check ?? '')).toBe(storedCheckName(check!));
+    expect(seed).toBeLessThanOrEqual(last);
+    expect(result.reason ?? '').toMatch(says);
+    expect(result.verdict).toBe(
+      isAdvice ? 'pass' : check === 'uncaught error' ? 'crash' : 'violation',
+    );
+    if (rule === undefined) {
+      expect(storedCheckName(failure?.check ?? '')).toBe(storedCheckName(check!));
+    } else {
+      const { ruleOf } = registry.scenario(graded.scenario);
+      const cited = isAdvice ? ruleOf!(failure!.check!, failure!.subject) : result.rule;
+      expect(cited?.title ?? null).toBe(cites);
+    }
+  };
+  const seed = await forSomeSeed(shows[1], assertFound, last);
+
   // A general check could have failed for another reason.
-  if (loadCorrect === undefined) return;
-  const unedited = await runGraded(graded, result.seed, await loadCorrect(), { params });
+  if (rule !== undefined || loadCorrect === undefined) return;
+  const unedited = await runGraded(graded, seed, await loadCorrect(), { params });
   expect(unedited.verdict).toBe('pass');
 });

@@ -1,12 +1,18 @@
 import { answerRequestVote, startElection, voteAnswered, voteIsDurable } from './election.ts';
 import type { Effects } from './effects.ts';
+import { flowControl } from './flow.ts';
 import type { Input } from './input.ts';
-import { answerAppendEntries, entriesAnswered, persisted, start } from './replication.ts';
+import {
+  answerAppendEntries,
+  broadcast,
+  entriesAnswered,
+  persisted,
+  start,
+} from './replication.ts';
 import type { Rules } from './rules.ts';
-import { broadcast } from './sending.ts';
 import { answerInstallSnapshot, compact, snapshotAnswered } from './snapshots.ts';
 import { type Durable, State } from './state.ts';
-import { Step } from './step.ts';
+import { type FlowControl, Step } from './step.ts';
 
 /**
  * Raft (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended
@@ -16,18 +22,26 @@ import { Step } from './step.ts';
 export class Core {
   readonly state: State;
   private readonly rules: Rules;
+  private readonly flow: FlowControl;
 
   /**
    * @param me this server's index among `size` servers
    * @param durable the persistent state recovered from disk
    */
-  constructor(rules: Rules, me: number, size: number, durable: Durable) {
+  constructor(
+    rules: Rules,
+    me: number,
+    size: number,
+    durable: Durable,
+    flow: FlowControl = flowControl,
+  ) {
     this.rules = rules;
+    this.flow = flow;
     this.state = new State(me, size, durable);
   }
 
   step(input: Input): Effects {
-    const step = new Step(this.state, this.rules);
+    const step = new Step(this.state, this.rules, this.flow);
     take(step, input);
     return step.effects();
   }

@@ -1,5 +1,6 @@
+import { FIRST_FLOW } from './flow.ts';
 import type { RequestVoteArgs, RequestVoteReply } from './messages.ts';
-import { broadcast } from './sending.ts';
+import { broadcast } from './replication.ts';
 import type { Step } from './step.ts';
 import { adoptTerm, restartTimerOn } from './terms.ts';
 
@@ -81,8 +82,7 @@ function winIfElected(step: Step): void {
   state.leaderId = state.me;
   state.progress = Array.from({ length: state.size }, () => ({
     ...rules.initialProgress(state),
-    sendingTo: undefined,
-    snapshotBeats: undefined,
+    ...FIRST_FLOW,
   }));
   step.becameLeader = true;
   // "Upon election: send initial empty AppendEntries RPCs (heartbeat) to each server" (Figure 2).

@@ -44,6 +44,15 @@ export class Log implements LogView {
     return this.entries.slice(start, start + most);
   }
 
+  /** Returns the entries from `index` on, up to the one with which they reach `maxBytes`. */
+  batchFrom(index: number, maxBytes: number): { entries: readonly LogEntry[]; bytes: number } {
+    const start = index - this.snapshotIndex - 1;
+    let end = start;
+    let bytes = 0;
+    while (end < this.entries.length && bytes < maxBytes) bytes += sizeOf(this.entries[end++]);
+    return { entries: this.entries.slice(start, end), bytes };
+  }
+
   /** Returns the first index after the snapshot that has the same term as the entry at `index`. */
   firstOfTerm(index: number): number {
     const term = this.term(index);
@@ -89,4 +98,13 @@ export class Log implements LogView {
     this.snapshotIndex = index;
     this.snapshotTerm = term;
   }
+}
+
+/** Estimates the bytes that plain data takes in a message. */
+function sizeOf(value: unknown): number {
+  if (typeof value === 'string' || value instanceof Uint8Array) return value.length;
+  if (typeof value !== 'object' || value === null) return 4;
+  let bytes = 0;
+  for (const key in value) bytes += key.length + sizeOf(value[key as keyof object]);
+  return bytes;
 }

@@ -1,6 +1,5 @@
 import type { Command } from '../contract.ts';
 import type { AppendEntriesArgs, AppendEntriesReply } from './messages.ts';
-import { announceCommit, sendEntries, sendMore } from './sending.ts';
 import type { Step } from './step.ts';
 import { adoptTerm, progressAfter, restartTimerOn, stepDown } from './terms.ts';
 
@@ -16,7 +15,14 @@ export function start(step: Step, command: Command): void {
   if (!isLeader) return;
   log.append([{ term, command }]);
   step.logChanged(index);
-  for (let to = 0; to < state.size; to++) if (to !== state.me) sendMore(step, to);
+  for (let to = 0; to < state.size; to++) if (to !== state.me) step.flow.sendMore(step, to);
+}
+
+/** Sends every follower a heartbeat (§5.2). */
+export function broadcast(step: Step): void {
+  const { state } = step;
+  if (state.role !== 'leader') return;
+  for (let to = 0; to < state.size; to++) if (to !== state.me) step.flow.heartbeat(step, to);
 }
 
 export function answerAppendEntries(step: Step, args: AppendEntriesArgs): void {
@@ -51,33 +57,26 @@ export function entriesAnswered(
   args: AppendEntriesArgs,
   reply: AppendEntriesReply | undefined,
 ): void {
-  const { state, rules } = step;
+  const { state, rules, flow } = step;
   const progress = progressAfter(step, from, args, reply);
   if (progress === undefined) return;
-  if (progress.sendingTo === args.prevLogIndex + args.entries.length) {
-    progress.sendingTo = undefined;
+  if (reply === undefined) return flow.failed(step, from, args);
+  const { matchIndex } = progress;
+  if (!reply.success) {
+    // A rejection is stale if the follower has since acknowledged those entries.
+    if (args.prevLogIndex <= matchIndex) return flow.rejected(step, from, args);
+    const next = rules.nextIndexAfterConflict(state, from, args, reply);
+    return flow.rejected(step, from, args, Math.max(matchIndex + 1, next));
   }
-  // The RPC failed. The next heartbeat sends the entries again.
-  if (reply === undefined) return;
-  if (reply.success) {
-    const { matchIndex } = progress;
-    progress.matchIndex = Math.max(progress.matchIndex, rules.matchIndexAfter(state, args));
-    progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
-    // A follower that replies after a majority has missed the announcement of that commit.
-    if (matchIndex < state.commitIndex && args.leaderCommit < state.commitIndex) {
-      announceCommit(step, from);
-    }
-    advanceCommitIndex(step);
-    return sendMore(step, from);
+  flow.accepted(step, from, args);
+  progress.matchIndex = Math.max(progress.matchIndex, rules.matchIndexAfter(state, args));
+  progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
+  // A follower that replies after a majority has missed the announcement of that commit.
+  if (matchIndex < state.commitIndex && args.leaderCommit < state.commitIndex) {
+    announceCommit(step, from);
   }
-  // Ignore a stale rejection of entries that the follower has since acknowledged.
-  if (args.prevLogIndex <= progress.matchIndex) return;
-  const next = rules.nextIndexAfterConflict(state, from, args, reply);
-  progress.nextIndex = Math.max(progress.matchIndex + 1, next);
-  // Do not retry while entries or a snapshot are in flight to this follower. For example, a
-  // follower that needs a snapshot rejects every heartbeat until the snapshot arrives.
-  const isWaiting = progress.sendingTo !== undefined || progress.snapshotBeats !== undefined;
-  if (!isWaiting) sendEntries(step, from);
+  advanceCommitIndex(step);
+  flow.sendMore(step, from);
 }
 
 /** Updates the leader's own matchIndex once its log is durable up to `lastIndex`. */
@@ -110,4 +109,14 @@ function advanceCommitIndex(step: Step): void {
   state.commitIndex = step.rules.leaderCommitIndex(state);
   step.applyCommitted();
   if (state.commitIndex > before) for (let to = 0; to < state.size; to++) announceCommit(step, to);
+}
+
+/**
+ * Sends the commit index to a follower that has the whole log, if the rules ask for that. Any other
+ * follower gets the index with its next entries, or after it has acknowledged them.
+ */
+function announceCommit(step: Step, to: number): void {
+  const { state, rules, flow } = step;
+  if (rules.announcesCommit?.(state) !== true || to === state.me) return;
+  if (state.progress[to]!.matchIndex === state.log.lastIndex) flow.sendEmpty(step, to);
 }

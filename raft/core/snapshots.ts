@@ -1,5 +1,4 @@
 import type { InstallSnapshotArgs, InstallSnapshotReply } from './messages.ts';
-import { sendMore } from './sending.ts';
 import type { Step } from './step.ts';
 import { adoptTerm, progressAfter, restartTimerOn, stepDown } from './terms.ts';
 
@@ -40,13 +39,13 @@ export function snapshotAnswered(
   args: InstallSnapshotArgs,
   reply: InstallSnapshotReply | undefined,
 ): void {
-  const { state, rules } = step;
+  const { state, rules, flow } = step;
   const progress = progressAfter(step, from, args, reply);
   if (progress === undefined) return;
-  progress.snapshotBeats = undefined;
-  if (reply === undefined) return;
+  if (reply === undefined) return flow.failed(step, from, args);
+  flow.accepted(step, from, args);
   const match = rules.matchIndexAfterSnapshot(state, args);
   progress.matchIndex = Math.max(progress.matchIndex, match);
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
-  sendMore(step, from);
+  flow.sendMore(step, from);
 }

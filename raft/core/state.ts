@@ -23,21 +23,37 @@ export const NOTHING: Durable = {
   snapshot: '',
 };
 
+/** The state of a follower in the leader's flow control (flow.ts). */
+export type Flow =
+  /** Nothing is in flight, so a new entry is sent at once. */
+  | 'idle'
+  /** A batch is in flight. New entries wait for its reply, and then form the next batch. */
+  | 'sending'
+  /** A snapshot is in flight. The follower rejects heartbeats until it arrives. */
+  | 'snapshot'
+  /**
+   * A large transfer is overdue, or the follower is unreachable. It gets only empty heartbeats,
+   * until a reply shows what it has.
+   */
+  | 'probing';
+
 /** A leader's replication state for one follower. */
 export interface Progress {
   /** Index of the next entry to send (Figure 2). */
   nextIndex: number;
   /** Index of the highest entry known to be replicated on the follower (Figure 2). */
   matchIndex: number;
-  /**
-   * Index of the last entry that was sent to the follower and still awaits a reply, or undefined if
-   * there is none. Newer entries are only sent after the reply or with the next heartbeat.
-   */
+  flow: Flow;
+  /** The last index of the batch or snapshot in flight. Undefined if there is none. */
   sendingTo: number | undefined;
-  /**
-   * Number of heartbeats since an unacknowledged snapshot was sent. Undefined if none is in flight.
-   */
+  /** In the state `snapshot`, the number of heartbeats since the snapshot was sent. */
   snapshotBeats: number | undefined;
+  /** The size of the batch in flight, or 0. */
+  batchBytes: number;
+  /** The size at which a batch is full. */
+  maxBatchBytes: number;
+  /** The number of heartbeats and failed calls since the follower's last reply. */
+  misses: number;
 }
 
 /** The state of a server: Figure 2, box "State". */

@@ -65,13 +65,16 @@ describe('§5.5: follower and candidate crashes', () => {
       const sent = [...cores.messages.values()].slice(before).find(({ request }) => {
         return request.to === 1;
       })!;
-      expect(sent.request).toMatchObject({ args: { entries: [{ command: 'x' }] } });
+      expect(sent.request.method).toBe('AppendEntries');
       cores.lose(sent);
     }
     cores.input(0, { type: 'HeartbeatTimeout' });
-    const last = [...cores.messages.values()].findLast(({ request }) => request.to === 1)!;
-    cores.arrive(last);
-    cores.answer(last);
+    // The reply to a heartbeat shows what the server lacks, and the next request carries it.
+    for (let time = 0; time < 2; time++) {
+      const last = [...cores.messages.values()].findLast(({ request }) => request.to === 1)!;
+      cores.arrive(last);
+      cores.answer(last);
+    }
     expect(cores.members[0]!.service).toEqual(['x']);
     expect(cores.members[0]!.core.state.progress[1]).toMatchObject({ matchIndex: 1 });
   });

@@ -234,8 +234,8 @@ describe('§5.2: leader election', () => {
 
   test('a new leader sets nextIndex past its log, and matchIndex to 0', () => {
     const { state } = leader({ entries: log(1, 1, 2) });
-    const fresh = { nextIndex: 4, matchIndex: 0, sendingTo: undefined, snapshotBeats: undefined };
-    expect(state.progress.slice(1)).toEqual([fresh, fresh]);
+    const fresh = { nextIndex: 4, matchIndex: 0, flow: 'idle' };
+    expect(state.progress.slice(1)).toMatchObject([fresh, fresh]);
   });
 });
 

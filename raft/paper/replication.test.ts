@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import type { AppendEntriesArgs } from '../core/messages.ts';
 import {
   answered,
   candidate,
@@ -51,18 +50,10 @@ describe('§5.3: a leader', () => {
     expect(rest.requests).toEqual([]);
   });
 
-  test('retries forever by resending lost entries with each heartbeat', () => {
+  test('repeats a small batch with each heartbeat', () => {
     const core = leader();
     started(core, 'x');
-    const { term } = core.state.log.from(1)[0]!;
     for (let time = 0; time < 3; time++) {
-      core.step({
-        type: 'Reply',
-        from: 1,
-        method: 'AppendEntries',
-        args: { term, leaderId: 0, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
-        reply: undefined,
-      });
       const { requests } = core.step({ type: 'HeartbeatTimeout' });
       expect(requests[0]).toMatchObject({ to: 1, args: { entries: [{ command: 'x' }] } });
     }
@@ -80,17 +71,6 @@ describe('§5.3: a leader', () => {
     const { requests } = answered(core, 1, { entries: [x!, y!] });
     expect(requests).toMatchObject([{ to: 1, args: { prevLogIndex: 2, entries: [z] } }]);
     expect(answered(core, 1, { entries: [] }).requests).toEqual([]);
-  });
-
-  test('sends at most a hundred entries at a time', () => {
-    const core = leader({ entries: log(...Array<number>(250).fill(1)) });
-    const refused = { success: false, conflictTerm: 0, conflictIndex: 1 };
-    const first = answered(core, 1, { prevLogIndex: 250 }, refused).requests[0]!;
-    expect(first).toMatchObject({ args: { prevLogIndex: 0 } });
-    const { entries } = first.args as AppendEntriesArgs;
-    expect(entries).toHaveLength(100);
-    const next = answered(core, 1, { entries }).requests[0]!;
-    expect(next).toMatchObject({ args: { prevLogIndex: 100 } });
   });
 
   test('sets matchIndex from the request, even if its log has grown since', () => {
@@ -351,9 +331,9 @@ describe('a leader sends nothing after a rejection', () => {
     expect(answered(core, 1, { prevLogIndex: 2 }, { success: false }).requests).toEqual([]);
   });
 
-  test('of a heartbeat, while entries are in flight', () => {
+  test('for which it has already backed up', () => {
     const core = leader({ entries: log(1, 1) });
-    started(core);
+    answered(core, 1, { prevLogIndex: 2 }, { success: false });
     expect(answered(core, 1, { prevLogIndex: 2 }, { success: false }).requests).toEqual([]);
   });
 });

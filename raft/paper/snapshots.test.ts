@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Core } from '../core/core.ts';
 import type { Effects } from '../core/effects.ts';
+import { FIRST_FLOW } from '../core/flow.ts';
 import {
   answered,
   asked,
@@ -33,8 +34,14 @@ function compacted(): Core {
 
 /** Makes the leader believe that server 2 has no entries. */
 function behind(core: Core): Effects {
-  Object.assign(core.state.progress[2]!, { nextIndex: 1, sendingTo: undefined });
+  Object.assign(core.state.progress[2]!, { ...FIRST_FLOW, nextIndex: 1 });
   return core.step({ type: 'HeartbeatTimeout' });
+}
+
+/** Delivers server 2's rejection of a heartbeat, which shows that it lacks the snapshot. */
+function rejected(core: Core): Effects {
+  const reply = { success: false, conflictTerm: 0, conflictIndex: 1 };
+  return answered(core, 2, { prevLogIndex: 2 }, reply);
 }
 
 function snapshotAnswered(core: Core, reply: { term: number } | undefined, index = 2, term = 2) {
@@ -98,8 +105,6 @@ describe('§7: a leader sends its snapshot', () => {
     };
     expect(requests.filter(({ to }) => to === 2)).toMatchObject([
       { method: 'InstallSnapshot', args },
-      // The leader sends an empty heartbeat together with the snapshot.
-      { method: 'AppendEntries', args: { prevLogIndex: 2, prevLogTerm: 2, entries: [] } },
     ]);
   });
 
@@ -112,10 +117,13 @@ describe('§7: a leader sends its snapshot', () => {
     ]);
   });
 
-  test('once, and again after five heartbeats without a reply', () => {
+  test('once, and again if the follower still lacks it after five heartbeats', () => {
     const core = compacted();
     const sentAt = [behind(core)];
-    for (let beat = 0; beat < 12; beat++) sentAt.push(core.step({ type: 'HeartbeatTimeout' }));
+    for (let beat = 0; beat < 12; beat++) {
+      core.step({ type: 'HeartbeatTimeout' });
+      sentAt.push(rejected(core));
+    }
     const installs = sentAt.map(({ requests }) => {
       return requests.filter(({ method }) => method === 'InstallSnapshot').length;
     });
@@ -131,27 +139,19 @@ describe('§7: a leader sends its snapshot', () => {
     }
   });
 
-  test('again with the next heartbeat if it was lost', () => {
+  test('again after a failed call, if the follower lacks it', () => {
     const core = compacted();
     behind(core);
-    expect(snapshotAnswered(core, undefined).requests).toEqual([]);
-    const { requests } = core.step({ type: 'HeartbeatTimeout' });
-    expect(requests).toContainEqual(expect.objectContaining({ method: 'InstallSnapshot' }));
+    expect(snapshotAnswered(core, undefined).requests).toMatchObject([{ args: { entries: [] } }]);
+    expect(rejected(core).requests).toMatchObject([{ method: 'InstallSnapshot' }]);
   });
 
-  test('and sends nothing in response to heartbeat replies in the meantime', () => {
+  test('and continues only once if a heartbeat confirms it before its own reply', () => {
     const core = compacted();
     behind(core);
     const heartbeat = { term: 2, prevLogIndex: 2, prevLogTerm: 2, entries: [] };
-    expect(answered(core, 2, heartbeat).requests).toEqual([]);
-    expect(snapshotAnswered(core, { term: 2 }).requests).toHaveLength(1);
-  });
-
-  test('and ignores rejections from a follower that is waiting for it', () => {
-    const core = compacted();
-    behind(core);
-    const reply = { success: false, conflictTerm: 0, conflictIndex: 1 };
-    expect(answered(core, 2, { prevLogIndex: 2 }, reply).requests).toEqual([]);
+    expect(answered(core, 2, heartbeat).requests).toHaveLength(1);
+    expect(snapshotAnswered(core, { term: 2 }).requests).toEqual([]);
   });
 
   test('and then continues with the entries after it', () => {

@@ -155,7 +155,7 @@ describe('a server that crashes right after one of its steps', () => {
   // The invariant checker does not read a server's state after the event in which the server
   // crashes. A vote or a log truncation in that event must not cause a false violation later.
   test.each([
-    { what: 'vote still counts', name: 'raft/rejoin', node: 's1', calls: [1, 60] },
+    { what: 'vote still counts', name: 'raft/rejoin', node: 's1', calls: [1, 80] },
     { what: 'log may have been truncated', name: 'raft/backup', node: 's0', calls: [140, 190] },
   ] as const)(
     'causes no false alarm: its $what',

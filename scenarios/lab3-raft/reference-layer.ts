@@ -13,5 +13,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '4ffba3f2247e',
+  hash: '2c2909395c6c',
 };

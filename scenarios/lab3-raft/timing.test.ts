@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../framework/harness/define/plan.ts';
+import { predates } from '../../framework/harness/define/upgrade.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskPersister, makeRaft, raftOf } from '../../raft/index.ts';
@@ -47,7 +48,11 @@ test.each([
       plan: { faultlab } as Plan,
     });
     const faults = [{ id: 'all', kind: 'loss', atMs: 0, ppm: 1e6 }] as const;
-    const world = new World(1, { host: nodeHost(), plan: { profile: 'lab-reliable', faults } });
+    const world = new World(1, {
+      host: nodeHost(),
+      plan: { profile: 'lab-reliable', faults },
+      predates: (change) => predates({ faultlab }, change),
+    });
     world.addNode('s1', () => {});
     world.addNode(
       's0',

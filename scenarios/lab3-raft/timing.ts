@@ -16,6 +16,9 @@ export interface TimingParams {
   readonly clerkTimeoutMs?: number | undefined;
 }
 
+/** The timing for which lessons and fixed limits were written. Raft's default may change. */
+export const SCRIPTED_TIMING: { readonly heartbeatMs: number } = { heartbeatMs: 100 };
+
 /** The longest timeout, in ms. Several elections must fit into the time for recovery. */
 const MAX_MS = 10_000;
 
@@ -88,8 +91,8 @@ export function brokenTiming({ params, faults }: Plan): BrokenAssumption[] {
 
 /** Like {@link brokenTiming}, for a scenario whose waits and limits do not follow the timeouts. */
 export function brokenFixedTiming(plan: Plan): BrokenAssumption[] {
-  const { electionMs, heartbeatMs }: TimingParams = plan.params;
-  if ((electionMs ?? heartbeatMs) === undefined) return [];
+  const { electionMs, heartbeatMs = SCRIPTED_TIMING.heartbeatMs }: TimingParams = plan.params;
+  if (electionMs === undefined && heartbeatMs === SCRIPTED_TIMING.heartbeatMs) return [];
   const message =
     "Raft's timeouts are the usual ones, for which this scenario's limits were chosen";
   return [...brokenTiming(plan), { id: message, message }];

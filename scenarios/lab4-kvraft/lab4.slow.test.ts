@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import type { RunResult } from '../../framework/harness/judge/result.ts';
 import type { JsonObject } from '../../framework/harness/define/plan.ts';
 import { registry } from '../testing/caught.ts';
 import { expectPass, results, type Least } from '../testing/passing.ts';
+import { forSomeSeed } from '../testing/some-seed.ts';
 
 /**
  * For each course test, the minimum value of each activity counter (such as operations) in a run.
@@ -104,7 +106,13 @@ test('each official test of lab 4 can be found by its name in the course', () =>
 test.each(Object.entries(OFFICIAL))(
   'the reference passes %s with enough activity',
   async (name, atLeast) => {
-    expectPass(name, await results(name, { seeds: 1 }), atLeast);
+    const runs: RunResult[] = [];
+    // The activity depends on the faults that a seed draws, but every seed must pass.
+    await forSomeSeed(1, async (seed) => {
+      runs.push(...(await results(name, { seeds: [String(seed)] })));
+      expectPass(name, runs.slice(-1), atLeast);
+    });
+    expectPass(name, runs);
   },
 );
 

@@ -26,7 +26,7 @@ describe.each([
     expect(overview!.service!.longestOutageMs).toBeLessThan(400);
   });
 
-  test('with storage=disk, concurrent requests share their writes to a slow disk', async () => {
+  test('with either storage, concurrent requests share their writes to a slow disk', async () => {
     const throughput = async (storage: string): Promise<number> => {
       const params = { ...size, storage, maxRaftState: -1 };
       const load = { servers: 3, clients: 30, time: '2s', rate: 300, loss: 0 };
@@ -35,7 +35,9 @@ describe.each([
       return result.measured!.throughput;
     };
 
-    expect(await throughput('disk')).toBeGreaterThan(2 * (await throughput('persister')));
+    // With one write per request, this disk would serve fewer than 150 requests per second.
+    for (const storage of ['disk', 'persister'])
+      expect(await throughput(storage)).toBeGreaterThan(270);
   });
 
   test.each([

@@ -9,16 +9,17 @@ import {
 } from '../../raft/index.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { type CallOptions, type Env, LaterReply } from '../../sim/index.ts';
+import { plannedSystemParts } from './earlier-raft.ts';
 
-/** The rules of the labs' Raft, but with the paper's unlimited retries of vote requests (§5.1). */
-export const serviceRaftRules: RaftRules = { ...raftRules, repeatsVoteRequest: () => true };
+/** The heartbeat interval of a service's Raft, on which the systems' figures and lessons rely. */
+const HEARTBEAT_MS = 100;
 
 /** Raft takes a snapshot when its log reaches this many bytes. */
 const MAX_RAFT_STATE = 20_000;
 const STATE = 'state';
 
 /** Raft's rules for a service whose followers reply to clients, and so wait for commits. */
-export const announcingRaftRules: RaftRules = { ...serviceRaftRules, announcesCommit: () => true };
+export const announcingRaftRules: RaftRules = { ...raftRules, announcesCommit: () => true };
 
 /** One replica of a service that {@link serveMachine} runs. */
 export interface ServiceReplica {
@@ -37,14 +38,14 @@ export interface ServiceReplica {
  * @param nodes all nodes of the service. A single node is much faster to simulate
  * @param onApplied called on every replica for each request once it is durable. It may be called
  *   again for the same request after a restart
- * @param rules default: {@link serviceRaftRules}
+ * @param rules default: the rules of the labs' Raft
  */
 export function serveMachine(
   env: Env,
   nodes: readonly string[],
   machine: StateMachine,
   onApplied: (request: unknown, result: unknown) => void = () => {},
-  rules: RaftRules = serviceRaftRules,
+  rules: RaftRules = plannedSystemParts(env, raftRules).rules,
 ): ServiceReplica {
   const replica =
     nodes.length === 1
@@ -102,7 +103,7 @@ function serveOnRaft(
     me: nodes.indexOf(env.id),
     persister: diskPersister(env),
     maxRaftState: MAX_RAFT_STATE,
-    makeRaft: raftOf({ rules, ports: raftPorts }),
+    makeRaft: raftOf({ rules, ports: { ...raftPorts, heartbeatMs: HEARTBEAT_MS } }),
   };
   const rsm = makeRsm(env, host, observed);
   env.serve(rsm.handlers);

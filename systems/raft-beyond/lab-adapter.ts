@@ -5,7 +5,7 @@
  */
 import { type Apply, type MakeRaft, type Persister, persisterStorage } from '../../raft/index.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
-import { type Env, pack } from '../../sim/index.ts';
+import { type Env, pack, runPredates } from '../../sim/index.ts';
 import { type Entry, serviceSnapshotOf, type Snapshot } from './configuration.ts';
 import { MultiRaft } from './multi-raft.ts';
 import type { Replica, Service } from './replica.ts';
@@ -27,7 +27,7 @@ const SETTINGS = { electionMs: 400, heartbeatMs: 100, sharesHeartbeats: true, us
 export const makeProductionRaft: MakeRaft = Object.assign<MakeRaft, object>(
   (env, peers, _me, persister, apply) => {
     const nodes = peers.map(({ id }) => id);
-    const service = new LabService(env, nodes, storageOn(persister), apply);
+    const service = new LabService(env, nodes, storageOn(env, persister), apply);
     const { replica, handlers } = service;
     return {
       start: (command) => service.start(command),
@@ -104,13 +104,13 @@ class LabService implements Service {
  * directly from the persister, so the snapshot must contain only the service's data. The
  * configuration and the command count are stored in the first line of the Raft state instead.
  */
-function storageOn(persister: Persister): Storage {
+function storageOn(env: Env, persister: Persister): Storage {
   const splitState = (): [header: string, state: string] => {
     const state = persister.readState();
     const end = persister.readSnapshot() === undefined ? 0 : state.indexOf('\n') + 1;
     return [state.slice(0, end), state.slice(end)];
   };
-  return persisterStorage({
+  const adapted: Persister = {
     append: (text) => persister.append(text),
     stateSize: () => persister.stateSize(),
     readState: () => splitState()[1],
@@ -127,5 +127,6 @@ function storageOn(persister: Persister): Storage {
       };
       return JSON.stringify({ configuration, service: JSON.stringify([commands, data]) });
     },
-  });
+  };
+  return persisterStorage(adapted, runPredates(env, 'Raft survives bursts') ? undefined : env);
 }

@@ -9,8 +9,8 @@ import type { Effects } from '../../raft/core/effects.ts';
 import type { Input } from '../../raft/core/input.ts';
 import type { Request } from '../../raft/core/messages.ts';
 import type { State } from '../../raft/core/state.ts';
-import type { RaftRules } from '../../raft/index.ts';
-import { serviceRaftRules } from '../parts/service.ts';
+import { raftRules, type RaftRules } from '../../raft/index.ts';
+import { plannedSystemParts } from '../parts/earlier-raft.ts';
 import { Outbox } from '../../raft/outbox.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
 import { Waiters } from '../parts/waiters.ts';
@@ -64,7 +64,8 @@ export class Replica implements ReplicaContext {
     this.service = service;
     this.initial = { voters: config.groups[group]!, learners: [] };
     const me = config.nodes.indexOf(env.id);
-    this.core = new Core(this.coreRules(), me, config.nodes.length, storage.recover());
+    const { rules, flow } = plannedSystemParts(env, this.coreRules());
+    this.core = new Core(rules, me, config.nodes.length, storage.recover(), flow);
     this.state = this.core.state;
     this.delivered = this.state.lastApplied;
     this.configuration = this.configurationAt(this.state.log.lastIndex);
@@ -243,7 +244,7 @@ export class Replica implements ReplicaContext {
     const { rules, config } = this.node;
     const { nodes } = config;
     return {
-      ...serviceRaftRules,
+      ...raftRules,
       isQuorum: ({ votes }) =>
         isQuorum(this.configuration, (voter) => votes.has(nodes.indexOf(voter))),
       leaderCommitIndex: ({ commitIndex, currentTerm, log }) => {

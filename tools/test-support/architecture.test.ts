@@ -110,11 +110,14 @@ const folders: Readonly<Record<string, Folder>> = {
   examples: { imports: [] },
 };
 
-/**
- * The one import against the order of the folders. A worker explains a failure where it recorded
- * it, because the recording is too large to send. The import is dynamic, so sweeps never load it.
- */
-const UPWARD_IMPORT = 'framework/harness/target/target.ts -> framework/explain/code/explain.ts';
+/** The imports against the order of the folders. */
+const UPWARD_IMPORTS = new Set([
+  // A worker explains a failure where it recorded it, because the recording is too large to send.
+  // The import is dynamic, so sweeps never load it.
+  'framework/harness/target/target.ts -> framework/explain/code/explain.ts',
+  // A stored plan keeps its Raft, even if a user's code starts the server.
+  'raft/server.ts -> systems/parts/earlier-raft.ts',
+]);
 
 /** The layers of the harness. A folder imports only from its own layer and the earlier ones. */
 const HARNESS_LAYERS: readonly (readonly string[])[] = [
@@ -169,7 +172,7 @@ function checkImport(file: string, specifier: string): string[] {
     return checkPackage(file, specifier);
   }
   const target = path.posix.join(path.posix.dirname(file), specifier);
-  if (`${file} -> ${target}` === UPWARD_IMPORT) return [];
+  if (UPWARD_IMPORTS.has(`${file} -> ${target}`)) return [];
   const to = folderOf(target);
   const tests = isForTests(file) ? (rule.tests ?? []) : [];
   const isAllowed = to === from || rule.imports.includes(to) || tests.includes(to);

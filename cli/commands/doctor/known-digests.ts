@@ -3,7 +3,7 @@ export const knownDigests: Readonly<Record<string, string>> = {
   'mapreduce/chaos-shared': 'a5a38012fd13a947',
   'kv/chaos': '25e5b8be981f6590',
   'lock/chaos': 'e097b6f4521ae8e4',
-  'raft/chaos-3': '6bf834f33466389d',
+  'raft/chaos-3': '1a3511b48ec29cfc',
   'kvraft/first-after-restart': 'f639aca0958ca7af',
   'shardkv/join-basic': '959211721ed1d50a',
 };

@@ -4,6 +4,7 @@ import {
   diskPersister,
   persisterStorage,
   raftOf,
+  raftPorts,
   type ApplyMessage,
   type MakeRaft,
   type makeRaft,
@@ -12,6 +13,7 @@ import {
 import { LaterReply, type Env, type Peer } from '../../../sim/index.ts';
 import type { Tester } from '../../../framework/harness/define/tester.ts';
 import type { Watch } from '../invariants/watch.ts';
+import { SCRIPTED_TIMING } from '../timing.ts';
 import { watchedRaft } from '../watched-raft.ts';
 import { applyPayment, type Account, type Payment } from './account.ts';
 
@@ -136,6 +138,8 @@ function raftFor(t: Run, env: Env): MakeRaft {
     rules,
     ports: {
       ...ports,
+      // A known bug may have its own interval.
+      ...(ports.heartbeatMs === raftPorts.heartbeatMs && SCRIPTED_TIMING),
       electionTimeoutMs: ({ random }) => random.between(timeoutMs, 2 * timeoutMs),
       // A timer reset can move the deadline earlier, so never sleep longer than one timeout.
       napMs: (leftMs) => ports.napMs(Math.min(leftMs, timeoutMs)),

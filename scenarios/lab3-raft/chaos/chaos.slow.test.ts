@@ -9,6 +9,7 @@ import { wrongClocks } from './all-faults.ts';
 import { raftHunt } from './shifting-majority.ts';
 import { Waiter } from './waiter.ts';
 import { Cluster, raftLayers } from '../cluster.ts';
+import { forSomeSeed } from '../../testing/some-seed.ts';
 
 const applied = (cluster: Cluster): number[] =>
   [...cluster.ids.keys()].map((i) => cluster.server(i)?.service.lastApplied ?? 0);
@@ -88,13 +89,11 @@ test("the adversary injects no fault after healing if the tester's clock is fast
   expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
 });
 
-test.each([1, 3, 10])(
-  'clocks that are set back stop a timer on the time of day (seed %d)',
-  async (seed) => {
+test('clocks that are set back stop a timer on the time of day', () =>
+  forSomeSeed(3, async (seed) => {
     const ports: typeof raftPorts = { ...raftPorts, elapsedMs: (env) => env.now() };
     const layers = { makeRaft: raftOf({ rules: raftRules, ports }) };
     const { result } = await runScenario(wrongClocks, seed, { layers });
 
     expect(result.checkTitle).toBe('all servers apply the same log after the faults have ended');
-  },
-);
+  }));

@@ -9,6 +9,7 @@ import { makeRaft, type MakeRaft } from '../../../raft/index.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 import { runScenario } from '../../../tools/testing/run-scenario.ts';
 import { packs } from '../../catalogue.ts';
+import { forSomeSeed } from '../../testing/some-seed.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('raft/chaos-5');
@@ -125,14 +126,15 @@ test('the tester finds a single leader, which sends no RPC, without delay', asyn
   expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
 });
 
-test('shrinking turns off the polling and most extra commands', async () => {
-  const options = { host: nodeHost(), implementation: withBug(registry.bug('R18')) };
-  const shrunk = await shrink(
-    chaos,
-    makePlan(chaos, '1', { params: chaos.formerDefaults! }),
-    options,
-  );
+test('shrinking turns off the polling and most extra commands', () =>
+  forSomeSeed(1, async (seed) => {
+    const options = { host: nodeHost(), implementation: withBug(registry.bug('R18')) };
+    const shrunk = await shrink(
+      chaos,
+      makePlan(chaos, String(seed), { params: chaos.formerDefaults! }),
+      options,
+    );
 
-  expect(shrunk?.plan.params).toMatchObject({ polls: false, pumpMs: 1000 });
-  expect(shrunk?.after.events).toBeLessThan(300);
-});
+    expect(shrunk?.plan.params).toMatchObject({ polls: false, pumpMs: 1000 });
+    expect(shrunk?.after.events).toBeLessThan(300);
+  }));

@@ -132,20 +132,20 @@ export const snapshots: Lesson = {
         },
       },
       panels: ['Logs', 'Balances'],
-      windowMs: [990, 1045],
+      windowMs: [990, 1065],
       askAtMs: 1000.5,
       say:
-        'S1 sends an InstallSnapshot request. S3 discards its log, and takes the balance from ' +
-        'the snapshot without ever seeing the payments at indexes 2 to 4.',
+        'S3 rejects a heartbeat, so S1 sends an InstallSnapshot request. S3 discards its log, ' +
+        'and takes the balance from the snapshot without seeing the payments at indexes 2 to 4.',
       highlight: [{ message: 'InstallSnapshot', note: 'snapshot: $80 at index 4' }],
-      shows: [{ node: S3, fields: { lastIndex: 4, balance: 80 }, byMs: 1045 }],
+      shows: [{ node: S3, fields: { lastIndex: 4, balance: 80 }, byMs: 1065 }],
     },
     {
       name: 'catch-up',
       act: 'Continue after the snapshot',
       change: absentS3,
       panels: ['Logs', 'Balances'],
-      windowMs: [1045, 1075],
+      windowMs: [1065, 1095],
       say:
         'The next request names "index 4, term 1" as the preceding entry. S3 can check that, ' +
         'because the snapshot records both numbers. It appends the rest, and has caught up.',
@@ -153,7 +153,7 @@ export const snapshots: Lesson = {
         { message: 'AppendEntries', to: S3 },
         { panel: 'Logs', ids: [S3], indexes: [5] },
       ],
-      shows: [{ node: S3, fields: { lastIndex: 5, balance: 90 }, byMs: 1075 }],
+      shows: [{ node: S3, fields: { lastIndex: 5, balance: 90 }, byMs: 1095 }],
     },
   ],
 };
