@@ -35,8 +35,8 @@ describe('an implementation without a view', () => {
     const [shown, ...others] = await Promise.all([
       runScenario(raftChaos(5), 7),
       runScenario(raftChaos(5), 7, { params: { view: false } }),
-      runScenario(raftChaos(5), 7, { layers }),
-      runScenario(raftChaos(5), 7, { layers, params: { view: false } }),
+      runScenario(raftChaos(5), 7, { layers, clocks: 'perfect' }),
+      runScenario(raftChaos(5), 7, { layers, clocks: 'perfect', params: { view: false } }),
     ]);
     const digests = others.map(({ result }) => result.digest);
 
