@@ -144,6 +144,8 @@ const REMOVALS = [
   { id: /online\/online-checker\.ts$/, patterns: [STEP_PROBE, / \?\? new GeneralPart\(.*\)/g] },
   { id: /run\/run-plan\.ts$/, patterns: [/reading: readingOf\(.*\)\)/g] },
   { id: /zod\/v4\/classic\/schemas\.js$/, patterns: UNUSED_ZOD },
+  // This build has already validated every pack, by importing the catalogue.
+  { id: /pack\/(define-pack|registry)\.ts$/, patterns: [/^ +checkPacks\(.*\);$/gm] },
 ];
 
 /** @type {Plugin[]} */
