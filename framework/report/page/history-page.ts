@@ -16,7 +16,15 @@ import { sum } from '../../harness/sum.ts';
 /** A checked history file with its verdict, as input for {@link historyPage}. */
 export interface CheckedFile extends Pick<
   HistoryAbout,
-  'file' | 'model' | 'verdict' | 'undecided' | 'unchecked' | 'steps' | 'remarks' | 'levels'
+  | 'file'
+  | 'model'
+  | 'verdict'
+  | 'undecided'
+  | 'unchecked'
+  | 'hasWarnings'
+  | 'steps'
+  | 'remarks'
+  | 'levels'
 > {
   readonly info: LinearizationInfo;
   /** Extra information on each operation, in the order of `info.operations`. */
@@ -63,6 +71,7 @@ export function historyPage(checked: CheckedFile, textMax: number): Uint8Array {
     model: checked.model,
     verdict: checked.verdict,
     ...(checked.undecided === undefined ? {} : { undecided: checked.undecided }),
+    ...(checked.hasWarnings === true && { hasWarnings: true }),
     ...(checked.unchecked === undefined ? {} : { unchecked: checked.unchecked }),
     steps: checked.steps,
     ...(checked.levels === undefined ? {} : { levels: checked.levels }),

@@ -58,6 +58,7 @@ export function judgedPage(judged: PicturedHistory, file: string): (textMax: num
     verdict,
     ...(undecided === undefined ? {} : { undecided }),
     ...(unchecked && { unchecked: unchecked.message }),
+    hasWarnings: (result.warnings ?? judged.levels?.warnings) !== undefined,
     steps: result.steps,
     remarks: remarksOf(judged, pictured),
     levels: levelsAbout(judged),

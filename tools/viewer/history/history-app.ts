@@ -69,7 +69,8 @@ export class HistoryApp extends App<HistoryRow> {
     // The violations are those of linearizability, which may not be the level of the verdict.
     const anomaly = verdict === 'violation' ? anomalies[0] : undefined;
     const violation = requested === 'linearizable' ? first : anomaly;
-    const note = unchecked === undefined ? model : `${model}, with unchecked results`;
+    const warned = data.about.hasWarnings === true ? `${model}, with warnings under About` : model;
+    const note = unchecked === undefined ? warned : `${model}, with unchecked results`;
     this.head = { verdict, name, title: file, note, violation, undecided };
     this.store = new Store<HistoryState>({
       ...FIRST_STATE,

@@ -16,7 +16,7 @@ export function LevelsPanel({ app }: { readonly app: HistoryApp }): VNode {
     return (
       <p class="empty">
         {verdict === 'pass'
-          ? 'The history is linearizable, which implies every weaker consistency level.'
+          ? 'The history is linearizable. The weaker levels were not checked.'
           : 'No level below linearizability was checked for this history.'}
       </p>
     );
