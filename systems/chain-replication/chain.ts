@@ -58,6 +58,11 @@ export interface ChainRules {
    * §2.3). `isDirty` is true if the object's newest version may not have reached the tail.
    */
   asksTail(isDirty: boolean): boolean;
+  /**
+   * Returns the time after which a joining server asks for the chain's state again, in ms. It backs
+   * off, because each request may be answered with a whole copy (not in the paper).
+   */
+  joinRetryMs(retries: number): number;
 }
 
 export const chainRules: ChainRules = {
@@ -65,10 +70,8 @@ export const chainRules: ChainRules = {
   answersUpdates: ({ isTail }) => isTail,
   mayAnswer: ({ member, isReady }) => isReady && member.lease.isHeld,
   asksTail: (isDirty) => isDirty,
+  joinRetryMs: (retries) => 25 * 2 ** Math.min(retries, 6),
 };
-
-/** The interval at which a joining server repeats its request for the chain's state, in ms. */
-const JOIN_RETRY_MS = 25;
 
 /** One server, from the moment it joins the chain until it crashes or is removed. */
 export class ChainServer implements Participant {
@@ -236,11 +239,11 @@ export class ChainServer implements Participant {
   }
 
   /** Repeatedly asks the predecessor for missing updates, until caught up or the epoch ends. */
-  private requestState(epoch: number): void {
+  private requestState(epoch: number, retries: number = 0): void {
     const { member, env, sn } = this;
     if (this.isReady || epoch !== member.view.epoch) return;
     member.tell(member.predecessor, 'join', { epoch, sn });
-    env.setTimer(JOIN_RETRY_MS, () => this.requestState(epoch));
+    env.setTimer(this.rules.joinRetryMs(retries), () => this.requestState(epoch, retries + 1));
   }
 
   /**

@@ -25,6 +25,7 @@ import { chainLayers, craqLayers } from './reference.ts';
 import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { failureDuringJoin, route, routeHint } from './route.ts';
+import { plannedRules } from './earlier.ts';
 
 /** Servers retransmit an update after this many ms. */
 const RETRANSMIT_MS = 100;
@@ -69,8 +70,10 @@ export const chainReplication: Pack = defineSystem({
     },
     server: {
       nodes: ({ servers }) => fleet('s', servers),
-      start: (env, { observer, layers, report }) =>
-        observer.join(env, (member) => layers.makeChainServer(member, { report }, layers.rules)),
+      start: (env, { observer, layers, report, t }) =>
+        observer.join(env, (member) =>
+          layers.makeChainServer(member, { report }, plannedRules(t.plan, layers.rules)),
+        ),
       crashes: 'one-at-a-time',
       crashPoints,
       isSynchronous: true,

@@ -3,13 +3,16 @@
  * papers assume such links. Items have consecutive sequence numbers, the receiver acknowledges a
  * prefix of them, and the sender retransmits the rest.
  */
-import type { Env } from '../../sim/index.ts';
+import { type Env, runPredates } from '../../sim/index.ts';
 
 /** An item of a stream. */
 export interface Numbered {
   /** The sequence number. */
   readonly sn: number;
 }
+
+/** The number of items that a stream resends per timeout while it gets no acknowledgement. */
+const MIN_RESENT = 4;
 
 /**
  * The sending end of a stream. It starts closed. While it is closed, for example because the
@@ -23,6 +26,8 @@ export class Stream<T extends Numbered> {
   private readonly repeatMs: number;
   private isOpen = false;
   private isTimerSet = false;
+  /** The numbers of the items that are being resent in turn, and the next one among them. */
+  private resending = { first: 0, next: 0, last: -1 };
 
   /**
    * @param repeatMs how long to wait for an acknowledgement before retransmitting
@@ -64,20 +69,41 @@ export class Stream<T extends Numbered> {
   }
 
   /**
-   * Sets the retransmission timer, unless it is already set. When the timer fires, the stream
-   * resends each item that has been unacknowledged since the timer was set.
+   * Sets the retransmission timer, unless it is already set. Nothing is resent while
+   * acknowledgements arrive, because the other items may only be queued on a busy link.
    */
   private scheduleRetransmission(): void {
     if (this.isTimerSet) return;
+    const first = this.unacknowledged[0];
     const last = this.unacknowledged.at(-1);
     if (last === undefined) return;
     this.isTimerSet = true;
     this.env.setTimer(this.repeatMs, () => {
       this.isTimerSet = false;
       if (!this.isOpen) return;
-      for (const item of this.unacknowledged) if (item.sn <= last.sn) this.transmit(item);
+      if (runPredates(this.env, 'systems survive bursts')) {
+        for (const item of this.unacknowledged) if (item.sn <= last.sn) this.transmit(item);
+      } else if (this.unacknowledged[0] === first) this.resend(first!, last.sn);
       this.scheduleRetransmission();
     });
+  }
+
+  /**
+   * Resends the oldest item, and a few of the others up to `last`. These take turns, because a
+   * receiver may acknowledge nothing until it has a later item. As in TCP's slow start, each
+   * acknowledged item allows two more, so that a backlog that was lost is soon repaired.
+   */
+  private resend(oldest: T, last: number): void {
+    const { sn: first } = oldest;
+    const before = this.resending;
+    const repaired = first <= before.last ? first - before.first : 0;
+    if (first !== before.first || before.next > before.last)
+      this.resending = { first, next: first + 1, last };
+    const { next } = this.resending;
+    const end = Math.min(next + MIN_RESENT - 1 + 2 * repaired, last + 1);
+    this.resending.next = end;
+    const others = this.unacknowledged.slice(next - first, end - first);
+    for (const item of [oldest, ...others]) this.transmit(item);
   }
 }
 
