@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
-import { type Env, World } from '../../sim/index.ts';
+import { type Env, type FaultAction, World } from '../../sim/index.ts';
 import { type Member, participate } from './member.ts';
 import { serveMembership } from './membership.ts';
+import { GroupWatch } from './roles.ts';
 
 test('a lease counts from the request, not from the arrival of the reply', async () => {
   const lateMs = 100;
@@ -36,4 +37,26 @@ test('a lease counts from the request, not from the arrival of the reply', async
   // then. The lease must end less than `leaseMs` after the cut.
   expect(held.at(-1)).toBeGreaterThan(1000);
   expect(held.at(-1)).toBeLessThan(1000 + group.leaseMs);
+});
+
+test('a master saves no renewal, and still honours the leases after a restart', async () => {
+  const group = { masters: ['m'], leaseMs: 300, repeatMs: 100 };
+  const faults: FaultAction[] = [
+    { id: 'restart', kind: 'crash', node: 'm', atMs: 1000, untilMs: 1001 },
+    { id: 'cut', kind: 'cut', from: 'a', to: 'm', atMs: 1000 },
+  ];
+  const world = new World(1, { host: nodeHost(), plan: { profile: 'steady', faults } });
+  const watch = new GroupWatch(world, group, ['a', 'b']);
+  for (const id of ['a', 'b'])
+    world.addNode(id, (env) =>
+      watch.join(env, (member) => ({ member, isReady: true, adopt() {} })),
+    );
+  const membersAt = async (untilMs: number): Promise<number> => {
+    await world.run({ untilMs });
+    return watch.participantOn('b').member.view.members.length;
+  };
+
+  expect(await membersAt(1000 + group.leaseMs)).toBe(2);
+  expect(world.disk('m').flushes).toBe(1);
+  expect(await membersAt(2000)).toBe(1);
 });

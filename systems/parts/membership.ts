@@ -1,5 +1,5 @@
 import type { StateMachine } from '../../raft/index.ts';
-import type { Env } from '../../sim/index.ts';
+import { type Env, runPredates } from '../../sim/index.ts';
 import { JsonMachine } from './json-machine.ts';
 import { isOver, type Lease } from './lease.ts';
 import { serveMachine, type ServiceClient } from './service.ts';
@@ -109,7 +109,7 @@ interface State {
    * removed.
    */
   ready: readonly string[];
-  /** The number of leases that each member has been granted. */
+  /** The number of leases that each member has been granted, if they are counted. */
   renewals: Readonly<Record<string, number>>;
   /**
    * The members that have been removed. A late request to join must not bring one of them back with
@@ -120,6 +120,12 @@ interface State {
 
 /** The state machine of {@link serveMembership}. */
 export class Membership extends JsonMachine<State> {
+  /**
+   * Replicated masters count renewals, because one can precede a removal that is already in their
+   * log. A single master removes a member at once. Without the count, it need not save a renewal,
+   * since it assumes after a restart that every member has just renewed.
+   */
+  countsRenewals = true;
   /** The local time of each member's last request. It is not part of the replicated state. */
   private readonly heardAt = new Map<string, number>();
   private readonly now: () => number;
@@ -238,7 +244,8 @@ export class Membership extends JsonMachine<State> {
   private hear(member: string): void {
     if (!this.all().includes(member)) return;
     const { renewals } = this.state;
-    this.state.renewals = { ...renewals, [member]: (renewals[member] ?? 0) + 1 };
+    const count = this.countsRenewals ? (renewals[member] ?? 0) + 1 : 0;
+    this.state.renewals = { ...renewals, [member]: count };
     this.heardAt.set(member, this.now());
   }
 
@@ -291,6 +298,7 @@ export function serveMembership(
   canTakeOver?: CanTakeOver,
 ): Membership {
   const membership = firstMembership(first, () => env.monotonic());
+  membership.countsRenewals = masters.length > 1 || runPredates(env, 'systems survive bursts');
   const replica = serveMachine(env, masters, machineOf(membership));
   const watch = (): void => {
     if (replica.isLeader()) {
