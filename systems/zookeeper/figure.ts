@@ -15,6 +15,7 @@ import type { ClientConnection, ZooKeeperConfig, ZooKeeperServer } from './contr
 import { zooKeeperLayers } from './reference.ts';
 import { Replica } from './replica.ts';
 import { Tree } from './tree.ts';
+import { plannedRules } from './earlier.ts';
 
 /**
  * The ensemble's operations per second with only reads and with only writes, by number of servers.
@@ -97,7 +98,7 @@ export function addSaturatedEnsemble(
     (env) => {
       const { makeZooKeeperServer, rules } = t.layers(env);
       const createServer = (config: ZooKeeperConfig): ZooKeeperServer =>
-        withCpuCosts(env, makeZooKeeperServer(env, config, rules), costMs);
+        withCpuCosts(env, makeZooKeeperServer(env, config, plannedRules(t.plan, rules)), costMs);
       const settings = {
         servers: ids,
         sessionMs,

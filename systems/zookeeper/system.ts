@@ -26,6 +26,7 @@ import { Tree } from './tree.ts';
 import { views } from './view.ts';
 import { textClient } from './workloads.ts';
 import { absentServer, absentServerHint } from './absent-server.ts';
+import { plannedRules } from './earlier.ts';
 
 export const zookeeper: Pack = defineSystem({
   name: 'zookeeper',
@@ -76,7 +77,7 @@ export const zookeeper: Pack = defineSystem({
           dropsIsolated: params.dropsIsolated,
           raftRules: plannedRaftRules(t.plan),
           tree: new Tree(rules),
-          createServer: (config) => makeZooKeeperServer(env, config, rules),
+          createServer: (config) => makeZooKeeperServer(env, config, plannedRules(t.plan, rules)),
           report,
         });
         observer.replicas.set(env.id, replica);
