@@ -38,6 +38,11 @@ export const consensusRules = {
    * repeats a promise if the proposer asks again, because the first one may have been lost.
    */
   promises: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) >= 0,
+  /**
+   * True if an acceptor that knows the chosen value answers a prepare request with it (not in the
+   * paper). A server that has been away then needs only one round trip per instance.
+   */
+  sharesDecision: true,
   /** Phase 2(b): returns true unless the acceptor has promised not to accept `n`. */
   accepts: (n: ProposalNumber, { promised }: AcceptorState): boolean => compare(n, promised) >= 0,
   /** Saves the acceptor's new state to disk, and only then sends its reply (§2.5). */
@@ -280,8 +285,10 @@ export class Instance {
 
   /** Phase 1(b): promises to accept no proposal below `n`. */
   prepare(request: Messages['prepare'], from: string): void {
-    const { host } = this;
+    const { host, chosen } = this;
     const { n } = request;
+    if (chosen !== undefined && this.rules.sharesDecision)
+      return host.send(from, 'decided', chosen);
     if (!this.rules.promises(n, this.state)) return this.reject(from);
     const { accepted } = this.state;
     this.respond({ promised: n, accepted }, () => {

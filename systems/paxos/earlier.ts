@@ -17,5 +17,6 @@ export function plannedRules(plan: Plan, rules: PaxosRules): PaxosRules {
     ...rules,
     ...(plan.params['adaptsRetries'] === false && withoutRetransmission),
     ...(predates(plan, 'Paxos caps its learned delay') && { cappedMs: (learnedMs) => learnedMs }),
+    ...(predates(plan, 'systems survive bursts') && { sharesDecision: false }),
   };
 }

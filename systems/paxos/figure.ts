@@ -36,8 +36,8 @@ export const agreement: Scenario = defineScenario({
     const { servers, peers } = observer;
     const startPeer = (env: Env): PaxosPeer => {
       const { makePaxosPeer, rules: own } = t.layers(env);
-      // The figures study the retry delay itself, so it must not adapt to the network.
-      const rules = { ...own, ...withoutRetransmission };
+      // The figures study the paper's rounds, and a retry delay that does not adapt to the network.
+      const rules = { ...own, ...withoutRetransmission, sharesDecision: false };
       const source = { node: env.id, incarnation: env.incarnation };
       const settings = { servers, waitMs: t.params.waitMs, onLearned: () => {} };
       return makePaxosPeer(env, { ...settings, report: (e) => observer.onEvent(e, source) }, rules);
