@@ -23,6 +23,14 @@ const limitedLink = (bytesPerMs: number): Options => ({
 const raft: Options = { servers: 3, clients: 60, rate: 80, params: { snapshotEvery: 0 } };
 const kvraft: Options = { servers: 3, clients: 100, rate: 80, params: { maxRaftState: -1 } };
 const shardkv: Options = { ...kvraft, clients: 40, rate: 60, join: 'g1@0s' };
+const chain: Options = { clients: 20, rate: 100, params: { keys: 10 } };
+const light: Options = { clients: 4, rate: 10 };
+/** The systems have shorter timeouts than the labs. */
+const regionalLink: Options = { latency: '20ms' };
+const SERVERS = ['s0', 's1', 's2'];
+const distantServers: Options = {
+  faults: [{ id: 'link', kind: 'delay', atMs: 0, from: SERVERS, to: SERVERS, extraMs: [40, 40] }],
+};
 
 /** Each row has a service, its bottleneck, its load with that bottleneck, and the outage. */
 const ROWS: readonly (readonly [string, string, Options, Options])[] = [
@@ -35,6 +43,18 @@ const ROWS: readonly (readonly [string, string, Options, Options])[] = [
   ['shardkv', 'a slow disk', { ...shardkv, ...slowDisk }, { crash: 'g1@3s..5s' }],
   ['shardkv', 'a limited link', { ...shardkv, ...limitedLink(20) }, { crash: 'g1.leader@3s..5s' }],
   ['shardkv', 'a long link', { ...shardkv, ...longLink }, { partition: 'g1.leader@3s..5s' }],
+  ['chain', 'a slow disk', { ...light, ...slowDisk }, { crash: 'm0,tail@3s..5s' }],
+  ['chain', 'a limited link', { ...chain, ...limitedLink(50) }, { crash: 'tail@3s..5s' }],
+  ['chain', 'a long link', { ...light, ...regionalLink }, { partition: 'head@3s..5s' }],
+  ['zookeeper', 'a slow disk', { ...light, ...slowDisk }, { crash: 'leader@3s..5s' }],
+  ['zookeeper', 'a limited link', { ...light, ...limitedLink(30) }, { crash: 'leader@3s..5s' }],
+  ['zookeeper', 'a long link', { ...light, ...distantServers, rate: 4 }, { crash: 's0,s1@3s..4s' }],
+  ['paxos', 'a slow disk', { ...light, ...slowDisk }, { crash: 's0@3s..5s' }],
+  ['paxos', 'a limited link', { ...light, ...limitedLink(10) }, { crash: 's0@3s..5s' }],
+  ['paxos', 'a long link', { ...light, ...regionalLink, rate: 4 }, { partition: 's0@3s..5s' }],
+  ['farm', 'a slow disk', { ...light, ...slowDisk }, { crash: 'primary@3s..5s' }],
+  ['farm', 'a limited link', { ...light, ...limitedLink(15) }, { crash: 'primary@3s..5s' }],
+  ['farm', 'a long link', { ...light, ...regionalLink, rate: 4 }, { crash: 'primary@3s..5s' }],
 ];
 
 /** What a service has done in the measured interval. */
