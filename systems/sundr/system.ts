@@ -88,7 +88,11 @@ export const sundr: Pack = defineSystem({
   cluster: {
     resize: (servers) => (servers === 1 ? {} : 'one server'),
     // An operation needs up to four round trips while it holds the lock.
-    delayLimits: ({ lockMs }) => ({ lockMs: lockMs / 4 }),
+    delayLimits: ({ lockMs, boxMs }) => ({
+      lockMs: lockMs / 4,
+      // A time stamp must still be fresh after the operations that write and read it (§3.2).
+      ...(boxMs > 0 && { boxMs: boxMs / 8 }),
+    }),
   },
   timeouts: ({ lockMs }) => ({ lock: lockMs, call: 300 }),
   count(t, { observer }) {
