@@ -43,7 +43,7 @@ test("lab 4 runs on the project's Raft, despite index.ts and an error in lab 5",
 
   expect(result).toMatchObject({ score: 100, exitCode: 0 });
   expect(authors(result)).toEqual(['raft user', 'rsm user']);
-  expect((await grade('--lab 3A,5B')).parts).toMatchObject([{ counted: 14 }, { counted: 0 }]);
+  expect((await grade('--lab 3A,5B')).parts).toMatchObject([{ counted: 15 }, { counted: 0 }]);
 });
 
 test('--reference replaces an unwritten Raft, also when the saved run is replayed', async () => {
