@@ -130,18 +130,17 @@ const UNUSED_ZOD = [
   /^ +\w+\(params\) \{\n +return (createToJSON|this\.check\(core\._\w+\(Zod).*\n +\},$/gm,
 ];
 
-const STEP_PROBE = /^ +this\.probe = .*;$/gm;
-
 /** The text that the pages leave out, by the files that contain it. */
 const REMOVALS = [
   { id: /scenarios\/lab[1-5][^/]+\/pack\.ts$/, patterns: UNLISTED },
   // The playground's worker records no code, so it has none to explain.
   { id: /report\/page\/page-explanation\.ts$/, patterns: [/^ +if \(report\.recording\) .*;$/gm] },
   { id: /scenarios\/lab[3-5][^/]+\/pack\.ts$/, patterns: [/^.*\bdiagnoseRaftStall\b.*$/gm] },
-  // A page runs only our own models, watches a run only with a model's own online checker, and
-  // saves no history.
-  { id: /porcupine-ts\/findings\.ts$/, patterns: [STEP_PROBE] },
-  { id: /online\/online-checker\.ts$/, patterns: [STEP_PROBE, / \?\? new GeneralPart\(.*\)/g] },
+  // Only shrinking, which no page does, checks a history while its run is in progress.
+  { id: /judge\/linearizable\.ts$/, patterns: [/^ +watch: .*,$/gm] },
+  { id: /models\/versioned-kv\.ts$/, patterns: [/^ +online: .*,$/gm] },
+  // A page runs only our own models, and saves no history.
+  { id: /porcupine-ts\/findings\.ts$/, patterns: [/^ +this\.probe = .*;$/gm] },
   { id: /run\/run-plan\.ts$/, patterns: [/reading: readingOf\(.*\)\)/g] },
   { id: /zod\/v4\/classic\/schemas\.js$/, patterns: UNUSED_ZOD },
   // This build has already validated every pack, by importing the catalogue.
