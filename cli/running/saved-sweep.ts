@@ -5,6 +5,7 @@ import { StoredSweep } from '../../framework/report/store/node-sweep-file.ts';
 import { differences } from '../../framework/harness/sweep/same-sweep.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import type { Runs } from '../runs.ts';
+import { isChanged } from './drift.ts';
 
 /**
  * Finds the saved sweep among `paths` that matches the header. Undefined if no sweep is saved.
@@ -22,9 +23,9 @@ export function earlierSweep(
   if (same !== undefined || first === undefined) return same;
   const { build, code, otherTests } = first.header;
   const isEdited =
-    build !== header.build ||
-    code !== header.code ||
-    (otherTests && header.otherTests && otherTests.code !== header.otherTests.code);
+    isChanged(build, header.build) ||
+    isChanged(code, header.code) ||
+    isChanged(otherTests?.code, header.otherTests?.code);
   if (isEdited && differences(first.header, { ...header, build, code, otherTests }).length === 0)
     throw editedError(first);
   const why = differences(first.header, header).join('; ');

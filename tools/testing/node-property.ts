@@ -224,7 +224,7 @@ async function describe(
   const run = await withCommand(scenario, found, options);
   const { plan, result } = run;
   const isStopped = options.call.stopReason !== undefined;
-  const title = isStopped || isAbandoned(result) ? 'The plan:' : 'The shrunk plan:';
+  const title = isStopped || isAbandoned(result) ? 'The plan:' : 'The smallest plan found:';
   const traced = await tracedRunOf(scenario, run, options);
   const shrunk = [title, ...planLines(plan, traced ?? run)].map((line) => `   ${plain(line)}`);
   const timeline = timelineOf(traced, !isStopped);
