@@ -98,7 +98,7 @@ test('every file gets its output and its CSV row, even if other files are broken
     /^module\.ts,[0-9a-f]{12},100,15,15,15 of 15,,"keeps state/,
   );
   const report = join(folder, '.faultlab/grade/module.ts/report.txt');
-  expect(readFileSync(report, 'utf8')).toContain('15 clean runs: too few');
+  expect(readFileSync(report, 'utf8')).toContain('16 clean runs: too few');
   expect(row(csv, 'date.ts')).toMatch(
     /^date\.ts,[0-9a-f]{12},0,0,15,0 of 15,"TestInit\w+, seed 1: leak: /,
   );

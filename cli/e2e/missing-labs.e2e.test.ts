@@ -86,7 +86,7 @@ describe.skipIf(!hasGo)('in Go', () => {
 
     expect(unearned).toMatchObject([
       { reason: 'the package kvsrv1/lock is missing or not started' },
-      { reason: 'the package raft1 is missing or not started', tests: 14 },
+      { reason: 'the package raft1 is missing or not started', tests: 15 },
     ]);
     expect(withoutCode).toContain('TestInitialElection3A');
   });
