@@ -79,7 +79,7 @@ test('run explains a shrunk run and saves its plan, unless --no-shrink is given'
   expect(shrunk).toMatchObject({ verdict: 'violation', events: Number(events) });
 });
 
-test.each(['sweep raft/chaos-5 --bug R5 --count 1', 'grade ticket.ts --lab 2 --count 1 --bail'])(
+test.each(['sweep raft/chaos-5 --bug R51 --count 1', 'grade ticket.ts --lab 2 --count 1 --bail'])(
   '%s explains a shrunk run, and leaves the original as the latest',
   async (line) => {
     const solution = readFileSync(path.join(EXAMPLES, 'kv-async.ts'), 'utf8');
@@ -98,14 +98,14 @@ test.each(['sweep raft/chaos-5 --bug R5 --count 1', 'grade ticket.ts --lab 2 --c
 
 test('a report whose shrinking runs out of CPU time describes the original run', async () => {
   const env = { ...SHRINKING, FAULTLAB_SHRINK_MS: '100' };
-  const { out } = await run('run raft/chaos-5 --bug R5 --seed 1', { cwd, env });
+  const { out } = await run('run raft/chaos-5 --bug R5 --seed 4', { cwd, env });
 
   expect(out).toMatch(/This is the original run, because .* CPU time[^]*detected on /);
   expect(existsSync(path.join(cwd, '.faultlab/latest/shrunk.json'))).toBe(false);
 });
 
 test('Ctrl-C ends the shrinking, and the report still has a timeline', async () => {
-  const { child, done } = start('run raft/chaos-5 --bug R5 --seed 1', { cwd, env: SHRINKING });
+  const { child, done } = start('run raft/chaos-5 --bug R5 --seed 4', { cwd, env: SHRINKING });
   // The headline is the first output, and shrinking starts right after it.
   child.stdout!.once('data', () => child.kill('SIGINT'));
   const { out, code } = await done;

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../framework/harness/run/run-plan.ts';
+import { makeRaft, type MakeRaft } from '../../raft/index.ts';
 import { registry } from '../testing/caught.ts';
 
 // Version 0.4.0 printed these digests for `run <scenario> --seed 2 --clocks ntp`.
@@ -19,4 +20,18 @@ test.each([
   const { result } = await runPlan(scenario, stored, { host: nodeHost() });
 
   expect(result).toMatchObject({ verdict: 'pass', digest });
+});
+
+// Version 0.14.0 printed this digest for `run raft/fail-agree --seed 1 --hardware cluster-2004`.
+test('a stored plan keeps how Raft sends and saves, also through a wrapper', async () => {
+  const scenario = registry.scenario('raft/fail-agree');
+  const plan = { ...makePlan(scenario, '1', { hardware: 'cluster-2004' }), faultlab: '0.14.0' };
+  const wrapper: MakeRaft = (...args) => makeRaft(...args);
+  const implementation = {
+    name: 'wrapper',
+    evaluate: () => ({ makeRaft: Object.assign(wrapper, { isSynchronous: true }) }),
+  };
+  const { result } = await runPlan(scenario, plan, { host: nodeHost(), implementation });
+
+  expect(result).toMatchObject({ verdict: 'pass', digest: '9cfa639fef396516' });
 });

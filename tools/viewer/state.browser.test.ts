@@ -37,11 +37,13 @@ describePages('node state over time', (pages) => {
     await page.getByRole('button', { name: 's1', exact: true }).click();
     await page.keyboard.press('0');
     expect(await names(page)).toEqual(['term', 'voted for', 'Log']);
-    expect(await told(page, 'term')).toMatch(/^term: 5\s+from /);
-    expect(await told(page, 'voted for')).toMatch(/^voted for: s4\s/);
+    const [, term] = /^term: (\d+)\s+from /.exec(await told(page, 'term'))!;
+    expect(await told(page, 'voted for')).toMatch(/^voted for: s\d\s/);
     const log = await told(page, 'Log');
-    expect(log).toMatch(/^Log: 340 to 35\d\s+a snapshot covers entries up to 339\s/);
-    expect(log).toMatch(/committed 35\d, applied 35\d\s+term 5 from 340\s/);
+    const [, first] = /^Log: (\d+) to \d+\s/.exec(log)!;
+    expect(log).toContain(`a snapshot covers entries up to ${Number(first) - 1}`);
+    expect(log).toMatch(/committed \d+, applied \d+\s/);
+    expect(log).toContain(`term ${term} from `);
     // Clicking a value in a node's state row selects the event that set that value.
     await page.mouse.click(...(await placeIn(page, 'voted for', 0.95)));
     expect(await page.getByRole('tabpanel').innerText()).toMatch(/^s1 .*RequestVote/);

@@ -2,6 +2,7 @@ import type { Lesson, Move, RunSpec, Scenario } from '../../../framework/harness
 import { scriptedClient } from '../../lab2-kv/cluster-view.ts';
 import { bank } from '../../lab3-raft/bank/scenario.ts';
 import { ANN, crash, names, S1, S2, S3, scripted } from '../../lab3-raft/lessons/script.ts';
+import { SCRIPTED_TIMING } from '../../lab3-raft/timing.ts';
 import { quietService } from '../cluster-view.ts';
 
 /** The bank of the Raft lessons. A lesson can use only the scenarios of its own pack. */
@@ -34,7 +35,7 @@ const lostReply: readonly Move[] = [
 /** Ann writes the balance in lab 4's service, and the first reply is lost. */
 const versioned: RunSpec = {
   ...quietService,
-  params: { ...quietService.params, chaosMs: 1500 },
+  params: { ...quietService.params, ...SCRIPTED_TIMING, chaosMs: 1500 },
   edits: {
     withoutFaults: true,
     clients: [scriptedClient(ANN, 700, 'get k0', 'put k0', 'get k0')],

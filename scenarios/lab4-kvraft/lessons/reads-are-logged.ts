@@ -1,6 +1,9 @@
-import type { Lesson, Move } from '../../../framework/harness/index.ts';
+import type { Lesson, Move, RunSpec } from '../../../framework/harness/index.ts';
 import { names } from '../../lab3-raft/lessons/script.ts';
+import { SCRIPTED_TIMING } from '../../lab3-raft/timing.ts';
 import { quietService } from '../cluster-view.ts';
+
+const run: RunSpec = { ...quietService, params: { ...quietService.params, ...SCRIPTED_TIMING } };
 
 const split: Move = {
   do: 'partition',
@@ -23,7 +26,7 @@ export const readsAreLogged: Lesson = {
     'A shop keeps its prices in a key/value service on three Raft servers. Once Bob has changed ' +
     'a price, no customer may see the old one. Writes go through the log. Reads change nothing, ' +
     'so can the leader simply reply from its own copy?',
-  run: { ...quietService, moves: [split] },
+  run: { ...run, moves: [split] },
   names: { ...names, k0: 'price', 'c1.0': '$5', 'c1.1': '$8' },
   steps: [
     {
@@ -134,7 +137,7 @@ export const readsAreLogged: Lesson = {
     text:
       'This service acknowledges a put as soon as the leader has appended it to its log. ' +
       'Your goal is to make an acknowledged put disappear.',
-    run: quietService,
+    run,
     bug: 'K33',
     goal: {},
     maxMoves: 2,
