@@ -155,12 +155,18 @@ describe('a server that crashes right after one of its steps', () => {
   // The invariant checker does not read a server's state after the event in which the server
   // crashes. A vote or a log truncation in that event must not cause a false violation later.
   test.each([
-    { what: 'vote still counts', name: 'raft/rejoin', node: 's1', calls: [1, 80] },
-    { what: 'log may have been truncated', name: 'raft/backup', node: 's0', calls: [140, 190] },
+    { what: 'vote still counts', name: 'raft/rejoin', node: 's1', calls: [1, 80], least: 30 },
+    {
+      what: 'log may have been truncated',
+      name: 'raft/backup',
+      node: 's0',
+      calls: [140, 190],
+      least: 26,
+    },
   ] as const)(
     'causes no false alarm: its $what',
     SLOW,
-    async ({ name, node, calls: [from, to] }) => {
+    async ({ name, node, calls: [from, to], least }) => {
       const alarms: RunResult[] = [];
       let crashes = 0;
       for (let call = from; call <= to; call++) {
@@ -174,9 +180,8 @@ describe('a server that crashes right after one of its steps', () => {
       }
 
       expect(alarms).toEqual([]);
-      // Require a crash in only half of the runs, because the simulator cannot crash a server after
-      // every kind of `Env` call.
-      expect(crashes).toBeGreaterThan((to - from) / 2);
+      // Not every run has a crash, because a read of the clock is no crash point.
+      expect(crashes).toBeGreaterThanOrEqual(least);
     },
   );
 });

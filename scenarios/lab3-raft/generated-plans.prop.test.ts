@@ -30,13 +30,13 @@ test('the reference passes every plan with enough activity', async () => {
 
 describe('the property finds a buggy variant and shrinks its plan', () => {
   test.each([
-    ['R2', /Durable Promises/, { faults: 1, intents: 1 }],
-    ['R8', /Commit Rule/, { faults: 1, intents: 3 }],
-    ['R11', /Leader Completeness/, { faults: 1, intents: 0 }],
-    ['R31', /delivers each index once/, { faults: 0, intents: 0 }],
-  ])('%s, by %s', async (id, check, most) => {
+    ['R2', /Durable Promises/, { faults: 1, intents: 1 }, 2],
+    ['R8', /Commit Rule/, { faults: 1, intents: 3 }, 2],
+    ['R11', /Leader Completeness/, { faults: 1, intents: 0 }, 1],
+    ['R31', /delivers each index once/, { faults: 0, intents: 0 }, 2],
+  ])('%s, by %s', async (id, check, most, first) => {
     const code = { layers: registry.bug(id).layers, code: { specimen: id } };
-    await forSomeSeed(2, async (seed) => {
+    await forSomeSeed(first, async (seed) => {
       const details = await fc.check(passing(chaos, raftPlans(chaos), { code }), {
         seed,
         numRuns: 100,

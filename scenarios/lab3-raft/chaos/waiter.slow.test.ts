@@ -9,7 +9,6 @@ import { makeRaft, type MakeRaft } from '../../../raft/index.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 import { runScenario } from '../../../tools/testing/run-scenario.ts';
 import { packs } from '../../catalogue.ts';
-import { forSomeSeed } from '../../testing/some-seed.ts';
 
 const registry = new Registry(packs);
 const chaos = registry.scenario('raft/chaos-5');
@@ -126,15 +125,12 @@ test('the tester finds a single leader, which sends no RPC, without delay', asyn
   expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
 });
 
-test('shrinking turns off the polling and most extra commands', () =>
-  forSomeSeed(1, async (seed) => {
-    const options = { host: nodeHost(), implementation: withBug(registry.bug('R18')) };
-    const shrunk = await shrink(
-      chaos,
-      makePlan(chaos, String(seed), { params: chaos.formerDefaults! }),
-      options,
-    );
+test('shrinking turns off the polling and most extra commands', async () => {
+  const options = { host: nodeHost(), implementation: withBug(registry.bug('R18')) };
+  // A stored plan keeps its run if Raft changes.
+  const plan = makePlan(chaos, '1', { params: { ...chaos.formerDefaults, heartbeatMs: 100 } });
+  const shrunk = await shrink(chaos, { ...plan, faultlab: '0.14.0' }, options);
 
-    expect(shrunk?.plan.params).toMatchObject({ polls: false, pumpMs: 1000 });
-    expect(shrunk?.after.events).toBeLessThan(300);
-  }));
+  expect(shrunk?.plan.params).toMatchObject({ polls: false, pumpMs: 1000 });
+  expect(shrunk?.after.events).toBeLessThan(300);
+});
