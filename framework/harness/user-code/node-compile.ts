@@ -1,5 +1,5 @@
 /** Bundles and compiles a user's file, with simulated Node.js if the code needs it. */
-import { readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { dirname, relative, resolve, sep } from 'node:path';
 import type { Plugin } from 'esbuild';
@@ -204,6 +204,12 @@ function runningCore(folder: string): Plugin {
           imported === own || (name === 'sim' && checkoutVersion(dirname(imported)) !== undefined);
         const isNamed = kind === 'entry-point' || realpathSync(folder) === own;
         return isOwn && !isNamed ? { path: `faultlab/${name}`, external: true } : undefined;
+      });
+      // A copy of only the labs lacks the one file outside them that Raft imports.
+      onResolve({ filter: /\/systems\/parts\/earlier-raft\.ts$/ }, ({ path, resolveDir }) => {
+        const own = ['systems/parts/earlier-raft.ts', 'dist/systems/parts/earlier-raft.js'];
+        if (existsSync(resolve(resolveDir, path))) return undefined;
+        return { path: own.map((file) => packageFile(file)).find((file) => existsSync(file))! };
       });
     },
   };
