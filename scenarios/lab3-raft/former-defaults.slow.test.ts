@@ -14,7 +14,10 @@ test.each([
   ['shardkv/chaos-3', '97bc90a90d125530'],
 ])('a plan of %s without `polls` and `persister` runs as in 0.4.0', async (name, digest) => {
   const scenario = registry.scenario(name);
-  const plan = makePlan(scenario, '2', { clocks: 'ntp', params: scenario.formerDefaults ?? {} });
+  const plan = makePlan(scenario, '2', {
+    clocks: 'ntp',
+    params: { ...scenario.formerDefaults, heartbeatMs: 100 },
+  });
   const { polls: _polls, persister: _persister, ...params } = plan.params;
   const stored = { ...plan, faultlab: '0.4.0', params, fastSaves: undefined };
   const { result } = await runPlan(scenario, stored, { host: nodeHost() });
