@@ -122,10 +122,14 @@ export default defineConfig({
     },
     projects: [
       {
-        // A user's tests in the root run on the built package, without the fixed seeds of ours.
+        // A user's tests and regressions run on the built package, without our fixed seeds.
         test: {
           name: 'own',
-          include: ['*.test.ts'],
+          include: [
+            '*.test.ts',
+            '{test,tests}/**/*.test.ts',
+            'tools/test-support/user-regressions.ts',
+          ],
           setupFiles: [currentBuild],
           server: { deps: { external: [/\/dist\//] } },
           ...common,

@@ -182,6 +182,26 @@ test('two commands share one build of an edit, and a replay confirms its fix', a
   expect((await faultlab('diff .faultlab/latest')).err).toContain('The failure is gone');
 });
 
+test('a saved bug fails the tests until it is fixed', async () => {
+  const read = (file: string): string => fs.readFileSync(packageFile(file), 'utf8');
+  const [save] = /(?<=`npx faultlab )shrink [^`]*/.exec(read('README.md'))!;
+  const [, words] = /"test": "vitest (.*)"/.exec(read('package.json'))!;
+  const tests = `node_modules/vitest/vitest.mjs ${words}`;
+  fs.writeFileSync(join(root, 'my.test.ts'), "import { test } from 'vitest'; test('a', () => {});");
+  await faultlab(`${breakLab('kvsrv')} --jobs 1 --no-shrink`);
+  expect((await faultlab(`${save} --max-runs 20`)).out).toContain('saved in regressions/');
+  expect(await node(tests)).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/The regression \S+ fails/),
+  });
+
+  undoEdits();
+  expect(await node(tests)).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/Tests +2 passed/),
+  });
+});
+
 test('--watch restarts after an edit of a lab', async () => {
   const { child, output } = start('cli/faultlab.js sweep kv/reliable-put --count 1 --watch');
   const rounds = (): number => output.err.split('Waiting for a change').length - 1;

@@ -13,7 +13,7 @@ import { UsageError } from '../../framework/harness/judge/usage-error.ts';
  * @throws UsageError if the name is invalid or the file exists
  */
 export function regressionName(name: string | true, plan: Plan): string {
-  const file = regressionFile(name === true ? defaultName(plan) : name);
+  const file = regressionFile(name === true ? defaultName(plan) : name, plan);
   if (typeof name === 'string' && !/^\w[\w.-]*$/.test(name)) {
     throw new UsageError(
       `--save: "${name}" is not a valid name; use only letters, digits, "-", "." and "_"`,

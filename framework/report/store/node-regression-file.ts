@@ -11,12 +11,13 @@ import type { RunResult } from '../../harness/judge/result.ts';
 import { portableCode } from '../../harness/regression/node-code-paths.ts';
 import { withTags, withUnstored } from '../../harness/define/stored-values.ts';
 
-/** The folder of Faultlab's own regressions. Other projects use `regressions/`. */
+/** The folder in which a clone saves the plans of known bugs, which must continue to fail. */
 const OWN = join('scenarios', 'regressions');
 
 /** Returns the path of a named regression, relative to the working directory. */
-export function regressionFile(name: string): string {
-  return join(resolve(OWN) === packageFile(OWN) ? OWN : 'regressions', `${name}.json`);
+export function regressionFile(name: string, { code }: Plan): string {
+  const isOwn = code?.specimen !== undefined && resolve(OWN) === packageFile(OWN);
+  return join(isOwn ? OWN : 'regressions', `${name}.json`);
 }
 
 /**
