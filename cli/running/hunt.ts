@@ -12,7 +12,7 @@ import {
   type OtherRun,
   type SweptSeed,
 } from '../../framework/harness/sweep/other-tests.ts';
-import { isBuiltinChange } from '../../framework/harness/judge/user-code-error.ts';
+import { isBuiltinChange, isCompileError } from '../../framework/harness/judge/user-code-error.ts';
 import type { TargetOptions } from '../options/target-options.ts';
 import type { OtherTarget, RunOther, Runs } from '../runs.ts';
 import type { OtherTests } from '../../framework/harness/files/other-tests.ts';
@@ -193,12 +193,12 @@ async function runTurn(
   } catch (error) {
     // Other code may not fit every test, but the reference implementation must.
     const { impl, bug, pack } = target.options;
-    if (!isUsage(error) || isBuiltinChange(error) || (impl ?? bug ?? pack) === undefined)
-      throw error;
+    const isBroken = isBuiltinChange(error) || isCompileError(error);
+    if (!isUsage(error) || isBroken || (impl ?? bug ?? pack) === undefined) throw error;
     return { ...turn, events: 0, skipped: cannotRun(error.message) };
   }
 }
 
-export function cannotRun(message: string): string {
+function cannotRun(message: string): string {
   return `of an error (${message.split('\n')[0]!.replace(/:$/, '')})`;
 }

@@ -18,7 +18,7 @@ import { planTests } from '../../../tools/grade/plan.ts';
 import { mainScenariosOf, type Pack } from '../../../framework/harness/pack/pack.ts';
 import { userFile } from '../../../framework/harness/user-code/node-user-code.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
-import { cannotRun, targetOfTest, type Hunted, type HuntPlan } from '../../running/hunt.ts';
+import { targetOfTest, type Hunted, type HuntPlan } from '../../running/hunt.ts';
 import { Runs, type OtherTarget } from '../../runs.ts';
 import { notWritten } from '../../../framework/harness/sweep/other-tests.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
@@ -28,6 +28,7 @@ import { ungradedTests } from './ungraded-tests.ts';
 import { neededStubs, stubsByTest } from '../../../tools/grade/solution/unwritten-parts.ts';
 import { OWN_SEEDS, type SweptPart } from '../../../framework/harness/files/other-tests.ts';
 import type { CodeInfo } from '../../../framework/harness/user-code/code-info.ts';
+import { UserCodeError } from '../../../framework/harness/judge/user-code-error.ts';
 
 /** A test, and the reason why it is skipped, if it is. */
 interface Candidate {
@@ -37,7 +38,10 @@ interface Candidate {
   readonly isUnwritten?: boolean;
 }
 
-/** Plans the sweep of the lab or system that `runs` has opened. It may open another scenario. */
+/**
+ * Plans the sweep of the lab or system that `runs` has opened. It may open another scenario.
+ * @throws UserCodeError if one of its tests needs a file that does not load
+ */
 export async function planHunt(runs: Runs): Promise<Hunted> {
   const { impl } = runs.options;
   const main = runs.info.name;
@@ -59,6 +63,8 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
   const isWhole = mainScenariosOf(pack)[0]!.name === main;
   const isCovered = (scenario: string): boolean => isWhole || prefixOf(scenario) === prefixOf(main);
   const own = candidates.filter(({ test }) => isCovered(test.scenario));
+  const loadError = own.find(({ test }) => test.loadError !== undefined)?.test.loadError;
+  if (loadError !== undefined) throw new UserCodeError(loadError);
   if (own.every(({ test }) => test.name === main)) return { runs };
   if (impl === undefined && pack.lab !== undefined) {
     const taken = new Set([main, ...all.map(({ scenario }) => scenario)]);
@@ -154,9 +160,8 @@ function scriptCandidates(
   const { tests, missing, authorship } = planTests(packs, code, selection);
   const stubs = neededStubs(packs, tests, code, options.reference);
   const whySkipped = (test: GradedTest): string | undefined => {
-    const { missingExports, loadError, component } = test;
+    const { missingExports, component } = test;
     if (missingExports) return `the solution does not export ${missingExports.join(', ')}`;
-    if (loadError !== undefined) return cannotRun(loadError);
     const stub = stubs.get(test);
     if (stub) return stubText(stub);
     // The component that the user has named runs in any case, to test the layers below it.

@@ -6,11 +6,15 @@ export class UserCodeError extends Error {
   }
 }
 
-/** Thrown if a solution in Go does not compile, as opposed to one that Faultlab cannot run. */
+/** Thrown if a solution does not compile or load, as opposed to one that Faultlab cannot run. */
 export class CompileError extends UserCodeError {
   readonly compilerOutput: string;
-  constructor(folder: string, compilerOutput: string) {
-    super(`${folder} does not compile:\n${compilerOutput}`);
+  constructor(
+    folder: string,
+    compilerOutput: string,
+    message: string = `${folder} does not compile:\n${compilerOutput}`,
+  ) {
+    super(message);
     this.compilerOutput = compilerOutput;
   }
 }
@@ -30,4 +34,9 @@ export class BuiltinError extends UserCodeError {
  */
 export function isBuiltinChange(error: unknown): boolean {
   return error instanceof Error && 'builtin' in error && error.builtin !== undefined;
+}
+
+/** Returns true for a {@link CompileError}, even if it comes from a worker. */
+export function isCompileError(error: unknown): boolean {
+  return error instanceof Error && 'compilerOutput' in error && error.compilerOutput !== undefined;
 }

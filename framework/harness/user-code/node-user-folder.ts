@@ -10,7 +10,7 @@ import {
 import { compile } from './node-compile.ts';
 import { readFolder } from './node-source-folder.ts';
 import { loadUserCode, sourcesBeside, userFile } from './node-user-code.ts';
-import { UserCodeError } from '../judge/user-code-error.ts';
+import { CompileError, UserCodeError } from '../judge/user-code-error.ts';
 import { describeCode, userCodeOf, type UserCode } from './user-code.ts';
 import type { LayerSource } from './code-info.ts';
 
@@ -67,7 +67,7 @@ function withBrokenLayers(code: UserCode, broken: readonly LayerSource[]): UserC
     broken.map(({ layer, error }) => [
       layer,
       (): never => {
-        called = new UserCodeError(error!);
+        called = new CompileError(code.name, error!, error);
         throw called;
       },
     ]),
