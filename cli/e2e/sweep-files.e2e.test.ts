@@ -5,6 +5,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -56,6 +57,36 @@ test('merged shards equal the unsharded sweep', async () => {
   expect(again.err).toContain('already exists');
   expect([merged.code, told(merged)]).toEqual([whole.code, told(whole)]);
   expect(results('merged/lock/chaos/sweep.jsonl')).toEqual(results(`all/${FILE}`));
+});
+
+test("the manual's merge reads the artifacts of shards that --bail has stopped", async () => {
+  const doc = readFileSync(new URL('../../docs/sweeps.md', import.meta.url), 'utf8');
+  const [merge] = /(?<=^npx faultlab )report merge .*/m.exec(doc)!;
+  const sweep = 'sweep kv/chaos --bug KV1 --count 30 --jobs 1 --bail';
+  const upload = async (i: number): Promise<void> => {
+    await on('job', `${sweep} --shard ${i}/2`);
+    renameSync(path.join(root, 'job/.faultlab'), path.join(root, `shards/part-${i}`));
+  };
+  mkdirSync(path.join(root, 'shards'));
+  await on('job', 'sweep kv/chaos --count 1 --reporter html=../report.html');
+  await upload(1);
+  expect((await on('.', merge)).code).toBe(64);
+  expect(kept('report.html')).toContain('are missing');
+
+  await upload(2);
+  const merged = await on('.', merge);
+  expect([merged.code, merged.err]).toEqual([1, expect.stringContaining('is ignored')]);
+  expect(kept('report.html')).toContain('Stopped early because of --bail');
+  expect(await on('.', 'report show merged')).toMatchObject({ code: 1, out: merged.out });
+});
+
+test('a sweep of a lab fails if one of its files does not load', async () => {
+  const source = readFileSync(path.join(EXAMPLES, 'kv-async.ts'), 'utf8');
+  writeFileSync(path.join(root, 'kv.ts'), source.replace('export const makeLock', 'const unused'));
+  writeFileSync(path.join(root, 'lock.ts'), 'export const makeLock = () => { return {{ };');
+  const { code, err } = await on('.', 'sweep kv --impl . --count 1');
+
+  expect([code, err]).toEqual([64, expect.stringContaining('lock.ts:1')]);
 });
 
 test('a killed sweep resumes and gives the same result', async () => {

@@ -53,7 +53,10 @@ const REFUSALS: ReadonlySet<string> = new Set([
  * @throws UsageError or FileError before the command starts, if a reporter cannot be used
  */
 export async function withReporter(
-  options: ReporterOptions,
+  options: ReporterOptions & {
+    /** True if the input consists of results, so that the files must report an invalid one. */
+    readonly reportsBadInput?: boolean;
+  },
   interrupted: AbortSignal | undefined,
   command: (reporter: Required<Reporter>) => Promise<number> | number,
 ): Promise<number> {
@@ -86,7 +89,7 @@ export async function withReporter(
     const ending = failedEnding(describeThrown(error).message);
     const isInvalid =
       error instanceof UsageError || (error instanceof Error && REFUSALS.has(error.name));
-    if (isInvalid && sweeps.length + tests.length === 0)
+    if (isInvalid && options.reportsBadInput !== true && sweeps.length + tests.length === 0)
       printer.onClose?.({ ...ending, tests: [] });
     else reporter.onClose(ending);
     throw error;

@@ -139,6 +139,7 @@ export async function sweep(
     ...progress.summary(interrupted.aborted),
     wallMs: Math.round(performance.now() - startedMs),
     ...(bail.isReached && (progress.done < count || isCutShort) && { isBailed: true }),
+    ...(bail.isReached && job.shard !== undefined && { endsShard: true }),
   };
   const saved: SavedFailures = interrupted.aborted
     ? { summary: sum, folders: new Map(), traced: new Map() }

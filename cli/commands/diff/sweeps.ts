@@ -1,5 +1,4 @@
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import { seedsIn } from '../../../framework/harness/define/seed-range.ts';
 import { sweepChanges, type SweepChanges } from '../../../framework/report/diff/sweep-changes.ts';
 import { StoredSweep } from '../../../framework/report/store/node-sweep-file.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
@@ -43,20 +42,20 @@ export async function diffSweeps(
 
 /** Reruns the seeds of a saved sweep with its options and the current code. */
 async function rerunSweep(
-  { header, range }: StoredSweep,
-  { length }: readonly RunResult[],
+  { header }: StoredSweep,
+  saved: readonly RunResult[],
   interrupted: AbortSignal,
 ): Promise<RunResult[] | undefined> {
-  const seeds = seedsIn({ ...range, last: range.first + length - 1 });
+  const seeds = saved.map(({ seed }) => seed);
   const options = optionsOfWords(header.options);
-  const runs = await Runs.open(header.target, options, interrupted, jobsFor({}, length));
+  const runs = await Runs.open(header.target, options, interrupted, jobsFor({}, seeds.length));
   const status = new ProgressLine();
   const results: RunResult[] = [];
   try {
     for await (const result of runs.results(seeds)) {
       if (result === undefined) return undefined;
       results.push(result);
-      status.show(`${header.scenario}  rerunning seed ${results.length} of ${length}`);
+      status.show(`${header.scenario}  rerunning seed ${results.length} of ${seeds.length}`);
     }
   } finally {
     status.stop();

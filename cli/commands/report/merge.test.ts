@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import type { SweepHeader } from '../../../framework/harness/files/sweep-file.ts';
 import { StoredSweep, SweepWriter } from '../../../framework/report/store/node-sweep-file.ts';
-import { drifted } from '../../../framework/harness/sweep/summary.ts';
+import { drifted, type SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import { summarise } from '../../../framework/harness/sweep/tally.ts';
 import { mergeSweep, partsByScenario } from './merge.ts';
 
@@ -34,13 +34,13 @@ function part(
   name: string,
   seeds: readonly number[],
   change: Partial<SweepHeader> = {},
-  drift?: string,
+  { drift, ...ending }: Partial<SweepSummary> = {},
 ): StoredSweep {
   const file = path.join(root, name);
   const writer = SweepWriter.create(file, { ...HEADER, ...change });
   const results = seeds.map((seed) => resultOf(String(seed)));
   for (const result of results) writer.add(result);
-  const summary = { ...summarise('a/b', results, [], false), wallMs: 10 };
+  const summary = { ...summarise('a/b', results, [], false), wallMs: 10, ...ending };
   writer.end(drift === undefined ? summary : drifted(summary, drift));
   return StoredSweep.open(file);
 }
@@ -56,7 +56,10 @@ const merge = (...parts: StoredSweep[]): ReturnType<typeof mergeSweep> =>
   mergeSweep(partsByScenario(parts)[0]!, path.join(root, 'out'), {});
 
 test('a finding of one shard appears in the merged summary', () => {
-  const { path: file, summary } = merge(part('b', [3, 4], SECOND), part('a', [1, 2], {}, 'seed 1'));
+  const { path: file, summary } = merge(
+    part('b', [3, 4], SECOND),
+    part('a', [1, 2], {}, { drift: 'seed 1' }),
+  );
 
   const told = { drift: 'seed 1', verdict: 'nondeterministic', exitCode: 3, wallMs: 20, seeds: 4 };
   expect(summary).toMatchObject(told);
@@ -67,6 +70,19 @@ test('a finding of one shard appears in the merged summary', () => {
     '1..4',
     undefined,
   ]);
+});
+
+test('a shard may lack a scenario only if --bail has stopped it in another', () => {
+  const parts = (endsShard: boolean): StoredSweep[] => [
+    part('a', [3, 4], SECOND),
+    part('b', [1, 2], { scenario: 'c/d' }, { endsShard }),
+    part('c', [3, 4], { ...SECOND, scenario: 'c/d' }),
+  ];
+  expect(() => merge(...parts(false))).toThrow('seeds 1..2 are missing');
+  const { path: file, summary } = merge(...parts(true));
+
+  expect(summary.isBailed).toBe(true);
+  expect(Array.from(StoredSweep.open(file).results(), ({ seed }) => seed)).toEqual(['3', '4']);
 });
 
 describe('invalid shards are rejected', () => {

@@ -12,7 +12,7 @@ import { orFileError } from '../../../framework/report/store/node-file-errors.ts
 import {
   sweepName,
   sweepPath,
-  type StoredSweep,
+  StoredSweep,
 } from '../../../framework/report/store/node-sweep-file.ts';
 import { differencesOfParts } from '../../../framework/harness/sweep/same-sweep.ts';
 import { drifted, type SweepSummary } from '../../../framework/harness/sweep/summary.ts';
@@ -20,23 +20,33 @@ import type { Reporter } from '../../reporters/reporter.ts';
 import { SweepProgress } from '../../reporters/sweep-progress.ts';
 import { sum } from '../../../framework/harness/sum.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
+import { groupBy } from '../../../framework/harness/group-by.ts';
+import { printNotes } from '../../terminal/output.ts';
 
 /**
  * Groups shards by scenario and by row of a comparison, and sorts them by seed.
  * @throws FileError if shards belong to different sweeps, overlap or are missing
  */
 export function partsByScenario(sweeps: readonly StoredSweep[]): StoredSweep[][] {
-  const groups = new Map<string, StoredSweep[]>();
-  for (const sweep of sweeps) {
-    const name = sweepName(sweep.header);
-    groups.set(name, [...(groups.get(name) ?? []), sweep]);
-  }
+  const groups = groupBy(sweeps, ({ header }) => sweepName(header));
   return [...groups.values()].map((parts) => {
-    const sorted = parts.toSorted((a, b) => a.range.first - b.range.first);
+    const sorted = preferShards(parts).toSorted((a, b) => a.range.first - b.range.first);
     requireSameSweep(sorted);
-    requireAllSeeds(sorted);
+    requireAllSeeds(sorted, sweeps);
     return sorted;
   });
+}
+
+/** Leaves out a scenario's unsharded sweeps if it has shards, which do not overwrite them. */
+function preferShards(parts: readonly StoredSweep[]): readonly StoredSweep[] {
+  const shards = parts.filter(({ header }) => header.shard !== undefined);
+  if (shards.length === 0) return parts;
+  const others = parts.filter((part) => !shards.includes(part));
+  printNotes(
+    'Note',
+    others.map(({ path }) => `${path} is ignored, because it is not a shard.`),
+  );
+  return shards;
 }
 
 function requireSameSweep([first, ...others]: readonly StoredSweep[]): void {
@@ -50,7 +60,7 @@ function requireSameSweep([first, ...others]: readonly StoredSweep[]): void {
   }
 }
 
-function requireAllSeeds(parts: readonly StoredSweep[]): void {
+function requireAllSeeds(parts: readonly StoredSweep[], all: readonly StoredSweep[]): void {
   const whole = parseSeedRange(parts[0]!.header.whole);
   const missing: string[] = [];
   let next = whole.first;
@@ -67,22 +77,36 @@ function requireAllSeeds(parts: readonly StoredSweep[]): void {
   }
   if (next <= whole.last) missing.push(rangeText({ ...whole, first: next }));
   if (missing.length === 0) return;
-  const { scenario } = parts[0]!.header;
-  throw new FileError(scenario, `seeds ${missing.join(', ')} are missing${shardsMissing(parts)}`);
+  const { header } = parts[0]!;
+  const shards = missingShards(parts);
+  const hasStopped = (shard: string): boolean =>
+    all.some((one) => endsShard(one, { ...header, shard }));
+  if (shards.length > 0 && shards.every(hasStopped)) return;
+  const names = shards.length === 0 ? '' : ` (shards ${shards.join(', ')})`;
+  throw new FileError(header.scenario, `seeds ${missing.join(', ')} are missing${names}`);
 }
 
-function shardsMissing(parts: readonly StoredSweep[]): string {
+function missingShards(parts: readonly StoredSweep[]): string[] {
   const shards = parts.flatMap(({ header }) => header.shard ?? []);
   const count = Number(shards[0]?.split('/')[1] ?? 0);
-  const missing = Array.from({ length: count }, (_, i) => `${i + 1}/${count}`).filter(
+  return Array.from({ length: count }, (_, i) => `${i + 1}/${count}`).filter(
     (shard) => !shards.includes(shard),
   );
-  return missing.length === 0 ? '' : ` (shards ${missing.join(', ')})`;
+}
+
+/** Returns true if `--bail` has stopped a shard in this sweep, which explains a missing one. */
+function endsShard({ path, header }: StoredSweep, missing: SweepHeader): boolean {
+  const fields = ['shard', 'whole', 'build'] as const;
+  if (fields.some((field) => header[field] !== missing[field])) return false;
+  // The summary follows the results, which each StoredSweep reads only once.
+  const copy = StoredSweep.open(path);
+  for (const _ of copy.results());
+  return (copy.summary?.endsShard ?? copy.summary?.isBailed) === true;
 }
 
 /**
  * Atomically writes the shards of a sweep as one file under `folder`.
- * @throws FileError if a shard is incomplete or the file already exists
+ * @throws FileError if a shard was interrupted or the file already exists
  */
 export function mergeSweep(
   parts: readonly StoredSweep[],
@@ -105,8 +129,10 @@ export function mergeSweep(
     const progress = new SweepProgress(header, reporter);
     write(header);
     const programs: Programs = new Map();
+    let nextSeed = parseSeedRange(header.whole).first;
     for (const part of parts) {
-      addCompleteShard(part, progress, programs);
+      if (part.range.first !== nextSeed) write({ nextSeed: part.range.first });
+      nextSeed = part.range.first + addShard(part, progress, programs);
       part.copyResults(file, path);
     }
     const summary = summaryOf(parts, progress);
@@ -135,8 +161,8 @@ function requireSamePrograms({ path }: StoredSweep, result: RunResult, known: Pr
   }
 }
 
-/** Reports the results of a shard, and throws if any of its seeds is missing. */
-function addCompleteShard(part: StoredSweep, progress: SweepProgress, programs: Programs): void {
+/** Reports the results of a shard, and returns their number. Only `--bail` may leave some out. */
+function addShard(part: StoredSweep, progress: SweepProgress, programs: Programs): number {
   const before = progress.done;
   for (const result of part.results()) {
     requireSamePrograms(part, result, programs);
@@ -144,14 +170,17 @@ function addCompleteShard(part: StoredSweep, progress: SweepProgress, programs: 
   }
   const done = progress.done - before;
   const seeds = seedCount(part.range);
-  if (done === seeds) return;
+  if (done === seeds || part.summary?.isBailed === true) return done;
   const what = `has only ${done} of its ${seeds} seeds`;
   throw new FileError(part.path, `${what}; finish that sweep with --resume, then merge`);
 }
 
 function summaryOf(parts: readonly StoredSweep[], progress: SweepProgress): SweepSummary {
   const wallMs = sum(parts, ({ summary }) => summary?.wallMs ?? 0);
-  const whole = { ...progress.summary(false), wallMs };
+  const isBailed =
+    progress.done < seedCount(parseSeedRange(progress.header.whole)) ||
+    parts.some(({ summary }) => summary?.isBailed);
+  const whole = { ...progress.summary(false), wallMs, ...(isBailed && { isBailed }) };
   // Report only the first nondeterministic failure, as an unsharded sweep does.
   const drift = parts.find(({ summary }) => summary?.drift !== undefined)?.summary?.drift;
   return drift === undefined ? whole : drifted(whole, drift);

@@ -51,7 +51,11 @@ async function withSweepReporter(
   command: (reporter: Reporter) => number,
 ): Promise<number> {
   if (gradescopeFile(options) !== undefined) throw new UsageError(GRADE_ONLY);
-  return await withReporter({ ...options, runsCsv: options.csv }, undefined, command);
+  return await withReporter(
+    { ...options, runsCsv: options.csv, reportsBadInput: true },
+    undefined,
+    command,
+  );
 }
 
 /** Replays a saved sweep to a reporter as if it were running. */

@@ -91,6 +91,8 @@ export interface SweepSummary {
   readonly isInterrupted: boolean;
   /** True if `--bail` stopped the sweep before its last run. */
   readonly isBailed?: boolean;
+  /** True if this shard has reached the limit of `--bail`, so that it swept no further scenario. */
+  readonly endsShard?: boolean;
   /** Set if a failure did not repeat when it was rerun. Describes that failure. */
   readonly drift?: string;
   readonly exitCode: number;

@@ -149,19 +149,26 @@ export class StoredSweep {
 
   /**
    * Yields the results in seed order. An incomplete last line, left by a killed process, is
-   * skipped.
-   * @param endsBefore returns true for the first result that is to be left unread
+   * skipped. In a merged sweep, a line such as `{"nextSeed":51}` marks a gap that `--bail` has left.
+   * @param endsBefore returns true for the first result that a resumed sweep must repeat. If it is
+   *   given, reading also ends at a gap
    * @throws FileError if a line is invalid or a seed is out of order
    */
   *results(endsBefore?: (result: SweptSeed) => boolean): Generator<SweptSeed> {
     const parse = sweepLineParser(this.header, this.path);
     const repro = storedReproLines(this.header);
-    const seeds = seedsIn(this.range);
+    let seeds = seedsIn(this.range);
     for (const { text, number, end, isWhole } of linesOf(this.path)) {
       if (end <= this.resultsStart) continue;
       if (!isWhole || this.summary !== undefined) return;
       if (text.startsWith('{"summary":')) {
         this.summary = (JSON.parse(text) as { summary: SweepSummary }).summary;
+        continue;
+      }
+      const gap = /^\{"nextSeed":(\d+)\}/.exec(text);
+      if (gap !== null) {
+        if (endsBefore !== undefined) return;
+        seeds = seedsIn({ ...this.range, first: Number(gap[1]) });
         continue;
       }
       const result = parse(text, number);
