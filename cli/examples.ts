@@ -4,7 +4,10 @@ const EXAMPLES: Readonly<Record<string, readonly (readonly [string, string])[]>>
     ['run raft', 'run a lab under a mix of faults'],
     ['run kvraft --servers 7 --time 60s --loss 10%', 'choose the size, time and faults'],
     ['run raft --crash leader@2s..4s', 'crash the leader, and restart it'],
-    ['run mapreduce --input books --out counts', 'count the words of your files'],
+    [
+      'run mapreduce --input books --out counts',
+      'count words; docs/experiments.md shows how to run your own job',
+    ],
     ['run TestFigure8Unreliable3C --seed 7', 'run an official test'],
     ['run kv --impl my-kv.ts', 'test your own server'],
     ['run paxos --loss 0', 'run a system without any fault'],

@@ -94,6 +94,24 @@ describe('a job over files', () => {
     expect(linesOf('counted')).toEqual([...counts].map(([word, n]) => `${word} ${n}`).toSorted());
   });
 
+  test("runs the guide's job, and says what it has checked and written", async () => {
+    const guide = readFileSync(inProject('docs/experiments.md'), 'utf8');
+    const [, source, line] = /```ts\n([^`]*)```\n```\nnpx faultlab (.*)/.exec(guide)!;
+    writeFileSync(join(folder, 'lines.ts'), source!);
+    const { out } = await faultlab(line!.replace('docs/*.md', 'in/lines.txt'));
+
+    expect(out).toMatch(/splitKB=256,[^]*of a sequential run[^]*10 files written to counts/);
+    expect(linesOf('counts')).toEqual(['in/lines.txt 400']);
+  });
+
+  test('suspects an application whose output differs from a sequential run', async () => {
+    const source = APPLICATION.replace('new Set(words).size', 'calls++');
+    writeFileSync(join(folder, 'calls.ts'), `let calls = 0; ${source}`);
+    const { out } = await faultlab('run mapreduce --impl calls.ts --loss 0 --time 1s --json');
+
+    expect(out).toContain('Your map or reduce may depend on the order');
+  });
+
   test('accepts a custom application', async () => {
     const run = 'run mapreduce/word-count --input in/1.txt --impl app.ts --out lengths';
 

@@ -83,6 +83,7 @@ function withInput(command: Command): Command {
   };
   return command.option(
     '--input <files...>',
-    'input of a MapReduce job: files, patterns or folders',
+    'input of a MapReduce job: files, patterns or folders; for your own map and reduce, see ' +
+      'docs/experiments.md',
   );
 }

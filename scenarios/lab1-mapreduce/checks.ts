@@ -9,3 +9,9 @@ export const outputsAreWrittenOnce: Check = linearizable(writeOnceRegisterModel,
   name: 'outputs are written once',
   description: 'each output file appears atomically and never changes afterwards',
 });
+
+export const OUTPUT_CHECK = 'the output equals the output of a sequential run';
+
+/** Ends the message of {@link OUTPUT_CHECK} if the user has written the application. */
+export const APPLICATION_HINT =
+  '. Your map or reduce may depend on the order of its values, on chance or on earlier calls';

@@ -24,6 +24,7 @@ import { DirectOutputs } from './direct-outputs.ts';
 import { Timeline } from './timeline.ts';
 import { readOutput, recordedFiles } from './recorded-files.ts';
 import { plannedCoordinator } from './earlier.ts';
+import { APPLICATION_HINT, OUTPUT_CHECK } from './checks.ts';
 
 /** The reference implementation of lab 1. */
 export const mapReduceLayers: MapReduceLayers = { makeCoordinator, makeWorker };
@@ -260,11 +261,13 @@ export class Cluster {
 
   /**
    * Checks that the job's output has the same lines as the output of a sequential run.
+   * @param isUserCode true if the user has written the application, which may then be the cause
    * @param read returns the content of an input split for the sequential run, and may be
    *   asynchronous. Default: the function that the workers use
    */
   async checkOutput(
     app: Application,
+    isUserCode: boolean = false,
     read: (split: Split) => string | Promise<string> = this.options.read,
   ): Promise<void> {
     const { splits, skipBadRecords } = this.options;
@@ -272,7 +275,7 @@ export class Cluster {
     const found = this.direct?.lines() ?? this.committedLines();
     const firstDifference = expected.findIndex((line, i) => line !== found[i]);
     const isEqual = firstDifference === -1 && found.length === expected.length;
-    this.t.expect('the output equals the output of a sequential run', isEqual, () => {
+    this.t.expect(OUTPUT_CHECK, isEqual, () => {
       const quote = (line: string | undefined): string =>
         line === undefined ? 'nothing' : JSON.stringify(line.slice(0, 60));
       const at = firstDifference === -1 ? expected.length : firstDifference;
@@ -292,7 +295,7 @@ export class Cluster {
         message:
           `the output has ${found.length} lines, and the expected output has ${expected.length}. ` +
           `After sorting, line ${at + 1} is ${foundInsteadOfExpected}` +
-          `${fileList}${stranded}${this.failureNote()}`,
+          `${fileList}${stranded}${this.failureNote()}${isUserCode ? APPLICATION_HINT : ''}`,
       };
     });
   }

@@ -124,10 +124,14 @@ async function outputOf(job: Cluster, application: Application): Promise<Record<
   job.recordCounts();
   // A line of output does not show where its key ends. The check proves that these are its pairs.
   const pairs = new Map<string, string>();
-  await job.checkOutput({
-    ...application,
-    reduce: async (key, values) => pairs.set(key, await application.reduce(key, values)).get(key)!,
-  });
+  await job.checkOutput(
+    {
+      ...application,
+      reduce: async (key, values) =>
+        pairs.set(key, await application.reduce(key, values)).get(key)!,
+    },
+    !Object.values(BUILT_IN).includes(application),
+  );
   return Object.fromEntries(pairs);
 }
 

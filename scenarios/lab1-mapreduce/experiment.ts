@@ -5,16 +5,12 @@ import {
   labWorld,
   type ExperimentSupport,
 } from '../../framework/harness/define/experiment-support.ts';
-import type { JsonObject } from '../../framework/harness/define/plan.ts';
 import { sum } from '../../framework/harness/sum.ts';
 import { MAX_TIME_MS } from '../../framework/harness/experiment/settings.ts';
 import type { MapReduceLayers } from '../../mapreduce/index.ts';
 
 /** The maximum number of generated input files. A longer job gets longer tasks instead. */
 export const MAX_FILES = 5000;
-
-/** The default size of a map task, in KB of input. */
-export const SPLIT_KB = 256;
 
 /** The default number of workers. A job is sized for them, however many workers run it. */
 export const WORKERS = 5;
@@ -73,15 +69,19 @@ export const jobExperiment: ExperimentSupport<JobParams> = {
       ...(!isGo && { expiryMs, backups: String(backups) }),
     };
   },
-  paramsFor(timeMs, { expiryMs, convergeMs, input }) {
+  paramsFor(timeMs, { expiryMs, convergeMs, input, splitKB }) {
     const workMs = MAP_SHARE * timeMs * WORKERS;
-    const { tasks, params } = splitInput(input, Math.min(MAX_FILES, Math.ceil(workMs / TASK_MS)));
+    // The splits of a user's files do not depend on the time, because they can affect the output.
+    const tasks =
+      input.length === 0
+        ? Math.min(MAX_FILES, Math.ceil(workMs / TASK_MS))
+        : sum(input, ({ bytes }) => Math.max(1, Math.ceil(bytes / (1000 * splitKB))));
     // CPU times are uniform, so their mean is half of `mapMs`.
     const mapMs = Math.ceil(Math.min((2 * workMs) / tasks, timeMs / 4));
     // After healing, one worker may have to do all the work again.
     const limitMs = Math.min(MAX_TIME_MS, Math.max(convergeMs, Math.ceil(3 * workMs)));
     return {
-      ...params,
+      ...(input.length === 0 && { files: tasks }),
       convergeMs: limitMs,
       mapMs,
       reduceMs: 2,
@@ -89,15 +89,3 @@ export const jobExperiment: ExperimentSupport<JobParams> = {
     };
   },
 };
-
-/** Divides the user's files, or generated ones, into about `wanted` map tasks. */
-function splitInput(
-  input: JobParams['input'],
-  wanted: number,
-): { readonly tasks: number; readonly params: JsonObject } {
-  if (input.length === 0) return { tasks: wanted, params: { files: wanted } };
-  const totalKB = sum(input, ({ bytes }) => bytes) / 1000;
-  const splitKB = Math.min(SPLIT_KB, Math.max(1, Math.ceil(totalKB / wanted)));
-  const tasks = sum(input, ({ bytes }) => Math.max(1, Math.ceil(bytes / (1000 * splitKB))));
-  return { tasks, params: { splitKB } };
-}

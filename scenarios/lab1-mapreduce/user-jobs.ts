@@ -22,17 +22,10 @@ import { withDefaults, type ParamsSchema } from '../../framework/harness/define/
 import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { drawJobChaos } from './chaos-plan.ts';
-import { outputsAreWrittenOnce } from './checks.ts';
+import { OUTPUT_CHECK, outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, FILES, mapReduceLayers } from './cluster.ts';
 import { drawInputs, type Inputs } from './inputs.ts';
-import {
-  jobExperiment,
-  jobFields,
-  MAX_FILES,
-  SPLIT_KB,
-  TASK_POINTS,
-  WORKERS,
-} from './experiment.ts';
+import { jobExperiment, jobFields, MAX_FILES, TASK_POINTS, WORKERS } from './experiment.ts';
 import { throughJobPhases } from './job-phases.ts';
 import {
   assumptionsBrokenBy,
@@ -52,12 +45,7 @@ const params = z.object({
     .describe(
       'names and sizes of the input files, set by --input; if empty, random input is generated',
     ),
-  splitKB: z
-    .int()
-    .min(1)
-    .max(65_536)
-    .default(SPLIT_KB)
-    .describe('size of a map task, in KB of input'),
+  splitKB: z.int().min(1).max(65_536).default(256).describe('size of a map task, in KB of input'),
   reduces: z
     .int()
     .min(1)
@@ -98,6 +86,7 @@ const POLL_MS = 50;
 interface Running {
   readonly cluster: Cluster;
   readonly applicationOf: MakeApplication;
+  readonly isUserCode: boolean;
 }
 
 /**
@@ -126,6 +115,7 @@ const declaration: ClusterDeclaration<Params, Running> = {
   ...jobCluster('workers', ({ expiryMs, mapMs, splitKB, cpuMsPerMB, reduceMs }: Params) =>
     Math.max(expiryMs, mapMs + Math.ceil((splitKB * cpuMsPerMB) / 1000), SLOW_KEYS * reduceMs),
   ),
+  mainCheck: OUTPUT_CHECK,
   jobProgress: ({ cluster }) =>
     cluster.doneMs === undefined
       ? cluster.progress() +
@@ -180,7 +170,7 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
         pollMs: POLL_MS,
         lingerMs: POLL_MS,
       });
-      return { cluster, applicationOf };
+      return { cluster, applicationOf, isUserCode: declared !== application };
     },
     async run(t, running) {
       const outputs = await throughJob(t, running);
@@ -281,7 +271,7 @@ function takingTime(
  */
 async function throughJob(
   t: Run,
-  { cluster, applicationOf }: Running,
+  { cluster, applicationOf, isUserCode }: Running,
 ): Promise<readonly string[] | undefined> {
   const { convergeMs, safetyOnly, compare } = t.params;
   // The user may have made the tasks or their timeout too long for the course's limit.
@@ -301,7 +291,7 @@ async function throughJob(
     // sleeps before each split, because the simulator would mistake a large input that is processed
     // without yielding for an infinite loop.
     cluster.addReader('sequential', (env) =>
-      cluster.checkOutput(applicationOf(env), async (split) => {
+      cluster.checkOutput(applicationOf(env), isUserCode, async (split) => {
         await env.sleep(0);
         return cluster.options.read(split);
       }),

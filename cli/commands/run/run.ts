@@ -99,6 +99,7 @@ async function runOnce(
       });
     } else {
       await printExplainedOutcome(runs, report, { folder: isTraced ? folder : undefined });
+      if (isAsExpected(result)) printOutputPlace(report.outputs.length, options);
       if (isAsExpected(result) && !isTraced) print(`  saved in ${folder}`);
     }
     // The chart would push the report of a failure off the screen.
@@ -141,6 +142,13 @@ async function runWithTrace(
   const traced = await runs.run(job);
   // A failure counts even if it does not repeat.
   return traced !== undefined && isAsExpected(traced.result) ? report : traced;
+}
+
+function printOutputPlace(files: number, { out, input }: RunCommandOptions): void {
+  if (out !== undefined)
+    print(`  ${pc.dim('output')}   ${counted(files, 'file')} written to ${out}`);
+  else if (input !== undefined && files > 0)
+    print(`  ${pc.dim('output')}   not written; add --out FOLDER`);
 }
 
 /** Says whether a regression still fails in the way that was saved. */

@@ -58,6 +58,8 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
    * undefined once it is done.
    */
   jobProgress?(cluster: C): number | undefined;
+  /** The name of the assertion that a pass lists first, if the run has made it. */
+  readonly mainCheck?: string;
 }
 
 /** The nodes that a service has to do without. */

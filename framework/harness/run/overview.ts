@@ -29,7 +29,7 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
   readonly messageFaults: number;
   /** The number of requests, replies and one-way messages. */
   readonly sent: number;
-  /** The checks of the history, and then the scenario's assertions, the latest first. */
+  /** The main check, those of the history, and then the other assertions, the latest first. */
   readonly checks: readonly string[];
   /** The invariants that were evaluated during the run. */
   readonly invariants: readonly string[];
@@ -168,8 +168,9 @@ function checksOf(
   const judged = scenario.checks.filter((check) => check.unchecked?.(cluster) === undefined);
   const invariants = [...evidence.invariants, ...evidence.observers.flatMap((list) => list())];
   const asserted = [...(checks.asserted ?? [])].filter((name) => !invariants.includes(name));
+  const main = asserted.filter((name) => name === scenario.cluster?.mainCheck);
   return {
-    checks: titlesOf([...judged.map(({ name }) => name), ...asserted.toReversed()]),
+    checks: titlesOf([...main, ...judged.map(({ name }) => name), ...asserted.toReversed()]),
     invariants: titlesOf(invariants),
   };
 }
