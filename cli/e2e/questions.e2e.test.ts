@@ -3,6 +3,8 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { readLayer } from '../../framework/harness/user-code/node-layer-files.ts';
+import { RAFT_LAYER } from '../../scenarios/lab3-raft/reference-layer.ts';
 import { run, start } from '../testing/built-command.ts';
 
 const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-questions-')));
@@ -163,7 +165,7 @@ test('a terminal gets only the report, which follows a value into its call', asy
   expect((await faultlab('replay till.ts')).out).toMatch(/^event +ms[^]*VIOLATION/m);
 });
 
-test('below lab 4, the reference Raft appears only on request, and no check does', async () => {
+test('below lab 4, an unchanged Raft appears only on request, and no check does', async () => {
   const answer = async (question: string): Promise<string> =>
     (await faultlab(`replay kvraft --time 1s --rate 5 --loss 0 ${question}`)).out;
   const eventOf = async (text: string): Promise<string> =>
@@ -175,7 +177,8 @@ test('below lab 4, the reference Raft appears only on request, and no check does
   ];
 
   expect(folded).toContain('raft/rsm/');
-  expect(folded).not.toContain('raft/core/');
+  const isEdited = readLayer(RAFT_LAYER).hash !== RAFT_LAYER.hash;
+  expect(folded.includes('raft/core/')).toBe(isEdited);
   expect(await answer(`--event ${put} --more`)).toContain('raft/core/');
   expect(vote).toContain('mayGrantVote');
   expect(vote).not.toContain('rpc-names.ts');

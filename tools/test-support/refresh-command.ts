@@ -49,7 +49,8 @@ export async function refresh(words: readonly string[]): Promise<number> {
   process.chdir(packageFile('.'));
   const selected = names.length === 0 ? packs : [...new Set(names.map((name) => packNamed(name)!))];
   const problems: string[] = [];
-  for (const kind of kinds.length === 0 ? Object.keys(RECORDS) : kinds)
+  const usual = Object.keys(RECORDS).filter((kind) => RECORDS[kind]!.isOnRequest !== true);
+  for (const kind of kinds.length === 0 ? usual : kinds)
     problems.push(...(await refreshKind(kind, selected)));
   if (problems.length > 0) console.log(['\nThese need a person:', ...problems].join('\n- '));
   console.log(

@@ -14,6 +14,8 @@ import { packNamed, runCommand, runOnce, updateTests } from './refresh-runs.ts';
 
 interface RecordKind {
   readonly about: string;
+  /** True if the kind is refreshed only when it is named. */
+  readonly isOnRequest?: true;
   /** Rewrites the records of the selected packs. Returns the problems that need a person. */
   refresh(selected: readonly Pack[]): Promise<string[]>;
 }
@@ -21,7 +23,11 @@ interface RecordKind {
 /** The kinds in the order in which they are refreshed. The costs decide the order of a grade. */
 export const RECORDS: Readonly<Record<string, RecordKind>> = {
   transcripts: { about: "the transcripts of Raft's core", refresh: refreshTranscripts },
-  sources: { about: 'the hash by which a report knows an unchanged Raft', refresh: refreshSources },
+  release: {
+    about: 'only for a release: the hash by which a report knows an unchanged Raft',
+    isOnRequest: true,
+    refresh: refreshRaftHash,
+  },
   digests: { about: 'the digests that doctor and the tests expect', refresh: refreshDigests },
   costs: { about: 'the costs that order the graded tests', refresh: refreshCosts },
   plans: { about: "the saved plans of the labs' known bugs", refresh: refreshPlans },
@@ -38,7 +44,7 @@ async function refreshTranscripts(selected: readonly Pack[]): Promise<string[]> 
   return includes(selected, 'raft') ? await updateTests(['raft/transcripts/']) : [];
 }
 
-async function refreshSources(selected: readonly Pack[]): Promise<string[]> {
+async function refreshRaftHash(selected: readonly Pack[]): Promise<string[]> {
   const file = 'scenarios/lab3-raft/reference-layer.ts';
   const { hash } = readLayer(RAFT_LAYER);
   if (includes(selected, 'raft'))

@@ -5,6 +5,6 @@ export interface ReferenceLayer {
   readonly lab: number;
   /** The layer's TypeScript files and folders, from the root of a clone. Tests do not count. */
   readonly paths: readonly string[];
-  /** The hash of those files as they were released, which `npm run refresh` records. */
+  /** The hash of those files as they were released, which `npm run refresh -- release` records. */
   readonly hash: string;
 }
