@@ -1,5 +1,5 @@
 /**
- * The JSON form of a log entry. A command may contain bytes, bigints and numbers that are not
+ * The JSON form of a log entry. A command may contain bytes, bigints, -0 and numbers that are not
  * finite, which JSON would change. Such a command is stored as text in which every string starts
  * with a letter for its type.
  */
@@ -16,14 +16,14 @@ export function decodeEntry([term, command, isTagged]: StoredEntry): LogEntry {
 }
 
 function needsTags(value: unknown): boolean {
-  if (typeof value === 'number') return !Number.isFinite(value);
+  if (typeof value === 'number') return !Number.isFinite(value) || Object.is(value, -0);
   if (typeof value !== 'object' || value === null) return typeof value === 'bigint';
   return value instanceof Uint8Array || Object.values(value).some(needsTags);
 }
 
 function addTag(_key: string, value: unknown): unknown {
   if (typeof value === 'string') return `s${value}`;
-  if (typeof value === 'number') return `n${value}`;
+  if (typeof value === 'number') return Object.is(value, -0) ? 'n-0' : `n${value}`;
   if (typeof value === 'bigint') return `i${value}`;
   return value instanceof Uint8Array ? `b[${value.join()}]` : value;
 }

@@ -11,6 +11,7 @@ import { describeStep } from '../../framework/harness/pack/view.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { TESTER, type ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
 import { shortenedText } from '../../framework/harness/value-text.ts';
+import { exactJson } from './exact-json.ts';
 
 /** One call on a cluster. Values are stored as JSON strings, which the test cannot modify later. */
 export type Call = {
@@ -65,7 +66,7 @@ export function isTimer({ name }: Call): boolean {
 
 /** Formats a call as it appears in a test. */
 export function describeCall({ name, args }: Pick<Call, 'name' | 'args'>): string {
-  const values = (JSON.parse(args) as unknown[]).map((value) => JSON.stringify(value));
+  const values = (JSON.parse(args) as unknown[]).map(exactJson);
   return `${name}(${shortenedText(values.join(', '), 60, 0)})`;
 }
 
@@ -79,6 +80,8 @@ export class Session {
   readonly pending: Set<Call> = new Set();
   /** The IDs of the faults that are not reported if they had no effect. */
   readonly needNoEffect: Set<string> = new Set();
+  /** The methods of the clerks that are no declared operations, and that clients therefore lack. */
+  readonly undeclared: Set<string> = new Set();
   /** The index of the call that has returned last, or -1. */
   after = -1;
   /** The time up to which the test is known to make progress, in ms. */
@@ -154,7 +157,7 @@ export class Session {
   ): (...args: A) => R {
     return this.define(name, signature, (call, args: A) => {
       const result = work(...args);
-      call.result = JSON.stringify(result) ?? '';
+      call.result = exactJson(result);
       this.calls.push(call);
       return result;
     });
@@ -180,7 +183,7 @@ export class Session {
         this.inOwnEvent(async () => {
           try {
             // The test gets a copy, which shares no memory with the simulation.
-            const text = JSON.stringify(await work(...args)) ?? '';
+            const text = exactJson(await work(...args));
             settle(text, () => resolve((text === '' ? undefined : JSON.parse(text)) as R));
           } catch (error) {
             if (!(error instanceof UsageError)) throw error;
@@ -227,7 +230,7 @@ export class Session {
       const values = schemas.map(([field, schema], i) =>
         checkArgument(`${name}: ${field}`, schema, given[i]),
       );
-      const args = JSON.stringify(values.filter((value) => value !== undefined));
+      const args = exactJson(values.filter((value) => value !== undefined));
       return start({ name, args, atMs: this.t.now(), after: this.after }, JSON.parse(args) as A);
     };
     this.methods.set(name, method);

@@ -3,6 +3,7 @@ import type { Command, ServerState, StartResult } from '../../raft/index.ts';
 import { MAX_SERVERS } from '../../framework/harness/define/experiment-support.ts';
 import { TESTER } from '../../framework/harness/run/scenario-tester.ts';
 import { Controls, knownNodes, type ClusterControls } from '../driven/controls.ts';
+import { exactJson } from '../driven/exact-json.ts';
 import { unlessPaused, waitForLeader } from '../driven/leader.ts';
 import { drivenScenario, type DrivenScenario } from '../driven/scenario.ts';
 import { Cluster, raftLayers } from './cluster.ts';
@@ -99,6 +100,8 @@ export const drivenRaft: DrivenScenario = drivenScenario({
   setup(t, session) {
     const raft = new Cluster(t, t.params);
     const claimed = new Set<number>();
+    const commands: string[] = [];
+    raft.chosen.onChosen = (command) => void commands.push(exactJson(command));
     const indexOf = (method: string, server: string): number =>
       raft.ids.indexOf(knownNodes(method, server, raft.ids)[0]!);
     const own = {
@@ -119,7 +122,7 @@ export const drivenRaft: DrivenScenario = drivenScenario({
       applied: session.method('applied', SERVER, (server: string) => {
         // The run would have failed if this server had applied other commands than the chosen ones.
         const count = raft.server(indexOf('applied', server))?.service.lastApplied ?? 0;
-        return raft.chosen.commands.slice(1, count + 1).map((json): Command => JSON.parse(json));
+        return commands.slice(0, count).map((json): Command => JSON.parse(json));
       }),
     };
     const cluster: RaftCluster = new Controls(session, raft.ids).cluster(own);

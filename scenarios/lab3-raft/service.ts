@@ -12,6 +12,8 @@ export class Chosen {
   readonly commands: string[] = [''];
   /** For each log index, a hash of all commands up to that index. */
   readonly hashes: string[] = ['0'];
+  /** Called with each command when the first server applies it. */
+  onChosen: ((command: Command) => void) | undefined = undefined;
   /** The server that first applied each index. */
   private readonly firstServers = new Map<number, string>();
 
@@ -43,6 +45,7 @@ export class Chosen {
     }
     this.firstServers.set(this.commands.length, server);
     this.commands.push(text);
+    this.onChosen?.(command);
     const before = this.hashes.at(-1)!;
     this.hashes.push(hashString(`${before}/${text}`).toString(16));
     return undefined;

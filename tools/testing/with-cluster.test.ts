@@ -171,3 +171,25 @@ test('a task that is cut off gets a warning, but the timeout of a race does not'
   });
   expect(warn.mock.calls.join()).toContain('cut off a task that still waited for sleep');
 });
+
+test('-0 keeps its sign in a command, even if that is first applied after a restart', () =>
+  withCluster('raft', { seed: 1, servers: 2 }, async (cluster) => {
+    const command = { delta: -0, others: [0, 'minus zero'] };
+    const leader = await cluster.leader();
+    cluster.crash('follower');
+    await cluster.start(leader, command);
+    await cluster.sleep(100);
+    cluster.crash(leader);
+    cluster.restart('all');
+    await cluster.submit(-0);
+
+    expect(cluster.applied(await cluster.leader())).toEqual([command, -0]);
+  }));
+
+test.each(['kv', 'kvraft'] as const)('-0 is a valid time and version in %s', (lab) =>
+  withCluster(lab, { seed: 1 }, async (cluster) => {
+    await cluster.sleep(-0);
+
+    expect(await cluster.client().put('k', 'v', -0)).toBe('OK');
+  }),
+);

@@ -1,6 +1,7 @@
 import { isGuarded } from '../../sim/guard/guard.ts';
 import { describeFault, type World } from '../../sim/index.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { rejectUndeclared } from '../../framework/harness/workload/kv-operations.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { TESTER } from '../../framework/harness/run/scenario-tester.ts';
@@ -273,7 +274,7 @@ function warnOfWeakPass(
 }
 
 /** Throws if the run has ended because of the body itself, in a way that no replay would show. */
-function rejectMisuse({ misuse, session }: ClusterBody<unknown>, lastWorld: World): void {
+function rejectMisuse({ misuse, session, ending }: ClusterBody<unknown>, lastWorld: World): void {
   const { failure, kernel, hasStrayRejection } = session.t.world;
   const global = failure?.node === TESTER ? failure.subject?.['global'] : undefined;
   if (global !== undefined) {
@@ -285,6 +286,10 @@ function rejectMisuse({ misuse, session }: ClusterBody<unknown>, lastWorld: Worl
     throw Object.assign(error, { stack: [String(error), ...frames].join('\n') });
   }
   if (misuse !== undefined) throw misuse;
+  if (ending !== undefined && 'error' in ending && ending.error instanceof TypeError) {
+    const [, method = ''] = /\.(\w+) is not a function/.exec(ending.error.message) ?? [];
+    if (session.undeclared.has(method)) rejectUndeclared(method);
+  }
   if (hasStrayRejection && failure?.rule === 'stray rejection' && lastWorld.failure === undefined) {
     const problem = 'a promise of the body was rejected while nothing waited for it; add an await';
     throw new Error(`withCluster: ${problem}`, { cause: kernel.failureCause });
