@@ -17,6 +17,7 @@ import { unusedProjectNotes } from './options/unused-project.ts';
 import { printNotes } from './terminal/output.ts';
 import { labStateWarning } from '../framework/harness/files/node-clone.ts';
 import type { CodeInfo } from '../framework/harness/user-code/code-info.ts';
+import { checkoutVersion } from '../framework/harness/user-code/node-checkout.ts';
 
 /** The module from which workers load the scenarios. The build puts it next to the command. */
 export const CATALOGUE: URL = new URL('./node-on-demand.js', import.meta.url);
@@ -89,6 +90,7 @@ export class Runs {
     const workers = before?.workers ?? newWorkers(interrupted, jobs);
     const info = await workers.open(spec).catch(blamingNames(options.planFile));
     printNotes(options.impl ?? scenario, info.remarks ?? []);
+    if (options.impl !== before?.options.impl) await printCheckoutNotes(options);
     return new Runs(workers, info, spec, options, interrupted);
   }
 
@@ -232,6 +234,12 @@ export class Runs {
   private reproOf(seed: string): string {
     return reproOf(this, seed, this.info.codeHash);
   }
+}
+
+async function printCheckoutNotes({ impl }: TargetOptions): Promise<void> {
+  if (impl === undefined || checkoutVersion(impl) === undefined) return;
+  const { checkoutNotes } = await import('../framework/harness/user-code/node-checkout-gaps.ts');
+  printNotes(impl, await checkoutNotes(impl));
 }
 
 function reproOf({ scenario, options }: OtherTarget, seed: string, codeHash?: string): string {

@@ -33,13 +33,29 @@ const PASSED = { code: 0, text: expect.stringContaining('pass') as unknown };
 const faultlab = (line: string): ReturnType<typeof node> => node(`cli/faultlab.js ${line}`);
 
 beforeAll(() => {
-  copySources(join(parent, 'before'), ['package.json', 'sim', 'raft', 'kvsrv', 'mapreduce']);
+  copySources(join(parent, 'before'), [
+    'package.json',
+    'sim',
+    'raft',
+    'kvsrv',
+    'mapreduce',
+    'shardkv',
+    'systems/parts',
+  ]);
   copySources(root);
   fs.symlinkSync(packageFile('node_modules'), join(root, 'node_modules'));
   for (const [, file, diff] of guide.matchAll(/`(\S+)`:\n```diff\n([^`]*)/g)) {
     for (const [, context, added] of diff!.matchAll(/^ (.*\n)((?:\+.*\n)+)/gm))
       edit(file!, context!, context! + added!.replaceAll(/^\+/gm, ''));
   }
+  edit('raft/server.ts', 'getState: ', "hasLease: () => state.role === 'leader', getState: ");
+  edit('kvsrv/clerk.ts', 'async get(key) {', 'async scan() {}, async get(key) {');
+  edit('../before/mapreduce/apps/word-count.ts', "'1'", "'2'");
+  edit(
+    '../before/shardkv/rebalance.ts',
+    'export function joined(',
+    'export function joined(_: 0, ',
+  );
 });
 afterAll(() => fs.rmSync(parent, { recursive: true }));
 
@@ -59,17 +75,33 @@ test('the comparison runs the Raft of each checkout', () => {
   expect(after).toBeGreaterThan(1.5 * before!);
 });
 
-test('a comparison says that an edit has changed no run', () => {
+test('a comparison says that an edit has changed no run, and which edits it has not taken', () => {
   const { text } = faultlab('sweep mapreduce --vary impl=../before,reference --time 1s --count 1');
 
   expect(text).toContain('the runs were identical');
+  expect(text).toContain('not taken: mapreduce/apps/word-count.ts, shardkv/rebalance.ts\n');
 });
 
-test('the property holds, and a client has the added operation', () => {
+test('an operation that one checkout lacks does not lower its throughput', () => {
+  const { text } = faultlab('sweep kv --vary impl=../before,reference --time 2s --count 1');
+  const [before, after] = Array.from(text.matchAll(/^ +\S+ +pass +([\d.]+)/gm), ([, n]) =>
+    Number(n),
+  );
+
+  expect(before! / after!).toBeCloseTo(1, 1);
+  expect(text).toMatch(/gets\s+ran\s+in\s+its\s+place/);
+});
+
+test('the property holds, and can call the added operation and method', () => {
   const size = `test('size', () => withCluster('kv', { seed: 1 }, async (cluster) => {
     const client = cluster.client();
     await client.put('k', 'abc', 0);
     expect(await client.size('k')).toEqual({ err: 'OK', size: 3 });
+  }));
+  test('scan', () => expect(withCluster('kv', {}, (cluster) => cluster.client().scan()))
+    .rejects.toThrow(/scan is not a declared operation.*one key/));
+  test('lease', () => withCluster('raft', {}, async (cluster) => {
+    expect(await cluster.hasLease(await cluster.leader())).toBe(true);
   }));`;
   const property = `${/```ts\n([^`]*)/.exec(guide)![1]}fc.configureGlobal({ seed: 1 });`;
   fs.writeFileSync(join(root, 'announce.test.ts'), property + size);

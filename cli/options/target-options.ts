@@ -78,7 +78,7 @@ export function withCodeOptions(command: Command): Command {
     .optionsGroup('Code under test:')
     .option(
       '--impl <file>',
-      'test your own code: a file or folder in TypeScript, JavaScript or Go, or the labs of ' +
+      'test your own code: a file or folder in TypeScript, JavaScript or Go, or the layers of ' +
         'another checkout',
       lastImpl,
     )

@@ -5,7 +5,8 @@ import { VERSION } from '../define/version.ts';
 import { readSource } from './node-source-text.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';
 
-const LABS = ['mapreduce', 'kvsrv', 'raft', 'shardkv'];
+/** The folders of a checkout from which `--impl` takes layers. */
+export const LABS: readonly string[] = ['mapreduce', 'kvsrv', 'raft', 'shardkv'];
 
 /** Returns the version of the checkout whose root is `folder`, or undefined if it is none. */
 export function checkoutVersion(folder: string): string | undefined {

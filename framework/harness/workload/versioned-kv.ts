@@ -25,6 +25,7 @@ import {
   type KvLab,
   type KvMethods,
 } from './kv-operations.ts';
+import { predates } from '../define/upgrade.ts';
 
 /** A client of a versioned store, in which each put names the version that it replaces. */
 export interface VersionedClerk {
@@ -107,7 +108,7 @@ export const kvExperiment: ExperimentSupport<ReadParams & { readonly keys: numbe
 
 /** Returns a clerk's operations, each of which uses the last version that this client saw. */
 export function kvOperationsOf(
-  t: Pick<Tester<unknown, unknown>, 'skipCheck'>,
+  t: Pick<Tester<unknown, unknown>, 'skipCheck' | 'plan'>,
   clerk: VersionedClerk,
 ): KeyedOperations<string> {
   const known = new Map<string, number>();
@@ -115,8 +116,14 @@ export function kvOperationsOf(
   const performer =
     (op: string): KeyedOperations<string>[string] =>
     async (key, value, version = known.get(key) ?? 0) => {
-      if (methods[op] === undefined)
-        return t.skipCheck(`the operation ${op}`, 'the clerk has no such method');
+      if (methods[op] === undefined) {
+        // With fewer calls, this clerk would look slower than one that has the operation.
+        const isReplaced = op !== 'get' && !predates(t.plan, 'a get replaces a missing operation');
+        const effect = isReplaced ? '; gets ran in its place, so this is a different workload' : '';
+        t.skipCheck(`the operation ${op}`, `the clerk has no such method${effect}`);
+        if (isReplaced) await performer('get')(key, value);
+        return;
+      }
       const [operation, args] = [KV_OPERATIONS[op]!, { key, value, version }];
       const output = outputOf(
         operation,
@@ -134,7 +141,10 @@ export function kvOperationsOf(
  * @param isOver returns true to stop early
  */
 export function addKvClient(
-  t: Pick<Tester<unknown, unknown>, 'intentsOf' | 'settingsOf' | 'addClient' | 'skipCheck'>,
+  t: Pick<
+    Tester<unknown, unknown>,
+    'intentsOf' | 'settingsOf' | 'addClient' | 'skipCheck' | 'plan'
+  >,
   client: ClientPlan,
   makeClerk: (env: Env, settings: z.output<typeof patienceSettings>) => VersionedClerk,
   isOver?: () => boolean,

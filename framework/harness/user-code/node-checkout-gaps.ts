@@ -1,0 +1,97 @@
+/**
+ * Finds the differences of another checkout that `--impl` does not run. It takes only the labs'
+ * layers and the code that they use. The scenarios call the rest, such as a MapReduce application,
+ * in the running Faultlab.
+ */
+import { existsSync, realpathSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { eachMapping, TraceMap } from '@jridgewell/trace-mapping';
+import { build } from 'esbuild';
+import { packageFile } from '../files/node-package-file.ts';
+import { bundleOf, bundleOptions } from './compile.ts';
+import { LABS } from './node-checkout.ts';
+import { exportsBelow, filesBelow, isFolder, isSourceFile } from './node-source-folder.ts';
+import { readSource } from './node-source-text.ts';
+
+/** The folders whose code always comes from the running Faultlab. */
+const SHARED = ['scenarios', 'sim', 'porcupine-ts', 'framework'];
+
+const MAX_LISTED = 20;
+
+const SCOPE = "only the labs' layers, such as makeRaft, are taken from this checkout";
+
+/** Returns a note that names the files whose differences are not taken, if there are any. */
+export async function checkoutNotes(checkout: string): Promise<string[]> {
+  const roots = [checkout, packageFile('.')].map((root) => realpathSync(root));
+  // An installed package has no sources, and a file that no layer imports need not compile.
+  const hasSources = existsSync(packageFile('sim/index.ts'));
+  const files = hasSources ? await untakenFiles(roots).catch(() => undefined) : undefined;
+  if (files === undefined) return [`${SCOPE}. Its other code could not be compared.`];
+  if (files.length === 0) return [];
+  const rest = files.length > MAX_LISTED ? ` and ${files.length - MAX_LISTED} more` : '';
+  const names = files.slice(0, MAX_LISTED).join(', ') + rest;
+  return [`${SCOPE}. These files differ in code that was not taken: ${names}`];
+}
+
+async function untakenFiles(roots: readonly string[]): Promise<string[]> {
+  const edited = differingFiles(roots, [...LABS, 'systems']);
+  const [one, other] = await Promise.all(roots.map((root) => codeOutsideLayers(root, edited)));
+  return [...edited.filter((_, i) => one![i] !== other![i]), ...differingFiles(roots, SHARED)];
+}
+
+/** Compares the sources that both checkouts have. An added file shows in the one that uses it. */
+function differingFiles(
+  [one = '', other = '']: readonly string[],
+  folders: readonly string[],
+): string[] {
+  return folders
+    .map((folder) => join(one, folder))
+    .flatMap((folder) => (isFolder(folder) ? [...filesBelow(folder)] : []))
+    .filter(isSourceFile)
+    .map((file) => relative(one, file).replaceAll(sep, '/'))
+    .filter((file) => existsSync(join(other, file)) && textOf(one, file) !== textOf(other, file));
+}
+
+function textOf(root: string, file: string): string {
+  return readSource(join(root, file)).replaceAll('\r', '');
+}
+
+/** Returns each file's lines of code that tree shaking removes from a bundle of the layers. */
+async function codeOutsideLayers(root: string, files: readonly string[]): Promise<string[]> {
+  if (files.length === 0) return [];
+  const layers = (await exportsBelow(root))
+    .filter(({ name }) => /^make[A-Z]/.test(name))
+    .map(({ name, file }) => `export { ${name} } from ${JSON.stringify(file)};`);
+  const imports = files.map((file) => `import ${JSON.stringify(`./${file}`)};`);
+  const [used, all] = await Promise.all([
+    bundledLines(root, layers, true),
+    bundledLines(root, imports, false),
+  ]);
+  return files.map((file) =>
+    textOf(root, file)
+      .split('\n')
+      .filter((_, i) => all.has(`${file}:${i + 1}`) && !used.has(`${file}:${i + 1}`))
+      .join('\n'),
+  );
+}
+
+/** Returns the lines that contribute code to a bundle, as `file:line`. */
+async function bundledLines(
+  root: string,
+  entry: readonly string[],
+  treeShaking: boolean,
+): Promise<Set<string>> {
+  const built = await build({
+    ...bundleOptions(root, false),
+    stdin: { contents: entry.join('\n'), resolveDir: root },
+    packages: 'external',
+    keepNames: false,
+    ignoreAnnotations: !treeShaking,
+    treeShaking,
+  });
+  const lines = new Set<string>();
+  eachMapping(new TraceMap(bundleOf(built, root).map), ({ source, originalLine }) => {
+    lines.add(`${source}:${originalLine}`);
+  });
+  return lines;
+}
