@@ -149,7 +149,7 @@ export class StoredSweep {
 
   /**
    * Yields the results in seed order. An incomplete last line, left by a killed process, is
-   * skipped. In a merged sweep, a line such as `{"nextSeed":51}` marks a gap that `--bail` has left.
+   * skipped. In a merged sweep, a line such as `{"nextSeed":51}` marks a gap from `--bail`.
    * @param endsBefore returns true for the first result that a resumed sweep must repeat. If it is
    *   given, reading also ends at a gap
    * @throws FileError if a line is invalid or a seed is out of order
