@@ -256,3 +256,10 @@ test("Aurora's storage nodes recover from their checkpoints", async () => {
 
   expect([result.verdict, result.unrecovered, idleFaults]).toEqual(['pass', undefined, []]);
 });
+
+test("DynamoDB's coordinators do not multiply an overload", async () => {
+  const options = { clients: 8, time: '2s', partition: 'co2,majority@457ms' };
+  const { result } = await runExperiment('dynamodb', { ...options, hardware: 'cluster-2004' }, 121);
+
+  expect(result.reason).toBeUndefined();
+});

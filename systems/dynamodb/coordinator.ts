@@ -2,7 +2,7 @@
  * A transaction coordinator (USENIX ATC 2023, §3.3 to §3.5). It has no persistent state. After a
  * crash, any coordinator can finish its transactions from their records in the ledger.
  */
-import { type Env, LaterReply } from '../../sim/index.ts';
+import { type Env, LaterReply, runPredates } from '../../sim/index.ts';
 import { GroupCaller } from '../parts/retry.ts';
 import { type CoordinatorConfig, STALLED_MS, type Table } from './contract.ts';
 import type {
@@ -46,6 +46,8 @@ export class Coordinator {
   private readonly report: CoordinatorConfig['report'];
   private readonly rules: CoordinatorRules;
   private readonly caller: GroupCaller;
+  /** The callers that wait for each transaction on which this coordinator is working, by ID. */
+  private readonly waiting = new Map<string, ((result: TransactionResult) => void)[]>();
   private reads = 0;
 
   constructor(env: Env, { table, report }: CoordinatorConfig, rules: CoordinatorRules) {
@@ -89,11 +91,19 @@ export class Coordinator {
   }
 
   /**
-   * Continues a transaction from its state in the ledger. Several coordinators may do so at once.
+   * Continues a transaction from its state in the ledger. Several coordinators may do so at once,
+   * but each does so only once at a time, because retries would otherwise multiply an overload.
    */
   private resume(entry: Entry, done: (result: TransactionResult) => void = () => {}): void {
-    if (entry.state === 'PREPARING') this.prepare(entry, done);
-    else this.finish(entry, done);
+    const callers = this.waiting.get(entry.id) ?? [];
+    if (callers.push(done) > 1) return;
+    if (!runPredates(this.env, 'systems survive bursts')) this.waiting.set(entry.id, callers);
+    const onResult = (result: TransactionResult): void => {
+      this.waiting.delete(entry.id);
+      for (const caller of callers) caller(result);
+    };
+    if (entry.state === 'PREPARING') this.prepare(entry, onResult);
+    else this.finish(entry, onResult);
   }
 
   private prepare(entry: Entry, done: (result: TransactionResult) => void): void {
