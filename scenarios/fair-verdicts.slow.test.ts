@@ -31,6 +31,13 @@ describe('a deadline starts only after', () => {
     expect([result.reason, result.unrecovered]).toEqual([undefined, undefined]);
     expect(result.simMs).toBeGreaterThan(60_000);
   });
+
+  test('a lost call whose timeout covers a long latency', async () => {
+    const options = { time: '2s', latency: 'b2=10s', partition: 'monitor' };
+    const { result } = await runExperiment('certificate-transparency', options);
+
+    expect([result.reason, result.simMs > 20_000]).toEqual([undefined, true]);
+  });
 });
 
 describe('a final check', () => {

@@ -34,6 +34,8 @@ export class Rpc implements Landing {
   private readonly sentUs = new WeakMap<Call, number>();
   /** If false, `CallOptions.backsOff` has no effect, as in the plans of earlier versions. */
   adaptsTimeouts = true;
+  /** The time by which all calls with the default timeout have ended, in µs. */
+  defaultTimeoutsEndUs = 0;
   /** The learned timeouts of each caller, by method. */
   private readonly backoffs = new WeakMap<Incarnation, Map<string, Backoff>>();
 
@@ -86,6 +88,8 @@ export class Rpc implements Landing {
       if (options?.backsOff === true && this.adaptsTimeouts)
         call.timed = this.backoffOf(call).start(kernel.stepNow, trueUs);
       const at = kernel.stepNow + (call.timed?.timeoutUs ?? trueUs);
+      if (options?.timeoutMs === undefined)
+        this.defaultTimeoutsEndUs = Math.max(this.defaultTimeoutsEndUs, at);
       const usual = options?.timeoutMs === undefined ? this.expireDefault : this.expireOwn;
       const expire = options?.waitsForHandler === true ? this.expireUnlessServed(timeoutUs) : usual;
       call.timeOut = kernel.schedule('timer', caller, at, expire, TIME_OUT, 0, undefined, call);
