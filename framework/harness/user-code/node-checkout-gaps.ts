@@ -22,21 +22,23 @@ const SCOPE = "only the labs' layers, such as makeRaft, are taken from this chec
 
 /** Returns a note that names the files whose differences are not taken, if there are any. */
 export async function checkoutNotes(checkout: string): Promise<string[]> {
+  // An installed package has no sources with which to compare.
+  if (!existsSync(packageFile('sim/index.ts'))) return [SCOPE];
   const roots = [checkout, packageFile('.')].map((root) => realpathSync(root));
-  // An installed package has no sources, and a file that no layer imports need not compile.
-  const hasSources = existsSync(packageFile('sim/index.ts'));
-  const files = hasSources ? await untakenFiles(roots).catch(() => undefined) : undefined;
-  if (files === undefined) return [`${SCOPE}. Its other code could not be compared.`];
+  const edited = differingFiles(roots, [...LABS, 'systems']);
+  // Code that this run does not need may fail to compile. Any edited file may then be left out.
+  const untaken = await untakenFiles(roots, edited).catch(() => undefined);
+  const files = [...(untaken ?? edited), ...differingFiles(roots, SHARED)];
   if (files.length === 0) return [];
   const rest = files.length > MAX_LISTED ? ` and ${files.length - MAX_LISTED} more` : '';
   const names = files.slice(0, MAX_LISTED).join(', ') + rest;
-  return [`${SCOPE}. These files differ in code that was not taken: ${names}`];
+  const verb = untaken === undefined ? 'may not have been' : 'was not';
+  return [`${SCOPE}. These files differ in code that ${verb} taken: ${names}`];
 }
 
-async function untakenFiles(roots: readonly string[]): Promise<string[]> {
-  const edited = differingFiles(roots, [...LABS, 'systems']);
-  const [one, other] = await Promise.all(roots.map((root) => codeOutsideLayers(root, edited)));
-  return [...edited.filter((_, i) => one![i] !== other![i]), ...differingFiles(roots, SHARED)];
+async function untakenFiles(roots: readonly string[], files: readonly string[]): Promise<string[]> {
+  const [one, other] = await Promise.all(roots.map((root) => codeOutsideLayers(root, files)));
+  return files.filter((_, i) => one![i] !== other![i]);
 }
 
 /** Compares the sources that both checkouts have. An added file shows in the one that uses it. */
