@@ -87,6 +87,8 @@ async function bundledLines(
     ...bundleOptions(root, false),
     stdin: { contents: entry.join('\n'), resolveDir: root },
     packages: 'external',
+    // A copy of only the labs lacks this file.
+    external: ['*/earlier-raft.ts'],
     keepNames: false,
     ignoreAnnotations: !treeShaking,
     treeShaking,
