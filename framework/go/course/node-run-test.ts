@@ -10,6 +10,7 @@ import { noSpaceLine, requireSpace, rethrowDiskError } from '../build/node-disk-
 import { switchVariables } from '../build/log-switches.ts';
 import { guardGroup } from '../build/node-process-group.ts';
 import type { TestBinaries } from './node-build-tests.ts';
+import { readEnd, readReports } from './node-read-output.ts';
 import type { CourseTest, TestSuite } from './node-test-suite.ts';
 import { prepareWorkingFolder } from './node-working-folder.ts';
 import { withoutArguments } from './stacks.ts';
@@ -47,9 +48,6 @@ const PACE_RATIO = { slowed: 16, real: 1 } as const;
  * process stops itself at 1 GB, and then says where it is printing.
  */
 const MAX_OUTPUT_BYTES = 2 ** 31;
-
-/** Only this many bytes at the end of a test's output are parsed to find its outcome. */
-const PARSED_BYTES = 2 ** 25;
 
 /** This much free space always suffices to trust a failure. */
 const MAX_SPARE_BYTES = 2 ** 25;
@@ -139,10 +137,7 @@ async function runProcess(
       string,
     ];
     if (interrupted.aborted) return undefined;
-    if (isTooLong()) {
-      const reason = 'stopped because the test printed more than 2 GB';
-      return { status: 'inconclusive', reason, stack: [], blocked: [] };
-    }
+    const wasTooLong = isTooLong();
     const context = {
       test: test.name,
       module: suite.module.name,
@@ -152,7 +147,11 @@ async function runProcess(
       isTraced: run.isTraced,
     };
     if (run.isOutputFollowed !== true && run.isTraced !== true) removeAddresses(output);
-    return parseTestOutput(readEnd(output).toString(), context);
+    const { text, isPartial } = readReports(output);
+    const outcome = parseTestOutput(text, { ...context, isPartial });
+    if (!wasTooLong || outcome.status === 'failed') return outcome;
+    const reason = 'stopped because the test printed more than 2 GB';
+    return { status: 'inconclusive', reason, stack: [], blocked: [] };
   } finally {
     kill();
     clearInterval(watcher);
@@ -225,11 +224,4 @@ function removeAddresses(descriptor: number): void {
   if (cleaned.equals(end)) return;
   fs.ftruncateSync(descriptor, fs.fstatSync(descriptor).size - end.length);
   fs.appendFileSync(descriptor, cleaned);
-}
-
-function readEnd(descriptor: number): Buffer {
-  const { size } = fs.fstatSync(descriptor);
-  const end = Buffer.alloc(Math.min(size, PARSED_BYTES));
-  fs.readSync(descriptor, end, 0, end.length, size - end.length);
-  return end;
 }

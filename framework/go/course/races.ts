@@ -27,6 +27,11 @@ export function racesIn(output: string, module: string): Race[] {
   return [...new Map(own.map((race) => [raceKey(race), race])).values()];
 }
 
+/** Returns true if an output has reports of races, and all of them are complete. */
+export function hasCompleteRaces(output: string): boolean {
+  return output.match(REPORT)?.length === output.split('WARNING: DATA RACE').length - 1;
+}
+
 /** Returns a string that is equal for two races between the same two lines, in either order. */
 export function raceKey(race: Race): string {
   const lines = race.map(({ frame }) => `${frame?.file}:${frame?.line}`);

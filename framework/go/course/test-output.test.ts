@@ -1,4 +1,8 @@
+import { closeSync, openSync, writeSync } from 'node:fs';
+import path from 'node:path';
 import { expect, test } from 'vitest';
+import { temporaryFolder } from '../testing/node-temporary.ts';
+import { readReports } from './node-read-output.ts';
 import { vetFindings } from './node-vet.ts';
 import { confirmedOutcome } from './node-test-runner.ts';
 import { describeFrame } from './stacks.ts';
@@ -36,6 +40,39 @@ test("a race within the course's tester is not the student's", () => {
   const report = race(access('Read', 'tester1/group.go', 5), access('Write', 'raft1/test.go', 9));
   const output = `${report}--- PASS: TestOne (1s)\n`;
   expect(parseTestOutput(output, { ...context, exit: 0 }).status).toBe('passed');
+});
+
+function failure(message: string): string {
+  const report =
+    'faultlab: failed after 1 ms\ntesting.(*common).Errorf()\nfaultlab: test continues';
+  return `    testing.go:1: ${message}\n\n${report}\n`;
+}
+
+const raceIn = (file: string): string => race(access('Read', file, 5), access('Write', file, 9));
+const [OWN, FOREIGN] = [raceIn('raft1/raft.go'), raceIn('tester1/group.go')];
+const DETECTED = failure('race detected during execution of test');
+const END = '--- FAIL: TestOne (1s)\n';
+const PARSED_BYTES = 2 ** 18;
+const LOG = 'a print\n'.repeat(PARSED_BYTES / 4);
+
+test.for([
+  ["the tester's race and a long log", [FOREIGN, LOG, DETECTED, END], 'passed'],
+  ['a race within a long log', [LOG, OWN, LOG, FOREIGN, DETECTED, END], 'failed data race'],
+  ['an error and a long log', [failure('no leader'), LOG, END], 'failed no leader'],
+  ['too many races to read', [FOREIGN.repeat(1000), OWN, LOG, DETECTED, END], 'failed race'],
+  ['a race without a report', [DETECTED, END], 'failed race'],
+  ['a race and a limit', [OWN, 'faultlab: stopped output\n'], 'failed data race'],
+  ["the tester's race and an error", [FOREIGN, DETECTED, 'Fatal: lost\n', LOG, END], 'failed lost'],
+  ["the tester's race and a hang", [FOREIGN, DETECTED, 'faultlab: stopped timeout\n'], 'failed'],
+] as const)('decides a test with %s', ([, output, expected]) => {
+  const file = openSync(path.join(temporaryFolder(), 'output.txt'), 'a+');
+  writeSync(file, output.join(''));
+  const { text, isPartial } = readReports(file, PARSED_BYTES);
+  closeSync(file);
+
+  const { status, reason } = parseTestOutput(text, { ...context, isPartial });
+
+  expect(`${status} ${reason}`).toContain(expected);
 });
 
 test.each([

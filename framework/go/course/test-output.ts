@@ -1,6 +1,6 @@
 /** Interprets the output of one test, including the reports of library/runtime/report.go. */
 import { groupBy, largestGroups } from '../../harness/group-by.ts';
-import { describeRace, racesIn, type Race } from './races.ts';
+import { describeRace, hasCompleteRaces, racesIn, type Race } from './races.ts';
 import { describeFrame, framesIn, isStudentFrame, type Frame } from './stacks.ts';
 
 /** Goroutines that are blocked in the same way at the same place. */
@@ -73,6 +73,8 @@ export interface OutputContext {
   readonly maxRunMs: number;
   /** True to keep all blocked goroutines of a failed test. Default: false. */
   readonly isTraced?: boolean | undefined;
+  /** True if some reports may be missing from the output. Default: false. */
+  readonly isPartial?: boolean;
 }
 
 type Failure = Pick<
@@ -110,14 +112,43 @@ export function parseTestOutput(output: string, context: OutputContext): TestOut
     ...(failure !== undefined && workerPanicIn(output, context)),
     ...(busyLoop && { busyLoop }),
   };
-  // The detector also fails a test for a race within the tester, which is not the student's fault.
-  const isOnlyRace = outcome.reason === RACE_MESSAGE;
+  const isRace = outcome.reason === RACE_MESSAGE;
   if (races.length === 0) {
-    if (isOnlyRace) return { status: 'passed', stack: [], blocked: [], ...totals };
+    if (isRace) return { stack: [], blocked: [], ...totals, ...afterForeignRace(output, context) };
     return mayDependOnPacing(outcome, output) ? { ...outcome, mayDependOnPacing: true } : outcome;
   }
-  if (failure !== undefined && !isOnlyRace) return { ...outcome, races };
-  return { ...outcome, status: 'failed', reason: describeRace(races[0]!), stack: [], races };
+  if (failure?.status === 'failed' && !isRace) return { ...outcome, races };
+  const reason = describeRace(races[0]!);
+  return { ...totals, status: 'failed', reason, stack: [], blocked: [], races };
+}
+
+/** Matches a message of package testing, or of the tester since 2025. */
+const TEST_MESSAGE = /^(?: {4}\S+\.go:\d+|Fatal): (.*)/gm;
+
+/** Matches the lines near which an output has the information that decides its outcome. */
+export const REPORT_LINE: RegExp = new RegExp(
+  `^faultlab: |WARNING: DATA RACE|${TEST_MESSAGE.source}`,
+  'm',
+);
+
+/**
+ * Decides a test that the race detector has failed, although no report names the student's code.
+ * A race within the tester is excused if all reports were read, and nothing else went wrong.
+ */
+function afterForeignRace(
+  output: string,
+  context: OutputContext,
+): Pick<Failure, 'status' | 'reason'> {
+  // The runtime reports only a test's first failure.
+  const rest = output.slice(output.indexOf(RACE_MESSAGE));
+  const message = [...rest.matchAll(TEST_MESSAGE)].find(([, text]) => text !== RACE_MESSAGE)?.[1];
+  if (message !== undefined) return { status: 'failed', reason: message };
+  const crashed = crash(rest, context);
+  if (crashed.status === 'failed') return crashed;
+  const hasFinished = rest.includes(`--- FAIL: ${context.test} (`);
+  return hasFinished && context.isPartial !== true && hasCompleteRaces(output)
+    ? { status: 'passed' }
+    : { status: 'failed', reason: RACE_MESSAGE };
 }
 
 /** The message with which package testing fails a test in which the detector has found a race. */
