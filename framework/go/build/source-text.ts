@@ -31,8 +31,12 @@ export function integerConstantIn(source: string, name: string): number | undefi
 export interface GoFunction {
   readonly name: string;
   readonly isMethod: boolean;
+  /** The name of a method's type. Undefined for a function. */
+  readonly receiver: string | undefined;
   /** The text between the parentheses of the parameter list. */
   readonly parameters: string;
+  /** The text between the parameter list and the body. */
+  readonly results: string;
   /** The statements, without comments, white space and the contents of literals. */
   readonly body: string;
   /** The offsets of the braces around the body. */
@@ -55,7 +59,9 @@ export function functionsIn(source: string): GoFunction[] {
     return {
       name: name!,
       isMethod: receiver !== undefined,
+      receiver: receiver?.match(/\w+/g)?.at(-1),
       parameters: code.slice(index + header.length, parametersEnd),
+      results: code.slice(parametersEnd + 1, start),
       body: code.slice(start + 1, end).replace(/\s/g, ''),
       start,
       end,

@@ -36,7 +36,7 @@ import {
   shardGroupOf,
   type ServerProgram,
 } from './servers.ts';
-import { findGoStubs } from '../build/node-unwritten.ts';
+import { findGoStubs, lacksSnapshots } from '../build/node-unwritten.ts';
 import { allowsSnapshots } from './raft-fields/raft-fields.ts';
 
 type Layers = Record<string, unknown>;
@@ -328,10 +328,7 @@ async function buildLayers(
   const origins = layerOrigins(wanted, Object.keys(layers));
   const counters = lab === 'lab1' || lab === 'lab3' ? [] : findIdCounters(module);
   const isLogHidden = /^lab[45]/.test(lab) && !allowsSnapshots(fields);
-  const lacksSnapshots = findGoStubs(module).some(
-    ({ part }) => part === '3D' || (part === '4C' && lab === 'lab4'),
-  );
-  const isUncounted = isLogHidden || (lab !== 'lab3' && lacksSnapshots);
+  const isUncounted = isLogHidden || (lab !== 'lab3' && lacksSnapshots(module, lab));
   const remarks = [
     describeOrigins(origins),
     note,
