@@ -1,5 +1,5 @@
 import { perRun, runEndOf } from '../../harness/define/per-run.ts';
-import { CrashSignal, type Env, type Peer, type Timer } from '../../../sim/index.ts';
+import { CrashSignal, runPredates, type Env, type Peer, type Timer } from '../../../sim/index.ts';
 import { FileError, type FileCall } from './file-call.ts';
 import type { LockWatcher } from './raft-fields/memory-reader.ts';
 import type { Bytes, Frame, Instance, InstanceHost } from './node-instance.ts';
@@ -13,6 +13,7 @@ import {
 } from './panic.ts';
 import type { ProcessFiles } from './process-files.ts';
 import { FloodWatch } from './flood-watch.ts';
+import { whyRejected, type Signatures } from './labrpc-rules.ts';
 import { SlowHandlers } from './slow-handlers.ts';
 import { utf8 } from './text.ts';
 import { ownLines, traceLines, WARNING } from './trace-lines.ts';
@@ -24,6 +25,9 @@ import { parseFields, wireName } from './wire-names.ts';
  */
 const TO = { make: 1, request: 2, answer: 3, ask: 4, collect: 5, seed: 6, trace: 7, stacks: 8 };
 const FROM = { made: 1, call: 2, reply: 3, result: 4, save: 5, apply: 6 };
+
+/** The `n` of an answer that makes the calling goroutine panic. */
+const REJECTED = 2;
 
 /** A call that should return at once counts as deadlocked after this long, in virtual ms. */
 const STUCK_MS = 10_000;
@@ -44,6 +48,9 @@ const MAX_PID = 4_000_000;
 
 /** The types that the processes of a run have registered with gob. */
 const gobTypesOf = perRun(() => new Map<string, number>());
+
+/** The RPCs of each server in Go that has started in a run, by the ID of its node. */
+const signaturesOf = perRun(() => new Map<string, Signatures>());
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -178,6 +185,7 @@ export class GoProcess implements LockWatcher {
     };
     this.readClocks();
     this.program = start(this.host);
+    if (receiver && runPredates(env, 'Go saves are separate')) this.program.mergeSaves();
     // If a Go `init` function has opened a file, it is still waiting for the result. Execute its
     // file calls now, so that `main` can start.
     if (system !== undefined) this.executeFileCalls(system);
@@ -441,7 +449,7 @@ export class GoProcess implements LockWatcher {
     const { op, id, parts } = frame;
     switch (op) {
       case FROM.made:
-        this.methods = parts[0]!.split(' ');
+        this.serve(parts[0]!);
         if (parts[1] !== '') this.shape = JSON.parse(parts[1]!) as Shape;
         break;
       case FROM.call:
@@ -460,6 +468,13 @@ export class GoProcess implements LockWatcher {
     }
   }
 
+  /** @param lines one line per RPC, with its name, a tab and the type of its argument */
+  private serve(lines: string): void {
+    const signatures = new Map(lines.split('\n').map((one) => one.split('\t') as [string, string]));
+    this.methods = [...signatures.keys()];
+    signaturesOf(this.env).set(this.env.id, signatures);
+  }
+
   private call({ id, n, parts }: Frame): void {
     const to = parts[0]!;
     const target = this.targets.get(to);
@@ -468,6 +483,9 @@ export class GoProcess implements LockWatcher {
       return;
     }
     const peer = this.peers.get(to) ?? this.env.peer(to);
+    const server = signaturesOf(this.env).get(peer.id);
+    const rejection = server && whyRejected(server, parts[1]!, parts[3] ?? '');
+    if (rejection !== undefined) return this.enter(TO.answer, id, REJECTED, [rejection]);
     // A server in TypeScript exchanges plain objects. A server in Go exchanges encoded bytes.
     const isPlain = n === 1;
     const method = wireName(parts[1]!);

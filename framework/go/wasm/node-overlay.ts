@@ -129,13 +129,25 @@ function readShims(module: LabModule): Map<string, string> {
  * Rewrites the import paths and function names in one of Faultlab's Go files to match the student's
  * module name and course year.
  */
-function adaptShim({ root, name, raft }: LabModule, source: string): string {
+function adaptShim(module: LabModule, source: string): string {
+  const { root, name, raft } = module;
   const controller = existsSync(path.join(root, 'shardmaster')) ? 'shardmaster' : 'shardctrler';
   return source
     .replaceAll('"6.5840/raft1"', `"6.5840/${raft}"`)
     .replaceAll('"6.5840/shardctrler"', `"6.5840/${controller}"`)
     .replaceAll('"6.5840/', `"${name}/`)
+    .replace(/(?<=checksArgumentTypes = )true/, () => String(checksArgumentTypes(module)))
     .replaceAll('mr.MakeCoordinator', (call) => (hasMaster(root) ? 'mr.MakeMaster' : call));
+}
+
+/**
+ * Returns true if a call must pass exactly the type that its handler declares. Every labrpc states
+ * this rule, but that of 2026 decodes into the handler's type, and so accepts others. The file
+ * decides, because the editions of 2025 and 2026 are otherwise told apart by a guess.
+ */
+function checksArgumentTypes({ root, edition }: LabModule): boolean {
+  const labrpc = readPackage(root, 'labrpc').map(maskCommentsAndLiterals).join('');
+  return labrpc === '' ? edition < 2025 : !/\.In\(1\)/.test(labrpc);
 }
 
 /** Returns true if lab 1 calls its coordinator a master, as the 2020 edition does. */

@@ -14,7 +14,7 @@ import (
 const (
 	Make    = iota + 1 // create a server or clerk; the parts are its kind and its parameters
 	Request            // an incoming RPC: method, arguments; N is 1 if they are JSON
-	Answer             // the outcome of a Call; N is 1 if a reply has arrived
+	Answer             // the outcome of a Call; N is 1 for a reply, and 2 for a rejection
 	Ask                // call a method of a server, clerk, lock or controller
 	Collect            // collect garbage
 	Seed               // seed the random number generators
@@ -24,8 +24,8 @@ const (
 
 // The kinds of frames that the program sends.
 const (
-	Made   = iota + 1 // a server has started; the parts are its RPC methods and memory layout
-	Call              // an outgoing RPC: destination, method, arguments
+	Made   = iota + 1 // a server has started; the parts are its RPC signatures and memory layout
+	Call              // an outgoing RPC: destination, method, arguments, their type
 	Reply             // the reply to an incoming RPC, and perhaps its outline; N is 1 if it is JSON
 	Result            // the result of a method that the simulator called with an Ask frame
 	Save              // persist state and a snapshot; see Persister.Save
@@ -83,6 +83,8 @@ var mailbox struct {
 	elapsedNs float64
 	// isTimer is 1 if the simulator has called into the program because a timer is due.
 	isTimer uint32
+	// mergesSaves is 1 in a stored plan that treats consecutive saves as one.
+	mergesSaves uint32
 }
 
 var (

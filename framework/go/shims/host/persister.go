@@ -39,9 +39,10 @@ func (p *Persister) SnapshotSize() int     { return len(p.snapshot) }
 func (p *Persister) Save(state, snapshot []byte) {
 	TraceSave(p.snapshot, snapshot)
 	isSame := compare.Equal(snapshot, p.snapshot)
-	if p.sent == sent && mailbox.outLen > p.start {
-		// The previous save is still the last frame in the output buffer, so no other node can have
-		// seen its effects. Drop that frame, and let this save replace it.
+	followsSave := p.sent == sent && mailbox.outLen > p.start
+	if followsSave && (mailbox.mergesSaves != 0 || isSame && compare.Equal(state, p.state)) {
+		// A crash between two equal saves leaves the same data as a crash after them, so this save
+		// replaces the last frame. Any other save needs a frame of its own.
 		mailbox.outLen = p.start
 		isSame = isSame && p.hadNoSnapshot
 	} else {

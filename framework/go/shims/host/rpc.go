@@ -3,7 +3,6 @@ package host
 import (
 	"encoding/json"
 	"reflect"
-	"strings"
 	"unsafe"
 
 	"6.5840/faultlab/codec"
@@ -16,7 +15,8 @@ type method struct {
 }
 
 type answer struct {
-	ok   bool
+	ok, isRejected bool
+	// data is the reply, or the reason why the course's labrpc would reject the call.
 	data []byte
 }
 
@@ -24,15 +24,12 @@ var (
 	calls    = map[uint32]chan answer{}
 	lastCall uint32
 	methods  = map[string]method{}
-	// services lists the RPC methods of each service.
-	services = map[string][]string{}
 )
 
 // Do calls a method on another node. If it returns false, the call may or may not have been
 // executed.
 func Do(to, method string, args, reply interface{}) bool {
-	check(method)
-	a := exchange(to, method, 0, Encode(args))
+	a := exchange(to, method, 0, Encode(args), []byte(argumentType(reflect.TypeOf(args))))
 	if a.ok {
 		codec.WarnIfNotZero(reply)
 		Decode(a.data, reply)
@@ -43,14 +40,19 @@ func Do(to, method string, args, reply interface{}) bool {
 	return a.ok
 }
 
-// check panics, as labrpc does, if this program has the named service but not the method.
-func check(name string) {
-	if _, ok := methods[name]; ok {
-		return
+// checksArgumentTypes is true if a call must pass the type that its handler declares. The build
+// sets it to match the solution's labrpc.
+const checksArgumentTypes = true
+
+// argumentType returns the name by which the simulator compares an argument with the parameter of
+// its handler. It returns "" for types that may be assignable although their names differ.
+func argumentType(t reflect.Type) string {
+	isPlainPointer := t.Kind() == reflect.Ptr && t.Name() == ""
+	isNamedValue := t.Kind() != reflect.Ptr && t.Kind() != reflect.Interface && t.Name() != ""
+	if checksArgumentTypes && (isPlainPointer || isNamedValue) {
+		return t.String()
 	}
-	if known := services[strings.SplitN(name, ".", 2)[0]]; known != nil {
-		panic("labrpc: unknown method " + name + "; expecting one of " + strings.Join(known, ", "))
-	}
+	return ""
 }
 
 // DoPlain is like Do, for a server written in TypeScript. It sends the arguments as JSON.
@@ -80,32 +82,36 @@ func exchange(to, method string, n int, args ...[]byte) answer {
 	done := make(chan answer, 1)
 	calls[id] = done
 	Send(Call, id, n, append([][]byte{[]byte(to), []byte(method)}, args...)...)
-	return <-done
+	a := <-done
+	if a.isRejected {
+		panic("labrpc: " + string(a.data))
+	}
+	return a
 }
 
 // Answered delivers a reply to the goroutine that is waiting for it.
 func Answered(f Frame) {
 	if done, ok := calls[f.Id]; ok {
 		delete(calls, f.Id)
-		done <- answer{f.N == 1, f.Parts[0]}
+		done <- answer{f.N == 1, f.N == 2, f.Parts[0]}
 	}
 }
 
-// Serve registers the RPC handlers among the methods of service, and returns their names.
+// Serve registers the RPC handlers among the methods of service. For each, it returns the name and
+// the type of the argument, separated by a tab.
 func Serve(service interface{}) []string {
 	value := reflect.ValueOf(service)
 	name := reflect.Indirect(value).Type().Name()
-	var names []string
+	var signatures []string
 	for i := 0; i < value.NumMethod(); i++ {
 		t := value.Method(i).Type()
 		if t.NumIn() == 2 && t.NumOut() == 0 && t.In(1).Kind() == reflect.Ptr {
 			full := name + "." + value.Type().Method(i).Name
 			methods[full] = method{callerOf(value, i), t.In(0), t.In(1).Elem()}
-			names = append(names, full)
+			signatures = append(signatures, full+"\t"+argumentType(t.In(0)))
 		}
 	}
-	services[name] = names
-	return names
+	return signatures
 }
 
 // callerOf returns a function that calls handler i of a service. A call by reflection costs as much

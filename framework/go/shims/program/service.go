@@ -24,7 +24,7 @@ func Serve(made ...interface{}) {
 			}
 		}
 	}
-	host.Send(host.Made, 0, 0, []byte(strings.Join(methods, " ")), shape)
+	host.Send(host.Made, 0, 0, []byte(strings.Join(methods, "\n")), shape)
 }
 
 // isRaft reports whether service has the methods by which the course's tests use a Raft.
