@@ -8,6 +8,7 @@ import {
   hasGo,
   labsOf2024,
   solutions,
+  unlockedServer,
   withFiles,
 } from '../../framework/go/testing/node-solutions.ts';
 import { run, start } from '../testing/built-command.ts';
@@ -37,6 +38,20 @@ test.skipIf(!hasGo)('grade prints a failure in the simulator before it explains 
   // The interrupt has ended the explanation, which quotes the solution.
   expect(out).not.toContain('raft1/raft.go');
   rmSync(here, { recursive: true });
+});
+
+const EMPTY_PERSIST = 'package raft\nfunc (s *Server) persist() {}';
+
+test.skipIf(!hasGo).each([
+  ['kv', 'kv/in-memory', unlockedServer, {}],
+  ['raft', 'raft/network-chaos safetyOnly=true', fixedLeader, { 'raft1/save.go': EMPTY_PERSIST }],
+])('a sweep of %s in Go runs %s', async (lab, expected, module, files) => {
+  const command = `sweep ${lab} --impl . --count 1 --jobs 1 --no-shrink --reporter json`;
+  const { out } = await run(command, { cwd: withFiles(module, files) });
+
+  const [scenario, setting = ''] = expected.split(' ');
+  expect(JSON.parse(out.trim().split('\n').at(-1)!)).toMatchObject({ summary: { scenario } });
+  expect(out).toContain(setting);
 });
 
 test.skipIf(!hasGo)('grade reports an interrupt', async () => {

@@ -41,23 +41,24 @@ function without(part: Part, error: string = `NotImplemented('${part}')`): strin
   return folder;
 }
 
-test.each<[Part, number, string]>([
+test.each<[Part, number, string, string?]>([
   ['1', 2, '(mapreduce skipped)'],
   ['2', 2, '(kv, lock skipped)'],
   ['3A', 2, '(3A, 3B, 3C, 3D skipped)'],
-  ['3B', 0, '(3A passed; 3B, 3C, 3D skipped)'],
-  ['3C', 0, '(3A, 3B passed; 3C, 3D skipped)'],
-  ['3D', 0, '(3A, 3B, 3C passed; 3D skipped)'],
+  ['3B', 0, '(3A passed; 3B, 3C, 3D skipped)', 'raft/election-chaos'],
+  ['3C', 0, '(3A, 3B passed; 3C, 3D skipped)', 'raft/network-chaos'],
+  ['3D', 0, '(3A, 3B, 3C passed; 3D skipped)', 'raft/chaos-5'],
   ['4A', 2, '(4A, 4B, 4C skipped)'],
-  ['4B', 0, '(4A passed; 4B, 4C skipped)'],
-  ['4C', 0, '(4A, 4B passed; 4C skipped)'],
+  ['4B', 0, '(4A passed; 4B, 4C skipped)', 'rsm/index-again'],
+  ['4C', 0, '(4A, 4B passed; 4C skipped)', 'kvraft/appends'],
   ['5A', 2, '(5A, 5B, 5C skipped)'],
-  ['5B', 0, '(5A passed; 5B, 5C skipped)'],
-])('a sweep without part %s exits with %d, and says %s', async (part, exitCode, parts) => {
+  ['5B', 0, '(5A passed; 5B, 5C skipped)', 'shardkv/interrupted-moves'],
+])('a sweep without part %s exits with %d, and says %s', async (part, exitCode, parts, swept) => {
   const command = `sweep ${STUBS[part][0]} --impl . --count 1 --jobs 1`;
   const { code, out } = await run(command, { cwd: without(part) });
 
   expect(out.split('\n')[0]).toContain(parts);
+  expect(out.split('\n')[0]).toContain(swept ?? STUBS[part][0]);
   expect(code).toBe(exitCode);
 });
 

@@ -38,6 +38,11 @@ interface Candidate {
   readonly isUnwritten?: boolean;
 }
 
+/** The scenarios with faults that get the seeds of parts 4A, 4B and 5A, which have no chaos. */
+const INSTEAD_OF_CHAOS = ['rsm/index-again', 'kvraft/appends', 'shardkv/interrupted-moves'];
+
+const BEYOND_COURSE = 'the course demands less of Go code';
+
 /**
  * Plans the sweep of the lab or system that `runs` has opened. It may open another scenario.
  * @throws UserCodeError if one of its tests needs a file that does not load
@@ -54,9 +59,10 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
     impl === undefined ? undefined : await runs.inspect(impl, solutionExports(packs, labs));
   const all = gradedTests(packs, labs, layersOf(packs, labs));
   let candidates: Candidate[] = all.map((test) => ({ test }));
+  const isGo = impl !== undefined && isGoCode(userFile(impl));
   if (code !== undefined) {
-    candidates = isGoCode(userFile(impl!))
-      ? goCandidates(packs, all, userFile(impl!))
+    candidates = isGo
+      ? goCandidates(packs, all, userFile(impl))
       : scriptCandidates(packs, labs, code, runs);
   }
   // A pack's second name, such as `lock` or `craq`, stands only for the tests with that prefix.
@@ -71,15 +77,23 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
     const rest = ungradedTests(pack, (scenario) => isCovered(scenario) && !taken.has(scenario));
     return { runs, hunt: { ...huntWithout(main, own, packs), ...rest } };
   }
-  const hasStubs =
-    own.some(({ isUnwritten }) => isUnwritten) ||
-    code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));
-  if (hasStubs !== true || pack.lab === undefined)
+  const choosesScenario = isGo
+    ? mayNotFitGo(main, own)
+    : code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));
+  if (choosesScenario !== true || pack.lab === undefined)
     return { runs, hunt: { ...huntWithout(main, own, packs), code: code?.hash } };
   const { swept, opened } = await openWrittenTest(runs, own, packs);
   const parts = partsOf(own, swept);
   const hunt = { ...huntWithout(swept, own, packs), code: code?.hash, parts };
   return { runs: opened, hunt: { ...hunt, isEmpty: swept === undefined } };
+}
+
+/** Returns true if a lab in Go is half-finished, or its usual scenario does not apply to Go. */
+function mayNotFitGo(main: string, candidates: readonly Candidate[]): boolean {
+  const usual = candidates.find(({ test }) => test.name === main);
+  if (usual === undefined || candidates.some(({ isUnwritten }) => isUnwritten)) return true;
+  // If the whole lab is not started, the usual scenario tests the labs below it.
+  return usual.reason !== undefined && candidates.some(({ reason }) => reason === undefined);
 }
 
 /** @param swept the name of the test whose seeds the sweep runs */
@@ -101,8 +115,8 @@ function huntWithout(
 
 /**
  * Opens the test whose seeds a sweep of a half-finished lab runs: the lab's usual chaos, or else
- * the chaos of its last written part, or else any test. A candidate whose first seed calls a stub
- * gets a reason. `swept` is undefined if no test is left.
+ * a scenario with faults of its last written part, or else any test. A candidate whose first seed
+ * calls a stub gets a reason. `swept` is undefined if no test is left.
  */
 async function openWrittenTest(
   runs: Runs,
@@ -111,16 +125,24 @@ async function openWrittenTest(
 ): Promise<{ readonly swept?: string; readonly opened: Runs }> {
   const open = ({ scenario, options }: OtherTarget): Promise<Runs> =>
     Runs.next(runs, scenario, options, runs.interrupted);
-  const runnable = candidates
-    .filter(({ test, reason }) => reason === undefined && !isMeasurement(packs, test))
-    .map(({ test }) => test);
+  const runnable = candidates.flatMap(({ test, reason }) => {
+    if (reason === BEYOND_COURSE && test.isChaos === true)
+      return { ...test, set: [...test.set, 'safetyOnly=true'] };
+    return reason === undefined && !isMeasurement(packs, test) ? test : [];
+  });
   const rankOf = ({ name, isChaos }: GradedTest): number =>
-    name === runs.info.name ? 0 : isChaos === true ? 1 : 2;
+    name === runs.info.name ? 0 : isChaos === true || INSTEAD_OF_CHAOS.includes(name) ? 1 : 2;
+  const isPreferred = (test: GradedTest): boolean =>
+    isScored(test) && test.component === prefixOf(runs.info.name);
   // The cost of a seed is also the budget of the other tests, so it should be about as usual.
   const distanceOf = (test: GradedTest): number =>
     Math.abs(costOf(test) - costOf({ scenario: runs.info.name }));
   const tests = runnable.toSorted(
-    (a, b) => rankOf(a) - rankOf(b) || byPart(b, a) || distanceOf(a) - distanceOf(b),
+    (a, b) =>
+      rankOf(a) - rankOf(b) ||
+      byPart(b, a) ||
+      Number(isPreferred(b)) - Number(isPreferred(a)) ||
+      distanceOf(a) - distanceOf(b),
   );
   for (const { name } of tests) {
     const opened = await open(
@@ -137,13 +159,19 @@ async function openWrittenTest(
 function partsOf(candidates: readonly Candidate[], swept: string | undefined): SweptPart[] {
   const parts = groupBy(
     // A test that demands more than the course is no part of a lab in Go.
-    candidates.flatMap(({ test }) => (test.unscored === 'all' ? [] : test)).toSorted(byPart),
+    candidates
+      .flatMap(({ test }) => (isScored(test) || test.name === swept ? test : []))
+      .toSorted(byPart),
     ({ lab, part, component }) => (part === String(lab) ? component : part),
   );
   return Array.from(parts, ([part, tests]) => ({
     name: part,
     tests: tests.map(({ name }) => (name === swept ? OWN_SEEDS : name)),
   }));
+}
+
+function isScored({ unscored }: GradedTest): boolean {
+  return unscored !== 'all';
 }
 
 function isMeasurement(packs: readonly Pack[], { scenario }: GradedTest): boolean {
@@ -186,8 +214,8 @@ function goCandidates(
   return tests.map((test) => {
     const stub = stubs.get(test);
     if (stub !== undefined) return { test, reason: stubText(stub), isUnwritten: true };
-    if (test.unscored === 'all') return { test, reason: 'the course demands less of Go code' };
-    return { test, reason: markUnstarted(test, module).unearned };
+    const { unearned } = markUnstarted(test, module);
+    return { test, reason: unearned ?? (isScored(test) ? undefined : BEYOND_COURSE) };
   });
 }
 
