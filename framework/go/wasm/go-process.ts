@@ -13,7 +13,7 @@ import {
 } from './panic.ts';
 import type { ProcessFiles } from './process-files.ts';
 import { FloodWatch } from './flood-watch.ts';
-import { whyRejected, type Signatures } from './labrpc-rules.ts';
+import { registerServer, whyRejected } from './labrpc-rules.ts';
 import { SlowHandlers } from './slow-handlers.ts';
 import { utf8 } from './text.ts';
 import { ownLines, traceLines, WARNING } from './trace-lines.ts';
@@ -48,9 +48,6 @@ const MAX_PID = 4_000_000;
 
 /** The types that the processes of a run have registered with gob. */
 const gobTypesOf = perRun(() => new Map<string, number>());
-
-/** The RPCs of each server in Go that has started in a run, by the ID of its node. */
-const signaturesOf = perRun(() => new Map<string, Signatures>());
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -449,7 +446,7 @@ export class GoProcess implements LockWatcher {
     const { op, id, parts } = frame;
     switch (op) {
       case FROM.made:
-        this.serve(parts[0]!);
+        this.methods = registerServer(this.env, parts[0]!);
         if (parts[1] !== '') this.shape = JSON.parse(parts[1]!) as Shape;
         break;
       case FROM.call:
@@ -468,13 +465,6 @@ export class GoProcess implements LockWatcher {
     }
   }
 
-  /** @param lines one line per RPC, with its name, a tab and the type of its argument */
-  private serve(lines: string): void {
-    const signatures = new Map(lines.split('\n').map((one) => one.split('\t') as [string, string]));
-    this.methods = [...signatures.keys()];
-    signaturesOf(this.env).set(this.env.id, signatures);
-  }
-
   private call({ id, n, parts }: Frame): void {
     const to = parts[0]!;
     const target = this.targets.get(to);
@@ -483,8 +473,7 @@ export class GoProcess implements LockWatcher {
       return;
     }
     const peer = this.peers.get(to) ?? this.env.peer(to);
-    const server = signaturesOf(this.env).get(peer.id);
-    const rejection = server && whyRejected(server, parts[1]!, parts[3] ?? '');
+    const rejection = whyRejected(this.env, peer.id, parts[1]!, parts[3]);
     if (rejection !== undefined) return this.enter(TO.answer, id, REJECTED, [rejection]);
     // A server in TypeScript exchanges plain objects. A server in Go exchanges encoded bytes.
     const isPlain = n === 1;
