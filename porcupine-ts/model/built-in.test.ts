@@ -6,7 +6,6 @@ import {
   checkOperations,
   ILLEGAL,
   logModel,
-  ModelError,
   registerModel,
   toModel,
   versionedKvModel,
@@ -78,7 +77,21 @@ test.each([undefined, null])('a rejection with %s is told from writes of that va
 
 test('a nondeterministic step that rejects with false is reported', () => {
   const model = toModel({ name: 'own', init: () => [0], step: () => false as never });
-  expect(() => checkOperations(model, stale)).toThrow(ModelError);
+  expect(checkOperations(model, stale).warnings).toEqual([
+    expect.stringContaining('Return a list'),
+  ]);
+});
+
+test('a nondeterministic step may return the state null without a list', () => {
+  const model: AnyModel = toModel({
+    name: 'own',
+    init: (): unknown[] => ['a'],
+    step: (state, op, value) =>
+      op === read ? [state].filter((one) => one === value) : (null as never),
+  });
+  const verdictOf = (value: unknown): string =>
+    checkOperations(model, inSequence([{ op: 'delete' }, 'OK'], [read, value])).verdict;
+  expect([null, 'a'].map(verdictOf)).toEqual(['ok', 'illegal']);
 });
 
 test.each([false, undefined, null])('%s remains a valid state', (empty) => {

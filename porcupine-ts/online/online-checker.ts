@@ -146,13 +146,13 @@ export class OnlineChecker<S, I, O> {
           'a client calls one operation at a time',
       );
     }
-    const shape = this.reader.results.shapeOf(input);
-    if (shape === undefined) throw this.misuse(this.reader.results.describeUnknown(input));
+    const own = this.reader.results.inputOf(input, (problem) => this.misuse(problem));
+    const shape = this.reader.results.shapeOf(own)!;
     const part = this.partOf(input);
     const operation: OnlineOperation<I, O> = {
       id,
       clientId,
-      input: this.reader.results.inputOf(input),
+      input: own,
       call: this.events,
       output: undefined,
       return: undefined,

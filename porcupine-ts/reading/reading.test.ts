@@ -95,6 +95,31 @@ test('a custom model is reported only if it gets no result at all', () => {
   expect(checkOperations(model, inSequence(call('a'), call('b', 1))).unchecked).toBeUndefined();
 });
 
+test.each<[model: string, Call[], verdict: string]>([
+  ['register', [writeA, call('load', 'a')], 'ok'],
+  ['register', [writeA, call('load', null)], 'illegal'],
+  ['mutex', [call('lock', {}), call('release', {}), call('lock', {})], 'ok'],
+  ['set', [write('add', 'a'), write('delete', 'a'), call('read', [])], 'ok'],
+])('%s warns of another name for an operation (%#)', (name, calls, verdict) => {
+  const online = new OnlineChecker(models[name]!);
+  for (const [id, [input, output]] of calls.entries()) {
+    online.call(id, 1, input);
+    online.return(id, output);
+  }
+  for (const result of [checkOperations(models[name]!, inSequence(...calls)), online.finish()])
+    expect(result).toMatchObject({ verdict, warnings: [expect.stringContaining('checked as')] });
+});
+
+test('an additional operation is not taken for a renamed one', () => {
+  const history = inSequence(call('delete', {}), call('read', null));
+  expect(() => checkOperations(register, history)).toThrow(/operation 0: .*"delete"/);
+});
+
+test('a status may be a symbol', () => {
+  const history = inSequence([writeA[0], { status: Symbol('ok') }]);
+  expect(checkOperations(register, history).verdict).toBe('ok');
+});
+
 test('an unknown operation is rejected', () => {
   const [history, message] = [inSequence(putA), 'unknown operation "put"; expected read or write'];
   expect(() => checkOperations(register, history)).toThrow(message);
@@ -123,6 +148,13 @@ describe('a file', () => {
     const all = [...(warnings ?? []), ...(checkOperations(models[model]!, history).warnings ?? [])];
     return { outputs: history.map(({ output }) => output), warnings: all };
   };
+
+  test('may have a message next to an error code, but not a second code', () => {
+    const outputsWith = (err: string) =>
+      parse('versioned-kv', 'put', { error: 'ErrVersion', err }).outputs;
+    expect(outputsWith('wrong version')).toEqual([{ err: 'ErrVersion' }]);
+    expect(() => outputsWith('OK')).toThrow('expected one error');
+  });
 
   test.each(['error', 'err', 'Err'])('keeps the error in "%s"', (name) => {
     const output = { [name]: 'ErrVersion' };

@@ -36,7 +36,9 @@ export function failureIn(output: unknown, used: Fields): unknown {
     const isFailure = ERROR_FIELD.test(name)
       ? Boolean(value) && (value === true || !isAcknowledgement(value))
       : (STATUS_FIELD.test(name) && isFailureStatus(value)) ||
-        (name === 'status' && (value as number) >= 400);
+        (name === 'status' &&
+          (typeof value === 'number' || typeof value === 'string') &&
+          Number(value) >= 400);
     if (isFailure) return { [name]: value };
   }
   return undefined;

@@ -22,6 +22,9 @@ const MAX_FIELDS = 8;
 const MAX_SAMPLES = 32;
 const THROWN: unique symbol = Symbol('thrown');
 
+/** The warning for each state of `toModel` that may include a value that was meant to reject. */
+export const doubtfulStates: WeakMap<object, string> = new WeakMap();
+
 /** Returns true for the values with which a `step` might try to reject a result. */
 export function looksLikeRejection(value: unknown): boolean {
   if (typeof value === 'string') return value === 'ILLEGAL' || value === 'illegal';
@@ -61,6 +64,7 @@ export class StepProbe {
   /** Takes note of a step from `before` to `after`. */
   observe(before: unknown, operation: AnyOperation, after: unknown): void {
     const { input, output } = operation;
+    if (isObject(after)) this.rejection ??= doubtfulStates.get(after);
     if (looksLikeRejection(after) && this.isSampled(input, after === before ? 'same' : 'new'))
       this.examineRejection(before, operation, after);
     if (operation.return === undefined || !this.isSampled(input, typeof output)) return;
