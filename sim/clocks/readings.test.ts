@@ -23,3 +23,18 @@ test.each([
   expect(excessMs).toHaveLength(200);
   expect(excessMs.filter((ms) => ms < 0 || ms > 0.002)).toEqual([]);
 });
+
+test('the interval of a perfect clock contains a corrected reading', async () => {
+  const world = new World(1, { host: nodeHost() });
+  const isInside = new Set<boolean>();
+  world.addNode('a', async (env) => {
+    for (let i = 0; i < 100; i++) {
+      const { earliest, latest } = env.interval();
+      isInside.add(earliest <= env.now() && env.now() <= latest);
+      await env.sleep(i === 0 ? 0.1 : 4);
+    }
+  });
+  await world.run();
+
+  expect([...isInside]).toEqual([true]);
+});

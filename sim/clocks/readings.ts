@@ -13,11 +13,11 @@ export class Readings {
     this.maxErrorMs = maxErrorMs;
   }
 
-  /** @param isLogging true if the reading is only for the trace, and so must have no effect */
-  correct(clockMs: number, isLogging: boolean): number {
+  /** @param isPeek true if the reading must have no effect, such as one for the trace */
+  correct(clockMs: number, isPeek: boolean): number {
     const minMs = this.minMs - clockMs > this.maxErrorMs ? -Infinity : this.minMs;
     const ms = Math.max(clockMs, minMs);
-    if (isLogging) return ms;
+    if (isPeek) return ms;
     this.minMs = minMs;
     this.lastMs = ms;
     return ms;
