@@ -13,6 +13,7 @@ import {
   type Transact,
   type Witnessed,
 } from '../../framework/harness/index.ts';
+import { withAllBalances } from '../../framework/harness/workload/transactions.ts';
 import { type Env, firstRequestNumber } from '../../sim/index.ts';
 import type { ServiceReplica } from '../parts/service.ts';
 import { partOf } from '../parts/transaction.ts';
@@ -133,7 +134,7 @@ export class TableObserver {
       this.refused++;
       this.t.count(reason);
     };
-    return (steps) =>
+    const transact: Transact = (steps) =>
       new Promise((resolve) => {
         // The serial-order check identifies an operation as `<client>.<index>`. That check skips
         // single gets, so a get does not advance the index.
@@ -145,6 +146,7 @@ export class TableObserver {
         };
         client.transact(name, steps, done, onRefused);
       });
+    return withAllBalances(transact, { mayGiveUp: true, hasBlindWrites: true });
   }
 
   onEvent(event: TableEvent, { node }: EventSource): void {

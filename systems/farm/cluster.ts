@@ -144,8 +144,9 @@ export function connectToSurvivor(env: Env, observer: FarmObserver): Transact {
  * client waits long enough for the cluster to recover.
  */
 export function connectAuditor(env: Env, observer: FarmObserver): Transact {
-  return async (steps) => {
+  const transact: Transact = async (steps) => {
     await env.sleep(recoveryMsOf(observer.layout));
     return connectToSurvivor(env, observer)(steps);
   };
+  return withAllBalances(transact, { mayGiveUp: true });
 }

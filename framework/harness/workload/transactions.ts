@@ -30,7 +30,7 @@ export interface Transaction {
   readonly steps: readonly Step[];
 }
 
-/** The balance that each step read. It may be null only for a step that writes without reading. */
+/** The balance that each step read, or null if the client did not learn it. */
 export type Told = readonly (number | null)[];
 
 export interface TransactionAnswer {
@@ -261,7 +261,7 @@ export async function auditAtEnd(
 
 /** Wraps a {@link Transact} so that its transactions are recorded in the history. */
 export function recordedTransact(
-  t: Pick<Tester<unknown, unknown>, 'record'>,
+  t: Pick<Tester<unknown, unknown>, 'record' | 'warn'>,
   env: Env,
   transact: Transact,
 ): (transaction: Transaction) => Promise<Told | undefined> {
@@ -273,25 +273,34 @@ export function recordedTransact(
       (values) => {
         const declared = fullResults.get(transact);
         if (values === undefined && declared?.mayGiveUp !== false) return NO_ANSWER;
-        const isDue = transaction.steps.map((step) => declared !== undefined || isRead(step));
-        return { values: checkedBalances(values, isDue) };
+        const { steps } = transaction;
+        const isDue = steps.map(
+          (step) => declared !== undefined && (isRead(step) || !declared.hasBlindWrites),
+        );
+        const balances = checkedBalances(values, isDue);
+        if (steps.some((step, i) => isRead(step) && balances[i] === null))
+          t.warn?.(
+            'a committed transaction returned null for a read, so that read was not checked',
+          );
+        return { values: balances };
       },
       transactionText(transaction),
     );
 }
 
-/** The clients that were passed to {@link withAllBalances}. */
-const fullResults = new WeakMap<Transact, { readonly mayGiveUp: boolean }>();
+/** The cases in which a client may omit balances. By default, there are none. */
+interface BalanceExceptions {
+  readonly mayGiveUp?: boolean;
+  /** True if a step may write without reading. */
+  readonly hasBlindWrites?: boolean;
+}
 
-/**
- * Declares that a client's writing steps also return the balance that they read, and by default
- * that the client never gives up. {@link recordedTransact} holds the client to that.
- */
-export function withAllBalances(
-  transact: Transact,
-  { mayGiveUp = false }: { readonly mayGiveUp?: boolean } = {},
-): Transact {
-  fullResults.set(transact, { mayGiveUp });
+/** The clients that were passed to {@link withAllBalances}. */
+const fullResults = new WeakMap<Transact, BalanceExceptions>();
+
+/** Declares that a client returns each step's balance. {@link recordedTransact} enforces that. */
+export function withAllBalances(transact: Transact, exceptions: BalanceExceptions = {}): Transact {
+  fullResults.set(transact, { mayGiveUp: false, ...exceptions });
   return transact;
 }
 
