@@ -13,5 +13,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '2c2909395c6c',
+  hash: '94cc69c55a1b',
 };
