@@ -343,7 +343,9 @@ describe.skipIf(!hasGo)(
         persister.Save(nil, nil)
         return &Raft{me}`;
       const module = edited(labsOf2024, 'raft/raft.go', 'return &Raft{me}', uses);
-      const { verdict, reason } = await run(module, 'raft/initial-election');
+      // The last save erases the snapshot, which a real Raft must not do.
+      const params = { checkRules: false };
+      const { verdict, reason } = await run(module, 'raft/initial-election', { params });
       expect({ verdict, reason }).toEqual({ verdict: 'pass' });
     });
 
