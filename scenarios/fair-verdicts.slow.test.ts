@@ -40,6 +40,14 @@ describe('a deadline starts only after', () => {
   });
 });
 
+test('the delays of a priority schedule count as latency', async () => {
+  const options = { clients: 1, rate: 10, loss: 0, profile: 'lan', schedule: 'priorities' };
+  const { result } = await runExperiment('kv', options, 747);
+
+  expect(result.reason).toBeUndefined();
+  expect(result.availability!.periods[0]!.condition).toContain('round trips took');
+});
+
 describe('a final check', () => {
   test('waits for a controller that has just restarted', async () => {
     const { result } = await runExperiment('shardkv', { crash: 'ctrl0', time: '3s', rate: 5 });

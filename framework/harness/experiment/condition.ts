@@ -6,6 +6,7 @@ import { hasTargets, lingeringFaults, survivorsOf, type Survivors } from './surv
 import type { ClusterRun, Topology } from './topology.ts';
 import { quorumOdds } from './quorum-odds.ts';
 import { extraLatencyMs } from '../define/environment.ts';
+import { sum } from '../sum.ts';
 
 /** The state of a cluster between two changes of its faults. */
 export interface ClusterHealth {
@@ -41,7 +42,8 @@ export function conditionOf(
   const present = survivorsOf(active, topology);
   const survivors = survivorsOf(lingeringFaults(world, topology), topology);
   const { profile } = world.network;
-  const latencyMs = plan.hasChosenEnvironment === true ? extraLatencyMs(profile) : 0;
+  const priorityMs = sum(active, (fault) => (fault.kind === 'priorities' ? fault.windowMs : 0));
+  const latencyMs = plan.hasChosenEnvironment === true ? extraLatencyMs(profile) + priorityMs : 0;
   const network = networkStateOf(active, profile, latencyMs, tolerance);
   const unknown = active.find((fault) => !isUnderstood(fault, topology));
   const excuse =

@@ -26,7 +26,7 @@ export function networkLimitText({ maxLossPpm, maxRoundTripMs }: ToleratedFaults
   return `the check allows ${percent}% loss and ${maxRoundTripMs} ms more per round trip`;
 }
 
-/** @param latencyMs the part of the profile's latency that counts as a fault */
+/** @param latencyMs the latency that counts as a fault, but is not one of the kind `delay` */
 export function networkStateOf(
   active: readonly FaultAction[],
   profile: NetworkProfile,
