@@ -111,6 +111,7 @@ export function storageOf({
 export function drawEverything(
   stream: DrawStream,
   params: EverythingParams,
+  turn: number = 0,
 ): Pick<Decisions, 'profile' | 'disk' | 'clocks' | 'hardware' | 'ties' | 'faults'> {
   return {
     ...drawWorld(stream, {
@@ -119,14 +120,14 @@ export function drawEverything(
       clocks: [...clockProfiles.keys()],
       hardware: HARDWARE,
     }),
-    faults: markDrawn(drawFaults(stream, params)),
+    faults: markDrawn(drawFaults(stream, params, turn)),
   };
 }
 
-function drawFaults(stream: DrawStream, params: EverythingParams): FaultAction[] {
+function drawFaults(stream: DrawStream, params: EverythingParams, turn: number): FaultAction[] {
   const { only, faults } = params;
   const drawn = stream('who draws').pick(['swarm', 'swarm', 'jepsen', 'vopr'] as const);
-  const actions = SOURCES[faults === 'drawn' ? drawn : faults](stream, params);
+  const actions = SOURCES[faults === 'drawn' ? drawn : faults](stream, params, turn);
   const kept = actions.filter(({ id, kind }) => {
     // A disk fault can come with a crash that exposes it, and the id of that crash starts with the
     // name of the disk fault. The `only` filter must keep both.
@@ -136,7 +137,7 @@ function drawFaults(stream: DrawStream, params: EverythingParams): FaultAction[]
   return withinBudget(kept, budgetOf(params));
 }
 
-type Source = (stream: DrawStream, params: EverythingParams) => FaultAction[];
+type Source = (stream: DrawStream, params: EverythingParams, turn: number) => FaultAction[];
 
 const SOURCES: Readonly<Record<Exclude<EverythingParams['faults'], 'drawn'>, Source>> = {
   swarm(stream, params) {
@@ -176,7 +177,7 @@ const SOURCES: Readonly<Record<Exclude<EverythingParams['faults'], 'drawn'>, Sou
       { id: 'bit-rot crash', kind: 'crash', atMs, untilMs: atMs + 10, node },
     ];
   },
-  clocks(stream, params) {
+  clocks(stream, params, turn) {
     const { fromMs, untilMs } = chaosWindow(params);
     const servers = serverIds(params.servers);
     const wrongClocks = servers.flatMap((node) => {
@@ -192,7 +193,8 @@ const SOURCES: Readonly<Record<Exclude<EverythingParams['faults'], 'drawn'>, Sou
         return { id: `clock ${node}.${i}`, kind: 'clock', atMs, node, ...wrong, ...flapMs };
       });
     });
-    const isSetBack = stream('clocks/set back').chance(1, 2);
+    // A sweep runs only the first few seeds, so they alternate instead of leaving this to chance.
+    const isSetBack = turn % 2 === 0;
     return isSetBack ? [...wrongClocks, ...setBackWithoutLeader(servers, params)] : wrongClocks;
   },
 };

@@ -110,8 +110,8 @@ function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scena
     sizes: ['servers'],
     lighterParams,
     budget: budgetOf,
-    plan: (stream, params) => ({
-      ...drawEverything(stream, params),
+    plan: (stream, params, turn) => ({
+      ...drawEverything(stream, params, turn),
       clients: drawAppends(stream, params),
     }),
     setup(t) {

@@ -45,8 +45,8 @@ export const kvEverything: Scenario = defineScenario({
   probes: everythingProbes,
   sizes: ['servers'],
   budget: budgetOf,
-  plan: (stream, params) => ({
-    ...drawEverything(stream, params),
+  plan: (stream, params, turn) => ({
+    ...drawEverything(stream, params, turn),
     clients: drawClients(
       stream,
       params.clients,
