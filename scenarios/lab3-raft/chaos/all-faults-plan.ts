@@ -206,7 +206,8 @@ const SOURCES: Readonly<Record<Exclude<EverythingParams['faults'], 'drawn'>, Sou
  */
 function setBackWithoutLeader(servers: readonly string[], phases: Phases): FaultAction[] {
   const { fromMs, untilMs } = chaosWindow(phases);
-  const atMs = Math.max(fromMs, untilMs - 50);
+  // The leader's last messages must arrive first, because they restart the election timers.
+  const atMs = Math.max(fromMs, untilMs - 150);
   return [
     { id: 'clock of all', kind: 'clock', atMs: fromMs, node: servers, offsetMs: 3_600_000 },
     { id: 'clock crash', kind: 'crash', atMs, untilMs: atMs + 1, node: { select: 'leader' } },
