@@ -12,7 +12,8 @@ export function brokenDeclarations(
   plan: Plan,
   cluster: Pick<SystemTopology<Phases, unknown>, 'assumes' | 'delayLimits'> = {},
 ): BrokenAssumption[] {
-  const [params, faults] = [plan.params as unknown as Phases, chosenFaults(plan)];
+  const params = plan.params as unknown as Phases;
+  const faults = chosenFaults(plan);
   // A server usually saves a request before it replies.
   const saveUs = plan.hasChosenEnvironment ? hardwareByName(plan.hardware).diskAccessUs : 0;
   const roundTripMs = 2 * peakDelayMs(faults) + Math.floor(saveUs / 1000);

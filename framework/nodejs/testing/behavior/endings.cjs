@@ -41,7 +41,7 @@ async function ask(log) {
   log(reply.trim(), reply.length < 16 << 20);
 }
 
-if (role === 'client') setTimeout(() => run({ [ending]: ask }), 1);
+if (role === 'client') setTimeout(() => void run({ [ending]: ask }), 1);
 else {
   const server = net.createServer(serve);
   server.listen(port, host, () => console.log(server.address().port));
