@@ -20,7 +20,6 @@ import type { PaxosLayers } from './reference.ts';
 import { BEFORE_DONE } from './store.ts';
 import { connectProposer, proposalWorkload, propose, readAtEveryServer } from './workload.ts';
 import { drawAttempts, runAttempts } from './handovers.ts';
-import { paxosRules } from './paxos.ts';
 
 type PaxosParams = SystemParams<
   { readonly servers: number; readonly waitMs: number; readonly adaptsRetries: boolean },
@@ -88,8 +87,6 @@ export const scenarios: readonly PaxosScenario[] = [
   {
     ...singleValues,
     name: 'paxos/quiet',
-    // The lesson runs this scenario, and shows how phase 1 finds a value that is already chosen.
-    layers: { ...singleValues.layers, rules: { ...paxosRules, sharesDecision: false } },
     description: 'one client proposes one value at s0, without any faults',
     defaults: { clients: 1, operations: 1 },
     plan(stream, { clients, operations }) {

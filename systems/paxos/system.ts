@@ -68,9 +68,11 @@ export const paxos: Pack = defineSystem({
       nodes: ({ servers }) => fleet('s', servers),
       start(env, { observer: { servers, peers }, params, layers, report, t }) {
         const { waitMs, adaptsRetries } = params;
+        // Only a store has a backlog. Single values, as in the lesson, keep the paper's phase 1.
+        const rules = { ...layers.rules, sharesDecision: layers.service === 'store' };
         const createPeer = (onLearned: () => void = () => {}): PaxosPeer => {
           const config = { servers, waitMs, adaptsRetries, onLearned, report };
-          const peer = layers.makePaxosPeer(env, config, plannedRules(t.plan, layers.rules));
+          const peer = layers.makePaxosPeer(env, config, plannedRules(t.plan, rules));
           peers.set(env.id, peer);
           return peer;
         };
