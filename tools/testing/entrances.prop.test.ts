@@ -96,7 +96,7 @@ test.each(Object.keys(OPERATIONS))('every entrance agrees on histories of %s', a
   const seen = new Set<string>();
   const property = fc.asyncProperty(histories(name), async (calls) => {
     const history = inSequence(...calls);
-    const { verdict, unchecked } = checkOperations(model, history);
+    const { verdict, unchecked, warnings } = checkOperations(model, history);
     seen.add(verdict);
 
     const online = new OnlineChecker(model);
@@ -113,7 +113,8 @@ test.each(Object.keys(OPERATIONS))('every entrance agrees on histories of %s', a
       verdict === 'ok',
       RUN_VERDICTS[verdict],
     ]);
-    expect(matched.warning !== undefined).toBe(verdict === 'ok' && unchecked !== undefined);
+    const hasDoubt = (unchecked ?? warnings) !== undefined;
+    expect(matched.warning !== undefined).toBe(verdict === 'ok' && hasDoubt);
     expect(run.uncheckedResults).toBe(verdict === 'illegal' ? undefined : unchecked?.count);
 
     // With one client the levels coincide, but the weaker ones do not reject a result for its form.
