@@ -58,7 +58,7 @@ test.each<[Part, number, string, string?]>([
   const { code, out } = await run(command, { cwd: without(part) });
 
   expect(out.split('\n')[0]).toContain(parts);
-  expect(out.split('\n')[0]).toContain(swept ?? STUBS[part][0]);
+  expect(out.split('\n')[0]).toContain(swept ?? 'no test ran');
   expect(code).toBe(exitCode);
 });
 
