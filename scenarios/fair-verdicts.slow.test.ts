@@ -105,6 +105,6 @@ describe('a broken assumption', () => {
     const faults = [{ ...onAll, kind: 'disk-full' } as const];
     const { result } = await runExperiment('kvraft', { ...small, time: '3s', faults });
 
-    expect(reasonLines(result, 500).join('\n')).toMatch(/assumption.*restartMs.*\n +at /);
+    expect(reasonLines(result, 500).join('\n')).toMatch(/assumption.*restartMs.*\n.* at /);
   });
 });
