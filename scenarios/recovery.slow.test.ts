@@ -57,7 +57,7 @@ const ROWS: readonly (readonly [string, string, Options, Options])[] = [
   ['farm', 'a long link', { ...light, ...regionalLink, rate: 4 }, { crash: 'primary@3s..5s' }],
 ];
 
-/** What a service has done in the measured interval. */
+/** The work and the traffic of a service in the measured interval. */
 interface Service {
   readonly operations: number;
   readonly servedClients: number;
