@@ -1,7 +1,7 @@
 import { runnableScenarios } from '../framework/harness/pack/registry.ts';
 import { withoutAlias } from '../framework/harness/define/lab-alias.ts';
 import { bugsOf, mainScenarioOf, type Pack } from '../framework/harness/pack/pack.ts';
-import { isPath, type PacksOfFile } from '../framework/harness/target/node-load-target.ts';
+import { isPath, type PacksOfFile } from '../framework/harness/load/node-load-target.ts';
 import type { CatalogueFor } from '../framework/harness/workers/node-worker.ts';
 import { courseLayers } from './lab-components.ts';
 import { loaders, userModules } from './node-user-modules.ts';

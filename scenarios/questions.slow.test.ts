@@ -5,7 +5,7 @@ import { packs } from './catalogue.ts';
 import { Registry } from '../framework/harness/pack/registry.ts';
 import type { RunResult } from '../framework/harness/judge/result.ts';
 import { userModules } from './node-catalogue.ts';
-import { Target } from '../framework/harness/target/node-target.ts';
+import { Target } from '../framework/harness/load/node-target.ts';
 
 const text = readFileSync(new URL('../docs/questions.md', import.meta.url), 'utf8');
 const registry = new Registry(packs);

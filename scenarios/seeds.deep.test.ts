@@ -8,7 +8,7 @@ import { userModules } from './node-catalogue.ts';
 import type { SweepSummary } from '../framework/harness/sweep/summary.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
 import { activityText } from '../framework/report/text/run.ts';
-import { Target } from '../framework/harness/target/node-target.ts';
+import { Target } from '../framework/harness/load/node-target.ts';
 import { packageFile } from '../framework/harness/files/node-package-file.ts';
 
 const registry = new Registry(packs);

@@ -5,7 +5,7 @@ import { VERSION } from '../../framework/harness/define/version.ts';
 import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
-import { isPath } from '../../framework/harness/target/node-load-target.ts';
+import { isPath } from '../../framework/harness/load/node-load-target.ts';
 import {
   isSweepFile,
   StoredSweep,

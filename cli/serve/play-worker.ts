@@ -14,8 +14,8 @@ import {
   playgroundSpec,
 } from '../../framework/harness/live/playground-spec.ts';
 import { RunSpecError, type RunSpec } from '../../framework/harness/pack/run-spec.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
-import type { JobWatch } from '../../framework/harness/target/target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
+import type { JobWatch } from '../../framework/harness/load/target.ts';
 import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
 import { loadUserPack } from '../../framework/harness/user-code/node-user-packs.ts';
 import type { WatchdogWriter } from '../../framework/harness/workers/node-watchdog.ts';
@@ -27,7 +27,7 @@ import { withBundler } from './bundler-process.ts';
 import { offeredPacks, playablePart, type PlayedCode } from './played-code.ts';
 import { withRunLimit } from './run-limit.ts';
 import { solutionExports } from '../../tools/grade/grading.ts';
-import { inspectCode } from '../../framework/harness/target/node-inspect.ts';
+import { inspectCode } from '../../framework/harness/load/node-inspect.ts';
 
 export { catalogueFor } from '../../scenarios/node-on-demand.ts';
 

@@ -4,7 +4,7 @@ import { Registry } from '../../framework/harness/pack/registry.ts';
 import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
 import { userModules } from '../node-catalogue.ts';
 import { median } from '../../framework/harness/sweep/summary.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
 import { ALSO } from './extra-faults.ts';
 
 const registry = new Registry(packs);

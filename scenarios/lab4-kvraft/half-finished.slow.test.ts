@@ -11,7 +11,7 @@ import { packageFile } from '../../framework/harness/files/node-package-file.ts'
 import { unwrittenPart } from '../../tools/grade/outcome.ts';
 import { gradedTests } from '../../tools/grade/grading.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
 import { courseLayers } from '../lab-components.ts';
 import { labPacks } from '../labs.ts';
 import { userModules } from '../node-user-modules.ts';

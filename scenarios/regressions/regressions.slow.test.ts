@@ -8,7 +8,7 @@ import { packs } from '../catalogue.ts';
 import { parseRegression } from '../../framework/harness/files/regression-file.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import { userModules } from '../node-catalogue.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import { isReadable } from '../testing/readable-plan.ts';
 

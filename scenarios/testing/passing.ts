@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { JsonObject } from '../../framework/harness/define/plan.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import { runReference } from '../../tools/testing/broken-code.ts';

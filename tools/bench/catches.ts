@@ -4,7 +4,7 @@ import { gradedTests, layersOf, type GradedTest } from '../grade/grading.ts';
 import { costOf } from '../grade/test-order.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
 import { sum } from '../../framework/harness/sum.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { ignoreUnusedLayer } from './finds.ts';

@@ -7,7 +7,7 @@ import { Registry } from '../../framework/harness/pack/registry.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
 import type { TargetSpec } from '../../framework/harness/job/job.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
 import { sum } from '../../framework/harness/sum.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { overridesOf } from './mutants/trials.ts';

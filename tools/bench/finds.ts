@@ -6,7 +6,7 @@
  */
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import { gradedTests, layersOf, type GradedTest } from '../grade/grading.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
 import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
 import { packs, userModules } from '../../scenarios/node-catalogue.ts';
 import { overridesOf } from './mutants/trials.ts';

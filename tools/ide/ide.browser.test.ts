@@ -11,7 +11,7 @@ import { packageFile } from '../../framework/harness/files/node-package-file.ts'
 import { gradedTests, layersOf, scenarioNamed } from '../grade/grading.ts';
 import type { SentFailure } from '../../framework/harness/files/sent-failure-file.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
 import { labPacks } from '../../scenarios/labs.ts';
 import { userModules } from '../../scenarios/node-user-modules.ts';
 // This module declares the value that `describePages` injects.

@@ -114,7 +114,7 @@ const folders: Readonly<Record<string, Folder>> = {
 const UPWARD_IMPORTS = new Set([
   // A worker explains a failure where it recorded it, because the recording is too large to send.
   // The import is dynamic, so sweeps never load it.
-  'framework/harness/target/target.ts -> framework/explain/code/explain.ts',
+  'framework/harness/load/target.ts -> framework/explain/code/explain.ts',
   // A stored plan keeps its Raft, even if a user's code starts the server.
   'raft/server.ts -> systems/parts/earlier-raft.ts',
 ]);
@@ -124,7 +124,7 @@ const HARNESS_LAYERS: readonly (readonly string[])[] = [
   ['define', 'measure', 'judge', 'pack', 'files', 'workload', 'experiment'],
   ['run', 'record', 'user-code', 'job'],
   ['shrink', 'search', 'regression', 'explore', 'sweep'],
-  ['system', 'target', 'live', 'workers', 'debug'],
+  ['system', 'load', 'live', 'workers', 'debug'],
 ];
 
 /** The one file that imports a later layer. It sets up a world to learn a scenario's nodes. */

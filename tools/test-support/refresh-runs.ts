@@ -6,7 +6,7 @@ import type { JsonTestResults } from 'vitest/node';
 import { mainScenarioOf, type Pack } from '../../framework/harness/pack/pack.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import type { Job, JobReport } from '../../framework/harness/job/job.ts';
-import { Target } from '../../framework/harness/target/node-target.ts';
+import { Target } from '../../framework/harness/load/node-target.ts';
 import { userModules } from '../../scenarios/node-catalogue.ts';
 import { registry } from '../../scenarios/testing/caught.ts';
 import { withTempFolder } from '../bench/measure.ts';

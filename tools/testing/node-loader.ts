@@ -10,7 +10,7 @@ import {
   loadTarget,
   scenarioStateWarning,
   type LoadSpec,
-} from '../../framework/harness/target/node-load-target.ts';
+} from '../../framework/harness/load/node-load-target.ts';
 import { loadUserCode, type UserCode } from '../../framework/harness/user-code/node-user-code.ts';
 import { UserCodeError } from '../../framework/harness/judge/user-code-error.ts';
 import { callerFile } from '../../framework/nodejs/runtime/call-sites.ts';

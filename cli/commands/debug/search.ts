@@ -2,7 +2,7 @@
 import { findStop, type Stop, type StopQuery } from '../../../framework/harness/debug/node-stop.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
-import { Target } from '../../../framework/harness/target/node-target.ts';
+import { Target } from '../../../framework/harness/load/node-target.ts';
 import { causesOf } from '../../../framework/report/trace/event-groups.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { Trace } from '../../../sim/index.ts';

@@ -9,7 +9,7 @@ import { VERSION } from '../../../framework/harness/define/version.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { OUTPUT } from '../../../framework/report/store/node-output-folder.ts';
 import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
-import { Target } from '../../../framework/harness/target/node-target.ts';
+import { Target } from '../../../framework/harness/load/node-target.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { checkGo, type GoCheck } from './check-go.ts';

@@ -9,7 +9,7 @@ import { gradedTests } from '../../../tools/grade/grading.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { partialPlaygroundSpec } from '../../../framework/harness/live/playground-spec.ts';
 import { findStubs } from '../../../framework/harness/user-code/node-stubs.ts';
-import { Target } from '../../../framework/harness/target/node-target.ts';
+import { Target } from '../../../framework/harness/load/node-target.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
 import { userModules } from '../../../scenarios/node-user-modules.ts';
 

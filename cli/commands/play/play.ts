@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { playgroundSpec } from '../../../framework/harness/live/playground-spec.ts';
 import type { RunSpec } from '../../../framework/harness/pack/run-spec.ts';
-import { isPath } from '../../../framework/harness/target/node-load-target.ts';
+import { isPath } from '../../../framework/harness/load/node-load-target.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { playgroundPage } from '../../../framework/report/page/node-html-page.ts';
 import { prepareExport, writeExport } from '../../../framework/report/store/node-export-file.ts';

@@ -17,7 +17,7 @@ import type { ReporterOptions } from '../../options/reporters.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { hasOnlyCodeOptions } from '../../../framework/report/repro.ts';
-import { isPath } from '../../../framework/harness/target/node-load-target.ts';
+import { isPath } from '../../../framework/harness/load/node-load-target.ts';
 import type { Hunted } from '../../running/hunt.ts';
 import { unlessClosed } from '../../../framework/harness/workers/node-workers.ts';
 import { compare, withSameSeeds } from './compare.ts';

@@ -8,7 +8,7 @@ import { Trace } from '../../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import type { PlanOverrides } from '../../harness/run/make-plan.ts';
 import { Registry } from '../../harness/pack/registry.ts';
-import { Target } from '../../harness/target/node-target.ts';
+import { Target } from '../../harness/load/node-target.ts';
 import { findToolchain } from '../build/node-toolchain.ts';
 import { loaders, packs, userModules } from '../../../scenarios/node-catalogue.ts';
 import { temporaryFolder } from './node-temporary.ts';

@@ -4,7 +4,7 @@
  */
 import type { Monitor } from '../../../sim/index.ts';
 import type { Job, JobReport } from '../job/job.ts';
-import type { Target } from '../target/node-target.ts';
+import type { Target } from '../load/node-target.ts';
 import { UserScripts, type Statement } from './node-user-scripts.ts';
 
 /** An event in which a node runs. */

@@ -2,7 +2,7 @@
 import type { Plan, PlanCode } from '../define/plan.ts';
 import { recordRun, withoutRecording } from '../job/record-run.ts';
 import type { Job, JobReport } from '../job/job.ts';
-import type { JobWatch, ScenarioTarget } from '../target/target.ts';
+import type { JobWatch, ScenarioTarget } from '../load/target.ts';
 import type { LoadedCode } from './execute-spec.ts';
 import { MOVE_ID, withLateClients } from '../pack/moves.ts';
 

@@ -7,7 +7,7 @@ import { Registry } from '../pack/registry.ts';
 import { userModules } from '../../../scenarios/node-catalogue.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import { loadUserCode, type UserCode } from './node-user-code.ts';
-import { Target } from '../target/node-target.ts';
+import { Target } from '../load/node-target.ts';
 
 const registry = new Registry(packs);
 

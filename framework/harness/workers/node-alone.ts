@@ -1,7 +1,7 @@
 import type { Job, JobReport, TargetSpec } from '../job/job.ts';
 import type { CatalogueModule } from './node-worker.ts';
 import { Registry } from '../pack/registry.ts';
-import { Target } from '../target/node-target.ts';
+import { Target } from '../load/node-target.ts';
 
 /**
  * A request to the child process that runs one job on its main thread. `verify` uses the child to

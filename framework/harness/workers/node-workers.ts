@@ -14,7 +14,7 @@ import { inOwnSources } from './node-own-sources.ts';
 import { inProgramSources } from './node-program-sources.ts';
 import type { Order } from './node-protocol.ts';
 import { Thread, WorkerError, WorkersClosed, type KilledReply, type Reply } from './node-thread.ts';
-import { isPath, loadImplementation } from '../target/node-load-target.ts';
+import { isPath, loadImplementation } from '../load/node-load-target.ts';
 import type { CatalogueModule } from './node-worker.ts';
 import type { CodeInfo } from '../user-code/code-info.ts';
 

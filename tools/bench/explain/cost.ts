@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { explain } from '../../../framework/explain/code/explain.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
-import { Target } from '../../../framework/harness/target/node-target.ts';
+import { Target } from '../../../framework/harness/load/node-target.ts';
 import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { Trace } from '../../../sim/index.ts';
 import { callInChild, medianBy, time, withTempFolder } from '../measure.ts';

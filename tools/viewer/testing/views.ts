@@ -3,7 +3,7 @@ import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { specOfPlan } from '../../../framework/harness/live/spec-of-plan.ts';
 import { htmlPage, type PageExtras } from '../../../framework/report/page/node-html-page.ts';
 import { runPage } from '../../../framework/report/page/run-page.ts';
-import { Target } from '../../../framework/harness/target/node-target.ts';
+import { Target } from '../../../framework/harness/load/node-target.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 
 const registry = new Registry(packs);

@@ -2,10 +2,7 @@
 import { Registry } from '../../../../framework/harness/pack/registry.ts';
 import { CodeRecorder } from '../../../../framework/harness/record/code-recorder.ts';
 import type { TargetSpec } from '../../../../framework/harness/job/job.ts';
-import {
-  ScenarioTarget,
-  type TargetPlatform,
-} from '../../../../framework/harness/target/target.ts';
+import { ScenarioTarget, type TargetPlatform } from '../../../../framework/harness/load/target.ts';
 import { bindTarget } from '../../../../framework/harness/user-code/bind-target.ts';
 import { compileBundle, type Bundle } from '../../../../framework/harness/user-code/compile.ts';
 import { scenarioOf } from '../../../../framework/harness/user-code/exported-scenario.ts';

@@ -7,7 +7,7 @@ import {
   playgroundSpec,
 } from '../../../../framework/harness/live/playground-spec.ts';
 import type { Job, JobReport, TargetInfo } from '../../../../framework/harness/job/job.ts';
-import type { JobWatch } from '../../../../framework/harness/target/target.ts';
+import type { JobWatch } from '../../../../framework/harness/load/target.ts';
 import { consoleText } from '../../../../framework/harness/run/traced-console.ts';
 import { shrinkForReport } from '../../../../framework/harness/shrink/shrink-run.ts';
 import { shrinkingText } from '../../../../framework/report/text/smaller-run.ts';
