@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { packageFile } from '../framework/harness/files/node-package-file.ts';
 import { parseRegression } from '../framework/harness/files/regression-file.ts';
 import { storedCheckName } from '../framework/harness/judge/stored-check-names.ts';
-import { RAFT_CHECKS } from '../raft/check-names.ts';
+import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
 import { regressionFiles } from '../framework/report/store/node-regression-file.ts';
 import { observers } from './stricter.ts';
 import { open, registry } from './testing/caught.ts';

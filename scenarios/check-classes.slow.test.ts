@@ -1,6 +1,6 @@
 /** Tests the arguments behind the classes of the labs' checks. */
 import { expect, test } from 'vitest';
-import { RAFT_CHECKS } from '../raft/check-names.ts';
+import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
 import { packs } from './catalogue.ts';
 import { checkClasses } from './check-classes.ts';
 import type { Change } from './source-changes.ts';

@@ -4,7 +4,7 @@
  * number. check-classes.slow.test.ts shows the run in which each broken commitment does harm.
  */
 import type { CheckClasses } from '../framework/harness/judge/check-class.ts';
-import { RAFT_CHECKS } from '../raft/check-names.ts';
+import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
 
 const commitments = [
   // Lab 1.

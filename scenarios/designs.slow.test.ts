@@ -1,6 +1,6 @@
 /** Tests that the labs fail no correct solution, however much its design differs from ours. */
 import { describe, expect, test } from 'vitest';
-import { RAFT_CHECKS } from '../raft/check-names.ts';
+import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
 import { makeProductionRaft } from '../systems/raft-beyond/lab-adapter.ts';
 import { designs } from './testing/designs/designs.ts';
 import { loadDesign } from './testing/designs/design.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { RAFT_CHECKS } from '../raft/check-names.ts';
+import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
 import { packs } from './catalogue.ts';
 import { gradedTests, hintOn, labsOf, layersOf } from '../tools/grade/grading.ts';
 import { worldHints } from '../tools/grade/world-hints.ts';

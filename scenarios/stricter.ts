@@ -1,6 +1,6 @@
 import type { Tester } from '../framework/harness/define/tester.ts';
 import { hasCourseRules } from '../framework/harness/define/params.ts';
-import { RAFT_CHECKS } from '../raft/check-names.ts';
+import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
 import type { NetworkSettings } from '../sim/index.ts';
 
 /**

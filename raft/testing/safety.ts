@@ -1,7 +1,7 @@
 import type { ApplyMessage, Command } from '../contract.ts';
 import type { State } from '../core/state.ts';
 import type { Cores, ObservedEvent } from './cores.ts';
-import { RAFT_CHECKS } from '../check-names.ts';
+import { RAFT_CHECKS } from '../checking/check-names.ts';
 
 /** Thrown when one of the safety properties in Figure 3 is violated. */
 export class SafetyViolation extends Error {

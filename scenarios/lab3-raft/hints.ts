@@ -1,5 +1,5 @@
 import type { Hint } from '../../framework/harness/pack/pack.ts';
-import { RAFT_CHECKS } from '../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../raft/checking/check-names.ts';
 import { labHints } from '../handout-rules.ts';
 
 const BACKUP = ['TestBackup3B', 'TestFigure8Unreliable3C'];

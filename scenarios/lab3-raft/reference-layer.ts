@@ -8,7 +8,7 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/core/',
     'raft/storage/',
     'raft/applier.ts',
-    'raft/log-view.ts',
+    'raft/checking/log-view.ts',
     'raft/outbox.ts',
     'raft/ports.ts',
     'raft/server.ts',

@@ -1,4 +1,4 @@
-import { RAFT_CHECKS } from '../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../raft/checking/check-names.ts';
 import type { RuleList } from '../handout-rules.ts';
 
 const HANDOUT = 'handouts/lab3-raft.md';

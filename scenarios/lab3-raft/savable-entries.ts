@@ -1,4 +1,4 @@
-import { paperMethod } from '../../raft/rpc-names.ts';
+import { paperMethod } from '../../raft/checking/rpc-names.ts';
 import type { ObservedMessage } from './invariants/observed-message.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { definePack } from '../../framework/harness/pack/define-pack.ts';
 import type { Pack } from '../../framework/harness/pack/pack.ts';
-import { RAFT_NAMES } from '../../raft/rpc-names.ts';
+import { RAFT_NAMES } from '../../raft/checking/rpc-names.ts';
 import { RAFT_LAYER } from '../lab3-raft/reference-layer.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { rsmAnyRaft, rsmAnySnapshot } from './any-raft/any-raft.ts';

@@ -1,6 +1,6 @@
 import type { Hint } from '../../framework/harness/index.ts';
 import { MAJORITY_CHECK } from './episode-run.ts';
-import { RAFT_CHECKS } from '../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../raft/checking/check-names.ts';
 
 export const hints: readonly Hint[] = [
   {

@@ -1,7 +1,7 @@
 import type { EventInvariant } from '../../framework/harness/index.ts';
 import type { Env, World } from '../../sim/index.ts';
 import type { RaftEvent, RaftNode, ReplicaStatus } from './contract.ts';
-import { RAFT_CHECKS } from '../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../raft/checking/check-names.ts';
 
 /**
  * The simulator's global view of a run: it finds leaders and counts events. It uses only the public

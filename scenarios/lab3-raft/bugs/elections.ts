@@ -1,6 +1,6 @@
 import { raftRules } from '../../../raft/index.ts';
 import { type Entry, withPort, withRule } from './parts.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /** Known bugs in leader election (§5.2, §5.4.1). */
 export const elections: readonly Entry[] = [

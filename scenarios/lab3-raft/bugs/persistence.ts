@@ -1,5 +1,5 @@
 import { type Entry, withPort } from './parts.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 function nothing(): void {}
 

@@ -1,6 +1,6 @@
 import { raftRules } from '../../../raft/index.ts';
 import { type Entry, withPort, withRule } from './parts.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /** Known bugs in log replication and commitment (§5.3, §5.4.2). */
 export const replication: readonly Entry[] = [

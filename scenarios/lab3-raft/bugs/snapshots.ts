@@ -1,6 +1,6 @@
 import { persisterStorage } from '../../../raft/index.ts';
 import { type Entry, withPort, withRule } from './parts.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /** Known bugs in log compaction (§7). */
 export const snapshots: readonly Entry[] = [

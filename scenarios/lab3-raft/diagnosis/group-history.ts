@@ -1,5 +1,5 @@
 /** Reads the RPCs and the published state of each Raft group from a trace. */
-import { paperMethod, type PaperMethod } from '../../../raft/rpc-names.ts';
+import { paperMethod, type PaperMethod } from '../../../raft/checking/rpc-names.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 

@@ -1,7 +1,7 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { Harmless, RaftInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 import type { Committed } from './committed.ts';
 
 /**

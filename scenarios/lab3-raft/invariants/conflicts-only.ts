@@ -1,5 +1,5 @@
 import type { RaftInvariant } from './invariant.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /**
  * Checks that a follower never removes an entry that its leader has: "If an existing entry

@@ -9,7 +9,7 @@ import {
   termOf,
   type ObservedMessage,
 } from './observed-message.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /** State that a server has sent to its peers and must therefore recover after a crash. */
 interface Promised {

@@ -2,7 +2,7 @@ import type { Problem } from '../../../sim/index.ts';
 import type { RequestVoteArgs, RequestVoteReply } from '../../../raft/index.ts';
 import type { RaftInvariant } from './invariant.ts';
 import type { ObservedMessage } from './observed-message.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /**
  * Checks that a leader got a majority of the votes in its own term: "A candidate wins an election

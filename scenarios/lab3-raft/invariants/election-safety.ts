@@ -1,5 +1,5 @@
 import type { RaftInvariant } from './invariant.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /** "At most one leader can be elected in a given term" (§5.2). */
 export function electionSafety(): RaftInvariant {

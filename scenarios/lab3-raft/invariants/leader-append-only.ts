@@ -1,5 +1,5 @@
 import type { RaftInvariant } from './invariant.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /**
  * "A leader never overwrites or deletes entries in its log; it only appends new entries" (§5.3).

@@ -3,7 +3,7 @@ import type { Committed } from './committed.ts';
 import type { ElectedByMajority } from './elected-by-majority.ts';
 import type { RaftInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /**
  * Records that the log of the leader of `term` was already compared with the committed log up to

@@ -1,5 +1,5 @@
 import type { RaftInvariant } from './invariant.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /** A log entry that was observed on some server. */
 interface Known {

@@ -2,7 +2,7 @@ import type { Problem } from '../../../sim/index.ts';
 import type { RaftInvariant, MessageInvariant } from './invariant.ts';
 import type { ObservedServer } from './observed-server.ts';
 import type { ObservedMessage } from './observed-message.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /**
  * Checks that a leader's matchIndex never exceeds what the follower has stored: "for each server,

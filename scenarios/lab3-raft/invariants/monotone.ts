@@ -1,6 +1,6 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { RaftInvariant } from './invariant.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /** Checks that the term of a running server, which `getState` reveals, never decreases. */
 export const monotoneTerm: RaftInvariant = {

@@ -1,4 +1,4 @@
-import { paperMethod } from '../../../raft/rpc-names.ts';
+import { paperMethod } from '../../../raft/checking/rpc-names.ts';
 
 /** A message that a server has sent or received. */
 export interface ObservedMessage {

@@ -1,6 +1,6 @@
 import type { Committed } from './committed.ts';
 import type { RaftInvariant } from './invariant.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /**
  * "If a server has applied a log entry at a given index to its state machine, no other server will

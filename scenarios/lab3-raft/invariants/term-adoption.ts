@@ -1,6 +1,6 @@
 import type { MessageInvariant } from './invariant.ts';
 import { isOfElection, promisedTerm, termOf } from './observed-message.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /**
  * "If RPC request or response contains term T > currentTerm: set currentTerm = T" (Figure 2, all

@@ -22,7 +22,7 @@ import { acknowledgedBy, termOf, type ObservedMessage } from './observed-message
 import { PolledView, refreshed, type ViewProblem } from './polled-view.ts';
 import { stateMachineSafety } from './state-machine-safety.ts';
 import { termAdoption } from './term-adoption.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 import { SINGLE_VOTE, Wire } from '../wire.ts';
 
 /** The sets of invariants to choose from: all, or only the five in Figure 3 of the paper. */

@@ -7,7 +7,7 @@ import type {
 } from '../../../framework/harness/index.ts';
 import { ANN, BOB, crash, CY, heal, names, partition, pay, restart, scripted } from './script.ts';
 import { S1, S2, S3, S4, S5, timeOut, type Script } from './script.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 /** Parts (a) to (c) of the figure, followed by the given timeouts and moves. */
 function afterPartC(timeouts: Script['timeouts'], ...moves: readonly Move[]): RunSpec {

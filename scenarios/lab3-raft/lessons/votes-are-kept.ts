@@ -1,7 +1,7 @@
 import type { ClusterState, Lesson, Move, RunSpec } from '../../../framework/harness/index.ts';
 import type { RequestVoteReply, Role } from '../../../raft/index.ts';
 import { ANN, crash, names, partition, pay, restart, S1, S2, S3, scripted } from './script.ts';
-import { RAFT_CHECKS } from '../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../raft/checking/check-names.ts';
 
 const run: RunSpec = { scenario: 'raft/quiet', seed: '1', params: { operations: 0 } };
 

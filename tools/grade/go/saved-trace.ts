@@ -15,7 +15,7 @@ import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { withKinds } from './earlier-recording.ts';
 import { LOG_FILE } from './log-file.ts';
-import { RAFT_NAMES } from '../../../raft/rpc-names.ts';
+import { RAFT_NAMES } from '../../../raft/checking/rpc-names.ts';
 import { writeExport } from '../../../framework/report/store/node-export-file.ts';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 import { prepareFolder, writeTrace } from '../../../framework/report/store/node-output-folder.ts';

@@ -5,7 +5,7 @@ import type { GoRaftView } from '../../wasm/raft-fields/raft-view.ts';
 import { groupOf, type FieldChange, type RawSite } from './raw-trace.ts';
 import type { Actor } from './trace-builder.ts';
 import type { TracedRaft } from './traced-raft.ts';
-import { RAFT_CHECKS } from '../../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../../raft/checking/check-names.ts';
 import type { Pointer } from '../../../harness/pack/diagnosis.ts';
 
 export const APPLY_ORDER = 'a server applies entries in order';

@@ -13,8 +13,8 @@ import type { Rpc } from './rpcs.ts';
 import { SavedSnapshot } from './saved-snapshots.ts';
 import type { Actor, TraceBuilder } from './trace-builder.ts';
 import { TracedRaft } from './traced-raft.ts';
-import { RAFT_CHECKS } from '../../../../raft/check-names.ts';
-import { paperMethod } from '../../../../raft/rpc-names.ts';
+import { RAFT_CHECKS } from '../../../../raft/checking/check-names.ts';
+import { paperMethod } from '../../../../raft/checking/rpc-names.ts';
 import { RpcChecks } from './rpc-checks.ts';
 import { lostEntries } from './restarts.ts';
 

@@ -1,6 +1,6 @@
 /** Reads Raft's requests in a trace, under the names of the paper. */
 import { withPaperNames } from '../../wasm/raft-fields/paper-names.ts';
-import { paperMethod, type PaperMethod } from '../../../../raft/rpc-names.ts';
+import { paperMethod, type PaperMethod } from '../../../../raft/checking/rpc-names.ts';
 import type { RawEntry, RawRecord } from './raw-trace.ts';
 
 /** A field is missing if the solution has none with a recognized name. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RAFT_CHECKS } from '../../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../../raft/checking/check-names.ts';
 import { APPLY_ORDER, type BrokenRule } from './blame.ts';
 import { RPC_RULES } from './rpc-rules.ts';
 import { findWrongStep } from './wrong-step.ts';

@@ -1,5 +1,5 @@
 /** Decides whether a violation of Raft's invariants explains a failed test, and describes it. */
-import { RAFT_CHECKS } from '../../../../raft/check-names.ts';
+import { RAFT_CHECKS } from '../../../../raft/checking/check-names.ts';
 import { describeFrame } from '../stacks.ts';
 import { APPLY_ORDER, SNAPSHOT_COVERAGE, type BrokenRule } from './blame.ts';
 import { groupOf, studentFrames } from './raw-trace.ts';

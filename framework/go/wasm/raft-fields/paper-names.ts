@@ -1,5 +1,5 @@
 /** Recognizes the fields of Raft's RPCs under the names that solutions commonly give them. */
-import { paperMethod } from '../../../../raft/rpc-names.ts';
+import { paperMethod } from '../../../../raft/checking/rpc-names.ts';
 import { lowerFirst } from '../text.ts';
 
 /** For each type of message, the paper's names and their synonyms, without `log` and `_`. */

@@ -1,5 +1,5 @@
-import type { LogView } from './contract.ts';
-import type { LogEntry } from './core/messages.ts';
+import type { LogView } from '../contract.ts';
+import type { LogEntry } from '../core/messages.ts';
 
 /**
  * Returns the view of a log that is stored in an array, for the result of `Raft.view`.
