@@ -21,26 +21,26 @@ interface Queued {
  */
 export function applier(
   env: Env,
-  take: (message: ApplyMessage) => void,
+  deliver: (message: ApplyMessage) => void,
   { isSynchronous, pauseMs }: ApplierOptions = { isSynchronous: false },
 ): Apply {
   // The queue is a linked list, not an array. A restarted server queues its whole log at once, and
   // each `shift` of such a long array would take linear time.
   let first: Queued | undefined;
   let last: Queued | undefined;
-  const takeNext = (): void => {
+  const deliverNext = (): void => {
     const { message, taken } = first!;
-    take(message);
+    deliver(message);
     // Remove the message only after the service has handled it. If the queue were empty during
-    // `take`, a message added by the service's call into Raft would start a second delivery loop.
+    // `deliver`, a message added by the service's call into Raft would start a second loop.
     first = first!.next;
     const isLast = first === undefined;
     taken();
     if (!isLast) next();
   };
   const next = (): void => {
-    if (pauseMs === undefined) env.spawn('apply', takeNext);
-    else env.setTimer(pauseMs(), takeNext);
+    if (pauseMs === undefined) env.spawn('apply', deliverNext);
+    else env.setTimer(pauseMs(), deliverNext);
   };
   const add = (message: ApplyMessage, taken: () => void): void => {
     const queued = { message, taken };

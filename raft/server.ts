@@ -53,14 +53,14 @@ class Server {
         // Copy the command, so that the service cannot change the log by mutating it later.
         const { value, bytes } = pack(command);
         if (bytes > MAX_COMMAND_BYTES) throw new CommandTooLarge(bytes, MAX_COMMAND_BYTES);
-        return this.take({ type: 'Start', command: value }).started!;
+        return this.step({ type: 'Start', command: value }).started!;
       },
       getState: () => ({
         term: state.currentTerm,
         isLeader: state.role === 'leader',
         leader: state.leaderId,
       }),
-      snapshot: (index, snapshot) => void this.take({ type: 'Snapshot', index, snapshot }),
+      snapshot: (index, snapshot) => void this.step({ type: 'Snapshot', index, snapshot }),
       handlers: {
         RequestVote: this.handler('RequestVote'),
         AppendEntries: this.handler('AppendEntries'),
@@ -76,7 +76,7 @@ class Server {
       if (!isRecord(args)) return UNKNOWN;
       let later: LaterReply | undefined;
       let isReleased = false;
-      const { reply } = this.take({ type, args } as Input, (effects) => {
+      const { reply } = this.step({ type, args } as Input, (effects) => {
         isReleased = true;
         later?.answer(effects.reply);
       });
@@ -88,7 +88,7 @@ class Server {
    * Passes one input to the Raft core. `released` is called once the resulting state changes are
    * durable, so that a reply can be sent.
    */
-  private take(input: Input, released?: (effects: Effects) => void): Effects {
+  private step(input: Input, released?: (effects: Effects) => void): Effects {
     const { state } = this.core;
     const effects = this.core.step(input);
     const { persist } = effects;
@@ -106,7 +106,7 @@ class Server {
       const whole = (): Durable => state.durable();
       this.ports.persist(this.env, this.storage, persist, whole, () => {
         durable();
-        this.take({ type: 'Persisted', lastIndex, term });
+        this.step({ type: 'Persisted', lastIndex, term });
       });
     }
     return effects;
@@ -120,7 +120,7 @@ class Server {
   private send(request: Request): void {
     const { to, method, args } = request;
     this.ports.call(this.env, this.peers[to]!, method, args, (reply) => {
-      this.take({ type: 'Reply', from: to, method, args, reply } as Input);
+      this.step({ type: 'Reply', from: to, method, args, reply } as Input);
     });
   }
 
@@ -138,7 +138,7 @@ class Server {
     const { state } = this.core;
     const left = state.electionDeadline - ports.elapsedMs(env);
     env.setTimer(ports.napMs(left), () => {
-      if (ports.elapsedMs(env) >= state.electionDeadline) this.take({ type: 'ElectionTimeout' });
+      if (ports.elapsedMs(env) >= state.electionDeadline) this.step({ type: 'ElectionTimeout' });
       this.watchElectionTimer();
     });
   }
@@ -147,7 +147,7 @@ class Server {
     const { state } = this.core;
     this.env.setTimer(this.ports.heartbeatMs, () => {
       if (state.role !== 'leader' || state.currentTerm !== term) return;
-      this.take({ type: 'HeartbeatTimeout' });
+      this.step({ type: 'HeartbeatTimeout' });
       this.watchHeartbeats(term);
     });
   }

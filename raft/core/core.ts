@@ -42,12 +42,12 @@ export class Core {
 
   step(input: Input): Effects {
     const step = new Step(this.state, this.rules, this.flow);
-    take(step, input);
+    dispatch(step, input);
     return step.effects();
   }
 }
 
-function take(step: Step, input: Input): void {
+function dispatch(step: Step, input: Input): void {
   switch (input.type) {
     case 'ElectionTimeout':
       return startElection(step);
@@ -60,7 +60,7 @@ function take(step: Step, input: Input): void {
     case 'InstallSnapshot':
       return answerInstallSnapshot(step, input.args);
     case 'Reply':
-      return takeReply(step, input);
+      return dispatchReply(step, input);
     case 'Start':
       return start(step, input.command);
     case 'Snapshot':
@@ -71,7 +71,7 @@ function take(step: Step, input: Input): void {
   }
 }
 
-function takeReply(step: Step, input: Input & { readonly type: 'Reply' }): void {
+function dispatchReply(step: Step, input: Input & { readonly type: 'Reply' }): void {
   switch (input.method) {
     case 'RequestVote':
       return voteAnswered(step, input.from, input.args, input.reply);

@@ -69,7 +69,7 @@ class ReplicatedMachine {
     const snapshot = persister.readSnapshot();
     if (snapshot !== undefined) this.replica.restore(snapshot);
     const isSynchronous = makeRaft.isSynchronous === true;
-    const apply = applier(env, (message) => this.take(message), { isSynchronous });
+    const apply = applier(env, (message) => this.applyMessage(message), { isSynchronous });
     this.raft = makeRaft(env, peers, me, persister, apply);
   }
 
@@ -88,7 +88,7 @@ class ReplicatedMachine {
     });
   }
 
-  private take(message: ApplyMessage): void {
+  private applyMessage(message: ApplyMessage): void {
     const { pending, replica } = this;
     const { rules } = this.parts;
     if (message.kind === 'snapshot') return this.restore(message.index, message.snapshot);
