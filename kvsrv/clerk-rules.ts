@@ -8,7 +8,7 @@ export interface PutAttempts {
   readonly failed: number;
 }
 
-/** The clerk's protocol decisions. Tests override one of them to inject a bug. */
+/** The clerk's protocol decisions. */
 export interface ClerkRules {
   /** Maps the server's reply to the result that the clerk returns to the client. */
   outcome(err: PutErr, attempts: PutAttempts): PutOutcome;

@@ -1,6 +1,6 @@
 import type { GetReply, PutOutcome } from './contract.ts';
 
-/** The lock's protocol decisions. Tests override one of them to inject a bug. */
+/** The lock's protocol decisions. */
 export interface LockRules {
   /** Returns the key that stores the lock with this name. */
   keyOf(name: string): string;

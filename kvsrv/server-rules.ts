@@ -6,7 +6,7 @@ export interface Entry {
   readonly version: Version;
 }
 
-/** The server's protocol decisions, as pure functions. Tests override one to inject a bug. */
+/** The server's protocol decisions, as pure functions. */
 export interface ServerRules {
   /** Returns `OK` if the put may write, and otherwise the error to reply with. */
   judgePut(entry: Entry | undefined, args: PutArgs): PutErr;

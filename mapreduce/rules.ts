@@ -36,7 +36,7 @@ export interface BackupQuestion {
   readonly job: Job;
 }
 
-/** The coordinator's protocol decisions, as pure functions. Tests override one to inject a bug. */
+/** The coordinator's protocol decisions, as pure functions. */
 export interface CoordinatorRules {
   /** Returns true if reduce tasks may start. They need every map task's output (§3.1, step 5). */
   mayReduce(maps: Progress): boolean;

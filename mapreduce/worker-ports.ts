@@ -11,7 +11,7 @@ export interface MapOutputSpec {
   readonly reduces: number;
 }
 
-/** A worker's disk, network and file operations. Tests override one of them to inject a bug. */
+/** A worker's disk, network and file operations. */
 export interface WorkerPorts {
   /** Returns how long to wait before asking the coordinator again, in ms. */
   waitMs(env: Env): number;

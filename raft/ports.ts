@@ -8,7 +8,6 @@ import type { Storage } from './storage/storage.ts';
 
 /**
  * The functions through which a Raft server uses its disk, the network, its clock and its service.
- * Tests override one of them to inject a bug.
  */
 export interface Ports {
   /** Persists a step's changes. None of its effects may be visible before `done` is called. */

@@ -159,7 +159,6 @@ function isRecord(value: unknown): boolean {
 
 /**
  * The replaceable parts of a Raft server: its protocol decisions (`rules`) and its I/O (`ports`).
- * Tests override one function to inject a bug.
  */
 export interface Parts {
   readonly rules: Rules;

@@ -34,7 +34,7 @@ export type Claim =
   /** The controller cannot use the configuration's number, and returns this error. */
   | Exclude<ChangeResult, { readonly err: 'OK' }>;
 
-/** The controller's protocol decisions, as pure functions. Tests override one to inject a bug. */
+/** The controller's protocol decisions, as pure functions. */
 export interface CtrlerRules {
   /**
    * Decides whether the controller may store `config` under its configuration number. `isMaybe` is

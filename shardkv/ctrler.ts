@@ -54,7 +54,7 @@ export interface Steps {
   delete(move: Move): Promise<void>;
 }
 
-/** The order in which a controller moves shards. Tests override either function to inject a bug. */
+/** The order in which a controller moves shards. */
 export interface CtrlerPorts {
   moveAll(env: Env, moves: readonly Move[], moveOne: (move: Move) => Promise<void>): Promise<void>;
   moveOne(env: Env, move: Move, steps: Steps): Promise<void>;

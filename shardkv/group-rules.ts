@@ -22,7 +22,7 @@ export interface Arriving {
 /** The whole state of a group, read-only. */
 export type Shards = readonly Shard[];
 
-/** A group's protocol decisions, as pure functions. Tests override one to inject a bug. */
+/** A group's protocol decisions, as pure functions. */
 export interface GroupRules extends ServerRules {
   /** Returns true if the group may serve gets and puts for this shard. */
   mayServe(shard: Shard): boolean;

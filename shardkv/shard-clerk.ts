@@ -18,7 +18,7 @@ const ROUNDS = 2;
  */
 const PAUSE_MS = 30;
 
-/** The shard clerk's protocol decisions. Tests override one of them to inject a bug. */
+/** The shard clerk's protocol decisions. */
 export interface ShardClerkRules extends ClerkRules {
   /**
    * Returns how many attempts of the current put may have been executed by any group so far. Called

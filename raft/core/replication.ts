@@ -44,8 +44,8 @@ export function answerAppendEntries(step: Step, args: AppendEntriesArgs): void {
     return;
   }
   merge(step, args);
-  // Never commit past the end of the log, even if an injected bug makes `followerCommitIndex`
-  // return a larger index.
+  // Never commit past the end of the log, even if a replacement of `followerCommitIndex`
+  // returns a larger index.
   state.commitIndex = Math.min(rules.followerCommitIndex(state, args), state.log.lastIndex);
   step.applyCommitted();
   step.reply = { term, success: true };

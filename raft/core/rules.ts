@@ -11,9 +11,8 @@ import type { ReadonlyState } from './state.ts';
 export type TimerCause = 'current leader' | 'stale leader' | 'vote granted' | 'vote refused';
 
 /**
- * Raft's protocol rules, as pure functions. Tests override one of them to inject a bug. Every rule
- * receives the whole state and the full request and reply, even if the correct rule does not need
- * them.
+ * Raft's protocol rules, as pure functions. Every rule receives the whole state and the full
+ * request and reply, even if the correct rule does not need them.
  */
 export interface Rules {
   // --- terms (§5.1)

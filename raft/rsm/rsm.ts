@@ -37,7 +37,7 @@ export const rsmPorts: RsmPorts = {
 
 /**
  * The replaceable parts of the replicated state machine: its decisions (`rules`) and its calls to
- * Raft (`ports`). Tests override one function to inject a bug.
+ * Raft (`ports`).
  */
 export interface RsmParts {
   readonly rules: RsmRules;
@@ -153,7 +153,7 @@ class ReplicatedMachine {
   }
 }
 
-/** Builds a replicated state machine from `parts`, in which a test may have injected a bug. */
+/** Builds a replicated state machine from its rules and ports. */
 export function rsmOf(parts: RsmParts): MakeRsm {
   const make: MakeRsm = (env, host, machine): Rsm => {
     const rsm = new ReplicatedMachine(env, host, machine, parts);

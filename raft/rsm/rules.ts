@@ -10,10 +10,7 @@ export interface Waiting {
   readonly term: number;
 }
 
-/**
- * The replicated state machine's protocol rules, as pure functions. Tests override one of them to
- * inject a bug.
- */
+/** The replicated state machine's protocol rules, as pure functions. */
 export interface RsmRules {
   /**
    * Returns true if the entry that was just applied holds the waiting request, and not another
