@@ -122,7 +122,8 @@ const UPWARD_IMPORTS = new Set([
 /** The layers of the harness. A folder imports only from its own layer and the earlier ones. */
 const HARNESS_LAYERS: readonly (readonly string[])[] = [
   ['define', 'measure', 'judge', 'pack', 'files', 'workload', 'experiment'],
-  ['run', 'record', 'user-code', 'job'],
+  ['run', 'record', 'user-code'],
+  ['job'],
   ['shrink', 'search', 'regression', 'explore', 'sweep'],
   ['system', 'load', 'live', 'workers', 'debug'],
 ];

@@ -14,8 +14,7 @@ import type { Pack } from '../pack/pack.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Span } from '../define/span.ts';
 import type { Explanation } from '../record/explanation.ts';
-import type { CallRequest, Recording } from '../record/recording.ts';
-import type { StateRequest } from '../record/state-log.ts';
+import type { Recording, RecordRequest } from '../record/recording.ts';
 import type { StepLog } from '../record/step-log.ts';
 import type { ProbeBound } from '../judge/check.ts';
 import type { RunResult } from '../judge/result.ts';
@@ -91,10 +90,13 @@ export interface TargetInfo {
 }
 
 /** A request for one run. The options that it shares with `runPlan` are passed on unchanged. */
-export interface Job extends Pick<
-  RunOptions,
-  'recordFates' | 'isPictured' | 'stopsAt' | 'maxEvents' | 'maxMs' | 'hasBudget'
-> {
+export interface Job
+  extends
+    RecordRequest,
+    Pick<
+      RunOptions,
+      'recordFates' | 'isPictured' | 'stopsAt' | 'maxEvents' | 'maxMs' | 'hasBudget'
+    > {
   /** A seed to draw a plan from, or a plan. */
   readonly from: { readonly seed: string } | { readonly plan: Plan; readonly file?: string };
   /** Whether the reference implementation runs instead of the code under test. Default: false. */
@@ -116,20 +118,6 @@ export interface Job extends Pick<
   readonly original?: Pick<JobReport, 'result' | 'stallDiagnosis'>;
   /** True to leave out {@link Pack.lowerLayerSource}, unless it is concerned. Default: false. */
   readonly foldsLowerLayer?: boolean | undefined;
-  /** The first event whose code is recorded. Default: the run's first. */
-  readonly recordsFrom?: number | undefined;
-  /** The first and the last of some earlier events to record too. Default: none. */
-  readonly recordsEvents?: readonly [number, number] | undefined;
-  /** The calls to record instead of whole events. Only for JavaScript. Default: none. */
-  readonly recordsCalls?: CallRequest | undefined;
-  /** True to also record which step has sent each message. Default: false. */
-  readonly recordsSends?: boolean | undefined;
-  /** The IDs of earlier steps to record too, with the steps that preceded them. Default: none. */
-  readonly recordsSteps?: readonly number[] | undefined;
-  /** The names of the packages whose code is recorded too. Default: none. */
-  readonly recordsPackages?: readonly string[] | undefined;
-  /** With `isRecorded`, the state of the nodes' objects to record. Default: none. */
-  readonly recordsState?: StateRequest | undefined;
   /** Whether `console.log` writes to the trace instead of the terminal. Default: false. */
   readonly tracesConsole?: boolean | undefined;
   /** Whether to compute {@link JobReport.writesDigest}. Default: false. */

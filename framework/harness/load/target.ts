@@ -9,7 +9,7 @@ import {
 } from '../job/job.ts';
 import { describeThrown, PlanError, Trace, type Monitor } from '../../../sim/index.ts';
 import { diagnosisOfPart, withDiagnosis } from '../record/diagnosis.ts';
-import { lowerLayerOf, type LowerLayer } from '../record/lower-layer.ts';
+import { lowerLayerOf } from '../job/lower-layer.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import { ParamsError } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
@@ -22,7 +22,7 @@ import type { Runner } from '../search/runner.ts';
 import { SeedSearch, type SearchedSeed } from '../search/seed-search.ts';
 import { runPlan } from '../run/run-plan.ts';
 import { isDiskChosen, makePlan, type CommandOverrides } from '../run/make-plan.ts';
-import type { Recording } from '../record/recording.ts';
+import type { LowerLayer, Recording } from '../record/recording.ts';
 import type { LoadedTarget, ReferenceSource } from '../user-code/bind-target.ts';
 import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';

@@ -5,14 +5,20 @@ import {
   type RewrittenCode,
 } from '../../nodejs/load/bundle-body.ts';
 import { describeThrown, type TraceRecord } from '../../../sim/index.ts';
-import type { Job } from '../job/job.ts';
 import { CallLog } from './call-log.ts';
 import { instrument, RECORDER } from './javascript/instrument.ts';
 import { Frame } from './javascript/frame.ts';
 import { StateRecorder } from './javascript/state-recorder.ts';
 import { StepRecorder } from './javascript/step-recorder.ts';
-import type { LowerLayer } from './lower-layer.ts';
-import type { Origin, Recording, SendingStep, CodeSite, SourceFile } from './recording.ts';
+import type {
+  LowerLayer,
+  Origin,
+  Recording,
+  RecordRequest,
+  SendingStep,
+  CodeSite,
+  SourceFile,
+} from './recording.ts';
 import { SiteTable } from './javascript/site-table.ts';
 import { StepLog } from './step-log.ts';
 
@@ -52,19 +58,7 @@ export class CodeRecorder {
   private failure: Pick<Recording, 'failedStep' | 'isInCall' | 'rejectedStep'> = {};
   private readonly skippedPackages = new Set<string>();
 
-  constructor(
-    job: Pick<
-      Job,
-      | 'recordsFrom'
-      | 'recordsSteps'
-      | 'recordsPackages'
-      | 'recordsState'
-      | 'recordsEvents'
-      | 'recordsSends'
-      | 'recordsCalls'
-    >,
-    sources: SourceFiles,
-  ) {
+  constructor(job: RecordRequest, sources: SourceFiles) {
     this.sources = sources;
     this.log = new StepLog(undefined, job.recordsFrom);
     this.recorder = new StepRecorder(this.log, job.recordsSteps);

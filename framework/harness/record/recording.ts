@@ -3,7 +3,34 @@
  * every language.
  */
 import type { TraceRecord } from '../../../sim/index.ts';
-import type { StateLog } from './state-log.ts';
+import type { StateLog, StateRequest } from './state-log.ts';
+
+/** Selects the parts of a replay to record. */
+export interface RecordRequest {
+  /** The first event whose code is recorded. Default: the run's first. */
+  readonly recordsFrom?: number | undefined;
+  /** The first and the last of some earlier events to record too. Default: none. */
+  readonly recordsEvents?: readonly [number, number] | undefined;
+  /** The calls to record instead of whole events. Only for JavaScript. Default: none. */
+  readonly recordsCalls?: CallRequest | undefined;
+  /** True to also record which step has sent each message. Default: false. */
+  readonly recordsSends?: boolean | undefined;
+  /** The IDs of earlier steps to record too, with the steps that preceded them. Default: none. */
+  readonly recordsSteps?: readonly number[] | undefined;
+  /** The names of the packages whose code is recorded too. Default: none. */
+  readonly recordsPackages?: readonly string[] | undefined;
+  /** The state of the nodes' objects to record. Default: none. */
+  readonly recordsState?: StateRequest | undefined;
+}
+
+/** An unchanged reference layer, as a recorder treats it. */
+export interface LowerLayer {
+  readonly name: string;
+  /** The paths from the root of a clone. */
+  readonly files: readonly string[];
+  /** True if those files are not recorded. */
+  readonly isFolded: boolean;
+}
 
 /** One of the user's source files, without instrumentation. */
 export interface SourceFile {

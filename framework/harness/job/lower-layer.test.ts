@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Pack } from '../pack/pack.ts';
-import type { Job } from '../job/job.ts';
+import type { Job } from './job.ts';
 import { lowerLayerOf } from './lower-layer.ts';
 
 const PACK = { lowerLayerSource: { name: 'Raft', lab: 3 } } as Pack;

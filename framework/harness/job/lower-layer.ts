@@ -1,16 +1,8 @@
 /** Decides whether a recording leaves out the unchanged reference layer below a lab. */
 import type { Pack } from '../pack/pack.ts';
-import type { Job } from '../job/job.ts';
-import { isInFile, stackPlaces } from './stack-places.ts';
-
-/** An unchanged reference layer, as a recorder treats it. */
-export interface LowerLayer {
-  readonly name: string;
-  /** The paths from the root of a clone. */
-  readonly files: readonly string[];
-  /** True if those files are not recorded. */
-  readonly isFolded: boolean;
-}
+import type { Job } from './job.ts';
+import type { LowerLayer } from '../record/recording.ts';
+import { isInFile, stackPlaces } from '../record/stack-places.ts';
 
 /** @param texts the text of each of the layer's files. Undefined if the layer was changed */
 export function lowerLayerOf(
