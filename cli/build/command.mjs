@@ -102,36 +102,55 @@ const fromCore = (exported) => ({
 export async function buildCommand(out, edit) {
   const folder = path.join(out, 'cli');
   writeEntryPoints(folder);
-  /** @type {typeof import('./load.cjs')} */
-  const { load } = createRequire(import.meta.url)(path.join(folder, 'load.js'));
-  /** @type {(name: 'core.js' | 'script.js') => void} */
-  const saveCodeCache = (name) =>
-    fs.writeFileSync(path.join(folder, codeCacheOf(name)), load(name).script.createCachedData());
-
   const last = edit && reusableScript(edit);
-  let graph = last ? undefined : await importGraph(Object.values(parts));
-  const files = graph ? coreEntries(graph) : Object.keys(last?.needed ?? {});
-  const modules = requiring(files.map((file) => [file, file]));
-  const read = await writeScript(path.join(folder, 'core.js'), modules);
-  const exported = exportsOf(load('core.js').members);
-  saveCodeCache('core.js');
-  if (
-    last &&
-    files.every((file) => last.needed[file].every((name) => exported[file].includes(name)))
-  ) {
-    for (const file of last.files) fs.copyFileSync(file, path.join(folder, path.basename(file)));
-    return [...read, ...last.inputs];
+  if (last === undefined) {
+    const graph = await importGraph(Object.values(parts));
+    const core = await buildCore(folder, coreEntries(graph));
+    return [...core.inputs, ...(await buildScript(folder, graph, core.exported))];
   }
 
-  graph ??= await importGraph(Object.values(parts));
-  const members = { ...requiring(Object.entries(parts)), 'shared-modules': sharedModules(graph) };
-  const plugins = [oneLanguage, fromCore(exported)];
-  read.push(...(await writeScript(path.join(folder, 'script.js'), members, plugins)));
-  fs.writeFileSync(path.join(folder, CORE_EXPORTS), JSON.stringify(exported));
-  await runStartup(load('script.js').members);
-  saveCodeCache('script.js');
-  return ['node_modules/esbuild', ...read];
+  const { inputs, exported } = await buildCore(folder, Object.keys(last.needed));
+  const lacksExport = Object.entries(last.needed).some(([file, names]) =>
+    names.some((name) => !exported[file].includes(name)),
+  );
+  if (lacksExport) {
+    const graph = await importGraph(Object.values(parts));
+    return [...inputs, ...(await buildScript(folder, graph, exported))];
+  }
+  for (const file of last.files) fs.copyFileSync(file, path.join(folder, path.basename(file)));
+  return [...inputs, ...last.inputs];
 }
+
+/**
+ * Writes core.js, with one member for each of `files`.
+ * @type {(folder: string, files: string[]) => Promise<{ inputs: string[], exported: CoreExports }>}
+ */
+async function buildCore(folder, files) {
+  const modules = requiring(files.map((file) => [file, file]));
+  const inputs = await writeScript(path.join(folder, 'core.js'), modules);
+  const { members, script } = loaderIn(folder).load('core.js');
+  const exported = exportsOf(members);
+  fs.writeFileSync(path.join(folder, codeCacheOf('core.js')), script.createCachedData());
+  return { inputs, exported };
+}
+
+/**
+ * Writes script.js for a core with the given exports, and returns the files on which it depends.
+ * @type {(folder: string, graph: ImportGraph, exported: CoreExports) => Promise<string[]>}
+ */
+async function buildScript(folder, graph, exported) {
+  const modules = { ...requiring(Object.entries(parts)), 'shared-modules': sharedModules(graph) };
+  const plugins = [oneLanguage, fromCore(exported)];
+  const inputs = await writeScript(path.join(folder, 'script.js'), modules, plugins);
+  fs.writeFileSync(path.join(folder, CORE_EXPORTS), JSON.stringify(exported));
+  const { members, script } = loaderIn(folder).load('script.js');
+  await runStartup(members);
+  fs.writeFileSync(path.join(folder, codeCacheOf('script.js')), script.createCachedData());
+  return ['node_modules/esbuild', ...inputs];
+}
+
+/** @type {(folder: string) => typeof import('./load.cjs')} */
+const loaderIn = (folder) => createRequire(import.meta.url)(path.join(folder, 'load.js'));
 
 /**
  * Returns the files of the core that the rest of the command imports.
