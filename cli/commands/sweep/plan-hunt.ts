@@ -33,7 +33,7 @@ import { UserCodeError } from '../../../framework/harness/judge/user-code-error.
 /** A test, and the reason why it is skipped, if it is. */
 interface Candidate {
   readonly test: GradedTest;
-  reason?: string | undefined;
+  readonly reason?: string | undefined;
   /** True if the test needs a part of a lab in Go that is not written. */
   readonly isUnwritten?: boolean;
 }
@@ -82,9 +82,10 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
     : code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));
   if (choosesScenario !== true || pack.lab === undefined)
     return { runs, hunt: { ...huntWithout(main, own, packs), code: code?.hash } };
-  const { swept, opened } = await openWrittenTest(runs, own, packs);
+  const { swept, opened, reasons } = await openWrittenTest(runs, own, packs);
+  const tried = own.map(({ test, reason }) => ({ test, reason: reasons.get(test.name) ?? reason }));
   const parts = partsOf(own, swept);
-  const hunt = { ...huntWithout(swept, own, packs), code: code?.hash, parts };
+  const hunt = { ...huntWithout(swept, tried, packs), code: code?.hash, parts };
   return { runs: opened, hunt: { ...hunt, isEmpty: swept === undefined } };
 }
 
@@ -113,16 +114,23 @@ function huntWithout(
   };
 }
 
+interface WrittenTest {
+  /** The name of the opened test. Undefined if no test is left. */
+  readonly swept?: string;
+  readonly opened: Runs;
+  /** The reason to skip each test whose first seed has called a stub, by the test's name. */
+  readonly reasons: ReadonlyMap<string, string>;
+}
+
 /**
  * Opens the test whose seeds a sweep of a half-finished lab runs: the lab's usual chaos, or else
- * a scenario with faults of its last written part, or else any test. A candidate whose first seed
- * calls a stub gets a reason. `swept` is undefined if no test is left.
+ * a scenario with faults of its last written part, or else any test.
  */
 async function openWrittenTest(
   runs: Runs,
   candidates: readonly Candidate[],
   packs: readonly Pack[],
-): Promise<{ readonly swept?: string; readonly opened: Runs }> {
+): Promise<WrittenTest> {
   const open = ({ scenario, options }: OtherTarget): Promise<Runs> =>
     Runs.next(runs, scenario, options, runs.interrupted);
   const runnable = candidates.flatMap(({ test, reason }) => {
@@ -144,16 +152,17 @@ async function openWrittenTest(
       Number(isPreferred(b)) - Number(isPreferred(a)) ||
       distanceOf(a) - distanceOf(b),
   );
+  const reasons = new Map<string, string>();
   for (const { name } of tests) {
     const opened = await open(
       name === runs.info.name ? runs : targetOfTest({ tests }, name, runs.options),
     );
     const report = await opened.run({ from: { seed: '1' }, isTraced: false, tracesConsole: true });
     const part = report && unwrittenPart(report.result);
-    if (part === undefined) return { swept: name, opened };
-    candidates.find(({ test }) => test.name === name)!.reason = notWritten(part);
+    if (part === undefined) return { swept: name, opened, reasons };
+    reasons.set(name, notWritten(part));
   }
-  return { opened: await open(runs) };
+  return { opened: await open(runs), reasons };
 }
 
 function partsOf(candidates: readonly Candidate[], swept: string | undefined): SweptPart[] {
