@@ -37,7 +37,7 @@ export function CodePane({ ide }: Props): VNode {
               class={own.includes(path) ? '' : 'lower'}
               aria-pressed={path === file}
               tabIndex={path === file ? 0 : -1}
-              onClick={() => store.set({ file: path })}
+              onClick={() => ide.runs.chooseFile(path)}
             >
               {path.replace(/^\/.*\//, '')}
             </button>

@@ -194,6 +194,16 @@ test('a failure opens its file, unless the student has opened another one meanwh
   expect(ide.state.file).toBe('raft.ts');
 });
 
+test('a failure does not replace a file that the student has chosen again', async () => {
+  const ide = newPage(new Map());
+  ide.runs.chooseFile('raft.ts');
+  const tested = ide.runs.test();
+  ide.runs.chooseFile('raft.ts');
+  await tested;
+
+  expect(ide.state.file).toBe('raft.ts');
+});
+
 /** Lets other promises run, so that a round gets only part of the way. */
 async function ticks(count: number): Promise<void> {
   if (count > 0) await Promise.resolve().then(() => ticks(count - 1));

@@ -157,6 +157,12 @@ export class TestRuns {
     store.set({ status: undefined, single });
   }
 
+  /** Opens a file that the student has chosen. The result of an earlier run will not replace it. */
+  chooseFile(file: string): void {
+    this.fileOfRun = undefined;
+    this.ide.store.set({ file });
+  }
+
   showVisits(visits: readonly Visit[]): void {
     const run = shownRunOf(this.ide.state)!;
     this.ide.store.set({ path: { run: keyOf(run), visits } });
