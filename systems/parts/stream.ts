@@ -12,7 +12,9 @@ export interface Numbered {
 }
 
 /** The number of items that a stream resends per timeout while it gets no acknowledgement. */
-const MIN_RESENT = 4;
+const MIN_RESENT = 2;
+/** The credit for each item that is acknowledged after a resend. */
+const CREDIT_PER_ITEM = 3;
 
 /**
  * The sending end of a stream. It starts closed. While it is closed, for example because the
@@ -26,8 +28,15 @@ export class Stream<T extends Numbered> {
   private readonly repeatMs: number;
   private isOpen = false;
   private isTimerSet = false;
+  /** The last time at which an item was acknowledged, on the clock of {@link Env.monotonic}. */
+  private advancedAt = 0;
+  /**
+   * The number of items that may be resent in addition to `MIN_RESENT`. As in TCP's slow start, it
+   * grows while resending helps, so that a lost backlog is soon repaired. Each timeout halves it.
+   */
+  private credit = 0;
   /** The numbers of the items that are being resent in turn, and the next one among them. */
-  private resending = { first: 0, next: 0, last: -1 };
+  private resending = { first: -1, next: 0, last: -1 };
 
   /**
    * @param repeatMs how long to wait for an acknowledgement before retransmitting
@@ -51,9 +60,14 @@ export class Stream<T extends Numbered> {
   acknowledge(sn: number): void {
     const { unacknowledged } = this;
     const first = unacknowledged[0]?.sn ?? Infinity;
+    const before = unacknowledged.length;
     // The usual case is a single item, for which `shift` is much faster than `splice`.
     if (sn === first) unacknowledged.shift();
     else if (sn > first) unacknowledged.splice(0, sn - first + 1);
+    else return;
+    this.advancedAt = this.env.monotonic();
+    if (first < this.resending.next)
+      this.credit += CREDIT_PER_ITEM * (before - unacknowledged.length);
   }
 
   /** Opens the stream, and transmits the buffered items whose numbers are greater than `after`. */
@@ -71,36 +85,42 @@ export class Stream<T extends Numbered> {
   /**
    * Sets the retransmission timer, unless it is already set. Nothing is resent while
    * acknowledgements arrive, because the other items may only be queued on a busy link.
+   * @param waitedMs the part of the timeout that has passed since the last acknowledgement
    */
-  private scheduleRetransmission(): void {
+  private scheduleRetransmission(waitedMs = 0): void {
     if (this.isTimerSet) return;
     const first = this.unacknowledged[0];
     const last = this.unacknowledged.at(-1);
     if (last === undefined) return;
     this.isTimerSet = true;
-    this.env.setTimer(this.repeatMs, () => {
+    this.env.setTimer(Math.max(0, this.repeatMs - waitedMs), () => {
       this.isTimerSet = false;
       if (!this.isOpen) return;
       if (runPredates(this.env, 'systems survive bursts')) {
         for (const item of this.unacknowledged) if (item.sn <= last.sn) this.transmit(item);
-      } else if (this.unacknowledged[0] === first) this.resend(first!, last.sn);
-      this.scheduleRetransmission();
+        return this.scheduleRetransmission();
+      }
+      const isStalled = this.unacknowledged[0] === first;
+      if (isStalled) this.resend(first!, last.sn);
+      this.credit = Math.floor(this.credit / 2);
+      this.scheduleRetransmission(isStalled ? 0 : this.env.monotonic() - this.advancedAt);
     });
   }
 
   /**
-   * Resends the oldest item, and a few of the others up to `last`. These take turns, because a
-   * receiver may acknowledge nothing until it has a later item. As in TCP's slow start, each
-   * acknowledged item allows two more, so that a backlog that was lost is soon repaired.
+   * Resends the oldest item, and a few of the others up to `last`. These take turns, and each round
+   * reaches twice as far, because a receiver may acknowledge nothing until it has a later item.
    */
   private resend(oldest: T, last: number): void {
     const { sn: first } = oldest;
+    const count = MIN_RESENT - 1 + this.credit;
     const before = this.resending;
-    const repaired = first <= before.last ? first - before.first : 0;
-    if (first !== before.first || before.next > before.last)
-      this.resending = { first, next: first + 1, last };
+    if (first !== before.first || before.next > before.last) {
+      const reach = count + (first === before.first ? 2 * (before.last - first) : 0);
+      this.resending = { first, next: first + 1, last: Math.min(first + reach, last) };
+    }
     const { next } = this.resending;
-    const end = Math.min(next + MIN_RESENT - 1 + 2 * repaired, last + 1);
+    const end = Math.min(next + count, last + 1);
     this.resending.next = end;
     const others = this.unacknowledged.slice(next - first, end - first);
     for (const item of [oldest, ...others]) this.transmit(item);
