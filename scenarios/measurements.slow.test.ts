@@ -57,6 +57,12 @@ test("in an overload, Little's law gives the throughput, and the queue grows", a
   expect(found).toMatchObject({ isClientBound: true, requestedRate: 100 });
 });
 
+test('the clients fall behind even if no whole call fits into the measured time', async () => {
+  const found = await measured('kv', { clients: 2, latency: '200ms', time: '1s' });
+
+  expect(found.isClientBound).toBe(true);
+});
+
 test('an overload shows in the latency even if the backlog of the start-up remains', async () => {
   const found = await measured('raft', { servers: 3, latency: '20ms', rate: 2000, time: '2s' });
 
