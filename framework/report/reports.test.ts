@@ -112,8 +112,8 @@ describe('the page', () => {
     target: 'a/b',
     options: ['--set', 'x=<script>'],
     settings: '0',
-    seeds: '7..8',
-    whole: '7..8',
+    seeds: '7..14',
+    whole: '7..14',
     probes,
     atLeast: {},
   };
@@ -139,6 +139,7 @@ describe('the page', () => {
       'p&lt; never 0 of 2 1',
       'crashes 3 .. 99, median 3',
       '1.234 s 100',
+      'ran 2 of the seeds 7..14',
       'Stopped early because of --bail.',
     ]) {
       expect(text.replaceAll('&middot;', '·').replaceAll(/ +/g, ' ')).toContain(part);

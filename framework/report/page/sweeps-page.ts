@@ -14,7 +14,7 @@ import { histogram } from './histogram.ts';
 import { failureTitle } from '../failed-check.ts';
 import { sum } from '../../harness/sum.ts';
 import { measuredSweepText } from '../text/measurements.ts';
-import { comparisonsOf } from '../compare/comparison.ts';
+import { comparisonsOf, partialSeedsText } from '../compare/comparison.ts';
 import { comparisonSection } from '../compare/page.ts';
 import { sweepCaveats, sweepSurvivalTexts } from '../text/survival.ts';
 
@@ -91,7 +91,7 @@ function section(sweep: SweepOnPage, i: number): Markup {
     header.options.length === 0 ? undefined : html` <code>${header.options.join(' ')}</code>`;
   return html`<section id="s${i}">
     <h2>${verdictMark(summary.verdict)} ${titleOf(summary)}</h2>
-    <p class="dim">seeds ${header.seeds}${options}</p>
+    <p class="dim">${partialSeedsText(sweep) ?? `seeds ${header.seeds}`}${options}</p>
     ${otherTestsTexts(summary.otherTests, summary.failures > 0).map((text) => html`<p>${text}</p>`)}
     ${remarks(summary)} ${summary.groups.map((group) => failure(group, sweep))}
     ${
