@@ -35,6 +35,8 @@ export class Runs {
   readonly options: TargetOptions;
   /** Closes the workers when it is aborted. */
   readonly interrupted: AbortSignal;
+  /** Describes the code that is not taken from the checkout that `--impl` names, if any. */
+  checkoutNotes: readonly string[] = [];
   private readonly workers: Workers;
   private readonly spec: TargetSpec;
   private readonly others = new WeakMap<TargetSpec, OtherTarget>();
@@ -89,9 +91,11 @@ export class Runs {
     const spec = targetSpec(scenario, options);
     const workers = before?.workers ?? newWorkers(interrupted, jobs);
     const info = await workers.open(spec).catch(blamingNames(options.planFile));
-    printNotes(options.impl ?? scenario, info.remarks ?? []);
-    if (options.impl !== before?.options.impl) await printCheckoutNotes(options);
-    return new Runs(workers, info, spec, options, interrupted);
+    const runs = new Runs(workers, info, spec, options, interrupted);
+    const isSameCode = before !== undefined && options.impl === before.options.impl;
+    runs.checkoutNotes = isSameCode ? before.checkoutNotes : await checkoutNotesOf(options);
+    printNotes(options.impl ?? scenario, [...(info.remarks ?? []), ...runs.checkoutNotes]);
+    return runs;
   }
 
   /** Runs one job in a new worker that ignores Ctrl-C. */
@@ -236,10 +240,10 @@ export class Runs {
   }
 }
 
-async function printCheckoutNotes({ impl }: TargetOptions): Promise<void> {
-  if (impl === undefined || checkoutVersion(impl) === undefined) return;
+async function checkoutNotesOf({ impl }: TargetOptions): Promise<string[]> {
+  if (impl === undefined || checkoutVersion(impl) === undefined) return [];
   const { checkoutNotes } = await import('../framework/harness/user-code/node-checkout-gaps.ts');
-  printNotes(impl, await checkoutNotes(impl));
+  return await checkoutNotes(impl);
 }
 
 function reproOf({ scenario, options }: OtherTarget, seed: string, codeHash?: string): string {

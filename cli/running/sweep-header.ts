@@ -33,6 +33,7 @@ export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart
     options.bug,
     ...(hasAutoFaults ? ['auto'] : []),
   ]);
+  const notes = runs.checkoutNotes.map((note) => `${options.impl}: ${note}`);
   return {
     format: SWEEP_FORMAT,
     kind: 'sweep',
@@ -42,6 +43,7 @@ export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart
     target: scenario,
     code: info.codeHash,
     runtime: info.runtime,
+    ...(notes.length > 0 && { notes }),
     options: optionWords(options),
     settings: createHash('sha256').update(meant).digest('hex').slice(0, 12),
     seeds: rangeText(range),

@@ -111,6 +111,7 @@ describe('the page', () => {
     scenario: 'a/b',
     target: 'a/b',
     options: ['--set', 'x=<script>'],
+    notes: ['../before: a.ts was not taken'],
     settings: '0',
     seeds: '7..14',
     whole: '7..14',
@@ -140,6 +141,7 @@ describe('the page', () => {
       'crashes 3 .. 99, median 3',
       '1.234 s 100',
       'ran 2 of the seeds 7..14',
+      'a.ts was not taken',
       'Stopped early because of --bail.',
     ]) {
       expect(text.replaceAll('&middot;', '·').replaceAll(/ +/g, ' ')).toContain(part);

@@ -36,6 +36,8 @@ export interface SweepHeader {
   readonly code?: string | undefined;
   /** The Go toolchain version and environment variables. Set only for code in Go. */
   readonly runtime?: CodeRuntime | undefined;
+  /** Describes the code that was not taken from the checkout that `--impl` names, if any. */
+  readonly notes?: readonly string[] | undefined;
   /** The command-line arguments of the sweep, other than the scenario and the seeds. */
   readonly options: readonly string[];
   /** Hash of the resolved options. It differs if, for example, the `--faults` file has changed. */
@@ -66,6 +68,7 @@ const header = z.strictObject({
   target: z.string(),
   code: z.string().optional(),
   runtime: runtimeSchema.optional(),
+  notes: z.array(z.string()).optional(),
   options: z.array(z.string()),
   settings: z.string(),
   seeds: seedRange,

@@ -30,6 +30,11 @@ export function comparisonSection(comparison: Comparison): Markup {
         <pre>${sweepLine(row.header)}</pre>
       </div>`,
   );
+  // A terminal gets the headers' notes when the code is loaded.
+  const notes = [
+    ...new Set(rows.flatMap(({ header }) => header.notes ?? [])),
+    ...notesOf(comparison),
+  ];
   const key = html`<p class="dim">
     Each point is the median over the seeds, and its bar is their range. Times are virtual. Click a
     point or a row for its command.
@@ -37,7 +42,7 @@ export function comparisonSection(comparison: Comparison): Markup {
   return html`<section class="comparison">
     <h1>${title} <span class="dim">by ${variables.join(' and ')}</span></h1>
     ${captionOf(comparison).map((line) => html`<p class="dim">${line}</p>`)} ${table(comparison)}
-    ${notesOf(comparison).map((note) => html`<p class="odd">${note}</p>`)} ${failures}
+    ${notes.map((note) => html`<p class="odd">${note}</p>`)} ${failures}
     ${charts.length > 0 ? key : undefined}
     <div class="plots">${charts}</div>
     ${commands}

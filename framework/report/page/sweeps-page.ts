@@ -93,7 +93,7 @@ function section(sweep: SweepOnPage, i: number): Markup {
     <h2>${verdictMark(summary.verdict)} ${titleOf(summary)}</h2>
     <p class="dim">${partialSeedsText(sweep) ?? `seeds ${header.seeds}`}${options}</p>
     ${otherTestsTexts(summary.otherTests, summary.failures > 0).map((text) => html`<p>${text}</p>`)}
-    ${remarks(summary)} ${summary.groups.map((group) => failure(group, sweep))}
+    ${remarks(sweep)} ${summary.groups.map((group) => failure(group, sweep))}
     ${
       summary.measured &&
       html`<h3>Service: median (range) of the runs that passed</h3>
@@ -106,9 +106,10 @@ function section(sweep: SweepOnPage, i: number): Markup {
   </section> `;
 }
 
-function remarks(summary: SweepSummary): Markup[] {
+function remarks({ header, summary }: SweepOnPage): Markup[] {
   const { tooLow, idleFaults, drift, isInterrupted, isBailed = false } = summary;
   const notes = [
+    ...(header.notes ?? []),
     ...sweepCaveats(summary),
     ...(idleFaults === undefined
       ? []
