@@ -116,10 +116,8 @@ export class Reachability {
 
   private continuesChain(edge: number): boolean {
     const { graph } = this;
-    return (
-      graph.kind[edge] === Edge.session ||
-      (graph.isRelay(graph.from[edge]!) && graph.isRelay(graph.to[edge]!))
-    );
+    if (graph.isRelay(graph.to[edge]!)) return graph.isRelay(graph.from[edge]!);
+    return graph.kind[edge] === Edge.session;
   }
 
   /**

@@ -49,7 +49,7 @@ function completions<T extends AnyOperation>(history: readonly T[]): T[][] {
 
 const isEarlier = (a: AnyOperation, b: AnyOperation): boolean => (a.return ?? Infinity) < b.call;
 const isEarlierInSession = (a: AnyOperation, b: AnyOperation): boolean =>
-  a.clientId === b.clientId && isEarlier(a, b);
+  a.clientId === b.clientId && a.return !== undefined && a.call < b.call;
 
 /** Returns true if one order that respects each client's order is legal in the model. */
 export function isSequential(model: AnyModel, history: readonly AnyOperation[]): boolean {

@@ -151,17 +151,17 @@ function guaranteesFor(readsFrom: ReadsFrom, read: number): (write: number) => G
 /** Returns every operation that a client ran before one of its operations in `operations`. */
 function sessionBefore({ graph, history }: ReadsFrom, operations: Iterable<number>): number[] {
   const found = new Set<number>();
-  const queue = [...operations];
-  for (const node of queue) {
+  const queue = Array.from(operations, (node) => [node, history[node]!.clientId] as const);
+  for (const [node, client] of queue) {
     for (let edge = graph.firstIn[node]!; edge !== NONE; edge = graph.nextIn[edge]!) {
       const previous = graph.from[edge]!;
-      if (graph.kind[edge] !== Edge.session || found.has(previous)) continue;
-      if (history[previous]!.clientId !== history[node]!.clientId) continue;
+      if ((graph.kind[edge]! & (Edge.session | Edge.relay)) === 0 || found.has(previous)) continue;
+      if (!graph.isRelay(previous) && history[previous]!.clientId !== client) continue;
       found.add(previous);
-      queue.push(previous);
+      queue.push([previous, client]);
     }
   }
-  return [...found];
+  return [...found].filter((node) => !graph.isRelay(node));
 }
 
 /** Formats an operation for a sentence, such as `client a's read("x") -> 1`. */

@@ -126,6 +126,22 @@ describe.each(Object.keys(BUILDERS))('%s', (name) => {
   const model = models[name]!;
   const verdictOf = (holds: boolean): string => (holds ? 'ok' : 'illegal');
 
+  test('with a coarse clock, the weaker levels agree with brute force', () => {
+    for (let seed = 0; seed < HISTORIES / 10; seed++) {
+      const history = drawHistory(randomSource(seed), name, Infinity).map((one) => ({
+        ...one,
+        call: one.call >> 3,
+        return: one.return && one.return >> 3,
+      }));
+      if (hasCompetingPendingPuts(history)) continue;
+      expect(checkConsistency(model, history).verdicts, `seed ${seed}`).toMatchObject({
+        sequential: verdictOf(isSequential(model, history)),
+        'causal+': verdictOf(isCausal(history, name === 'append-list', true)),
+        causal: verdictOf(isCausal(history, name === 'append-list', false)),
+      });
+    }
+  });
+
   test('every consistency level agrees with brute force', () => {
     const counts = new Map<string, number>();
     for (let seed = 0, checked = 0; checked < HISTORIES; seed++) {

@@ -31,7 +31,7 @@ export function checkSequential(
   }
   const simulation = simulationOf(readsFrom);
   const priorityOf = (node: number): number =>
-    simulation.isOptional(node) ? Number.MAX_VALUE : history[node]!.call;
+    simulation.isOptional(node) ? Number.MAX_VALUE : (history[node]?.call ?? -Number.MAX_VALUE);
   const outcome = findSerialOrder({ graph, versions, simulation, priorityOf }, budget);
   if (outcome.verdict === 'ok') return 'ok';
   if (outcome.verdict === 'unknown') return outcome.reason;
@@ -102,6 +102,6 @@ function simulationOf(readsFrom: ReadsFrom): Simulation {
     step: (state, node) => model.step(state, history[node]!.input, history[node]!.output),
     stateKey: (state) => contentKey(model.stateKey?.(state) ?? state),
     isReadOnly: (node) => effects[node]!.writes === undefined,
-    isOptional: (node) => history[node]!.return === undefined && hasWritten[node] === 0,
+    isOptional: (node) => hasWritten[node] === 0 && history[node]!.return === undefined,
   };
 }
