@@ -100,12 +100,14 @@ export class StepProbe {
       .some((value) => (!isArgument || Boolean(value)) && stepWith(value) === before);
     const isOtherType =
       after === false && !isArgument && typeof (this.model.init() ?? after) !== 'boolean';
-    if (!others.includes(before) && (acceptsOther || isOtherType)) this.rejection ??= describe();
+    const pending = this.step(before, input, undefined);
+    const acceptsPending = !isArgument && isAccepted(pending) && !looksLikeRejection(pending);
+    if (!others.includes(before) && (acceptsOther || acceptsPending || isOtherType))
+      this.rejection ??= describe();
   }
 
   /** Returns true if `step` checks some result of this operation, but not the one that it has. */
   private isUnread(state: unknown, { input, output }: AnyOperation): boolean {
-    const isAccepted = (after: unknown): boolean => after !== ILLEGAL && after !== THROWN;
     if (isRecord(output) ? !this.missesFields(state, input, output) : isAcknowledgement(output))
       return false;
     if (this.step(state, input, NONSENSE) !== ILLEGAL) return false;
@@ -143,6 +145,10 @@ function filled(output: unknown, value: unknown): unknown {
   const fill = (field: unknown): unknown => (Array.isArray(field) ? [value].flat() : value);
   if (!isRecord(output)) return fill(output);
   return Object.fromEntries(Object.entries(output).map(([name, field]) => [name, fill(field)]));
+}
+
+function isAccepted(after: unknown): boolean {
+  return after !== ILLEGAL && after !== THROWN;
 }
 
 function partsOf(value: unknown): unknown[] {

@@ -44,6 +44,19 @@ describe('a custom step', () => {
     expect(outcomeOf(model, [write, {}], [read, output])).toEqual(['ok', count]);
   });
 
+  test.each([undefined, null, { ok: false }])(
+    'may reject with ILLEGAL and with %j',
+    (rejection) => {
+      const step = (count: number, input: object, output: unknown): unknown => {
+        if (input !== write) return ILLEGAL;
+        return output === undefined || output === count + 1 ? count + 1 : rejection;
+      };
+      const model: AnyModel = { name: 'tickets', init: () => 0, step };
+      expect(outcomeOf(model, [write, 1], [write, 2])).toEqual(['ok', 0]);
+      expect(outcomeOf(model, [write, 1], [write, 1])).toEqual(['ok', 1]);
+    },
+  );
+
   test.each([
     [ILLEGAL, 'illegal', 0],
     [false, 'ok', 1],
@@ -126,8 +139,16 @@ describe('with tied timestamps, a client that misses its own write', () => {
   });
 
   test('is still found next to calls with the same time', () => {
-    const history = [...stale(5), done(1, 9, 9, read, { value: null })];
-    expect(checkConsistency(register, history, { level: 'causal' }).verdict).toBe('illegal');
+    const burst = Array.from({ length: 50 }, () => done(1, 5, 5, { ...read, key: 'y' }, null));
+    for (const history of [
+      [done(1, 5, 5, write, {}), ...burst, done(1, 9, 9, read, null)],
+      [...stale(0), ...burst],
+    ]) {
+      expect(checkConsistency(register, history, { level: 'causal' })).toMatchObject({
+        verdict: 'illegal',
+        anomalies: [{ kind: 'read your writes' }],
+      });
+    }
   });
 });
 
