@@ -18,19 +18,23 @@ export interface RunReading {
   readonly pending: readonly number[];
 }
 
-/** Returns the reading of the first check that has a model. */
+/** Returns a reading for the run's first model. If one of its checks fails, that check decides. */
 export function readingOf(checks: readonly Check[], run: FinishedRun): RunReading | undefined {
-  const check = checks.find(({ model }) => model !== undefined);
-  if ((check?.operations ?? check?.level) === undefined) return undefined;
+  const name = checks.find(({ model }) => model !== undefined)?.model;
+  const [first, ...others] = checks.filter(
+    (one) => one.model === name && (one.operations ?? one.level) !== undefined,
+  );
+  if (name === undefined || first === undefined) return undefined;
   try {
-    const operations = check!.operations?.(run);
+    const check = others.find((one) => one.judge(run, undefined)?.verdict === 'violation') ?? first;
+    const operations = check.operations?.(run);
     const pending = run.history
       .filter(({ status }) => status !== 'failed')
       .filter(
         ({ status }, i) => status === 'ok' && operations && operations[i]!.return === undefined,
       )
       .map(({ id }) => id);
-    return { level: check!.level, pending };
+    return { level: check.level, pending };
   } catch {
     // The run's verdict reports the error in the check.
     return undefined;
