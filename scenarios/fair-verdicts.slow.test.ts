@@ -101,6 +101,14 @@ describe('a broken assumption', () => {
     expect(result.brokenAssumptions).toEqual([expect.stringContaining(word)]);
   });
 
+  test('of a healed profile does not excuse a clerk that hangs', async () => {
+    const hang = (): Promise<never> => new Promise(() => {});
+    const layers = { makeKvClerk: () => ({ get: hang, put: hang }) };
+    const { result } = await runExperiment('kv', { profile: 'vopr', time: 300, loss: 0, layers });
+
+    expect([result.verdict, result.class]).toEqual(['violation', 'liveness']);
+  });
+
   test('is printed before the stack of an error', async () => {
     const faults = [{ ...onAll, kind: 'disk-full' } as const];
     const { result } = await runExperiment('kvraft', { ...small, time: '3s', faults });
