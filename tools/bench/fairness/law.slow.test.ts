@@ -3,9 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { profileFaults } from '../../../framework/harness/define/environment.ts';
 import { roleNames } from '../../../framework/harness/experiment/targets.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
+import { runExperiment } from '../../../scenarios/testing/run-experiment.ts';
 import { profiles, Streams } from '../../../sim/index.ts';
 import { drawTrial, topologyOfTrial } from './draw.ts';
-import { commandOf, runTrial, subjects, type Trial } from './law.ts';
+import { commandOf, isRefusal, runTrial, subjects, type Trial } from './law.ts';
 
 /** For each style of network, the last of the profiles that do the most kinds of harm. */
 const HARSHEST = [...groupBy([...profiles.values()], ({ style }) => style).values()].map(
@@ -40,6 +41,26 @@ test.for(subjects.labs)('%s gets a fair verdict in random experiments', async (n
   const streams = new Streams(name);
 
   await expectFair(['a', 'b', 'c', 'd'].map((key) => drawTrial(name, streams.stream(key))));
+});
+
+// The law accepts any broken assumption, and a pass in which nothing has happened.
+test.for(subjects.labs)('%s does real work, and passes, under named faults', async (name) => {
+  const random = new Streams(name).stream('named faults');
+  for (let runs = 0; runs < 4;) {
+    const { seed, servers, time, loss, latency, crash, partition } = drawTrial(name, random);
+    const options = { servers, time, loss, latency, crash, partition };
+    const run = await runExperiment(name, options, seed).catch((error: unknown) => {
+      if (!isRefusal(error)) throw error;
+    });
+    if (run === undefined) continue;
+    const { result, plan, overview } = run;
+    const hasMissed = plan.faults.length > 0 && overview?.faults.length === 0;
+
+    expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
+    expect(result.operations).toBeGreaterThan(0);
+    expect(hasMissed && result.vacuity === undefined).toBe(false);
+    runs++;
+  }
 });
 
 test('a failure without a broken assumption breaks the law', async () => {
