@@ -215,3 +215,9 @@ test('--timeout ends a search, and the output says what made it expensive', asyn
   expect(limited.out).toContain('Up to 40 completed ones overlap');
   expect((await check('hard.jsonl', history, ' --timeout soon')).code).toBe(64);
 });
+
+test('--closed-maybe says that a model without versions ignores it', async () => {
+  const text = jsonl(done(1, { op: 'write', value: 1 }, { err: 'ErrMaybe' }));
+  const { out } = await check('maybe.jsonl', text, ' --model register --closed-maybe');
+  expect(out).toContain('--closed-maybe has no effect');
+});

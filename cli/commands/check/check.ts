@@ -78,8 +78,9 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const asked = plain?.model ?? usual;
   const ofRun = savedReading(start, asked.name);
   const level = parseLevel(options.consistency ?? ofRun?.level, asked);
+  const isClosed = options.closedMaybe === true && asked.name.startsWith('versioned-kv');
   const opened = (history: History): History =>
-    options.closedMaybe === true ? history : withPending(history, asked, ofRun);
+    isClosed ? history : withPending(history, asked, ofRun);
   const algorithm = options.search === true ? 'search' : 'auto';
   const isWhole = [options.html, options.initial, options.search, level].some(
     (each) => each !== undefined,
@@ -111,7 +112,11 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const isJepsenViolation = format === 'jepsen' && outcome.verdict === 'violation';
   const mayLackInitial =
     outcome.verdict === 'violation' && options.initial === undefined && format !== 'textbook';
+  const ignoresClosed = options.closedMaybe === true && !isClosed;
   const notes = [
+    ...(ignoresClosed
+      ? [{ message: `--closed-maybe has no effect on the model ${asked.name}` }]
+      : []),
     ...checkerWarnings(outcome),
     ...(read.warnings ?? []),
     ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
