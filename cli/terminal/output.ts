@@ -1,3 +1,4 @@
+import pc from 'picocolors';
 import { toJson } from '../../framework/report/export/json.ts';
 
 /** Prints a line of results to stdout. Progress and warnings go to stderr instead. */
@@ -7,6 +8,10 @@ export function print(text: string): void {
 
 export function printJson(value: unknown): void {
   process.stdout.write(`${toJson(value)}\n`);
+}
+
+export function warn(text: string): void {
+  process.stderr.write(`${pc.yellow(text)}\n`);
 }
 
 const printedNotes = new Set<string>();

@@ -21,7 +21,7 @@ import { failureBlock, runLine } from '../../../framework/report/text/run.ts';
 import { formatUs } from '../../../sim/index.ts';
 import { subject } from '../../options/subject.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { print } from '../../terminal/output.ts';
+import { print, warn } from '../../terminal/output.ts';
 import { textWidth } from '../../../framework/report/text/node-width.ts';
 import { savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
 import { DEFAULT_PORT, parsePort, parseStopRequest, type DebugOptions } from './options.ts';
@@ -73,7 +73,7 @@ export async function debugCommand(what: string, options: DebugOptions): Promise
   const warning = hasStopped
     ? 'The run differs from the one without a debugger. Did an expression change its state?'
     : 'The run did not reach the stop, so it is nondeterministic. Try "faultlab verify".';
-  process.stderr.write(`${pc.yellow(warning)}\n`);
+  warn(warning);
   return hasStopped ? exitCodeOf(result) : ExitCode.nondeterminism;
 }
 

@@ -14,9 +14,9 @@ import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { counted } from '../../../framework/report/text/run.ts';
 import { isStepSelected, type TraceFilter } from '../../../framework/report/trace/filter.ts';
 import type { Runs } from '../../runs.ts';
-import { print, printJson } from '../../terminal/output.ts';
+import { print, printJson, warn } from '../../terminal/output.ts';
 import type { View } from '../../terminal/trace-view.ts';
-import { traceToAsk, warn, type QuestionOptions } from './questions.ts';
+import { traceToAsk, type QuestionOptions } from './questions.ts';
 
 /** The number of calls that are shown of each function, by default and with `--all`. */
 const CALLS_MAX = { usual: 5, all: 1000 };

@@ -1,5 +1,4 @@
 /** `replay --field` and `replay --grep`, which print only the answer to a question. */
-import pc from 'picocolors';
 import { answerField } from '../../../framework/explain/questions/field-answer.ts';
 import { grepRun } from '../../../framework/explain/questions/grep.ts';
 import { wholePast } from '../../../framework/explain/questions/whole-past.ts';
@@ -18,7 +17,7 @@ import { FieldLines } from '../../../framework/report/trace/field-lines.ts';
 import { isStepSelected, type TraceFilter } from '../../../framework/report/trace/filter.ts';
 import { unknownStateText } from '../../../framework/report/trace/held-state.ts';
 import { Trace } from '../../../sim/index.ts';
-import { print, printJson } from '../../terminal/output.ts';
+import { print, printJson, warn } from '../../terminal/output.ts';
 import { validateView, type View } from '../../terminal/trace-view.ts';
 
 export interface QuestionOptions {
@@ -143,8 +142,4 @@ function elsewhereText(all: readonly { nodes: Nodes; timeUs: number }[], noun: s
     `This part of the run has no ${noun}. The whole run has ${counted(all.length, noun)}, ` +
     `from ${first} s to ${last} s${nodes === '' ? '' : `, on ${nodes}`}.`
   );
-}
-
-export function warn(text: string): void {
-  process.stderr.write(`${pc.yellow(text)}\n`);
 }

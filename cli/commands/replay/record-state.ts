@@ -1,9 +1,9 @@
-import pc from 'picocolors';
 import { recordRun, type Repeatable } from '../../../framework/harness/job/record-run.ts';
 import type { Recording } from '../../../framework/harness/record/recording.ts';
 import { showsCode } from '../../../framework/harness/job/shown-code.ts';
 import type { StateRequest } from '../../../framework/harness/record/state-log.ts';
 import type { Runs } from '../../runs.ts';
+import { warn } from '../../terminal/output.ts';
 
 /**
  * Repeats a run, and records only what a question about its state needs. Returns undefined if no
@@ -30,6 +30,6 @@ export async function recordState(
   const recorded = await recordRun(runs, run, job);
   const recording = typeof recorded === 'object' ? recorded.recording : undefined;
   for (const problem of new Set(typeof recorded === 'string' ? [recorded] : recording?.problems))
-    process.stderr.write(`${pc.yellow(`Some state is missing, because ${problem}.`)}\n`);
+    warn(`Some state is missing, because ${problem}.`);
   return recording;
 }

@@ -24,7 +24,7 @@ import {
 } from '../../../framework/report/text/node-explained-failure.ts';
 import { printExplainedOutcome } from '../../terminal/print-outcome.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
-import { print, printJson } from '../../terminal/output.ts';
+import { print, printJson, warn } from '../../terminal/output.ts';
 import { pageWidth, textWidth } from '../../../framework/report/text/node-width.ts';
 import { printMetrics } from '../../terminal/metrics-view.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
@@ -122,7 +122,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   prepareExports(options);
   if (!isQuestion) noteIgnoredFilter(options);
   const edit = changeSinceTest(what);
-  if (edit !== undefined) process.stderr.write(`${pc.yellow(edit)}\n`);
+  if (edit !== undefined) warn(edit);
   const logFile = options.log === undefined ? undefined : savedLogFile(what, options);
   if (logFile !== undefined) {
     await printSavedLog(logFile, view, options);
@@ -145,7 +145,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
         print(isWhole(options) ? testReport(report) : briefOutcome(report)),
       );
     }
-    for (const remark of test.remarks) process.stderr.write(`${pc.yellow(remark)}\n`);
+    for (const remark of test.remarks) warn(remark);
     return exitCodeOf(test.report.result);
   }
   const { scenario, choices, isOtherCode, job, recorded, file } = subject(what, options);
@@ -174,7 +174,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     const plain = isLogged ? await runWithoutLog(report, scenario, choices, job) : report;
     const drift = isOtherCode ? undefined : driftOf(recorded, plain);
     const change = isOtherCode ? undefined : changeText(recorded, plain);
-    if (change !== undefined) process.stderr.write(`${pc.yellow(change)}\n`);
+    if (change !== undefined) warn(change);
     return drift?.isSameCode === true ? ExitCode.nondeterminism : exitCodeOf(result);
   } finally {
     await runs.close();
@@ -247,7 +247,7 @@ async function runWithoutLog(
     const warning =
       `Turning on your logging has changed the run. Its verdict is ${result.verdict}, and ` +
       `${plain.result.verdict} without the log.`;
-    process.stderr.write(`${pc.yellow(warning)}\n`);
+    warn(warning);
   }
   return plain;
 }

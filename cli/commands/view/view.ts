@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import pc from 'picocolors';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { spelled, titleOf } from '../../../framework/report/text/run.ts';
@@ -24,7 +23,7 @@ import { recordRun, withoutRecording } from '../../../framework/harness/job/reco
 import { showsCode } from '../../../framework/harness/job/shown-code.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
 import { canOpenBrowser, openInBrowser } from '../../serve/open-in-browser.ts';
-import { print, printJson } from '../../terminal/output.ts';
+import { print, printJson, warn } from '../../terminal/output.ts';
 import { isRecorded, recordedRun } from '../../options/recorded-run.ts';
 import { Runs } from '../../runs.ts';
 import { forkable, hasUserCode } from '../../serve/forkable.ts';
@@ -140,7 +139,7 @@ async function withRecording(runs: Runs, report: JobReport): Promise<JobReport |
     ? 'it draws only a part of the run'
     : await recordRun(runs, report, recordedForPage(report));
   if (typeof recorded !== 'string') return recorded;
-  process.stderr.write(`${pc.yellow(`The page has no source code: ${recorded}.`)}\n`);
+  warn(`The page has no source code: ${recorded}.`);
   return withoutRecording(report, recorded);
 }
 
@@ -245,11 +244,11 @@ function obstacleToChanges(
 function driftedPage(report: JobReport, file: string | undefined, drift: string): ViewedRun {
   const folder = dirname(file ?? '');
   if (!isRecorded(folder)) {
-    process.stderr.write(`${pc.yellow(drift)}\n`);
+    warn(drift);
     return pageOf(report, [`This is a new run with the current code: ${drift}.`]);
   }
   const { result, plan, trace, history } = recordedRun(folder);
-  process.stderr.write(`${pc.yellow(`${drift}. Showing the saved run.`)}\n`);
+  warn(`${drift}. Showing the saved run.`);
   const remark =
     `This is the saved run, because a new run differs: ${drift}. Logs, tables, source code ` +
     'and the linearization were not saved, so they are missing.';

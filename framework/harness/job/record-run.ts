@@ -3,7 +3,7 @@ import { describeThrown } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import { identityOf, type RunResult } from '../judge/result.ts';
 import type { Job, JobReport } from './job.ts';
-import { NO_RECORDING } from '../record/recording.ts';
+import { NO_RECORDING, type RecordRequest } from '../record/recording.ts';
 
 /** Only this many events before the failure are recorded in full, because recording is slow. */
 const RECORDED_EVENTS = 20_000;
@@ -30,16 +30,7 @@ export async function recordRun(
     ...more
   }: { readonly lastEvent?: number | undefined } & Pick<
     Job,
-    | 'isPictured'
-    | 'isExplained'
-    | 'recordsFrom'
-    | 'recordsSteps'
-    | 'recordsPackages'
-    | 'recordsState'
-    | 'recordsEvents'
-    | 'recordsSends'
-    | 'recordsCalls'
-    | 'foldsLowerLayer'
+    'isPictured' | 'isExplained' | keyof RecordRequest | 'foldsLowerLayer'
   > = {},
 ): Promise<JobReport | string | undefined> {
   try {
