@@ -165,6 +165,7 @@ describe('a file', () => {
 
   test('gets a warning for a put with another result', () => {
     expect(parse('versioned-kv', 'put', {}, { done: 1 }).warnings).toMatchObject([{ line: 2 }]);
+    expect(parse('versioned-kv', 'put', { error: 'OK', err: 'timeout' }).warnings).toHaveLength(1);
   });
 
   test('keeps the previous values of appends, unless all are empty', () => {
@@ -176,6 +177,7 @@ describe('a file', () => {
   test.each<[what: string, outputs: object[], warnings: number]>([
     ['the new string', [{ value: 'a' }, { value: 'aa' }], 1],
     ['an error', [{ value: 'b', error: 'timeout' }], 1],
+    ['a missing key', [{ error: 'ErrNoKey' }], 1],
     ['another field', [{ old: 'b' }], 1],
     ['an acknowledgement', [{ value: 'OK' }], 0],
   ])('does not take %s for the previous value of an append', (_, given, count) => {

@@ -117,7 +117,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
     ...(ignoresClosed
       ? [{ message: `--closed-maybe has no effect on the model ${asked.name}` }]
       : []),
-    ...checkerWarnings(outcome),
+    ...checkerWarnings(outcome, ofRun?.warning),
     ...(read.warnings ?? []),
     ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
     ...(mayLackInitial ? initialNotes(outcome) : []),

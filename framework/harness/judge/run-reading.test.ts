@@ -41,6 +41,7 @@ test.each<[string, string, readonly [AnyModel, ...Check[]], Partial<HistoryLine>
     expect(checks.at(-1)!.judge(run, undefined)?.verdict ?? 'pass').toBe(verdict);
 
     const reading = readingOf(checks, run)!;
+    expect(reading.warning !== undefined).toBe(reading.pending.length > 0);
     const saved = parseHistory(
       lines.map((line) => JSON.stringify(line)).join('\n'),
       'jsonl',

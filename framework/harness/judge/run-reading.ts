@@ -16,6 +16,8 @@ export interface RunReading {
   readonly level?: string | undefined;
   /** The IDs of the completed operations that count as pending, such as puts with ErrMaybe. */
   readonly pending: readonly number[];
+  /** The run's warning about this reading, which a check of the file repeats. */
+  readonly warning?: string | undefined;
 }
 
 /** Returns a reading for the run's first model. If one of its checks fails, that check decides. */
@@ -27,14 +29,15 @@ export function readingOf(checks: readonly Check[], run: FinishedRun): RunReadin
   if (name === undefined || first === undefined) return undefined;
   try {
     const check = others.find((one) => one.judge(run, undefined)?.verdict === 'violation') ?? first;
-    const operations = check.operations?.(run);
+    let warning: string | undefined;
+    const operations = check.operations?.({ ...run, warn: (text) => void (warning = text) });
     const pending = run.history
       .filter(({ status }) => status !== 'failed')
       .filter(
         ({ status }, i) => status === 'ok' && operations && operations[i]!.return === undefined,
       )
       .map(({ id }) => id);
-    return { level: check.level, pending };
+    return { level: check.level, pending, warning };
   } catch {
     // The run's verdict reports the error in the check.
     return undefined;

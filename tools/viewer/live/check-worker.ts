@@ -68,7 +68,11 @@ function checkToPage({ text, model: chosen, level: chosenLevel }: CheckRequest):
     level: level || undefined,
   });
   const file = 'pasted history';
-  const allWarnings = [...checkerWarnings(outcome), ...warnings, ...duplicateWarnings(outcome)];
+  const allWarnings = [
+    ...checkerWarnings(outcome, ofRun?.warning),
+    ...warnings,
+    ...duplicateWarnings(outcome),
+  ];
   const encode = judgedPage(
     { ...outcome, file, annotations, warnings: allWarnings, algorithm },
     file,
