@@ -109,3 +109,22 @@ test('a disk fault keeps its restartMs when an overlapping one ends', async () =
   expect(lives).toBe(3);
   expect(storedLives).toBeGreaterThan(10);
 });
+
+test("an fsync that fails after its fault has ended still gets that fault's restart", async () => {
+  const onDisk = { node: 'a', atMs: 0 };
+  const faults: FaultAction[] = [
+    { ...onDisk, id: 'slow', kind: 'disk-slow', extraMs: [20, 20] },
+    { ...onDisk, id: 'fsyncs', kind: 'disk-error', ops: ['fsync'], untilMs: 10, restartMs: 5 },
+    { ...onDisk, id: 'reads', kind: 'disk-error', ops: ['read'] },
+  ];
+  const lives = await newAndStored({ faults }, (world) => {
+    const machine = world.addNode('a', async (env) => {
+      await env.sleep(5);
+      env.disk.write('file', 'x');
+      await env.disk.fsync('file');
+    });
+    return () => machine.lives;
+  });
+
+  expect(lives).toEqual([2, 2]);
+});
