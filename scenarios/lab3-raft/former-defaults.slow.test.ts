@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { runPlan } from '../../framework/harness/run/run-plan.ts';
-import { makeRaft, type MakeRaft } from '../../raft/index.ts';
+import { makeRaft, type MakeRaft, raftOf, raftPorts, raftRules } from '../../raft/index.ts';
 import { registry } from '../testing/caught.ts';
 
 // Version 0.4.0 printed these digests for `run <scenario> --seed 2 --clocks ntp`.
@@ -37,4 +37,23 @@ test('a stored plan keeps how Raft sends and saves, also through a wrapper', asy
   const { result } = await runPlan(scenario, plan, { host: nodeHost(), implementation });
 
   expect(result).toMatchObject({ verdict: 'pass', digest: '9cfa639fef396516' });
+});
+
+test('a stored plan runs a Raft whose ports have private fields', async () => {
+  class OwnPorts {
+    readonly #maxMs = 800;
+    napMs(leftMs: number): number {
+      return Math.min(leftMs, this.#maxMs);
+    }
+  }
+  const { napMs: _, ...others } = raftPorts;
+  const layers = {
+    makeRaft: raftOf({ rules: raftRules, ports: Object.assign(new OwnPorts(), others) }),
+  };
+  const scenario = registry.scenario('raft/basic-agree');
+  const plan = { ...makePlan(scenario, '1'), faultlab: '0.14.0' };
+  const implementation = { name: 'own ports', evaluate: () => layers };
+  const { result } = await runPlan(scenario, plan, { host: nodeHost(), implementation });
+
+  expect(result.reason).toBeUndefined();
 });

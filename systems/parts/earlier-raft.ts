@@ -22,10 +22,8 @@ export function plannedParts(env: Env, rules: Rules, ports: Ports): PlannedParts
   if (!runPredates(env, 'Raft survives bursts')) return { rules, ports };
   return {
     rules: runPredates(env, 'vote requests are limited') ? withUnlimitedVotes(rules) : rules,
-    // Without a clock, the storage saves each change at once. A user's ports may be an instance.
-    ports: Object.create(ports, {
-      storage: { value: ((persister) => ports.storage(persister)) satisfies Ports['storage'] },
-    }) as Ports,
+    // Without a clock, the storage saves each change at once.
+    ports: withMembers(ports, { storage: (persister) => ports.storage(persister) }),
     flow: resendingFlow,
   };
 }
@@ -37,7 +35,17 @@ export function plannedSystemParts(env: Env, rules: Rules): Omit<PlannedParts, '
 }
 
 function withUnlimitedVotes(rules: Rules): Rules {
-  return Object.create(rules, { repeatsVoteRequest: { value: () => true } }) as Rules;
+  return withMembers(rules, { repeatsVoteRequest: () => true });
+}
+
+/** Replaces members of a user's object, which cannot be copied if it has private fields. */
+function withMembers<T extends object>(original: T, replaced: Partial<T>): T {
+  return new Proxy(replaced as T, {
+    get(_, name): unknown {
+      const member: unknown = Reflect.get(name in replaced ? replaced : original, name);
+      return typeof member === 'function' ? member.bind(original) : member;
+    },
+  });
 }
 
 const MAX_ENTRIES = 100;
