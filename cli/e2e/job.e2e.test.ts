@@ -104,6 +104,12 @@ describe('a job over files', () => {
     expect(linesOf('counts')).toEqual(['in/lines.txt 400']);
   });
 
+  test('makes a job with few splits last long enough to meet its faults', async () => {
+    const line = 'sweep mapreduce --input in --crash w0@5s --count 3 --jobs 1';
+
+    expect((await faultlab(line)).code).toBe(0);
+  });
+
   test('suspects an application whose output differs from a sequential run', async () => {
     const source = APPLICATION.replace('new Set(words).size', 'calls++');
     writeFileSync(join(folder, 'calls.ts'), `let calls = 0; ${source}`);

@@ -21,6 +21,9 @@ export const TASK_POINTS = { map: 'a map task', reduce: 'a reduce task' } as con
 /** The mean CPU time of a map task, if the number of tasks is free, in ms. */
 const TASK_MS = 250;
 
+/** Tasks are stretched to at most this CPU time, because the course reassigns them after 10 s. */
+const STRETCHED_TASK_MS = 9000;
+
 /**
  * The share of the time that healthy workers need for the map tasks. The rest is for the tasks that
  * faults make them repeat, and for the reduce tasks, which should meet faults too.
@@ -76,8 +79,10 @@ export const jobExperiment: ExperimentSupport<JobParams> = {
       input.length === 0
         ? Math.min(MAX_FILES, Math.ceil(workMs / TASK_MS))
         : sum(input, ({ bytes }) => Math.max(1, Math.ceil(bytes / (1000 * splitKB))));
+    // Few splits need long tasks, or the job would end before most faults start.
+    const stretchedMs = input.length === 0 ? 0 : Math.min(timeMs, STRETCHED_TASK_MS);
     // CPU times are uniform, so their mean is half of `mapMs`.
-    const mapMs = Math.ceil(Math.min((2 * workMs) / tasks, timeMs / 4));
+    const mapMs = Math.ceil(Math.min((2 * workMs) / tasks, Math.max(timeMs / 4, stretchedMs)));
     // After healing, one worker may have to do all the work again.
     const limitMs = Math.min(MAX_TIME_MS, Math.max(convergeMs, Math.ceil(3 * workMs)));
     return {
