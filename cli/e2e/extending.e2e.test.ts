@@ -4,6 +4,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { VERSION } from '../../framework/harness/define/version.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { copySources } from '../testing/clone.ts';
 
@@ -50,6 +51,7 @@ beforeAll(() => {
   }
   edit('raft/server.ts', 'getState: ', "hasLease: () => state.role === 'leader', getState: ");
   edit('kvsrv/clerk.ts', 'async get(key) {', 'async scan() {}, async get(key) {');
+  edit('../before/package.json', `"version": "${VERSION}"`, '"version": "0.14.0"');
   edit('../before/mapreduce/apps/word-count.ts', "'1'", "'2'");
   edit(
     '../before/shardkv/rebalance.ts',
@@ -79,6 +81,7 @@ test('a comparison says that an edit has changed no run, and which edits it has 
   const { text } = faultlab('sweep mapreduce --vary impl=../before,reference --time 1s --count 1');
 
   expect(text).toContain('the runs were identical');
+  expect(text).toContain('this is a checkout of Faultlab 0.14.0');
   expect(text).toContain('not taken: mapreduce/apps/word-count.ts, shardkv/rebalance.ts\n');
 });
 

@@ -7,9 +7,10 @@ import { existsSync, realpathSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { eachMapping, TraceMap } from '@jridgewell/trace-mapping';
 import { build } from 'esbuild';
+import { VERSION } from '../define/version.ts';
 import { packageFile } from '../files/node-package-file.ts';
 import { bundleOf, bundleOptions } from './compile.ts';
-import { LABS } from './node-checkout.ts';
+import { checkoutVersion, LABS } from './node-checkout.ts';
 import { exportsBelow, filesBelow, isFolder, isSourceFile } from './node-source-folder.ts';
 import { readSource } from './node-source-text.ts';
 
@@ -20,8 +21,15 @@ const MAX_LISTED = 20;
 
 const SCOPE = "only the labs' layers, such as makeRaft, are taken from this checkout";
 
-/** Returns a note that names the files whose differences are not taken, if there are any. */
+/** Returns the notes about a checkout's version, and about its code that is not taken. */
 export async function checkoutNotes(checkout: string): Promise<string[]> {
+  const version = checkoutVersion(checkout);
+  const note = `this is a checkout of Faultlab ${version}, but the simulator is that of ${VERSION}`;
+  return [...(version === VERSION ? [] : [note]), ...(await gapNotes(checkout))];
+}
+
+/** Returns a note that names the files whose differences are not taken, if there are any. */
+async function gapNotes(checkout: string): Promise<string[]> {
   // An installed package has no sources with which to compare.
   if (!existsSync(packageFile('sim/index.ts'))) return [SCOPE];
   const roots = [checkout, packageFile('.')].map((root) => realpathSync(root));

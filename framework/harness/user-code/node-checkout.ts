@@ -1,9 +1,7 @@
 /** Recognizes a checkout of Faultlab, such as a git worktree, whose labs are to be tested. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { VERSION } from '../define/version.ts';
 import { readSource } from './node-source-text.ts';
-import { UserCodeError } from '../judge/user-code-error.ts';
 
 /** The folders of a checkout from which `--impl` takes layers. */
 export const LABS: readonly string[] = ['mapreduce', 'kvsrv', 'raft', 'shardkv'];
@@ -23,18 +21,8 @@ export function checkoutVersion(folder: string): string | undefined {
   }
 }
 
-/**
- * Returns the files that export the layers of a checkout, or undefined if `folder` is none.
- * @throws UserCodeError if the checkout has another version, whose labs may not fit this simulator
- */
+/** Returns the files that export the layers of a checkout, or undefined if `folder` is none. */
 export function layerFilesOfCheckout(folder: string): string[] | undefined {
-  const version = checkoutVersion(folder);
-  if (version === undefined) return undefined;
-  if (version !== VERSION) {
-    throw new UserCodeError(
-      `${folder} is a checkout of Faultlab ${version}, but this is ${VERSION}; ` +
-        'compare checkouts of the same version',
-    );
-  }
+  if (checkoutVersion(folder) === undefined) return undefined;
   return LABS.map((lab) => join(folder, lab, 'index.ts')).filter((file) => existsSync(file));
 }
