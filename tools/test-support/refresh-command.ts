@@ -34,7 +34,9 @@ async function refreshKind(kind: string, selected: typeof packs): Promise<string
 }
 
 /** Runs the command and returns its exit code, which is 1 if something needs a person. */
-export async function refresh(words: readonly string[]): Promise<number> {
+export async function refresh(given: readonly string[]): Promise<number> {
+  // `sources` is the earlier name of `release`.
+  const words = given.map((word) => (word === 'sources' ? 'release' : word));
   if (words.includes('--help')) {
     console.log(USAGE);
     return ExitCode.asExpected;
