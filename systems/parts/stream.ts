@@ -65,6 +65,8 @@ export class Stream<T extends Numbered> {
     if (sn === first) unacknowledged.shift();
     else if (sn > first) unacknowledged.splice(0, sn - first + 1);
     else return;
+    // Reading the clock would move the crash points of a stored plan, which count env calls.
+    if (runPredates(this.env, 'systems survive bursts')) return;
     this.advancedAt = this.env.monotonic();
     if (first < this.resending.next)
       this.credit += CREDIT_PER_ITEM * (before - unacknowledged.length);
