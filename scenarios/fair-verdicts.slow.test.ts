@@ -4,6 +4,7 @@ import { MAX_SERVERS } from '../framework/harness/define/experiment-support.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
 import { reasonLines } from '../framework/report/text/run.ts';
+import { makeKvServer, type GetArgs, type MakeKvServer } from '../kvsrv/index.ts';
 import type { FaultAction } from '../sim/index.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
 
@@ -38,6 +39,18 @@ describe('a deadline starts only after', () => {
 
     expect([result.reason, result.simMs > 20_000]).toEqual([undefined, true]);
   });
+});
+
+test('a healed profile keeps the default timeout of its calls', async () => {
+  const slowServer: MakeKvServer = (env, ...rest) => {
+    const server = makeKvServer(env, ...rest);
+    const get = (args: GetArgs) => env.sleep(80).then(() => server.handlers.get(args));
+    return { ...server, handlers: { ...server.handlers, get } };
+  };
+  const layers = { makeKvServer: slowServer };
+  const { result } = await runExperiment('kv', { profile: 'wan', time: '2s', layers });
+
+  expect(result.reason).toBeUndefined();
 });
 
 test('the delays of a priority schedule count as latency', async () => {
