@@ -112,10 +112,11 @@ test('a disk fault keeps its restartMs when an overlapping one ends', async () =
 
 test("an fsync that fails after its fault has ended still gets that fault's restart", async () => {
   const onDisk = { node: 'a', atMs: 0 };
+  const errors = { ...onDisk, kind: 'disk-error', ppm: 1_000_000 } as const;
   const faults: FaultAction[] = [
     { ...onDisk, id: 'slow', kind: 'disk-slow', extraMs: [20, 20] },
-    { ...onDisk, id: 'fsyncs', kind: 'disk-error', ops: ['fsync'], untilMs: 10, restartMs: 5 },
-    { ...onDisk, id: 'reads', kind: 'disk-error', ops: ['read'] },
+    { ...errors, id: 'fsyncs', ops: ['fsync'], untilMs: 10, restartMs: 5 },
+    { ...errors, id: 'reads', ops: ['read'] },
   ];
   const lives = await newAndStored({ faults }, (world) => {
     const machine = world.addNode('a', async (env) => {
