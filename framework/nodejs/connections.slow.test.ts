@@ -25,6 +25,9 @@ const simulate = simulatorOf(
           if (option === 'keep') socket.setKeepAlive(true, 3000);
           if (option === 'write') setTimeout(() => socket.write('x'), 5000);
         },
+        async iterate() {
+          for await (const data of connect()) say(data);
+        },
         slow: () => listen((s) => s.on('data', () => setTimeout(() => s.resume(), 200, s.pause()))),
         upload() {
           const socket = connect().unref().setTimeout(600, () => say('idle'));
@@ -89,6 +92,7 @@ test.each<[string, string, string, FaultAction[], string[]]>([
     [partition(1000), reset],
     ['ECONNRESET at 3'],
   ],
+  ['an iterator keeps its process alive', 'last exit', 'iterate', [], ['x at 0']],
   ['a slow write is activity, and keeps its process alive', 'slow', 'upload', [], ['written']],
 ])('%s', async (_, server, client, faults, expected) => {
   const { lines, result } = await simulate([server, client], { faults });
