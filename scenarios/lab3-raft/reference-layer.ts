@@ -13,5 +13,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '94cc69c55a1b',
+  hash: '5e6434e83389',
 };
