@@ -34,9 +34,7 @@ async function refreshKind(kind: string, selected: typeof packs): Promise<string
 }
 
 /** Runs the command and returns its exit code, which is 1 if something needs a person. */
-export async function refresh(given: readonly string[]): Promise<number> {
-  // `sources` is the earlier name of `release`.
-  const words = given.map((word) => (word === 'sources' ? 'release' : word));
+export async function refresh(words: readonly string[]): Promise<number> {
   if (words.includes('--help')) {
     console.log(USAGE);
     return ExitCode.asExpected;

@@ -34,6 +34,11 @@ export const RECORDS: Readonly<Record<string, RecordKind>> = {
   reports: { about: 'the golden reports', refresh: refreshReports },
   docs: { about: 'the command reference and the output in the manual', refresh: refreshDocs },
   figures: { about: 'the measurements and charts of the figures', refresh: refreshFigures },
+  sources: {
+    about: 'nothing, because an edit of Raft needs no new hash; kept for existing scripts',
+    isOnRequest: true,
+    refresh: async () => [],
+  },
 };
 
 const isAll = (selected: readonly Pack[]): boolean => selected.length === packs.length;
