@@ -5,10 +5,12 @@ import {
   constants,
   cpSync,
   existsSync,
+  linkSync,
   lstatSync,
   openSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
 } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
@@ -40,6 +42,9 @@ export const UNSHRUNK = 'original.json';
 /** A larger trace is not saved with its run, because a stuck run can produce gigabytes. */
 const MAX_TRACE_MB = 256;
 
+/** A larger file of an experiment is stored once. A smaller one is copied, so it can be edited. */
+const MAX_COPIED_BYTES = 2 ** 18;
+
 /** Returns the folder of one run. The seed is escaped, because it may contain any character. */
 export function runFolder(scenario: string, seed: string, root: string = OUTPUT): string {
   const name = encodeURIComponent(seed.replace(/\p{Surrogate}/gu, '\uFFFD'))
@@ -64,7 +69,7 @@ export function prepareFolder(folder: string): void {
 /**
  * Saves a run as `result.json`, `plan.json` and `history.jsonl`, plus `trace.ndjson` and
  * `metrics.json` if they were recorded. Points the `latest` link in the root to the run. An
- * experiment is saved in {@link ownFolder}, and `target` gets a copy of the newest one.
+ * experiment is saved in {@link ownFolder}, and `target` also has the newest one.
  * @param maxTraceMb a larger trace is left out, which is noted on stderr and in `result.json`
  * @returns the folder, or undefined if the run has no plan or could not be saved
  */
@@ -91,7 +96,7 @@ export function ownFolder(folder: string, plan: Plan | undefined): string {
   return `${folder}@${planHash([plan.experiment, impl, reference, specimen]).slice(0, 8)}`;
 }
 
-/** Copies files of an experiment to the folder without a hash, and removes those that it lacks. */
+/** Puts files of an experiment into the folder without a hash, and removes those that it lacks. */
 function copyToSharedFolder(folder: string, names: readonly string[]): void {
   const shared = folder.replace(/@[\da-f]{8}$/, '');
   if (shared === folder) return;
@@ -99,10 +104,19 @@ function copyToSharedFolder(folder: string, names: readonly string[]): void {
     prepareFolder(shared);
     for (const name of names) {
       const [from, to] = [join(folder, name), join(shared, name)];
-      if (existsSync(from)) orFileError(to, () => cpSync(from, to));
-      else removeStale(to);
+      removeStale(to);
+      if (existsSync(from)) orFileError(to, () => linkOrCopy(from, to));
     }
   });
+}
+
+function linkOrCopy(from: string, to: string): void {
+  try {
+    if (statSync(from).size > MAX_COPIED_BYTES) return linkSync(from, to);
+  } catch {
+    // The file system has no hard links.
+  }
+  cpSync(from, to);
 }
 
 /**
@@ -214,6 +228,8 @@ function writeLines(
     }
   }
   orFileError(path, () => {
+    // The file's other name belongs to an experiment, which must keep its content.
+    if ((lstatSync(path, { throwIfNoEntry: false })?.nlink ?? 1) > 1) rmSync(path);
     const file = openSync(path, 'w');
     try {
       writePieces(file, fitting());
