@@ -1,8 +1,9 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Plan } from '../framework/harness/define/plan.ts';
 import { defineScenario } from '../framework/harness/define/scenario.ts';
 import { parseExperiment, type Settings } from '../framework/harness/experiment/settings.ts';
 import { parsePlan } from '../framework/harness/files/plan-file.ts';
+import { Target } from '../framework/harness/load/node-target.ts';
 import { makePlan, type PlanOverrides } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
@@ -248,4 +249,16 @@ test("a failure under duplicated puts names the lab's assumption", async () => {
   const { result } = await runExperiment('kv', { time: '2s', latency: '0..20ms', faults });
 
   expect(result.note).toContain("does not duplicate a clerk's requests");
+});
+
+test('an experiment runs the plan that was drawn to check its settings', async () => {
+  const draw = vi.spyOn(Target.prototype, 'draw');
+  onTestFinished(() => draw.mockRestore());
+  const overrides = { experiment: parseExperiment({ time: '1s' }) };
+  const target = await Target.open(registry, { scenario: 'kv', overrides, firstSeed: '7' }, {});
+  const seedOfRun = async (seed: string): Promise<string> =>
+    (await target.run({ from: { seed }, isTraced: false })).plan.seed;
+
+  expect([await seedOfRun('7'), await seedOfRun('8')]).toEqual(['7', '8']);
+  expect(draw.mock.calls.map(([seed]) => seed)).toEqual(['7', '8']);
 });

@@ -10,13 +10,13 @@ import type { TargetSpec } from '../../framework/harness/job/job.ts';
 import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { inputFiles } from './input-files.ts';
-import { parseTimeout } from './seeds.ts';
+import { parseTimeout, type EachSeedOptions } from './seeds.ts';
 import type { TargetOptions } from './target-options.ts';
 import { rejectReferenceForGo } from '../../framework/go/wasm/node-loader.ts';
 import { parseExperiment } from '../../framework/harness/experiment/settings.ts';
 
 /** Converts command-line options to a {@link TargetSpec}. */
-export function targetSpec(scenario: string, options: TargetOptions): TargetSpec {
+export function targetSpec(scenario: string, options: TargetOptions & EachSeedOptions): TargetSpec {
   const { set = [], faults, impl, reference, bug, strict, input } = options;
   checkReference(impl, reference);
   if (impl !== undefined && bug !== undefined) {
@@ -28,8 +28,11 @@ export function targetSpec(scenario: string, options: TargetOptions): TargetSpec
   const unpaired = set.find((pair) => pair.indexOf('=') < 1);
   if (unpaired !== undefined) throw new UsageError(`--set: expected key=value, not "${unpaired}"`);
   const params = { ...parseSettings(set), ...Object.fromEntries(files) } as JsonObject;
+  const experiment = parseExperiment(options, '--');
   return {
     scenario,
+    // Only an experiment's plan is slow to draw.
+    firstSeed: experiment && options.seed,
     packs: options.pack,
     impl,
     reference,
@@ -42,7 +45,7 @@ export function targetSpec(scenario: string, options: TargetOptions): TargetSpec
       ...worldChoicesOf(options),
       params,
       faults: faults === undefined || faults === 'auto' ? undefined : faultsOf(faults, options),
-      experiment: parseExperiment(options, '--'),
+      experiment,
       timeoutMs: parseTimeout(options.timeout),
     },
   };

@@ -34,6 +34,8 @@ export interface TargetSpec {
   /** The name of a scenario or an official test, or the path of a scenario file. */
   readonly scenario: string;
   readonly overrides: CommandOverrides;
+  /** The seed whose plan is drawn when the target is opened, to check the settings. Default: 1. */
+  readonly firstSeed?: string | undefined;
   /** Whether to aim faults at the plan of each seed; see `searchRuns`. Default: false. */
   readonly hasAutoFaults?: boolean | undefined;
   /** Chooses among the scenarios that a scenario file exports. Default: the default export. */

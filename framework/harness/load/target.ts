@@ -60,6 +60,8 @@ type Variation = (scenario: Scenario) => Scenario;
 export class ScenarioTarget {
   readonly scenario: Scenario;
   readonly info: TargetInfo;
+  /** A plan that was drawn in advance, and that the next run takes if it has that seed. */
+  protected firstPlan: Plan | undefined;
   private readonly pack: LoadedTarget['pack'];
   private readonly platform: TargetPlatform;
   private readonly spec: TargetSpec;
@@ -226,9 +228,11 @@ export class ScenarioTarget {
     watch: JobWatch | undefined,
     warn: Runner['warn'],
   ): Promise<SearchedSeed | { readonly plan: Plan }> {
-    const { scenario, implementation, spec } = this;
+    const { scenario, implementation, spec, firstPlan } = this;
+    this.firstPlan = undefined;
     const onDraw = (): void => watch?.monitor(PLANNER, 0, 0);
-    if (spec.hasAutoFaults !== true) return { plan: this.draw(seed, { onDraw }) };
+    if (spec.hasAutoFaults !== true)
+      return { plan: firstPlan?.seed === seed ? firstPlan : this.draw(seed, { onDraw }) };
     const options = { ...watch, implementation, isStrict: spec.isStrict };
     const planned = (plan: Plan): void => watch?.planned(plan);
     const run: Runner['run'] = (plan, how) => {
