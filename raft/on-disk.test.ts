@@ -1,7 +1,7 @@
 /** Tests the reference Raft with its own on-disk storage, in a small simulated cluster. */
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
-import { World, type FaultAction } from '../sim/index.ts';
+import { type Env, type FaultAction, World } from '../sim/index.ts';
 import type { ApplyMessage, Raft } from './contract.ts';
 import type { Durable } from './core/state.ts';
 import { makeRaft } from './server.ts';
@@ -143,4 +143,36 @@ test('an entry committed by two of three servers is durable on both', async () =
   // Check that the test is meaningful: a log often had entries that were not durable yet, which a
   // buggy server could have counted as replicated.
   expect(behind).toBeGreaterThan(100);
+});
+
+test.each([120, 300])('followers whose fsync takes %d ms keep up with 50 kB/s', async (ms) => {
+  const world = new World(1, {
+    host: nodeHost(),
+    plan: { profile: 'lab-reliable', disk: 'lossy' },
+  });
+  const ids = ['s0', 's1', 's2'];
+  const rafts: Raft[] = [];
+  for (const [me, id] of ids.entries()) {
+    const program = (env: Env): void => {
+      const peers = ids.map((peer) => env.peer(peer));
+      const raft = makeRaft.onDisk!(env, peers, me, diskPersister(env), () => undefined);
+      rafts[me] = raft;
+      env.serve(raft.handlers);
+      const work = (): void => {
+        raft.start('x'.repeat(1000));
+        env.setTimer(20, work);
+      };
+      env.setTimer(2000, work);
+    };
+    world.addNode(id, program, { isSynchronous: true });
+  }
+  await world.run({ untilMs: 1900 });
+  const leader = rafts.find((raft) => raft.getState().isLeader)!;
+  const node = ids.filter((_, me) => rafts[me] !== leader);
+  world.inject([{ id: 'slow', kind: 'disk-slow', atMs: 2000, node, extraMs: [ms, ms] }]);
+  await world.run({ untilMs: 10_000 });
+
+  const { commitIndex, log } = leader.view!();
+  expect(log.lastIndex).toBeGreaterThan(390);
+  expect(commitIndex).toBeGreaterThan(0.75 * log.lastIndex);
 });

@@ -26,6 +26,10 @@ class Server {
   private readonly storage: Storage;
   private readonly core: Core;
   private readonly outbox = new Outbox();
+  /** When the election timer last restarted, which it does for each request of the leader. */
+  private heardAtMs = 0;
+  /** For how many heartbeat intervals requests kept arriving during the last request's save. */
+  private diskBeats = 0;
 
   constructor(
     env: Env,
@@ -76,10 +80,17 @@ class Server {
       if (!isRecord(args)) return UNKNOWN;
       let later: LaterReply | undefined;
       let isReleased = false;
-      const { reply } = this.step({ type, args } as Input, (effects) => {
+      const { reply, persist } = this.step({ type, args } as Input, (effects) => {
         isReleased = true;
-        later?.answer(effects.reply);
+        if (later === undefined) return;
+        if (persist !== undefined) {
+          this.diskBeats = Math.floor((this.heardAtMs - arrivedAtMs) / this.ports.heartbeatMs);
+        }
+        const { diskBeats } = this;
+        const isSlow = type === 'AppendEntries' && diskBeats > 0;
+        later.answer(isSlow ? { ...effects.reply, diskBeats } : effects.reply);
       });
+      const arrivedAtMs = this.heardAtMs;
       return isReleased ? reply : (later = new LaterReply());
     };
   }
@@ -126,7 +137,8 @@ class Server {
 
   private restartElectionTimer(): void {
     const { env, ports } = this;
-    this.core.state.electionDeadline = ports.elapsedMs(env) + ports.electionTimeoutMs(env);
+    this.heardAtMs = ports.elapsedMs(env);
+    this.core.state.electionDeadline = this.heardAtMs + ports.electionTimeoutMs(env);
   }
 
   /**

@@ -73,15 +73,18 @@ test('an unreachable follower gets only heartbeats, until it replies', () => {
 });
 
 test.each([
-  [1, [3, 6, 12, 24]],
-  [2, [3, 3, 3, 3]],
-])('if each batch takes %d heartbeats, the batches have %j entries', (beats, expected) => {
+  [1, 0, [3, 6, 12, 24]],
+  [2, 0, [3, 3, 3, 3]],
+  [2, 1, [3, 6, 12, 24]],
+  [6, 5, [3, 6, 12, 24]],
+  [6, 4, [3, 3, 3, 3]],
+])('batches that take %d heartbeats, %d for the disk, have %j entries', (beats, disk, expected) => {
   const core = leader({ entries: Array.from({ length: 50 }, () => ({ term: 1, command: LARGE })) });
   let [batch] = sentBy(lacksAll(core, { prevLogIndex: 50 }));
 
   for (const length of expected) {
     expect(batch!.entries).toHaveLength(length);
     for (let time = 0; time < beats; time++) beat(core);
-    [batch] = sentBy(answered(core, 1, batch!));
+    [batch] = sentBy(answered(core, 1, batch!, { diskBeats: disk }));
   }
 });

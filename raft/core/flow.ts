@@ -60,11 +60,12 @@ export const flowControl: FlowControl = {
     sendEntries(step, to, Math.max(sendingTo ?? nextIndex - 1, log.snapshotIndex), []);
   },
 
-  accepted(step, to, args) {
+  accepted(step, to, args, diskBeats = 0) {
     const follower = step.state.progress[to]!;
     if (concernsTransfer(follower, args)) {
       // A batch that has held up no heartbeat shows that the link has room for a larger one.
-      if (follower.misses <= 1) {
+      // A slow disk holds up only the replies, and a larger batch is the remedy for it.
+      if (follower.misses - diskBeats <= 1) {
         follower.maxBatchBytes = Math.max(follower.maxBatchBytes, 2 * follower.batchBytes);
       }
       enter(follower, 'idle');

@@ -43,6 +43,11 @@ export interface AppendEntriesReply {
    * The follower's first index with `conflictTerm`, or its last index + 1 if its log is too short.
    */
   readonly conflictIndex?: number;
+  /**
+   * If this reply has waited for a save that took a heartbeat interval or more, the number of those
+   * intervals. It lets the leader tell a slow disk from a slow link.
+   */
+  readonly diskBeats?: number;
 }
 
 /** Invoked by the leader to send a whole snapshot to a follower that is behind its log (§7). */

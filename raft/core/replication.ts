@@ -68,7 +68,7 @@ export function entriesAnswered(
     const next = rules.nextIndexAfterConflict(state, from, args, reply);
     return flow.rejected(step, from, args, Math.max(matchIndex + 1, next));
   }
-  flow.accepted(step, from, args);
+  flow.accepted(step, from, args, reply.diskBeats);
   progress.matchIndex = Math.max(progress.matchIndex, rules.matchIndexAfter(state, args));
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
   // A follower that replies after a majority has missed the announcement of that commit.
