@@ -7,6 +7,7 @@ import { LineOrder } from './line-order.ts';
 import { type Lines, numberedLines } from './lines.ts';
 import { inLineOrder, PackedKey } from './packed-key.ts';
 import type { HistoryLineMetadata } from './history-line.ts';
+import { EventTimes } from './time-warnings.ts';
 
 /**
  * Parses a `versioned-kv` history like `parseAnnotatedHistory`, and checks it key by key. Only one
@@ -30,6 +31,7 @@ export function siftJsonl(
     return key;
   };
   const order = new LineOrder();
+  const times = new EventTimes();
   const shapes = new LineShapes();
   const reader = new LineReader(versionedKvModel);
   let hasReturn = false;
@@ -49,8 +51,8 @@ export function siftJsonl(
     const isCompleted = read.counts && operation.return !== undefined;
     hasReturn ||= isCompleted;
     mayWarn ||= isCompleted && operation.output === undefined;
-    const { reportedFailure, invokedUs } = operation.metadata as HistoryLineMetadata;
-    mayWarn ||= (reportedFailure ?? invokedUs) !== undefined;
+    mayWarn ||= (operation.metadata as HistoryLineMetadata).reportedFailure !== undefined;
+    times.add(operation);
     order.add(operation);
     if (!read.counts) failed.push(operation);
     else if (learned === undefined) keyOf(operation.input.key).addOther(operation);
@@ -65,7 +67,7 @@ export function siftJsonl(
     const all = inLineOrder([...whole(), ...failed]);
     return { ...reader.finish(all, failed, order), size: { operations, partitions: keys.size } };
   }
-  const warnings = reader.flatLines.finish();
+  const warnings = [...reader.flatLines.finish(), ...times.warnings()];
   const size = { operations, partitions: keys.size };
   const result = { failed, annotations, whole, size, ...(warnings.length > 0 && { warnings }) };
   for (const key of keys.values()) {
