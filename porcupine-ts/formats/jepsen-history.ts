@@ -50,6 +50,7 @@ export function parseJepsenHistory(
   }
   const isKeyed = !isTransactional(model) && calls.length > 0 && calls.every(hasKey);
   if (!isTransactional(model)) assertReadable(calls, isKeyed, model);
+  if (!isTransactional(model) && !isKeyed) warnings.push(...keyWarnings(calls));
   const isEtcdLog = !isKeyed && calls.every(isEtcdCall);
   const recorder = new Recorder(model, { hasCalls, isKeyed, isEtcdLog });
   const others: [stamp: number, event: JepsenEvent][] = [];
@@ -132,6 +133,17 @@ function assertReadable(calls: readonly JepsenEvent[], isKeyed: boolean, model: 
     `expected [key value], because the :read in line ${keyed.line} has a key, got ${textOf(value)}`,
     { line, field: ':value' },
   );
+}
+
+/** Warns if a call without a key makes the pairs of all other calls count as plain values. */
+function keyWarnings(calls: readonly JepsenEvent[]): HistoryWarning[] {
+  const keyed = calls.find((call) => hasKey(call) && (call.value as unknown[])[1] === null);
+  if (keyed === undefined) return [];
+  const { line, value } = calls.find((call) => !hasKey(call))!;
+  const message =
+    `the value ${textOf(value)} is not [key value], unlike that in line ${keyed.line}, so the ` +
+    'whole history was checked as one object without keys';
+  return [{ line, message }];
 }
 
 /** Returns true if Jepsen's first etcd test can have logged this call. */

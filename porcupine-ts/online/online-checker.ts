@@ -148,6 +148,7 @@ export class OnlineChecker<S, I, O> {
     }
     const own = this.reader.results.inputOf(input, (problem) => this.misuse(problem));
     const shape = this.reader.results.shapeOf(own)!;
+    this.reader.results.noteKey(own);
     const part = this.partOf(input);
     const operation: OnlineOperation<I, O> = {
       id,

@@ -57,6 +57,20 @@ describe('a custom step', () => {
     },
   );
 
+  test.each<[(holder: unknown) => unknown]>([
+    [(holder) => [false, holder]],
+    [(state) => ({ ok: false, state })],
+  ])('may reject with ILLEGAL and with %s, also for only one result', (reject) => {
+    const step = (holder: unknown, input: object, isGranted: unknown): unknown => {
+      if (input !== write) return holder === null ? ILLEGAL : null;
+      if (!isGranted) return holder;
+      return holder === null ? 'held' : reject(holder);
+    };
+    const model: AnyModel = { name: 'lock', init: () => null, step };
+    expect(outcomeOf(model, [write, true], [write, false])).toEqual(['ok', 0]);
+    expect(outcomeOf(model, [write, true], [write, true])).toEqual(['ok', 1]);
+  });
+
   test.each([
     [ILLEGAL, 'illegal', 0],
     [false, 'ok', 1],
@@ -65,6 +79,39 @@ describe('a custom step', () => {
     const model: AnyModel = { name: 'seats', init: () => [false, false], step };
     expect(outcomeOf(model, [{}, {}])).toEqual(['ok', outcome[1]]);
     expect(outcomeOf(model, [{}, {}], [{}, {}])).toEqual(outcome);
+  });
+});
+
+describe('an operation without the key that the others have', () => {
+  const custom: AnyModel = {
+    ...register,
+    step: (...args) => register.step(...args),
+    partitionKey: (input) => String((input as { key?: string }).key),
+  };
+
+  test.each([register, custom])('gets a warning', (model) => {
+    const stale = (first: object, second: object): [string, number] =>
+      outcomeOf(model, [{ ...write, ...first }, {}], [{ ...read, ...second }, { value: null }]);
+    expect(stale({ key: 'x' }, {})).toEqual(['ok', 1]);
+    expect(stale({ key: 'x' }, { key: '' })).toEqual(['ok', 0]);
+    expect(stale({}, {})).toEqual(['illegal', 0]);
+  });
+
+  test('is named by its line', () => {
+    const text = file({ ...write, key: 'x', output: {} }, { ...read, output: { value: null } });
+    const { history } = parseAnnotatedHistory(text, 'jsonl', register);
+    expect(checkOperations(register, history).warnings?.join()).toMatch(/^line 2: .* has no key/);
+  });
+
+  test.each([
+    ['[1 5]', []],
+    ['5', [{ line: 1 }]],
+  ])("is found among Jepsen's pairs if its value is %s", (value, expected) => {
+    const text =
+      `{:process 0, :type :invoke, :f :enqueue, :value ${value}}\n` +
+      '{:process 1, :type :invoke, :f :dequeue, :value [1 nil]}';
+    const { warnings } = parseAnnotatedHistory(text, 'jepsen', models['queue']!);
+    expect(warnings).toMatchObject(expected);
   });
 });
 
