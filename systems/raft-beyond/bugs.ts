@@ -190,4 +190,15 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     scenarios: ['raft-beyond/interrupted-changes'],
     layers: { rules: { mayVote: ({ learners }, server) => !learners.includes(server) } },
   },
+  {
+    id: 'RB16',
+    title: "A leader counts its lease from the arrival of a heartbeat's reply",
+    guarantee: 'a read sees every completed write',
+    lesson:
+      'A follower ignores candidates for one election timeout after it receives a heartbeat. If ' +
+      'its reply is slow, a lease that starts with the reply outlasts that promise. The leader ' +
+      'must count from the moment when it sent the heartbeat.',
+    scenarios: ['raft-beyond/lease-limits'],
+    layers: { rules: { leaseStart: (_, repliedAt) => repliedAt } },
+  },
 ];

@@ -107,13 +107,15 @@ export class Leadership {
   }
 
   /** Records a follower's reply to a heartbeat, and serves any reads that the reply confirms. */
-  onHeartbeatReply(from: string, { number, sentAt }: Round, nowMs: number): void {
+  onHeartbeatReply(from: string, round: Round, nowMs: number): void {
+    const { rules } = this.replica.node;
+    const sentAt = rules.leaseStart(round.sentAt, nowMs);
     let contact = this.contacts.get(from);
     if (contact === undefined) {
       contact = { round: 0, sentAt, heardAt: nowMs };
       this.contacts.set(from, contact);
     }
-    const confirmed = this.replica.node.rules.confirmedRound(number, this.round);
+    const confirmed = rules.confirmedRound(round.number, this.round);
     contact.round = Math.max(contact.round, confirmed);
     contact.sentAt = Math.max(contact.sentAt, sentAt);
     contact.heardAt = nowMs;

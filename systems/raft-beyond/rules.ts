@@ -56,6 +56,11 @@ export interface ExtensionRules {
    */
   ignoresCandidates(sinceLeaderMs: number, sinceRestartMs: number, electionMs: number): boolean;
   /**
+   * Returns the time from which a follower's reply to a heartbeat extends the lease. This must be
+   * `sentAt`, because the follower's promise may start right after it (§6.4.1).
+   */
+  leaseStart(sentAt: number, repliedAt: number): number;
+  /**
    * Returns true if a leader may serve reads from its lease. Sending `TimeoutNow` ends the lease,
    * because followers vote in the resulting election even though they have a leader.
    */
@@ -86,6 +91,7 @@ export const extensionRules: ExtensionRules = {
   confirmedRound: (repliedTo) => repliedTo,
   ignoresCandidates: (sinceLeaderMs, sinceRestartMs, electionMs) =>
     Math.min(sinceLeaderMs, sinceRestartMs) < electionMs,
+  leaseStart: (sentAt) => sentAt,
   mayUseLease: (hasSentTimeoutNow) => !hasSentTimeoutNow,
   heartbeatCommitIndex: (commitIndex, matchIndex) => Math.min(commitIndex, matchIndex),
   keepsLeading: (hasHeardMajority) => hasHeardMajority,

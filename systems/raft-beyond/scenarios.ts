@@ -277,6 +277,8 @@ const returningFollower: RaftScenario = {
   },
 };
 
+const OLD_LEADER_READS = 'reads sent to the old leader';
+
 /**
  * The clocks drift by as much as leases must tolerate. A minority cannot hear the leader and keeps
  * asking for votes, so it can win as soon as the leader's followers stop ignoring it.
@@ -285,6 +287,7 @@ const leaseLimits: RaftScenario = {
   name: 'raft-beyond/lease-limits',
   description: 'a leader with a slow clock and late replies is cut off, while candidates wait',
   defaults: { ...THREE_NODES, nodes: 9, replicas: 9, reads: 'lease' },
+  atLeast: { [OLD_LEADER_READS]: 1 },
   plan(stream, { nodes, electionMs }) {
     const random = stream('faults');
     const followers = fleet('s', nodes).slice(1);
@@ -292,8 +295,10 @@ const leaseLimits: RaftScenario = {
     const atMs = START_MS + random.between(2 * electionMs, 3 * electionMs);
     const lateMs = random.pick([0, 0, electionMs >> 1]);
     const driftPpm = MAX_DRIFT * 1_000_000;
-    const reads = Array.from({ length: electionMs >> 1 }, () => 3);
-    const intents = [atMs + lateMs, ...reads].map((thinkMs) => ({ op: 'get', key: 'k0', thinkMs }));
+    // A client starts with s0. Before the first election, it would move on and stay elsewhere.
+    const read = { op: 'get', key: 'k0', thinkMs: 3 };
+    const reads = Array.from({ length: electionMs >> 1 }, () => read);
+    const intents = [{ ...read, atMs: atMs + lateMs }, ...reads];
     const replies = { from: followers, to: 's0', extraMs: [lateMs, lateMs] } as const;
     return {
       profile: 'steady',
@@ -308,7 +313,12 @@ const leaseLimits: RaftScenario = {
       ],
     };
   },
-  run: healAt2s,
+  run(t, cluster) {
+    t.world.network.tap(({ from, to, timeUs }) => {
+      if (from === 'c0' && to === 's0' && timeUs > 1000 * START_MS) t.count(OLD_LEADER_READS);
+    }, false);
+    return cluster.healAndFinish(2000);
+  },
 };
 
 const cheapReads: RaftScenario = {
