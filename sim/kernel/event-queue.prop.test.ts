@@ -28,6 +28,8 @@ type Step =
   | { readonly do: 'pop'; readonly times: number }
   | { readonly do: 'compact' | 'retime'; readonly every: number; readonly phase: number };
 
+type Change = Readonly<Record<'pops' | 'latest' | 'percent', number>>;
+
 // Use few distinct times and tie-breaks, so that all three parts of the sort key matter.
 const anyTime = fc.oneof(fc.nat(5), fc.nat(1000), fc.constantFrom(2 ** 40, 2 ** 52));
 const anyTie = fc.oneof(fc.constant(0), fc.nat(2), fc.constantFrom(2 ** 31, 2 ** 32 - 1));
@@ -94,6 +96,34 @@ function execute(steps: readonly Step[]): void {
 describe('the event queue', () => {
   test('orders by time, tie-break and insertion under any sequence of operations', () => {
     fc.assert(fc.property(fc.array(anyStep, { maxLength: 60 }), execute), { numRuns: 1000 });
+  });
+
+  test('gets the same order from a retime that skips the later values', () => {
+    const anyChange = fc.record({ pops: fc.nat(3), latest: fc.nat(300), percent: fc.nat(300) });
+    let skipped = 0;
+    const orderOf = (times: number[], changes: Change[], isLimited: boolean): unknown[] => {
+      const queue = new EventQueue<number>();
+      times.forEach((time, id) => queue.push(time, undefined, id));
+      const order: unknown[] = [];
+      for (const { pops, latest, percent } of changes) {
+        for (let i = 0; i < pops; i++) order.push(queue.pop());
+        skipped += queue.size;
+        const timeOf = (id: number, time: number): number => {
+          skipped--;
+          return id % 2 === 0 && time <= latest ? Math.floor((time * percent) / 100) : time;
+        };
+        queue.retime(timeOf, isLimited ? latest : Infinity);
+      }
+      while (queue.size > 0) order.push(queue.pop());
+      return order;
+    };
+    const anyTimes = fc.array(fc.nat(300), { minLength: 100, maxLength: 200 });
+    fc.assert(
+      fc.property(anyTimes, fc.array(anyChange), (times, changes) => {
+        expect(orderOf(times, changes, true)).toEqual(orderOf(times, changes, false));
+      }),
+    );
+    expect(skipped).toBeGreaterThan(1000);
   });
 
   test('keeps its order over thousands of entries with equal keys', () => {

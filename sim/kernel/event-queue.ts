@@ -6,6 +6,10 @@ import { TieHeap } from './tie-heap.ts';
  * differs from the current time.
  */
 const BUCKETS = 54;
+/** The number of different times that each bucket can hold. */
+const WIDTHS = Array.from({ length: BUCKETS }, (_, b) =>
+  b === 0 ? 1 : Number(1n << BigInt(b - 1)),
+);
 const WORD = 0x100000000;
 const NONE = -1;
 
@@ -94,14 +98,36 @@ export class EventQueue<T> {
     }
   }
 
-  /** Assigns each value the time returned by `timeOf`, which must not be in the past. O(n). */
-  retime(timeOf: (value: T, time: number) => number): void {
-    for (const slot of this.takeAll()) {
-      const time = timeOf(this.values[slot] as T, this.times[slot] as number);
+  /**
+   * Assigns each value the time returned by `timeOf`, which must not be in the past.
+   * @param latest `timeOf` changes no time after this one. The buckets of later times are skipped,
+   *   so that the cost does not depend on the faults that a long run has scheduled in advance.
+   */
+  retime(timeOf: (value: T, time: number) => number, latest: number = Infinity): void {
+    const slots = this.ties?.takeAll() ?? [];
+    const newTimes: number[] = [];
+    let until = latest;
+    for (let bucket = 0; bucket < BUCKETS && this.mayHold(bucket, until); bucket++) {
+      this.takeBucket(bucket, slots);
+      for (const slot of slots.slice(newTimes.length)) {
+        const time = timeOf(this.values[slot] as T, this.times[slot] as number);
+        newTimes.push(time);
+        // A moved value precedes the others of its new bucket, and a rebase moves all values.
+        if (time !== this.times[slot]) until = time < this.last ? Infinity : Math.max(until, time);
+      }
+    }
+    for (const [i, slot] of slots.entries()) {
+      const time = newTimes[i] as number;
       this.times[slot] = time;
       if (time < this.last) this.rebase(time);
       this.addToBucket(slot, time);
     }
+  }
+
+  /** Returns false if this bucket and all higher ones hold only times after `time`. */
+  private mayHold(bucket: number, time: number): boolean {
+    const width = WIDTHS[bucket] as number;
+    return bucket === 0 || (Math.floor(this.last / width) + 1) * width <= time;
   }
 
   /** Appends a slot to the bucket for its time. */
@@ -196,17 +222,17 @@ export class EventQueue<T> {
   /** Empties all buckets and returns their slots. Slots with equal times keep their order. */
   private takeAll(): number[] {
     const slots = this.ties?.takeAll() ?? [];
-    for (let bucket = 0; bucket < BUCKETS; bucket++) {
-      for (
-        let slot = this.heads[bucket] as number;
-        slot !== NONE;
-        slot = this.nexts[slot] as number
-      ) {
-        slots.push(slot);
-      }
-      this.empty(bucket);
-    }
+    for (let bucket = 0; bucket < BUCKETS; bucket++) this.takeBucket(bucket, slots);
     return slots;
+  }
+
+  /** Empties a bucket, and appends its slots to `slots`. */
+  private takeBucket(bucket: number, slots: number[]): void {
+    const { heads, nexts } = this;
+    for (let slot = heads[bucket] as number; slot !== NONE; slot = nexts[slot] as number) {
+      slots.push(slot);
+    }
+    this.empty(bucket);
   }
 
   /** Switches to ordering by tie-break. Values that are already queued get tie-break 0. */

@@ -64,6 +64,8 @@ export interface Owner {
    * its count of dead entries in the event queue.
    */
   queued: number;
+  /** None of this incarnation's timers is queued for a later time, in µs. The kernel sets it. */
+  horizonUs?: number;
   /** Number of the event in which this incarnation crashed, or -1 while it is alive. */
   diedIn: number;
   /**

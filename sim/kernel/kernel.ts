@@ -145,6 +145,8 @@ export class Kernel {
 
   /** Queues an existing event. Its owner must be alive. */
   enqueue(event: SimEvent, at: number): void {
+    const { owner } = event;
+    if (owner !== undefined && at > (owner.horizonUs ?? 0)) owner.horizonUs = at;
     this.queue.push(at, this.tieBreak === undefined ? undefined : this.drawTie(event), event);
   }
 
@@ -333,9 +335,12 @@ export class Kernel {
    */
   retime(owner: Owner, convert: (leftUs: number) => number): void {
     const { now } = this;
-    this.queue.retime((event, at) =>
-      event.owner === owner && event.kind === 'timer' ? now + convert(at - now) : at,
-    );
+    this.queue.retime((event, at) => {
+      if (event.owner !== owner || event.kind !== 'timer') return at;
+      const moved = now + convert(at - now);
+      if (moved > (owner.horizonUs ?? 0)) owner.horizonUs = moved;
+      return moved;
+    }, owner.horizonUs ?? 0);
   }
 
   private drawTie({ owner, name }: SimEvent): number | undefined {
