@@ -63,18 +63,27 @@ function precedes(first: Access, second: Access): boolean {
   return (first.line.completed ?? Infinity) < second.line.invoked;
 }
 
+/** Sorts operations by their completion. Those that never completed come last. */
+function byCompletion(accesses: readonly Access[]): Access[] {
+  const endOf = ({ line }: Access): number => line.completed ?? Number.MAX_VALUE;
+  return accesses.toSorted((a, b) => endOf(a) - endOf(b));
+}
+
 function quote(block: string | undefined): string {
   return block === undefined || block === '' ? 'no data' : `"${block}"`;
 }
 
+/** Describes the violation in the blocks that a read has returned, or returns undefined. */
+type ReadCheck = (blocks: readonly string[], read: Access) => string | undefined;
+
 /**
- * Returns a check that calls `problemOf` for each completed read, with the blocks that were read
- * and all operations on the same file. `problemOf` describes a violation or returns undefined.
+ * Returns a check of the completed reads, which it visits in the order of their calls.
+ * @param start - indexes all operations on one file, so that a read costs only its own length
  */
 function checkReads(
   name: string,
   description: string,
-  problemOf: (blocks: readonly string[], read: Access, accesses: Access[]) => string | undefined,
+  start: (accesses: readonly Access[]) => ReadCheck,
 ): Check {
   return {
     name,
@@ -83,6 +92,7 @@ function checkReads(
       const accesses = history
         .map((line) => ({ ...(line.input as FileInput), line, result: line.output ?? {} }))
         .filter(({ op }) => !NAME_OPS.has(op)) as Access[];
+      const files = new Map<string, ReadCheck>();
       for (const read of accesses) {
         const { op, path, line, result } = read;
         const report = (problem: string) => {
@@ -97,11 +107,8 @@ function checkReads(
         };
         if (result.error !== undefined) return report(`was valid, but returned "${result.error}"`);
         if (op !== 'read' || line.status !== 'ok') continue;
-        const problem = problemOf(
-          result.blocks ?? [],
-          read,
-          accesses.filter((one) => one.path === path),
-        );
+        if (!files.has(path)) files.set(path, start(accesses.filter((one) => one.path === path)));
+        const problem = files.get(path)!(result.blocks ?? [], read);
         if (problem !== undefined) return report(problem);
       }
       return undefined;
@@ -109,27 +116,41 @@ function checkReads(
   };
 }
 
+/** Returns how often each block occurs in the appends and writes. */
+function countBlocks(accesses: readonly Access[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const block of accesses.flatMap((one) => one.blocks ?? []))
+    counts.set(block, (counts.get(block) ?? 0) + 1);
+  return counts;
+}
+
 /** Checks that every later read finds an acknowledged record, whole, at the returned offset. */
 export const recordsAreAtTheirOffsets: Check = checkReads(
   'records are at their offsets',
   'every replica has an acknowledged record, whole, at the offset that the append returned',
-  (blocks, read, accesses) => {
-    const appends = accesses.filter((one) => one.op === 'append' && precedes(one, read));
-    for (const append of appends) {
-      for (const [i, block] of append.blocks!.entries()) {
-        const at = append.result.offset! + i;
-        if (blocks[at] === block) continue;
+  (accesses) => {
+    const appends = accesses.filter(({ op }) => op === 'append');
+    const offsets = new Set<number | undefined>();
+    /** The first append that was acknowledged at the offset of an earlier one. */
+    const duplicate = byCompletion(appends).find(
+      ({ result }, earlier) => offsets.add(result.offset).size === earlier,
+    );
+    return (blocks, read) => {
+      for (const append of appends) {
+        if (!precedes(append, read)) continue;
+        const offset = append.result.offset!;
+        const i = append.blocks!.findIndex((block, part) => blocks[offset + part] !== block);
+        if (i < 0) continue;
         return (
-          `found ${quote(blocks[at])} at offset ${at}, where ` +
-          `the append of "${block}" was acknowledged`
+          `found ${quote(blocks[offset + i])} at offset ${offset + i}, where ` +
+          `the append of "${append.blocks![i]}" was acknowledged`
         );
       }
-    }
-    // Two equal records are both found at one offset, although one of them is lost.
-    const offsets = appends.map(({ result }) => result.offset!);
-    const shared = offsets.find((offset, i) => offsets.indexOf(offset) < i);
-    if (shared === undefined) return undefined;
-    return `found one record at offset ${shared}, where two appends were acknowledged`;
+      // Two equal records are both found at one offset, although one of them is lost.
+      if (duplicate === undefined || !precedes(duplicate, read)) return undefined;
+      const { offset } = duplicate.result;
+      return `found one record at offset ${offset}, where two appends were acknowledged`;
+    };
   },
 );
 
@@ -137,24 +158,35 @@ export const recordsAreAtTheirOffsets: Check = checkReads(
 export const writesAreDefined: Check = checkReads(
   'writes are defined',
   'each block holds the last acknowledged write, or a write that was concurrent with it',
-  (blocks, read, accesses) => {
-    const known = new Set(accesses.flatMap((one) => one.blocks ?? []));
-    const unknown = blocks.find((block) => block !== '' && !known.has(block));
-    if (unknown !== undefined) return `found "${unknown}", which no client wrote to this file`;
-    const writes = accesses.filter(({ op }) => op === 'write');
-    for (const write of writes.filter((one) => precedes(one, read))) {
-      for (const [i, block] of write.blocks!.entries()) {
-        const at = write.offset! + i;
-        const found = blocks[at] ?? '';
-        const sources = writes.filter((one) => one.blocks![at - one.offset!] === found);
-        if (sources.some((source) => !precedes(source, write))) continue;
+  (accesses) => {
+    const known = countBlocks(accesses);
+    const writes = byCompletion(accesses.filter(({ op }) => op === 'write'));
+    /** The write that was the last to complete, by the offset and the block that it wrote there. */
+    const sources = new Map<string, Access>();
+    for (const write of writes)
+      for (const [i, block] of write.blocks!.entries())
+        sources.set(`${write.offset! + i} ${block}`, write);
+    /** For each offset, the write that was called last among those that precede the read. */
+    const latest = new Map<number, Access>();
+    let preceding = 0;
+    return (blocks, read) => {
+      const unknown = blocks.find((block) => block !== '' && !known.has(block));
+      if (unknown !== undefined) return `found "${unknown}", which no client wrote to this file`;
+      while (preceding < writes.length && precedes(writes[preceding]!, read)) {
+        const write = writes[preceding++]!;
+        for (let at = write.offset!; at < write.offset! + write.blocks!.length; at++)
+          if ((latest.get(at) ?? write).line.invoked <= write.line.invoked) latest.set(at, write);
+      }
+      for (const [at, write] of latest) {
+        const source = sources.get(`${at} ${blocks[at] ?? ''}`);
+        if (source !== undefined && !precedes(source, write)) continue;
         return (
-          `found ${quote(found)} at offset ${at}, after the ` +
-          `write of "${block}" was acknowledged`
+          `found ${quote(blocks[at])} at offset ${at}, after the ` +
+          `write of "${write.blocks![at - write.offset!]}" was acknowledged`
         );
       }
-    }
-    return undefined;
+      return undefined;
+    };
   },
 );
 
@@ -162,17 +194,16 @@ export const writesAreDefined: Check = checkReads(
 export const writesAreConsistent: Check = checkReads(
   'writes are consistent',
   'after all writes have succeeded, all replicas have the same data',
-  (blocks, read, accesses) => {
-    const writes = accesses.filter(({ op }) => op === 'write');
-    const isFinal = (one: Access): boolean =>
-      one.op === 'read' &&
-      one.line.status === 'ok' &&
-      writes.every((write) => precedes(write, one));
-    if (writes.length === 0 || !isFinal(read)) return undefined;
-    const first = accesses.find(isFinal)!.result.blocks ?? [];
-    const at = blocks.findIndex((block, i) => block !== (first[i] ?? ''));
-    if (at < 0) return undefined;
-    return `found ${quote(blocks[at])} at offset ${at}, but another read found ${quote(first[at])}`;
+  (accesses) => {
+    const last = byCompletion(accesses.filter(({ op }) => op === 'write')).at(-1);
+    let firstBlocks: readonly string[] | undefined;
+    return (blocks, read) => {
+      if (last === undefined || !precedes(last, read)) return undefined;
+      const first = (firstBlocks ??= blocks);
+      const at = blocks.findIndex((block, i) => block !== (first[i] ?? ''));
+      if (at < 0) return undefined;
+      return `found ${quote(blocks[at])} at offset ${at}, but another read found ${quote(first[at])}`;
+    };
   },
 );
 
@@ -180,15 +211,17 @@ export const writesAreConsistent: Check = checkReads(
 export const recordsAreUnique: Check = checkReads(
   'records are unique',
   'a file contains a record at most as often as it was appended',
-  (blocks, _, accesses) => {
-    const written = accesses.flatMap((one) => one.blocks ?? []);
-    const found = new Map<string, number>();
-    for (const block of blocks.filter((one) => one !== '')) {
-      const times = (found.get(block) ?? 0) + 1;
-      found.set(block, times);
-      if (times === 1 || times <= written.filter((one) => one === block).length) continue;
-      return `found "${block}" ${times === 2 ? 'twice' : `${times} times`}`;
-    }
-    return undefined;
+  (accesses) => {
+    const written = countBlocks(accesses);
+    return (blocks) => {
+      const found = new Map<string, number>();
+      for (const block of blocks.filter((one) => one !== '')) {
+        const times = (found.get(block) ?? 0) + 1;
+        found.set(block, times);
+        if (times === 1 || times <= (written.get(block) ?? 0)) continue;
+        return `found "${block}" ${times === 2 ? 'twice' : `${times} times`}`;
+      }
+      return undefined;
+    };
   },
 );
