@@ -7,7 +7,7 @@
 import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { codeCacheOf } from './load.cjs';
+import { codeCacheOf, writeCodeCache } from './code-cache.cjs';
 import { commandFolder, isLink, root } from './records.cjs';
 import { importGraph, writeScript } from './script.mjs';
 
@@ -128,9 +128,9 @@ export async function buildCommand(out, edit) {
 async function buildCore(folder, files) {
   const modules = requiring(files.map((file) => [file, file]));
   const inputs = await writeScript(path.join(folder, 'core.js'), modules);
-  const { members, script } = loaderIn(folder).load('core.js');
+  const { members, script } = loaderIn(folder).load('core.js', true);
   const exported = exportsOf(members);
-  fs.writeFileSync(path.join(folder, codeCacheOf('core.js')), script.createCachedData());
+  writeCodeCache(path.join(folder, codeCacheOf('core.js')), script);
   return { inputs, exported };
 }
 
@@ -143,9 +143,9 @@ async function buildScript(folder, graph, exported) {
   const plugins = [oneLanguage, fromCore(exported)];
   const inputs = await writeScript(path.join(folder, 'script.js'), modules, plugins);
   fs.writeFileSync(path.join(folder, CORE_EXPORTS), JSON.stringify(exported));
-  const { members, script } = loaderIn(folder).load('script.js');
+  const { members, script } = loaderIn(folder).load('script.js', true);
   await runStartup(members);
-  fs.writeFileSync(path.join(folder, codeCacheOf('script.js')), script.createCachedData());
+  writeCodeCache(path.join(folder, codeCacheOf('script.js')), script);
   return ['node_modules/esbuild', ...inputs];
 }
 
@@ -168,6 +168,10 @@ function writeEntryPoints(folder) {
   fs.mkdirSync(folder, { recursive: true });
   fs.writeFileSync(path.join(folder, 'package.json'), '{ "type": "commonjs" }\n');
   fs.copyFileSync(path.join(import.meta.dirname, 'load.cjs'), path.join(folder, 'load.js'));
+  fs.copyFileSync(
+    path.join(import.meta.dirname, 'code-cache.cjs'),
+    path.join(folder, 'code-cache.cjs'),
+  );
   for (const name of [...Object.keys(parts), 'shared-modules']) {
     const head = name === 'main' ? '#!/usr/bin/env node\n' : '';
     const member = `require('./load.js').load('script.js').members['${name}']`;
