@@ -1,12 +1,13 @@
-import { type Env, LaterReply, pack, type Peer, UNKNOWN } from '../sim/index.ts';
-import { plannedParts } from '../systems/parts/earlier-raft.ts';
+import { type Env, LaterReply, pack, partsOfPlan, type Peer, UNKNOWN } from '../sim/index.ts';
 import { type Apply, CommandTooLarge, type MakeRaft, type Raft } from './contract.ts';
 import { Core } from './core/core.ts';
 import type { Effects } from './core/effects.ts';
 import type { Input } from './core/input.ts';
 import type { Method, Request, Rpcs } from './core/messages.ts';
 import { type Rules, rules as correctRules } from './core/rules.ts';
+import * as senders from './core/sending.ts';
 import type { Durable } from './core/state.ts';
+import type { FlowControl } from './core/step.ts';
 import { Outbox } from './outbox.ts';
 import { type Ports, ports as correctPorts } from './ports.ts';
 import type { Storage } from './storage/storage.ts';
@@ -38,8 +39,8 @@ class Server {
     apply: Apply,
     parts: Parts & { readonly openStorage: (ports: Ports) => Storage },
   ) {
-    // A plan that an earlier release has stored runs with the behaviour of that release.
-    const { rules, ports, flow } = plannedParts(env, parts.rules, parts.ports);
+    const lab = { rules: correctRules, senders };
+    const { rules, ports, flow } = partsOfPlan<ServerParts>(env, { ...parts, lab });
     this.env = env;
     this.peers = peers;
     this.apply = apply;
@@ -175,6 +176,14 @@ function isRecord(value: unknown): boolean {
 export interface Parts {
   readonly rules: Rules;
   readonly ports: Ports;
+}
+
+/** The parts with which a server starts. */
+export interface ServerParts extends Parts {
+  /** The code of this lab, from which a stored plan builds the parts that it replaces. */
+  readonly lab: { readonly rules: Rules; readonly senders: typeof senders };
+  /** Default: the flow control of core/flow.ts. */
+  readonly flow?: FlowControl;
 }
 
 /**

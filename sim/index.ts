@@ -26,7 +26,7 @@ export type { Owner } from './kernel/event.ts';
 export { MAX_EVENTS_AT_ONE_INSTANT } from './kernel/step-loop.ts';
 export { formatUs, msToUs, usToMs } from './kernel/time.ts';
 export type { Env, Interval, Peer, Program, TypedPeer } from './machine/env.ts';
-export { runPredates, worldKeyOf } from './machine/incarnation-env.ts';
+export { partsOfPlan, runPredates, worldKeyOf } from './machine/incarnation-env.ts';
 export { firstRequestNumber } from './machine/request-numbers.ts';
 export type {
   CallHandler,
@@ -48,7 +48,7 @@ export type { Content } from './disk/content.ts';
 export type { Disk } from './disk/disk.ts';
 export type { DiskUse } from './disk/disk-effect.ts';
 export type { LostBytes } from './disk/lost-bytes.ts';
-export type { SimChange } from './plan/changes.ts';
+export type { LibraryPart, PartOrigin, SimChange } from './plan/changes.ts';
 export { DiskError, type DiskErrorCode } from './disk/disk-error.ts';
 export {
   clockProfile,

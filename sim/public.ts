@@ -61,5 +61,7 @@ export {
   /** @deprecated Internal to Faultlab. */
   worldKeyOf,
   /** @deprecated Internal to Faultlab. */
+  partsOfPlan,
+  /** @deprecated Internal to Faultlab. */
   YIELD_EVERY,
 } from './index.ts';

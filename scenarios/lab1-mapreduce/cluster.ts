@@ -361,7 +361,7 @@ export class Cluster {
     const job = { splits, reduces, intermediate, expiryMs, backups, skipBadRecords };
     const input = (split: Split): Promise<string> => Promise.resolve(read(split));
     const files = this.recordedFilesOf(env);
-    const make = plannedCoordinator(this.t.plan, this.t.layers(env).makeCoordinator);
+    const make = plannedCoordinator(this.t, this.t.layers(env).makeCoordinator);
     const coordinator = make(env, job, files, input);
     this.coordinator = coordinator;
     env.serve(coordinator.handlers);

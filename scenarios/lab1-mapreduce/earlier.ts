@@ -1,6 +1,5 @@
 /** Keeps the behaviour of the reference coordinator for stored plans. */
-import type { Plan } from '../../framework/harness/define/plan.ts';
-import { predates } from '../../framework/harness/define/upgrade.ts';
+import { keepsEarlier, type PlannedRun } from '../../framework/harness/run/earlier-parts.ts';
 import {
   coordinatorOf,
   coordinatorRules,
@@ -9,7 +8,9 @@ import {
 } from '../../mapreduce/index.ts';
 
 /** Returns the coordinator with which a plan was made. */
-export function plannedCoordinator(plan: Plan, make: MakeCoordinator): MakeCoordinator {
-  const isEarlier = make === makeCoordinator && predates(plan, 'a coordinator reuses no number');
+export function plannedCoordinator(t: PlannedRun, make: MakeCoordinator): MakeCoordinator {
+  const isEarlier =
+    make === makeCoordinator &&
+    keepsEarlier(t, 'a coordinator reuses no number', 'numbering of tasks');
   return isEarlier ? coordinatorOf(coordinatorRules, () => 0) : make;
 }

@@ -13,5 +13,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '5e6434e83389',
+  hash: '65584c8697d7',
 };

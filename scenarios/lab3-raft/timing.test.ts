@@ -5,6 +5,7 @@ import { VERSION } from '../../framework/harness/define/version.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskPersister, makeRaft, raftOf } from '../../raft/index.ts';
 import { World } from '../../sim/index.ts';
+import { earlierRaft } from '../../systems/parts/earlier-raft.ts';
 import { plannedRaft } from './settings.ts';
 
 test.each([
@@ -52,6 +53,7 @@ test.each([
       host: nodeHost(),
       plan: { profile: 'lab-reliable', faults },
       predates: (change) => predates({ faultlab }, change),
+      replaceParts: earlierRaft,
     });
     world.addNode('s1', () => {});
     world.addNode(

@@ -1,19 +1,20 @@
 /** Applies a run's settings to the reference clerks of labs 4 and 5. */
 import type { Tester } from '../../framework/harness/define/tester.ts';
-import { predates } from '../../framework/harness/define/upgrade.ts';
+import { keepsEarlier } from '../../framework/harness/run/earlier-parts.ts';
 import type {
   LeaderSearch,
   MakeReplicatedKvClerk,
   ReplicatedClerkRules,
 } from '../../kvsrv/index.ts';
 import { CALL_TIMEOUT_MS, callWithin } from '../../kvsrv/replicated/clerk.ts';
+import { leaderSearch } from '../../kvsrv/replicated/leader-search.ts';
 import type { GroupClerkPorts } from '../../shardkv/index.ts';
 import { PlanError } from '../../sim/index.ts';
 import type { TimingParams } from '../lab3-raft/timing.ts';
 import { searchWithoutReturns } from './earlier.ts';
 import { isBuiltFromParts } from '../../framework/harness/user-code/complete-layers.ts';
 
-type Run = Pick<Tester<unknown, unknown>, 'plan' | 'params'>;
+type Run = Pick<Tester<unknown, unknown>, 'world' | 'params'>;
 
 /** The fields of a factory that `replicatedKvClerk` or `groupClerk` has built. */
 interface ClerkParts {
@@ -40,12 +41,8 @@ export function clerkTimingOf(make: object, params: TimingParams): Record<string
  * @param earlier the search of the plans that predate today's
  * @throws PlanError if the plan sets the timeout of a clerk that chooses its own
  */
-export function plannedClerk<Make extends object>(
-  { plan, params }: Run,
-  make: Make,
-  earlier: LeaderSearch,
-): Make {
-  const { clerkTimeoutMs } = params as TimingParams;
+export function plannedClerk<Make extends object>(t: Run, make: Make, earlier: LeaderSearch): Make {
+  const { clerkTimeoutMs } = t.params as TimingParams;
   if (clerkTimeoutMs !== undefined && !hasReferenceTimeout(make)) {
     throw new PlanError(
       'clerkTimeoutMs applies only to the reference clerk, but the clerk of this run has its own ' +
@@ -53,10 +50,13 @@ export function plannedClerk<Make extends object>(
     );
   }
   if (!hasParts(make)) return make;
+  const origin = make.search === leaderSearch ? 'reference' : 'user';
   return make.build(
     make.rules,
     clerkTimeoutMs === undefined ? make.ports : { ...make.ports, call: callWithin(clerkTimeoutMs) },
-    predates(plan, 'clerks return to a live leader') ? earlier : make.search,
+    keepsEarlier(t, 'clerks return to a live leader', 'leader search', origin)
+      ? earlier
+      : make.search,
   ) as Make;
 }
 

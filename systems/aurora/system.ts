@@ -101,7 +101,7 @@ export const aurora: Pack = defineSystem({
         const volume = volumeOf(params.groups);
         const peers = peersOf(env.id, volume);
         const config = { ...volume, peers, isNew, checkpointBytes: 100_000, report };
-        layers.makeStorageNode(env, plannedConfig(t.plan, config));
+        layers.makeStorageNode(env, plannedConfig(t, config));
         observer.started.add(env.id);
       },
       options: (id) => ({ labels: { zone: zoneOf(id) } }),

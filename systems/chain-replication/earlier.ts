@@ -1,9 +1,13 @@
 /** The rules of the earlier versions of this chain, with which stored plans run. */
-import { predates } from '../../framework/harness/define/upgrade.ts';
-import type { Plan } from '../../framework/harness/index.ts';
-import type { ChainRules } from './chain.ts';
+import { type PlannedRun, withEarlierRules } from '../../framework/harness/run/earlier-parts.ts';
+import { type ChainRules, chainRules } from './chain.ts';
 
 /** Returns the rules with which a plan runs. */
-export function plannedRules(plan: Plan, rules: ChainRules): ChainRules {
-  return predates(plan, 'systems survive bursts') ? { ...rules, joinRetryMs: () => 25 } : rules;
+export function plannedRules(t: PlannedRun, rules: ChainRules): ChainRules {
+  return withEarlierRules(t, rules, {
+    change: 'systems survive bursts',
+    part: 'retry of joins',
+    reference: chainRules,
+    earlier: { joinRetryMs: () => 25 },
+  });
 }

@@ -72,7 +72,7 @@ export const chainReplication: Pack = defineSystem({
       nodes: ({ servers }) => fleet('s', servers),
       start: (env, { observer, layers, report, t }) =>
         observer.join(env, (member) =>
-          layers.makeChainServer(member, { report }, plannedRules(t.plan, layers.rules)),
+          layers.makeChainServer(member, { report }, plannedRules(t, layers.rules)),
         ),
       crashes: 'one-at-a-time',
       crashPoints,

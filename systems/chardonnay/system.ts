@@ -24,6 +24,7 @@ import {
   startSnapshotReader,
   startStore,
 } from './cluster.ts';
+import { warnOfEditedRule } from './earlier.ts';
 import { type ChardonnayEvent, clientCrashPoints, rangeCrashPoints } from './contract.ts';
 import { hotKey, runTwice } from './figure.ts';
 import { generalTransactions } from './general.ts';
@@ -105,7 +106,10 @@ export const chardonnay: Pack = defineSystem({
     store: { nodes: (params) => layoutOf(params).stores, start: startStore, isSynchronous: true },
     range: {
       nodes: replicasOf,
-      start: startReplica,
+      start(env, context) {
+        warnOfEditedRule(context.t, context.layers.rules);
+        startReplica(env, context);
+      },
       crashPoints: rangeCrashPoints,
       isSynchronous: true,
     },

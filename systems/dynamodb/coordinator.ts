@@ -97,7 +97,8 @@ export class Coordinator {
   private resume(entry: Entry, done: (result: TransactionResult) => void = () => {}): void {
     const callers = this.waiting.get(entry.id) ?? [];
     if (callers.push(done) > 1) return;
-    if (!runPredates(this.env, 'systems survive bursts')) this.waiting.set(entry.id, callers);
+    if (!runPredates(this.env, 'systems survive bursts', 'transaction coordinator'))
+      this.waiting.set(entry.id, callers);
     const onResult = (result: TransactionResult): void => {
       this.waiting.delete(entry.id);
       for (const caller of callers) caller(result);

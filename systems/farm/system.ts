@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { warnIfEdited } from '../../framework/harness/run/earlier-parts.ts';
 import {
   bankWorkload,
   countOutcomes,
@@ -74,6 +75,7 @@ export const farm: Pack = defineSystem({
     const { machines, backups } = t.params;
     if (backups >= machines)
       t.refuse(`backups: ${backups} needs at least ${backups + 1} machines, got ${machines}`);
+    if (!t.params.rejoins) warnIfEdited(t, 'FaRM machines rejoin', 'handling of removed machines');
     return new FarmObserver(t.world, layoutOf(t.params));
   },
   invariants: [allOrNothing],

@@ -118,7 +118,7 @@ function benchmark(
     setup(t) {
       t.addNode(
         'master',
-        (env) => void t.layers(env).makeGfsMaster(env, plannedSettings(t.plan, SETTINGS)),
+        (env) => void t.layers(env).makeGfsMaster(env, plannedSettings(t, SETTINGS)),
       );
       const config = { ...SETTINGS, report: () => {} };
       t.addNodes(fleet('s', 16), (env) => void t.layers(env).makeGfsChunkserver(env, config), {

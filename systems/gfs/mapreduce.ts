@@ -74,7 +74,7 @@ export const mapReduceOnGfs: Scenario = defineScenario({
     const output: string[] = [];
     t.addNode(
       'master',
-      (env) => void t.layers(env).makeGfsMaster(env, plannedSettings(t.plan, SETTINGS)),
+      (env) => void t.layers(env).makeGfsMaster(env, plannedSettings(t, SETTINGS)),
     );
     t.addNodes(
       CHUNKSERVERS,

@@ -68,7 +68,7 @@ export const gfs: Pack = defineSystem({
     master: {
       nodes: () => ['master'],
       start(env, { layers, params, observer, t }) {
-        const settings = plannedSettings(t.plan, settingsOf(params));
+        const settings = plannedSettings(t, settingsOf(params));
         observer.masters.push(layers.makeGfsMaster(env, settings));
       },
       crashPoints: ['master:before-log', 'master:after-version'],

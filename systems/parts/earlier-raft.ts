@@ -1,37 +1,54 @@
 /**
- * Keeps the behaviour of Raft for stored plans. A server asks for it when it starts, so it also
- * reaches a Raft inside a user's wrapper or scenario.
+ * Keeps the behaviour of Raft for stored plans. A server asks its `env` for it when it starts, so
+ * it also reaches a Raft inside a user's wrapper or scenario.
  */
 import { lastIndexOf, type LeaderArgs } from '../../raft/core/messages.ts';
 import type { Rules } from '../../raft/core/rules.ts';
-import { sendEntries, sendSnapshot } from '../../raft/core/sending.ts';
+import * as senders from '../../raft/core/sending.ts';
 import type { Progress } from '../../raft/core/state.ts';
 import type { FlowControl, Step } from '../../raft/core/step.ts';
 import type { Ports } from '../../raft/ports.ts';
+import type { ServerParts } from '../../raft/server.ts';
 import { type Env, runPredates } from '../../sim/index.ts';
 
-interface PlannedParts {
-  readonly rules: Rules;
-  readonly ports: Ports;
-  /** Undefined for today's flow control. */
-  readonly flow?: FlowControl | undefined;
-}
-
 /** Returns the parts with which a server runs its plan. A new plan changes none of them. */
-export function plannedParts(env: Env, rules: Rules, ports: Ports): PlannedParts {
-  if (!runPredates(env, 'Raft survives bursts')) return { rules, ports };
+export function earlierRaft(env: Env, { rules, ports, lab }: ServerParts): ServerParts {
+  const flowOrigin = lab.senders.sendEntries === senders.sendEntries ? 'reference' : 'unknown';
+  const hasOwnLimit = ![undefined, lab.rules.repeatsVoteRequest].includes(rules.repeatsVoteRequest);
+  const votesOrigin = hasOwnLimit ? 'user' : 'reference';
   return {
-    rules: runPredates(env, 'vote requests are limited') ? withUnlimitedVotes(rules) : rules,
+    lab,
+    rules: runPredates(env, 'vote requests are limited', 'limit of vote requests', votesOrigin)
+      ? withUnlimitedVotes(rules)
+      : rules,
     // Without a clock, the storage saves each change at once.
-    ports: withMembers(ports, { storage: (persister) => ports.storage(persister) }),
-    flow: resendingFlow,
+    ports: runPredates(env, 'Raft survives bursts', 'group commit')
+      ? withMembers(ports, { storage: (persister) => ports.storage(persister) })
+      : ports,
+    ...(runPredates(env, 'Raft survives bursts', 'flow control', flowOrigin) && {
+      flow: resendingFlow(lab.senders),
+    }),
   };
 }
 
-/** Returns the rules and flow control of a system, which limited its vote requests later. */
-export function plannedSystemParts(env: Env, rules: Rules): Omit<PlannedParts, 'ports'> {
-  if (!runPredates(env, 'Raft survives bursts')) return { rules };
-  return { rules: withUnlimitedVotes(rules), flow: resendingFlow };
+/**
+ * Like {@link earlierRaft}, for the server in a checkout of 0.15.0.
+ * @public
+ */
+export function plannedParts(env: Env, rules: Rules, ports: Ports): ServerParts {
+  return earlierRaft(env, { rules, ports, lab: { rules, senders } });
+}
+
+/** Returns the rules of a system's Raft, which limited its vote requests later. */
+export function plannedSystemRules(env: Env, rules: Rules): Rules {
+  const isUnlimited = runPredates(env, 'Raft survives bursts', 'limit of vote requests');
+  return isUnlimited ? withUnlimitedVotes(rules) : rules;
+}
+
+/** Returns the flow control of a system that uses Raft's core, or undefined for today's. */
+export function plannedFlow(env: Env): FlowControl | undefined {
+  const isEarlier = runPredates(env, 'Raft survives bursts', 'flow control');
+  return isEarlier ? resendingFlow(senders) : undefined;
 }
 
 function withUnlimitedVotes(rules: Rules): Rules {
@@ -52,41 +69,43 @@ const MAX_ENTRIES = 100;
 const RESEND_BEATS = 5;
 
 /** Repeats the entries in flight with every heartbeat, and with a command after a failed call. */
-const resendingFlow: FlowControl = {
-  heartbeat: send,
-  sendEmpty: send,
-  accepted: endCall,
-  failed: endCall,
-
-  sendMore(step, to) {
-    const follower = step.state.progress[to]!;
-    const sends = !isWaiting(follower) && follower.nextIndex <= step.state.log.lastIndex;
-    if (sends) send(step, to);
-    return sends;
-  },
-
-  rejected(step, to, args, nextIndex) {
-    const follower = step.state.progress[to]!;
-    endCall(step, to, args);
-    if (nextIndex === undefined) return;
-    follower.nextIndex = nextIndex;
-    if (!isWaiting(follower)) send(step, to);
-  },
-};
-
-function send(step: Step, to: number): void {
-  const { log, progress } = step.state;
-  const follower = progress[to]!;
-  const isBehind = follower.nextIndex <= log.snapshotIndex;
-  if (isBehind) {
-    const beats = follower.snapshotBeats ?? RESEND_BEATS;
-    follower.snapshotBeats = beats < RESEND_BEATS ? beats + 1 : 0;
-    if (beats >= RESEND_BEATS) sendSnapshot(step, to);
+function resendingFlow({ sendEntries, sendSnapshot }: typeof senders): FlowControl {
+  function send(step: Step, to: number): void {
+    const { log, progress } = step.state;
+    const follower = progress[to]!;
+    const isBehind = follower.nextIndex <= log.snapshotIndex;
+    if (isBehind) {
+      const beats = follower.snapshotBeats ?? RESEND_BEATS;
+      follower.snapshotBeats = beats < RESEND_BEATS ? beats + 1 : 0;
+      if (beats >= RESEND_BEATS) sendSnapshot(step, to);
+    }
+    const prevLogIndex = isBehind ? log.snapshotIndex : follower.nextIndex - 1;
+    const entries = isBehind ? [] : log.from(prevLogIndex + 1, MAX_ENTRIES);
+    follower.sendingTo = entries.length > 0 ? prevLogIndex + entries.length : undefined;
+    sendEntries(step, to, prevLogIndex, entries);
   }
-  const prevLogIndex = isBehind ? log.snapshotIndex : follower.nextIndex - 1;
-  const entries = isBehind ? [] : log.from(prevLogIndex + 1, MAX_ENTRIES);
-  follower.sendingTo = entries.length > 0 ? prevLogIndex + entries.length : undefined;
-  sendEntries(step, to, prevLogIndex, entries);
+
+  return {
+    heartbeat: send,
+    sendEmpty: send,
+    accepted: endCall,
+    failed: endCall,
+
+    sendMore(step, to) {
+      const follower = step.state.progress[to]!;
+      const sends = !isWaiting(follower) && follower.nextIndex <= step.state.log.lastIndex;
+      if (sends) send(step, to);
+      return sends;
+    },
+
+    rejected(step, to, args, nextIndex) {
+      const follower = step.state.progress[to]!;
+      endCall(step, to, args);
+      if (nextIndex === undefined) return;
+      follower.nextIndex = nextIndex;
+      if (!isWaiting(follower)) send(step, to);
+    },
+  };
 }
 
 function endCall(step: Step, to: number, args: LeaderArgs): void {

@@ -298,7 +298,8 @@ export function serveMembership(
   canTakeOver?: CanTakeOver,
 ): Membership {
   const membership = firstMembership(first, () => env.monotonic());
-  membership.countsRenewals = masters.length > 1 || runPredates(env, 'systems survive bursts');
+  membership.countsRenewals =
+    masters.length > 1 || runPredates(env, 'systems survive bursts', 'renewal of leases');
   const replica = serveMachine(env, masters, machineOf(membership));
   const watch = (): void => {
     if (replica.isLeader()) {

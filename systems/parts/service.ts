@@ -9,7 +9,7 @@ import {
 } from '../../raft/index.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { type CallOptions, type Env, LaterReply } from '../../sim/index.ts';
-import { plannedSystemParts } from './earlier-raft.ts';
+import { plannedSystemRules } from './earlier-raft.ts';
 
 /** The heartbeat interval of a service's Raft, on which the systems' figures and lessons rely. */
 const HEARTBEAT_MS = 100;
@@ -45,7 +45,7 @@ export function serveMachine(
   nodes: readonly string[],
   machine: StateMachine,
   onApplied: (request: unknown, result: unknown) => void = () => {},
-  rules: RaftRules = plannedSystemParts(env, raftRules).rules,
+  rules: RaftRules = plannedSystemRules(env, raftRules),
 ): ServiceReplica {
   const replica =
     nodes.length === 1

@@ -66,7 +66,7 @@ export class Stream<T extends Numbered> {
     else if (sn > first) unacknowledged.splice(0, sn - first + 1);
     else return;
     // Reading the clock would move the crash points of a stored plan, which count env calls.
-    if (runPredates(this.env, 'systems survive bursts')) return;
+    if (runPredates(this.env, 'systems survive bursts', 'retransmission of streams')) return;
     this.advancedAt = this.env.monotonic();
     if (first < this.resending.next)
       this.credit += CREDIT_PER_ITEM * (before - unacknowledged.length);
@@ -98,7 +98,7 @@ export class Stream<T extends Numbered> {
     this.env.setTimer(Math.max(0, this.repeatMs - waitedMs), () => {
       this.isTimerSet = false;
       if (!this.isOpen) return;
-      if (runPredates(this.env, 'systems survive bursts')) {
+      if (runPredates(this.env, 'systems survive bursts', 'retransmission of streams')) {
         for (const item of this.unacknowledged) if (item.sn <= last.sn) this.transmit(item);
         return this.scheduleRetransmission();
       }

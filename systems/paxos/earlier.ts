@@ -1,8 +1,14 @@
 /** The rules of the earlier versions of this Paxos, with which stored plans run. */
 import { predates } from '../../framework/harness/define/upgrade.ts';
 import type { Plan } from '../../framework/harness/index.ts';
+import {
+  originOf,
+  type PlannedRun,
+  warnIfEdited,
+  withEarlierRules,
+} from '../../framework/harness/run/earlier-parts.ts';
 import { compareProposalNumbers as compare } from './contract.ts';
-import type { PaxosRules } from './paxos.ts';
+import { type PaxosRules, paxosRules } from './paxos.ts';
 
 /** Every timeout starts a higher round, and no round trip is measured. */
 export const withoutRetransmission: Partial<PaxosRules> = {
@@ -12,11 +18,20 @@ export const withoutRetransmission: Partial<PaxosRules> = {
 };
 
 /** Returns the rules with which a plan runs. */
-export function plannedRules(plan: Plan, rules: PaxosRules): PaxosRules {
-  return {
-    ...rules,
-    ...(plan.params['adaptsRetries'] === false && withoutRetransmission),
-    ...(predates(plan, 'Paxos caps its learned delay') && { cappedMs: (learnedMs) => learnedMs }),
-    ...(predates(plan, 'systems survive bursts') && { sharesDecision: false }),
-  };
+export function plannedRules(t: PlannedRun & { readonly plan: Plan }, own: PaxosRules): PaxosRules {
+  const rules = withEarlierRules(t, own, {
+    change: 'Paxos caps its learned delay',
+    part: 'limit of retry delays',
+    reference: paxosRules,
+    earlier: { cappedMs: (learnedMs) => learnedMs },
+  });
+  const sharing = predates(t.plan, 'systems survive bursts') && { sharesDecision: false };
+  if (t.plan.params['adaptsRetries'] !== false) return { ...rules, ...sharing };
+  warnIfEdited(
+    t,
+    'Paxos adapts its retries',
+    'retransmission of proposals',
+    originOf(own, paxosRules, withoutRetransmission),
+  );
+  return { ...rules, ...sharing, ...withoutRetransmission };
 }

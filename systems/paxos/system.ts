@@ -72,7 +72,7 @@ export const paxos: Pack = defineSystem({
         const rules = { ...layers.rules, sharesDecision: layers.service === 'store' };
         const createPeer = (onLearned: () => void = () => {}): PaxosPeer => {
           const config = { servers, waitMs, adaptsRetries, onLearned, report };
-          const peer = layers.makePaxosPeer(env, config, plannedRules(t.plan, rules));
+          const peer = layers.makePaxosPeer(env, config, plannedRules(t, rules));
           peers.set(env.id, peer);
           return peer;
         };

@@ -128,5 +128,6 @@ function storageOn(env: Env, persister: Persister): Storage {
       return JSON.stringify({ configuration, service: JSON.stringify([commands, data]) });
     },
   };
-  return persisterStorage(adapted, runPredates(env, 'Raft survives bursts') ? undefined : env);
+  const savesAtOnce = runPredates(env, 'Raft survives bursts', 'group commit');
+  return persisterStorage(adapted, savesAtOnce ? undefined : env);
 }

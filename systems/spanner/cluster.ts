@@ -65,9 +65,9 @@ export function startReplica(
   env: Env,
   { layers, observer, report, t }: Pick<Context, 'layers' | 'observer' | 'report' | 't'>,
 ): void {
-  const raftRules = plannedRaftRules(t.plan);
+  const raftRules = plannedRaftRules(t);
   const own = { group: groupOfReplica(env.id), initialValue: FIRST_BALANCE, raftRules, report };
-  const rules = plannedRules(t.plan, layers.rules);
+  const rules = plannedRules(t, layers.rules);
   const replica = layers.makeSpannerReplica(env, { ...observer.universe, ...own }, rules);
   observer.addReplica(env.id, replica);
 }

@@ -1,7 +1,6 @@
 /** The rules of the earlier version of this Spanner, with which stored plans run. */
-import { predates } from '../../framework/harness/define/upgrade.ts';
-import type { Plan } from '../../framework/harness/index.ts';
-import type { SpannerRules } from './rules.ts';
+import { type PlannedRun, withEarlierRules } from '../../framework/harness/run/earlier-parts.ts';
+import { type SpannerRules, spannerRules } from './rules.ts';
 
 /** Every vote searches for the leader again, and a busy leader drops a request for a tick. */
 const waitingForRetries: Partial<SpannerRules> = {
@@ -10,6 +9,11 @@ const waitingForRetries: Partial<SpannerRules> = {
 };
 
 /** Returns the rules with which a plan's replicas run. */
-export function plannedRules(plan: Plan, rules: SpannerRules): SpannerRules {
-  return predates(plan, 'Spanner waits for no retry') ? { ...rules, ...waitingForRetries } : rules;
+export function plannedRules(t: PlannedRun, rules: SpannerRules): SpannerRules {
+  return withEarlierRules(t, rules, {
+    change: 'Spanner waits for no retry',
+    part: 'routing of votes and ticks',
+    reference: spannerRules,
+    earlier: waitingForRetries,
+  });
 }

@@ -98,11 +98,11 @@ export function addSaturatedEnsemble(
     (env) => {
       const { makeZooKeeperServer, rules } = t.layers(env);
       const createServer = (config: ZooKeeperConfig): ZooKeeperServer =>
-        withCpuCosts(env, makeZooKeeperServer(env, config, plannedRules(t.plan, rules)), costMs);
+        withCpuCosts(env, makeZooKeeperServer(env, config, plannedRules(t, rules)), costMs);
       const settings = {
         servers: ids,
         sessionMs,
-        raftRules: plannedRaftRules(t.plan),
+        raftRules: plannedRaftRules(t),
         report: () => {},
       };
       replicas.set(env.id, new Replica(env, { ...settings, tree: new Tree(rules), createServer }));

@@ -75,9 +75,9 @@ export const zookeeper: Pack = defineSystem({
           servers: fleet('s', params.servers),
           sessionMs: params.sessionMs,
           dropsIsolated: params.dropsIsolated,
-          raftRules: plannedRaftRules(t.plan),
+          raftRules: plannedRaftRules(t),
           tree: new Tree(rules),
-          createServer: (config) => makeZooKeeperServer(env, config, plannedRules(t.plan, rules)),
+          createServer: (config) => makeZooKeeperServer(env, config, plannedRules(t, rules)),
           report,
         });
         observer.replicas.set(env.id, replica);

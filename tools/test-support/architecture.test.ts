@@ -116,7 +116,7 @@ const UPWARD_IMPORTS = new Set([
   // The import is dynamic, so sweeps never load it.
   'framework/harness/load/target.ts -> framework/explain/code/explain.ts',
   // A stored plan keeps its Raft, even if a user's code starts the server.
-  'raft/server.ts -> systems/parts/earlier-raft.ts',
+  'framework/harness/run/scenario-world.ts -> systems/parts/earlier-raft.ts',
 ]);
 
 /** The layers of the harness. A folder imports only from its own layer and the earlier ones. */

@@ -3,6 +3,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { knownDigests } from '../../cli/commands/doctor/known-digests.ts';
 import type { Pack } from '../../framework/harness/pack/pack.ts';
+import {
+  REFERENCE_HASHES,
+  unknownPartHashes,
+} from '../../framework/harness/run/node-part-sources.ts';
 import { readLayer } from '../../framework/harness/user-code/node-layer-files.ts';
 import { regressionFiles } from '../../framework/report/store/node-regression-file.ts';
 import { packs } from '../../scenarios/catalogue.ts';
@@ -24,9 +28,9 @@ interface RecordKind {
 export const RECORDS: Readonly<Record<string, RecordKind>> = {
   transcripts: { about: "the transcripts of Raft's core", refresh: refreshTranscripts },
   release: {
-    about: 'only for a release: the hash by which a report knows an unchanged Raft',
+    about: 'only for a change that everybody gets: the hashes that identify the reference',
     isOnRequest: true,
-    refresh: refreshRaftHash,
+    refresh: refreshHashes,
   },
   digests: { about: 'the digests that doctor and the tests expect', refresh: refreshDigests },
   costs: { about: 'the costs that order the graded tests', refresh: refreshCosts },
@@ -49,11 +53,15 @@ async function refreshTranscripts(selected: readonly Pack[]): Promise<string[]> 
   return includes(selected, 'raft') ? await updateTests(['raft/transcripts/']) : [];
 }
 
-async function refreshRaftHash(selected: readonly Pack[]): Promise<string[]> {
+async function refreshHashes(selected: readonly Pack[]): Promise<string[]> {
   const file = 'scenarios/lab3-raft/reference-layer.ts';
   const { hash } = readLayer(RAFT_LAYER);
   if (includes(selected, 'raft'))
     writeFileSync(file, readFileSync(file, 'utf8').replace(RAFT_LAYER.hash, hash));
+  const added = unknownPartHashes().map((one) => `${one}\n`);
+  const list = 'framework/harness/run/node-part-sources.ts';
+  const known = `\`${REFERENCE_HASHES}`;
+  writeFileSync(list, readFileSync(list, 'utf8').replace(known, known + added.join('')));
   return [];
 }
 

@@ -30,6 +30,7 @@ import type { FaultLimits } from '../define/tolerance.ts';
 import type { Revealed } from '../pack/view.ts';
 import { identityOfFinding } from '../judge/failure-key.ts';
 import type { Finding } from '../judge/verdict.ts';
+import type { FindPart, RunCode } from './earlier-parts.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
 import { faultLimitsOf, withTargets, type LimitOptions } from './fault-limits.ts';
 import { withFaultNotes } from './fault-notes.ts';
@@ -52,7 +53,7 @@ import { readingOf, type RunReading } from '../judge/run-reading.ts';
 export interface RunOptions extends LimitOptions {
   /** @deprecated Has no effect, because an import of assertions does not show that one ran. */
   readonly mayAssert?: boolean | undefined;
-  readonly host: Host & Partial<Pick<HostPorts, 'retainedBytes'>>;
+  readonly host: Host & Partial<Pick<HostPorts, 'retainedBytes'> & { findPart: FindPart }>;
   readonly trace?: TraceSink | undefined;
   /** Collects the run's metrics, including operation latencies. Default: none are collected. */
   readonly metrics?: RunMetrics | undefined;
@@ -286,16 +287,14 @@ async function execute(
   const { implementation = ours, heapBytes = unknownHeap, readInput = noInput } = options;
   // The selectors need the tester, and those of the plan also need the cluster, so both come later.
   const selectors = {};
-  const world: ScenarioWorld = new ScenarioWorld(plan, {
-    host,
-    trace,
-    metrics,
-    monitor,
-    recordFates,
-    isStrict,
-    recordCalls,
-    selectors,
-  });
+  const code: RunCode = {
+    implementation,
+    isBuiltInScenario: scenario.isBuiltIn === true,
+    findPart: host.findPart,
+    warn: (text) => tester.warn(text),
+  };
+  const observers = { trace, metrics, monitor, recordFates, recordCalls };
+  const world = new ScenarioWorld(plan, { host, isStrict, selectors, ...observers }, code);
   world.kernel.recordsLockStacks = recordsLockStacks;
   options.attach?.(world);
   for (const invariant of scenario.invariants ?? []) {

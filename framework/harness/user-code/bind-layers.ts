@@ -52,7 +52,8 @@ export function bindLayers(
     });
     return Object.fromEntries(layers) as Exports;
   };
-  return { name: code.name, isSlow: code.isSlow, evaluate, remarks };
+  const files = (): readonly string[] => code.files?.() ?? [];
+  return { name: code.name, isSlow: code.isSlow, files, evaluate, remarks };
 }
 
 /**
