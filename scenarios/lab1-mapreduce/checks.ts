@@ -1,4 +1,4 @@
-import { writeOnceRegisterModel } from '../../porcupine-ts/index.ts';
+import { writeOnceRegisterModel } from '../../porcupine-ts/models/write-once-register.ts';
 import { linearizable } from '../../framework/harness/judge/linearizable.ts';
 import type { Check } from '../../framework/harness/judge/check.ts';
 

@@ -1,4 +1,6 @@
-import { lockModel, openMaybe, versionedKvLabModel } from '../../porcupine-ts/index.ts';
+import { lockModel } from '../../porcupine-ts/models/lock.ts';
+import { openMaybe } from '../../porcupine-ts/models/open-maybe.ts';
+import { versionedKvLabModel } from '../../porcupine-ts/models/versioned-kv-lab.ts';
 import { linearizable } from '../../framework/harness/judge/linearizable.ts';
 import type { Check } from '../../framework/harness/judge/check.ts';
 import { hasCourseRules } from '../../framework/harness/define/params.ts';

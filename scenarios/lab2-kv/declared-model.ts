@@ -1,5 +1,7 @@
 /** Builds the model of a key/value service to which operations have been added. */
-import { ILLEGAL, versionedKvModel, type VersionedKvInput } from '../../porcupine-ts/index.ts';
+import { ILLEGAL } from '../../porcupine-ts/model/model.ts';
+import { versionedKvModel } from '../../porcupine-ts/models/versioned-kv.ts';
+import type { VersionedKvInput } from '../../porcupine-ts/index.ts';
 import { canonicalJson } from '../../sim/network/canonical-json.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { valueText } from '../../framework/harness/value-text.ts';

@@ -1,36 +1,8 @@
 /** Keeps fast-check from shrinking one failure into another. It accepts any failure by itself. */
 import * as fc from 'fast-check';
 import type { Plan } from '../../framework/harness/define/plan.ts';
-import { isAsExpected, type RunResult } from '../../framework/harness/judge/result.ts';
-import { FailureNumbers } from '../../framework/harness/judge/failure-key.ts';
+import { hasSlipped, joinFamily } from './failure-family.ts';
 import { toShrinks, type Shrinks } from './fast-check-versions.ts';
-
-/** The failures of one generated plan and of the plans that it shrinks to. */
-export interface Family {
-  /** Counts the generated plans of this thread. */
-  readonly id: number;
-  /** Shrinking preserves the first failure, which has the number 0. */
-  readonly numbers: FailureNumbers;
-  /** The latest description of each failure, by number. */
-  readonly texts: Map<number, string>;
-}
-
-let generated = 0;
-const families = new WeakMap<object, Family>();
-const failures = new WeakMap<Plan, number>();
-
-/** Records how a plan ended, and associates its run with the plan's family. */
-export function recordOutcome(plan: Plan, run: { readonly result: RunResult }): void {
-  const family = families.get(plan);
-  if (family === undefined || isAsExpected(run.result)) return;
-  failures.set(plan, family.numbers.of(run.result));
-  families.set(run, family);
-}
-
-/** Returns the family of a failing run, if its plan came from {@link keepingFailure}. */
-export function familyOf(run: object): Family | undefined {
-  return families.get(run);
-}
 
 interface Context {
   readonly inner: unknown;
@@ -49,7 +21,7 @@ class KeepingFailure extends fc.Arbitrary<Plan> {
 
   generate(random: fc.Random, bias: number | undefined): fc.Value<Plan> {
     const { value, context } = this.plans.generate(random, bias);
-    families.set(value, { id: ++generated, numbers: new FailureNumbers(), texts: new Map() });
+    joinFamily(value);
     return new fc.Value(value, { inner: context });
   }
 
@@ -60,8 +32,7 @@ class KeepingFailure extends fc.Arbitrary<Plan> {
   shrink(plan: Plan, context: unknown): Shrinks<Plan> {
     const { inner, parent, isFinal } = (context ?? { isFinal: true }) as Context;
     if (isFinal === true) return toShrinks([].values());
-    const hasSlipped = (failures.get(plan) ?? 0) > 0;
-    if (hasSlipped && parent !== undefined) return toShrinks(candidates(parent, true));
+    if (hasSlipped(plan) && parent !== undefined) return toShrinks(candidates(parent, true));
     return toShrinks(candidates({ plan, rest: this.plans.shrink(plan, inner) }, false));
   }
 }
@@ -74,7 +45,7 @@ function* candidates(
   // `for...of` would close the iterator when fast-check accepts a candidate.
   for (let next = parent.rest.next(); next.done !== true; next = parent.rest.next()) {
     const { value, context } = next.value;
-    families.set(value, families.get(parent.plan)!);
+    joinFamily(value, parent.plan);
     yield new fc.Value(value, { inner: context, parent });
   }
   if (returnsToParent) yield new fc.Value(parent.plan, { isFinal: true });

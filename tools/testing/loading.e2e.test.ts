@@ -1,4 +1,4 @@
-/** Checks that a run loads no lab or system that it does not use. */
+/** Checks that a run loads no lab, system or library that it does not use. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -35,6 +35,24 @@ test("the library, a user's scenario and a built-in scenario load no other pack"
     ['paxos'],
     ['lab2-kv'],
   ]);
+});
+
+test('a passing run of a lab loads neither fast-check, all models, nor explanations', () => {
+  const program = `
+    import { Session } from 'node:inspector';
+    import { withCluster } from 'faultlab/testing/labs';
+    for (const lab of ['mapreduce', 'kv', 'raft', 'kvraft', 'shardkv'])
+      await withCluster(lab, { seed: 1 }, (cluster) => cluster.sleep(10));
+    const session = new Session();
+    session.connect();
+    session.on('Debugger.scriptParsed', ({ params }) => console.log(params.url));
+    session.post('Debugger.enable');`;
+  const words = ['--input-type=module', '--eval', program];
+  const urls = execFileSync(process.execPath, words, { cwd: root, encoding: 'utf8' }).split('\n');
+  const unused = /node_modules\/fast-check|porcupine-ts\/index|explain\/timeline|\/seed-search/;
+
+  expect(urls.filter((url) => url.endsWith('/driven.js'))).toHaveLength(5);
+  expect(urls.filter((url) => unused.test(url))).toEqual([]);
 });
 
 test.each(['run', 'sweep', 'shrink', 'replay'])('the command %s imports no pack', (name) => {

@@ -6,7 +6,7 @@ import { replayLine } from '../../framework/report/repro.ts';
 import { failureFoot, failureHead, runLine } from '../../framework/report/text/run.ts';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
-import { familyOf } from './failure-keeping.ts';
+import { familyOf } from './failure-family.ts';
 import { explanationOfFile, hasShownCode } from './node-explanation.ts';
 import { keepPlan, testName } from './node-kept-plan.ts';
 import { isAbandoned } from './node-repeat.ts';

@@ -14,7 +14,7 @@ import {
   runFolder,
 } from '../../framework/report/store/node-output-folder.ts';
 import { runOrigin } from '../../framework/report/store/node-run-origin.ts';
-import { familyOf } from './failure-keeping.ts';
+import { familyOf } from './failure-family.ts';
 import type { VitestTask } from './node-vitest.ts';
 import { planText } from '../../framework/harness/define/stored-values.ts';
 

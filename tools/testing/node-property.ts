@@ -19,7 +19,7 @@ import { planLines } from '../../framework/report/text/shrink.ts';
 import { Coverage, type PropertyReport } from './coverage.ts';
 import { DistinctFailures } from './distinct-failures.ts';
 import { causedBy } from './node-assertion.ts';
-import { timelineOf, tracedRunOf } from './node-explanation.ts';
+import { timelineOf, tracedRunOf } from './node-timeline.ts';
 import { failureText, plain } from './node-failure-text.ts';
 import { candidatePaths } from './node-paths.ts';
 import { PropertyFailed, replayOwn, type RegressionOptions } from './node-regressions.ts';

@@ -5,7 +5,7 @@ import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import type { Finding } from '../../framework/harness/judge/verdict.ts';
 import { makePlan, type PlanOverrides } from '../../framework/harness/run/make-plan.ts';
 import { readInput } from '../../framework/harness/run/node-input.ts';
-import { collectedHeapBytes } from '../../framework/harness/load/node-target.ts';
+import { collectedHeapBytes } from '../../framework/harness/run/node-heap.ts';
 import { runPlan, type Run, type RunOptions } from '../../framework/harness/run/run-plan.ts';
 import { builtins } from '../../framework/harness/user-code/builtins.ts';
 import type { UserCode } from '../../framework/harness/user-code/node-user-code.ts';

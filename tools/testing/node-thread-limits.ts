@@ -1,6 +1,6 @@
 /** Applies the command's limits of time and memory to code that runs in the test's own thread. */
 import { getHeapStatistics } from 'node:v8';
-import { collectedHeapBytes } from '../../framework/harness/load/node-target.ts';
+import { collectedHeapBytes } from '../../framework/harness/run/node-heap.ts';
 import {
   GROWTH_MB,
   HANG_MS,

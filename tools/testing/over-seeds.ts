@@ -6,7 +6,6 @@ import { belowBounds, type SweepSummary } from '../../framework/harness/sweep/su
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import { counted } from '../../framework/report/text/run.ts';
 import { causedBy } from './node-assertion.ts';
-import { timelineOf, tracedRunOf } from './node-explanation.ts';
 import { failureText, sweepText } from './node-failure-text.ts';
 import { runUnchecked, type RunScenarioOptions } from './run-scenario.ts';
 import { checkCall } from './node-check-call.ts';
@@ -64,6 +63,8 @@ async function sweep(
     if (!isAsExpected(run.result)) {
       options.call.isReporting = true;
       const before = counted(results.length - 1, 'seed');
+      // Only a failure needs the many modules of a timeline.
+      const { timelineOf, tracedRunOf } = await import('./node-timeline.ts');
       const text = failureText(run, {
         timeline: timelineOf(await tracedRunOf(scenario, run, options)),
       });

@@ -8,7 +8,7 @@ import type { PlanOverrides } from '../../framework/harness/run/make-plan.ts';
 import type { Run } from '../../framework/harness/run/run-plan.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import { counted } from '../../framework/report/text/run.ts';
-import { recordOutcome } from './failure-keeping.ts';
+import { recordOutcome } from './failure-family.ts';
 import { locateCode } from './node-locate-code.ts';
 import { partsOf, type CodeUnderTest } from './node-code-under-test.ts';
 import { planInTest, runInTest } from './node-run-plan.ts';

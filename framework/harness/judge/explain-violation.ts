@@ -1,11 +1,6 @@
-import {
-  ILLEGAL,
-  lockModel,
-  type LockInput,
-  type Model,
-  type Operation,
-  type Violation,
-} from '../../../porcupine-ts/index.ts';
+import { ILLEGAL, type Model } from '../../../porcupine-ts/model/model.ts';
+import { lockModel, type LockInput } from '../../../porcupine-ts/models/lock.ts';
+import type { Operation, Violation } from '../../../porcupine-ts/index.ts';
 import { callText, jsonText, operationName, valueText } from '../value-text.ts';
 
 /**

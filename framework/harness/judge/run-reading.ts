@@ -1,10 +1,10 @@
 /** Lets a saved history be checked in the way in which its run has checked it. */
-import {
-  type AnyModel,
-  type HistoryLineMetadata,
-  openMaybe,
-  type Operation,
-  type VersionedKvOperation,
+import { openMaybe } from '../../../porcupine-ts/models/open-maybe.ts';
+import type {
+  AnyModel,
+  HistoryLineMetadata,
+  Operation,
+  VersionedKvOperation,
 } from '../../../porcupine-ts/index.ts';
 import type { Check, FinishedRun } from './check.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { limitGarbage } from '../load/node-target.ts';
+import { limitGarbage } from './node-heap.ts';
 
 const heapMb = (): number => process.memoryUsage().heapUsed / 2 ** 20;
 

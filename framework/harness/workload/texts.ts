@@ -1,4 +1,4 @@
-import { appendModel } from '../../../porcupine-ts/index.ts';
+import { appendModel } from '../../../porcupine-ts/models/append.ts';
 import type { Env, Random } from '../../../sim/index.ts';
 import type { ClientPlan, Intent } from '../define/plan.ts';
 import type { DrawStream } from '../define/scenario.ts';

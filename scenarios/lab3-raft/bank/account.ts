@@ -1,5 +1,5 @@
 /** The state machine of `raft/bank`: one bank account, which must not be overdrawn. */
-import { ILLEGAL, type Model } from '../../../porcupine-ts/index.ts';
+import { ILLEGAL, type Model } from '../../../porcupine-ts/model/model.ts';
 
 /** A deposit or a withdrawal, as a client sends it and as the log stores it. */
 export interface Payment {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { logModel } from '../../../porcupine-ts/index.ts';
+import { logModel } from '../../../porcupine-ts/models/log.ts';
 import type { RaftLayers } from '../../../raft/index.ts';
 import { linearizable } from '../../../framework/harness/judge/linearizable.ts';
 import type { Check, Probe } from '../../../framework/harness/judge/check.ts';

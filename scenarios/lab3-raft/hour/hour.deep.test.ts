@@ -4,7 +4,7 @@ import type { JsonObject } from '../../../framework/harness/define/plan.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { makePlan } from '../../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
-import { collectedHeapBytes } from '../../../framework/harness/load/node-target.ts';
+import { collectedHeapBytes } from '../../../framework/harness/run/node-heap.ts';
 import { runPlan } from '../../../framework/harness/run/run-plan.ts';
 import { hour } from './hour.ts';
 

@@ -1,4 +1,5 @@
-import { openMaybe, type VersionedKvOperation } from '../../../porcupine-ts/index.ts';
+import { openMaybe } from '../../../porcupine-ts/models/open-maybe.ts';
+import type { VersionedKvOperation } from '../../../porcupine-ts/index.ts';
 import { profileByName } from '../../../sim/index.ts';
 import { linearizable } from '../../../framework/harness/judge/linearizable.ts';
 import type { ClientPlan } from '../../../framework/harness/define/plan.ts';
