@@ -86,15 +86,15 @@ function statementsOf(bundle: string, head: RegExp): string[] {
 }
 
 function isChanged(name: string, bundle: string, declaration: string): boolean {
-  const own = `(?<![.\\w$])${name.replaceAll('$', '\\$')}`;
+  const own = name.replaceAll('$', '\\$');
   const path = String.raw`(?:\.[\w$]+|\[[^\]\n]*\])`;
   const assigned = String.raw`\s*(?:=(?![=>])|[-+*/%&|^]=|<<=|>>=|\*\*=|\?\?=|\|\|=|&&=|\+\+|--)`;
-  const change = new RegExp(
-    [
-      `${own}${path}*${assigned}`,
-      String.raw`(?:\+\+|--)\s*${own}\b`,
-      String.raw`${own}${path}*\.(?:${MUTATORS})\(`,
-    ].join('|'),
-  );
+  const changes = [
+    `${path}*${assigned}`,
+    String.raw`(?<=(?:\+\+|--)\s*${own})\b`,
+    String.raw`${path}*\.(?:${MUTATORS})\(`,
+  ];
+  // The search is many times faster if the pattern starts with the name.
+  const change = new RegExp(String.raw`${own}(?<![.\w$]${own})(?:${changes.join('|')})`);
   return change.test(bundle.replace(declaration, ''));
 }
