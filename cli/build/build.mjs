@@ -48,7 +48,7 @@ const PARTS = {
   viewer: { needs: 'library', build: async () => (await pages()).buildViewer(next) },
   playground: {
     needs: 'library',
-    build: async () => (await pages()).buildPlayground(next),
+    build: async (edit) => (await pages()).buildPlayground(next, edit),
     owns: /^tools\/viewer\/chunks\//,
   },
 };

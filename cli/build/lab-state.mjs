@@ -3,12 +3,11 @@
 
 import { SourceMap } from 'node:module';
 import { build } from 'esbuild';
-import { root } from './records.cjs';
+import { LAB_FILE, root } from './records.cjs';
 
 /** @typedef {typeof import('../../framework/harness/user-code/module-state.ts')} Analysis */
 
 const ANALYSIS = 'framework/harness/user-code/module-state.ts';
-const LAB_FILE = /^(raft|kvsrv|mapreduce|shardkv)\/(?!testing\/)/;
 
 /**
  * Bundles files without the simulator.

@@ -6,7 +6,7 @@ import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { build } from 'esbuild';
-import { root } from './records.cjs';
+import { dist, root } from './records.cjs';
 import { rewrite } from './rewrite.mjs';
 import { importGraph } from './script.mjs';
 
@@ -56,11 +56,25 @@ function outputOf(file) {
  * @type {(out: string, edit: import('./build.mjs').Edit | undefined) => Promise<string[]>}
  */
 export async function buildLibrary(out, edit) {
+  if (edit !== undefined && (await compileBodies(out, edit.changed)))
+    return edit.before.inputs.map(([file]) => file);
   const graph = await importGraph([...exportedFiles(), ...PROGRAMS]);
   const compiled = new Set(edit?.before.inputs.map(([file]) => file));
   const files = Object.keys(graph).filter(
     (file) => !compiled.has(file) || edit?.changed.includes(file),
   );
+  const outputs = await compile(out, files);
+  for (const [name, { entryPoint = '', imports }] of Object.entries(outputs)) {
+    const file = path.join(root, name);
+    const kept = new Set(imports.map((one) => one.path));
+    const code = fs.readFileSync(file, 'utf8');
+    fs.writeFileSync(file, withCompiledImports(entryPoint, code, graph[entryPoint].imports, kept));
+  }
+  return ['node_modules/esbuild', ...Object.keys(graph)];
+}
+
+/** @type {(out: string, files: string[]) => Promise<import('esbuild').Metafile['outputs']>} */
+async function compile(out, files) {
   const { metafile } = await build({
     absWorkingDir: root,
     entryPoints: files.map((file) => ({ in: `./${file}`, out: outputOf(file) })),
@@ -76,13 +90,32 @@ export async function buildLibrary(out, edit) {
     metafile: true,
     logLevel: 'silent',
   });
-  for (const [name, { entryPoint = '', imports }] of Object.entries(metafile.outputs)) {
-    const file = path.join(root, name);
-    const kept = new Set(imports.map((one) => one.path));
-    const code = fs.readFileSync(file, 'utf8');
-    fs.writeFileSync(file, withCompiledImports(entryPoint, code, graph[entryPoint].imports, kept));
-  }
-  return ['node_modules/esbuild', ...Object.keys(graph)];
+  return metafile.outputs;
+}
+
+/** @type {(folder: string, file: string) => string} */
+const compiledIn = (folder, file) => path.join(folder, `${outputOf(file)}.js`);
+
+/** Matches the imports and exports of a compiled file. */
+const LINKS = /^(?:import|export) [^;]*;|\b(?:import|require)\([^)]*\)/gm;
+
+/**
+ * Compiles edited files, unless one of them has other imports or exports than before. Only then is
+ * it necessary to follow the imports of all files, which takes most of the time of a build.
+ * @type {(out: string, changed: string[]) => Promise<boolean>}
+ */
+async function compileBodies(out, changed) {
+  const isCompiled = (/** @type {string} */ file) => fs.existsSync(compiledIn(dist, file));
+  if (!changed.every(isCompiled)) return false;
+  await compile(out, changed);
+  return changed.every((source) => {
+    const [file, before] = [compiledIn(out, source), compiledIn(dist, source)];
+    const code = fs
+      .readFileSync(file, 'utf8')
+      .replaceAll(LINKS, (link) => link.replace(/\.ts(?=["`])/, '.js'));
+    fs.writeFileSync(file, code);
+    return String(code.match(LINKS)) === String(fs.readFileSync(before, 'utf8').match(LINKS));
+  });
 }
 
 /**

@@ -10,7 +10,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { transform } from 'esbuild';
 import { build, normalizePath } from 'vite';
-import { dist, root } from './records.cjs';
+import { dist, LAB_FILE, root } from './records.cjs';
 import { rewrite } from './rewrite.mjs';
 
 /**
@@ -107,8 +107,11 @@ const listInputs = {
 const rejectNodeImports = {
   name: 'reject-node-imports',
   enforce: 'pre',
-  resolveId(source, importer) {
-    if (source.startsWith('node:')) throw new Error(`${importer}: a browser cannot load ${source}`);
+  resolveId: {
+    filter: { id: /^node:/ },
+    handler(source, importer) {
+      throw new Error(`${importer}: a browser cannot load ${source}`);
+    },
   },
 };
 
@@ -284,32 +287,51 @@ function chunksOf(chunks, entry) {
 }
 
 /**
- * Writes each chunk of the workers once, although many scripts contain it, and a table of the
- * chunks that each script consists of.
+ * The division of the workers' code into scripts. Files are named by their paths from the root.
+ * @typedef {object} Layout
+ * @property {string} core the name of the core script
+ * @property {{ name: string, file: string, exportName: string }[]} packs
+ * @property {string[]} common the modules of the core script
  */
-async function writeWorkerScripts() {
-  const { isPlayable } = await importBuilt('framework/harness/live/playground-spec.ts');
-  /** @type {Pack[]} */
-  const packs = (await importBuilt('scenarios/catalogue.ts')).packs.filter(isPlayable);
-  const { CORE_SCRIPT, systemEntry } = await importBuilt(
-    'framework/report/page/playground-config.ts',
-  );
-  const exportNames = await Promise.all(packs.map(exportOf));
-  const input = Object.fromEntries([
-    [CORE_SCRIPT, path.join(folder, 'live', 'worker.ts')],
+
+/** The file of dist/ with the {@link Layout} of the last build, and the modules of its page. */
+const LAYOUT = '.playground-layout.json';
+
+/** @type {OutputOptions} */
+const WORKER_OUTPUT = {
+  format: 'cjs',
+  entryFileNames: '[name].js',
+  chunkFileNames: 'shared-[hash].js',
+  generatedCode: { symbols: false },
+};
+
+/** @type {(id: string) => string} */
+const fromRoot = (id) => (path.isAbsolute(id) ? normalizePath(path.relative(root, id)) : id);
+
+/** @type {(layout: Omit<Layout, 'common'>) => Record<string, string>} */
+const entriesOf = ({ core, packs }) =>
+  Object.fromEntries([
+    [core, path.join(folder, 'live', 'worker.ts')],
     ...packs.map(({ name, file }) => [name, path.join(root, file)]),
   ]);
-  /** @type {OutputOptions} */
-  const output = {
-    format: 'cjs',
-    entryFileNames: '[name].js',
-    chunkFileNames: 'shared-[hash].js',
-    generatedCode: { symbols: false },
-  };
-  // The core script gets the worker, the code that nearly every system needs, and the checker's
-  // algorithms that many systems need. A first build finds these modules, and a second one joins
-  // them into one chunk, which is smaller than many chunks that import from each other.
-  const draft = await bundle(input, output);
+
+/**
+ * Writes the list of systems, and chooses the modules of the core script: the worker, the code that
+ * nearly every system needs, and the checker's algorithms that many systems need. They become one
+ * chunk, which is smaller than many chunks that import from each other.
+ * @type {() => Promise<Layout>}
+ */
+async function layOutWorkers() {
+  const { isPlayable } = await importBuilt('framework/harness/live/playground-spec.ts');
+  /** @type {Pack[]} */
+  const playable = (await importBuilt('scenarios/catalogue.ts')).packs.filter(isPlayable);
+  const { CORE_SCRIPT: core, systemEntry } = await importBuilt(
+    'framework/report/page/playground-config.ts',
+  );
+  write('systems.json', JSON.stringify(playable.map(systemEntry)));
+  const exportNames = await Promise.all(playable.map(exportOf));
+  const packs = playable.map(({ name, file }, i) => ({ name, file, exportName: exportNames[i] }));
+  const draft = await bundle(entriesOf({ core, packs }), { ...WORKER_OUTPUT, minify: false });
   const needed = packs.map(({ name }) => chunksOf(draft, name));
   /** @type {(chunk: Chunk) => number} */
   const shareOf = (chunk) =>
@@ -318,34 +340,63 @@ async function writeWorkerScripts() {
   const isChecker = ({ moduleIds }) => moduleIds.every((id) => id.includes('porcupine-ts'));
   /** @type {(chunk: Chunk) => boolean} */
   const isCommon = (chunk) => shareOf(chunk) > (isChecker(chunk) ? 1 / 3 : 0.9);
-  const common = [...chunksOf(draft, CORE_SCRIPT), ...draft.filter(isCommon)];
-  const modules = new Set(common.flatMap(({ moduleIds }) => moduleIds));
-  const groups = [{ name: 'common', test: (/** @type {string} */ id) => modules.has(id) }];
-  const codeSplitting = { groups, includeDependenciesRecursively: false };
-  const chunks = await bundle(input, { ...output, codeSplitting });
-  for (const chunk of chunks) write(`chunks/${chunk.fileName}`, defineChunk(chunk));
-  /** @type {(entry: string) => string[]} */
-  const filesOf = (entry) => chunksOf(chunks, entry).map(({ fileName }) => fileName);
-  const core = filesOf(CORE_SCRIPT);
-  /** @type {Record<string, { chunks: string[], start: string }>} */
-  const scripts = { [CORE_SCRIPT]: { chunks: core, start: LOADER } };
-  for (const [i, { name }] of packs.entries()) {
-    const own = filesOf(name).filter((file) => !core.includes(file));
-    const start = `load('./${CORE_SCRIPT}.js').serve(load('./${name}.js').${exportNames[i]});\n`;
-    scripts[name] = { chunks: own, start };
-  }
-  write('scripts.json', JSON.stringify(scripts));
-  write('systems.json', JSON.stringify(packs.map(systemEntry)));
+  const chunks = [...chunksOf(draft, core), ...draft.filter(isCommon)];
+  return { core, packs, common: chunks.flatMap(({ moduleIds }) => moduleIds).map(fromRoot) };
 }
 
 /**
- * Returns a function that builds below the folder in its argument, and returns its inputs.
- * @type {(writeFiles: () => Promise<void>) => (target: string) => Promise<string[]>}
+ * Writes each chunk of the workers once, although many scripts contain it, and a table of the
+ * chunks that each script consists of.
+ * @type {(layout: Layout) => Promise<void>}
  */
-const builder = (writeFiles) => async (target) => {
+async function writeWorkerScripts({ core, packs, common }) {
+  const modules = new Set(common);
+  const groups = [
+    { name: 'common', test: (/** @type {string} */ id) => modules.has(fromRoot(id)) },
+  ];
+  const codeSplitting = { groups, includeDependenciesRecursively: false };
+  const chunks = await bundle(entriesOf({ core, packs }), { ...WORKER_OUTPUT, codeSplitting });
+  for (const chunk of chunks) write(`chunks/${chunk.fileName}`, defineChunk(chunk));
+  /** @type {(entry: string) => string[]} */
+  const filesOf = (entry) => chunksOf(chunks, entry).map(({ fileName }) => fileName);
+  const ofCore = filesOf(core);
+  /** @type {Record<string, { chunks: string[], start: string }>} */
+  const scripts = { [core]: { chunks: ofCore, start: LOADER } };
+  for (const { name, exportName } of packs) {
+    const own = filesOf(name).filter((file) => !ofCore.includes(file));
+    const start = `load('./${core}.js').serve(load('./${name}.js').${exportName});\n`;
+    scripts[name] = { chunks: own, start };
+  }
+  write('scripts.json', JSON.stringify(scripts));
+}
+
+/**
+ * Keeps the page and the layout of the last build, if an edit has changed only files of the labs
+ * that are neither in that page nor in the core script.
+ * @type {(edit: import('./build.mjs').Edit) => Layout | undefined}
+ */
+function reuseLayout({ before, changed }) {
+  /** @type {Layout & { ofPage: string[] }} */
+  const layout = JSON.parse(fs.readFileSync(path.join(dist, LAYOUT), 'utf8'));
+  const shared = new Set([...layout.common, ...layout.ofPage]);
+  if (changed.some((file) => !LAB_FILE.test(file) || shared.has(file))) return undefined;
+  for (const file of [LAYOUT, 'tools/viewer/systems.json', 'tools/viewer/live-page.html'])
+    fs.cpSync(path.join(dist, file), path.join(out, file));
+  inputs.push(...before.inputs.map(([file]) => file));
+  return layout;
+}
+
+/** @typedef {import('./build.mjs').Edit | undefined} MaybeEdit */
+
+/**
+ * Returns a function that builds below the folder in its argument, and returns its inputs.
+ * @param {(edit: MaybeEdit) => Promise<void>} writeFiles
+ * @returns {(target: string, edit?: MaybeEdit) => Promise<string[]>}
+ */
+const builder = (writeFiles) => async (target, edit) => {
   out = target;
   inputs = ['node_modules/vite'];
-  await writeFiles();
+  await writeFiles(edit);
   return inputs;
 };
 
@@ -356,10 +407,15 @@ export const buildViewer = builder(async () => {
 });
 
 /** Builds the page that runs simulations, and the scripts of its workers. */
-export const buildPlayground = builder(async () => {
-  await writeWorkerScripts();
+export const buildPlayground = builder(async (edit) => {
+  const last = edit && reuseLayout(edit);
+  if (last !== undefined) return await writeWorkerScripts(last);
+  await writePage('live-page', await bundleLivePage());
+  const ofPage = inputs.map(fromRoot);
+  const layout = await layOutWorkers();
+  fs.writeFileSync(path.join(out, LAYOUT), JSON.stringify({ ...layout, ofPage }));
+  await writeWorkerScripts(layout);
   const unmatched = REMOVALS.find(({ id }) => !inputs.some((file) => id.test(normalizePath(file))));
   if (unmatched !== undefined)
     throw new Error(`no file matches ${String(unmatched.id)}; update the pattern in cli/build/`);
-  await writePage('live-page', await bundleLivePage());
 });

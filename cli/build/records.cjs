@@ -24,6 +24,7 @@ const path = require('node:path');
 const root = path.resolve(__dirname, '../..');
 const dist = path.join(root, 'dist');
 const MISSING = 'missing';
+const LAB_FILE = /^(raft|kvsrv|mapreduce|shardkv)\/(?!testing\/)/;
 
 /** @type {(data: string | Buffer) => string} */
 const hashOf = (data) =>
@@ -103,6 +104,7 @@ const commandFolder = (id) => path.join(dist, `.cli-${id}`);
 module.exports = {
   root,
   dist,
+  LAB_FILE,
   hashOf,
   isLink,
   missingOutput,

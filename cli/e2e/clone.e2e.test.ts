@@ -237,6 +237,30 @@ test('a program that imports the library runs an edited lab', async () => {
   expect((await node('stale-put.js')).out).toMatch(/world\.js was rebuilt.*run the test again/);
 });
 
+test('the library notices that an edit has removed an export', async () => {
+  await node('cli/build/build.mjs library');
+  edit('kvsrv/server-rules.ts', 'export const serverRules', 'const serverRules');
+  expect((await node('cli/build/build.mjs library')).err).toContain('No matching export');
+});
+
+test("an edit of a lab gives the playground's files of a whole build", async () => {
+  const scripts = async (words: string): Promise<string[]> => {
+    expect((await node(`cli/build/build.mjs ${words}`)).code).toBe(0);
+    const folder = join(root, 'dist/tools/viewer');
+    return fs
+      .readdirSync(folder, { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.includes('.'))
+      .toSorted()
+      .map((name) => fs.readFileSync(join(folder, name), 'utf8'));
+  };
+  const before = await scripts('playground');
+  breakLab('raft');
+  const after = await scripts('playground');
+
+  expect(after.join() === before.join()).toBe(false);
+  expect(after.join() === (await scripts('--force playground')).join()).toBe(true);
+});
+
 test('the command and the library accept the same code, and ignore a scratch file', async () => {
   const files = {
     'kvsrv/scratch.ts': 'process.exit(0); {',
