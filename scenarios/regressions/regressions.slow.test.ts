@@ -5,7 +5,7 @@ import { compareWithSaved } from '../../framework/harness/regression/saved-failu
 import { describe, expect, test } from 'vitest';
 import { falseLines } from '../../framework/explain/testing/false-lines.ts';
 import { packs } from '../catalogue.ts';
-import { parseRegression } from '../../framework/harness/files/regression-file.ts';
+import { parseRegression, type Regression } from '../../framework/harness/files/regression-file.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import { userModules } from '../node-catalogue.ts';
 import { Target } from '../../framework/harness/load/node-target.ts';
@@ -17,23 +17,25 @@ const registry = new Registry(packs);
 /** The timeline of a longer run takes seconds, so only the deep tests check it. */
 const ORACLE_EVENTS = process.env['FAULTLAB_DEEP'] === '1' ? Infinity : 2500;
 
-const stored = readdirSync(import.meta.dirname)
-  .filter((name) => name.endsWith('.json'))
-  .map((name) => {
-    const text = readFileSync(join(import.meta.dirname, name), 'utf8');
-    return { name, ...parseRegression(text, name) };
-  });
+function regressionsIn(folder: string): (Regression & { name: string })[] {
+  return readdirSync(folder)
+    .filter((name) => name.endsWith('.json'))
+    .map((name) => ({ name, ...parseRegression(readFileSync(join(folder, name), 'utf8'), name) }));
+}
 
-async function run(plan: Plan, bug?: string): Promise<JobReport> {
+const stored = regressionsIn(import.meta.dirname);
+const earlier = regressionsIn(join(import.meta.dirname, 'earlier-releases'));
+
+async function run(plan: Plan, bug?: string, isTraced = false): Promise<JobReport> {
   const spec = { scenario: plan.scenario, bug, overrides: {} };
   const target = await Target.open(registry, spec, userModules);
-  return await target.run({ from: { plan }, isTraced: bug !== undefined });
+  return await target.run({ from: { plan }, isTraced });
 }
 
 describe('the stored regressions', () => {
   test.each(stored)('$name still fails in the same way with its bug', async (regression) => {
     const { plan, expected } = regression;
-    const report = await run(plan, plan.code?.specimen);
+    const report = await run(plan, plan.code?.specimen, true);
     const { result, unmatchedOverrides } = report;
 
     expect(compareWithSaved(expected, result)).toBe('same failure');
@@ -61,5 +63,18 @@ describe('the stored regressions', () => {
     const bugs = registry.bugs.filter(({ lab }) => lab !== undefined);
 
     expect(ids).toEqual(new Set(bugs.map(({ id }) => id)));
+  });
+});
+
+describe('the plans of earlier releases', () => {
+  test.each(earlier)('$name keeps its verdicts', async ({ plan, expected }) => {
+    const { result, unmatchedOverrides } = await run(plan, plan.code?.specimen);
+    const { verdict, warnings = [] } = (await run(plan)).result;
+
+    expect(warnings, 'see rule 6 of CONTRIBUTING.md').not.toContainEqual(
+      expect.stringMatching(/^this plan (runs|keeps)/),
+    );
+    expect(compareWithSaved(expected, result)).toBe('same failure');
+    expect([unmatchedOverrides, verdict]).toEqual([0, 'pass']);
   });
 });

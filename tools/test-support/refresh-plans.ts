@@ -1,11 +1,14 @@
-/** Finds a new plan for a known bug whose saved plan no longer shows it. */
-import { existsSync, readFileSync } from 'node:fs';
+/** Keeps the saved plans of the known bugs up to date. */
+import { readFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import type { Pack } from '../../framework/harness/pack/pack.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import { parseRegression, type Regression } from '../../framework/harness/files/regression-file.ts';
 import { compareWithSaved } from '../../framework/harness/regression/saved-failure.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { writeRegression } from '../../framework/report/store/node-regression-file.ts';
+import { registry } from '../../scenarios/testing/caught.ts';
 import { isReadable } from '../../scenarios/testing/readable-plan.ts';
 import { packNamed, runCommand, runOnce } from './refresh-runs.ts';
 
@@ -13,32 +16,47 @@ import { packNamed, runCommand, runOnce } from './refresh-runs.ts';
 const MAX_SEEDS = 300;
 const MAX_SHRINKS = 4;
 
+/** The folder of the plans that stay as their releases have saved them. */
+const EARLIER_RELEASES = 'earlier-releases';
+
+const isFrozen = (file: string): boolean => basename(dirname(file)) === EARLIER_RELEASES;
+
 /**
  * Replaces the plan of a regression if it belongs to a selected pack and no longer fails as
- * expected. The expected failure never changes. A file of an earlier release shows that users'
- * plans have changed too, so it stays, and the new plan is saved next to it.
+ * expected. The expected failure never changes.
  * @returns the problems that need a person
  */
 export async function refreshPlan(file: string, selected: readonly Pack[]): Promise<string[]> {
   const saved = parseRegression(readFileSync(file, 'utf8'), file);
-  const { scenario, faultlab } = saved.plan;
-  if (!selected.includes(packNamed(scenario)!)) return [];
+  if (!selected.includes(packNamed(saved.plan.scenario)!)) return [];
   if (!(await passesWithoutBug(saved))) return [`the reference implementation fails ${file}`];
   if (await failsAsExpected(saved)) return [];
+  if (isFrozen(file))
+    return [`${file} no longer fails as saved, so users' stored plans have changed too`];
+  const found = await findAgain(saved);
+  if (found === undefined)
+    return [`${file} no longer fails as saved, and the search found no small plan that does`];
+  writeRegression(file, found);
+  return [];
+}
 
-  const target =
-    faultlab === VERSION ? file : file.replace(/(@[\d.]+)?\.json$/, `@${VERSION}.json`);
-  if (target === file || !existsSync(target)) {
-    const found = await findAgain(saved);
-    if (found === undefined)
-      return [`${file} no longer fails as saved, and the search found no small plan that does`];
-    writeRegression(target, found);
-  }
-  if (target === file) return [];
-  return [
-    `${file} of release ${faultlab} no longer fails as saved. Keep the earlier behaviour for ` +
-      `stored plans, or delete the file in favour of ${target}`,
-  ];
+/**
+ * Saves a regression of an earlier release as a plan of this one, so that it tests today's code.
+ * It must still fail as expected, and the reference implementation must pass it.
+ * @returns the problems that need a person
+ */
+export async function restampPlan(file: string, selected: readonly Pack[]): Promise<string[]> {
+  const saved = parseRegression(readFileSync(file, 'utf8'), file);
+  const { scenario, faultlab, seed, params } = saved.plan;
+  if (isFrozen(file) || faultlab === VERSION || !selected.includes(packNamed(scenario)!)) return [];
+  // The fields and parameters that the plan lacks would select the earlier behaviour.
+  const today = makePlan(registry.scenario(scenario), seed, { params });
+  const plan = { ...today, ...saved.plan, faultlab: VERSION, params: today.params };
+  const restamped = { ...saved, plan };
+  if (!(await failsAsExpected(restamped)) || !(await passesWithoutBug(restamped)))
+    return [`${file} does not hold with today's behaviour, so save a new plan in its place`];
+  writeRegression(file, restamped);
+  return [];
 }
 
 async function passesWithoutBug({ plan }: Regression): Promise<boolean> {

@@ -13,7 +13,7 @@ import { packs } from '../../scenarios/catalogue.ts';
 import { RAFT_LAYER } from '../../scenarios/lab3-raft/reference-layer.ts';
 import { run as recordCosts } from '../bench/costs.ts';
 import { GOLDEN_CASES } from './golden-cases.ts';
-import { refreshPlan } from './refresh-plans.ts';
+import { refreshPlan, restampPlan } from './refresh-plans.ts';
 import { packNamed, runCommand, runOnce, updateTests } from './refresh-runs.ts';
 
 interface RecordKind {
@@ -34,6 +34,11 @@ export const RECORDS: Readonly<Record<string, RecordKind>> = {
   },
   digests: { about: 'the digests that doctor and the tests expect', refresh: refreshDigests },
   costs: { about: 'the costs that order the graded tests', refresh: refreshCosts },
+  restamp: {
+    about: 'only on request: the version in those saved plans that also hold in this release',
+    isOnRequest: true,
+    refresh: (selected) => refreshPlans(selected, restampPlan),
+  },
   plans: { about: "the saved plans of the labs' known bugs", refresh: refreshPlans },
   reports: { about: 'the golden reports', refresh: refreshReports },
   docs: { about: 'the command reference and the output in the manual', refresh: refreshDocs },
@@ -87,10 +92,10 @@ async function refreshCosts(selected: readonly Pack[]): Promise<string[]> {
   return [];
 }
 
-async function refreshPlans(selected: readonly Pack[]): Promise<string[]> {
+async function refreshPlans(selected: readonly Pack[], refresh = refreshPlan): Promise<string[]> {
   const problems: string[] = [];
   for (const file of regressionFiles('scenarios/regressions'))
-    problems.push(...(await refreshPlan(file, selected)));
+    problems.push(...(await refresh(file, selected)));
   return problems;
 }
 
