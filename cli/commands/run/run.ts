@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import pc from 'picocolors';
 import type { TraceLevel } from '../../../sim/index.ts';
+import { VERSION } from '../../../framework/harness/define/version.ts';
 import type { ExpectedFailure } from '../../../framework/harness/files/regression-file.ts';
 import {
   isAsExpected,
@@ -113,6 +114,9 @@ async function runOnce(
       for (const text of remarks) print(pc.yellow(`  ${text}`));
       if (expected !== undefined) print(comparison(expected, result));
       if (tried > 0) print(`   None of ${counted(tried, 'variation')} of its plan has it either.`);
+      const savedBy = report.plan?.faultlab ?? VERSION;
+      if (expected !== undefined && result.verdict === 'pass' && savedBy !== VERSION)
+        print(`   Faultlab has changed from ${savedBy} to ${VERSION}. Sweep to try other seeds.`);
     }
     printMetrics(report, options.json === true);
     return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(result);
