@@ -28,7 +28,7 @@ const quickProperties = [
 ];
 /**
  * The other suites that `npm run test:slow` runs, so that `npm test` is short and about the core.
- * Users copy the examples, so their names have no suffix, and only their properties are quick.
+ * Users copy the examples, so their names have no suffix, and their properties count as unit tests.
  */
 const slow = [
   ...named('.{slow,prop,e2e}.test.ts'),
@@ -36,7 +36,15 @@ const slow = [
   '{systems,tools/site,tools/ide,tools/viewer}/**/*.test.ts',
   '{scenarios/lesson-style,tools/test-support/docs}.test.ts',
 ];
-/** The only end-to-end suite in `npm test`. It runs every command once. */
+/** The unit tests in `npm test`. Those of the framework and the tools run with the slow tests. */
+const quickUnits = [
+  '{sim,porcupine-ts,raft,kvsrv,mapreduce,shardkv}/**/*.test.ts',
+  'scenarios/{chaos,lab*/**/*}.test.ts',
+  'examples/property.test.ts',
+];
+/** The files that are not unit tests. Skeletons fail until a user completes them. */
+const notUnits = [special, ...slow, ...go, 'examples/*/**/*'];
+/** The only end-to-end suite in `npm test`. */
 const smoke = 'cli/e2e/smoke.e2e.test.ts';
 /** The suites that run in every CI run, and with more cases or larger sizes as deep tests. */
 const scaled = [
@@ -138,11 +146,14 @@ export default defineConfig({
       },
       {
         extends: true,
+        test: { name: 'unit', include: quickUnits, exclude: notUnits, isolate, ...common },
+      },
+      {
+        extends: true,
         test: {
-          name: 'unit',
+          name: 'framework',
           include: named('.test.ts'),
-          // Skeletons fail until a user completes them.
-          exclude: [special, ...slow, ...go, 'examples/*/**/*'],
+          exclude: [...notUnits, ...quickUnits],
           isolate,
           ...common,
         },

@@ -1,4 +1,5 @@
 /** Tests the reference Raft with its own on-disk storage, in a small simulated cluster. */
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { type Env, type FaultAction, World } from '../sim/index.ts';
@@ -23,15 +24,23 @@ function add<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
   sets.set(key, (sets.get(key) ?? new Set<V>()).add(value));
 }
 
+/** The last recovery of each server. Most events leave its durable files unchanged. */
+const recovered = new Map<string, { files: unknown[]; state: Durable }>();
+
 /** Returns the state that a server would recover if a crash lost all unsynced data. */
 function durableOf(world: World, id: string): Durable {
   const { durable } = world.machine(id).disk;
+  const files = [...durable].flatMap(([name, { content }]) => [name, content]);
+  const last = recovered.get(id);
+  if (isDeepStrictEqual(last?.files, files)) return last!.state;
   const disk = {
     list: () => [...durable.keys()],
     exists: () => false,
     read: (file: string) => durable.get(file)?.content,
   };
-  return diskStorage(disk as unknown as StateDisk).recover();
+  const state = diskStorage(disk as unknown as StateDisk).recover();
+  recovered.set(id, { files, state });
+  return state;
 }
 
 /** Runs a single-server cluster on a slow disk, with a stream of commands and repeated crashes. */

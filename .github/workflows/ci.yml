@@ -45,7 +45,7 @@ jobs:
             command: npm test
           - suite: slow
             node: 22
-            command: npx vitest run --project slow
+            command: npx vitest run --project framework --project slow
           - suite: browser
             node: 24
             command: npm run site && FAULTLAB_CHROMIUM=$(command -v google-chrome) npm run test:browser

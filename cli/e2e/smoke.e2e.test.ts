@@ -1,4 +1,4 @@
-/** Runs every command once. `npm run test:slow` tests them in depth. */
+/** Finds and replays a failure with the built command. `npm run test:slow` runs every command. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -8,44 +8,12 @@ import { run } from '../testing/built-command.ts';
 const cwd = mkdtempSync(path.join(tmpdir(), 'faultlab-smoke-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-/** Later commands read the files of earlier ones. */
-const COMMANDS: readonly (readonly [line: string, exitCode: number, output: RegExp])[] = [
-  // These three are slow, so demo.e2e.test.ts and smoke-costly.e2e.test.ts run them.
-  ['demo --help', 0, /Usage: faultlab demo/],
-  ['doctor --help', 0, /Usage: faultlab doctor/],
-  ['grade --help', 0, /Usage: faultlab grade/],
-  ['run kv/chaos', 0, /^pass/],
-  ['check .faultlab/kv/chaos/1/history.jsonl', 0, /^pass +\d+ operations/],
-  ['sweep lock/chaos --bug LK1 --count 5 --jobs 1', 1, /VIOLATION/],
-  ['report show', 1, /lock\/chaos/],
-  ['shrink lock/chaos --seed 5 --bug LK1', 1, /^Shrunk lock\/chaos/],
-  ['replay .faultlab/latest', 1, /VIOLATION/],
-  ['view --no-open', 0, /page\.html/],
-  ['diff .faultlab/latest', 0, /digest/],
-  ['explore raft/quiet --messages 1 --jobs 1', 0, /pass/],
-  ['verify kv/reliable-put', 0, /pass  in a main thread/],
-  ['suite --lab 3A --jobs 1', 0, /TestInitialElection3A/],
-  // The tests of framework/go/ run this command on a solution, which needs Go.
-  ['test no-such-folder', 64, /no-such-folder/],
-  ['play --no-open --out playground.html', 0, /playground\.html/],
-  ['init kv my-kv', 0, /^Created in my-kv/],
-  ['list', 0, /ZooKeeper/],
-  ['bugs', 0, /LK1/],
-  ['figure pbft/messages --jobs 1', 0, /1 of 1 curves match/],
-  ['completion bash', 0, /complete /],
-  ['help run', 0, /Usage: faultlab run/],
-];
+test('a replay repeats the failure of a run', async () => {
+  const first = await run('run lock/chaos --seed 5 --bug LK1 --json', { cwd });
+  const { digest } = JSON.parse(first.out) as { digest: string };
+  const replayed = await run('replay .faultlab/latest', { cwd });
 
-test.each(COMMANDS)('%s', async (line, exitCode, output) => {
-  const { code, out, err } = await run(line, { cwd });
-
-  expect(out + err).toMatch(output);
-  expect(code).toBe(exitCode);
-});
-
-test('the table above has every command', async () => {
-  const { out } = await run('--help-all', { cwd });
-  const listed = new Set(Array.from(out.matchAll(/^ {2}([a-z]+) /gm), ([, name]) => name));
-
-  expect(new Set(COMMANDS.map(([line]) => line.split(' ')[0]))).toEqual(listed);
+  expect([first.code, replayed.code]).toEqual([1, 1]);
+  expect(replayed.out).toMatch(/VIOLATION/);
+  expect(replayed.out).toContain(digest);
 });

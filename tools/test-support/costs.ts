@@ -22,7 +22,7 @@ declare module 'vitest' {
   }
 }
 
-/** The default budgets of a test in `npm test`, and of any other test. */
+/** The default budgets of a unit test or a property of `npm test`, and of any other test. */
 const BUDGETS = { quick: 250_000, slow: 1_000_000 };
 
 /** Linux reports CPU time in ticks of this length. */
@@ -87,7 +87,7 @@ function enforceBudget(
   remedy: string,
 ): void {
   const { cost, budget } = meta;
-  const isQuick = file.projectName === 'unit' || file.projectName === 'properties';
+  const isQuick = ['unit', 'properties', 'framework'].includes(file.projectName ?? '');
   const [limit] = isQuick ? [BUDGETS.quick] : (budget ?? [BUDGETS.slow]);
   if (cost!.events <= limit || process.env['FAULTLAB_DEEP'] === '1') return;
   throw new Error(
