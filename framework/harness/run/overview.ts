@@ -1,6 +1,6 @@
 /** Collects the facts with which a pass says what ran, what hit it and what was checked. */
 import type { DescribedFault } from '../../../sim/faults/faults.ts';
-import type { FaultAction } from '../../../sim/index.ts';
+import { profileByName, type FaultAction } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
@@ -103,8 +103,9 @@ function sizesOf({
 }
 
 /** Says where the nodes are, if the user has chosen a network with regions. */
-function placementText({ plan, topology, world }: ScenarioTester): string | undefined {
-  if (!plan.experiment?.world.profile || !world.network.profile.regionUs) return undefined;
+function placementText({ plan, topology }: ScenarioTester): string | undefined {
+  const { profile } = plan.experiment?.world ?? {};
+  if (profile === undefined || !profileByName(profile).regionUs) return undefined;
   const placement = placementOf(plan.faults, topology);
   const { servers, others, clients } = topology;
   const regions = groupBy([...servers, ...others, ...clients], (id) => placement.get(id) ?? 'us');
