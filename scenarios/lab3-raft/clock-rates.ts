@@ -1,5 +1,6 @@
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { predates } from '../../framework/harness/define/upgrade.ts';
+import type { ScenarioTester } from '../../framework/harness/run/scenario-tester.ts';
 import { isBuiltFromParts } from '../../framework/harness/user-code/complete-layers.ts';
 import type { MakeRaft } from '../../raft/index.ts';
 
@@ -15,10 +16,13 @@ const RATES = 7;
  */
 export function spreadClocks(
   make: MakeRaft,
-  { world, plan }: Pick<Tester<unknown, unknown>, 'world' | 'plan'>,
+  t: Pick<Tester<unknown, unknown>, 'world' | 'plan'>,
   ids: readonly string[],
 ): void {
-  if (isBuiltFromParts(make) || plan.hasChosenClocks === true) return;
+  const { world, plan, checks } = t as ScenarioTester;
+  // Only a user's Raft can ask for equal rates, or naming a seed's own clocks could hide a known bug.
+  const mayChoose = !checks.isKnownBug || predates(plan, 'drawn profiles are kept');
+  if (isBuiltFromParts(make) || (mayChoose && plan.hasChosenClocks === true)) return;
   if (predates(plan, 'servers tick at different rates')) return;
   for (const [i, id] of ids.entries())
     world.machine(id).clock.slowDown(world.kernel.now, STEP_PPM * (i % RATES));

@@ -183,9 +183,9 @@ function planOf(code: LoadedCode, spec: RunSpec): Plan {
   if (plan !== undefined) return plan;
   try {
     const asked = spec.experiment && overridesOf(spec.experiment);
-    return drawLinkedPlan(code.scenario, spec, (defaults) => {
+    return drawLinkedPlan(code.scenario, spec, (defaults, faultlab) => {
       const params = { ...defaults, ...asked?.params, ...spec.params };
-      return code.draw(seed, { ...asked, ...world, params });
+      return code.draw(seed, { ...asked, ...world, params, faultlab });
     });
   } catch (error) {
     throw new RunSpecError(error instanceof Error ? error.message : String(error));

@@ -33,7 +33,7 @@ export class RunChecks {
   readonly advice: Map<string, IgnoredAdvice> = new Map();
   /** If set, collects the names of the assertions that the run makes. */
   asserted: Set<string> | undefined = undefined;
-  private readonly isKnownBug: boolean;
+  readonly isKnownBug: boolean;
   private readonly isBuiltIn: boolean;
   private readonly output: RunOutput;
 

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { phaseFields } from '../../../framework/harness/define/phases.ts';
 import type { Json, JsonObject } from '../../../framework/harness/define/plan.ts';
 import { schedules, type WorldChoice } from '../../../framework/harness/define/world-choices.ts';
+import { PROVEN, PROVEN_FACTOR } from '../../../framework/harness/experiment/kept-profile.ts';
 import { plannedTopology } from '../../../framework/harness/experiment/scenario-nodes.ts';
 import type { Settings } from '../../../framework/harness/experiment/settings.ts';
 import { roleNames } from '../../../framework/harness/experiment/targets.ts';
@@ -33,10 +34,10 @@ const WORLDS: Readonly<Record<WorldChoice, readonly string[]>> = {
 
 /** The values of the options for size and load. Undefined leaves the default. */
 const LOADS = {
-  servers: [undefined, undefined, undefined, 1, 2, 3, 4, 5, 7],
-  clients: [undefined, undefined, 1, 2, 8],
-  time: [1, 300, 1000, 2000, 2000, 3000, 3000, 10_000],
-  rate: [undefined, undefined, 0.1, 5, 10, 30],
+  servers: [undefined, undefined, undefined, 1, 2, 3, 4, 5, PROVEN.servers],
+  clients: [undefined, undefined, 1, 2, PROVEN.clients],
+  time: [1, 300, 1000, 2000, 2000, 3000, 3000, PROVEN.timeMs],
+  rate: [undefined, undefined, 0.1, 5, 10, PROVEN.rate],
 } as const;
 
 export function topologyOfTrial(trial: Trial): Topology {
@@ -97,7 +98,8 @@ function valuesOf(key: string, field: z.core.JSONSchema.Schema): readonly Json[]
   const usual = field.default;
   if (typeof usual !== 'number' || usual === 0)
     return key.endsWith('Ms') ? [20, 50, 150, 500] : [0, 1, 2, 5, 50, 500];
-  return [Math.ceil(usual / 3), Math.ceil(usual / 2), usual + 1, 2 * usual, 3 * usual];
+  const [least, most] = [Math.ceil(usual / PROVEN_FACTOR), PROVEN_FACTOR * usual];
+  return [least, Math.ceil(usual / 2), usual + 1, 2 * usual, most];
 }
 
 function drawNamedFaults(
