@@ -1,15 +1,93 @@
 /** Tests the means by which an experiment avoids blaming correct code. */
 import { describe, expect, test } from 'vitest';
 import { MAX_SERVERS } from '../framework/harness/define/experiment-support.ts';
+import type { Plan } from '../framework/harness/define/plan.ts';
+import { defineScenario } from '../framework/harness/define/scenario.ts';
+import { worldChoices } from '../framework/harness/define/world-choices.ts';
+import { parseExperiment } from '../framework/harness/experiment/settings.ts';
+import { drawLinkedPlan } from '../framework/harness/define/upgrade.ts';
+import { isOpenScenario, makePlan } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
+import { brokenDeclarations } from '../framework/harness/system/declared-assumptions.ts';
 import { reasonLines } from '../framework/report/text/run.ts';
 import { makeKvServer, type GetArgs, type MakeKvServer } from '../kvsrv/index.ts';
 import type { FaultAction } from '../sim/index.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
+import { forSomeSeed } from './testing/some-seed.ts';
 
 const small = { servers: 3, clients: 1, rate: 5 };
 const onAll = { id: 'fault', node: ['s0', 's1', 's2'], atMs: 1500 };
+
+describe('naming what a seed already has', () => {
+  const choicesOf = (plan: Plan) =>
+    worldChoices.map((name) => ({ [name]: plan[name === 'schedule' ? 'ties' : name] }));
+  // The first field is a label. The second stops a lab from changing the clocks of a user's Raft.
+  const runOf = (plan: Plan) => ({ ...plan, experiment: undefined, hasChosenClocks: undefined });
+
+  test.for([{}, { time: 300 }, { time: 300, latency: '20ms' }])(
+    'gives its plan with %j',
+    (load) => {
+      const experiment = parseExperiment(load, '--');
+      const scenarios = registry.scenarios.filter(
+        (one) => isOpenScenario(one) && /\/chaos(-\d)?$/.test(one.name),
+      );
+      for (const [i, scenario] of scenarios.entries()) {
+        const own = makePlan(scenario, String(i), { experiment });
+        for (const choice of choicesOf(own))
+          expect(runOf(makePlan(scenario, String(i), { experiment, ...choice }))).toEqual(
+            runOf(own),
+          );
+      }
+
+      expect(scenarios.length).toBeGreaterThan(25);
+    },
+  );
+
+  test('hides no known bug', async () => {
+    const { result, plan } = await runExperiment('raft', { bug: 'R43' });
+
+    expect(result.class).toBe('liveness');
+    for (const choice of choicesOf(plan)) {
+      const { verdict, digest } = (await runExperiment('raft', { bug: 'R43', ...choice })).result;
+      expect([verdict, digest]).toEqual([result.verdict, result.digest]);
+    }
+  });
+});
+
+describe('a harsh network', () => {
+  const reordering = { profile: 'lab-long-reordering', time: '1s' };
+
+  test('that the scenario draws stays, unless the plan is older', async () => {
+    const { result, plan } = await runExperiment('raft', { ...reordering, bug: 'R43' });
+    const scenario = registry.scenario('raft');
+    const linked = drawLinkedPlan(scenario, { faultlab: '0.15.0' }, (params, faultlab) =>
+      makePlan(scenario, '1', { params, faultlab, profile: makePlan(scenario, '1').profile }),
+    );
+
+    expect([plan.keepsProfile, result.class]).toEqual([true, 'liveness']);
+    expect([linked.hasChosenEnvironment, linked.keepsProfile]).toEqual([true, undefined]);
+  });
+
+  test.for([{ profile: 'jepsen' }, { rate: 31 }, { params: { applyMs: 10 } }])(
+    'is healed with %j',
+    async (options) => {
+      const { result, plan } = await runExperiment('raft', {
+        ...reordering,
+        ...options,
+        bug: 'R43',
+      });
+
+      expect([plan.keepsProfile, result.verdict]).toEqual([undefined, 'pass']);
+    },
+  );
+});
+
+test('an experiment on wan says where its nodes are, although the network heals', async () => {
+  const { result } = await runExperiment('kvraft', { ...small, profile: 'wan', time: 300 });
+
+  expect(result.settings?.['placement']).toContain('s1 in region eu');
+});
 
 describe('a deadline starts only after', () => {
   test('a harsh profile has been healed, unless the plan is older', async () => {
@@ -120,6 +198,60 @@ describe('a broken assumption', () => {
     const { result } = await runExperiment('kv', { profile: 'vopr', time: 300, loss: 0, layers });
 
     expect([result.verdict, result.class]).toEqual(['violation', 'liveness']);
+  });
+
+  test('about duplicates does not excuse a clerk that hangs', async () => {
+    const hang = (): Promise<never> => new Promise(() => {});
+    const layers = { makeKvClerk: () => ({ get: hang, put: hang }) };
+    const faults = [{ id: 'copies', kind: 'duplicate', atMs: 0, ppm: 100_000 } as const];
+    const { result } = await runExperiment('kv', { time: 300, faults, layers });
+
+    expect([result.class, result.excusingAssumptions]).toEqual(['liveness', undefined]);
+  });
+
+  test.for([
+    ['pbft', { bug: 'PB1', profile: 'jepsen' }, 'safety', false],
+    ['kvraft', { bug: 'R14', profile: 'vopr' }, 'safety', false],
+    ['raft', { bug: 'R14', params: { electionMs: '400..400' } }, 'safety', false],
+    ['raft', { time: 1, params: { electionMs: '400..400', convergeMs: 1 } }, 'liveness', true],
+    ['kv', { profile: 'vopr', time: '2s', loss: 0 }, 'safety', true],
+    ['zookeeper', { params: { syncsReads: false } }, 'safety', true],
+  ] as const)('of %s with %j excuses a violation of %s: %s', async (row) => {
+    const [name, options, kind, excuses] = row;
+    await forSomeSeed(1, async (seed) => {
+      const { result } = await runExperiment(name, options, seed);
+      const { brokenAssumptions, excusingAssumptions, note = '' } = result;
+
+      expect([result.class, brokenAssumptions]).toEqual([kind, expect.any(Array)]);
+      expect(excusingAssumptions !== undefined).toBe(excuses);
+      expect(note.includes('A correct implementation may fail')).toBe(excuses);
+    });
+  });
+
+  test.for([
+    [undefined, true],
+    [{ progress: true }, false],
+    [{ safety: ['another check'] }, false],
+    [{ safety: ['the sum holds'] }, true],
+  ] as const)("of a user's system with the scope %j excuses a violation: %s", async (row) => {
+    const [scope, excuses] = row;
+    const cluster = { delayLimits: () => ({ leaseMs: 1 }), protects: scope && { leaseMs: scope } };
+    const scenario = defineScenario({
+      name: 'sum',
+      description: 'fails its only check',
+      setup: (t) => t.addNode('s', () => {}),
+      brokenAssumptions: (plan) => brokenDeclarations(plan, cluster),
+      run: async (t) => {
+        await t.sleep(1);
+        t.expect('the sum holds', false, () => 'the sum differs');
+      },
+    });
+    const faults = [{ id: 'far', kind: 'delay', atMs: 0, extraMs: [9, 9] } as const];
+    const plan = { ...makePlan(scenario, '1', { faults }), hasChosenEnvironment: true };
+    const { result } = await runPlan(scenario, plan, { host: nodeHost() });
+
+    expect(result.brokenAssumptions).toEqual([expect.stringContaining('leaseMs')]);
+    expect(result.excusingAssumptions !== undefined).toBe(excuses);
   });
 
   test('is printed before the stack of an error', async () => {

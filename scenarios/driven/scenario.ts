@@ -1,5 +1,6 @@
 /** Defines the scenario `LAB/calls`, in which a test or its recording drives a lab's cluster. */
 import { z } from 'zod';
+import type { BrokenAssumption } from '../../framework/harness/define/assumptions.ts';
 import type { ParamsSchema } from '../../framework/harness/define/params.ts';
 import {
   defineScenario,
@@ -56,6 +57,14 @@ const testPasses: Check<Stage> = {
   },
 };
 
+/** Extends an assumption to the body of the test, whose own assertions may rely on anything. */
+function protectingBody(broken: BrokenAssumption): BrokenAssumption {
+  const { protects } = broken;
+  if (protects === undefined || protects.safety === true) return broken;
+  const safety = [...(protects.safety ?? []), BODY_CHECKS.passes];
+  return { ...broken, protects: { ...protects, safety } };
+}
+
 const jsonString = z.string().refine((text) => {
   try {
     return JSON.parse(text) !== undefined;
@@ -95,7 +104,7 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
     }),
     layers,
     world: labWorld(),
-    brokenAssumptions: (plan) => definition.brokenAssumptions?.(plan) ?? [],
+    brokenAssumptions: (plan) => (definition.brokenAssumptions?.(plan) ?? []).map(protectingBody),
     // The deadlines end a run earlier, and with a better message.
     maxSimMs: 3 * DAY_MS,
     setup(t): Stage {

@@ -1,6 +1,7 @@
 import type { BrokenAssumption } from '../../framework/harness/define/assumptions.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { FaultAction, NodeTarget } from '../../sim/index.ts';
+import { kvIsLinearizable } from './checks.ts';
 
 /**
  * Returns the labs' assumption about requests if a plan breaks it. A clerk cannot tell whether a
@@ -15,5 +16,6 @@ export function duplicatedPuts({ faults, clients }: Plan): BrokenAssumption[] {
     hasClient(fault.from) &&
     (hasClient(fault.between?.[0]) || hasClient(fault.between?.[1]));
   const message = "the network does not duplicate a clerk's requests";
-  return faults.some(copiesPuts) ? [{ id: 'duplicates', message }] : [];
+  const protects = { safety: [kvIsLinearizable.name] };
+  return faults.some(copiesPuts) ? [{ id: 'duplicates', message, protects }] : [];
 }

@@ -86,7 +86,9 @@ export function brokenTiming({ params, faults }: Plan): BrokenAssumption[] {
       "three round trips fit into the clerk's timeout",
     ],
   ] as const;
-  return assumptions.flatMap(([holds, message]) => (holds ? [] : { id: message, message }));
+  return assumptions.flatMap(([holds, message]) =>
+    holds ? [] : { id: message, message, protects: { progress: true } },
+  );
 }
 
 /** Like {@link brokenTiming}, for a scenario whose waits and limits do not follow the timeouts. */

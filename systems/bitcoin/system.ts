@@ -154,6 +154,8 @@ export const bitcoin: Pack = defineSystem({
     neededServers: ({ observer }, wallet) => observer.usedMiners.get(wallet) ?? [],
     // If a block spreads more slowly than the next one is found, most blocks cause a fork.
     delayLimits: ({ blockMs }) => ({ blockMs }),
+    // If blocks travel more slowly than they are mined, forks can undo confirmed blocks.
+    protects: { blockMs: { progress: true, safety: true } },
   },
   experiment: {
     paramsFor: withBoundedChain,

@@ -120,6 +120,8 @@ export const blockstack: Pack = defineSystem({
     }),
     // If a block spreads more slowly than the next one is found, most blocks cause a fork.
     delayLimits: ({ blockMs }) => ({ blockMs }),
+    // If blocks travel more slowly than they are mined, forks can undo confirmed blocks.
+    protects: { blockMs: { progress: true, safety: true } },
   },
   experiment: {
     paramsFor: withBoundedChain,

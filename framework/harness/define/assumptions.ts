@@ -1,4 +1,4 @@
-/** Compares a plan's crashes with those that a system declares that it tolerates. */
+/** Describes a system's assumptions, and compares a plan's crashes with those that it tolerates. */
 import type { FaultAction } from '../../../sim/index.ts';
 
 /** The crashes that a system is not designed to survive. */
@@ -11,6 +11,17 @@ export interface CrashLimits {
   readonly clientsRestart: boolean;
 }
 
+/**
+ * The checks that depend on an assumption, and that correct code may therefore fail in a run that
+ * breaks it. A field is true for all checks of its kind, or lists their names. Default: none.
+ */
+export interface AssumptionScope {
+  /** The checks of liveness and performance. */
+  readonly progress?: true | readonly string[] | undefined;
+  /** The checks of safety. True also covers a thrown error, which a damaged state can cause. */
+  readonly safety?: true | readonly string[] | undefined;
+}
+
 /** An assumption of a system that a plan breaks. */
 export interface BrokenAssumption {
   /** Identifies the assumption, whichever nodes and times break it. */
@@ -18,6 +29,8 @@ export interface BrokenAssumption {
   readonly message: string;
   /** True if breaking it does no lasting damage, so that the system must still recover. */
   readonly endsWithFaults?: boolean;
+  /** The checks that depend on the assumption. Default: all. */
+  readonly protects?: AssumptionScope | undefined;
 }
 
 /** Returns true if a fault makes a node lose its memory. */

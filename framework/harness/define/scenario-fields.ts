@@ -2,7 +2,7 @@
 import type { FaultBudget, Subject } from '../../../sim/index.ts';
 import type { CheckClasses } from '../judge/check-class.ts';
 import type { CheckTitles } from '../judge/check-titles.ts';
-import type { CrashLimits } from './assumptions.ts';
+import type { BrokenAssumption, CrashLimits } from './assumptions.ts';
 import type { TrustedDisks } from './trusted-disks.ts';
 import type { HandoutRule } from './handout-rule.ts';
 import type { JsonObject, Plan } from './plan.ts';
@@ -111,7 +111,7 @@ export interface FaultLimitFields<P> {
   /** If set, a run that wipes or damages a disk says that it breaks an assumption. */
   readonly trustedDisks?: TrustedDisks | undefined;
   /** Returns the assumptions of the protocol that a plan's faults break. Default: none. */
-  brokenAssumptions?(plan: Plan): readonly { readonly id: string; readonly message: string }[];
+  brokenAssumptions?(plan: Plan): readonly Omit<BrokenAssumption, 'endsWithFaults'>[];
   /** Returns the crashes that the protocol is not designed to survive. Default: none. */
   crashLimits?(params: P): CrashLimits;
   /** Adapts options such as `--time` and `--crash` to the scenario. */

@@ -44,8 +44,10 @@ export interface Finding {
    * level that still holds.
    */
   readonly note?: string | undefined;
-  /** The assumptions of the protocol that the run breaks. `note` names them too. */
+  /** The assumptions of the protocol that the run breaks. */
   readonly brokenAssumptions?: readonly string[] | undefined;
+  /** The `brokenAssumptions` on which the failed check depends. `note` names them too. */
+  readonly excusingAssumptions?: readonly string[] | undefined;
   /** Distinguishes the ways in which one check can fail. Default: they are all one failure. */
   readonly kind?: string | undefined;
   /** The data that the failure is about. */

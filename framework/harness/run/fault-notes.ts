@@ -1,4 +1,5 @@
 import { diskProfileByName } from '../../../sim/index.ts';
+import type { BrokenAssumption } from '../define/assumptions.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { aimedEntries } from '../define/tolerance.ts';
@@ -14,13 +15,15 @@ export function withFaultNotes(
   tester: ScenarioTester,
 ): Finding {
   const broken = brokenAssumptions(scenario, plan, tester);
-  const added = [assumptionsNote(broken), confinementNote(tester), diskNote(plan)];
+  const excuses = broken.filter((one) => canCause(one, finding)).map(({ message }) => message);
+  const added = [assumptionsNote(excuses), confinementNote(tester), diskNote(plan)];
   const notes = [finding.note, ...added].filter((note) => note !== undefined);
   const { strategy } = plan;
   return {
     ...finding,
     ...(notes.length > 0 && { note: notes.join(' ') }),
-    ...(broken.length > 0 && { brokenAssumptions: broken }),
+    ...(broken.length > 0 && { brokenAssumptions: broken.map(({ message }) => message) }),
+    ...(excuses.length > 0 && { excusingAssumptions: excuses }),
     ...(strategy !== undefined && aimedEntries(plan).length > 0 && { strategy }),
   };
 }
@@ -43,16 +46,27 @@ function confinementNote({ faults: { confinement }, world }: ScenarioTester): st
 }
 
 /**
- * Returns the assumptions of the protocol that a plan breaks, so that a correct implementation
- * may fail too. An assumption does not count if the plan that the scenario itself draws for
- * the seed breaks it, since the scenario then demands that the code survives it.
+ * Returns the assumptions of the protocol that a plan breaks. An assumption does not count if the
+ * plan that the scenario itself draws for the seed breaks it, since the scenario then demands that
+ * the code survives it.
  */
-function brokenAssumptions(scenario: Scenario, plan: Plan, tester: ScenarioTester): string[] {
+function brokenAssumptions(
+  scenario: Scenario,
+  plan: Plan,
+  tester: ScenarioTester,
+): BrokenAssumption[] {
   const broken = tester.faultPhase.brokenBy(plan);
   if (broken.length === 0) return [];
   // An experiment with named faults has none of the scenario's own.
   const own = plan.checksProgress === true ? [] : brokenByScenario(scenario, tester);
-  return broken.filter(({ id }) => !own.includes(id)).map(({ message }) => message);
+  return broken.filter(({ id }) => !own.includes(id));
+}
+
+/** Returns true if breaking an assumption can cause a failure. */
+function canCause({ protects }: BrokenAssumption, finding: Finding): boolean {
+  if (protects === undefined) return true;
+  const checks = (finding.class ?? 'safety') === 'safety' ? protects.safety : protects.progress;
+  return checks === true || checks?.includes(finding.check) === true;
 }
 
 function assumptionsNote(broken: readonly string[]): string | undefined {

@@ -435,6 +435,7 @@ function failureFields(finding: Finding, scenario: Scenario): Partial<RunResult>
     ...(finding.subject !== undefined && { subject: finding.subject }),
     ...(finding.note !== undefined && { note: finding.note }),
     ...(finding.brokenAssumptions && { brokenAssumptions: finding.brokenAssumptions }),
+    ...(finding.excusingAssumptions && { excusingAssumptions: finding.excusingAssumptions }),
     ...(finding.strategy !== undefined && { strategy: finding.strategy }),
   };
 }

@@ -1,5 +1,5 @@
 /** Compares the parameters and faults that a user has chosen with what a system assumes. */
-import type { BrokenAssumption } from '../define/assumptions.ts';
+import type { AssumptionScope, BrokenAssumption } from '../define/assumptions.ts';
 import type { Phases } from '../define/phases.ts';
 import type { Plan } from '../define/plan.ts';
 import { peakDelayMs } from '../experiment/regions.ts';
@@ -10,8 +10,11 @@ import { hardwareByName } from '../../../sim/index.ts';
 /** Returns the declared assumptions that a plan breaks. None of them excuses a failed recovery. */
 export function brokenDeclarations(
   plan: Plan,
-  cluster: Pick<SystemTopology<Phases, unknown>, 'assumes' | 'delayLimits'> = {},
+  cluster: Pick<SystemTopology<Phases, unknown>, 'assumes' | 'delayLimits' | 'protects'> = {},
+  isBuiltIn: boolean = false,
 ): BrokenAssumption[] {
+  const scopeOf = (key: string, usual: AssumptionScope): AssumptionScope | undefined =>
+    cluster.protects?.[key] ?? (isBuiltIn ? usual : undefined);
   const params = plan.params as unknown as Phases;
   const faults = chosenFaults(plan);
   // A server usually saves a request before it replies.
@@ -22,11 +25,12 @@ export function brokenDeclarations(
     .map(([name, limitMs]) => {
       const timeout = name in params ? `${name}=${JSON.stringify(plan.params[name])}` : name;
       const limit = `${Math.floor(limitMs)} ms, the limit for ${timeout}`;
-      return { id: `delay of ${name}`, message: `a round trip takes at most ${limit}` };
+      const message = `a round trip takes at most ${limit}`;
+      return { id: `delay of ${name}`, message, protects: scopeOf(name, { progress: true }) };
     });
   const others = Object.entries(cluster.assumes?.(params, clockErrors(faults)) ?? {})
     .filter(([, holds]) => !holds)
-    .map(([message]) => ({ id: message, message }));
+    .map(([message]) => ({ id: message, message, protects: scopeOf(message, { safety: true }) }));
   return [...delays, ...others].map((broken) => ({ ...broken, endsWithFaults: true }));
 }
 

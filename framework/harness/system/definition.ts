@@ -16,6 +16,7 @@ import type { EventInvariant, Report, SystemEvent } from './events.ts';
 import type { ExperimentSupport } from '../define/experiment-support.ts';
 import type { Spares } from './spares.ts';
 import type { ClusterDeclaration } from '../define/cluster.ts';
+import type { AssumptionScope } from '../define/assumptions.ts';
 import type { TrustedDisks } from '../define/trusted-disks.ts';
 
 /** The context that is passed to the code that starts a server or a client. */
@@ -211,6 +212,12 @@ export interface SystemTopology<P, O> extends Partial<
    * phrase "the assumption that". Default: none.
    */
   assumes?(params: P, clocks: ClockErrors): Readonly<Record<string, boolean>>;
+  /**
+   * The checks that depend on each assumption, by its key in `delayLimits` or `assumes`, such as
+   * `{ leaseMs: { progress: true } }`. A broken assumption excuses only their failures. Default: all
+   * checks. In a built-in system, a delay limit protects progress, and the others protect safety.
+   */
+  readonly protects?: Readonly<Record<string, AssumptionScope>> | undefined;
   /**
    * The disks on which the protocol relies. The result of an experiment that wipes or damages one
    * of them says so. Default: all disks of a built-in system, and none of another.

@@ -29,7 +29,7 @@ export function experimentFieldsOf(
   return {
     experiment: experimentSupportOf(system, spec),
     cluster: declaredCluster(system, fields),
-    brokenAssumptions: (plan) => brokenDeclarations(plan, system.cluster),
+    brokenAssumptions: (plan) => brokenDeclarations(plan, system.cluster, system.isBuiltIn),
   };
 }
 

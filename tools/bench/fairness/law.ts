@@ -1,6 +1,6 @@
 /**
  * The law of fair verdicts: with the reference implementation, an experiment passes, is refused
- * before it runs, or names an assumption that it breaks.
+ * before it runs, or names an assumption that it breaks and on which the failed check depends.
  */
 import { ParamsError } from '../../../framework/harness/define/params.ts';
 import type { Plan } from '../../../framework/harness/define/plan.ts';
@@ -65,8 +65,9 @@ export async function runTrial(trial: Trial): Promise<TrialResult> {
     const { verdict, check, reason, events, brokenAssumptions, unrecovered } = result;
     if (verdict === 'pass' && (unrecovered === undefined || brokenAssumptions === undefined))
       return { outcome: 'passed' };
-    if (brokenAssumptions !== undefined && check !== INTERNAL_ERROR && events < MAX_EVENTS)
-      return { outcome: 'named an assumption', text: brokenAssumptions.join('; ') };
+    const excuses = verdict === 'pass' ? brokenAssumptions : result.excusingAssumptions;
+    if (excuses !== undefined && check !== INTERNAL_ERROR && events < MAX_EVENTS)
+      return { outcome: 'named an assumption', text: excuses.join('; ') };
     return { outcome: 'broke the law', text: `${verdict}: ${check}: ${reason}` };
   } catch (error) {
     return { outcome: isRefusal(error) ? 'refused' : 'broke the law', text: String(error) };
