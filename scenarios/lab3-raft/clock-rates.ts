@@ -20,7 +20,7 @@ export function spreadClocks(
   ids: readonly string[],
 ): void {
   const { world, plan, checks } = t as ScenarioTester;
-  // Only a user's Raft can ask for equal rates, or naming a seed's own clocks could hide a known bug.
+  // A known bug keeps its rates, because naming a seed's own clocks must not change its verdict.
   const mayChoose = !checks.isKnownBug || predates(plan, 'drawn profiles are kept');
   if (isBuiltFromParts(make) || (mayChoose && plan.hasChosenClocks === true)) return;
   if (predates(plan, 'servers tick at different rates')) return;

@@ -1,4 +1,4 @@
-/** Decides whether the code must recover on a harsh network, although the user has set up the run. */
+/** Decides whether the code must recover on a harsh network in a run that a user has set up. */
 import { profileByName } from '../../../sim/index.ts';
 import { profileFaults } from '../define/environment.ts';
 import { parseParams } from '../define/params.ts';

@@ -125,7 +125,7 @@ export interface RunResult {
   readonly unrecovered?: string | undefined;
   /** The assumptions of the protocol that a passing experiment or a failing run has broken. */
   readonly brokenAssumptions?: readonly string[] | undefined;
-  /** The `brokenAssumptions` on which the failed check depends, so that correct code may fail it. */
+  /** The `brokenAssumptions` on which the failed check depends. Correct code may fail it too. */
   readonly excusingAssumptions?: readonly string[] | undefined;
   /** The reason why a pass proves nothing. A sweep in which every run has one is `vacuous`. */
   readonly vacuity?: string | undefined;

@@ -214,8 +214,8 @@ export interface SystemTopology<P, O> extends Partial<
   assumes?(params: P, clocks: ClockErrors): Readonly<Record<string, boolean>>;
   /**
    * The checks that depend on each assumption, by its key in `delayLimits` or `assumes`, such as
-   * `{ leaseMs: { progress: true } }`. A broken assumption excuses only their failures. Default: all
-   * checks. In a built-in system, a delay limit protects progress, and the others protect safety.
+   * `{ leaseMs: { progress: true } }`. A broken assumption excuses only their failures. Default:
+   * all checks. In a built-in system, `delayLimits` protect progress, and `assumes` safety.
    */
   readonly protects?: Readonly<Record<string, AssumptionScope>> | undefined;
   /**
