@@ -4,7 +4,7 @@ import { packageFile } from '../framework/harness/files/node-package-file.ts';
 import { parseRegression } from '../framework/harness/files/regression-file.ts';
 import { storedCheckName } from '../framework/harness/judge/stored-check-names.ts';
 import { RAFT_CHECKS } from '../raft/checking/check-names.ts';
-import { regressionFiles } from '../framework/report/store/node-regression-file.ts';
+import { regressionFiles } from '../framework/report/store/node-find-regressions.ts';
 import { observers } from './stricter.ts';
 import { open, registry } from './testing/caught.ts';
 

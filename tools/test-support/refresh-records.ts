@@ -8,7 +8,7 @@ import {
   unknownPartHashes,
 } from '../../framework/harness/run/node-part-sources.ts';
 import { readLayer } from '../../framework/harness/user-code/node-layer-files.ts';
-import { regressionFiles } from '../../framework/report/store/node-regression-file.ts';
+import { regressionFiles } from '../../framework/report/store/node-find-regressions.ts';
 import { packs } from '../../scenarios/catalogue.ts';
 import { RAFT_LAYER } from '../../scenarios/lab3-raft/reference-layer.ts';
 import { run as recordCosts } from '../bench/costs.ts';

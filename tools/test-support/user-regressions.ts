@@ -1,7 +1,7 @@
 /** Runs the regressions that the user of a clone has saved with `shrink --save`. */
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { regressionFiles } from '../../framework/report/store/node-regression-file.ts';
+import { regressionFiles } from '../../framework/report/store/node-find-regressions.ts';
 
 const files = existsSync('regressions') ? regressionFiles('regressions') : [];
 

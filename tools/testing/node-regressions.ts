@@ -23,10 +23,8 @@ import { userFile } from '../../framework/harness/user-code/node-user-code.ts';
 import { isRefusal } from '../../framework/harness/shrink/trial-run.ts';
 import { callerFile } from '../../framework/nodejs/runtime/call-sites.ts';
 import { quoted } from '../../framework/report/shell-word.ts';
-import {
-  regressionFiles,
-  updateRegression,
-} from '../../framework/report/store/node-regression-file.ts';
+import { updateRegression } from '../../framework/report/store/node-regression-file.ts';
+import { regressionFiles } from '../../framework/report/store/node-find-regressions.ts';
 import { causedBy } from './node-assertion.ts';
 import { failureText } from './node-failure-text.ts';
 import { loadCode, specOf } from './node-loader.ts';

@@ -8,10 +8,8 @@ import { exitCodeOf, ExitCode, worstExitCode } from '../../../framework/harness/
 import { isAsExpected } from '../../../framework/harness/judge/result.ts';
 import { quoted } from '../../../framework/report/shell-word.ts';
 import { runFolder, writeRun } from '../../../framework/report/store/node-output-folder.ts';
-import {
-  regressionFiles,
-  updateRegression,
-} from '../../../framework/report/store/node-regression-file.ts';
+import { updateRegression } from '../../../framework/report/store/node-regression-file.ts';
+import { regressionFiles } from '../../../framework/report/store/node-find-regressions.ts';
 import { counted } from '../../../framework/report/text/run.ts';
 import { parseCount } from '../../options/seeds.ts';
 import type { Runs } from '../../runs.ts';

@@ -1,9 +1,8 @@
-import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { orFileError } from './node-file-errors.ts';
 import { makeFolder } from './node-make-folder.ts';
 import type { Plan } from '../../harness/define/plan.ts';
-import { FileError } from '../../harness/files/file-error.ts';
 import { parseRegression, type Regression } from '../../harness/files/regression-file.ts';
 import { packageFile } from '../../harness/files/node-package-file.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
@@ -18,20 +17,6 @@ const OWN = join('scenarios', 'regressions');
 export function regressionFile(name: string, { code }: Plan): string {
   const isOwn = code?.specimen !== undefined && resolve(OWN) === packageFile(OWN);
   return join(isOwn ? OWN : 'regressions', `${name}.json`);
-}
-
-/**
- * Returns the JSON files in a folder and its subfolders, in order. A file is returned by itself.
- * @throws FileError if the path does not exist
- */
-export function regressionFiles(path: string): string[] {
-  const stat = statSync(path, { throwIfNoEntry: false });
-  if (stat === undefined) throw new FileError(path, 'no such file or folder');
-  if (!stat.isDirectory()) return [path];
-  return readdirSync(path, { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.json$/i.test(name))
-    .toSorted()
-    .map((name) => join(path, name));
 }
 
 /**
