@@ -23,8 +23,8 @@ const go = [
 /** The properties in `npm test`: all of the labs, and the cheap ones of the rest of the core. */
 const quickProperties = [
   '{raft,kvsrv,mapreduce,shardkv}/**/*.prop.test.ts',
-  'sim/**/{world,event-queue,clocks,service-queue,histogram,*-faults}.prop.test.ts',
-  'porcupine-ts/**/{oracle,frontier}.prop.test.ts',
+  'sim/**/{world,service-queue,histogram}.prop.test.ts',
+  'porcupine-ts/**/frontier.prop.test.ts',
 ];
 /**
  * The other suites that `npm run test:slow` runs, so that `npm test` is short and about the core.
@@ -40,7 +40,7 @@ const slow = [
 const quickUnits = [
   '{sim,porcupine-ts,raft,kvsrv,mapreduce,shardkv}/**/*.test.ts',
   'scenarios/{chaos,lab*/**/*}.test.ts',
-  'examples/property.test.ts',
+  'examples/raft-property.test.ts',
 ];
 /** The files that are not unit tests. Skeletons fail until a user completes them. */
 const notUnits = [special, ...slow, ...go, 'examples/*/**/*'];

@@ -1,9 +1,15 @@
 /** Runs each lab's reference implementation as a whole, under faults and with all its checks. */
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { JsonObject } from '../framework/harness/define/plan.ts';
-import { expectPass, results, type Least } from './testing/passing.ts';
+import { Registry } from '../framework/harness/pack/registry.ts';
+import { summarise } from '../framework/harness/sweep/tally.ts';
+import { runScenario } from '../tools/testing/run-scenario.ts';
+import { labPacks } from './labs.ts';
 
-test.each<[string, JsonObject, Least]>([
+// The catalogue would also load every system.
+const registry = new Registry(labPacks);
+
+test.each<[string, JsonObject, Record<string, number>]>([
   ['mapreduce/chaos-local', {}, { crashes: 1, 'maps done again': 1 }],
   ['kv/chaos', {}, { 'under faults': 10 }],
   ['lock/chaos', {}, { 'under faults': 10 }],
@@ -15,5 +21,13 @@ test.each<[string, JsonObject, Least]>([
   ],
   ['shardkv/chaos-3', { maxRaftState: 500 }, { crashes: 1, 'shards moved': 10 }],
 ])('the reference passes two seeds of %s %j', async (name, params, least) => {
-  expectPass(name, await results(name, { seeds: 2, params }), least);
+  const scenario = registry.scenario(name);
+  const results = [];
+  for (const seed of [1, 2]) results.push((await runScenario(scenario, seed, { params })).result);
+  const { activity } = summarise(name, results, scenario.probes, false);
+  const totals = new Map(activity.map((row) => [row.name, row.total]));
+
+  expect(results.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+  for (const [what, count] of Object.entries(least))
+    expect(totals.get(what), `the total of "${what}"`).toBeGreaterThanOrEqual(count);
 });
