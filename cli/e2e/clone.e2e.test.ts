@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { copySources } from '../testing/clone.ts';
-import { run } from '../testing/built-command.ts';
+import { run, SHORT_HANG } from '../testing/built-command.ts';
 
 const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-clone-')));
 const SOURCE_LINE = /\b(raft|kvsrv|shardkv|mapreduce)\/[\w/-]+\.ts:\d/;
@@ -53,9 +53,12 @@ interface Output {
   err: string;
 }
 
-function start(line: string): { child: ChildProcess; output: Output } {
+function start(
+  line: string,
+  more: NodeJS.ProcessEnv = {},
+): { child: ChildProcess; output: Output } {
   const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1', FAULTLAB_NO_SHRINK: '0' };
-  const child = spawn(process.execPath, line.split(' '), { cwd: root, env });
+  const child = spawn(process.execPath, line.split(' '), { cwd: root, env: { ...env, ...more } });
   onTestFinished(() => void child.kill());
   const output = { out: '', err: '' };
   child.stdout.on('data', (text) => (output.out += String(text)));
@@ -102,6 +105,14 @@ test("a lab's folder works as --impl, and a system's source answers a question",
   expect((await faultlab('run kvraft --impl kvsrv --loss 0 --time 1s --rate 5')).code).toBe(0);
   const { out } = await faultlab('replay paxos --loss 0 --time 1s --rate 5 --field promised');
   expect(out).toMatch(/systems\/paxos\/\S+\.ts:\d/);
+});
+
+test('an infinite loop in a lab is reported with its function and line', async () => {
+  edit('kvsrv/server-rules.ts', "return version === 0 ? 'OK' : 'ErrNoKey';", 'for (;;);');
+  const { child, output } = start('cli/faultlab.js run kv/reliable-put', SHORT_HANG);
+  await once(child, 'close');
+
+  expect(output.out).toMatch(/of real time[^]*judgePut \(\S*kvsrv\/server-rules\.ts:2\d/);
 });
 
 test('a syntax error gives its place and no verdict', async () => {

@@ -93,7 +93,7 @@ export function memoryExcess(takenMb: number, limitMb: number): Excess {
 export function hangExcess(limitMs: number): Excess {
   return {
     check: 'hang',
-    what: `ran for ${limitMs} ms without returning, which suggests an infinite loop`,
+    what: `ran for ${limitMs} ms of real time without returning, which suggests an infinite loop`,
     kind: `did not come back for ${limitMs} ms: a loop without end`,
   };
 }

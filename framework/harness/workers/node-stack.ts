@@ -1,3 +1,6 @@
+import { isInBundle } from '../user-code/user-code.ts';
+import { inOwnSources } from './node-own-sources.ts';
+
 /** The fields of Node's diagnostic report that are used here. */
 interface WorkerReport {
   readonly header?: { readonly threadId?: number };
@@ -11,22 +14,25 @@ interface WorkerReport {
  */
 const MAX_SAMPLES = 100;
 
+/** Matches a frame of a lab or a system, which the user of a clone may have edited. */
+const PROTOCOL_FRAME = /<faultlab>\/(raft|kvsrv|mapreduce|shardkv|systems)\//;
+
 /**
  * Samples the current stack of a worker through Node's diagnostic report, which works even if the
- * worker hangs. Returns undefined if no sample has a relevant frame.
- * @param isRelevant returns true for a frame of the code under test
+ * worker hangs. Returns a sample with a frame of the user's files, or else one with a frame of a
+ * built-in protocol. Returns undefined if there is neither.
  */
-export function stackOf(
-  threadId: number,
-  isRelevant: (frame: string) => boolean,
-): string | undefined {
+export function stackOf(threadId: number): string | undefined {
+  const others: string[] = [];
   for (let sample = 0; sample < MAX_SAMPLES; sample++) {
     const frames = reportOf(threadId)?.javascriptStack?.stack ?? [];
-    if (frames.some(isRelevant)) return frames.map((frame) => `    ${frame}`).join('\n');
+    const stack = frames.map((frame) => `    ${frame}`).join('\n');
+    if (isInBundle(stack)) return stack;
     // A loop in WebAssembly gives the same frames in every sample, and each takes 50 ms.
-    if (frames[0]?.includes('wasm://') === true) break;
+    if (frames[0]?.includes('wasm://') === true) return undefined;
+    others.push(stack);
   }
-  return undefined;
+  return others.find((stack) => PROTOCOL_FRAME.test(inOwnSources(stack)));
 }
 
 /** Returns a worker's current heap plus external memory, in MB. */

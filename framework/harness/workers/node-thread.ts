@@ -8,7 +8,6 @@ import { HEAP_LIMIT_MB, watchLimits, type Excess, type Limits } from './node-lim
 import { shortenMiddle } from '../shorten.ts';
 import { stackOf } from './node-stack.ts';
 import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
-import { isInBundle } from '../user-code/user-code.ts';
 import type { WorkerData } from './node-worker.ts';
 import { onEdit, reportInputs } from '../../nodejs/load/inputs.ts';
 
@@ -115,7 +114,7 @@ export class Thread {
   async ask(order: Order, limits: Limits): Promise<Reply> {
     const { threadId } = this.worker;
     const onExcess = ({ check, what, kind }: Excess): void => {
-      this.reportKilled(check, what, stackOf(threadId, isInBundle), kind);
+      this.reportKilled(check, what, stackOf(threadId), kind);
       void this.kill();
     };
     const endWatch = watchLimits(threadId, this.watchdog, limits, onExcess, () => {
