@@ -83,6 +83,14 @@ test('it stops in a server at a time, and the run keeps its digest', async () =>
   expect(code).toBe(0);
 });
 
+test("in a clone, it stops in a lab's source, and the run keeps its digest", async () => {
+  const { pauses, out, code } = await debug('kv/reliable-put');
+
+  expect(pauses).toMatchObject([{ source: expect.stringMatching(/\/kvsrv\/[\w-]+\.ts$/) }]);
+  expect(out).toContain(/digest \w{16}/.exec((await run('run kv/reliable-put', { cwd })).out)![0]);
+  expect(code).toBe(0);
+});
+
 test("it stops in a Node.js program's own file", async () => {
   const file = `${EXAMPLES}orders/orders.scenario.ts`;
 
@@ -100,7 +108,6 @@ test('it stops before an infinite loop', async () => {
 });
 
 test.each([
-  ['kv/reliable-put', 'this run has none'],
   ['passes.ts --stop-at failure', 'this run passes'],
   ['passes.ts --stop-at 9s', 'none of your code runs there'],
   ['passes.ts --server s9', 'unknown node "s9"; choose one of client, server'],

@@ -1,5 +1,6 @@
 /** Decides where `replay --debug` stops. */
 import { findStop, type Stop, type StopQuery } from '../../../framework/harness/debug/node-stop.ts';
+import { showsCode } from '../../../framework/harness/job/shown-code.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
 import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { Target } from '../../../framework/harness/load/node-target.ts';
@@ -86,13 +87,13 @@ async function runInWorker(run: Subject): Promise<{ result: RunResult; trace: Tr
     if (runs.info.runtime !== undefined) {
       throw new UsageError(`replay --debug stops in TypeScript or JavaScript. ${GO_ADVICE}`);
     }
-    if (runs.info.codeHash === undefined) {
+    const { result, trace } = (await runs.run(run.job).catch(blaming(run.file)))!;
+    if (!showsCode(runs.info, result, true)) {
       throw new UsageError(
         '--debug stops in your own code, and this run has none. Name it with --impl or --pack, ' +
           'or replay a scenario file.',
       );
     }
-    const { result, trace } = (await runs.run(run.job).catch(blaming(run.file)))!;
     return { result, trace: Trace.from(trace) };
   } finally {
     await runs.close();

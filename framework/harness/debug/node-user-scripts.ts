@@ -1,7 +1,7 @@
 /** Sets breakpoints in the user's files, through V8's inspector on the current thread. */
 import { Session, type Debugger } from 'node:inspector';
 import { fileURLToPath } from 'node:url';
-import { eachMapping, originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
+import { eachMapping, isIgnored, originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { isInBundle } from '../user-code/user-code.ts';
 
 export { locateAllBundles } from '../../nodejs/load/editor-breakpoints.ts';
@@ -38,9 +38,9 @@ interface Bundle {
   readonly map: TraceMap;
 }
 
-/** Returns true if a source map's source is a file of the user, and not of a package. */
-function isOwn(source: string | null): source is string {
-  return source !== null && !/\/node_modules\/|%3C/.test(source);
+/** Returns true if a source is a file of the user, and not of a package or a built-in scenario. */
+function isOwn(map: TraceMap, source: string | null): source is string {
+  return source !== null && !/\/node_modules\/|%3C/.test(source) && !isIgnored(map, source);
 }
 
 /**
@@ -119,7 +119,7 @@ export class UserScripts {
   private breakOnLinesOf(scriptId: string, map: TraceMap): void {
     const lines = new Set<number>();
     eachMapping(map, ({ source, generatedLine }) => {
-      if (isOwn(source)) lines.add(generatedLine - 1);
+      if (isOwn(map, source)) lines.add(generatedLine - 1);
     });
     // V8 moves each breakpoint to the next statement.
     for (const lineNumber of lines) {
@@ -132,7 +132,7 @@ export class UserScripts {
     const bundle = this.bundles.get(scriptId);
     if (bundle === undefined) return undefined;
     const at = originalPositionFor(bundle.map, { line: lineNumber + 1, column: columnNumber });
-    if (at.line === null || !isOwn(at.source)) return undefined;
+    if (at.line === null || !isOwn(bundle.map, at.source)) return undefined;
     const position = { scriptHash: bundle.scriptHash, lineNumber, columnNumber };
     return { position, file: fileURLToPath(at.source), line: at.line };
   }

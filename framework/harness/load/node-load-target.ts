@@ -1,5 +1,6 @@
 /** Loads a scenario and the code under test, for the commands and the library alike. */
 import { existsSync } from 'node:fs';
+import { expectsDebugger } from '../../nodejs/load/editor-breakpoints.ts';
 import { withBug } from '../define/implementation.ts';
 import type { KnownBug } from '../define/known-bug.ts';
 import { bugFileOf } from '../pack/bug-file.ts';
@@ -71,11 +72,13 @@ export async function loadTarget(
   );
   const bugPack = registry.packs.find((pack) => bug !== undefined && bugsOf(pack).includes(bug));
   const isBuiltInBug = bugPack !== undefined && builtIn.packs.includes(bugPack);
+  const loadReferenceSource = code.length === 0 ? referenceLoader(bound, bug, bugPack) : undefined;
   return {
     ...bound,
     bug: bug && { title: bug.title, file: isBuiltInBug ? bugFileOf(bugPack, bug) : undefined },
     isEditedSolution: isBuiltInBug && impl === undefined && underTest !== undefined,
-    loadReferenceSource: code.length === 0 ? referenceLoader(bound, bug, bugPack) : undefined,
+    loadReferenceSource,
+    debuggedSource: expectsDebugger() ? await loadReferenceSource?.() : undefined,
     ...(underTest === undefined && { implementation: withBug(bug) }),
     code,
     remarks: [...bound.remarks, ...missingLayerRemarks(underTest, layers)],

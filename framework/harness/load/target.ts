@@ -74,7 +74,9 @@ export class ScenarioTarget {
 
   constructor(spec: TargetSpec, loaded: LoadedTarget, platform: TargetPlatform) {
     this.platform = platform;
-    const { scenario, implementation, code, remarks } = loaded;
+    const { code, remarks, debuggedSource } = loaded;
+    const { scenario, implementation } = debuggedSource?.evaluate() ?? loaded;
+    this.referenceSource = debuggedSource;
     this.reloadScenario = loaded.reloadScenario;
     this.loadReferenceSource = loaded.loadReferenceSource;
     this.pack = loaded.pack;

@@ -33,6 +33,8 @@ export interface LoadedTarget {
   readonly isEditedSolution?: boolean | undefined;
   /** Set if the target has no code of the user, and a clone has the sources of its pack. */
   readonly loadReferenceSource?: (() => Promise<ReferenceSource>) | undefined;
+  /** Under a debugger, runs use these sources, because it finds no breakpoints in the command. */
+  readonly debuggedSource?: ReferenceSource | undefined;
 }
 
 /** A built-in scenario and the reference implementation, in a form that can be recorded. */

@@ -9,6 +9,7 @@ import { createRequire } from 'node:module';
 import { posix, relative, resolve, sep } from 'node:path';
 import { build, type Metafile, type Plugin } from 'esbuild';
 import { nodeScriptRunner } from '../../nodejs/load/bundle-script.ts';
+import { waitForBreakpoints } from '../../nodejs/load/editor-breakpoints.ts';
 import { withBug } from '../define/implementation.ts';
 import { bugFileOf } from '../pack/bug-file.ts';
 import { bugsOf, type Pack } from '../pack/pack.ts';
@@ -58,6 +59,7 @@ export async function loadReferenceSource(
     ],
   };
   const compiled = await compileBundle(bundle, pack.file!, modules, nodeScriptRunner);
+  waitForBreakpoints();
   const code = userCodeOf(compiled, pack.file!, sourcesBeside(resolve(root, 'bundle.js')));
   return {
     mapStack: code.mapStack,

@@ -21,7 +21,8 @@ export function onScript(listener: (script: BundleScript) => void): void {
 /** Returns a function that runs a bundle's code in this thread, where a debugger can find it. */
 export function nodeScriptRunner(bundle: BundleText, filename: string): RunScript {
   const comment =
-    locationComment(join(bundle.folder, filename)) + sourceMapComment(bundle.map, bundle.folder);
+    locationComment(join(bundle.folder, filename)) +
+    sourceMapComment(bundle.map, bundle.folder, bundle.recordedFiles);
   return (code) => {
     const source = code + comment;
     for (const listener of listeners) listener({ bundle, filename, source });

@@ -18,13 +18,18 @@ export function locateAllBundles(): void {
   isAlwaysLocated = true;
 }
 
+/** Returns true if a debugger is present, or if {@link locateAllBundles} has announced one. */
+export function expectsDebugger(): boolean {
+  return isAlwaysLocated || isDebugged();
+}
+
 /**
  * Returns the comment that gives a bundle a path next to its sources, if a debugger is present.
  * When VS Code launches a program, it ignores the source maps of scripts outside the workspace.
  * Without a debugger the bundle has no path, so that its stack frames are equal on all machines.
  */
 export function locationComment(file: string): string {
-  if (!isAlwaysLocated && !isDebugged()) return '';
+  if (!expectsDebugger()) return '';
   // V8 ignores a URL that contains a quote.
   return `\n//# sourceURL=${pathToFileURL(file).href.replaceAll("'", '%27')}`;
 }

@@ -12,14 +12,21 @@ interface SourceMap {
  * The bundle exists only in memory, so the map is inline and names each file by its absolute URL.
  * @param map the bundle's source map, as JSON
  * @param folder the folder that the map's paths are relative to
+ * @param ownFiles the sources to step through. Default: all
  */
-export function sourceMapComment(map: string, folder: string): string {
+export function sourceMapComment(
+  map: string,
+  folder: string,
+  ownFiles?: readonly string[],
+): string {
   const parsed = JSON.parse(map) as SourceMap;
   const files = parsed.sources.map((source) => resolve(folder, decodeURIComponent(source)));
   const json = JSON.stringify({
     ...parsed,
     sources: files.map((file) => pathToFileURL(file).href),
     sourcesContent: parsed.sourcesContent ?? files.map(ownText),
+    ignoreList:
+      ownFiles && parsed.sources.flatMap((source, i) => (ownFiles.includes(source) ? [] : [i])),
   });
   const data = Buffer.from(json).toString('base64');
   return `\n//# sourceMappingURL=data:application/json;base64,${data}`;
