@@ -1,4 +1,5 @@
 /** Finds the operations and requests that had not returned when a run ended, with their stacks. */
+import { isAwaited, type HistoryLine } from '../../harness/define/history.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { SubjectParts } from '../../harness/judge/subject.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
@@ -20,11 +21,13 @@ const AGE_MIN = 0.1;
 /**
  * Returns the oldest pending calls that wait in different places. A call that the check has named
  * comes first. A last entry without steps names the other clients that wait.
+ * @param history shows which operations have ended without a result, which a trace does not
  * @param isPart true if the recording has ended before the run, with the same operations pending
  */
 export function pendingCalls(
   graph: DependencyGraph,
   subject: SubjectParts,
+  history: readonly HistoryLine[],
   isPart: boolean,
 ): PendingCall[] {
   const { index, recording } = graph;
@@ -75,7 +78,9 @@ export function pendingCalls(
       return isOld || isLast || isCited ? [{ entry, steps, isCited }] : [];
     })
     .toSorted((a, b) => Number(b.isCited) - Number(a.isCited) || a.entry.order - b.entry.order);
-  return describeCalls(graph, calls, isPart);
+  const latest = new Map(history.map((line) => [line.client, isAwaited(line)]));
+  const clients = waitingClients(graph, oldUntilUs(graph)).filter((id) => latest.get(id) ?? true);
+  return describeCalls(graph, calls, clients, isPart);
 }
 
 function oldUntilUs({ index }: DependencyGraph): number {
@@ -85,6 +90,7 @@ function oldUntilUs({ index }: DependencyGraph): number {
 function describeCalls(
   graph: DependencyGraph,
   calls: readonly { readonly entry: GraphStep; readonly steps: readonly GraphStep[] }[],
+  clients: readonly string[],
   isPart: boolean,
 ): PendingCall[] {
   const named = new Set<string | undefined>();
@@ -107,7 +113,7 @@ function describeCalls(
           : 'has not returned';
       return { title: `${call} and ${state}${more}:`, steps: first!.steps };
     });
-  const others = waitingClients(graph, oldUntilUs(graph)).filter((node) => !named.has(node));
+  const others = clients.filter((node) => !named.has(node));
   if (shown.length === 0 || others.length === 0) return shown;
   const more = others.length > CLIENTS_MAX ? ` and ${others.length - CLIENTS_MAX} more` : '';
   const list = others.slice(0, CLIENTS_MAX).join(', ') + more;

@@ -38,6 +38,11 @@ export function sessionOf({ client, incarnation }: HistoryLine): string {
   return incarnation === undefined ? client : `${client} (incarnation ${incarnation})`;
 }
 
+/** Returns true if an operation is pending, and its client has not abandoned it. */
+export function isAwaited({ status, abandonedUs }: HistoryLine): boolean {
+  return status === 'pending' && abandonedUs === undefined;
+}
+
 /** Output for {@link History.record} that marks an operation as having had no effect. */
 export const NO_EFFECT: unique symbol = Symbol('no effect');
 

@@ -1,6 +1,6 @@
 /** Builds the subject of a failure: the data and the nodes that it is about. */
 import type { Subject } from '../../../sim/index.ts';
-import type { HistoryLine } from '../define/history.ts';
+import { isAwaited, type HistoryLine } from '../define/history.ts';
 import { groupBy } from '../group-by.ts';
 import type { ViolationClass } from './verdict.ts';
 
@@ -68,7 +68,7 @@ export function stuckOperations(lines: readonly HistoryLine[], nowUs: number): H
   // A client that has called again has given up on its earlier operations.
   const latest = new Map(lines.map((line) => [line.client, line]));
   return [...latest.values()]
-    .filter(({ status, invokedUs }) => status === 'pending' && nowUs - invokedUs >= STUCK_US)
+    .filter((line) => isAwaited(line) && nowUs - line.invokedUs >= STUCK_US)
     .toSorted((a, b) => a.invoked - b.invoked);
 }
 

@@ -198,7 +198,15 @@ export class ScenarioTarget {
     const recording = withDiagnosis({ ...recorder.finish(), hasLowerLayer }, diagnosis);
     if (job.isExplained !== true) return { ...report, recording };
     const { tryToExplain } = await import('../../explain/code/explain.ts');
-    const explanation = tryToExplain({ result, trace, recording, focus: this.pack, isPartOfStall });
+    const { history } = report;
+    const explanation = tryToExplain({
+      result,
+      trace,
+      history,
+      recording,
+      focus: this.pack,
+      isPartOfStall,
+    });
     return { ...report, trace: new Trace().toColumns(), explanation };
   }
 

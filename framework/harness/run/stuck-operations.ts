@@ -1,5 +1,5 @@
 /** Says at a missed deadline which operation is stuck, or that the operations are only slow. */
-import type { HistoryLine } from '../define/history.ts';
+import { isAwaited, type HistoryLine } from '../define/history.ts';
 import { stuckOperations } from '../judge/subject.ts';
 import type { Finding } from '../judge/verdict.ts';
 import { callText, valueText } from '../value-text.ts';
@@ -28,7 +28,7 @@ function describeProgress(lines: readonly HistoryLine[], nowUs: number): string 
     ({ status, completedUs = -Infinity }) => status !== 'failed' && completedUs > sinceUs,
   );
   if (oldest === undefined) {
-    const isSlow = returned.length > 0 && lines.at(-1)!.status === 'pending' && sinceUs > 0;
+    const isSlow = returned.length > 0 && isAwaited(lines.at(-1)!) && sinceUs > 0;
     return isSlow
       ? `Operations were still returning: ${returned.length} in the last second.`
       : undefined;
