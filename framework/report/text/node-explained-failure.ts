@@ -8,9 +8,10 @@ import { showsCode } from '../../harness/job/shown-code.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { needsShrinking, type Runs } from '../../harness/shrink/shrink-run.ts';
+import { checkLabel } from '../failed-check.ts';
 import { quoted } from '../shell-word.ts';
 import { EXPLANATION_LINES, explanationLines } from './explanation.ts';
-import { failureTimelineLines, questionHint, type TimelineOptions } from './failure-timeline.ts';
+import { formatTimeline, questionHint, type TimelineOptions } from './failure-timeline.ts';
 import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.ts';
 import { hasTimeline, outcomeText, type OutcomeOptions } from './outcome.ts';
 import { premisesText, shrinkingText } from './smaller-run.ts';
@@ -30,6 +31,9 @@ const STALL_FACTOR = 5;
 
 /** Ending the recording of a stall early takes a further run, so it must save this many events. */
 const MIN_SAVED_EVENTS = 2000;
+
+const OTHER_DETAILS =
+  'The message above is from the original run. The shrunk run fails with this one:';
 
 /**
  * Yields the report of a run's outcome in parts. The failed check and the command come
@@ -57,7 +61,11 @@ export async function* explainedOutcome(
   yield [...first, ...rerun, ''].join('\n');
   const smaller = shrinks ? await smallerRun(runs, report, folder, shrinking) : undefined;
   const shown = typeof smaller === 'object' ? smaller.report.result : result;
-  const rest = headOf(shown).filter((line) => !first.includes(line));
+  // The headline of a failure without a check has the original run's message.
+  const rest =
+    checkLabel(result) === undefined && shown.reason !== result.reason
+      ? [...wrap(OTHER_DETAILS, '   ', width).map(pc.dim), ...headOf(shown).slice(1)]
+      : headOf(shown).filter((line) => !first.includes(line));
   if (rest.length > 0) yield [...rest, ...(smaller === undefined ? [''] : [])].join('\n');
   const body = await explanationOf(runs, report, { smaller, folder, width });
   const premises = shrinking && premisesText(typeof smaller === 'object' ? smaller.report : report);

@@ -70,7 +70,8 @@ function kindLines(
 ): string[] {
   const { count, tests, smallest, test, where, hint } = kind;
   const reason = oneLine(kind.shrunkReason ?? smallest.reason ?? smallest.verdict);
-  const what = `${test.name}, seed ${smallest.seed}: ${reason}`;
+  const isOther = (kind.shrunkReason ?? smallest.reason) !== smallest.reason;
+  const what = `${test.name}, seed ${smallest.seed}${isOther ? ', after shrinking' : ''}: ${reason}`;
   const [first = '', ...rest] = wrap(what, '    ', width);
   const lines = [
     ...[` ${number}  ${first.trimStart()}`, ...rest].map((line) => pc.bold(pc.red(line))),
