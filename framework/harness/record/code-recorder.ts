@@ -63,6 +63,7 @@ export class CodeRecorder {
     this.log = new StepLog(undefined, job.recordsFrom);
     this.recorder = new StepRecorder(this.log, job.recordsSteps);
     this.recordedPackages = job.recordsPackages ?? [];
+    this.log.skipsTo = job.skipsTo ?? 0;
     this.log.preferred = job.recordsEvents;
     this.log.writtenName = job.recordsState?.name;
     this.log.onRestart = () => {

@@ -9,6 +9,8 @@ import type { StateLog, StateRequest } from './state-log.ts';
 export interface RecordRequest {
   /** The first event whose code is recorded. Default: the run's first. */
   readonly recordsFrom?: number | undefined;
+  /** A recording that would exceed its limit on memory skips to this event. Default: none. */
+  readonly skipsTo?: number | undefined;
   /** The first and the last of some earlier events to record too. Default: none. */
   readonly recordsEvents?: readonly [number, number] | undefined;
   /** The calls to record instead of whole events. Only for JavaScript. Default: none. */

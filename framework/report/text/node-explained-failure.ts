@@ -1,7 +1,12 @@
 /** Reports a failure: what is wrong, which statement produced it, and what led there. */
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
-import { excerptWindow, mayHaveExcerpt, tryToExplain } from '../../explain/code/explain.ts';
+import {
+  excerptWindow,
+  mayHaveExcerpt,
+  stallEnding,
+  tryToExplain,
+} from '../../explain/code/explain.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
 import { recordRun, type Repeatable } from '../../harness/job/record-run.ts';
 import { showsCode } from '../../harness/job/shown-code.ts';
@@ -200,6 +205,7 @@ async function explainCode(
   const hasLowerLayer = isTraced(run) && run.focus?.lowerLayerNames !== undefined;
   const part = { ...run.result, events: lastEvent ?? run.result.events };
   const window = isRequested || hasTrail ? undefined : excerptWindow(part, hasLowerLayer);
+  const skipsTo = isTraced(run) && !hasTrail ? stallEnding(part, run.trace) : undefined;
   const attempt = async (
     recordsSteps: readonly number[],
   ): Promise<Explanation | string | undefined> => {
@@ -207,6 +213,7 @@ async function explainCode(
       isExplained: true,
       foldsLowerLayer: !hasTrail,
       lastEvent,
+      skipsTo,
       recordsSteps,
       recordsPackages,
       ...(window !== undefined && { recordsFrom: window }),

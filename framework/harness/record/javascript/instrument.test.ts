@@ -270,6 +270,22 @@ test('a long run drops repeated events before a rare one', () => {
   expect(kept.length).toBeLessThanOrEqual(100);
 });
 
+test.each([
+  [1000, false],
+  [100_000, true],
+])('with a limit of %i steps, keeping the events before skipsTo is %s', (limit, isKept) => {
+  const log = new StepLog(limit);
+  log.skipsTo = 9000;
+  let opened = 0;
+  for (let event = 1; event <= 10_000; event++) {
+    log.begin(event, 'n');
+    opened += Number(log.isOpen);
+    log.add([0], { id: event, reads: [], writes: [] });
+  }
+
+  expect(opened).toBe(isKept ? 10_000 : 1101);
+});
+
 test('a long run keeps its last events, and both ends of a long event', () => {
   const log = new StepLog(4000);
   for (let event = 1; event <= 10; event++) {
