@@ -49,7 +49,7 @@ export default defineScenario({ name: 'till', description: 'a wrong total', setu
   t.addNode('till', (env) => {
     const till = { total: 0 };
     env.serve({ pay({ price }) {
-      if (isValid(price)) till.total = withTax(price);
+      if (isValid(price)) till.total = Math.max(withTax(price) + 1, 0);
       const { total } = till;
       env.log(labelOf(total));
       env.show({ total });
@@ -142,6 +142,7 @@ test('--event folds a call that changed and decided nothing, unless --more is gi
   const { out } = await faultlab('replay till.ts --event 4');
 
   expect(out).toContain('price > 0');
+  expect(out).toContain('price * 3');
   expect(out).not.toContain('total > 1');
   expect((await faultlab('replay till.ts --event 4 --more')).out).toContain('total > 1');
 });

@@ -54,6 +54,7 @@ export class CodeRecorder {
   private readonly recorder: StepRecorder<Frame>;
   private readonly recordedPackages: readonly string[];
   private readonly saves: number[] = [];
+  private readonly prints: number[] = [];
   private readonly sends: SendingStep[] = [];
   private failure: Pick<Recording, 'failedStep' | 'isInCall' | 'rejectedStep'> = {};
   private readonly skippedPackages = new Set<string>();
@@ -76,7 +77,10 @@ export class CodeRecorder {
       const call = this.runningCall();
       if (call !== undefined) this.saves.push(call.frame.stepOfCall(call));
     };
-    if (job.recordsSends === true) this.log.onSend = (send) => this.noteSend(send);
+    if (job.recordsSends === true) {
+      this.log.onSend = (send) => this.noteSend(send);
+      this.log.onPrint = () => this.prints.push(...[this.runningCall()?.step ?? []].flat());
+    }
     this.log.onFailure = () => {
       const call = this.runningCall();
       // A call that has run one of its own arguments is a check that the user has written.
@@ -128,6 +132,7 @@ export class CodeRecorder {
       ...(this.lowerLayer?.isFolded === true && { foldedLayer: this.lowerLayer.name }),
       ...(this.recorder.calls && { calls: this.recorder.calls.finish() }),
       saves: this.saves,
+      ...(this.prints.length > 0 && { prints: this.prints }),
       ...(this.sends.length > 0 && { sends: this.sends }),
       unsettled: this.recorder.unsettled(),
       sites: sites.map((site, i) => ({ ...site, ...this.recorder.waits.get(i) })),

@@ -248,6 +248,8 @@ export interface Recording {
   readonly rejectedStep?: number | undefined;
   /** The IDs of the calls that wrote to a disk. */
   readonly saves?: readonly number[] | undefined;
+  /** The IDs of the calls that printed a line or published state. Recorded with `sends`. */
+  readonly prints?: readonly number[] | undefined;
   /** True if the code under test builds on another layer, such as Raft. */
   readonly hasLowerLayer?: boolean | undefined;
   /** The indexes of that layer's files. Set only if it is an unchanged reference layer. */

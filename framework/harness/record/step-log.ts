@@ -31,6 +31,8 @@ export class StepLog {
   /** Called when the running code writes to a disk, and when it makes a check fail. */
   onSave: (() => void) | undefined = undefined;
   onFailure: (() => void) | undefined = undefined;
+  /** Called when the running code prints or publishes state, if its steps are collected. */
+  onPrint: (() => void) | undefined = undefined;
   /** Called when a message is sent in an event whose steps are collected. */
   onSend: ((send: TraceRecord) => void) | undefined = undefined;
   /** Called before the next event starts, when a node crashes, and when the run starts over. */
@@ -73,6 +75,7 @@ export class StepLog {
         if (record.kind === 'invocation' && !this.isPaused) this.isOpen = true;
         if (record.kind === 'save' && record.n !== undefined && !this.isPaused) this.onSave?.();
         if (record.kind === 'send' && this.isOpen) this.onSend?.(record);
+        if ((record.kind === 'log' || record.kind === 'state') && this.isOpen) this.onPrint?.();
         if (record.kind === 'crash') this.onCrash?.(record.node!);
         trace.record(record);
       },

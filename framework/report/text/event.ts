@@ -54,9 +54,7 @@ export function eventLines(
   const ending = endingSteps(trace, recording, result);
   const events = whole.map((one) => {
     const isStart = trace.of(one.event).some(isNodeStart);
-    return showsAllCode
-      ? one
-      : { ...one, steps: unfoldedSteps(recording.sites, one, isStart, ending) };
+    return showsAllCode ? one : { ...one, steps: unfoldedSteps(recording, one, isStart, ending) };
   });
   const shown = { ...recording, events };
   const folded = [
