@@ -5,6 +5,7 @@ import { countMentions, type SubjectParts } from '../../harness/judge/subject.ts
 import { placeOf } from './code-lines.ts';
 import { errorOrigin } from './error-origin.ts';
 import type { CitedStep } from './excerpts.ts';
+import { lastSaveOf } from './field-save.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { fieldOf, isChange, type Write } from '../../harness/record/recording.ts';
 import { resultBefore } from './judged-result.ts';
@@ -67,8 +68,9 @@ function fieldChange(
   const restoring = step && { step, remark: 'the value at the restart' };
   if (step?.reads.every(({ from }) => from === undefined) === true) return restoring;
   // A statement that restores a value only reveals what was saved, unless a lower layer saved it.
-  const save = graph.recording.hasLowerLayer === true ? undefined : graph.lastSave(event);
-  return save === undefined ? restoring : { step: save, remark: 'the last save before the crash' };
+  if (graph.recording.hasLowerLayer === true || graph.savesBefore(event).length === 0)
+    return restoring;
+  return lastSaveOf(graph, event, [...fields, ...(step?.writes ?? []).map(fieldOf)]);
 }
 
 /**

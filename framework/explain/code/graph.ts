@@ -8,6 +8,7 @@ import {
   fieldOf,
   type Dependencies,
   type Read,
+  type RecordedEvent,
   type Recording,
 } from '../../harness/record/recording.ts';
 import type { CodeSite, CodeStep, Write } from '../../harness/record/recording.ts';
@@ -52,14 +53,17 @@ export class DependencyGraph {
   constructor(trace: Iterable<TraceRecord>, recording: Recording, last?: number) {
     this.recording = recording;
     this.index = new RunIndex(trace, recording, last);
-    for (const { event: number, steps, dependencies } of recording.events) {
+    for (const recorded of recording.events) {
+      const { event: number, steps, dependencies } = recorded;
       const event = this.index.at(number);
       if (event === undefined) continue;
+      const ofErrors = errorSteps(recording, recorded);
       for (const [i, raw] of steps.entries()) {
         const [siteIndex, ...values] = raw;
         const [site, order] = [recording.sites[siteIndex]!, this.steps.length];
         const links = dependencies?.[i] ?? withoutLinks(site, raw, order);
         const { id, parent, reads } = links;
+        if (ofErrors.has(id) || ofErrors.has(parent)) continue;
         const writes = site.kind === 'assignment' ? this.stateWrites(links) : links.writes;
         const step = {
           id,
@@ -235,13 +239,11 @@ export class DependencyGraph {
     return this.firstUses.get(value);
   }
 
-  /** Returns the step with which a node last wrote to its disk before an event. */
-  lastSave({ node, record }: RunEvent): GraphStep | undefined {
-    const isEarlier = (id: number): boolean => {
-      const event = this.step(id)?.event;
-      return event !== undefined && event.node === node && event.record.event < record.event;
-    };
-    return this.step(this.recording.saves?.findLast(isEarlier));
+  /** Returns the recorded steps with which a node wrote to its disk before an event. */
+  savesBefore({ node, record }: RunEvent): GraphStep[] {
+    return (this.recording.saves ?? [])
+      .flatMap((id) => this.step(id) ?? [])
+      .filter(({ event }) => event.node === node && event.record.event < record.event);
   }
 
   /** A Go handler assigns to the fields of its reply, which are not part of the node's state. */
@@ -254,6 +256,23 @@ export class DependencyGraph {
       one.name.startsWith(`${reply}.`) ? { ...one, old: undefined } : one,
     );
   }
+}
+
+/**
+ * Returns the IDs of the writes to errors, and of the constructors that have made them. Such code
+ * only describes a failure, so the graph leaves it out.
+ */
+function errorSteps(
+  { sites }: Recording,
+  { steps, dependencies = [] }: RecordedEvent,
+): Set<unknown> {
+  const ids = new Set<unknown>();
+  for (const [i, { id, parent = id, writes }] of dependencies.entries()) {
+    if (writes[0]?.isOnError !== true) continue;
+    const { kind, within } = sites[steps[i]![0]]!;
+    ids.add(kind === 'assignment' && within === 'constructor' ? parent : id);
+  }
+  return ids;
 }
 
 /** Over TCP a response is an ordinary message, so only the first one between two nodes counts. */

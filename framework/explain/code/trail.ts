@@ -96,7 +96,7 @@ function outsideSource(graph: DependencyGraph, step: GraphStep, read: Read): Gra
   const start = graph.startOf(step.event);
   return (
     (read.kind === 'encoded' ? earlierUse(graph, step, read) : undefined) ??
-    (start === step.event ? graph.lastSave(start) : undefined)
+    (start === step.event ? graph.savesBefore(start).at(-1) : undefined)
   );
 }
 

@@ -137,6 +137,8 @@ export interface Write extends Location, RecordedValue {
   readonly old?: string | undefined;
   /** True if the two values differ, although their texts are the same. */
   readonly isReplaced?: boolean | undefined;
+  /** True if the location is a field of an error. */
+  readonly isOnError?: boolean | undefined;
 }
 
 /** The data and control dependencies of one step. */

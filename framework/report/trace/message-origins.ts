@@ -2,6 +2,7 @@
 import { Excerpts, type CitedStep } from '../../explain/code/excerpts.ts';
 import { DependencyGraph } from '../../explain/code/graph.ts';
 import { originIn } from '../../explain/code/judged-result.ts';
+import { isNodeStart } from '../../explain/code/run-index.ts';
 import { wholePast } from '../../explain/questions/whole-past.ts';
 import { Exchanges } from '../../explain/timeline/exchanges.ts';
 import { messageName } from '../../explain/trace/event-words.ts';
@@ -68,7 +69,9 @@ export function messageOrigins(
     const name = isReply ? 'the reply' : messageName(send.label);
     const text = `${send.from} sent ${name} to ${send.to} in event ${send.event}.`;
     // Recorded code may have run just before such a message, but has not built it.
-    if (isFolded && lowerNames?.test(send.label) === true) return { text, excerpt: undefined };
+    const hasCode = graph.stepsOf(graph.index.at(send.event)).length > 0;
+    if (isFolded && lowerNames !== undefined && (lowerNames.test(send.label) || !hasCode))
+      return { text, excerpt: undefined };
     const builder = isReply ? replyBuilder(graph, send) : requestBuilder(graph, send);
     const cited =
       builder ??
@@ -151,5 +154,9 @@ function lastBefore(graph: DependencyGraph, { event, from }: TraceRecord): Cited
   const sent = graph.index.at(event);
   const step = sent && graph.stepsOf(sent).length === 0 ? graph.triggerOf(sent) : undefined;
   if (step === undefined || step.event.node !== from) return undefined;
+  // A library's periodic timer has the node's start as its cause, however long ago that was.
+  const causes = graph.index.causesOf(sent, Infinity);
+  if (isNodeStart(step.event.record) && causes.some(({ record }) => record.kind === 'timer'))
+    return undefined;
   return { step, remark: 'the last statement that led to the message' };
 }

@@ -7,7 +7,7 @@
  * records them as its reads. A method that wraps an expression returns that expression's value.
  */
 import { Condition, Mutex } from '../../../../sim/node/mutex.ts';
-import { isPlainPromise, UNREADABLE } from '../../introspection.ts';
+import { isPlainPromise, types, UNREADABLE } from '../../introspection.ts';
 import { captureValue } from '../../value-text.ts';
 import type { CodeSite, Write } from '../recording.ts';
 import { prepareChange } from './collection-change.ts';
@@ -246,7 +246,7 @@ export class Frame {
     if (recorder.log.isOpen) {
       const write = recorder.change({ name, entry }, old, value);
       const text = write.isReplaced === true ? `another ${write.value}` : write.value;
-      recorder.add(site, step, this.id, [write.old!, text], operands, [write]);
+      recorder.add(site, step, this.id, [write.old!, text], operands, [writeTo(object, write)]);
     }
     recorder.noteWrite(target, value, step);
     this.push(name, value, step, entry);
@@ -255,7 +255,7 @@ export class Frame {
 
   /** Records the initial value of a class's field. */
   field(site: number, object: unknown, key: string, mark: number, value: unknown): unknown {
-    const step = this.step(site, mark, value, `this.${key}`);
+    const step = this.step(site, mark, value, `this.${key}`, object);
     this.recorder.writers.write(this.self(object), key, value, step);
     this.recorder.state?.setField(object, key, value, step);
     return value;
@@ -437,13 +437,14 @@ export class Frame {
     this.push(text, isTrue, step);
   }
 
-  /** @param name the name under which the step writes its value, if any */
-  private step(site: number, mark: number, value: unknown, name?: string): number {
+  /** @param name the name under which the step writes its value to `owner` or a literal, if any */
+  private step(site: number, mark: number, value: unknown, name?: string, owner?: unknown): number {
     const { recorder } = this;
     const step = recorder.nextId(site);
     const operands = this.operands.splice(mark);
     if (recorder.log.isOpen) {
-      const writes = name === undefined ? undefined : [recorder.write({ name }, value)];
+      const writes =
+        name === undefined ? undefined : [writeTo(owner, recorder.write({ name }, value))];
       recorder.add(
         site,
         step,
@@ -479,4 +480,8 @@ export class Frame {
     }
     return undefined;
   }
+}
+
+function writeTo(object: unknown, write: Write): Write {
+  return types.isNativeError(object) ? { ...write, isOnError: true } : write;
 }
