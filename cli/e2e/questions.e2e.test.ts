@@ -84,11 +84,67 @@ export default defineScenario({ name: 'shelf', description: 'a wrapped error', s
 } });`,
 );
 
+writeFileSync(
+  path.join(cwd, 'journal.ts'),
+  `import { defineScenario } from 'faultlab/scenarios';
+function checksum(text) {
+  let sum = 0;
+  for (let i = 0; i < text.length; i++) sum = (31 * sum + text.charCodeAt(i)) | 0;
+  return sum;
+}
+const seal = (text) => checksum(text) + ' ' + text + '\\n';
+const voteRecord = ({ vote }) => ({ vote: vote && null });
+export default defineScenario({ name: 'journal', description: 'a lost vote', setup(t) {
+  t.addNode('voter', (env) => {
+    const state = { vote: null };
+    const lines = env.disk.read('log')?.split('\\n').slice(0, -1) ?? [];
+    for (const line of lines) state.vote = JSON.parse(line.split(' ')[1]).vote ?? state.vote;
+    const subject = { node: 'voter', field: 'vote' };
+    t.expect('the vote survives', lines.length === 0, () => ({ message: 'lost', subject }));
+    const save = (record) => void env.disk.saveAtEnd('log', seal(JSON.stringify(record)));
+    env.serve({
+      vote(name) { state.vote = name; save(voteRecord({ vote: state.vote })); },
+      note(text) { save({ text }); },
+    });
+  });
+  t.addClient('client', async (env) => {
+    await env.call('voter', 'vote', 'ann');
+    await env.call('voter', 'note', 'later');
+    t.world.crash('voter');
+    t.world.restart('voter');
+    await env.sleep(10);
+  });
+} });`,
+);
+
+writeFileSync(
+  path.join(cwd, 'gate.ts'),
+  `import { defineScenario } from 'faultlab/scenarios';
+class Closed extends Error {
+  constructor(key) {
+    super('closed');
+    this.key = key;
+  }
+}
+export default defineScenario({ name: 'gate', description: 'a rejected key', setup(t) {
+  t.addNode('gate', (env) => {
+    const gate = { last: '', isOpen: true };
+    env.serve({ pass(key) {
+      gate.last = key;
+      const error = new Closed(key);
+      const subject = { node: 'gate', key };
+      t.expect('the gate is open', !error, () => ({ message: 'closed', subject }));
+    } });
+  });
+  t.addClient('client', async (env) => void (await env.call('gate', 'pass', 'key-1')));
+} });`,
+);
+
 const faultlab = (line: string) => run(line.split(' '), { cwd });
 
 test('a stall names its old value, and says how to list its changes', async () => {
   const { out } = await faultlab('run desk.ts --no-shrink');
-  const [, question] = /Ask the run: npx faultlab (.*) --event N/.exec(out) ?? [];
+  const [, question] = /Ask the run: npx faultlab (.*) --event \d+/.exec(out) ?? [];
 
   expect(out).toMatch(/desk\.ts:6 +desk +seat\.isBusy = true +\(set at \S+ by desk\.ts:8\)/);
   expect(out).not.toContain('tick was called');
@@ -145,6 +201,22 @@ test('--event folds a call that changed and decided nothing, unless --more is gi
   expect(out).toContain('price * 3');
   expect(out).not.toContain('total > 1');
   expect((await faultlab('replay till.ts --event 4 --more')).out).toContain('total > 1');
+});
+
+test('the question about a lost field leads to its save, and unrolls no checksum', async () => {
+  const { out } = await faultlab('run journal.ts --no-shrink');
+  const [, question] = /Ask the run: npx faultlab (.* --event \d+)/.exec(out) ?? [];
+  const answer = (await faultlab(question!)).out;
+
+  expect(out).toMatch(/the last save of vote before the crash[^]*?record = \{vote:null\}/);
+  expect(answer).toContain('vote && null');
+  expect(answer).not.toContain('charCodeAt');
+});
+
+test('an excerpt marks no write to an error', async () => {
+  const { out } = await faultlab('run gate.ts --no-shrink');
+
+  expect(out).toMatch(/> +12 \| +gate\.last = key/);
 });
 
 test('--field lists local copies only with --all', async () => {

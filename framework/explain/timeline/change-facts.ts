@@ -36,6 +36,7 @@ interface ChangeLine {
   /** The shortest description of the cause. */
   readonly cause: string;
   readonly isAboutSubject: boolean;
+  readonly isWeakMatch: boolean;
   readonly isCited: boolean;
   readonly laterEvents: number[];
   lastUs: number;
@@ -62,13 +63,15 @@ export function changeFacts(
     const parts = distinctParts(all, changes.hasCrash);
     if (parts.length === 0) continue;
     const trigger = label === 'revert' ? undefined : exchanges.causeOf(event);
+    const hasData =
+      parts.some((part) => mentionsInChange(past.dataFor([node]), part).length > 0) ||
+      isForKey(past.subject.data, trigger?.payload) ||
+      (trigger?.kind === 'message' && attempts.has(exchanges.of(trigger)));
     const line: ChangeLine = {
       ...{ record, nodes: [node], parts, trigger, lastUs: timeUs, steps: 1, laterEvents: [] },
       cause: label === 'revert' ? 'crash' : exchanges.causeText(trigger, 0),
-      isAboutSubject:
-        parts.some((part) => weightOf(past, node, part) > 0) ||
-        isForKey(past.subject.data, trigger?.payload) ||
-        (trigger?.kind === 'message' && attempts.has(exchanges.of(trigger))),
+      isAboutSubject: hasData || parts.some((part) => isChecked(past, node, part)),
+      isWeakMatch: !hasData,
       isCited: past.subject.events.includes(event),
     };
     const recent = lines.slice(Math.max(foldsFrom, lines.length - FOLDED_MAX));
@@ -167,6 +170,7 @@ function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: Change
     partText(past, changes, record, part, room) + savedText(part, parts);
   return {
     ...{ type: 'change', record, event, timeUs, nodes, isAboutSubject, isCited, laterEvents },
+    isWeakMatch: line.isWeakMatch,
     mentions: new Set(parts.flatMap((part) => mentionsInChange(past.dataFor(nodes), part))).size,
     causeValues: [line.cause, trigger?.payload],
     values: ordered.flatMap(({ path, value }) => [pathText(path), value]),

@@ -26,6 +26,8 @@ export interface Fact {
   readonly places?: readonly string[];
   /** True if the fact contains data of the failure's subject, or is part of a failing operation. */
   readonly isAboutSubject?: boolean;
+  /** True if the fact shares only a field's name or a number with the subject, as any node may. */
+  readonly isWeakMatch?: boolean;
   /** How many values of the subject the fact contains. */
   readonly mentions?: number;
   /** True for a fault that only follows from another, such as a failed write or an exit. */

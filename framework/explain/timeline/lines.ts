@@ -40,8 +40,15 @@ const MARKED_MAX = 0.8;
 /** A second row is indented, and a break between words wastes a part of the first. */
 const WRAP_LOSS = 14;
 
-/** @param room the number of characters for the nodes, the text and the cause of a line */
-export function linesOf(rows: readonly Row[], room: number): TimelineLine[] {
+/**
+ * @param room the number of characters for the nodes, the text and the cause of a line
+ * @param named the nodes on which a weak match is marked. Default: all
+ */
+export function linesOf(
+  rows: readonly Row[],
+  room: number,
+  named?: readonly string[],
+): TimelineLine[] {
   const facts = rows.filter(isFact);
   const left = textRoom(facts, room);
   // A mark on nearly every line would say nothing, as in a run that has only one key.
@@ -60,20 +67,26 @@ export function linesOf(rows: readonly Row[], room: number): TimelineLine[] {
       above.event === row.event &&
       above.nodes[0] === row.nodes[0];
     const fact = isCauseAbove ? { ...row, cause: () => '' } : withReplyTime(row, next);
-    const isMarked = row.isCited === true || (isMarkUseful && row.isAboutSubject === true);
+    const isOwn = row.isWeakMatch !== true || (named?.some((id) => row.nodes.includes(id)) ?? true);
+    const isMarked = row.isCited === true || (isMarkUseful && isOwn && row.isAboutSubject === true);
     return { ...lineOf(fact, left), isMarked };
   });
 }
 
 /** Like {@link linesOf}, but the gaps have their last lines, up to `max` in total. */
-export function openableLinesOf(rows: readonly Row[], room: number, max: number): TimelineLine[] {
+export function openableLinesOf(
+  rows: readonly Row[],
+  room: number,
+  max: number,
+  named?: readonly string[],
+): TimelineLine[] {
   const count = Math.ceil(max / rows.filter((row) => !isFact(row)).length);
-  return linesOf(rows, room).map((line, i) => {
+  return linesOf(rows, room, named).map((line, i) => {
     const row = rows[i]!;
     if (isFact(row)) return line;
     if (row.facts[0]!.isInLoop === true) return { ...line, startsLoop: true };
     const rest = row.facts.length > count ? [{ facts: row.facts.slice(0, -count) }] : [];
-    return { ...line, hidden: linesOf([...rest, ...row.facts.slice(-count)], room) };
+    return { ...line, hidden: linesOf([...rest, ...row.facts.slice(-count)], room, named) };
   });
 }
 

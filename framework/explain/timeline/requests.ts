@@ -61,6 +61,9 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       ...{ type: 'request', record: request, event, timeUs, nodes: [to], sender: from },
       ...{ name: own.name, mentions: own.mentions, values: [own.content, reply?.payload, fate] },
       ...{ isAboutSubject, isCited: cited.has(exchange), repliedUs: reply?.timeUs },
+      // The subject's numbers count for a request if it names either end, but the line is for one.
+      isWeakMatch:
+        !isWanted && !isOfClient && past.mentions([own.content, reply?.payload], [to]) === 0,
       isAboutOtherKey: mentionsIn(past.otherKeys, own.content).length > 0,
       causeValues: [from, remarks],
       isQuiet: isRoutine && stateful.has(to),

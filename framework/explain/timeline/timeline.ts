@@ -49,6 +49,8 @@ export type { TimelineLine, TimelineState };
 export interface FailureTimeline {
   /** In the order of time. The loop of a stall comes last, with the times of its first round. */
   readonly lines: readonly TimelineLine[];
+  /** The event that a reader should ask about first. Undefined if no line has an event. */
+  readonly suggestedEvent: number | undefined;
   /** Phrases for the heading, which say what kinds of line are left out without a gap. */
   readonly omissions: readonly string[];
   /** A phrase for the heading, if messages are lost for a reason that has no line of its own. */
@@ -137,14 +139,36 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   if (later.some(({ kind }) => kind === 'fault' || kind === 'crash'))
     omissions.push(`without the faults after ${timeText(all.at(-1)?.timeUs ?? 0)}`);
   const states = statesOf(past, changes.states, rows.filter(isFact), room, failure.checkedFields);
+  const clients = new Set(declaredClients(failure));
+  // A check that names only clients is about their data, on whichever server that is.
+  const named = past.subject.nodes.every((id) => clients.has(id)) ? undefined : past.subject.nodes;
+  const lines = size.hiddenLines
+    ? openableLinesOf(rows, room, size.hiddenLines, named)
+    : linesOf(rows, room, named);
   return {
-    lines: size.hiddenLines ? openableLinesOf(rows, room, size.hiddenLines) : linesOf(rows, room),
+    lines,
+    suggestedEvent: suggestedEventOf(lines, past, clients),
     omissions,
     lossCause: lossCauseOf(failure, past),
     endUs: past.records.at(-1)?.timeUs ?? 0,
     states: states.slice(0, maxStates),
     omittedNodes: states.slice(maxStates).flatMap(({ nodes }) => nodes).length,
   };
+}
+
+/** Returns the event of the last line in which a server has run, and prefers a marked line. */
+function suggestedEventOf(
+  lines: readonly TimelineLine[],
+  { events }: Past,
+  clients: ReadonlySet<string>,
+): number | undefined {
+  const steps = lines.filter(({ event, isGap }) => event > 0 && isGap !== true);
+  // A lost message has the event of its sender, and a fault has no node.
+  const ofServers = steps.filter(({ event, nodes }) =>
+    nodes.some((id) => id === events.get(event)?.node && !clients.has(id)),
+  );
+  return (ofServers.findLast(({ isMarked }) => isMarked) ?? ofServers.at(-1) ?? steps.at(-1))
+    ?.event;
 }
 
 const isShort = (facts: readonly Fact[]): boolean => foldRepeats(facts).length <= PLAIN_LINES;
@@ -289,17 +313,23 @@ function failureFacts(
  * publish no state.
  */
 function clientsOf(
-  { history = [], limits }: TracedFailure,
+  failure: TracedFailure,
   { all }: Exchanges,
   { states }: Changes,
 ): Set<string | undefined> {
   const publishing = [...states].filter(([, { fields }]) => fields.size > 0).map(([node]) => node);
   const servers = new Set([...all.map(({ request }) => request.to), ...publishing]);
   return new Set([
-    ...history.map(({ client }) => client),
-    ...(limits?.nodes ?? []).filter(({ isClient }) => isClient).map(({ id }) => id),
+    ...declaredClients(failure),
     ...all.map(({ request }) => request.from).filter((node) => !servers.has(node)),
   ]);
+}
+
+function declaredClients({ history = [], limits }: TracedFailure): string[] {
+  return [
+    ...history.map(({ client }) => client),
+    ...(limits?.nodes ?? []).filter(({ isClient }) => isClient).map(({ id }) => id),
+  ];
 }
 
 /** Returns where the recent records before `end` start, or -1. Printed lines do not count. */

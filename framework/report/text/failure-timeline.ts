@@ -42,8 +42,18 @@ export function failureTimelineLines(
   width: number,
   options: TimelineOptions = {},
 ): string[] {
-  const { maxLines, folder, filter = {} } = options;
-  if (maxLines !== undefined && maxLines <= HEADINGS) return [];
+  return formatTimeline(failure, width, options).lines;
+}
+
+/** Like {@link failureTimelineLines}, but also returns the event to ask about. */
+export function formatTimeline(
+  failure: TracedFailure,
+  width: number,
+  { maxLines, folder, filter = {} }: TimelineOptions,
+): { readonly lines: string[]; readonly suggestedEvent: number } {
+  const { event: lastEvent = failure.result.events } = failure.result;
+  if (maxLines !== undefined && maxLines <= HEADINGS)
+    return { lines: [], suggestedEvent: lastEvent };
   try {
     const timeline = failureTimeline(failure, {
       addedReplies: maxLines === Infinity ? 'all' : undefined,
@@ -56,26 +66,29 @@ export function failureTimelineLines(
     const states = timeline.states.filter(
       ({ nodes }) => filter.nodes?.some((id) => nodes.includes(id)) ?? true,
     );
-    return [
+    const rows = [
       ...stepLines({ ...timeline, lines }, width),
       ...(more ? [pc.dim(`${INDENT}All lines: ${replayCommand(folder)} --more`)] : []),
       ...stateLines({ ...timeline, states }, width),
     ];
+    return { lines: rows, suggestedEvent: timeline.suggestedEvent ?? lastEvent };
   } catch (error) {
-    return [pc.yellow(`${INDENT}No timeline: internal error: ${describeThrown(error).message}.`)];
+    const text = `${INDENT}No timeline: internal error: ${describeThrown(error).message}.`;
+    return { lines: [pc.yellow(text)], suggestedEvent: lastEvent };
   }
 }
 
 /** Returns the line that says how to ask about a timeline, or none if the run was not saved. */
 export function questionHint(
   folder: string | undefined,
+  event: number,
   hasCode: boolean = true,
   isJavaScript: boolean = false,
 ): string[] {
   if (folder === undefined) return [];
   const names = isJavaScript ? '--field NAME, --function NAME' : '--field NAME';
   const other = hasCode ? names : '--grep TEXT';
-  return [`${INDENT}Ask the run: ${replayCommand(folder)} --event N (or ${other})`];
+  return [`${INDENT}Ask the run: ${replayCommand(folder)} --event ${event} (or ${other})`];
 }
 
 function replayCommand(folder: string): string {

@@ -168,13 +168,19 @@ function withTimeline(
 ): string[] {
   const code =
     explanation === undefined ? [] : formatted(explanation, codeLinesWithin(maxLines), width);
-  const question = questionHint(folder, hasCode, isJavaScript);
   if (run === undefined) return code;
-  const timeline = failureTimelineLines(run, width, {
-    maxLines: maxLines && maxLines - code.length - question.length - 1,
+  const { lines: timeline, suggestedEvent } = formatTimeline(run, width, {
+    maxLines: maxLines && maxLines - code.length - Number(folder !== undefined) - 1,
     folder,
     filter,
   });
+  const excerpt = typeof explanation === 'object' ? explanation.excerpts[0] : undefined;
+  const question = questionHint(
+    folder,
+    excerpt?.event.event ?? suggestedEvent,
+    hasCode,
+    isJavaScript,
+  );
   const isCodeLast = run.result.class === 'liveness' || maxLines === Infinity;
   return [...(isCodeLast ? joined(timeline, code) : joined(code, timeline)), ...question];
 }

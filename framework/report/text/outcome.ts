@@ -1,6 +1,6 @@
 import { isAsExpected } from '../../harness/judge/result.ts';
 import type { TracedFailure } from '../../explain/timeline/timeline.ts';
-import { failureTimelineLines, questionHint } from './failure-timeline.ts';
+import { formatTimeline, questionHint } from './failure-timeline.ts';
 import { failureFoot, failureHead } from './run.ts';
 import { passText } from './pass.ts';
 
@@ -23,11 +23,13 @@ export function outcomeText(
   const { result } = run;
   if (isAsExpected(result)) return passText(run, width, folder);
   const foot = failureFoot(result, folder, width, { notes });
-  const timeline = hasTimeline(run) ? failureTimelineLines(run, width, { folder }) : [];
-  if (timeline.length === 0) return [...failureHead(result, width), ...foot].join('\n');
+  const timeline = hasTimeline(run) ? formatTimeline(run, width, { folder }) : undefined;
+  if (timeline === undefined || timeline.lines.length === 0)
+    return [...failureHead(result, width), ...foot].join('\n');
   // The timeline has the operations that the check has listed.
   const head = failureHead({ ...result, story: undefined }, width);
-  return [...head, '', ...timeline, ...questionHint(folder, hasCode), '', ...foot].join('\n');
+  const question = questionHint(folder, timeline.suggestedEvent, hasCode);
+  return [...head, '', ...timeline.lines, ...question, '', ...foot].join('\n');
 }
 
 export function hasTimeline({ result, trace }: TracedFailure): boolean {
