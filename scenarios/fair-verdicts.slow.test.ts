@@ -216,6 +216,7 @@ describe('a broken assumption', () => {
     ['raft', { time: 1, params: { electionMs: '400..400', convergeMs: 1 } }, 'liveness', true],
     ['kv', { profile: 'vopr', time: '2s', loss: 0 }, 'safety', true],
     ['zookeeper', { params: { syncsReads: false } }, 'safety', true],
+    ['chardonnay', { params: { readsSnapshots: true } }, 'safety', true],
   ] as const)('of %s with %j excuses a violation of %s: %s', async (row) => {
     const [name, options, kind, excuses] = row;
     await forSomeSeed(1, async (seed) => {

@@ -155,7 +155,7 @@ export const bitcoin: Pack = defineSystem({
     // If a block spreads more slowly than the next one is found, most blocks cause a fork.
     delayLimits: ({ blockMs }) => ({ blockMs }),
     // If blocks travel more slowly than they are mined, forks can undo confirmed blocks.
-    protects: { blockMs: { progress: true, safety: true } },
+    protects: { blockMs: { progress: true, safety: ['an accepted payment is not undone'] } },
   },
   experiment: {
     paramsFor: withBoundedChain,

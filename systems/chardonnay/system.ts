@@ -37,6 +37,8 @@ import { serveEpochs } from './services.ts';
 import { snapshotsShowEpochs } from './snapshot-check.ts';
 import { views } from './view.ts';
 
+const READS_WAIT = 'a read that must be up to date waits for the next epoch';
+
 const GIVE_UP_MS = 1000;
 /** The number of snapshots that the checks can afford in a long experiment. */
 const MAX_SNAPSHOTS = 10_000;
@@ -122,9 +124,8 @@ export const chardonnay: Pack = defineSystem({
   client: (env, context) => connect(env, context, context.params.readsSnapshots),
   clientsRestart: true,
   cluster: {
-    assumes: ({ readsSnapshots }) => ({
-      'a read that must be up to date waits for the next epoch': !readsSnapshots,
-    }),
+    assumes: ({ readsSnapshots }) => ({ [READS_WAIT]: !readsSnapshots }),
+    protects: { [READS_WAIT]: { safety: ['the transactions are strictly serializable'] } },
     size: 'replicas',
     servers: replicasOf,
     groups: (params) => layoutOf(params).ranges,

@@ -28,6 +28,8 @@ import { textClient } from './workloads.ts';
 import { absentServer, absentServerHint } from './absent-server.ts';
 import { plannedRules } from './earlier.ts';
 
+const READS_SYNC = 'a read that must be up to date follows a sync';
+
 export const zookeeper: Pack = defineSystem({
   name: 'zookeeper',
   file: 'systems/zookeeper/system.ts',
@@ -90,7 +92,8 @@ export const zookeeper: Pack = defineSystem({
     textClient(env, connect(env, context), context.params.syncsReads || env.id === 'auditor'),
   clientsRestart: true,
   cluster: {
-    assumes: ({ syncsReads }) => ({ 'a read that must be up to date follows a sync': syncsReads }),
+    assumes: ({ syncsReads }) => ({ [READS_SYNC]: syncsReads }),
+    protects: { [READS_SYNC]: { safety: ['the history is linearizable'] } },
     size: 'servers',
     servers: ({ servers }) => fleet('s', servers),
     // A follower gives a write, which takes up to three round trips, a third of a session.
