@@ -104,8 +104,7 @@ function sizesOf({
 
 /** Says where the nodes are, if the user has chosen a network with regions. */
 function placementText({ plan, topology }: ScenarioTester): string | undefined {
-  const { profile } = plan.experiment?.world ?? {};
-  if (profile === undefined || !profileByName(profile).regionUs) return undefined;
+  if (!plan.experiment?.world.profile || !profileByName(plan.profile).regionUs) return undefined;
   const placement = placementOf(plan.faults, topology);
   const { servers, others, clients } = topology;
   const regions = groupBy([...servers, ...others, ...clients], (id) => placement.get(id) ?? 'us');
