@@ -3,15 +3,8 @@
  * the ledger of the reference implementation.
  */
 import { fleet, type Tester } from '../../framework/harness/index.ts';
-import {
-  type BitcoinNode,
-  type Block,
-  DIFFICULTY,
-  GENESIS,
-  retarget,
-  RETARGET_BLOCKS,
-  SUBSIDY,
-} from './contract.ts';
+import { ChainReplay } from './chain-replay.ts';
+import { type BitcoinNode, type Block, GENESIS } from './contract.ts';
 import { BitcoinNetwork, genesisOf } from './network.ts';
 
 /** The scenario parameters that Bitcoin's correctness checks use. */
@@ -59,28 +52,32 @@ export class BitcoinObserver {
   /**
    * Returns a transaction's confirmations: the number of blocks from the one that contains it to
    * the end of the chain. Returns 0 if the chain does not contain it.
+   * @param enough the search for an older copy of the transaction ends at this depth
    */
-  depthIn(chain: readonly Block[], id: string): number {
+  private depthIn(chain: readonly Block[], id: string, enough: number): number {
     const { idOfTransaction } = this.network;
-    const index = chain.findIndex(({ transactions }) =>
-      transactions.map(idOfTransaction).includes(id),
-    );
-    return index < 0 ? 0 : chain.length - index;
+    let depth = 0;
+    for (let i = chain.length - 1; i >= 0 && depth < enough; i--)
+      if (chain[i]!.transactions.map(idOfTransaction).includes(id)) depth = chain.length - i;
+    return depth;
   }
 
   /** Asserts that the payment `id`, which `node` has just accepted, has enough confirmations. */
   checkAcceptance(node: string, id: string): void {
     if (!this.checksAcceptance) return;
     const { confirmations } = this.t.params;
-    const depth = this.depthIn(this.nodes.get(node)!.bestChain(), id);
+    const depth = this.depthIn(this.nodes.get(node)!.bestChain(), id, confirmations);
     this.t.expect('a merchant waits for enough confirmations', depth >= confirmations, () => {
       return `${node} accepted a payment with ${depth} confirmations instead of ${confirmations}`;
     });
   }
 
-  /** Asserts that a node's best chain contains only valid blocks and transactions. */
-  checkLedger(node: string): void {
-    const violation = this.firstViolation(this.nodes.get(node)?.bestChain() ?? []);
+  /**
+   * Asserts that a node's best chain contains only valid blocks and transactions.
+   * @param replay the replay of the node's earlier chains. Default: the whole chain is replayed
+   */
+  checkLedger(node: string, replay: ChainReplay = new ChainReplay(this.network)): void {
+    const violation = replay.firstViolation(this.nodes.get(node)?.bestChain() ?? []);
     this.t.expect('the best chain contains only valid blocks', violation === undefined, () => {
       return `the best chain of ${node} is invalid: ${violation}`;
     });
@@ -91,7 +88,10 @@ export class BitcoinObserver {
     const chain = this.nodes.get(node)!.bestChain();
     const tip = chain.at(-1);
     if (candidate.parent !== (tip === undefined ? GENESIS : this.network.idOfBlock(tip))) return;
-    const violation = this.firstViolation([...chain, candidate], candidate);
+    const violation = new ChainReplay(this.network).firstViolation(
+      [...chain, candidate],
+      candidate,
+    );
     this.t.expect('a node tries to mine only valid blocks', violation === undefined, () => {
       return `the candidate block of ${node} is invalid: ${violation}`;
     });
@@ -152,50 +152,10 @@ export class BitcoinObserver {
 
   private undone(): string[] {
     const [chain = []] = this.chains();
-    return [...this.accepted].filter((id) => this.depthIn(chain, id) === 0);
-  }
-
-  /** Describes the first invalid block of a chain. The block `unmined` needs no proof of work. */
-  private firstViolation(chain: readonly Block[], unmined?: Block): string | undefined {
-    const { genesis, mined, blockMs, idOfBlock, idOfTransaction, isSignedBy } = this.network;
-    const coins = new Map(genesis);
-    let difficulty: number = DIFFICULTY.initial;
-    for (const [i, block] of chain.entries()) {
-      const height = i + 1;
-      if (i > 0 && i % RETARGET_BLOCKS === 0) {
-        const tookMs = chain[i - 1]!.timeMs - (chain[i - 1 - RETARGET_BLOCKS]?.timeMs ?? 0);
-        difficulty = retarget(difficulty, tookMs, blockMs);
-      }
-      if (block.parent !== (i === 0 ? GENESIS : idOfBlock(chain[i - 1]!)))
-        return `block ${height} does not name the previous block as its parent`;
-      if (block !== unmined && !mined.has(idOfBlock(block)))
-        return `block ${height} has no proof of work`;
-      if (block.difficulty !== difficulty)
-        return `block ${height} has difficulty ${block.difficulty} instead of ${difficulty}`;
-      let allowed = SUBSIDY;
-      for (const transaction of block.transactions) {
-        let fee = 0;
-        for (const name of transaction.inputs) {
-          const coin = coins.get(name);
-          if (coin === undefined)
-            return `block ${height} spends a coin that is already spent or does not exist`;
-          if (!isSignedBy(transaction, coin.owner))
-            return `block ${height} spends a coin without the signature of its owner`;
-          coins.delete(name);
-          fee += coin.amount;
-        }
-        for (const [n, output] of transaction.outputs.entries()) {
-          coins.set(`${idOfTransaction(transaction)}:${n}`, output);
-          if (output.amount < 0) return `block ${height} has an output with a negative amount`;
-          fee -= output.amount;
-        }
-        if (fee < 0) return `block ${height} has a transaction whose outputs exceed its inputs`;
-        allowed += fee;
-      }
-      if (block.reward > allowed)
-        return `block ${height} pays a reward of ${block.reward}, but the limit is ${allowed}`;
-      coins.set(`${idOfBlock(block)}:reward`, { owner: block.miner, amount: block.reward });
-    }
-    return undefined;
+    const { idOfTransaction } = this.network;
+    const included = new Set(
+      chain.flatMap(({ transactions }) => transactions.map(idOfTransaction)),
+    );
+    return [...this.accepted].filter((id) => !included.has(id));
   }
 }

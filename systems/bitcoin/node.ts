@@ -11,7 +11,7 @@ import {
   signed,
 } from '../parts/shapes.ts';
 import { WriteAheadLog } from '../parts/write-ahead-log.ts';
-import { BlockTree } from './block-tree.ts';
+import { BlockTree, type Link } from './block-tree.ts';
 import {
   type BitcoinConfig,
   type BitcoinNode,
@@ -250,6 +250,11 @@ export class Node implements BitcoinNode {
   }
 
   // --- §11: queries that a merchant uses to decide whether to accept a payment ------------------
+
+  /** The last block of the best chain. */
+  get head(): Link {
+    return this.tree.head;
+  }
 
   bestChain(): readonly Block[] {
     return this.tree.chainTo(this.tree.head);

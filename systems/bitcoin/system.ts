@@ -12,6 +12,7 @@ import { isTimedClient } from '../../framework/harness/workload/follow-faults.ts
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { attack, attackFigure } from './attack.ts';
 import { bugs } from './bugs.ts';
+import { ChainReplay } from './chain-replay.ts';
 import { BitcoinObserver } from './checks.ts';
 import {
   type BitcoinConfig,
@@ -43,8 +44,9 @@ function startMining(
     network.configFor([...fleet('m', params.miners), 'x0'].filter((id) => id !== env.id)),
   );
   observer.nodes.set(env.id, node);
+  const replay = new ChainReplay(network);
   network.mine(env, node, power, (block) => {
-    if (env.id !== 'x0') observer.checkLedger(env.id);
+    if (env.id !== 'x0') observer.checkLedger(env.id, replay);
     t.reveal('blocks', '', (): ShownBlock => ({ ...block, id: network.idOfBlock(block) }));
   });
   return node;

@@ -1,5 +1,6 @@
 /** The nodes that Faultlab provides: the miners, and the RPCs of the name nodes. */
 import { type Env, LaterReply } from '../../sim/index.ts';
+import type { Link } from '../bitcoin/block-tree.ts';
 import type { Block, Transaction } from '../bitcoin/contract.ts';
 import { bitcoinRules } from '../bitcoin/ledger.ts';
 import { Node } from '../bitcoin/node.ts';
@@ -22,17 +23,21 @@ export function serveMiner(
   const { network } = observer;
   const node = new Node(env, network.configFor(miners.filter((id) => id !== env.id)), bitcoinRules);
   network.mine(env, node, Math.floor(100 / miners.length), onMined);
+  /** The best chain at the last request. Only the blocks after a fork have to be replaced. */
+  const links: Link[] = [];
   const chain: Miner['chain'] = ({ from }) => {
     const { staged } = observer;
     if (staged !== undefined) {
-      observer.sawChain(staged.map(({ id }) => id));
+      observer.sawChain(staged);
       return staged.slice(from - 1);
     }
-    const blocks = node.bestChain();
-    observer.sawChain(blocks.map(network.idOfBlock));
-    return blocks.slice(from - 1).map((block) => ({
-      id: network.idOfBlock(block),
-      operations: block.transactions.map(({ data }) => data).filter(isOperation),
+    links.length = node.head.height;
+    for (let link = node.head; link.parent && links[link.height - 1] !== link; link = link.parent)
+      links[link.height - 1] = link;
+    observer.sawChain(links);
+    return links.slice(from - 1).map(({ id, block }) => ({
+      id,
+      operations: block!.transactions.map(({ data }) => data).filter(isOperation),
     }));
   };
   env.serve({

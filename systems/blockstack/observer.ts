@@ -87,15 +87,15 @@ export class BlockstackObserver {
    * Records the IDs of the confirmed blocks in a chain that a miner has sent to a name node. Sets
    * `isRewritten` if a confirmed block has been replaced.
    */
-  sawChain(ids: readonly string[]): void {
-    const height = ids.length - CONFIRMATIONS;
+  sawChain(blocks: readonly { readonly id: string }[]): void {
+    const height = blocks.length - CONFIRMATIONS;
     // Walk back only to the first height that is already recorded. A block's ID depends on all
     // earlier blocks, so one comparison there also covers all lower heights.
     for (let h = height; h >= 1; h--) {
       const known = this.settledIds.get(h);
-      this.isRewritten ||= known !== undefined && known !== ids[h - 1];
+      this.isRewritten ||= known !== undefined && known !== blocks[h - 1]!.id;
       if (known !== undefined) return;
-      this.settledIds.set(h, ids[h - 1]!);
+      this.settledIds.set(h, blocks[h - 1]!.id);
     }
   }
 
@@ -135,7 +135,7 @@ export class BlockstackObserver {
       );
     for (let height = 1; height <= Math.min(a.height(), b.height()); height++) {
       const isSameHash = a.levelAt(height).consensus === b.levelAt(height).consensus;
-      const areSame = namesOn(a, height) === namesOn(b, height);
+      const areSame = areSameNames(a.namesAt(height), b.namesAt(height));
       const difference = (): string =>
         `after block ${height}, the name records of ${first} are ${namesOn(a, height)}, but ` +
         `those of ${second} are ${namesOn(b, height)}`;
@@ -183,6 +183,17 @@ export class BlockstackObserver {
       }
     }
   }
+}
+
+type Names = ReadonlyMap<string, NameRecord>;
+
+function areSameNames(one: Names, other: Names): boolean {
+  for (const [name, { owner, zoneHash, isRevoked }] of one) {
+    const record = other.get(name);
+    if (record?.owner !== owner || record.zoneHash !== zoneHash) return false;
+    if (Boolean(record.isRevoked) !== Boolean(isRevoked)) return false;
+  }
+  return one.size === other.size;
 }
 
 /** Returns a name's record in words. Equal records have equal descriptions. */

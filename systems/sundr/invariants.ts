@@ -29,6 +29,7 @@ const forkConsistency: SundrInvariant = {
       if (current === undefined) return `${node} completed an operation without taking the lock`;
       if (observer.isAmbiguous) return undefined;
       const history = current.known | current.bit;
+      if ((history & observer.hidden) === 0n) return undefined;
       for (const later of observer.attempts) {
         const hidden = (later.bit & history) === 0n ? 0n : later.earlier & history & ~later.seen;
         if (hidden === 0n) continue;

@@ -53,6 +53,8 @@ export class SundrObserver {
    */
   readonly forked: Set<string> = new Set();
   readonly attempts: Attempt[] = [];
+  /** The set of attempts that the server has hidden from any later attempt. */
+  hidden = 0n;
   /**
    * True once a client has accepted a list with two structures of its own user. Its signature does
    * not reveal which one it has used, so the histories of later attempts are unknown.
@@ -202,5 +204,6 @@ export class SundrObserver {
       attempt.seen |= shown.bit | shown.seen;
       attempt.known |= shown.bit | shown.known;
     }
+    this.hidden |= attempt.earlier & ~attempt.seen;
   }
 }
