@@ -55,7 +55,10 @@ addBenchmark('kernel', 'time timers, messages and RPCs (default)', () => import(
 addBenchmark('peers', 'compare with MadSim, Turmoil and Porcupine', () => import('./peers/run.ts'));
 addBenchmark('labs', 'time an experiment on each lab', () => import('./labs.ts'));
 addBenchmark('grade', 'time a grade of each lab', () => import('./grade.ts'));
-addBenchmark('growth', 'time experiments of growing size', () => import('./growth.ts'));
+addBenchmark('growth', 'time experiments of growing size', () => import('./growth.ts')).argument(
+  '[targets...]',
+  'the labs and systems to run ten times as long (default: all)',
+);
 addBenchmark('catches', 'count the known bugs that tests catch', () => import('./catches.ts'));
 addBenchmark(
   'fairness',
