@@ -105,9 +105,12 @@ describe('a job over files', () => {
   });
 
   test('makes a job with few splits last long enough to meet its faults', async () => {
-    const line = 'sweep mapreduce --input in --crash w0@5s --count 3 --jobs 1';
+    const { code, out } = await faultlab(
+      'sweep mapreduce --input in/1.txt --crash w0@5s --count 6',
+    );
 
-    expect((await faultlab(line)).code).toBe(0);
+    expect(code).toBe(0);
+    expect(out).toContain('kept working in 6 seeds');
   });
 
   test('suspects an application whose output differs from a sequential run', async () => {

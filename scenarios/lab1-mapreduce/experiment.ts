@@ -58,6 +58,24 @@ interface JobParams {
   readonly input: readonly { readonly bytes: number }[];
 }
 
+const mapWorkMs = (timeMs: number): number => MAP_SHARE * timeMs * WORKERS;
+
+function countSplits({ input, splitKB }: Pick<JobParams, 'input' | 'splitKB'>): number {
+  return sum(input, ({ bytes }) => Math.max(1, Math.ceil(bytes / (1000 * splitKB))));
+}
+
+/**
+ * Returns the least CPU time of a map task in an experiment, in ms. A job with few splits would
+ * otherwise often draw only short tasks, and end before its faults start.
+ */
+export function minMapMs(timeMs: number, params: JobParams): number {
+  const { input, mapMs } = params;
+  // If a task can outlast the course's timeout, its next attempt needs the chance to be short.
+  if (input.length === 0 || mapMs > STRETCHED_TASK_MS) return 0;
+  const meanMs = Math.floor(mapWorkMs(timeMs) / Math.max(WORKERS, countSplits(params)));
+  return Math.max(0, Math.min(mapMs, 2 * meanMs - mapMs));
+}
+
 export const jobExperiment: ExperimentSupport<JobParams> = {
   world: labWorld,
   // A lost map task can delay the reduce phase beyond the experiment's time.
@@ -73,12 +91,12 @@ export const jobExperiment: ExperimentSupport<JobParams> = {
     };
   },
   paramsFor(timeMs, { expiryMs, convergeMs, input, splitKB }) {
-    const workMs = MAP_SHARE * timeMs * WORKERS;
+    const workMs = mapWorkMs(timeMs);
     // The splits of a user's files do not depend on the time, because they can affect the output.
     const tasks =
       input.length === 0
         ? Math.min(MAX_FILES, Math.ceil(workMs / TASK_MS))
-        : sum(input, ({ bytes }) => Math.max(1, Math.ceil(bytes / (1000 * splitKB))));
+        : countSplits({ input, splitKB });
     // Few splits need long tasks, or the job would end before most faults start.
     const stretchedMs = input.length === 0 ? 0 : Math.min(timeMs, STRETCHED_TASK_MS);
     // CPU times are uniform, so their mean is half of `mapMs`.

@@ -25,7 +25,14 @@ import { drawJobChaos } from './chaos-plan.ts';
 import { OUTPUT_CHECK, outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, FILES, mapReduceLayers } from './cluster.ts';
 import { drawInputs, type Inputs } from './inputs.ts';
-import { jobExperiment, jobFields, MAX_FILES, TASK_POINTS, WORKERS } from './experiment.ts';
+import {
+  jobExperiment,
+  jobFields,
+  MAX_FILES,
+  minMapMs,
+  TASK_POINTS,
+  WORKERS,
+} from './experiment.ts';
 import { throughJobPhases } from './job-phases.ts';
 import {
   assumptionsBrokenBy,
@@ -33,6 +40,7 @@ import {
 } from '../../framework/harness/define/assumptions.ts';
 import type { ClusterDeclaration } from '../../framework/harness/define/cluster.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
+import { predates } from '../../framework/harness/define/upgrade.ts';
 import { JOB_LIMIT_MS, jobCluster } from './declaration.ts';
 
 /** Only this many keys per worker take time, so that reduce tasks stay short for any input. */
@@ -161,7 +169,7 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
         ...inputs,
         workers,
         reduces,
-        makeApplication: takingTime(applicationOf, t.params, t.plan.checksProgress === true),
+        makeApplication: takingTime(applicationOf, t),
         intermediate,
         expiryMs,
         backups,
@@ -238,24 +246,24 @@ function refuse(t: Run, { read }: Inputs, error: RecordError): void {
   t.refuse(`${file}, line ${lines + line}, byte ${bytes}: map throws: ${reason}\n${advice}`, error);
 }
 
-function takingTime(
-  applicationOf: MakeApplication,
-  { cpuMsPerMB, mapMs, reduceMs }: Params,
-  hasPoints: boolean,
-): MakeApplication {
+function takingTime(applicationOf: MakeApplication, t: Run): MakeApplication {
+  const { cpuMsPerMB, mapMs, reduceMs, warmUpMs, chaosMs } = t.params;
+  const isExperiment = t.plan.checksProgress === true;
+  const isFilled = isExperiment && !predates(t.plan, 'few splits fill the time');
+  const minMs = isFilled ? minMapMs(warmUpMs + chaosMs, t.params) : 0;
   return (env) => {
     const application = applicationOf(env);
     let slowKeys = reduceMs === 0 ? 0 : SLOW_KEYS;
     return {
       ...application,
       async map(file, content) {
-        const extraMs = mapMs === 0 ? 0 : env.random.between(0, mapMs);
+        const extraMs = mapMs === 0 ? 0 : env.random.between(minMs, mapMs);
         await env.compute(Math.ceil((content.length * cpuMsPerMB) / MB) + extraMs);
-        if (hasPoints) env.point(TASK_POINTS.map);
+        if (isExperiment) env.point(TASK_POINTS.map);
         return await application.map(file, content);
       },
       reduce(key, values) {
-        if (hasPoints) env.point(TASK_POINTS.reduce);
+        if (isExperiment) env.point(TASK_POINTS.reduce);
         if (slowKeys-- <= 0) return application.reduce(key, values);
         return env
           .compute(env.random.between(0, reduceMs))
