@@ -10,7 +10,8 @@ import { isDebugged } from '../../framework/nodejs/load/is-debugged.ts';
 import type { Finding } from '../../framework/harness/judge/verdict.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import type { RunOptions } from '../../framework/harness/run/run-plan.ts';
-import { killedFinding } from '../../framework/harness/workers/killed-run.ts';
+import { killedFinding, outOfTimeFinding } from '../../framework/harness/workers/killed-run.ts';
+import { isOwnStack } from '../../framework/harness/workers/node-own-sources.ts';
 import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
 import {
   watchdogMemory,
@@ -162,8 +163,9 @@ function compiledWatcher(): string {
 /** Runs on top of the interrupted code's stack, and tells the watcher whether to discard it. */
 function interrupted(worker: Worker, heldMs: number): void {
   const work = supervised;
+  const reader = new WatchdogReader(memory);
   // The memory or the time of another test must not fail the run.
-  const excess = work?.isRunning === true ? work.limits.excess(heldMs) : undefined;
+  const excess = work?.isRunning === true ? work.limits.excess(heldMs, reader.factor) : undefined;
   if (work === undefined || excess === undefined) {
     if (work !== undefined) Atomics.store(shared.alarmMs, 0, work.limits.alarmMs);
     return worker.postMessage(false);
@@ -172,7 +174,10 @@ function interrupted(worker: Worker, heldMs: number): void {
   // The frames above the inspector's expression are this module's own.
   const frames = (new Error('interrupted').stack ?? '').split('\n');
   const below = frames.slice(frames.findIndex((at) => at.includes('<anonymous>:1:')) + 1);
-  work.abandon(killedFinding(new WatchdogReader(memory).lastSeen(), excess, below.join('\n')));
+  const [seen, stack] = [reader.lastSeen(), below.join('\n')];
+  if (excess.limitMs !== undefined && seen.check !== undefined && isOwnStack(stack))
+    work.abandon({ ...outOfTimeFinding(seen, excess.limitMs), stack });
+  else work.abandon(killedFinding(seen, excess, stack));
   forgetAsyncScopes();
   worker.postMessage(true);
   wait(shared.isQueued, 0, 0, 10_000);

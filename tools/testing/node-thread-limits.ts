@@ -69,8 +69,11 @@ export class ThreadLimits {
     this.alarmMb = before.heapMb + Math.min(memoryMb, this.maxHeapMb);
   }
 
-  /** Returns the limit that the code has exceeded, given the CPU time of its current event. */
-  excess(heldMs: number): Excess | undefined {
+  /**
+   * Returns the limit that the code has exceeded, given the CPU time of its current event.
+   * @param factor the multiple of the hang limit that applies, by which `heldMs` is divided
+   */
+  excess(heldMs: number, factor: number): Excess | undefined {
     if (this.memoryExcess(GARBAGE_FACTOR) !== undefined) {
       collectedHeapBytes(1);
       const excess = this.memoryExcess(1);
@@ -79,7 +82,7 @@ export class ThreadLimits {
     if (heldMs < this.alarmMs) return undefined;
     // Report a hang only if memory has stopped growing. Otherwise wait for the memory limit.
     const { totalMb } = memoryUse();
-    if (totalMb < this.largestMb + GROWTH_MB) return hangExcess(this.hangMs);
+    if (totalMb < this.largestMb + GROWTH_MB) return hangExcess(factor * this.hangMs);
     this.largestMb = totalMb;
     this.alarmMs = heldMs + 0.1 * this.hangMs;
     return undefined;

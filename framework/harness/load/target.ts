@@ -34,7 +34,7 @@ export interface JobWatch {
   /** Called with the drawn plan before it runs. */
   planned(plan: Plan): void;
   readonly monitor: Monitor;
-  readonly judging: () => void;
+  readonly judging: (check?: string) => void;
 }
 
 /** Records the code that runs in one replay. */
@@ -172,9 +172,9 @@ export class ScenarioTarget {
   ): ReturnType<typeof runJob> {
     const recorder = await this.platform.newRecorder(job);
     const { log: steps } = recorder;
-    const judging = (): void => {
+    const judging = (check?: string): void => {
       steps.pause();
-      run.judging?.();
+      run.judging?.(check);
     };
     const source = (this.referenceSource ??= await this.loadReferenceSource?.());
     recorder.lowerLayer = lowerLayerOf(this.pack, source?.lowerLayer, job);

@@ -90,7 +90,7 @@ export interface RunOptions extends LimitOptions {
    */
   readonly attach?: ((world: World) => void) | undefined;
   /** Called when the simulation has ended and the checks start. */
-  readonly judging?: (() => void) | undefined;
+  readonly judging?: ((check?: string) => void) | undefined;
 }
 
 /** A finished run with its result and recordings. */
@@ -177,7 +177,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
   if (hit.length > 0) tester.count('under faults', hit.length);
   if (options.metrics !== undefined) measureOperations(options.metrics, history.lines, hit);
   options.judging?.();
-  const judge = (): Finding | undefined => verdictOf(scenario, tester);
+  const judge = (): Finding | undefined => verdictOf(scenario, tester, options.judging);
   const hasOwnChecks = scenario.isBuiltIn !== true && scenario.checks.length > 0;
   const found = hasOwnChecks ? await withAsyncErrors(options.host, judge) : judge();
   if (found?.verdict === 'crash' && scenario.isBuiltIn !== true) rejectRunnerError(found.thrown);

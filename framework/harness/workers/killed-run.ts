@@ -10,6 +10,8 @@ export interface LastSeen {
   readonly timeUs: number;
   /** Number of the event. */
   readonly event: number;
+  /** Set once the run's events have ended: the name of the running check, or an empty string. */
+  readonly check?: string;
 }
 
 /** Describes code that had to be ended, given the last event that entered it. */
@@ -23,6 +25,20 @@ export function killedFinding(
     node === '' ? 'the code under test, while loading,' : `${who} at ${formatUs(timeUs)}`;
   const message = `${where} ${shortenMiddle(what)}`;
   return { verdict: 'crash', check, message, kind: `${where} ${kind}`, where, event, stack };
+}
+
+/** Describes a run that had to be ended while Faultlab's own code checked or reported it. */
+export function outOfTimeFinding({ check, event }: LastSeen, limitMs: number): Finding {
+  const work = check ? `the check "${check}"` : "Faultlab's work after the run";
+  return {
+    verdict: 'unknown',
+    check: check || 'the checks finish',
+    message:
+      `${work} did not finish within ${limitMs / 1000} s of CPU time, so the run has no ` +
+      'verdict on your code. Make the run shorter, or raise FAULTLAB_HANG_MS',
+    kind: 'out of time',
+    event,
+  };
 }
 
 /**

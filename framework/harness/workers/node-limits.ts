@@ -50,6 +50,8 @@ export interface Excess {
    * between versions.
    */
   readonly kind: string;
+  /** For a hang, the CPU time that was allowed, in ms. */
+  readonly limitMs?: number;
 }
 
 /** The default of {@link Limits.hangMs}. */
@@ -93,6 +95,7 @@ export function memoryExcess(takenMb: number, limitMb: number): Excess {
 export function hangExcess(limitMs: number): Excess {
   return {
     check: 'hang',
+    limitMs,
     what: `ran for ${limitMs} ms of real time without returning, which suggests an infinite loop`,
     kind: `did not come back for ${limitMs} ms: a loop without end`,
   };
@@ -131,7 +134,7 @@ export function watchLimits(
     if (!isLate) return undefined;
     // Report a hang only if memory has stopped growing. Otherwise wait for the memory limit.
     if (takenMb < largestMb + GROWTH_MB) {
-      return hangExcess(limitMs);
+      return hangExcess(limitMs * watchdog.factor);
     }
     largestMb = takenMb;
     nextHeldMs = Math.max(heldMs, nextHeldMs) + 0.1 * limitMs;

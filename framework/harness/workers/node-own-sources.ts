@@ -35,6 +35,22 @@ export function inOwnSources(stack: string): string {
   });
 }
 
+/** Matches a frame of Faultlab. The labs are left out, because a user may have edited them. */
+const OWN_FRAME =
+  /<faultlab>\/(dist\/)?(cli|framework|porcupine-ts|scenarios|sim|systems|tools)\/(?!.*\.test\.ts:)/;
+
+/** Returns true if a stack has frames of Faultlab, and otherwise only those of Node or libraries. */
+export function isOwnStack(stack: string): boolean {
+  const root = resolve(packageFile('.')) + sep;
+  const frames = inOwnSources(stack)
+    .replaceAll(pathToFileURL(root).href, '<faultlab>/')
+    .replaceAll(root, '<faultlab>/')
+    .replaceAll('\\', '/')
+    .split('\n')
+    .filter((frame) => /:\d+:\d+|wasm:/.test(frame) && !/\bnode:|\/node_modules\//.test(frame));
+  return frames.length > 0 && frames.every((frame) => OWN_FRAME.test(frame));
+}
+
 function mapOf(file: string): TraceMap | undefined {
   try {
     return new TraceMap(readFileSync(`${file}.map`, 'utf8'));

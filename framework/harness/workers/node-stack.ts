@@ -1,5 +1,5 @@
 import { isInBundle } from '../user-code/user-code.ts';
-import { inOwnSources } from './node-own-sources.ts';
+import { inOwnSources, isOwnStack } from './node-own-sources.ts';
 
 /** The fields of Node's diagnostic report that are used here. */
 interface WorkerReport {
@@ -33,6 +33,12 @@ export function stackOf(threadId: number): string | undefined {
     others.push(stack);
   }
   return others.find((stack) => PROTOCOL_FRAME.test(inOwnSources(stack)));
+}
+
+/** Returns true if a worker spends most of its time in Faultlab's own code. */
+export function isInOwnCode(threadId: number): boolean {
+  const stacks = Array.from({ length: 9 }, () => reportOf(threadId)?.javascriptStack?.stack ?? []);
+  return 2 * stacks.filter((frames) => isOwnStack(frames.join('\n'))).length > stacks.length;
 }
 
 /** Returns a worker's current heap plus external memory, in MB. */

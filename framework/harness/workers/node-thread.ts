@@ -3,10 +3,11 @@ import { Worker } from 'node:worker_threads';
 import type { Plan } from '../define/plan.ts';
 import type { Answer, Order, PortableError, Envelope, InputsNotice } from './node-protocol.ts';
 import type { JobReport, Killed } from '../job/job.ts';
-import { killedFinding } from './killed-run.ts';
+import type { Finding } from '../judge/verdict.ts';
+import { killedFinding, outOfTimeFinding } from './killed-run.ts';
 import { HEAP_LIMIT_MB, watchLimits, type Excess, type Limits } from './node-limits.ts';
 import { shortenMiddle } from '../shorten.ts';
-import { stackOf } from './node-stack.ts';
+import { isInOwnCode, stackOf } from './node-stack.ts';
 import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
 import type { WorkerData } from './node-worker.ts';
 import { onEdit, reportInputs } from '../../nodejs/load/inputs.ts';
@@ -113,8 +114,11 @@ export class Thread {
   /** Sends a request that runs code under test. Kills the worker if it exceeds a limit. */
   async ask(order: Order, limits: Limits): Promise<Reply> {
     const { threadId } = this.worker;
-    const onExcess = ({ check, what, kind }: Excess): void => {
-      this.reportKilled(check, what, stackOf(threadId), kind);
+    const onExcess = ({ check, what, kind, limitMs }: Excess): void => {
+      const seen = this.watchdog.lastSeen();
+      if (limitMs !== undefined && seen.check !== undefined && isInOwnCode(threadId))
+        this.settleKilled(outOfTimeFinding(seen, limitMs));
+      else this.reportKilled(check, what, stackOf(threadId), kind);
       void this.kill();
     };
     const endWatch = watchLimits(threadId, this.watchdog, limits, onExcess, () => {
@@ -175,7 +179,10 @@ export class Thread {
   }
 
   private reportKilled(check: string, what: string, stack?: string, kind: string = what): void {
-    const finding = killedFinding(this.watchdog.lastSeen(), { check, what, kind }, stack);
+    this.settleKilled(killedFinding(this.watchdog.lastSeen(), { check, what, kind }, stack));
+  }
+
+  private settleKilled(finding: Finding): void {
     const wallMs = Math.round(performance.now() - this.askedAtMs);
     this.settle?.({ kind: 'killed', finding, plan: this.plan, wallMs, seed: this.runningSeed });
   }

@@ -19,7 +19,7 @@ const SEED_INDEX = 6;
  * time that follows them is aligned.
  */
 const INTS = 8;
-const NAME_BYTES = 64;
+const NAME_BYTES = 256;
 const TIME_OFFSET = INTS * 4;
 const NAME_OFFSET = TIME_OFFSET + 8;
 
@@ -32,7 +32,10 @@ const MAX_CACHED_NAMES = 4096;
  */
 const SIMULATOR_FACTOR = 12;
 
-/** The checks at the end of a run may take this many times as long as the hang limit. */
+/** Takes the place of a node's name during the checks. The running check's name may follow. */
+const CHECKS = 'the checks';
+
+/** Each check at the end of a run may take this many times as long as the hang limit. */
 const CHECKS_FACTOR = 6;
 
 export function watchdogMemory(): SharedArrayBuffer {
@@ -84,9 +87,9 @@ export class WatchdogWriter {
     this.ints[TIMEOUT_FACTOR] = 1;
   };
 
-  /** Records that the checks have started. They get more time, because some histories are hard. */
-  readonly judging = (): void => {
-    this.monitor({ id: 'the checks', incarnation: 0 }, this.time[0] as number, 0);
+  /** Records that the checks, or one of them, have started. A hard history needs more time. */
+  readonly judging = (check: string = ''): void => {
+    this.monitor({ id: CHECKS + check, incarnation: 0 }, this.time[0] as number, 0);
     this.ints[TIMEOUT_FACTOR] = CHECKS_FACTOR;
   };
 
@@ -140,6 +143,11 @@ export class WatchdogReader {
     return this.ints[SEED_INDEX] as number;
   }
 
+  /** The multiple of the hang limit that applies now. It is 1 while code under test runs. */
+  get factor(): number {
+    return (this.ints[TIMEOUT_FACTOR] as number) || SIMULATOR_FACTOR;
+  }
+
   /** Resets the timer. Call it when the worker receives a request. */
   start(): void {
     this.entries = this.ints[ENTRIES] as number;
@@ -155,18 +163,18 @@ export class WatchdogReader {
    */
   heldMs(ranMs: number): number {
     const entries = this.ints[ENTRIES] as number;
-    const factor = (this.ints[TIMEOUT_FACTOR] as number) || SIMULATOR_FACTOR;
     if (entries !== this.entries) {
       this.entries = entries;
       this.since = ranMs;
     }
-    return (ranMs - this.since) / factor;
+    return (ranMs - this.since) / this.factor;
   }
 
   lastSeen(): LastSeen {
-    const bytes = this.name.slice(0, this.ints[NAME_LENGTH]);
+    const name = new TextDecoder().decode(this.name.slice(0, this.ints[NAME_LENGTH]));
+    const isChecking = this.factor === CHECKS_FACTOR;
     return {
-      node: new TextDecoder().decode(bytes),
+      ...(isChecking ? { node: CHECKS, check: name.slice(CHECKS.length) } : { node: name }),
       incarnation: this.ints[INCARNATION] as number,
       timeUs: this.time[0] as number,
       event: this.ints[EVENT] as number,
