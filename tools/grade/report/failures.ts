@@ -71,7 +71,8 @@ function kindLines(
   const { count, tests, smallest, test, where, hint } = kind;
   const reason = oneLine(kind.shrunkReason ?? smallest.reason ?? smallest.verdict);
   const isOther = (kind.shrunkReason ?? smallest.reason) !== smallest.reason;
-  const what = `${test.name}, seed ${smallest.seed}${isOther ? ', after shrinking' : ''}: ${reason}`;
+  const run = `seed ${smallest.seed}${isOther ? ', after shrinking' : ''}`;
+  const what = `${test.name}, ${run}: ${reason}`;
   const [first = '', ...rest] = wrap(what, '    ', width);
   const lines = [
     ...[` ${number}  ${first.trimStart()}`, ...rest].map((line) => pc.bold(pc.red(line))),
