@@ -1,11 +1,13 @@
 import { bugsOf } from '../framework/harness/pack/pack.ts';
 import { worldChoices } from '../framework/harness/define/world-choices.ts';
 import type { KnownBug } from '../framework/harness/define/known-bug.ts';
+import { ExitCode } from '../framework/harness/judge/exit-code.ts';
 import type { RunResult } from '../framework/harness/judge/result.ts';
 import { replayLine, reproLine } from '../framework/report/repro.ts';
-import { limitsOfEnvironment, type SlowRun } from '../framework/harness/workers/node-limits.ts';
+import { limitsOfEnvironment } from '../framework/harness/workers/node-limits.ts';
 import {
   Workers,
+  type RunProgress,
   type SeedsOptions,
   type WorkerCount,
 } from '../framework/harness/workers/node-workers.ts';
@@ -14,6 +16,7 @@ import { blamingFaults, blamingNames } from './options/error-lines.ts';
 import type { TargetOptions } from './options/target-options.ts';
 import { planCode, targetSpec } from './options/target-spec.ts';
 import { unusedProjectNotes } from './options/unused-project.ts';
+import { printInterruption } from './terminal/interrupt.ts';
 import { printNotes } from './terminal/output.ts';
 import { labStateWarning } from '../framework/harness/files/node-clone.ts';
 import type { CodeInfo } from '../framework/harness/user-code/code-info.ts';
@@ -181,11 +184,23 @@ export class Runs {
 
   /** Prints the seeds that an interruption stopped, each with the command that runs it again. */
   reportInterruptedSeeds(): void {
-    for (const { seed, spec, info } of this.workers.interruptedSeeds) {
-      const message = `Interrupted while seed ${seed} of ${info.name} was still running.`;
+    for (const { seed, spec, info, ...progress } of this.workers.interruptedRuns) {
+      if (seed === undefined) continue;
       const repro = reproOf(this.others.get(spec) ?? this, seed, info.codeHash);
-      process.stderr.write(`${message} To run it again:\n  ${repro}\n`);
+      process.stderr.write(
+        `Interrupted at ${progressText(progress)}, while seed ${seed} of ${info.name} was still ` +
+          `running. To run it again:\n  ${repro}\n`,
+      );
     }
+  }
+
+  /** Prints how far an interrupted job has come and how to run it again. Returns the exit code. */
+  reportInterruptedJob(job: Job): number {
+    for (const progress of this.workers.interruptedRuns) {
+      const message = `Interrupted at ${progressText(progress)}.`;
+      printInterruption(`${message} To run it again:\n  ${this.repro(job)}`);
+    }
+    return ExitCode.interrupted;
   }
 
   async close(): Promise<void> {
@@ -278,17 +293,25 @@ export function newWorkers(
     catalogue,
     signal,
     count,
-    onSlowRun: printSlowRun,
     ...limitsOfEnvironment(),
+    onSlowRun: printSlowRun,
   });
 }
 
-function printSlowRun({ seed, node, timeUs, event }: SlowRun): void {
+/** Describes how far a run has come, such as `900.0 s of virtual time, 25% of --time`. */
+function progressText({ timeUs, plannedMs }: RunProgress): string {
+  const time = `${(timeUs / 1e6).toFixed(1)} s of virtual time`;
+  if (plannedMs === undefined) return time;
+  // The clients finish their operations after the planned time.
+  return `${time}, ${Math.min(100, Math.floor(timeUs / (10 * plannedMs)))}% of --time`;
+}
+
+function printSlowRun(seed: string, progress: RunProgress): void {
+  const { node, event } = progress;
   // On a terminal, first erase the progress line that the command may have drawn.
   const erase = process.stderr.isTTY ? '\r\u001b[2K' : '';
   const place = event === 0 ? node : `event ${event} on ${node}`;
-  const seconds = (timeUs / 1e6).toFixed(1);
   process.stderr.write(
-    `${erase}running: seed ${seed} is at ${seconds} s of virtual time (${place})\n`,
+    `${erase}running: seed ${seed} is at ${progressText(progress)} (${place})\n`,
   );
 }

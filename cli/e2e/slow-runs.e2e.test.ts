@@ -60,3 +60,18 @@ test('a slow run prints its progress', async () => {
     await done;
   }
 });
+
+test('a long run prints its share of --time, and Ctrl-C prints how to repeat it', async () => {
+  const words = 'kvraft --time 1h --rate 1 --loss 0';
+  const env = { FAULTLAB_SLOW_MS: '300' };
+  const { child, done } = start(`run ${words}`, { cwd, env });
+  const [line] = await Promise.race([once(child.stderr!, 'data'), done.then(({ out }) => [out])]);
+  child.kill('SIGINT');
+  const { code, out, err } = await done;
+  const [, seconds, share] = /Interrupted at (\S+) s of virtual time, (\d+)% of --time/.exec(err)!;
+
+  expect(line).toMatch(/^running: seed 1 is at \S+ s of virtual time, \d+% of --time \(/);
+  expect(Math.abs(Number(seconds) / 36 - Number(share))).toBeLessThan(1.01);
+  expect(err).toMatch(/To run it again:\n {2}npx faultlab run kvraft .*--time 1h/);
+  expect({ code, out }).toEqual({ code: 130, out: '' });
+});

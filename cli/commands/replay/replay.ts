@@ -158,7 +158,7 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     if (!isTraced) rejectExports(runs.info.name, options);
     const order = { ...job, isTraced, isMetered, tracesConsole: isTraced };
     const report = await runs.run(order).catch(blaming(file));
-    if (report === undefined) return ExitCode.interrupted;
+    if (report === undefined) return runs.reportInterruptedJob(job);
     const { result } = report;
     if (!isTraced) print(`${runs.info.name} is a single measurement, so it runs without a trace`);
     if (asksForCode(options) && runs.info.codeHash === undefined && commandSources() === undefined)

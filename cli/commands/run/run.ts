@@ -70,7 +70,7 @@ async function runOnce(
     const isMetered = options.metrics === true;
     const order = { ...job, isTraced, isMetered };
     const done = await runWithTrace(runs, order, options).catch(blaming(file));
-    if (done === undefined) return ExitCode.interrupted;
+    if (done === undefined) return runs.reportInterruptedJob(job);
     // A regression asks only whether its failure has gone.
     const result = expected === undefined ? asSingleRun(done.result) : done.result;
     const report = { ...done, result };

@@ -93,7 +93,7 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
       throw new UsageError(`${runs.info.name} is a single measurement, so it has no trace to view`);
     }
     const report = await runForPage(runs, job, window).catch(blaming(file));
-    if (report === undefined) return ExitCode.interrupted;
+    if (report === undefined) return runs.reportInterruptedJob(job);
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
     const shown = options.source === false ? report : await withRecording(runs, report);
     if (shown === undefined) return ExitCode.interrupted;

@@ -76,10 +76,11 @@ export class Thread {
   isDead = false;
   /** True while a request is in progress. */
   isBusy = false;
+  readonly watchdog: WatchdogReader;
+  /** The plan of the latest request, if that is a single run whose plan has been drawn. */
+  plan: Plan | undefined;
   private isAskedToEnd = false;
   private readonly worker: Worker;
-  private readonly watchdog: WatchdogReader;
-  private plan: Plan | undefined;
   /** The seeds of the latest request. Empty if it is not a request to run seeds. */
   private seeds: readonly string[] = [];
   private askedAtMs = 0;

@@ -1,11 +1,12 @@
 import { resolve } from 'node:path';
 import { startBundleLog } from '../../nodejs/load/bundle-log.ts';
+import { overridesOf } from '../experiment/identity.ts';
 import type { RunResult } from '../judge/result.ts';
 import { shortenMiddle } from '../shorten.ts';
 import { Chunks } from './chunks.ts';
 import { inOrder } from './in-order.ts';
 import type { Job, JobReport, Killed, TargetInfo, TargetSpec } from '../job/job.ts';
-import { killedRun } from './killed-run.ts';
+import { killedRun, type LastSeen } from './killed-run.ts';
 import { availableCores } from './node-cores.ts';
 import { rampUp } from './node-ramp.ts';
 import { keepIdle, takeIdle } from './node-idle-threads.ts';
@@ -23,7 +24,15 @@ export { WorkersClosed } from './node-thread.ts';
 /** A number of workers. `auto` starts with one, and adds up to one per core during a long sweep. */
 export type WorkerCount = number | 'auto';
 
-export interface WorkersOptions extends Limits {
+/** The latest event of a run that has not finished. */
+export interface RunProgress extends LastSeen {
+  /** The time that an experiment asks for, in ms. Undefined if the run has none. */
+  readonly plannedMs: number | undefined;
+}
+
+export interface WorkersOptions extends Omit<Limits, 'onSlowRun'> {
+  /** Receives the progress of a run that takes long. */
+  readonly onSlowRun?: ((seed: string, progress: RunProgress) => void) | undefined;
   /** URL of the module that exports `catalogueFor`; see node-worker.ts. */
   readonly catalogue: URL;
   /** Closes the workers when it is aborted, even if they are busy. */
@@ -50,6 +59,11 @@ interface OpenTarget {
   readonly info: TargetInfo;
 }
 
+interface InterruptedRun extends OpenTarget, RunProgress {
+  /** Undefined unless the run is one of a list of seeds. */
+  readonly seed: string | undefined;
+}
+
 let pools = 0;
 
 const MAX_STACK_LENGTH = 12_000;
@@ -71,8 +85,8 @@ interface SeedsDone {
  *     await workers.close();
  */
 export class Workers {
-  /** The seeds of a sweep that were running when the signal was aborted. */
-  interruptedSeeds: readonly (OpenTarget & { readonly seed: string })[] = [];
+  /** The runs that were in progress when the signal was aborted. */
+  interruptedRuns: readonly InterruptedRun[] = [];
   private readonly pool = pools++;
   private readonly options: WorkersOptions;
   private readonly threads: (Thread | undefined)[];
@@ -84,9 +98,10 @@ export class Workers {
   /** Paths of all user code that these workers have loaded. */
   private readonly loaded = new Set<string>();
   private readonly abort = (): void => {
-    this.interruptedSeeds = this.threads.flatMap((thread, at) => {
-      const seed = thread?.runningSeed;
-      return seed === undefined ? [] : { ...this.current[at]!, seed };
+    this.interruptedRuns = this.threads.flatMap((thread, at) => {
+      const target = this.current[at];
+      if (thread?.isBusy !== true || target === undefined) return [];
+      return { ...target, ...this.progressAt(at), seed: thread.runningSeed };
     });
     void this.close();
   };
@@ -324,11 +339,24 @@ export class Workers {
   private async ask(at: number, order: Order): Promise<Reply> {
     if (this.isClosed) throw new WorkersClosed();
     const thread = this.threads[at];
-    if (thread?.isDead === false) return await thread.ask(order, this.options);
+    const limits: Limits = {
+      ...this.options,
+      onSlowRun: ({ seed }) => this.options.onSlowRun?.(seed, this.progressAt(at)),
+    };
+    if (thread?.isDead === false) return await thread.ask(order, limits);
     const fresh = takeIdle(this.files()) ?? new Thread(this.options.catalogue);
     this.threads[at] = fresh;
     this.current[at] = undefined;
-    return await fresh.ask(order, this.options);
+    return await fresh.ask(order, limits);
+  }
+
+  private progressAt(at: number): RunProgress {
+    const { plan, watchdog } = this.threads[at]!;
+    // A saved plan names its own experiment.
+    const overrides = plan?.experiment
+      ? overridesOf(plan.experiment)
+      : this.current[at]?.spec.overrides;
+    return { ...watchdog.lastSeen(), plannedMs: overrides?.experiment?.timeMs };
   }
 
   /** Returns the catalogue and the user's files that these workers have loaded. */
