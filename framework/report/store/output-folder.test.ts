@@ -73,7 +73,7 @@ test('a long experiment is stored once under both names, and a later run leaves 
   const history: HistoryLine[] = [
     { id: 0, client: 'c', input, invoked: 0, invokedUs: 0, status: 'pending' },
   ];
-  const experiment = { name: 'b', settings: { time: '120s' } };
+  const experiment = { name: 'b', settings: { time: ['120s'] }, params: {}, world: {} };
   const shared = runFolder('a/b', '1', root);
   const own = writeRun(shared, { ...report, history, plan: { ...plan, experiment } }, root)!;
   const isOneFile = (name: string): boolean =>
