@@ -202,7 +202,8 @@ export const writesAreConsistent: Check = checkReads(
       const first = (firstBlocks ??= blocks);
       const at = blocks.findIndex((block, i) => block !== (first[i] ?? ''));
       if (at < 0) return undefined;
-      return `found ${quote(blocks[at])} at offset ${at}, but another read found ${quote(first[at])}`;
+      const other = quote(first[at]);
+      return `found ${quote(blocks[at])} at offset ${at}, but another read found ${other}`;
     };
   },
 );
