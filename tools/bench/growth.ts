@@ -48,7 +48,7 @@ async function growthWithTime(names: readonly string[]): Promise<Table> {
     rows.push([name, ...ratios, long.cpuS, long.checksS]);
   }
   return {
-    title: `An experiment of ${10 * SHORT_S} s with random crashes, relative to one of ${SHORT_S} s`,
+    title: `A run of ${10 * SHORT_S} s with random crashes, relative to one of ${SHORT_S} s`,
     columns: [
       'target',
       ['operations', 1],

@@ -37,9 +37,9 @@ export function inOwnSources(stack: string): string {
 
 /** Matches a frame of Faultlab. The labs are left out, because a user may have edited them. */
 const OWN_FRAME =
-  /<faultlab>\/(dist\/)?(cli|framework|porcupine-ts|scenarios|sim|systems|tools)\/(?!.*\.test\.ts:)/;
+  /<faultlab>\/(dist\/)?(framework|porcupine-ts|scenarios|sim|systems|tools)\/(?!.*\.test\.ts:)/;
 
-/** Returns true if a stack has frames of Faultlab, and otherwise only those of Node or libraries. */
+/** Returns true if a stack has Faultlab's frames, and otherwise only Node's or a library's. */
 export function isOwnStack(stack: string): boolean {
   const root = resolve(packageFile('.')) + sep;
   const frames = inOwnSources(stack)
