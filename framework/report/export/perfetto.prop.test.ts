@@ -159,17 +159,19 @@ test('any trace gives valid JSON in which spans and arrows have both ends', () =
   );
 });
 
-test('simultaneous events share one microsecond', () => {
+test('simultaneous events share one microsecond, also if a viewer rounds to nanoseconds', () => {
   const trace = new Trace();
-  for (const event of [1, 2, 3, 4]) {
+  for (const event of [1, 2, 3, 4, 5, 6, 7]) {
     trace.record({ event, cause: 0, timeUs: 7, kind: 'wake', label: '', node: 'a' });
   }
   const result = { scenario: 's', seed: '1', digest: '' };
   const slices = parse({ trace, history: [], result }).traceEvents.filter(({ ph }) => ph === 'X');
-  expect(slices.map(({ ts, dur }) => [ts, dur])).toEqual([
-    [7, 0.25],
-    [7.25, 0.25],
-    [7.5, 0.25],
-    [7.75, 0.25],
-  ]);
+  const ns = (us: number = NaN): number => Math.round(1000 * us);
+  const starts = slices.map(({ ts }) => ns(ts));
+
+  expect(starts).toEqual([7000, 7143, 7285, 7428, 7571, 7714, 7856]);
+  for (const [i, { dur }] of slices.entries()) {
+    expect(ns(dur)).toBeGreaterThan(135);
+    expect(starts[i]! + ns(dur)).toBeLessThanOrEqual(starts[i + 1] ?? 8000);
+  }
 });

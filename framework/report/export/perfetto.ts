@@ -25,6 +25,9 @@ const VALUE_ROOM = 60;
  */
 const PARTS = 1024;
 
+/** The parts between adjacent slices. Perfetto rounds a start and a length separately to 1 ns. */
+const GAP_PARTS = 2;
+
 /** The input of {@link perfettoJson}. */
 export interface RecordedRun {
   readonly trace: Trace;
@@ -129,7 +132,8 @@ class RunWriter {
       const from = Math.floor((i * PARTS) / count);
       const end = Math.floor(((i + 1) * PARTS) / count);
       const place = { pid, ts: timeUs + from / PARTS };
-      if (event !== undefined) yield slice(event, place, (end - from) / PARTS);
+      const parts = count === 1 ? PARTS : Math.max(0, end - from - GAP_PARTS);
+      if (event !== undefined) yield slice(event, place, parts / PARTS);
       yield* this.inside(group, place);
     }
   }
