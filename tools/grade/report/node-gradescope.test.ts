@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unjudged } from '../grade-rows.ts';
+import { type GradeRow, unjudged } from '../grade-rows.ts';
 import { gradeOf } from '../score.ts';
 import { gradescopeResults } from './node-gradescope.ts';
 
@@ -23,4 +23,17 @@ test.each([
 
   expect(results).not.toHaveProperty('score');
   expect(results).toHaveProperty('output', expect.stringContaining('was not graded'));
+});
+
+test.each([
+  ['pass', undefined],
+  ['violation', 'failed'],
+])('a test without points and with the verdict %s has the status %s', (verdict, status) => {
+  const fields = { part: '3A', test: 'a', ran: 1, seeds: 1, failures: [], remark: 'why' };
+  const rows = [{ ...fields, verdict, isUnscored: true } as unknown as GradeRow];
+  const grade = { ...interrupted, isInterrupted: false };
+  const text = gradescopeResults({ grade, rows, report: '', adapt: (one) => one, width: 100 });
+  const { tests } = JSON.parse(text) as { tests: { max_score: number; status?: string }[] };
+
+  expect(tests.map((one) => [one.max_score, one.status])).toEqual([[0, status]]);
 });

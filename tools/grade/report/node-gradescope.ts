@@ -39,7 +39,7 @@ export function gradescopeResults({ grade, rows, report, adapt, width }: Gradesc
     name: `${row.part}: ${row.test}`,
     ...(isScored(row) && row.isUnscored !== true
       ? result(Number(counts(row)), 1)
-      : { score: 0, max_score: 0 }),
+      : { score: 0, max_score: 0, ...(hasFailed(row) && { status: 'failed' }) }),
     output: plain(explanationOf(row, grade, width)),
     tags: [row.part, row.isOfficial ? 'official' : 'extra'],
   }));
@@ -82,6 +82,11 @@ function isScored({
 }: GradeRow): boolean {
   if (unearned !== undefined) return true;
   return missingExports === undefined ? (notRun ?? unsupported) === undefined : isRequired === true;
+}
+
+/** Gradescope shows a test without points as passed, unless its status says otherwise. */
+function hasFailed(row: GradeRow): boolean {
+  return gradeCases(row)[0]!.failure !== undefined;
 }
 
 /** Returns a test's own result, followed by the hint and the explanation for its failure. */
