@@ -263,7 +263,8 @@ export function pointTo(folder: string, root: string = OUTPUT): void {
       const isLinked = tryLink(relative(dirname(latest), folder), next);
       // A rename cannot replace a folder, nor a junction on Windows.
       if (!isLinked || process.platform === 'win32' || isCopiedRun(latest)) removeLatest(latest);
-      if (!isLinked) cpSync(folder, next, { recursive: true });
+      // Without a filter, Node.js on Windows can crash on a path that is not ASCII.
+      if (!isLinked) cpSync(folder, next, { recursive: true, filter: () => true });
       renameSync(next, latest);
     } finally {
       rmSync(next, { recursive: true, force: true });
