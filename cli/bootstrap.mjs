@@ -1,6 +1,6 @@
 // Makes a fresh clone usable: installs what package-lock.json asks for and brings dist/ up to date,
 // each only when needed. Run by the npm scripts, and by vitest before the end-to-end tests.
-// It runs before anything is installed, so it imports nothing but Node's own modules.
+// It runs before anything is installed, so it imports no package.
 //
 //   node cli/bootstrap.mjs install    npm ci, unless node_modules already matches the lock file
 //                                     (a folder may follow, for one with its own package.json)
@@ -13,13 +13,15 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { builderProblem, viteProblem } from './build/problems.cjs';
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const tsc = path.join(root, 'node_modules', 'typescript', 'bin', 'tsc');
 const vite = path.join(root, 'node_modules', 'vite', 'package.json');
 const nodeMin = [20, 19];
 
-const ALL_PARTS = ['command', 'library', 'declarations', 'viewer', 'playground'];
+const PARTS_WITHOUT_VITE = ['command', 'library', 'declarations'];
+const ALL_PARTS = [...PARTS_WITHOUT_VITE, 'viewer', 'playground'];
 
 /**
  * The parts that a project of Vitest needs. The command builds a page when it first needs one.
@@ -33,10 +35,10 @@ const PARTS_OF_PROJECT = { own: ['library'], e2e: ['command'], browser: ALL_PART
  */
 export function setup(project) {
   const update = () => {
-    const isBuilt = tryToBuild(PARTS_OF_PROJECT[project.name] ?? ['command', 'library']);
+    const failure = tryToBuild(PARTS_OF_PROJECT[project.name] ?? ['command', 'library']);
     // An error would end the watch mode, so tools/test-support/current-build.ts throws instead.
-    if (!isBuilt && !project.vitest.config.watch) throw new Stop('The build failed.');
-    project.provide('hasBuildFailed', !isBuilt);
+    if (failure !== undefined && !project.vitest.config.watch) throw new Stop(failure);
+    project.provide('buildFailure', failure);
   };
   update();
   project.onTestsRerun(update);
@@ -45,6 +47,11 @@ export function setup(project) {
 /** @type {(words: string[]) => void} */
 function main([mode, ...rest]) {
   requireNode();
+  const problem = viteProblem();
+  if (problem !== undefined) {
+    if (/^(pre)?test/.test(process.env.npm_lifecycle_event ?? '')) throw new Stop(problem);
+    if (process.env.npm_command !== 'exec') process.stderr.write(`Warning: ${problem}\n`);
+  }
   switch (mode) {
     case 'install':
       return installIfNeeded(path.join(root, rest[0] ?? '.'));
@@ -57,7 +64,8 @@ function main([mode, ...rest]) {
     case 'prepare':
       // `npx faultlab` runs this script too, but the command builds only what it needs.
       if (process.env.npm_command === 'exec') return undefined;
-      return fs.existsSync(tsc) && fs.existsSync(vite) ? build() : undefined;
+      if (!fs.existsSync(tsc) || !fs.existsSync(vite)) return undefined;
+      return build(viteProblem() === undefined ? ALL_PARTS : PARTS_WITHOUT_VITE);
     case 'deep':
       installIfNeeded();
       return testDeep(rest);
@@ -106,6 +114,11 @@ function isInstalled(folder) {
   const present = readLock(path.join(folder, 'node_modules', '.package-lock.json'));
   if (wanted === undefined) throw new Stop('package-lock.json is missing or broken.');
   if (present === undefined) return false;
+  // npm has left out Vite's native package if an earlier Node.js was not supported.
+  const native = `@rolldown/binding-${process.platform}-${process.arch}`;
+  const hasNative = (/** @type {object} */ lock) =>
+    Object.keys(lock).some((name) => name.includes(native));
+  if (viteProblem() === undefined && hasNative(wanted) && !hasNative(present)) return false;
   return Object.entries(wanted).every(([name, entry]) => {
     if (name === '') return true;
     const found = present[name];
@@ -126,14 +139,18 @@ function readLock(file) {
 
 /** Builds those of the parts that are out of date. */
 function build(parts = ALL_PARTS) {
-  if (!tryToBuild(parts)) throw new Stop('The build failed.');
+  const failure = tryToBuild(parts);
+  if (failure !== undefined) throw new Stop(failure);
 }
 
-/** @type {(parts: string[]) => boolean} */
+/**
+ * Returns a sentence if the build has failed.
+ * @type {(parts: string[]) => string | undefined}
+ */
 function tryToBuild(parts) {
   const args = [path.join(root, 'cli', 'build', 'build.mjs'), ...parts];
-  const { status } = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
-  return status === 0;
+  const builder = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
+  return builder.status === 0 ? undefined : `The build failed; ${builderProblem(builder)}.`;
 }
 
 // --- deep tests ---------------------------------------------------------------------------------

@@ -25,3 +25,16 @@ test('the prepare script succeeds in a package that has no build scripts', () =>
 
   expect(status).toBe(0);
 });
+
+test.each([
+  ['prestart', 0, /^Warning: Node\.js 22\.11\.0 cannot .* 22\.12/],
+  ['pretest', 1, /^\S* ?Node\.js 22\.11\.0 cannot .* 22\.12/],
+])('on a Node.js that Vite rejects, the script %s exits with %i', (script, code, text) => {
+  const older = "Object.defineProperty(process.versions, 'node', { value: '22.11.0' })";
+  const bootstrap = join(import.meta.dirname, 'bootstrap.mjs');
+  const env = { ...process.env, npm_lifecycle_event: script, npm_command: 'run' };
+  const words = [`--import=data:text/javascript,${older}`, bootstrap, 'install'];
+  const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', env });
+
+  expect({ status, stderr }).toEqual({ status: code, stderr: expect.stringMatching(text) });
+});

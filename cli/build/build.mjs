@@ -9,13 +9,18 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { folders } from '../folders.mjs';
 import { claim, claimants } from './claims.cjs';
+import { builderProblem, viteProblem } from './problems.cjs';
 import * as records from './records.cjs';
 
 const { dist, hashOf, root } = records;
 const next = path.join(root, 'dist-next');
 
 const library = () => import('./library.mjs');
-const pages = () => import('./pages.mjs');
+const pages = () => {
+  const problem = viteProblem();
+  if (problem !== undefined) throw new Error(problem);
+  return import('./pages.mjs');
+};
 
 /**
  * The last build and the sources that have changed since, if nothing else has changed.
@@ -109,8 +114,9 @@ async function update(part, isForced = false) {
 /** Hands over to a new process, because this one has cached modules of the outdated sources. */
 function startAgain() {
   cleanUp();
-  const { status } = spawnSync(process.execPath, process.argv.slice(1), { stdio: 'inherit' });
-  process.exit(status ?? 1);
+  const again = spawnSync(process.execPath, process.argv.slice(1), { stdio: 'inherit' });
+  if (again.status === null) process.stderr.write(`The build failed: ${builderProblem(again)}.\n`);
+  process.exit(again.status ?? 1);
 }
 
 /**
@@ -149,7 +155,8 @@ function installCommand({ id, inputs, labVariables }) {
   for (const name of fs.readdirSync(dist).filter((one) => one.startsWith('.cli-')))
     if (claimants(path.join(dist, name)).length === 0) remove(path.join(dist, name));
   const folder = records.commandFolder(id);
-  fs.cpSync(built, folder, { recursive: true, force: false });
+  // Without a filter, Node.js on Windows can crash on a path that is not ASCII.
+  fs.cpSync(built, folder, { recursive: true, force: false, filter: () => true });
   return filesBelow(built).map((file) => `${path.basename(folder)}/${file}`);
 }
 

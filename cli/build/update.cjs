@@ -24,13 +24,16 @@ function update(part) {
     if (changed.length === 0 && !(isTouched && isWritable())) return record;
   }
   const { spawnSync } = require('node:child_process');
-  const { status } = spawnSync(process.execPath, [path.join(__dirname, 'build.mjs'), part], {
+  const builder = spawnSync(process.execPath, [path.join(__dirname, 'build.mjs'), part], {
     cwd: root,
     // An editor's debugger attaches to child processes through NODE_OPTIONS.
     env: { ...process.env, NODE_OPTIONS: '' },
     stdio: ['ignore', 2, 2],
   });
-  if (status !== 0) throw new Error(`cannot build the ${part} in ${root}; see the error above`);
+  if (builder.status !== 0) {
+    const { builderProblem } = require('./problems.cjs');
+    throw new Error(`cannot build the ${part} in ${root}; ${builderProblem(builder)}`);
+  }
   // The record is missing while another process installs a later build.
   return readRecord(part) ?? update(part);
 }

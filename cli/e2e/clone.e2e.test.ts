@@ -115,6 +115,13 @@ test('an infinite loop in a lab is reported with its function and line', async (
   expect(output.out).toMatch(/of real time[^]*judgePut \(\S*kvsrv\/server-rules\.ts:2\d/);
 });
 
+test('a builder that dies in silence is reported with its exit code', async () => {
+  edit('cli/build/build.mjs', 'const library =', 'process.exit(9);\nconst library =');
+  const { code, err } = await faultlab('run kv');
+  expect(code).toBe(64);
+  expect(err).toMatch(/the builder exited with code 9\n$/);
+});
+
 test('a syntax error gives its place and no verdict', async () => {
   edit('kvsrv/server-rules.ts', 'serverRules: ServerRules = {', 'serverRules = = {');
   const { code, out, err } = await faultlab('run kv');

@@ -4,8 +4,9 @@ import { inject } from 'vitest';
 declare module 'vitest' {
   interface ProvidedContext {
     /** Set by cli/bootstrap.mjs, in the projects that need a build. */
-    hasBuildFailed?: boolean;
+    buildFailure?: string | undefined;
   }
 }
 
-if (inject('hasBuildFailed') === true) throw new Error('The build failed; see its error above.');
+const failure = inject('buildFailure');
+if (failure !== undefined) throw new Error(failure);

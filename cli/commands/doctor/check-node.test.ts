@@ -5,6 +5,8 @@ test.each([
   ['18.20.4', ['is too old']],
   ['20.18.3', ['is too old']],
   ['20.19.0', []],
+  ['22.11.0', ['Vitest cannot start']],
+  ['22.12.0', []],
   ['26.10.0', []],
   ['27.0.0', ['has not been tested']],
 ])('Node.js %s has the problems %j', (node, problems) => {

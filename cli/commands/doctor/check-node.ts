@@ -12,10 +12,12 @@ export interface NodeRuntime {
 export function nodeProblems(runtime: NodeRuntime = process): string[] {
   const { node } = runtime.versions;
   const [major = 0, minor = 0] = node.split('.').map(Number);
-  const supported = `Use Node.js ${OLDEST.join('.')} to ${NEWEST_MAJOR}.`;
+  const supported = `Use Node.js 22.12 to ${NEWEST_MAJOR}, or ${OLDEST.join('.')}.`;
   const problems: string[] = [];
   if (major < OLDEST[0] || (major === OLDEST[0] && minor < OLDEST[1])) {
     problems.push(`Node.js ${node} is too old. ${supported}`);
+  } else if (major === 21 || (major === 22 && minor < 12)) {
+    problems.push(`Vite and Vitest cannot start on Node.js ${node}. ${supported}`);
   } else if (major > NEWEST_MAJOR) {
     problems.push(`Faultlab has not been tested on Node.js ${node}. ${supported}`);
   }
