@@ -75,8 +75,8 @@ function keepsPart({ faultlab }: Plan, code: RunCode, part: PartName, origin: Pa
     source === undefined || (isForeign && origin === 'user') ? '' : ` in ${source.file}`;
   code.warn(
     isKept
-      ? `this plan keeps the ${part} of Faultlab ${faultlab}, so your code${place} may not ` +
-          'have run; sweep to test it'
+      ? `this plan keeps the ${part} of Faultlab ${faultlab}, so some of your code${place} ` +
+          'may not have run; sweep to test it'
       : `this plan runs your ${part}${place} instead of that of Faultlab ${faultlab}, so the ` +
           'run may differ from the saved one',
   );
