@@ -12,6 +12,9 @@ import { forSomeSeed } from './testing/some-seed.ts';
 
 const LABS = ['1', '2', '3', '4', '5'];
 
+/** The runs that correct code has passed. Several rows may fail in the same test and seed. */
+const passedRuns = new Set<string>();
+
 test('the table has every known bug of the labs', () => {
   const ids = registry.bugs.filter(({ lab }) => lab !== undefined).map(({ id }) => id);
 
@@ -47,6 +50,9 @@ test.each(wrongSolutions.map((row) => [row.title, row] as const))('%s', async (_
 
   // A general check could have failed for another reason.
   if (rule !== undefined || loadCorrect === undefined) return;
-  const unedited = await runGraded(graded, seed, await loadCorrect(), { params });
-  expect(unedited.verdict).toBe('pass');
+  const correct = await loadCorrect();
+  const run = JSON.stringify([correct.name, graded.name, seed, params]);
+  if (passedRuns.has(run)) return;
+  expect((await runGraded(graded, seed, correct, { params })).verdict).toBe('pass');
+  passedRuns.add(run);
 });

@@ -5,7 +5,7 @@ export const otherLab3Edits: readonly WrongEdit[] = [
   {
     bug: 'an installed snapshot is not persisted',
     changes: [['      this.persist(data);\n', '']],
-    shows: ['raft/chaos-5', 3],
+    shows: ['raft/chaos-5', 2],
     check: 'entries are applied in index order, without gaps',
   },
   {
@@ -26,7 +26,7 @@ export const otherLab3Edits: readonly WrongEdit[] = [
     changes: [
       ['    this.votedFor = this.me;\n    this.persist();', '    this.votedFor = this.me;'],
     ],
-    shows: ['raft/chaos-3', 3],
+    shows: ['raft/chaos-3', 11],
     check: 'the term, vote and log entries that a server has acknowledged survive a crash',
     params: { checkRules: false },
   },
@@ -225,7 +225,7 @@ const xTerm = log.term(prevLogIndex);`,
 const isFree =`,
       ],
     ],
-    shows: ['raft/stale-candidates', 1],
+    shows: ['raft/stale-candidates', 2],
     check: 'a leader is elected within 5 s',
   },
 ];

@@ -53,7 +53,7 @@ this.restartElectionTimer();`,
           'return false;',
         ],
       ],
-      shows: ['raft/election-chaos', 1],
+      shows: ['raft/election-chaos', 3],
       isAdvice: true,
     },
     {

@@ -476,7 +476,7 @@ let tries = 0;`,
     {
       bug: 'a leader rejects an install without the log',
       changes: [localReply('installShard', 'frozen', 'ErrWrongGroup')],
-      shows: ['shardkv/any-move-request', 1],
+      shows: ['shardkv/any-move-request', 2],
       check: 'a group accepts the next step of a move',
     },
     {

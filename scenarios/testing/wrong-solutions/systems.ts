@@ -64,7 +64,7 @@ export const wrongLayers: readonly WrongLayers[] = [
     bug: 'a storage node claims a segment before its repair',
     system: 'aurora',
     layers: { makeStorageNode: factoryOf(HastyStorageNode) },
-    shows: ['aurora/repair', 1],
+    shows: ['aurora/repair', 2],
     check: 'strictly serializable',
   },
   {
@@ -85,7 +85,7 @@ export const wrongLayers: readonly WrongLayers[] = [
     bug: 'a node caches signatures by transaction',
     system: 'bitcoin',
     layers: { makeBitcoinNode: makeCachingNode },
-    shows: ['bitcoin/generated-blocks', 1],
+    shows: ['bitcoin/generated-blocks', 2],
     check: 'the best chain contains only valid blocks',
   },
 ];

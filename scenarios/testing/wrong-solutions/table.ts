@@ -31,12 +31,20 @@ interface WrongSolution extends Catch {
   readonly loadCorrect?: () => Promise<Implementation>;
 }
 
+const examples = new Map<string, Promise<Implementation>>();
+
+/** Loads an unedited example, which all of its rows share. */
+function loadExample(file: string): Promise<Implementation> {
+  if (!examples.has(file)) examples.set(file, loadChanged(file, []));
+  return examples.get(file)!;
+}
+
 export const wrongSolutions: readonly WrongSolution[] = [
   ...wrongEdits.map((edit) => ({
     ...edit,
     title: edit.rule === undefined ? edit.bug : `${edit.rule}: ${edit.bug}`,
     load: () => loadChanged(edit.file, edit.changes),
-    loadCorrect: () => loadChanged(edit.file, []),
+    loadCorrect: () => loadExample(edit.file),
   })),
   ...wrongLayers.map(({ bug, system, layers, ...found }) => ({
     ...found,
