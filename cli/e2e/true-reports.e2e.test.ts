@@ -1,9 +1,9 @@
 /** Tests that the lines of a report say what happened, on small runs. */
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { EXAMPLES, run } from '../testing/built-command.ts';
+import { EXAMPLES, run, SHRINKING } from '../testing/built-command.ts';
 
 const cwd = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultlab-reports-')));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -70,4 +70,14 @@ test("the checks' calls of a view are not part of a node's code", async () => {
 
   expect(out).toMatch(/raft-async\.ts:\d+ +readPersist /);
   expect(out).not.toMatch(/raft-async\.ts:\d+ +(view|getState) /);
+});
+
+test('an error says which of its two messages is that of the shrunk run', async () => {
+  const fail = 'if (version === 2) throw new Error(`failed at ${this.env.now()}`); $&';
+  const source = readFileSync(`${EXAMPLES}kv-async.ts`, 'utf8').replace('this.table.set', fail);
+  writeFileSync(path.join(cwd, 'throws.ts'), source);
+
+  const { out } = await run('run kv/chaos --impl throws.ts --seed 2', { cwd, env: SHRINKING });
+
+  expect(out).toMatch(/failed at \d[^]*from the original run\. The shrunk run .*\n +failed at \d/);
 });
