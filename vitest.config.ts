@@ -85,7 +85,7 @@ const native = new RegExp(
     String.raw`(${folders().join('|')})/.*(?<!\.test)\.ts$`,
 );
 const hooks = pathToFileURL(`${root}/tools/test-support/native-loader.mjs`).href;
-const register = `import { register } from 'node:module'; register('${hooks}');`;
+const register = `import { register } from 'node:module'; register(${JSON.stringify(hooks)});`;
 
 // Simulations create many short-lived objects, so a larger young generation (in MB) saves GC time.
 setFlagsFromString('--min-semi-space-size=16');
