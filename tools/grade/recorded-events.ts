@@ -521,7 +521,7 @@ export const RECORDED_EVENTS: Readonly<Record<string, number>> = {
   'raft-beyond/lasting-faults': 3700,
   'raft-beyond/late-duplicates': 6800,
   'raft-beyond/late-transfer': 1800,
-  'raft-beyond/lease-limits': 2300,
+  'raft-beyond/lease-limits': 2200,
   'raft-beyond/many-groups': 5200,
   'raft-beyond/near-timeouts': 4000,
   'raft-beyond/outage': 2400,
