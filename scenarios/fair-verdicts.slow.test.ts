@@ -1,7 +1,7 @@
 /** Tests the means by which an experiment avoids blaming correct code. */
 import { describe, expect, test } from 'vitest';
 import { MAX_SERVERS } from '../framework/harness/define/experiment-support.ts';
-import type { Plan } from '../framework/harness/define/plan.ts';
+import type { JsonObject, Plan } from '../framework/harness/define/plan.ts';
 import { defineScenario } from '../framework/harness/define/scenario.ts';
 import { worldChoices } from '../framework/harness/define/world-choices.ts';
 import { parseExperiment } from '../framework/harness/experiment/settings.ts';
@@ -81,6 +81,15 @@ describe('a harsh network', () => {
       expect([plan.keepsProfile, result.verdict]).toEqual([undefined, 'pass']);
     },
   );
+});
+
+test.for<[string, number, JsonObject]>([
+  ['raft', 10, { electionMs: '50..100', heartbeatMs: 40 }],
+  ['kvraft', 3, { clerkTimeoutMs: 10 }],
+])('the network of %s heals in seed %i with the timeouts %j', async ([name, seed, params]) => {
+  const { result } = await runExperiment(name, { time: '2s', params }, seed);
+
+  expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
 });
 
 test('an experiment on wan says where its nodes are, although the network heals', async () => {

@@ -38,7 +38,9 @@ export function isProvenLoad(
   const defaults = parseParams(scenario, {});
   const isNearDefault = ([name, value]: readonly [string, unknown]): boolean => {
     const usual = defaults[name];
-    if (typeof value !== 'number' || typeof usual !== 'number' || usual <= 0) return true;
+    // The benchmark tries every value of a choice, but not every range or number without a default.
+    if (typeof value !== 'number' || typeof usual !== 'number' || usual <= 0)
+      return value === usual || !/\d/.test(JSON.stringify(value) ?? '');
     return value >= usual / PROVEN_FACTOR && value <= usual * PROVEN_FACTOR;
   };
   const settings = Object.keys(PROVEN) as (keyof typeof PROVEN)[];
