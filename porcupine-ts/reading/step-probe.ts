@@ -86,7 +86,7 @@ export class StepProbe {
     const describe = (): string =>
       `step returned ${shown(after)} for ${shown(input)}, which counts as the next state. ` +
       'To reject a result, return ILLEGAL';
-    if (this.wrapsRejection(before, after, [input, output])) this.rejection ??= describe();
+    if (this.wrapsRejection(before, after, input, output)) this.rejection ??= describe();
     const stepWith = (value: unknown): unknown => this.step(before, input, filled(output, value));
     const others = IMPOSSIBLE.map(stepWith);
     if (!others.every(looksLikeRejection)) return;
@@ -108,9 +108,16 @@ export class StepProbe {
   }
 
   /** Returns true for `[false, state]` or `{ok: false}`, unless the model's states look alike. */
-  private wrapsRejection(before: unknown, after: unknown, recorded: unknown[]): boolean {
-    if (!isObject(after) || after === before || recorded.flatMap(partsOf).includes(after))
+  private wrapsRejection(
+    before: unknown,
+    after: unknown,
+    input: unknown,
+    output: unknown,
+  ): boolean {
+    if (!isObject(after) || after === before || [input, output].flatMap(partsOf).includes(after))
       return false;
+    // A state may store an argument that is false.
+    if (partsOf(input).includes(false)) return false;
     if (isObject(before) && partsOf(after).includes(before)) return true;
     const initial: unknown = this.model.init();
     return Array.isArray(after) ? !Array.isArray(initial) : !('ok' in Object(initial));

@@ -71,6 +71,15 @@ describe('a custom step', () => {
     expect(outcomeOf(model, [write, true], [write, true])).toEqual(['ok', 1]);
   });
 
+  test('may store an argument that is false next to its earlier state', () => {
+    const step = (stack: unknown[], input: { value?: unknown }, output: unknown): unknown => {
+      if (input !== read) return [input.value, stack];
+      return output === stack[0] ? stack[1] : ILLEGAL;
+    };
+    const model: AnyModel = { name: 'stack', init: () => [], step };
+    expect(outcomeOf(model, [{ ...write, value: false }, {}], [read, false])).toEqual(['ok', 0]);
+  });
+
   test.each([
     [ILLEGAL, 'illegal', 0],
     [false, 'ok', 1],
