@@ -191,7 +191,7 @@ function areSameNames(one: Names, other: Names): boolean {
   for (const [name, { owner, zoneHash, isRevoked }] of one) {
     const record = other.get(name);
     if (record?.owner !== owner || record.zoneHash !== zoneHash) return false;
-    if (record.isRevoked !== isRevoked) return false;
+    if (!record.isRevoked !== !isRevoked) return false;
   }
   return one.size === other.size;
 }
