@@ -58,12 +58,18 @@ test('a hang in a scenario file has its source line', async () => {
   expect(out).toMatch(/at .*hang\.scenario\.ts:3:/);
 });
 
+const LOOP = "{ name: 'loop', init: () => 0, step() { for (;;); } }";
+const STUCK = "t.addClient('stuck', () => new Promise(() => {}));";
+
 test.each([
-  ['models.counter', 2, /^unknown[^]*the check "sums" did not finish within 1\.8 s of CPU time/],
-  ["{ name: 'loop', init: () => 0, step() { for (;;); } }", 1, /^CRASH[^]*1800 ms[^]*sums\.ts:3:/],
-])('a check with the model %s that runs out of time exits with %i', async (model, code, text) => {
-  // No subset of the concurrent additions has an odd sum, but the search has to try them all.
-  const source = `import { defineScenario, linearizable } from 'faultlab/scenarios';
+  ['models.counter', '', 2, /^unknown[^]*the check "sums" did not finish within 1\.8 s of CPU/],
+  ['models.counter', STUCK, 1, /^VIOLATION[^]*deadlock[^]*"sums"/],
+  [LOOP, '', 1, /^CRASH[^]*1800 ms[^]*sums\.ts:3:/],
+])(
+  'a check of %s that runs out of time after "%s" exits with %i',
+  async (model, more, code, text) => {
+    // No subset of the concurrent additions has an odd sum, but the search has to try them all.
+    const source = `import { defineScenario, linearizable } from 'faultlab/scenarios';
     import { models } from 'faultlab/porcupine-ts';
     const checks = [linearizable(${model}, { name: 'sums', maxSteps: Infinity })];
     export default defineScenario({ name: 'sums', description: 'a test', checks, setup(t) {
@@ -71,12 +77,14 @@ test.each([
         const input = i < 40 ? { op: 'add', delta: 2 * (i + 1) ** 5 } : { op: 'read' };
         await t.record(env, input, () => env.sleep(1), () => (i < 40 ? {} : { value: 400000001 }));
       });
+      ${more}
     } });`;
-  writeFileSync(path.join(folder, 'sums.ts'), source);
-  const outcome = await start('run sums.ts', { cwd: folder, env: SHORT_HANG }).done;
+    writeFileSync(path.join(folder, 'sums.ts'), source);
+    const outcome = await start('run sums.ts', { cwd: folder, env: SHORT_HANG }).done;
 
-  expect(outcome).toMatchObject({ code, out: expect.stringMatching(text) });
-});
+    expect(outcome).toMatchObject({ code, out: expect.stringMatching(text) });
+  },
+);
 
 test('an interrupted sweep names the seed that was still running', async () => {
   const setup = `t.addClient('c0', async () => {

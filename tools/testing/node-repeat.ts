@@ -30,8 +30,8 @@ const RESOURCES: readonly (readonly [type: RegExp, name: string])[] = [
  * Returns true for a run that was ended at a limit of time or memory. Such a run has no digest, and
  * repeating it takes seconds.
  */
-export function isAbandoned({ verdict, check, digest }: RunResult): boolean {
-  return digest === '' && (check === 'hang' || check === 'out of memory' || verdict === 'unknown');
+export function isAbandoned({ digest }: RunResult): boolean {
+  return digest === '';
 }
 
 /** The runs of one scenario with one implementation. Each key of `next` is a part of the code. */

@@ -93,3 +93,9 @@ export function withoutValues(text: string): string {
     .replace(/\d+(\.\d+)?/g, '#');
   return shortenMiddle(masked);
 }
+
+/** A liveness failure that a run already has when its checks start. */
+export type KnownFailure = Pick<Finding, 'check' | 'message'>;
+
+/** Is called when the checks start, with the name of each one, and without a name after it. */
+export type Judging = (check?: string, stall?: KnownFailure) => void;

@@ -28,13 +28,14 @@ import type { RecordingSink, UserCode } from '../user-code/user-code.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';
 import { coverageOf } from './coverage.ts';
 import type { Diagnosis } from '../pack/diagnosis.ts';
+import type { Judging } from '../judge/verdict.ts';
 
 /** Callbacks that let the watchdog follow a job; see node-watchdog.ts. */
 export interface JobWatch {
   /** Called with the drawn plan before it runs. */
   planned(plan: Plan): void;
   readonly monitor: Monitor;
-  readonly judging: (check?: string) => void;
+  readonly judging: Judging;
 }
 
 /** Records the code that runs in one replay. */
@@ -172,9 +173,9 @@ export class ScenarioTarget {
   ): ReturnType<typeof runJob> {
     const recorder = await this.platform.newRecorder(job);
     const { log: steps } = recorder;
-    const judging = (check?: string): void => {
+    const judging: Judging = (check, stall) => {
       steps.pause();
-      run.judging?.(check);
+      run.judging?.(check, stall);
     };
     const source = (this.referenceSource ??= await this.loadReferenceSource?.());
     recorder.lowerLayer = lowerLayerOf(this.pack, source?.lowerLayer, job);

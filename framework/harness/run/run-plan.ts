@@ -29,7 +29,7 @@ import type { Scenario } from '../define/scenario.ts';
 import type { FaultLimits } from '../define/tolerance.ts';
 import type { Revealed } from '../pack/view.ts';
 import { identityOfFinding } from '../judge/failure-key.ts';
-import type { Finding } from '../judge/verdict.ts';
+import type { Finding, Judging } from '../judge/verdict.ts';
 import type { FindPart, RunCode } from './earlier-parts.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
 import { faultLimitsOf, withTargets, type LimitOptions } from './fault-limits.ts';
@@ -90,7 +90,7 @@ export interface RunOptions extends LimitOptions {
    */
   readonly attach?: ((world: World) => void) | undefined;
   /** Called when the simulation has ended and the checks start. */
-  readonly judging?: ((check?: string) => void) | undefined;
+  readonly judging?: Judging | undefined;
 }
 
 /** A finished run with its result and recordings. */

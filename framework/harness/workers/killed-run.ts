@@ -1,5 +1,5 @@
 import { formatUs, Trace } from '../../../sim/index.ts';
-import { signatureOf, type Finding } from '../judge/verdict.ts';
+import { signatureOf, type Finding, type KnownFailure } from '../judge/verdict.ts';
 import type { JobReport, Killed, TargetInfo } from '../job/job.ts';
 import { shortenMiddle } from '../shorten.ts';
 
@@ -11,7 +11,8 @@ export interface LastSeen {
   /** Number of the event. */
   readonly event: number;
   /** Set once the run's events have ended: the name of the running check, or an empty string. */
-  readonly check?: string;
+  readonly check?: string | undefined;
+  readonly stall?: KnownFailure;
 }
 
 /** Describes code that had to be ended, given the last event that entered it. */
@@ -28,14 +29,19 @@ export function killedFinding(
 }
 
 /** Describes a run that had to be ended while Faultlab's own code checked or reported it. */
-export function outOfTimeFinding({ check, event }: LastSeen, limitMs: number): Finding {
+export function outOfTimeFinding({ check, stall, event }: LastSeen, limitMs: number): Finding {
   const work = check ? `the check "${check}"` : "Faultlab's work after the run";
+  const late = `${work} did not finish within ${limitMs / 1000} s of CPU time`;
+  if (stall !== undefined) {
+    const message = `${stall.message}. Afterwards, ${late}`;
+    return { ...stall, verdict: 'violation', class: 'liveness', message, event };
+  }
   return {
     verdict: 'unknown',
     check: check || 'the checks finish',
     message:
-      `${work} did not finish within ${limitMs / 1000} s of CPU time, so the run has no ` +
-      'verdict on your code. Make the run shorter, or raise FAULTLAB_HANG_MS',
+      `${late}, so the run has no verdict on your code. Make the run shorter, or raise ` +
+      'FAULTLAB_HANG_MS',
     kind: 'out of time',
     event,
   };

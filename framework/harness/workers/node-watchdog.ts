@@ -1,3 +1,4 @@
+import type { KnownFailure } from '../judge/verdict.ts';
 import type { LastSeen } from './killed-run.ts';
 import type { Monitor } from '../../../sim/index.ts';
 import { LOOK_MS, systemThreadId } from './node-thread-time.ts';
@@ -19,7 +20,7 @@ const SEED_INDEX = 6;
  * time that follows them is aligned.
  */
 const INTS = 8;
-const NAME_BYTES = 256;
+const NAME_BYTES = 1024;
 const TIME_OFFSET = INTS * 4;
 const NAME_OFFSET = TIME_OFFSET + 8;
 
@@ -32,8 +33,8 @@ const MAX_CACHED_NAMES = 4096;
  */
 const SIMULATOR_FACTOR = 12;
 
-/** Takes the place of a node's name during the checks. The running check's name may follow. */
-const CHECKS = 'the checks';
+/** Separates the texts that take the place of a node's name during the checks. */
+const SEPARATOR = '\0';
 
 /** Each check at the end of a run may take this many times as long as the hang limit. */
 const CHECKS_FACTOR = 6;
@@ -88,8 +89,9 @@ export class WatchdogWriter {
   };
 
   /** Records that the checks, or one of them, have started. A hard history needs more time. */
-  readonly judging = (check: string = ''): void => {
-    this.monitor({ id: CHECKS + check, incarnation: 0 }, this.time[0] as number, 0);
+  readonly judging = (check: string = '', stall?: KnownFailure): void => {
+    const texts = ['the checks', check, ...(stall ? [stall.check, stall.message] : [])];
+    this.monitor({ id: texts.join(SEPARATOR), incarnation: 0 }, this.time[0] as number, 0);
     this.ints[TIMEOUT_FACTOR] = CHECKS_FACTOR;
   };
 
@@ -173,8 +175,11 @@ export class WatchdogReader {
   lastSeen(): LastSeen {
     const name = new TextDecoder().decode(this.name.slice(0, this.ints[NAME_LENGTH]));
     const isChecking = this.factor === CHECKS_FACTOR;
+    const [node = '', check, failed, message = ''] = name.split(SEPARATOR);
     return {
-      ...(isChecking ? { node: CHECKS, check: name.slice(CHECKS.length) } : { node: name }),
+      node,
+      ...(isChecking && { check }),
+      ...(isChecking && failed !== undefined && { stall: { check: failed, message } }),
       incarnation: this.ints[INCARNATION] as number,
       timeUs: this.time[0] as number,
       event: this.ints[EVENT] as number,
