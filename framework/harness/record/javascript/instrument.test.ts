@@ -52,6 +52,14 @@ async function record(
   };
 }
 
+test("the bundler's call that keeps a function's name is no step", async () => {
+  const source = 'const files = { read: (n) => n }; var result = [files.read(1), files.read.name];';
+  const { steps, results } = await record(source, true);
+
+  expect(results).toEqual(['[1,"read"]', '[1,"read"]']);
+  expect(steps.filter((step) => step.startsWith('1  read:'))).toEqual([]);
+});
+
 test('a function that the bundler has renamed keeps its name', async () => {
   const { steps } = await record(`const f = () => { const f = (n) => n + 1; return f(1); };
     const result = f();`);

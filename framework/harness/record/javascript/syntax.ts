@@ -103,6 +103,8 @@ export function keyInPattern(pattern: Js.AnyNode, id: Js.Identifier): string | n
 /** Returns true for a function or class, which can take its name from the code around it. */
 export function isDefinition(node: Js.Expression): boolean {
   const inner = withoutParentheses(node);
+  // The bundler wraps only definitions in `__name`.
+  if (inner.type === 'CallExpression') return keyName(inner.callee) === '__name';
   return isFunction(inner) || inner.type === 'ClassExpression';
 }
 
