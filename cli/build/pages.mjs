@@ -305,8 +305,15 @@ const WORKER_OUTPUT = {
   generatedCode: { symbols: false },
 };
 
-/** @type {(id: string) => string} */
-const fromRoot = (id) => (path.isAbsolute(id) ? normalizePath(path.relative(root, id)) : id);
+/**
+ * Names a module in the same way in a copy of the clone, also if its packages are behind a link.
+ * @type {(id: string) => string}
+ */
+const fromRoot = (id) =>
+  (path.isAbsolute(id) ? normalizePath(path.relative(root, id)) : id).replace(
+    /^.*?(?=node_modules\/)/,
+    '',
+  );
 
 /** @type {(layout: Omit<Layout, 'common'>) => Record<string, string>} */
 const entriesOf = ({ core, packs }) =>
