@@ -2,7 +2,7 @@ import { eventLabel } from '../kernel/event.ts';
 import { isTime, MAX_MS, msToUs } from '../kernel/time.ts';
 import type { Reached } from '../node/code-point.ts';
 import { namesProblem, formatValue, type FaultBase, type FaultKind } from './fault-kind.ts';
-import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
+import { describeTarget, isConcrete, nodesOf, type NodeTarget } from './target.ts';
 
 /**
  * Crashes a node at a specific place in its code and restarts it `downMs` later. The place is
@@ -57,7 +57,8 @@ export const crashPoint: FaultKind<CrashPoint> = {
   describe({ node, call, when = 'before', point }) {
     const place =
       point === undefined ? `${when} its ${ordinal(call!)} call to env` : `at "${point}"`;
-    return `crash ${describeTarget(node)} ${place}`;
+    const isChoice = isConcrete(node) && nodesOf(node).length > 1;
+    return `crash ${isChoice ? 'one of ' : ''}${describeTarget(node)} ${place}`;
   },
   start(site, action) {
     const { id, node, life, call, when = 'before', point, nth = 1, downMs } = action;
@@ -80,7 +81,7 @@ export const crashPoint: FaultKind<CrashPoint> = {
       const { kernel } = site;
       const at = kernel.now + msToUs(downMs, 'downMs');
       kernel.schedule('action', undefined, at, restart, eventLabel(id));
-      site.crashed(id, at);
+      site.crashed(id, at, crashPoint.describe({ ...action, node: by }));
       site.holdDown(by);
     };
     const traps = nodesOf(node).map((by) =>

@@ -50,8 +50,8 @@ export interface FaultSite {
   letUp(id: string): void;
   /** Reports that the action has affected something, such as a message or a disk operation. */
   matched(actionId: string): void;
-  /** Reports that a crash point crashes its node now, and when the node is due to restart. */
-  crashed(id: string, restartUs: number): void;
+  /** Reports that a crash point fires now. `text` describes it with the node that it crashes. */
+  crashed(id: string, restartUs: number, text: string): void;
 }
 
 /** A validation error in a fault action: the field and the reason. */

@@ -94,7 +94,8 @@ export class Faults {
       holdDown: (id, keepsPower) => world.holdDown(id, keepsPower),
       letUp: (id) => world.letUp(id),
       matched: (id) => void this.idle.delete(id),
-      crashed: (id, restartUs) => {
+      crashed: (id, restartUs, text) => {
+        this.texts.set(id, text);
         this.crashEvents.set(id, kernel.event);
         this.crashesUs.set(id, kernel.now);
         this.restartsUs.set(id, restartUs);

@@ -52,6 +52,19 @@ const KINDS: Readonly<Record<string, readonly [hits: object, misses: object]>> =
   ],
 };
 
+test('a crash point is described by the one node that it has crashed', async () => {
+  const point = { kind: 'crash-point', node: ['b', 'a'], atMs: 0, downMs: 1 } as const;
+  const world = await run([
+    { ...point, id: 'hits', call: 150 },
+    { ...point, id: 'misses', call: 999 },
+  ]);
+
+  expect(['hits', 'misses'].map((id) => world.describedFault(id).text)).toEqual([
+    'crash a before its 150th call to env',
+    'crash one of b a before its 999th call to env',
+  ]);
+});
+
 test.each(Object.keys(KINDS))('a fault is reported as idle without %s', async (what) => {
   const [hits, misses] = KINDS[what]!;
   const faults = [
