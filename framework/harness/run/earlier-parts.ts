@@ -35,7 +35,11 @@ export interface PartSource {
   readonly isKept: boolean;
 }
 
-export type FindPart = (part: PartName, implementation: Implementation) => PartSource;
+/** The sources of the parts that are edited in a clone. */
+export type EditedParts = Partial<Record<PartName, PartSource>>;
+
+/** Returns a part's source. A platform without source files knows only the edited ones. */
+export type FindPart = (part: PartName, implementation: Implementation) => PartSource | undefined;
 
 export type PlanPredates = (change: ChangeName, part?: PartName, origin?: PartOrigin) => boolean;
 
@@ -43,7 +47,6 @@ export type PlanPredates = (change: ChangeName, part?: PartName, origin?: PartOr
 export interface RunCode {
   readonly implementation: Implementation;
   readonly isBuiltInScenario: boolean;
-  /** Undefined on a platform without source files. */
   readonly findPart: FindPart | undefined;
   readonly warn: (text: string) => void;
 }

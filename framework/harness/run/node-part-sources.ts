@@ -4,7 +4,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { hashString } from '../../../sim/index.ts';
 import type { Implementation } from '../define/implementation.ts';
 import { packageFile } from '../files/node-package-file.ts';
-import type { PartName, PartSource } from './earlier-parts.ts';
+import type { EditedParts, PartName, PartSource } from './earlier-parts.ts';
 
 interface Part {
   readonly files: readonly string[];
@@ -100,8 +100,7 @@ function isCopyOf(part: Part, original: string, file: string): boolean {
   return basename(dirname(resolve(file))) === basename(dirname(original));
 }
 
-function readPart(part: Part, { files }: Implementation): PartSource {
-  const bundled = files?.() ?? [];
+function readPart(part: Part, bundled: readonly string[] = []): PartSource {
   const sources = part.files.map((original) => {
     const copy = bundled.find((file) => isCopyOf(part, original, file));
     const path = copy ?? packageFile(original);
@@ -119,5 +118,11 @@ const found = new WeakMap<Implementation, Partial<Record<PartName, PartSource>>>
 /** Returns a part's source in the code under test, or else in the running Faultlab. */
 export function findPart(name: PartName, implementation: Implementation): PartSource {
   if (!found.has(implementation)) found.set(implementation, {});
-  return (found.get(implementation)![name] ??= readPart(PARTS[name], implementation));
+  return (found.get(implementation)![name] ??= readPart(PARTS[name], implementation.files?.()));
+}
+
+/** Returns the parts that are edited in the running Faultlab, for the build of its pages. */
+export function editedParts(): EditedParts {
+  const sources = Object.entries(PARTS).map(([name, part]) => [name, readPart(part)] as const);
+  return Object.fromEntries(sources.filter(([, { isEdited }]) => isEdited));
 }

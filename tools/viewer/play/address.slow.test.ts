@@ -5,7 +5,7 @@ import { parseRunSpec } from '../../../framework/harness/live/parse-run-spec.ts'
 import { nodeHost } from '../../../framework/harness/run/node-host.ts';
 import { registry } from '../../../scenarios/testing/caught.ts';
 import { isSameSpec } from './activity.ts';
-import { decodeRun, encodeRun } from './address.ts';
+import { decodeRun, encodeRun, linkWarnings } from './address.ts';
 
 const wish = { scenario: 'kvraft/chaos-3', seed: '1', params: { chaosMs: 500 } };
 /** The digest of that run in version 0.4.0. */
@@ -24,6 +24,19 @@ test('a link of 0.4.0 keeps its run, also when it is shared again', async () => 
   expect(await digestOf(oldLink)).toBe(digest);
   expect(await digestOf(sharedAgain)).toBe(digest);
   expect(await digestOf(await encodeRun(wish, digest))).not.toBe(digest);
+});
+
+test('a link of 0.4.0 names an edited part that it keeps', async () => {
+  const source = { file: 'raft/mine.ts', isEdited: true, isCopy: false, isKept: true };
+  const platform = { host: { ...nodeHost(), findPart: () => source }, clockMs: () => 0 };
+  const shared = await decodeRun(oldLink);
+  const { report } = await executeSpec(registry, parseRunSpec(shared.wish), 'verdict', platform);
+
+  expect(linkWarnings(shared, report.result)).toContainEqual(
+    expect.stringMatching(/keeps the group commit .* raft\/mine\.ts may not have run/),
+  );
+  expect(linkWarnings(shared, { digest })).toEqual([]);
+  expect(linkWarnings(shared, { digest: '0' })).toEqual([expect.stringContaining('0.4.0')]);
 });
 
 test('a link of 0.4.0 still matches the lesson or challenge that it came from', async () => {

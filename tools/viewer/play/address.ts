@@ -1,5 +1,6 @@
 /** Reads and writes the fragment of the playground's URL, such as `#lesson=figure-8&step=3`. */
 import { upgradeLink } from '../../../framework/harness/define/upgrade.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { VERSION } from '../../../framework/harness/define/version.ts';
 import { withCurrentNames, type RunSpec } from '../../../framework/harness/pack/run-spec.ts';
 import { fromBase64, gunzipped, gzipped } from '../load/gzip.ts';
@@ -99,15 +100,18 @@ export async function decodeRun(encoded: string): Promise<SharedRun> {
   return { faultlab, wish: withCurrentNames(upgradeLink(wish, faultlab)), digest };
 }
 
-/** Returns a warning if the recomputed run's `digest` differs from the digest in a shared link. */
-export function mismatchWarning(
+/**
+ * Returns the warnings about a shared link's run: that its digest differs from the link's, and
+ * those of the run itself if another version has made the link, since they name the parts it keeps.
+ */
+export function linkWarnings(
   { faultlab, ...sent }: SharedRun,
-  digest: string,
-): string | undefined {
-  if (sent.digest === digest) return undefined;
-  const cause =
-    faultlab === VERSION
-      ? 'The code may have changed since the link was made'
-      : `The link was made by Faultlab ${faultlab}, and this is ${VERSION}`;
-  return `This run differs from the one that was shared. ${cause}.`;
+  { digest, warnings = [] }: Pick<RunResult, 'digest' | 'warnings'>,
+): readonly string[] {
+  const isOwnVersion = faultlab === VERSION;
+  const cause = isOwnVersion
+    ? 'The code may have changed since the link was made'
+    : `The link was made by Faultlab ${faultlab}, and this is ${VERSION}`;
+  const mismatch = `This run differs from the one that was shared. ${cause}.`;
+  return [...(sent.digest === digest ? [] : [mismatch]), ...(isOwnVersion ? [] : warnings)];
 }

@@ -8,7 +8,7 @@ import {
   decodeRun,
   encodeRun,
   formatAddress,
-  mismatchWarning,
+  linkWarnings,
   parseAddress,
   type Address,
 } from './address.ts';
@@ -187,8 +187,7 @@ export class Router {
       const isPrepared = hasActivity && session.state.spec.edits?.messages !== undefined;
       const spec = isPrepared ? shared.wish : withMessagesAsMoves(shared.wish);
       if (!(await begin(session, spec, activity))) return false;
-      const warning = mismatchWarning(shared, session.player.app.model.data.about.result.digest);
-      if (warning !== undefined) problems.push(warning);
+      problems.push(...linkWarnings(shared, session.player.app.model.data.about.result));
       return true;
     } catch (error) {
       problems.push((error as Error).message);
