@@ -12,7 +12,8 @@ export interface Slow extends FaultBase {
 
 export const slow: FaultKind<Slow> = {
   problem: ({ stepMs }) => rangeProblem('stepMs', stepMs),
-  describe: ({ node, stepMs }) => `slow ${describeTarget(node)}: ${rangeText(stepMs)} ms per step`,
+  describe: ({ node, stepMs }) =>
+    `slow down ${describeTarget(node)} by ${rangeText(stepMs)} ms per event`,
   start(site, { id, node, stepMs }) {
     const lifts = nodesOf(node).map((name) => {
       const draws = site.streams.stream(`fault/${id}/${name}`);
