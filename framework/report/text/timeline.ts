@@ -23,6 +23,7 @@ export function timelineText(spans: readonly Span[], width: number): string {
   const endMs = spans.reduce((end, { toMs }) => Math.max(end, toMs), 1);
   const columnOf = (ms: number): number =>
     Math.min(columns - 1, Math.floor((ms * columns) / endMs));
+  const drawn = new Set<string>();
   const lines = rows.map((row) => {
     const cells = Array.from({ length: columns }, () => IDLE);
     for (const span of byRow.get(row)!) {
@@ -36,17 +37,20 @@ export function timelineText(spans: readonly Span[], width: number): string {
       const { label = '' } = span;
       if (label.length <= room) cells.splice(from + 1, label.length, ...label.split(''));
     }
+    for (const cell of cells) drawn.add(cell);
     return `  ${row.padEnd(margin - 4)}  ${cells.join('')}`;
   });
   const kinds = new Map(spans.map(({ mark, what }) => [mark, what]));
   const legend = [...kinds]
+    .filter(([mark]) => drawn.has(mark))
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([mark, what]) => `${mark} ${what}`);
+  if (drawn.has(IDLE)) legend.push(`${IDLE} none`);
   const scale = `(${(endMs / 1000).toFixed(3)} s in ${columns} columns)`;
   const more = byRow.size - rows.length;
   if (more > 0)
     lines.push(`  and ${more.toLocaleString('en-US')} more rows with the same kinds of marks`);
-  return [...lines, ...filled([...legend, `${IDLE} idle`, scale], width)].join('\n');
+  return [...lines, ...filled([...legend, scale], width)].join('\n');
 }
 
 /** Picks the rows to show by taking one row per kind of span in turn, rarest kind first. */
