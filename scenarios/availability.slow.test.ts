@@ -5,6 +5,7 @@ import { parsePlan } from '../framework/harness/files/plan-file.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
+import { passText } from '../framework/report/text/pass.ts';
 import { makeReplicatedKvClerk, type MakeReplicatedKvClerk } from '../kvsrv/index.ts';
 import { makeCoordinator } from '../mapreduce/index.ts';
 import { makeRaft, raftOf, raftPorts, type MakeRaft } from '../raft/index.ts';
@@ -138,6 +139,30 @@ test('a job must finish without a worker that is cut off', async () => {
   });
 
   expect(result.reason).toMatch(/^the job made no progress .* w1 was healthy/);
+});
+
+test('a pass credits a job only with the faults that it has worked through', async () => {
+  const run = (crash: Settings['crash']) =>
+    runExperiment('mapreduce', {
+      time: '3s',
+      crash,
+      params: { files: 10, reduces: 1, intermediate: 'shared' },
+    });
+  const endMs = Math.floor((await run('w1@100ms')).result.measured!.untilMs);
+  const text = passText(await run(['w1@100ms', `w2@${endMs - 5}ms`, 'w3@2900ms']));
+
+  expect(text).toMatch(/ran +5 workers; the job took/);
+  expect(text).toMatch(
+    /crash w1 from 0.1 s on, crash w2 from [\d.]+ s on;\s+not counting 1 fault after/,
+  );
+  expect(text).toContain('progress the job still advanced while w1 was down\n  service');
+});
+
+test('a pass that has served nothing during its faults says so once', async () => {
+  const text = passText(await runExperiment('kv', { loss: '100%', time: '1s' }));
+
+  expect(text).toMatch(/nothing was served in the first 1s[^]*answered only after the faults/);
+  expect(text).not.toMatch(/recovered|completed/);
 });
 
 test('a sweep says what its service has survived, and what it has checked', async () => {

@@ -110,7 +110,7 @@ describe('a job over files', () => {
     );
 
     expect(code).toBe(0);
-    expect(out).toContain('kept working in 6 seeds');
+    expect(out).toContain('still advanced in 6 seeds');
   });
 
   test('suspects an application whose output differs from a sequential run', async () => {

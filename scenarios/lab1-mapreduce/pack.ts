@@ -21,12 +21,13 @@ import { withRules } from '../handout-rules.ts';
 import { lab1Rules } from './rules.ts';
 import { labComponents } from '../lab-components.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { OUTPUT_CHECK } from './checks.ts';
 import { isWorker } from './cluster.ts';
 import { isFinishedTask } from './timeline.ts';
 
 const asJob = (scenario: Scenario): Scenario => ({
   ...scenario,
-  job: { isWorker, isFinishedTask },
+  job: { isWorker, isFinishedTask, mainCheck: OUTPUT_CHECK },
 });
 
 /** Lab 1: MapReduce. The course publishes no reference timings for this lab. */

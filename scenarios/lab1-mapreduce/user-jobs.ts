@@ -22,7 +22,7 @@ import { withDefaults, type ParamsSchema } from '../../framework/harness/define/
 import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { drawJobChaos } from './chaos-plan.ts';
-import { OUTPUT_CHECK, outputsAreWrittenOnce } from './checks.ts';
+import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, FILES, mapReduceLayers } from './cluster.ts';
 import { drawInputs, type Inputs } from './inputs.ts';
 import {
@@ -123,7 +123,6 @@ const declaration: ClusterDeclaration<Params, Running> = {
   ...jobCluster('workers', ({ expiryMs, mapMs, splitKB, cpuMsPerMB, reduceMs }: Params) =>
     Math.max(expiryMs, mapMs + Math.ceil((splitKB * cpuMsPerMB) / 1000), SLOW_KEYS * reduceMs),
   ),
-  mainCheck: OUTPUT_CHECK,
   jobProgress: ({ cluster }) =>
     cluster.doneMs === undefined
       ? cluster.progress() +

@@ -29,7 +29,7 @@ export interface CourseFields {
   readonly isBuiltIn?: boolean | undefined;
   /** Set for a batch job, whose report describes workers and tasks instead of clients. */
   readonly job?:
-    | { isWorker(node: string): boolean; isFinishedTask(span: Span): boolean }
+    | { isWorker(node: string): boolean; isFinishedTask(span: Span): boolean; mainCheck?: string }
     | undefined;
 }
 

@@ -1,7 +1,7 @@
 /** Decides whether a service must work under the faults of the moment, and describes them. */
 import type { FaultAction } from '../../../sim/index.ts';
 import type { ToleratedFaults } from '../define/cluster.ts';
-import { networkLimitText, networkStateOf } from './network-state.ts';
+import { networkStateOf } from './network-state.ts';
 import { hasTargets, lingeringFaults, survivorsOf, type Survivors } from './survivors.ts';
 import type { ClusterRun, Topology } from './topology.ts';
 import { quorumOdds } from './quorum-odds.ts';
@@ -48,9 +48,7 @@ export function conditionOf(
   const unknown = active.find((fault) => !isUnderstood(fault, topology));
   const excuse =
     (unknown && `"${world.describedFault(unknown.id).text}" was in force`) ??
-    (network.quality === 'bad'
-      ? `${network.texts.join(' and ')} (${networkLimitText(tolerance)})`
-      : undefined) ??
+    (network.quality === 'bad' ? network.texts.join(' and ') : undefined) ??
     lossExcuse(present, topology);
   if (excuse !== undefined) return { survivors, isTolerated: false, text: excuse };
   const text = [...lossTexts(present), ...network.texts].join(' and ');

@@ -20,12 +20,6 @@ export function isNetworkFault(
   return fault.kind === 'loss' || fault.kind === 'delay';
 }
 
-/** States the worst network on which progress is always checked. */
-export function networkLimitText({ maxLossPpm, maxRoundTripMs }: ToleratedFaults): string {
-  const percent = maxLossPpm / 10_000;
-  return `the check allows ${percent}% loss and ${maxRoundTripMs} ms more per round trip`;
-}
-
 /** @param latencyMs the latency that counts as a fault, but is not one of the kind `delay` */
 export function networkStateOf(
   active: readonly FaultAction[],

@@ -2,6 +2,7 @@ import type { NodeSets, ToleratedFaults } from '../define/cluster.ts';
 import type { PlannedNode } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
+import type { Span } from '../define/span.ts';
 import type { Tester } from '../define/tester.ts';
 
 /** The nodes of one plan, classified by the declaration of its cluster. */
@@ -38,6 +39,8 @@ export interface ClusterRun extends Tester<unknown, object> {
   readonly topology: Topology;
   /** Stops the simulation, so that the checks can run. */
   finish(): void;
+  /** Returns the spans that the run has recorded so far. */
+  timeline(): Span[];
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Collects the facts with which a pass says what ran, what hit it and what was checked. */
 import type { DescribedFault } from '../../../sim/faults/faults.ts';
 import { profileByName, type FaultAction } from '../../../sim/index.ts';
+import type { ToleratedFaults } from '../define/cluster.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { titleOfCheck } from '../judge/check-titles.ts';
@@ -25,6 +26,10 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
   readonly faults: readonly (FaultAction & DescribedFault)[];
   /** True if the scenario can demand progress during the faults that an experiment names. */
   readonly hasTolerance?: boolean | undefined;
+  /** The worst network on which such progress is always required. */
+  readonly network?: Pick<ToleratedFaults, 'maxLossPpm' | 'maxRoundTripMs'> | undefined;
+  /** The number of times that a node crashed or exited, except after the end of a job. */
+  readonly crashes: number;
   /** The number of the plan's overrides that have applied to a message. */
   readonly messageFaults: number;
   /** The number of requests, replies and one-way messages. */
@@ -61,8 +66,11 @@ export function overviewOf(
     .nodeIds()
     .reduce((max, id) => Math.max(max, world.machine(id).clock.slowPpm), 0);
   const measured = measureRun(scenario, tester);
+  const endUs = measured?.unit === 'task' ? Math.round(1000 * measured.untilMs) : Infinity;
+  const crashTimesUs = world.nodeIds().flatMap((id) => world.machine(id).crashTimesUs);
+  const { tolerance } = tester.topology;
   return {
-    ...sizesOf(tester),
+    ...sizesOf(scenario, tester),
     healedMs,
     ...(slowPpm > 0 && { slowPpm }),
     profile,
@@ -72,7 +80,12 @@ export function overviewOf(
     faults: world.faultsStarted
       .filter((fault) => !idle.has(fault.id) && !isDistance(fault))
       .map((fault) => ({ ...fault, ...world.describedFault(fault.id) })),
-    hasTolerance: scenario.experiment !== undefined && tester.topology.tolerance !== undefined,
+    hasTolerance: scenario.experiment !== undefined && tolerance !== undefined,
+    network: tolerance && {
+      maxLossPpm: tolerance.maxLossPpm,
+      maxRoundTripMs: tolerance.maxRoundTripMs,
+    },
+    crashes: world.crashes - crashTimesUs.filter((us) => us > endUs).length,
     messageFaults: world.network.overrides.total - world.network.overrides.unmatched,
     sent: world.network.counters.sentWithReplies,
     ...checksOf(scenario, tester),
@@ -88,18 +101,15 @@ export function overviewOf(
   };
 }
 
-function sizesOf({
-  plan,
-  history,
-  topology,
-}: ScenarioTester): Pick<Overview, 'servers' | 'clients'> {
+function sizesOf(
+  { job }: Scenario,
+  { plan, history, topology }: ScenarioTester,
+): Pick<Overview, 'servers' | 'clients'> {
   const planned = new Set(plan.clients.map(({ id }) => id));
-  // Raft's clients are part of the tester, so only the history knows them.
-  const recorded = history.lines.map(({ client }) => client).filter((id) => planned.has(id));
-  return {
-    servers: topology.servers.length,
-    clients: new Set([...topology.clients, ...recorded]).size,
-  };
+  // Only the history knows Raft's clients, which are part of the tester, and those of a script.
+  const recorded = new Set(history.lines.map(({ client }) => client));
+  const { size } = new Set([...topology.clients, ...[...recorded].filter((id) => planned.has(id))]);
+  return { servers: topology.servers.length, clients: size || (job ? 0 : recorded.size) };
 }
 
 /** Says where the nodes are, if the user has chosen a network with regions. */
@@ -130,7 +140,7 @@ export function experimentOverview(
   const { profile, disk, clocks, hardware, params } = tester.plan;
   const timeMs = healingMs(params);
   const setup = {
-    ...sizesOf(tester),
+    ...sizesOf(scenario, tester),
     ...(timeMs && { time: `${timeMs / 1000}s` }),
     profile,
     disk,
@@ -168,7 +178,9 @@ function checksOf(
   const judged = scenario.checks.filter((check) => check.unchecked?.(cluster) === undefined);
   const invariants = [...evidence.invariants, ...evidence.observers.flatMap((list) => list())];
   const asserted = [...(checks.asserted ?? [])].filter((name) => !invariants.includes(name));
-  const main = asserted.filter((name) => name === scenario.cluster?.mainCheck);
+  const main = asserted.filter(
+    (name) => name === (scenario.cluster?.mainCheck ?? scenario.job?.mainCheck),
+  );
   return {
     checks: titlesOf([...main, ...judged.map(({ name }) => name), ...asserted.toReversed()]),
     invariants: titlesOf(invariants),

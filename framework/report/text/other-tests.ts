@@ -45,7 +45,8 @@ export function omittedTestsTexts(
     groupBy(skipped, ({ reason }) => reason),
     ([reason, { length }]) => `${length} because ${reason}`,
   );
-  const advice = hasFailed || summary?.failed.length !== 0 ? '' : ', which a longer sweep reaches';
+  const advice =
+    hasFailed || summary?.failed.length !== 0 ? '' : ', which a higher --count reaches';
   const rest = `not run: ${counted(notReached.length, 'more test')}${advice}`;
   const named = `${rest}: ${someTests(notReached)}`;
   return [

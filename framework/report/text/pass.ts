@@ -1,6 +1,7 @@
 /** The report of a pass: what ran, which faults hit, what was checked and how the service fared. */
 import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
+import { TOLERANCE } from '../../harness/measure/measurements.ts';
 import type { Overview } from '../../harness/run/overview.ts';
 import type { DescribedFault } from '../../../sim/faults/faults.ts';
 import { diskProfileByName, profileByName, type FaultAction } from '../../../sim/index.ts';
@@ -8,7 +9,7 @@ import { quoted } from '../shell-word.ts';
 import { activityText, AFTER_COMMA, counted, detailLines, runLine, seconds, wrap } from './run.ts';
 import { isCrash } from '../../harness/define/assumptions.ts';
 import { duration, measuredText, outageText, rounded } from './measurements.ts';
-import { progressText, settingsText } from './survival.ts';
+import { checksText, progressTexts, settingsText } from './survival.ts';
 
 /** A result with the overview that a traced run has if it passes. */
 interface Outcome {
@@ -26,6 +27,12 @@ const CHECKS_WIDTH = 100 - INDENT.length;
 
 const BETWEEN_ITEMS = /(?<=[,;]) /;
 
+/** Matches the space between two clauses, unless the second only refers to an option. */
+const BETWEEN_CLAUSES = /(?<=;) (?!see)/;
+
+/** Matches any space, except within a last clause that names an option. */
+const BEFORE_OPTION = /(?<=;) | (?![^;]*--[^;]*$)/;
+
 /** The first character stands for no operation at all. */
 const BARS = '·▁▂▃▄▅▆▇█';
 
@@ -41,18 +48,15 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
   };
   const { hasTolerance = false, faults, healedMs, measured } = overview;
   const hasFaults = faults.length > 0 || result.activity['crashes']! + result.activity['lost']! > 0;
-  const hasOwnFaults = hasTolerance && faults.length > 0 && healedMs !== undefined;
+  const hasHealed =
+    hasTolerance && faults.length > 0 && healedMs !== undefined && result.isUndisturbed !== true;
   const rows = [
     ...row('ran', ranText(result, overview), / /),
-    ...row(
-      'settings',
-      [settingsText(result), ...profileTexts(overview)].filter(Boolean).join(', '),
-      AFTER_COMMA,
-    ),
+    ...row('settings', settingsRow(result, overview), BEFORE_OPTION),
     ...row('faults', faultsText(result, overview), BETWEEN_ITEMS),
-    ...row('checked', checkedText(result, overview), / /),
-    ...row('progress', progressText(result, hasOwnFaults), / /),
-    ...row('service', serviceText(overview), AFTER_COMMA),
+    ...row('checked', checkedText(result, overview), BEFORE_OPTION),
+    ...row('progress', progressTexts(result, hasHealed, overview.unit === 'task').join('\n'), / /),
+    ...row('service', serviceText(result, overview), BETWEEN_CLAUSES),
     ...row('outage', measured ? outageText(measured, hasFaults) : '', BETWEEN_ITEMS),
     ...row('counted', countedText(result, overview), AFTER_COMMA),
   ];
@@ -63,12 +67,21 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
 export function passDetails({ result, overview }: Outcome, width: number = 80): string[] {
   if (overview === undefined) return [];
   const checks = [...overview.checks, ...overview.invariants];
-  const { profile, disk, clocks, hardware, measured, unit, slowPpm } = overview;
+  const { profile, disk, clocks, hardware, measured, unit, slowPpm, network } = overview;
   const rates = slowPpm === undefined ? '' : ` but up to ${slowPpm / 10_000}% slow`;
   const each = measured?.messagesPerOperation;
   return [
     'profiles',
     `  network ${profile}, disk ${disk}, clocks ${clocks}${rates}, hardware ${hardware}`,
+    ...(diskProfileByName(disk).unsynced === 'durable'
+      ? []
+      : ['  a crash can lose unsynced writes']),
+    ...(network === undefined || result.availability === undefined
+      ? []
+      : [
+          `  progress is required with up to ${network.maxLossPpm / 10_000}% loss, and ` +
+            `${network.maxRoundTripMs} ms of added delay per round trip`,
+        ]),
     '',
     'counters',
     // The table of metrics has the call times of a measured run.
@@ -84,50 +97,70 @@ export function passDetails({ result, overview }: Outcome, width: number = 80): 
   ];
 }
 
-function ranText(
-  { simMs, wallMs, activity: { lost = 0 } }: RunResult,
-  { servers, clients, healedMs = simMs, unit, sent }: Overview,
-): string {
+/** The final checks take a moment after any phase of faults, which is not worth a mention. */
+function ranMs({ simMs }: RunResult, { healedMs = simMs }: Overview): number {
+  return simMs > 1.1 * healedMs ? simMs : healedMs;
+}
+
+function ranText(result: RunResult, overview: Overview): string {
+  const {
+    wallMs,
+    unrecovered,
+    activity: { lost = 0 },
+  } = result;
+  const { servers, clients, unit, sent, measured } = overview;
   const nodes = [
     ...(servers === 0 ? [] : [counted(servers, unit === 'task' ? 'worker' : 'server')]),
     ...(clients === 0 ? [] : [counted(clients, 'client')]),
-  ];
-  // The final checks take a moment after any phase of faults, which is not worth a mention.
-  const time = duration(simMs > 1.1 * healedMs ? simMs : healedMs);
+  ].join(' and ');
   const messages =
     lost === 0 ? counted(sent, 'message') : `${lost} of ${counted(sent, 'message')} lost`;
-  const what = `${nodes.join(' and ')} for ${time}`.trimStart();
+  const what =
+    measured?.unit === 'task' && unrecovered === undefined
+      ? `${nodes}; the job took ${duration(measured.untilMs)}`
+      : `${nodes} for ${duration(ranMs(result, overview))}`.trimStart();
   return `${what}; ${messages}; simulated in ${seconds(wallMs)}`;
 }
 
-function faultsText(
-  { activity, simMs, programsHash }: RunResult,
-  { faults, messageFaults, disk, healedMs = simMs }: Overview,
-): string {
-  const kinds = [...groupBy(faults, ({ kind }) => kind)].toSorted(
-    ([, a], [, b]) => b.length - a.length,
-  );
-  const { crashes = 0 } = activity;
-  const texts = kinds.flatMap(([kind, same]) => {
-    const isListed = (same.length === 1 ? kinds : faults).length <= MAX_LISTED_FAULTS;
-    if (isListed) return same.map((fault) => fault.text + windowText(fault, healedMs));
-    // One fault can crash several nodes, and every report counts the nodes that crashed.
-    return countedFaults(kind === 'crash' ? crashes : same.length, kind);
-  });
+/** Names the faults that took effect. Those that came after the end of a job are only counted. */
+function faultsText({ simMs, programsHash }: RunResult, overview: Overview): string {
+  const { messageFaults, crashes, measured, healedMs = simMs } = overview;
+  const jobEndMs = measured?.unit === 'task' ? measured.untilMs : Infinity;
+  const faults = overview.faults.filter(({ fromUs }) => fromUs / 1000 <= jobEndMs);
+  const kinds = [...groupBy(faults, countedKind)];
+  const texts = kinds
+    .toSorted(([, a], [, b]) => b.length - a.length)
+    .flatMap(([kind, same]) => {
+      const isListed = (same.length === 1 ? kinds : faults).length <= MAX_LISTED_FAULTS;
+      if (isListed) return same.map((one) => one.text + windowText(one, healedMs, jobEndMs));
+      // One fault can crash several nodes, and every report counts the nodes that crashed.
+      return countedFaults(kind === 'crash' ? crashes : same.length, kind);
+    });
   // A script can also crash a node directly, without a fault action. A Node.js program that exits
   // by itself adds to the same counter.
   const exits = programsHash === undefined ? '' : ` or exit${crashes === 1 ? '' : 's'}`;
   if (crashes > 0 && !faults.some(isCrash)) texts.push(countedFaults(crashes, 'crash') + exits);
   if (messageFaults > 0) texts.push(counted(messageFaults, 'message fault'));
-  const isLossy = crashes > 0 && diskProfileByName(disk).unsynced !== 'durable';
-  return (texts.join(', ') || 'none') + (isLossy ? '; a crash can lose unsynced writes' : '');
+  const late = overview.faults.length - faults.length;
+  const lifted = measured?.liftedMs;
+  return [
+    [texts.join(', '), networkText(overview)].filter(Boolean).join('; ') || 'none',
+    ...(late === 0 ? [] : [`not counting ${counted(late, 'fault')} after the job had finished`]),
+    ...(lifted === undefined
+      ? []
+      : [`the job finished only after the faults ended at ${moment(lifted)}`]),
+  ].join('; ');
+}
+
+/** Returns the kind under which a reader would count a fault. */
+function countedKind(fault: FaultAction): FaultAction['kind'] {
+  if (fault.kind === 'cut') return fault.types === undefined ? 'partition' : 'loss';
+  return fault.kind === 'crash-point' ? 'crash' : fault.kind;
 }
 
 /** The nouns by which faults are counted. Each has a regular plural. */
 const NOUNS: Partial<Record<FaultAction['kind'], string>> = {
-  'crash-point': 'crash point',
   partition: 'partition',
-  cut: 'network cut',
   pause: 'pause',
   clog: 'stalled link',
   reset: 'connection reset',
@@ -140,6 +173,8 @@ const PERIODS: Partial<Record<FaultAction['kind'], string>> = {
   loss: 'message loss',
   delay: 'delayed messages',
   duplicate: 'duplicated messages',
+  reorder: 'reordered messages',
+  corrupt: 'corrupted messages',
 };
 
 function countedFaults(count: number, kind: FaultAction['kind']): string {
@@ -148,26 +183,39 @@ function countedFaults(count: number, kind: FaultAction['kind']): string {
   return counted(count, NOUNS[kind] ?? `${kind} fault`);
 }
 
-/** Returns nothing for a fault that has lasted for the whole phase of faults. */
-function windowText({ fromUs, untilUs = Infinity }: DescribedFault, healedMs: number): string {
+/** Returns nothing for a fault that has lasted for the whole phase of faults, or the whole job. */
+function windowText(
+  { fromUs, untilUs = Infinity }: DescribedFault,
+  healedMs: number,
+  jobEndMs: number,
+): string {
   const [from, until] = [moment(fromUs / 1000), moment(untilUs / 1000)];
-  if (fromUs === 0 && untilUs / 1000 >= healedMs) return '';
+  if (fromUs === 0 && untilUs / 1000 >= Math.min(healedMs, jobEndMs)) return '';
   if (from === until) return ` at ${from}`;
-  return ` from ${from} ${untilUs === Infinity ? 'on' : `to ${until}`}`;
+  return ` from ${from} ${untilUs / 1000 >= jobEndMs ? 'on' : `to ${until}`}`;
 }
 
-/** Names the profiles that are not ideal. The disk matters beside a crash, and is named there. */
-function profileTexts(overview: Overview): string[] {
-  const { profile, clocks, hardware, hasRegions = false } = overview;
+/** Says what the network does by itself. Returns '' for an ideal network. */
+function networkText({ profile, hasRegions }: Overview): string {
   const { requestLossPpm, latencyUs, regionUs } = profileByName(profile);
-  const isIdeal = requestLossPpm === 0 && latencyUs[1] <= 1000;
-  const effect = requestLossPpm === 0 ? 'delays' : `delays and ${requestLossPpm / 10_000}% loss`;
-  const where = regionUs === undefined || hasRegions ? '' : ' with all nodes in one region';
+  if (requestLossPpm === 0 && latencyUs[1] <= 1000) return '';
+  const loss = requestLossPpm === 0 ? '' : ` and ${requestLossPpm / 10_000}% random loss`;
+  const where =
+    regionUs === undefined || hasRegions === true ? '' : ', with all nodes in one region';
+  return `the network profile ${profile} adds delays${loss}${where}`;
+}
+
+/** Names the profiles of the machines that are not ideal, and the parameters of an experiment. */
+function settingsRow(result: RunResult, { clocks, hardware, unit }: Overview): string {
+  const params = settingsText(result);
+  const sized = unit === 'task' ? ' (by default, the job is sized to fill --time)' : '';
   return [
-    ...(isIdeal ? [] : [`network ${profile} (${effect})${where}`]),
-    ...(clocks === 'perfect' ? [] : [`clocks ${clocks}`]),
-    ...(hardware === 'ideal' ? [] : [`hardware ${hardware}`]),
-  ];
+    ...(clocks === 'perfect' ? [] : [`clock profile ${clocks}`]),
+    ...(hardware === 'ideal' ? [] : [`hardware profile ${hardware}`]),
+    ...(params === ''
+      ? []
+      : [`${params}${sized}; see run ${result.scenario.split('/')[0]} --help`]),
+  ].join(', ');
 }
 
 function checkedText(
@@ -182,11 +230,9 @@ function checkedText(
     faults.length > 0 && 10 * afterwards > operations ? ` (${afterwards} after the faults)` : '';
   const prefix =
     operations === 0 || unit === 'task' ? '' : `${counted(operations, 'operation')}${late}: `;
-  const texts = all.map((_, last) => {
-    const rest =
-      last + 1 < all.length ? [`${counted(all.length - last - 1, 'more check')} held`] : [];
-    return prefix + [...all.slice(0, last + 1), ...rest].join('; ');
-  });
+  const texts = all.map(
+    (_, i) => prefix + checksText(all.slice(0, i + 1), all.length, '--metrics'),
+  );
   return texts.findLast(({ length }) => length <= CHECKS_WIDTH) ?? texts[0]!;
 }
 
@@ -196,14 +242,18 @@ function countedText({ activity }: RunResult, { counters }: Overview): string {
   return activityText(Object.entries(activity).filter(([name]) => shown.includes(name)));
 }
 
-function serviceText({ service, measured }: Overview): string {
+function serviceText(result: RunResult, overview: Overview): string {
+  const { service, measured } = overview;
   if (service === undefined || measured === undefined || service.spanMs === 0) return '';
-  if (measured.startUpMs === undefined) return measuredText(measured);
+  const { unit, fromMs, untilMs, startUpMs } = measured;
+  // The first line says so if an experiment has served nothing.
+  if (startUpMs === undefined) return result.isUnserved === true ? '' : measuredText(measured);
   const peak = Math.max(...service.completed);
   const bars = service.completed.map(
     (count) => BARS[Math.ceil(((BARS.length - 1) * count) / peak)],
   );
-  return `${bars.join('')}  ${measuredText(measured)}`;
+  const isWhole = fromMs === 0 && Math.abs(untilMs / ranMs(result, overview) - 1) < TOLERANCE;
+  return `throughput ${bars.join('')}; ${measuredText(measured, isWhole || unit === 'task')}`;
 }
 
 function moment(ms: number): string {

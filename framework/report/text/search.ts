@@ -15,7 +15,7 @@ function many(count: number, noun?: string): string {
 export function extentText({ runs, singleFaults, combinations, failedRun }: SearchExtent): string {
   if (failedRun !== undefined)
     return `first failure found at run ${many(failedRun)} of ${many(runs)}`;
-  const { tried, total, ineffective = 0, excluded = [] } = singleFaults;
+  const { tried, total, excluded = [] } = singleFaults;
   const share = tried === total ? 'all' : `${many(tried)} of`;
   const singles =
     total === 0 ? 'no single faults' : `${share} ${many(total, 'single fault')} of one schedule`;
@@ -25,8 +25,7 @@ export function extentText({ runs, singleFaults, combinations, failedRun }: Sear
     tried > 0 &&
       tried < total &&
       `About ${many(roundedUp((runs * total) / tried))} runs would try every single fault`,
-    excluded.length > 0 && `The single faults leave out ${excluded.join(', ')}`,
-    ineffective > 0 && `The count omits ${many(ineffective, 'fault')} that had no effect`,
+    excluded.length > 0 && `Not tried as single faults: ${excluded.join(', ')}`,
   ]
     .filter((sentence) => sentence !== false)
     .join('. ');

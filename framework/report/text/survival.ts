@@ -12,16 +12,20 @@ import { duration } from './measurements.ts';
 /** With more waiting clients than this, a report only counts them. */
 const MAX_NAMED_CLIENTS = 5;
 
+const JOB = 'the job';
+
 /** Returns the limits of a pass that belong in its first line. */
 export function runCaveats({
   isUnserved,
   unrecovered,
   availability,
   uncheckedResults,
+  setup,
 }: RunResult): string[] {
+  const time = setup?.['time'];
   const stalledMs = isUnserved === true ? undefined : availability?.stalledMs;
   return [
-    ...(isUnserved === true ? ['nothing was served'] : []),
+    ...(isUnserved === true ? [`nothing was served${time ? ` in the first ${time}` : ''}`] : []),
     ...(stalledMs === undefined ? [] : [`the service stalled for ${duration(stalledMs)}`]),
     ...(unrecovered === undefined ? [] : ['recovery was not checked']),
     ...uncheckedCaveats(uncheckedResults),
@@ -79,31 +83,39 @@ export function settingsText({ settings = {} }: Pick<RunResult, 'settings'>): st
 }
 
 /**
- * Says how the service fared while the faults of a run lasted.
- * @param hasOwnFaults true if a cluster ran under its scenario's random mix of faults
+ * Says how the service fared while the faults of a run lasted, with one sentence per outcome.
+ * @param hasHealed true if a cluster had faults, which then ended
  */
-export function progressText(
-  { availability, unrecovered }: RunResult,
-  hasOwnFaults: boolean,
-): string {
-  if (availability === undefined)
-    return hasOwnFaults && unrecovered === undefined
-      ? 'the service recovered after the faults'
-      : '';
-  return availability.periods.map(periodText).join('; ');
+export function progressTexts(
+  { availability, unrecovered, isUnserved }: RunResult,
+  hasHealed: boolean,
+  isJob: boolean,
+): string[] {
+  const periods = availability?.periods ?? [];
+  // A service that never stopped had nothing to recover from, and a job simply finishes.
+  const hasAnswered = periods.length > 0 && periods.every(({ outcome }) => outcome === 'served');
+  const hasRecovered = hasHealed && unrecovered === undefined && !hasAnswered && !isJob;
+  const how = isUnserved === true ? 'answered only' : 'recovered';
+  return [
+    ...periods.map((period) => periodText(period, isJob)),
+    ...(hasRecovered ? [`the service ${how} after the faults ended`] : []),
+  ];
 }
 
-function periodText(period: FaultPeriod): string {
-  const { outcome, count, fromMs, untilMs, condition, waiting, servedBy } = period;
-  const who = waiting.length > MAX_NAMED_CLIENTS ? `${waiting.length} clients` : waiting.join(', ');
-  const length =
-    outcome === 'served' ? '' : `for ${count > 1 ? 'up to ' : ''}${duration(untilMs - fromMs)} `;
-  const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
-  if (outcome === 'served' && 2 * period.longestWaitMs > untilMs - fromMs) {
-    const wait = duration(period.longestWaitMs);
-    return `the service answered after a wait of up to ${wait} while ${condition}`;
+function periodText(period: FaultPeriod, isJob: boolean): string {
+  const { outcome, count, fromMs, untilMs, condition, waiting, servedBy, lostNodes } = period;
+  const length = `${count > 1 ? 'up to ' : ''}${duration(untilMs - fromMs)}`;
+  const named =
+    waiting.length > MAX_NAMED_CLIENTS ? `${waiting.length} clients` : waiting.join(', ');
+  const who = isJob ? JOB : named;
+  if (outcome === 'served') {
+    // Among many faults, the nodes could otherwise have been lost one after another.
+    const together = count > 1 && lostNodes > 1 ? ' at the same time' : '';
+    return sentence(outcome, who, `while ${condition}${together}`);
   }
-  return sentence(outcome, who, `${length}while ${condition}${groups}`);
+  if (outcome === 'unserved') return sentence(outcome, who, `while ${condition} (${length})`);
+  const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
+  return sentence(outcome, who, `for ${length} while ${condition}${groups}`);
 }
 
 function groupsText(servedBy: Readonly<Record<string, number>>): string {
@@ -113,33 +125,39 @@ function groupsText(servedBy: Readonly<Record<string, number>>): string {
 
 function sentence(outcome: PeriodOutcome, who: string, when: string): string {
   const sentences: Record<PeriodOutcome, string> = {
-    served: `the service kept working ${when}`,
-    unserved: `not confirmed ${when}: ${who} waited, but not long enough to fail the run`,
-    waived: `not confirmed ${when}: ${who} waited, which is allowed while a server is cut off`,
+    served: `${who === JOB ? 'the job still advanced' : 'the service still answered'} ${when}`,
+    unserved: `${who} waited ${when}, a period too short to check progress`,
+    waived: `not checked ${when}, because ${who} may wait for a server that is cut off`,
     excused: `not checked ${when}`,
   };
   return sentences[outcome];
 }
 
 /** Returns the paragraphs in which a sweep says what its passing runs have shown. */
-export function sweepSurvivalTexts({ survival }: Pick<SweepSummary, 'survival'>): string[] {
-  if (survival === undefined) return [];
-  const progress = progressOfSweep({ survival }, periodOutcomes);
-  const rows = {
-    settings: settingsText(survival),
-    checked: checkedOfSweep({ survival }),
-    progress: progress.join('; '),
-  };
+export function sweepSurvivalTexts(summary: SweepSummary): string[] {
+  const rows = { settings: settingsText(summary.survival ?? {}), checked: checkedOfSweep(summary) };
   return [
     ...Object.entries(rows).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`)),
-    ...sweepAssumptionTexts({ survival }),
+    ...progressOfSweep(summary, periodOutcomes),
+    ...sweepAssumptionTexts(summary),
   ];
 }
 
-/** Names the main checks of a sweep's passing runs, and counts the others. */
+function isOfJob({ measured }: SweepSummary): boolean {
+  return measured?.spreads.some(({ key }) => key === 'durationMs') === true;
+}
+
+/** Names some checks that held, counts the others, and says which option lists them. */
+export function checksText(named: readonly string[], count: number, option: string): string {
+  const more = count - named.length;
+  const rest = `${more} more check${more === 1 ? '' : 's'} held (see ${option})`;
+  return [...named, ...(more > 0 ? [rest] : [])].join('; ');
+}
+
+/** Names the main check of a sweep's passing runs, and counts the others. */
 export function checkedOfSweep({ survival }: Pick<SweepSummary, 'survival'>): string {
   const { main = [], count = 0 } = survival?.checked ?? {};
-  return [...main, ...(count > main.length ? [`${count - main.length} more`] : [])].join('; ');
+  return checksText(main.slice(0, 1), count, 'run --metrics');
 }
 
 /** Like {@link assumptionTexts}, for a sweep. */
@@ -153,17 +171,18 @@ export function sweepAssumptionTexts({ survival }: Pick<SweepSummary, 'survival'
 
 /** Describes the periods of faults that had one of these outcomes in a sweep's passing runs. */
 export function progressOfSweep(
-  { survival }: Pick<SweepSummary, 'survival'>,
+  summary: SweepSummary,
   outcomes: readonly PeriodOutcome[],
 ): string[] {
   return outcomes.flatMap((outcome) => {
-    const found = survival?.periods[outcome];
-    return found ? sentence(outcome, 'a client', occurrenceText(found)) : [];
+    const found = summary.survival?.periods[outcome];
+    const who = isOfJob(summary) ? JOB : 'a client';
+    return found ? `progress: ${sentence(outcome, who, occurrenceText(found))}` : [];
   });
 }
 
 function occurrenceText({ seeds, seed, text, isUniform }: Occurrence): string {
-  return `in ${seedsText(seeds)}${isUniform ? '' : `, as in seed ${seed}`} while ${text}`;
+  return `in ${seedsText(seeds)}${isUniform ? '' : `, for example in seed ${seed}`} while ${text}`;
 }
 
 function seedsText(count: number): string {

@@ -128,7 +128,7 @@ function briefLines(summary: SweepSummary, width: number, room: number): string[
     serviceLines({ ...summary, measured: measured && { ...measured, spreads } }, width),
     row('checked', checkedOfSweep(summary), width),
     row(medianLabel(summary), mainCounters(summary), width, AFTER_COMMA),
-    row('progress', progressOfSweep(summary, ['served']).join(), width),
+    progressLines(summary, width),
   ].reduce((all, next) => (all.length + next.length <= room ? [...all, ...next] : all), []);
 }
 
@@ -151,15 +151,24 @@ function mainCounters(summary: SweepSummary): string {
 }
 
 function metricsLines(summary: SweepSummary, width: number): string[] {
-  const { measured, latency, digest } = summary;
+  const { measured, latency, digest, search } = summary;
   return [
+    ...row(
+      'single faults without an effect',
+      String(search?.singleFaults.ineffective ?? ''),
+      width,
+    ),
     ...row(medianLabel(summary), activityText(mediansOf(summary)), width, AFTER_COMMA),
     ...(measured ? serviceLines(summary, width) : latencyLines(latency, 'median call', width)),
     ...row('checked', checkedOfSweep(summary), width),
-    ...row('progress', progressOfSweep(summary, ['served']).join(), width),
+    ...progressLines(summary, width),
     ...row('coverage probes', probesText(summary), width),
     `  digest ${digest}`,
   ];
+}
+
+function progressLines(summary: SweepSummary, width: number): string[] {
+  return progressOfSweep(summary, ['served']).flatMap((text) => wrap(text, '  ', width));
 }
 
 function serviceLines({ measured, failures }: SweepSummary, width: number): string[] {
@@ -185,7 +194,7 @@ function caveatLines(summary: SweepSummary, width: number): string[] {
     texts.flatMap((text) => wrap(text, '  ', width));
   return [
     ...wrapped(omittedTestsTexts(summary.otherTests, summary.failures > 0)),
-    ...row('progress', unshown.join('; '), width),
+    ...wrapped(unshown),
     ...wrapped(sweepAssumptionTexts(summary)),
     ...uncheckedLines(summary.unchecked),
     ...(failures === 0

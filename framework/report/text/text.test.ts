@@ -178,11 +178,12 @@ describe('the printed result of a run', () => {
   test('an unfinished search says how many runs it needs, and what its count leaves out', () => {
     const singleFaults = { tried: 700, total: 1000, ineffective: 2, excluded: ['torn writes'] };
     const search = { runs: 1500, singleFaults, combinations: 100 };
-    const text = sweepBlock(summarise('kv/chaos', [{ ...RESULT, search }], [], false));
+    const summary = summarise('kv/chaos', [{ ...RESULT, search }], [], false);
 
-    expect(text.replaceAll(/\s+/g, ' ')).toMatch(
-      /About 2,200 runs .* torn writes\. The count omits 2 faults that had no effect/,
+    expect(sweepBlock(summary).replaceAll(/\s+/g, ' ')).toMatch(
+      /About 2,200 runs .* Not tried as single faults: torn writes/,
     );
+    expect(sweepBlock(summary, undefined, undefined, true)).toContain('without an effect: 2');
   });
 
   test('a sweep omits a rare counter whose median is 0', () => {

@@ -5,14 +5,14 @@ import { Facts } from '../parts/facts.tsx';
 import { Verdict } from '../parts/verdict.tsx';
 import { clockText } from '../time/clock-text.ts';
 import { measuredText, outageText } from '../../../framework/report/text/measurements.ts';
-import { assumptionTexts, progressText } from '../../../framework/report/text/survival.ts';
+import { assumptionTexts, progressTexts } from '../../../framework/report/text/survival.ts';
 
 /** The tab with the run's settings, its result and the command that repeats it. */
 export function RunPanel({ app }: { readonly app: RunApp }): VNode {
   const { data } = app.model;
   const { result, world, params, remarks, measured } = data.about;
   const { scenario, seed, verdict, events, simMs, operations, messages, digest, repro } = result;
-  const progress = progressText(result, false);
+  const progress = progressTexts(result, false, measured?.unit === 'task');
   return (
     <div class="column scroll details" tabIndex={0}>
       <h2>
@@ -42,7 +42,9 @@ export function RunPanel({ app }: { readonly app: RunApp }): VNode {
           ))}
         </>
       )}
-      {progress !== '' && <p>Progress: {progress}</p>}
+      {progress.map((text) => (
+        <p key={text}>Progress: {text}</p>
+      ))}
       {repro !== '' && (
         <>
           <h3>Command to repeat it</h3>
