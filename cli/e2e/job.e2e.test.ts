@@ -81,7 +81,7 @@ function linesOf(out: string): string[] {
 
 describe('a job over files', () => {
   test('produces the correct word count despite faults', async () => {
-    const set = '--set reduces=3 --set splitKB=4';
+    const set = '--set reduces=3 --set splitKB=4 --crash random';
     const run = `run mapreduce/word-count --input in/?.txt ${set} --out counted --seed 2`;
     const { code, out } = await faultlab(run);
     const counts = new Map<string, number>();
