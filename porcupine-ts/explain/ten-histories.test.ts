@@ -69,8 +69,8 @@ describe('versioned key/value store', () => {
       ['bob', 17, 25, get('y'), none],
     ]);
     expect(text).toMatchInlineSnapshot(`
-      "client ann read version 1 of key "x" (called at 15) after client ann's put at
-      version 1 had succeeded (returned at 9)
+      "client ann read version 1 of key "x" (called at 15) after client ann had written
+      version 2 (returned at 9)
 
       These 2 results contradict each other:
                  line  client  when
@@ -90,8 +90,8 @@ describe('versioned key/value store', () => {
       ['dan', 22, 28, get('y'), none],
     ]);
     expect(text).toMatchInlineSnapshot(`
-      "client ann read version 1 of key "x" (called at 20) after client bob's put at
-      version 1 had succeeded (returned at 9)
+      "client ann read version 1 of key "x" (called at 20) after client bob had written
+      version 2 (returned at 9)
 
       These 2 results contradict each other:
                  line  client  when
@@ -166,8 +166,8 @@ describe('versioned key/value store', () => {
       ['bob', 6, 8, get(), none],
     ]);
     expect(text).toMatchInlineSnapshot(`
-      "client bob found no key "x" (called at 6) after client ann's put at version 0
-      had succeeded (returned at 4)
+      "client bob found no key "x" (called at 6) after client ann had written version 1
+      (returned at 4)
 
       These 2 results contradict each other:
                  line  client  when

@@ -224,7 +224,7 @@ describe('versioned KV', () => {
       kind: 'stale read',
       reason:
         'client 3 read version 3 of key "x" (called at 11) ' +
-        "after client 1's put at version 4 had succeeded (returned at 9)",
+        'after client 1 had written version 5 (returned at 9)',
       ids: ['g', 4],
     });
   });

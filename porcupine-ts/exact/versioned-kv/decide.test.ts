@@ -142,7 +142,7 @@ describe('gets', () => {
 
   test('must find a key that exists', () => {
     expect(strict(...versions(1), get([1, 7, 8], 0))).toBe(
-      'client 1 found no key "x" (called at 7) after client 0\'s put at version 0 had succeeded ' +
+      'client 1 found no key "x" (called at 7) after client 0 had written version 1 ' +
         '(returned at 5)',
     );
     expect(lab(...versions(1), get([1, 7, 8], 0))).toContain('client 1 read "" (version 0) of key');
@@ -174,9 +174,8 @@ describe('puts', () => {
     expect(during(17, 22)).toBe('ok');
     expect(during(16, 18)).toBe(
       'client 1\'s put at version 2 of key "x" was rejected with ErrVersion (called at 16, ' +
-        "returned at 18), but the key was at version 2 throughout that call: client 0's put " +
-        'at version 1 had succeeded (returned at 15), and client 0 wrote version 3 (called at' +
-        ' 20)',
+        'returned at 18), but the key was at version 2 throughout that call: client 0 had ' +
+        'written version 2 (returned at 15), and client 0 wrote version 3 (called at 20)',
     );
     expect(strict(...versions(2), put([1, 16, 18], 2, 'ErrVersion'))).toMatch(
       /returned at 15\), and no other client wrote version 3$/,
@@ -214,7 +213,7 @@ describe('puts', () => {
     expect(verdictAt(5)).toBe('ok');
     expect(verdictAt(6)).toBe(
       'client 1\'s put at version 2 of key "x" was rejected with ErrNoKey (called at 6) after ' +
-        "client 0's put at version 0 had succeeded (returned at 5)",
+        'client 0 had written version 1 (returned at 5)',
     );
   });
 });
@@ -276,9 +275,8 @@ describe("the lab's gets, which only report the value,", () => {
   test('reveal the version if every value was written at one version', () => {
     const stale = [...versions(2), get([1, 16, 17], 1)];
     expect(lab(...stale)).toBe(
-      'client 1 read "v1" (version 1) of key "x" (called at 16) after client 0\'s put at version ' +
-        '1 ' +
-        'had succeeded (returned at 15)',
+      'client 1 read "v1" (version 1) of key "x" (called at 16) after client 0 had written ' +
+        'version 2 (returned at 15)',
     );
     expect(lab(...versions(2), get([1, 16, 17], 7, 'v2'))).toBe('ok');
     expect(lab(...versions(2), get([1, 16, 17], 2, 'c'))).toBe(

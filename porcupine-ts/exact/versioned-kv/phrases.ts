@@ -89,7 +89,7 @@ export function describeEarlierClaim(subject: ClaimedOperation): string {
   const { operation, claim } = subject;
   if (claim === SAW) return `${clientOf(subject)} had read ${describeRead(subject)}`;
   const { version } = operation.input as VersionedPut;
-  if (claim === WROTE) return `${clientOf(subject)}'s put at version ${version} had succeeded`;
+  if (claim === WROTE) return `${clientOf(subject)} had written version ${version + 1}`;
   return claim === REFUSED
     ? `${clientOf(subject)}'s put at version ${version} had been rejected with ErrVersion`
     : `the last put that may have written version ${version + 1}, ` +
