@@ -43,6 +43,15 @@ test("a lab's name finds a bug that its chaos misses, and keeps the chaos seeds"
   expect((await linesOf(`${SWEEP} --faults none`)).summary.otherTests).toBeUndefined();
 });
 
+test('the headline and the report name the tests that failed as their commands do', async () => {
+  const { out } = await run(SWEEP, { cwd });
+  const name = 'TestManyClientsUnreliable';
+  const titles = out.match(/(?<=^VIOLATION {2}).*?(?= {2})/gm);
+
+  expect(titles).toEqual(['lock/chaos', `lock/chaos, ${name}`, name]);
+  expect(out).toContain(`npx faultlab run ${name} --seed 1`);
+});
+
 test('workers, shards and resuming do not change the result', async () => {
   const { summary } = await linesOf(`${SWEEP} --jobs 1`);
   expect((await linesOf(`${SWEEP} --jobs 2`)).summary).toEqual(summary);

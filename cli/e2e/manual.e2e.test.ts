@@ -19,7 +19,7 @@ const readPage = (page: string): string => readFileSync(path.join(root, page), '
 
 /** Removes wall-clock times and the hash of the code under test, which do not affect a run. */
 const withoutVolatileText = (text: string): string =>
-  text.replaceAll(/(?<=simulated in ).+/g, '').replaceAll(/ {2}# faultlab .+/g, '');
+  text.replaceAll(/(?<=simulated in |; took ).+/g, '').replaceAll(/ {2}# faultlab .+/g, '');
 
 function expectCurrent(page: string, current: string): void {
   // Wall-clock times differ in every run, so they alone are no reason to rewrite a page.

@@ -80,11 +80,11 @@ export function defaultReporter(hasMetrics: boolean = false): Reporter {
 
 /** Says which seeds and tests have failed one check. */
 function notesOn(groups: readonly FailureGroup[], seeds: number): string[] {
-  if (groups.length === 1) return [groupShare(groups[0]!, seeds)];
+  if (groups.length === 1) return groupShare(groups[0]!, seeds);
   const tests = groups.flatMap((group) => group.tests ?? []);
   const ofTests = tests.length === 0 ? [] : [`tests that failed this check: ${someTests(tests)}`];
   const own = groups.filter((group) => group.tests === undefined);
-  if (own.length <= 1) return [...own.map((group) => groupShare(group, seeds)), ...ofTests];
+  if (own.length <= 1) return [...own.flatMap((group) => groupShare(group, seeds)), ...ofTests];
   return [
     `${sum(own, ({ count }) => count)} of ${seeds} seeds failed this check. Other messages:`,
     ...own

@@ -50,7 +50,7 @@ export class SweepProgress {
     const others = [...stubbed, ...otherRuns].filter((run) => this.tally.otherTests?.add(run));
     const failed = [
       ...(part || isAsExpected(result) ? [] : [result]),
-      ...others.flatMap(({ failure }) => failure ?? []),
+      ...others.flatMap(({ failure, test }) => (failure ? { ...failure, scenario: test } : [])),
     ];
     this.done++;
     this.failures += failed.length;

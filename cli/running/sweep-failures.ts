@@ -4,6 +4,7 @@ import {
   type EndedSweep,
   drifted,
   groupKey,
+  namedRun,
   type FailureGroup,
   type SweepSummary,
 } from '../../framework/harness/sweep/summary.ts';
@@ -52,7 +53,7 @@ export async function recordFailures(
     const drift = `${run} (digest ${digest}) gave a different result when it was run again`;
     if (!isSame) return { summary: drifted(summary, drift), folders, traced };
     if (sum([...traced.keys()], ({ events }) => events) < MAX_HELD_EVENTS)
-      traced.set(smallest, { ...again, result: described(smallest, runs) });
+      traced.set(smallest, again);
   }
   return { summary, folders, traced };
 }
@@ -72,8 +73,7 @@ export async function explainGroup(
 ): Promise<void> {
   if (folder !== undefined) pointTo(folder);
   const runs = await openGroup(hunted, group);
-  if (runs && traced) await printExplainedOutcome(runs, traced, { folder, notes });
-  else await explain(runs, group.smallest, notes, () => folder);
+  await explain(runs, group, notes, () => folder, traced);
 }
 
 /** Saves and explains a failure in a new worker. The user is waiting, so the run is not shrunk. */
@@ -90,7 +90,7 @@ export async function explainAfterCtrlC(
     () => undefined,
   );
   try {
-    await explain(runs, group.smallest, notes, (traced) => traced && writeRun(folder, traced));
+    await explain(runs, group, notes, (traced) => traced && writeRun(folder, traced));
   } finally {
     await runs?.close();
   }
@@ -99,14 +99,17 @@ export async function explainAfterCtrlC(
 /** Repeats a failure and prints its report, or only its verdict if it cannot be repeated. */
 async function explain(
   runs: Runs | undefined,
-  result: RunResult,
+  group: FailureGroup,
   notes: readonly string[],
   folderOf: (traced: JobReport | undefined) => string | undefined,
+  held?: JobReport,
 ): Promise<void> {
-  const traced = runs && (await tracedRun(runs, { result: described(result, runs) }));
+  const traced =
+    runs && (held ?? (await tracedRun(runs, { result: described(group.smallest, runs) })));
   const folder = folderOf(traced);
+  const result = described(namedRun(group), runs);
   if (traced === undefined) print(failureBlock(result, folder, textWidth(), notes));
-  else await printExplainedOutcome(runs!, traced, { folder, notes });
+  else await printExplainedOutcome(runs!, { ...traced, result }, { folder, notes });
 }
 
 function described(result: RunResult, runs: Runs | undefined): RunResult {

@@ -147,6 +147,11 @@ export interface EndedSweep {
   readonly folders: ReadonlyMap<string, string>;
 }
 
+/** Returns a group's smallest run for display, under the name by which the sweep knows its test. */
+export function namedRun({ smallest, tests }: FailureGroup): RunResult {
+  return { ...smallest, scenario: tests?.[0] ?? smallest.scenario };
+}
+
 /** Identifies a group within its sweep by the seed of its smallest run, and by that run's test. */
 export function groupKey({ smallest, tests }: FailureGroup): string {
   return tests === undefined

@@ -59,9 +59,10 @@ export async function* explainedOutcome(
     yield outcomeText(report, { ...options, width, hasCode: showsCode(runs.info, result, true) });
     return;
   }
+  const { scenario, bug, warnings } = result;
   // The timeline has the operations that the check has listed.
   const headOf = (shown: RunResult): string[] =>
-    failureHead({ ...shown, warnings: result.warnings, story: undefined }, width);
+    failureHead({ ...shown, scenario, bug, warnings, story: undefined }, width);
   const first = shrinks ? failureHeadline(result, width) : headOf(result);
   yield [...first, ...rerun, ''].join('\n');
   const smaller = shrinks ? await smallerRun(runs, report, folder, shrinking) : undefined;

@@ -2,7 +2,7 @@
 import pc from 'picocolors';
 import { periodOutcomes } from '../../harness/judge/availability.ts';
 import { ANSWERED_LATE, type RunResult } from '../../harness/judge/result.ts';
-import { groupKey, type SweepSummary } from '../../harness/sweep/summary.ts';
+import { groupKey, namedRun, type SweepSummary } from '../../harness/sweep/summary.ts';
 import { measuredSweepText } from './measurements.ts';
 import { omittedTestsTexts, partsTexts, someTests } from './other-tests.ts';
 import {
@@ -78,26 +78,27 @@ export function sweepBlock(
   const room = summary.verdict === 'pass' ? MAX_PASS_LINES - head.length - caveats.length : 0;
   const details = hasMetrics ? metricsLines(summary, width) : briefLines(summary, width, room);
   const failures = summary.groups.flatMap((group) => {
-    const notes = [groupShare(group, summary.seeds)];
-    return ['', failureBlock(group.smallest, folders.get(groupKey(group)), width, notes)];
+    const notes = groupShare(group, summary.seeds);
+    return ['', failureBlock(namedRun(group), folders.get(groupKey(group)), width, notes)];
   });
   return [...head, ...details, ...caveats, ...failures].join('\n');
 }
 
-/** Says how many of a sweep's seeds ended in the same way as the smallest run of a group. */
+/** Says how many of a sweep's seeds ended in the same way as a group's smallest run, if others did. */
 export function groupShare(
   { smallest, count, tests }: SweepSummary['groups'][number],
   seeds: number,
-): string {
-  if (tests) return `${counted(count, 'test')} failed in this way: ${someTests(tests)}`;
+): string[] {
+  if (count === 1 && smallest.verdict !== 'pass') return [];
+  if (tests) return [`${counted(count, 'test')} failed in this way: ${someTests(tests)}`];
   const how =
     smallest.verdict === 'pass'
       ? 'passed, although the scenario expects them to fail'
-      : `failed in this way${count > 1 ? '; this one has the shortest run' : ''}`;
-  return `${count} of ${counted(seeds, 'seed')} ${how}`;
+      : 'failed in this way; this one has the shortest run';
+  return [`${count} of ${counted(seeds, 'seed')} ${how}`];
 }
 
-/** Returns the first line, which counts the seeds and the runs of other tests together. */
+/** Returns the first line, which counts all runs. If tests have failed, it names only those. */
 function heading(summary: SweepSummary): string {
   const { verdict, seeds, otherTests, simMs, wallMs, search } = summary;
   const { passed = [], failed = [], runs = 0 } = otherTests ?? {};
@@ -106,13 +107,15 @@ function heading(summary: SweepSummary): string {
   const isOpen = summary.isInterrupted && (verdict === 'pass' || seeds === 0);
   const outcome = isOpen ? pc.yellow('interrupted') : verdictText(verdict);
   if (otherTests?.parts && seeds + runs === 0) return `${outcome}  no test ran${caveats}`;
-  const tests = passed.length + failed.length;
-  const title = titleOf(summary) + (tests > 0 ? ` and ${counted(tests, 'other test')}` : '');
+  const others = passed.length > 0 ? ` and ${counted(passed.length, 'other test')}` : '';
+  const culprits = [...(summary.failures > 0 ? [titleOf(summary)] : []), ...failed];
+  const title = someTests(culprits) || titleOf(summary) + others;
   const total = counted(seeds + runs, runs > 0 ? 'run' : 'seed');
   const failures = summary.failures + failed.length;
   const count = failures === 0 ? total : `${failures} of ${total} failed`;
-  // The virtual time is known for one run per seed only.
-  const time = search === undefined && runs === 0 ? `${seconds(simMs)} simulated in` : 'took';
+  // The virtual time is known for one run per seed only, and a shrunk failure has another.
+  const time =
+    search === undefined && runs + failures === 0 ? `${seconds(simMs)} simulated in` : 'took';
   return `${outcome}  ${title}  ${count}; ${time} ${seconds(wallMs)}${caveats}`;
 }
 
