@@ -121,6 +121,10 @@ export function gainsOf({
   return [
     { noun: 'event', now: after.events, earlier: before.events },
     { noun: 'planned fault', now: faultsOf(after), earlier: faultsOf(before) },
-    { noun: 'scripted fault', now: after.scriptedFaults ?? 0, earlier: before.scriptedFaults ?? 0 },
+    {
+      noun: 'removable fault',
+      now: after.scriptedFaults ?? 0,
+      earlier: before.scriptedFaults ?? 0,
+    },
   ].filter(({ now, earlier }) => now < earlier);
 }

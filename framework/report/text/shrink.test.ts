@@ -10,11 +10,11 @@ function shrunkFrom(clients: number, intents: number): string {
   return shrunkBlock({ plan, before, after, runs: 1 } as Shrunk, 10);
 }
 
-test('clients and operations are counted only if the original plan lists some', () => {
+test('faults, clients and operations are counted only if a plan lists some', () => {
   expect(shrunkFrom(2, 6)).toMatch(/clients +2 +0\n +operations +6 +0/);
-  expect(shrunkFrom(0, 0)).not.toMatch(/clients|operations/);
+  expect(shrunkFrom(2, 0)).not.toMatch(/faults|operations/);
 });
 
 test('a shrink that has removed nothing says so', () => {
-  expect(shrunkFrom(0, 0)).toMatch(/^Shrinking removed nothing.*\n.*original plan is kept/);
+  expect(shrunkFrom(0, 0)).toMatch(/^Shrinking removed nothing/);
 });

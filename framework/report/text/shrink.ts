@@ -28,24 +28,22 @@ const NOTE_WIDTH = 96;
 const ROWS: readonly (readonly [noun: string, count: keyof PlanSize])[] = [
   ['fault', 'faults'],
   ['message fault', 'overrides'],
-  ['scripted fault', 'scriptedFaults'],
-  ['scripted step', 'scriptedSteps'],
+  ['removable fault', 'scriptedFaults'],
+  ['removable step', 'scriptedSteps'],
   ['client', 'clients'],
   ['operation', 'intents'],
   ['event', 'events'],
 ];
 
-const ALWAYS_LISTED: ReadonlySet<keyof PlanSize> = new Set(['faults', 'overrides', 'events']);
-
 /**
- * Returns the rows that apply to a plan. A plan does not list the clients and operations that are
- * fixed in its scenario's code, so a count of 0 would wrongly suggest that the run has none.
+ * Returns the rows that apply to some plans. A plan does not list the faults, clients and operations
+ * that its scenario's code fixes, so a count of 0 would wrongly suggest that the run has none.
  */
-function sizeRows(size: PlanSize): typeof ROWS {
-  return ROWS.filter(([, count]) => ALWAYS_LISTED.has(count) || (size[count] ?? 0) > 0);
+function sizeRows(...sizes: readonly PlanSize[]): typeof ROWS {
+  return ROWS.filter(([, count]) => sizes.some((size) => (size[count] ?? 0) > 0));
 }
 
-/** Formats the size of a plan in one line, such as `2 faults, 0 message faults, 80 events`. */
+/** Formats the size of a plan in one line, such as `2 faults, 80 events`. */
 export function sizeText(size: PlanSize): string {
   return sizeRows(size)
     .map(([noun, count]) => counted(size[count] ?? 0, noun))
@@ -60,13 +58,11 @@ export function shrunkBlock(
 ): string {
   const { scenario, seed } = plan;
   const attempt = `${scenario} seed ${seed} in ${counted(runs, 'run')} (limit: ${maxRuns})`;
-  if (!isSmaller(after, before)) {
-    const kept = `  The original plan is kept: ${sizeText(before)}`;
-    return [`Shrinking removed nothing from ${attempt}`, kept, ...planLines(plan, run)].join('\n');
-  }
-  const rows = sizeRows(before).map(([noun, count]) => [
+  if (!isSmaller(after, before))
+    return [`Shrinking removed nothing from ${attempt}`, ...planLines(plan, run)].join('\n');
+  const rows = sizeRows(before, after).map(([noun, count]) => [
     `  ${noun}s`,
-    `${before[count]}`,
+    `${before[count] ?? 0}`,
     `${after[count] ?? 0}`,
   ]);
   const table = [['', 'before', 'after'], ...rows];
