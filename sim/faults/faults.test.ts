@@ -289,4 +289,13 @@ describe('the trace', () => {
     const text = describeFault({ id: 'f', kind: 'cut', to: 'a', atMs: 0 }, 'labrpc');
     expect(text).toBe('cut all requests to a, and the replies to them');
   });
+
+  test.each([
+    ['a', ['a', 'b'], 'from a to b'],
+    [['a', 'b'], 'a', 'from b to a'],
+    ['a', 'a', 'from a to itself'],
+  ])('a cut from %j to %j names no node at both ends', (from, to, ends) => {
+    const text = describeFault({ id: 'f', kind: 'cut', from, to, atMs: 0 });
+    expect(text).toBe(`cut all messages ${ends}`);
+  });
 });

@@ -117,8 +117,11 @@ export function describeEnds({ from, to, between }: Messages): string {
     if (other === undefined) return ` to or from ${describeTarget(one)}`;
     return ` between ${describeTarget(one)} and ${describeTarget(peersOf(one, other))}`;
   }
-  const source = from === undefined ? '' : ` from ${describeTarget(from)}`;
-  return to === undefined ? source : `${source} to ${describeTarget(to)}`;
+  if (from === undefined) return to === undefined ? '' : ` to ${describeTarget(to)}`;
+  if (to === undefined) return ` from ${describeTarget(from)}`;
+  const [source, target] = [describeTarget(peersOf(to, from)), describeTarget(peersOf(from, to))];
+  const isLoop = source === target && isConcrete(to) && nodesOf(to).length === 1;
+  return ` from ${source} to ${isLoop ? 'itself' : target}`;
 }
 
 /** Leaves a single node out of its peers, which include it if a selector has picked it. */
