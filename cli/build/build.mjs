@@ -66,8 +66,9 @@ async function update(part, isForced = false) {
   const before = records.readRecord(part);
   const { inputs: current, changed } = records.compareInputs(before?.inputs ?? []);
   const missing = before && records.missingOutput(before);
+  const others = changed.length > 1 ? ` and ${changed.length - 1} more have` : ' has';
   const cause =
-    changed.length > 0 ? `${changed[0]} has changed` : missing && `dist/${missing} is missing`;
+    changed.length > 0 ? `${changed[0]}${others} changed` : missing && `dist/${missing} is missing`;
   if (before && !isForced && !cause)
     return records.writeRecord(part, { ...before, inputs: current });
   const { needs, build, owns, testsLabs, isIncremental } = PARTS[part];
