@@ -36,6 +36,11 @@ export interface Operation {
   readonly checked?: CheckResult;
 }
 
+/** Describes an operation without a result. A check may end a run before it records the result. */
+export function statusText(status: Operation['status']): string {
+  return status === 'pending' ? 'no result recorded' : status;
+}
+
 /** A violation that a check found in the history. */
 export interface Blame {
   readonly check: string;

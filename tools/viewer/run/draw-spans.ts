@@ -1,4 +1,4 @@
-import type { Operation } from '../model/operations.ts';
+import { statusText, type Operation } from '../model/operations.ts';
 import type { TimedSpan, Tracks, Row } from './rows.ts';
 import { TRACK_PX } from './rows.ts';
 import { drawBar, drawSelected, type BarLook, type Box } from '../canvas/bar.ts';
@@ -105,7 +105,8 @@ function lookOf(diagram: DiagramFrame, operation: Operation): BarLook {
   const { palette } = diagram;
   const { result, status, text } = operation;
   const isConflicting = conflicts(diagram, operation);
-  const outcome = result === '' ? (status === 'ok' ? '' : `  (${status})`) : ` returns ${result}`;
+  const outcome =
+    result === '' ? (status === 'ok' ? '' : `  (${statusText(status)})`) : ` returns ${result}`;
   return {
     hue: isConflicting ? palette.bad : status === 'ok' ? palette.good : palette.grey,
     alpha: isConflicting ? 0.85 : 0.18,

@@ -3,7 +3,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { useStore } from '../app/hooks.ts';
 import { FieldTable } from '../parts/field-table.tsx';
 import { List } from '../parts/list.tsx';
-import type { Operation } from '../model/operations.ts';
+import { statusText, type Operation } from '../model/operations.ts';
 import { clockText } from '../time/clock-text.ts';
 import { lengthText } from '../time/ticks.ts';
 import { OperationList, STEP_PX, StepRow, type OperationWords } from '../parts/operations.tsx';
@@ -139,7 +139,7 @@ function Details({
         <span class="node-name">{app.named(client)}</span> {app.named(text)}
       </h2>
       <p>
-        {result === '' ? status : `returns ${app.named(result)}`}
+        {result === '' ? statusText(status) : `returns ${app.named(result)}`}
         <span class="dim">
           {' '}
           from {clockText(fromUs, 1)} to {until}, {lengthText(untilUs - fromUs)}
@@ -201,7 +201,7 @@ function ByTime({ app, operation, isCurrent }: ByTimeProps): VNode {
       <span class="story-text">
         <b>{app.named(client)}</b> {app.named(text)}{' '}
         {result === '' ? (
-          <i class="dim">{status}</i>
+          <i class="dim">{statusText(status)}</i>
         ) : (
           <span class="dim">returns {app.named(result)}</span>
         )}

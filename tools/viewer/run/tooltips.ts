@@ -1,5 +1,6 @@
 import { fieldsText } from '../../../framework/harness/value-text.ts';
 import { fates, type Fate } from '../model/flights.ts';
+import { statusText } from '../model/operations.ts';
 import type { Fact } from '../model/over-time.ts';
 import type { RunModel } from '../model/run-model.ts';
 import { clockText } from '../time/clock-text.ts';
@@ -31,13 +32,14 @@ export function tooltipOf(model: RunModel, hit: Hit): string[] {
       return flightLines(model, hit.flight);
     case 'operation': {
       const { client, text, result, status, fromUs, untilUs, checked } = hit.operation;
-      const took = status === 'pending' ? 'never returned' : `took ${lengthText(untilUs - fromUs)}`;
+      const took =
+        status === 'pending' ? 'still open at the end' : `took ${lengthText(untilUs - fromUs)}`;
       const place =
         checked?.place === undefined ? [] : [`position ${checked.place} in the linearization`];
       const blame = checked?.blame === undefined ? [] : ['takes part in the violation'];
       return [
         `${client}: ${text}`,
-        result === '' ? status : `returns ${result}`,
+        result === '' ? statusText(status) : `returns ${result}`,
         took,
         ...place,
         ...blame,
