@@ -2,13 +2,24 @@ import { writeOnceRegisterModel } from '../../porcupine-ts/models/write-once-reg
 import { linearizable } from '../../framework/harness/judge/linearizable.ts';
 import type { Check } from '../../framework/harness/judge/check.ts';
 
-/**
- * Exactly one attempt of a reduce task commits. A reader sees either no output or the complete one.
- */
-export const outputsAreWrittenOnce: Check = linearizable(writeOnceRegisterModel, {
+const writeOnce = linearizable(writeOnceRegisterModel, {
   name: 'outputs are written once',
   description: 'each output file appears atomically and never changes afterwards',
 });
+
+const NOTE =
+  'Only the commit of a file counts as a write. A value is the length and hash of a file.';
+
+/**
+ * Exactly one attempt of a reduce task commits. A reader sees either no output or the complete one.
+ */
+export const outputsAreWrittenOnce: Check = {
+  ...writeOnce,
+  judge(run, cluster) {
+    const finding = writeOnce.judge(run, cluster);
+    return finding && { ...finding, note: NOTE };
+  },
+};
 
 export const OUTPUT_CHECK = 'the output equals the output of a sequential run';
 

@@ -279,7 +279,10 @@ export class Cluster {
       const quote = (line: string | undefined): string =>
         line === undefined ? 'nothing' : JSON.stringify(line.slice(0, 60));
       const at = firstDifference === -1 ? expected.length : firstDifference;
-      const foundInsteadOfExpected = `${quote(found[at])} instead of ${quote(expected[at])}`;
+      const [has, needs] = [quote(found[at]), quote(expected[at])];
+      let difference = `After sorting, line ${at + 1} is ${has} instead of ${needs}`;
+      if (found[at] === undefined) difference = `The line ${needs} is missing`;
+      if (expected[at] === undefined) difference = `The line ${has} is extra`;
       const fileList = this.direct === undefined ? '' : `. ${this.direct.describeFiles()}`;
       const file = this.direct?.strandedFile(expected);
       const stranded = file === undefined ? '' : `. Missing lines are in ${file}`;
@@ -291,11 +294,10 @@ export class Cluster {
         },
         kind:
           `${found.length} lines instead of ${expected.length}; line ${at + 1} is ` +
-          foundInsteadOfExpected,
+          `${has} instead of ${needs}`,
         message:
           `the output has ${found.length} lines, and the expected output has ${expected.length}. ` +
-          `After sorting, line ${at + 1} is ${foundInsteadOfExpected}` +
-          `${fileList}${stranded}${this.failureNote()}${isUserCode ? APPLICATION_HINT : ''}`,
+          `${difference}${fileList}${stranded}${this.failureNote()}${isUserCode ? APPLICATION_HINT : ''}`,
       };
     });
   }
