@@ -144,7 +144,7 @@ const faultlab = (line: string) => run(line.split(' '), { cwd });
 
 test('a stall names its old value, and says how to list its changes', async () => {
   const { out } = await faultlab('run desk.ts --no-shrink');
-  const [, question] = /Ask the run: npx faultlab (.*) --event \d+/.exec(out) ?? [];
+  const [, question] = /Show an event: npx faultlab (.*) --event \d+/.exec(out) ?? [];
 
   expect(out).toMatch(/desk\.ts:6 +desk +seat\.isBusy = true +\(set at \S+ by desk\.ts:8\)/);
   expect(out).not.toContain('tick was called');
@@ -184,7 +184,7 @@ test('--field folds a long list by statement', async () => {
   const { out } = await faultlab('replay desk.ts --field err');
 
   expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
-  expect(out).toMatch(/desk\.ts:10 .*\n.*err = OK[^]*desk\.ts:7 .*\(\d+ of \d+\)\n.*err = ErrBusy/);
+  expect(out).toMatch(/desk\.ts:10 .*\n.*err = OK[^]*desk\.ts:7 .*\d+ more not.*\n.*err = ErrBusy/);
 });
 
 test('--grep finds a whole number, and keeps it in an abbreviated value', async () => {
@@ -205,7 +205,7 @@ test('--event folds a call that changed and decided nothing, unless --more is gi
 
 test('the question about a lost field leads to its save, and unrolls no checksum', async () => {
   const { out } = await faultlab('run journal.ts --no-shrink');
-  const [, question] = /Ask the run: npx faultlab (.* --event \d+)/.exec(out) ?? [];
+  const [, question] = /Show an event: npx faultlab (.* --event \d+)/.exec(out) ?? [];
   const answer = (await faultlab(question!)).out;
 
   expect(out).toMatch(/the last save of vote before the crash[^]*?record = \{vote:null\}/);

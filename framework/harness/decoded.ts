@@ -61,10 +61,12 @@ function revived(_: string, part: unknown): unknown {
 }
 
 /**
- * Returns true for a change with which the labs' persister only manages its numbered files.
+ * Returns true for a change with which the labs' persister only manages its numbered files, or
+ * with which lab 1's storage remembers the origin of a committed file.
  * @param path the name of the file, and then the fields that lead to the change
  */
 export function isHousekeeping(diskCall: string, [file, field]: readonly unknown[]): boolean {
+  if (/^mr-.+\.from$/.test(String(file))) return true;
   if (diskCall === 'remove') return /^raft\/\d+$/.test(String(file));
   return field === 'first' && (file === 'raft/state' || file === 'raft/unfinished');
 }

@@ -49,7 +49,7 @@ async function failuresAfterFix({ planted }: GoldenCase, cwd: string): Promise<s
 
 /** Returns the command that asks a case's question about the run that a report describes. */
 function commandFor(question: string | RegExp, report: string): string {
-  const [, replay] = /Ask the run: npx faultlab (.*) --event \d+/.exec(report) ?? [];
+  const [, replay] = /Show an event: npx faultlab (.*) --event \d+/.exec(report) ?? [];
   if (typeof question === 'string') return `${replay} ${question}`;
   const [, event] = new RegExp(` #(\\d+) .*${question.source}`).exec(report) ?? [];
   return `${replay} --event ${event ?? 'missing-from-the-report'}`;

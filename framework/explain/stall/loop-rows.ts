@@ -70,7 +70,7 @@ function factOf({ facts, unanswered }: Repetition): Fact {
   };
 }
 
-/** Names the numbers that keep rising or falling, as in `term 3 to 19`. */
+/** Names the numbers that keep rising or falling, as in `term goes from 3 to 19`. */
 function trendText(facts: readonly Fact[]): string {
   const middle = facts[facts.length >> 1]!;
   const later = changedNumbers(middle, facts.at(-1)!);
@@ -80,7 +80,7 @@ function trendText(facts: readonly Fact[]): string {
   const trends = [...changedNumbers(facts[0]!, middle)].flatMap(([name, [first, between]]) => {
     if (!changing.some((numbers) => numbers.has(name))) return [];
     const last = later.get(name)?.[1] ?? between;
-    return (between - first) * (last - between) > 0 ? `${name} ${first} to ${last}` : [];
+    return (between - first) * (last - between) > 0 ? `${name} goes from ${first} to ${last}` : [];
   });
   return trends.slice(0, NUMBERS_MAX).join(', ');
 }

@@ -59,7 +59,9 @@ test('shows the step into a loop, and then the loop once, whatever was lost', as
 
 test('summarizes a loop whose numbers rise', async () => {
   const { loop } = await stallOf((env, n) => env.call('a', 'get', { term: n }));
-  expect(loop).toEqual(['a get {term:0} returns busy <- c, the first of 100, term 0 to 99']);
+  expect(loop).toEqual([
+    'a get {term:0} returns busy <- c, the first of 100, term goes from 0 to 99',
+  ]);
 });
 
 test('sees no trend in a number that only names its sender', async () => {
@@ -67,7 +69,7 @@ test('sees no trend in a number that only names its sender', async () => {
   const takeTurns = (env: Env, n: number): unknown =>
     n < 99 && env.id === clients[n % 3] && env.call('a', 'get', { id: n % 3, term: n });
   const { loop } = await stallOf(takeTurns, 'lan', clients);
-  expect(loop).toEqual([expect.stringMatching(/ to a, term 0 to 98$/)]);
+  expect(loop).toEqual([expect.stringMatching(/ to a, term goes from 0 to 98$/)]);
 });
 
 test('starts the loop where a number has stopped rising', async () => {

@@ -31,8 +31,7 @@ export function falseLines(run: TracedFailure): string[] {
   return timelines.flatMap(({ lines, omissions }, index) => {
     const loopAt = lines.findIndex(({ isGap, text }) => isGap && text.includes('repeat until'));
     // Without quiet messages or a stall's loop, the other steps may share their lines differently.
-    const isComparable =
-      loopAt === -1 && !omissions.some((text) => /changed no|routine/.test(text));
+    const isComparable = loopAt === -1 && !omissions.some((text) => text.includes('routine'));
     const problems = lines.flatMap((line, i) => {
       const { event, nodes, text, cause, isGap } = line;
       const problem = isGap ? undefined : evidence.problemOf(line, loopAt !== -1 && i > loopAt);
@@ -139,7 +138,7 @@ class Evidence {
     const { kind, from = '', to = '', event } = record;
     if (
       !nodes.includes(to) ||
-      !(isInLoop ? / \+\d/.test(cause) || cause.includes(from) : cause.startsWith(from))
+      !(isInLoop ? / \+\d|\w\.\.\w/.test(cause) || cause.includes(from) : cause.startsWith(from))
     )
       return false;
     const [, call = '', fate = ''] = /^(.*?)(?: \(([a-z\d ,]+)\))?$/s.exec(text)!;
@@ -154,7 +153,7 @@ class Evidence {
     return (
       this.textsOf(isLost ? steps[0]! : record).some((request) => call === request + result) &&
       (isInLoop || (fate === 'reply lost') === isReplyLost) &&
-      (!fate.startsWith('no reply') || reply === undefined)
+      (!/^(no reply|unfinished)/.test(fate) || reply === undefined)
     );
   }
 

@@ -143,7 +143,7 @@ export class Exchanges {
   /** Describes a result of {@link causeOf}. A message's content is included if there is room. */
   causeText(cause: TraceRecord | undefined, room: number): string {
     if (cause === undefined) return '';
-    if (isNodeStart(cause)) return (cause.incarnation ?? 1) > 1 ? 'restart' : 'start';
+    if (isNodeStart(cause)) return (cause.incarnation ?? 1) > 1 ? 'restart' : 'node start';
     if (!isArrival(cause)) {
       if (cause.kind === 'answer') return `no reply to ${cause.label}`;
       return { timer: 'timer', action: 'fault' }[cause.kind as string] ?? '';

@@ -153,7 +153,8 @@ function crashFacts(
   const groups = groupBy(crashes, ({ crash, end }) => `${crash.timeUs} ${crash.label} ${end}`);
   return [...groups.values()].map((group) => {
     const { crash, end } = group[0]!;
-    const nodes = group.map((one) => one.crash.node!);
+    // A node that restarts at once can crash again at the same time.
+    const nodes = [...new Set(group.map((one) => one.crash.node!))];
     // A process that an uncaught error has ended is listed under its own name, and not as a fault.
     const isInjected = crash.label === 'crash';
     const text = `${isInjected ? `crash ${nodes.join(' ')}` : crash.label}${end}`;

@@ -1,4 +1,5 @@
 /** Words the facts and gaps of a timeline, so that each fits into a line or two. */
+import { byName } from '../../harness/lists.ts';
 import { isFact, timeText, type Fact, type Gap, type Row } from './fact.ts';
 
 export interface TimelineLine {
@@ -116,10 +117,15 @@ function textRoom(facts: readonly Fact[], room: number): number {
   return room - facts.reduce((max, { nodes }) => Math.max(max, nodesText(nodes).length), 5);
 }
 
-/** Names the nodes of a line, or only the first if they are many. */
+/** Names the nodes of a line. Many are abbreviated, as in `g1.s0..s2` or `c0 +4 more`. */
 export function nodesText(nodes: readonly string[]): string {
   const all = nodes.join(' ');
-  return all.length <= 11 || nodes.length === 1 ? all : `${nodes[0]} +${nodes.length - 1}`;
+  if (all.length <= 11 || nodes.length === 1) return all;
+  const [first = '', ...rest] = nodes.toSorted(byName);
+  if (rest.every((id, i) => id === first.replace(/\d+$/, (n) => `${Number(n) + i + 1}`)))
+    return `${first}..${rest.at(-1)!.split('.').at(-1)}`;
+  const short = `${nodes[0]} +${rest.length} more`;
+  return short.length < all.length ? short : all;
 }
 
 /** The text gets its room first. A cited fact gets further rows if that shows it whole. */

@@ -57,6 +57,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     const isCounted = !isOfClient && (request.kind === 'lost' || remarks !== '');
     // Equal responses over TCP are no repetition if another line shows a request between them.
     const askedAt = isSegment(sent) && shownAt.get(`${to} ${from}`);
+    const ending = fate === '' && exchanges.isUnanswered(exchange) ? ' (unfinished)' : fate;
     const fact: Fact = {
       ...{ type: 'request', record: request, event, timeUs, nodes: [to], sender: from },
       ...{ name: own.name, mentions: own.mentions, values: [own.content, reply?.payload, fate] },
@@ -77,7 +78,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
         },
         ...(isCounted && { countText: (count) => `the first of ${count}` }),
       },
-      text: (room) => fitting(room, (left) => exchangeText(past, exchange, left) + fate),
+      text: (room) => fitting(room, (left) => exchangeText(past, exchange, left) + ending),
       cause: () => `${from}${remarks}`,
       terms: () => [from ?? '', ...callTerms(past, own.name, own.content, reply?.payload)],
     };

@@ -1,4 +1,5 @@
 /** Describes the state of each node at the failure. */
+import { storageRecordText } from '../../harness/decoded.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import { byName } from '../../harness/lists.ts';
 import type { Revealed } from '../../harness/pack/view.ts';
@@ -72,6 +73,13 @@ export function statesOf(
     }));
 }
 
+/** Words the last records in a file of the reference Raft. Undefined for any other value. */
+function recordsText(file: string, value: unknown): string | undefined {
+  const texts = [value].flat().map((record) => storageRecordText(file, record));
+  if (texts.length === 0 || !texts.every(Boolean)) return undefined;
+  return ` ${texts.length > 2 ? 'ends with' : 'has'} ${texts.slice(-2).join(', then ')}`;
+}
+
 /** The longest values are abbreviated first, and then the fields of the last tiers are left out. */
 function stateText(
   past: Past,
@@ -92,7 +100,7 @@ function stateText(
         .filter((entry) => shown.includes(entry))
         .map(({ name, value, isOnDisk }, i, listed) => {
           const place = isOnDisk && listed[i - 1]?.isOnDisk !== true ? 'disk: ' : '';
-          return `${place}${name}=${past.quote(value, valueRoom)}`;
+          return place + name + (recordsText(name, value) ?? `=${past.quote(value, valueRoom)}`);
         }),
       ...(shown.length > 0 && shown.length < all.length ? ['…'] : []),
     ].join(' ');

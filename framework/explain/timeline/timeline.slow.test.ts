@@ -430,7 +430,7 @@ test('a long timeline gives its room to the key of the failure', async () => {
 
 test.each([
   [11, 'timer'],
-  [200, 'timer, the last at 0.200'],
+  [200, 'timer, on the last node at 0.200'],
 ])('a change at 10 ms and an equal one at %i ms have the cause "%s"', async (lastMs, cause) => {
   const trace = new Trace();
   const world = new World(1, { host: nodeHost(), trace });
@@ -543,7 +543,7 @@ test('messages that change nothing are left out only of a longer run, which says
   expect(await replicatedTimeline(3)).toEqual(['ack k0', 'ack k1', 'ack k2']);
   expect(await replicatedTimeline(15)).toEqual(['ack k0', 'ack k1', 'ack k2', 'ack k14']);
   expect(await replicatedTimeline(30)).toEqual([
-    'without messages that changed no shown state',
+    'without routine messages',
     'ack k1',
   ]);
 });

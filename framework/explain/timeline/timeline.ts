@@ -245,7 +245,7 @@ function evidenceRows(
   const shortest = facts.length <= wholeLines ? foldLoops(facts) : facts;
   if (shortest.length > plainLines && all.some(({ isQuiet }) => isQuiet)) {
     facts = foldRepeats(all.filter(({ isQuiet }) => isQuiet !== true));
-    omissions.push('without messages that changed no shown state');
+    omissions.push('without routine messages');
   }
   if (facts.length <= plainLines) return { rows: facts, omissions };
   const rows = foldLoops(facts);

@@ -59,7 +59,7 @@ export function eventLines(
   const shown = { ...recording, events };
   const folded = [
     ...(events.some(({ steps }, i) => steps.length < whole[i]!.steps.length)
-      ? ['the code that changed and decided nothing']
+      ? ['the calls that were left out']
       : []),
     ...(recording.foldedLayer === undefined ? [] : [`the reference ${recording.foldedLayer}`]),
   ];

@@ -104,7 +104,8 @@ function oldValueLines(
     shown.map(({ reader }) => `${reader.path}:${reader.line}`),
     shown.map(({ nodes }) => nodesText(nodes)),
   ].map((cells) => cells.map((one) => one.padEnd(Math.max(...cells.map(({ length }) => length)))));
-  const part = shown.length < values.length ? ` (${shown.length} of ${values.length})` : '';
+  const part =
+    shown.length < values.length ? ` (${values.length - shown.length} more not shown)` : '';
   const title =
     recordedUntilUs === undefined
       ? OLD_VALUES_TITLE

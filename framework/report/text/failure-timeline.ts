@@ -88,7 +88,7 @@ export function questionHint(
   if (folder === undefined) return [];
   const names = isJavaScript ? '--field NAME, --function NAME' : '--field NAME';
   const other = hasCode ? names : '--grep TEXT';
-  return [`${INDENT}Ask the run: ${replayCommand(folder)} --event ${event} (or ${other})`];
+  return [`${INDENT}Show an event: ${replayCommand(folder)} --event ${event} (or ${other})`];
 }
 
 function replayCommand(folder: string): string {

@@ -64,7 +64,7 @@ function resultText({ sites }: Recording, { end: [index, value] }: RecordedCall)
   const site = sites[index]!;
   if (site.kind === 'wait') return `has not returned from the wait at line ${site.line}`;
   // The recorder sees neither the end of a body nor an error that passes through it.
-  if (site.kind !== 'return') return 'reaches no return statement';
+  if (site.kind !== 'return') return 'throws or returns nothing (the recording cannot tell which)';
   if (isNormalReturn(site, value)) return `returns ${capturedText(value ?? 'undefined')}`;
   return value === undefined ? `throws at ${site.text}` : `throws ${capturedText(value)}`;
 }

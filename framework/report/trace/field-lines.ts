@@ -69,7 +69,8 @@ export class FieldLines {
       while (shown.length > groups.length && height() > LINES_MAX) rows.delete(shown.pop()!);
     const lines = groups.flatMap((group) => {
       const own = group.filter((change) => rows.has(change));
-      const count = own.length < group.length ? `  (${own.length} of ${group.length})` : '';
+      const count =
+        own.length < group.length ? `  (${group.length - own.length} more not shown)` : '';
       const heading = source === 'published' ? [] : [this.heading(group[0]!, count)];
       return [...heading, ...own.flatMap((change) => rows.get(change)!)];
     });
