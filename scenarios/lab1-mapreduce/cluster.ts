@@ -280,9 +280,9 @@ export class Cluster {
         line === undefined ? 'nothing' : JSON.stringify(line.slice(0, 60));
       const at = firstDifference === -1 ? expected.length : firstDifference;
       const [has, needs] = [quote(found[at]), quote(expected[at])];
-      let difference = `After sorting, line ${at + 1} is ${has} instead of ${needs}`;
-      if (found[at] === undefined) difference = `The line ${needs} is missing`;
-      if (expected[at] === undefined) difference = `The line ${has} is extra`;
+      const change = `line ${at + 1} is ${has} instead of ${needs}`;
+      const rest = at === found.length ? `line ${needs} is missing` : `line ${has} is extra`;
+      const difference = found[at] === undefined || expected[at] === undefined ? rest : change;
       const fileList = this.direct === undefined ? '' : `. ${this.direct.describeFiles()}`;
       const file = this.direct?.strandedFile(expected);
       const stranded = file === undefined ? '' : `. Missing lines are in ${file}`;
@@ -292,12 +292,11 @@ export class Cluster {
           // Of the two lines, the one that sorts first is missing from the other side.
           key: [expected[at] ?? [], found[at] ?? []].flat().toSorted()[0]!.split(' ')[0]!,
         },
-        kind:
-          `${found.length} lines instead of ${expected.length}; line ${at + 1} is ` +
-          `${has} instead of ${needs}`,
+        kind: `${found.length} lines instead of ${expected.length}; ${change}`,
         message:
           `the output has ${found.length} lines, and the expected output has ${expected.length}. ` +
-          `${difference}${fileList}${stranded}${this.failureNote()}${isUserCode ? APPLICATION_HINT : ''}`,
+          `After sorting, ${difference}${fileList}${stranded}` +
+          `${this.failureNote()}${isUserCode ? APPLICATION_HINT : ''}`,
       };
     });
   }

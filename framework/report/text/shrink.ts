@@ -36,7 +36,7 @@ const ROWS: readonly (readonly [noun: string, count: keyof PlanSize])[] = [
 ];
 
 /**
- * Returns the rows that apply to some plans. A plan does not list the faults, clients and operations
+ * Returns the rows that are not empty. A plan does not list the faults, clients and operations
  * that its scenario's code fixes, so a count of 0 would wrongly suggest that the run has none.
  */
 function sizeRows(...sizes: readonly PlanSize[]): typeof ROWS {

@@ -84,7 +84,7 @@ export function sweepBlock(
   return [...head, ...details, ...caveats, ...failures].join('\n');
 }
 
-/** Says how many of a sweep's seeds ended in the same way as a group's smallest run, if others did. */
+/** Says how many of a sweep's seeds ended like a group's smallest run, if others did. */
 export function groupShare(
   { smallest, count, tests }: SweepSummary['groups'][number],
   seeds: number,
