@@ -1,5 +1,6 @@
 /** Compares measurements with theory. The network adds up to 1 ms per message. */
 import { expect, test } from 'vitest';
+import { passDetails } from '../framework/report/text/pass.ts';
 import { parseExperiment } from '../framework/harness/experiment/settings.ts';
 import type { Measurements } from '../framework/harness/measure/measurements.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
@@ -69,12 +70,11 @@ test('an overload shows in the latency even if the backlog of the start-up remai
   expectBetween(found.latency!.p99 / (found.untilMs - found.fromMs), 0.9, 1);
 });
 
-test("an excuse names the profile's loss rate and the limits of the check", async () => {
-  const { result } = await runExperiment('raft', { loss: 0, profile: 'wan', rate: 10, time: '2s' });
+test("an excuse names the profile's loss rate, and the details name the limits", async () => {
+  const run = await runExperiment('raft', { loss: 0, profile: 'wan', rate: 10, time: '2s' });
 
-  expect(result.availability!.periods[0]!.condition).toMatch(
-    /profile had a loss rate of 0.1% .* allows 10% loss and 26 ms/,
-  );
+  expect(run.result.availability!.periods[0]!.condition).toContain('had a loss rate of 0.1%');
+  expect(passDetails(run).join()).toContain('up to 10% loss, and 26 ms');
 });
 
 test('the first election is neither an outage nor latency', async () => {
