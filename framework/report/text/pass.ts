@@ -127,11 +127,11 @@ function faultsText({ simMs, programsHash }: RunResult, overview: Overview): str
   const { messageFaults, crashes, measured, healedMs = simMs } = overview;
   const jobEndMs = measured?.unit === 'task' ? measured.untilMs : Infinity;
   const faults = overview.faults.filter(({ fromUs }) => fromUs / 1000 <= jobEndMs);
-  const kinds = [...groupBy(faults, countedKind)];
-  const texts = kinds
+  const kinds = new Set(faults.map(({ kind }) => kind)).size;
+  const texts = [...groupBy(faults, countedKind)]
     .toSorted(([, a], [, b]) => b.length - a.length)
     .flatMap(([kind, same]) => {
-      const isListed = (same.length === 1 ? kinds : faults).length <= MAX_LISTED_FAULTS;
+      const isListed = (same.length === 1 ? kinds : faults.length) <= MAX_LISTED_FAULTS;
       if (isListed) return same.map((one) => one.text + windowText(one, healedMs, jobEndMs));
       // One fault can crash several nodes, and every report counts the nodes that crashed.
       return countedFaults(kind === 'crash' ? crashes : same.length, kind);

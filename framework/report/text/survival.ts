@@ -182,7 +182,8 @@ export function progressOfSweep(
 }
 
 function occurrenceText({ seeds, seed, text, isUniform }: Occurrence): string {
-  return `in ${seedsText(seeds)}${isUniform ? '' : `, for example in seed ${seed}`} while ${text}`;
+  const when = isUniform ? ` while ${text}` : `, for example while ${text} in seed ${seed}`;
+  return `in ${seedsText(seeds)}${when}`;
 }
 
 function seedsText(count: number): string {
