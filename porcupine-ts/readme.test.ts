@@ -20,7 +20,7 @@ test.each([
   [
     'first',
     0,
-    /^the register must have held null from the start to 6 \(client 2 read null\)\. But /,
+    /^the register must have held null from the start to time 6 \(client 2 read null\)\. But /,
   ],
   ['verbose', 3, /^client 2 read 0 .* the counter at least 1$/],
   ['online', 4, /^client 2 found no key "x" .* after client 2 had read version 1 /],

@@ -53,7 +53,7 @@ describe('registers', () => {
   test('an old value after one write has replaced it', () => {
     const history = [a, done(2, 2, 3, write('b'), {}), done(3, 4, 5, read, { value: 'a' })];
     expect(reasonOf(registerModel, history)).toBe(
-      'the register must have held "a" from 1 to 4 (client 1 wrote "a", and later client 3 ' +
+      'the register must have held "a" from time 1 to time 4 (client 1 wrote "a", and later client 3 ' +
         'read "a"). But within that interval, client 2 wrote "b" (called at 2, returned at ' +
         '3), and "a" was written only once',
     );
@@ -67,7 +67,7 @@ describe('registers', () => {
       done(4, 6, 7, read, { value: 'a' }),
     ];
     expect(reasonOf(registerModel, history)).toContain(
-      'the register must have held "a" from 1 to 6 (client 1 wrote "a", and later client 4 ' +
+      'the register must have held "a" from time 1 to time 6 (client 1 wrote "a", and later client 4 ' +
         'read "a"). But within that interval, client 3 read "b" (called at 4, returned at 5),' +
         ' and "a" was written only once',
     );
@@ -82,15 +82,15 @@ describe('registers', () => {
       ),
     ];
     expect(reasonOf(registerModel, history)).toBe(
-      'the register must have held "a" from 3 to 6 (client 3 read "a", and later client 3 ' +
-        'read "a"). But the register must have held "b" from 5 to 8 (client 3 read "b", and ' +
+      'the register must have held "a" from time 3 to time 6 (client 3 read "a", and later client 3 ' +
+        'read "a"). But the register must have held "b" from time 5 to time 8 (client 3 read "b", and ' +
         'later client 3 read "b"). These intervals overlap, and "a" was written only once',
     );
   });
 
   test('the initial value cannot return after a write', () => {
     expect(reasonOf(registerModel, [a, done(2, 2, 3, read, { value: null })])).toContain(
-      'the register must have held null from the start to 2 (client 2 read null). But ' +
+      'the register must have held null from the start to time 2 (client 2 read null). But ' +
         'within that interval, client 1 wrote "a" (called at 0, returned at 1), and no client' +
         ' wrote null back',
     );
@@ -117,7 +117,7 @@ describe('registers', () => {
     const stale = [...legal, other, done(3, 8, 9, read, { value: 'a' })];
     expect(reasonOf(registerModel, stale)).toBe(
       'client 3 read "a" (called at 8) after client 2 wrote "b" (called at 6, returned at ' +
-        '7), but no write of "a" was in progress between 6 and 9',
+        '7), but no write of "a" was in progress between time 6 and time 9',
     );
     const clear = done(2, 2, 3, { op: 'write', value: null } as const, {});
     expect(isSearched(registerModel, [a, clear, done(3, 4, 5, read, { value: null })])).toBe(false);
@@ -330,7 +330,7 @@ describe('strings with append', () => {
         done(5, 33, 34, put('p'), {}),
         done(4, 35, 36, get, { value: 'abcd' }),
       ],
-      'key "k": no put can have taken effect from the start to 35 (client 4 read "abcd"). ' +
+      'key "k": no put can have taken effect from the start to time 35 (client 4 read "abcd"). ' +
         'But within that interval, client 5 put "p" (called at 33, returned at 34), and a ' +
         'string only grows until the next put',
     ],

@@ -117,7 +117,7 @@ function explainStaleRead(
     kind: 'state read after it was replaced',
     reason:
       `${wording.keyPrefix}${clientSawStaleValue} after ${clientSawNewerValue}, ` +
-      `but no write of ${staleValue} was in progress between ${startTime} and ${endTime}`,
+      `but no write of ${staleValue} was in progress between time ${startTime} and time ${endTime}`,
     culprit,
     operations: [earlier, culprit],
   };

@@ -214,9 +214,9 @@ test('a register read new, then old', () => {
     ['dan', 18, 40, write(3)],
   ]);
   expect(text).toMatchInlineSnapshot(`
-    "the register must have held 1 from 2 to 16 (client ann wrote 1, and later client
-    cyd read 1). But within that interval, client bob read 2 (called at 10, returned
-    at 14), and 1 was written only once
+    "the register must have held 1 from time 2 to time 16 (client ann wrote 1, and
+    later client cyd read 1). But within that interval, client bob read 2 (called at
+    10, returned at 14), and 1 was written only once
 
     These 3 results contradict each other:
                    line  client  when

@@ -126,7 +126,7 @@ function explainInside(
   const operationsThatProveIt = `${wording.did(opened)}, and ${wording.did(closed)}`;
   const stateChanged =
     alone === NONE
-      ? `${objectHeldAnotherState} at some point between ${startTime} and ${endTime} ` +
+      ? `${objectHeldAnotherState} at some point between time ${startTime} and time ${endTime} ` +
         `(${operationsThatProveIt})`
       : `${wording.did(alone)} (${wording.calledAt(alone)}, ${wording.returnedAt(alone)})`;
   const stateCannotRecur = phrases.describeInvariant(held);
@@ -145,16 +145,17 @@ function explainInside(
 
 /**
  * Describes a state of the object and the interval for which it must have lasted, for example `the
- * register must have held "a" from 10 to 50 (client 1 wrote "a", and later client 2 read "a")`.
- * `block` identifies the group of operations that produced or observed the state.
+ * register must have held "a" from time 10 to time 50 (client 1 wrote "a", and later client 2 read
+ * "a")`. `block` identifies the group of operations that produced or observed the state.
  */
 function describeInterval(block: number, zones: Zones, phrases: BlockPhrases): string {
   const { wording } = phrases;
   const [first, last] = endsOf(block, zones);
-  const start = first === NONE ? 'the start' : wording.returnStamp(first);
+  const start = first === NONE ? 'the start' : `time ${wording.returnStamp(first)}`;
+  const end = `time ${wording.callStamp(last)}`;
   const proof =
     first === NONE ? wording.did(last) : `${wording.did(first)}, and later ${wording.did(last)}`;
-  return `${phrases.describeState(block)} from ${start} to ${wording.callStamp(last)} (${proof})`;
+  return `${phrases.describeState(block)} from ${start} to ${end} (${proof})`;
 }
 
 function endsOf(block: number, zones: Zones): readonly [number, number] {

@@ -1,3 +1,4 @@
+import { calledAt, returnedAt } from '../../history/format-time.ts';
 import type { Evidence } from '../../model/decision.ts';
 import type { Bounds } from './bounds.ts';
 import { MAY_WRITE, SAW, WROTE } from './claims.ts';
@@ -54,23 +55,25 @@ export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sw
 }
 
 /**
- * Returns a phrase like `version 7 was created between 100 and 105`, or undefined for version 0.
+ * Returns a phrase like `version 7 was created between time 100 and time 105`, or undefined for version 0.
  */
 function creationPhrase({ part }: VersionTable, sweep: Sweep): string | undefined {
   const { version, frontiers } = sweep;
   if (version === 0) return undefined;
   const { entries } = part.timeline;
-  const stampAt = (position: number): number => {
+  const stampAt = (position: number): string => {
     const entry = entries[position]!;
     const count = part.operations.length;
     return entry < count
-      ? part.operations.at(entry)!.call
-      : part.operations.at(entry - count)!.return!;
+      ? calledAt(part.operations.at(entry)!)
+      : returnedAt(part.operations.at(entry - count)!);
   };
   const low = stampAt(frontiers.lows[frontiers.first[version]!]!);
   const high = frontiers.highs[frontiers.first[version + 1]! - 1]!;
   const timeRange =
-    high + 1 < entries.length ? `between ${low} and ${stampAt(high + 1)}` : `after ${low}`;
+    high + 1 < entries.length
+      ? `between time ${low} and time ${stampAt(high + 1)}`
+      : `after time ${low}`;
   return `version ${version} was created ${timeRange}`;
 }
 

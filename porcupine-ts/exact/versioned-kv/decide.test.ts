@@ -260,7 +260,7 @@ describe('puts of unknown effect', () => {
     expect(violation?.operations).toEqual([3, 4, 1, 2]);
     expect(violation?.reason).toBe(
       'key "x" cannot have reached version 3 at any time that fits all of these: ' +
-        'version 2 was created between 8 and ' +
+        'version 2 was created between time 8 and time ' +
         '18; ' +
         'client 3\'s put at version 2 of key "x" was rejected with ErrVersion (called at 20, ' +
         'returned at 21); client 4 wrote version 3 (called at 22, returned at 50); ' +
