@@ -64,6 +64,61 @@ describe('the format and the model are detected from the file', () => {
   });
 });
 
+describe('a small history', () => {
+  const timed = (...operations: object[]): object[] =>
+    operations.map((one, i) => ({ client: i, call: 10 * i, return: 10 * i + 5, ...one }));
+  const write = (value: number, more?: object): object => ({ op: 'write', value, ...more });
+  const read = (output: unknown, more?: object): object => ({ op: 'read', output, ...more });
+  const stale = timed(write(1), write(2), read(1));
+
+  test.each([
+    ['on one line', JSON.stringify(stale), /^ +\|-\| +3 +2 [^]*"line N" means the Nth/m],
+    ['indented', JSON.stringify(stale, undefined, 2), /^ +\|-\| +16 +2 /m],
+  ])('is read from an array %s', async (_, text, lines) => {
+    const { code, out } = await check('list.json', text);
+    expect(out).toMatch(lines);
+    expect(out).toContain('must have held 1 from time 5 to time 20');
+    expect(out).toContain('so it was checked with the model register');
+    expect(code).toBe(1);
+  });
+
+  test.each<[string, object[], number, string]>([
+    ['', [read(0), write(1), { op: 'read', value: 1 }], 0, 'line 1: 0 is never written'],
+    ['', [write(1), read(0)], 1, 'VIOLATION'],
+    [' --initial 0', [read(0), write(1)], 0, 'pass'],
+    ['', [write(1), write(2, { output: { ok: false } }), read(1)], 0, 'line 2: an operation that'],
+    ['', [{ op: 'cas', from: 0, to: 1, output: false }, read(null)], 0, 'model cas-register'],
+    ['', [write(1, { name: 'x' }), read(null, { name: 'y' })], 64, 'the field "name" is unknown'],
+    ['', [write(1, { node: 'a' }), read(1)], 0, 'the field "node" is unknown'],
+    ['', [write(1), { op: 'Read' }], 64, 'line 2: unknown operation "Read"'],
+    ['', [write(1), read('timeout')], 64, 'line 2: output: expected an object'],
+    ['', [write(1), read(undefined, { value: 0, result: 1 })], 64, 'line 2: output: expected'],
+    [' --model register', [write(1), write(2), read({ value: 1 })], 1, 'VIOLATION'],
+    [' --model counter', [read(null), { op: 'add', delta: 1 }], 0, 'line 1: a read of nil or null'],
+  ])('is not failed by a guess:%s %j', async (options, operations, code, text) => {
+    const outcome = await check('small.jsonl', jsonl(...timed(...operations)), options);
+    expect(outcome.out + outcome.err).toContain(text);
+    expect(outcome.code).toBe(code);
+  });
+
+  test.each([
+    ['nil', 1, 0, /called at 3\)[^]*line 4: a read of nil/],
+    ['nil', 1, 1e7, /called at 0\.020000003 s/],
+    ['"many"', 64, 0, /line 4: model counter: output\.value/],
+  ])('cites the line and time of a result %s (%i, %i)', async (result, code, gap, text) => {
+    const events = [
+      'invoke :f :add :value 1',
+      'ok :f :add',
+      'invoke :f :read',
+      `ok :f :read :value ${result}`,
+    ];
+    const edn = events.map((one, i) => `{:process 0 :time ${i * gap + i + 1} :type :${one}}\n`);
+    const outcome = await check('counter.edn', edn.join(''), ' --model counter');
+    expect(outcome.out + outcome.err).toMatch(text);
+    expect(outcome.code).toBe(code);
+  });
+});
+
 describe('a history that starts from a non-empty state', () => {
   const history = jsonl(
     done(1, { op: 'read' }, { value: 0 }),
@@ -191,12 +246,17 @@ describe('levels', () => {
     expect(code).toBe(64);
   });
 
-  test('a value that was written twice is reported with both lines', async () => {
-    const write = (id: number): object => done(id, { op: 'write', value: 7 }, {});
-    const history = jsonl(write(1), write(2), done(3, { op: 'read' }, { value: null }));
-    const { out } = await check('twice.jsonl', history, ' --model register');
-    expect(out).toContain('warning: line 2: writes 7, as line 1 does');
+  test('a value that was written twice is reported only if a level depends on it', async () => {
+    const write = (id: number, value = 7): object => done(id, { op: 'write', value }, {});
+    const checkRead = async (value: number | null): Promise<string> => {
+      const history = jsonl(write(1), write(2), write(3, 8), done(4, { op: 'read' }, { value }));
+      return (await check('twice.jsonl', history, ' --model register --max-steps 1')).out;
+    };
+    expect(await checkRead(7)).toContain('warning: line 2: writes 7, as line 1 does');
+    const twice = jsonl(write(1), write(2), done(3, { op: 'read' }, { value: null }));
+    const { out } = await check('twice.jsonl', twice, ' --model register');
     expect(out).toContain('The strongest level that holds is sequential.');
+    expect(out).not.toContain('writes 7');
   });
 });
 

@@ -21,6 +21,8 @@ export interface LogEvent {
    */
   readonly stamp?: number;
   readonly timeUs?: number | undefined;
+  /** The time as the log has it, if its unit is unknown. */
+  readonly shownTime?: number | undefined;
   /** True for a call that the log does not contain, and that was inferred from its result. */
   readonly isInferred?: boolean;
   readonly process: string | number;
@@ -131,12 +133,18 @@ export class EventPairing<I, O> {
   }
 }
 
-function metadataOf({ line, timeUs, isInferred }: LogEvent, end?: LogEvent): HistoryLineMetadata {
+function metadataOf(start: LogEvent, end?: LogEvent): HistoryLineMetadata {
+  const { line, timeUs, shownTime, isInferred } = start;
   if (isInferred === true) return { line, isUntimed: true };
   if (timeUs === undefined) return { line };
   const completedUs = end?.timeUs;
-  if (completedUs === undefined) return { line, invokedUs: timeUs };
-  return { line, invokedUs: timeUs, completedUs };
+  const metadata =
+    completedUs === undefined
+      ? { line, invokedUs: timeUs }
+      : { line, invokedUs: timeUs, completedUs };
+  return shownTime === undefined
+    ? metadata
+    : { ...metadata, shownTimes: [shownTime, end?.shownTime] };
 }
 
 function stampOf({ stamp, line }: LogEvent): number {

@@ -32,6 +32,8 @@ export interface HistoryLineMetadata {
    */
   readonly invokedUs?: number;
   readonly completedUs?: number;
+  /** The times of the call and return as the file has them, if their unit is unknown. */
+  readonly shownTimes?: readonly [number, number | undefined];
 }
 
 /**

@@ -1,12 +1,11 @@
 /** Reads the events of a Jepsen history from EDN, JSON or text lines, without interpreting them. */
 import { HistoryError } from '../history/history-error.ts';
-import { excerpt, shown } from '../model/excerpt.ts';
+import { shown } from '../model/excerpt.ts';
 import { isRecord } from '../model/shape.ts';
 import type { HistoryWarning } from './annotated-history.ts';
 import { END, EdnReader, textOf } from './edn.ts';
 import type { EventType } from './event-pairing.ts';
-import { findTrailingComma, parseJsonExactly } from './exact-numbers.ts';
-import { trailingCommaError } from './json-fields.ts';
+import { jsonObjects } from './json-list.ts';
 import { isNestedDeeper, MAX_DEPTH, MAX_LINES, tooManyError } from './limits.ts';
 import { assertWithinLimits, numberedLines } from './lines.ts';
 
@@ -94,33 +93,12 @@ function* ednEvents(text: string): Generator<JepsenEvent, void> {
 
 /** Yields the events of a JSON history, which is a list of objects or a sequence of objects. */
 function* jsonEvents(text: string): Generator<JepsenEvent, void> {
-  // Use the EDN reader to step from one JSON object to the next. This works because the brackets,
-  // commas and whitespace between the objects are valid EDN too.
-  const reader = new EdnReader(text);
-  const isList = reader.peek() === '[';
-  if (isList) reader.skip();
-  while (reader.peek() === '{') {
-    const line = reader.lineHere();
-    const source = reader.readJsonObjectSource();
-    let fields: Readonly<Record<string, unknown>>;
-    try {
-      fields = parseJsonExactly(source) as typeof fields;
-    } catch {
-      const comma = findTrailingComma(source);
-      if (comma !== undefined) throw trailingCommaError(source, comma, line);
-      throw new HistoryError(`not JSON: ${excerpt(source)}`, { line });
-    }
+  for (const { line, source, fields } of jsonObjects(text, 'an event')) {
     if (source.length > 2 * MAX_DEPTH && isNestedDeeper(fields, MAX_DEPTH + 1)) {
       throw new HistoryError(`values may be nested at most ${MAX_DEPTH} deep`, { line });
     }
     yield toEvent(line, fields);
   }
-  if (isList) {
-    if (reader.peek() !== ']') reader.expected('an event or "]"');
-    reader.skip();
-  }
-  if (reader.peek() === undefined) return;
-  reader.expected(isList ? 'nothing after the history' : 'an event like {"type": "invoke", ...}');
 }
 
 /**

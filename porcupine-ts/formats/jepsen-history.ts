@@ -4,6 +4,7 @@ import type { AnyModel } from '../model/model.ts';
 import { queueModel } from '../models/queue.ts';
 import type { AnnotatedHistory, HistoryWarning } from './annotated-history.ts';
 import { models } from '../models/index.ts';
+import { NIL_READ, zeroNilRead } from './counter-nil.ts';
 import { textOf } from './edn.ts';
 import { EventPairing, type LogEvent, UNNAMED_PROCESS } from './event-pairing.ts';
 import { expandDrains } from './jepsen-drain.ts';
@@ -52,7 +53,12 @@ export function parseJepsenHistory(
   if (!isTransactional(model)) assertReadable(calls, isKeyed, model);
   if (!isTransactional(model) && !isKeyed) warnings.push(...keyWarnings(calls));
   const isEtcdLog = !isKeyed && calls.every(isEtcdCall);
-  const recorder = new Recorder(model, { hasCalls, isKeyed, isEtcdLog });
+  const recorder = new Recorder(model, {
+    hasCalls,
+    isKeyed,
+    isEtcdLog,
+    hasOwnUnit: hasOwnUnit(events),
+  });
   const others: [stamp: number, event: JepsenEvent][] = [];
   for (const [index, event] of events.entries()) {
     if (clients.has(event.process)) recorder.record(index + 1, event);
@@ -82,6 +88,8 @@ export function parseJepsenHistory(
   const annotations = toAnnotations(others);
   const { operations } = pairing;
   warnings.push(...timeWarnings(operations));
+  const [nil] = operations.filter((one) => zeroNilRead(model, one));
+  if (nil !== undefined) warnings.push({ line: events[nil.return! - 1]!.line, message: NIL_READ });
   const failed = ofClients.find(({ type, error }) => type === 'ok' && failureIn({ error }, {}));
   if (failed !== undefined) {
     const message =
@@ -151,6 +159,12 @@ function isEtcdCall({ isEtcdLine, name }: JepsenEvent): boolean {
   return isEtcdLine === true && (name === 'read' || name === 'write' || name === 'cas');
 }
 
+/** Returns true if all events are within 1 ms, so that their times are hardly in nanoseconds. */
+function hasOwnUnit(events: readonly JepsenEvent[]): boolean {
+  const first = events.find(({ time }) => typeof time === 'number')?.time as number;
+  return events.every(({ time }) => typeof time !== 'number' || Math.abs(time - first) < 1e6);
+}
+
 /** The conventions of one history, which are determined from all of its calls. */
 interface Dialect {
   /** False if the history has only the events that complete an operation. */
@@ -159,6 +173,8 @@ interface Dialect {
   readonly isKeyed: boolean;
   /** True if a failed `:cas` is a result, which says that the comparison failed. */
   readonly isEtcdLog: boolean;
+  /** True if messages show the times as they are written, and not in seconds. */
+  readonly hasOwnUnit: boolean;
 }
 
 /** Converts the events of clients to operations. */
@@ -187,7 +203,8 @@ class Recorder {
       throw new HistoryError(problem, { line, field: ':f' });
     }
     const timeUs = typeof time === 'number' ? time / 1000 : undefined;
-    const event: LogEvent = { line, stamp, timeUs, process, type, name };
+    const shownTime = dialect.hasOwnUnit && typeof time === 'number' ? time : undefined;
+    const event: LogEvent = { line, stamp, timeUs, shownTime, process, type, name };
     const isPair = dialect.isKeyed && Array.isArray(value) && value.length === 2;
     const call = { name, process, key: isPair ? value[0] : key, value: isPair ? value[1] : value };
     if (!dialect.hasCalls) {

@@ -10,6 +10,7 @@ import {
   timestampProblem,
 } from '../history/validate-history.ts';
 import { isAnnotationLine, readAnnotationLine } from './annotation-line.ts';
+import { NIL_READ, zeroNilRead } from './counter-nil.ts';
 import { ExactTimestamps } from './exact-timestamps.ts';
 import { FlatLines } from './flat-kv-line.ts';
 import type { AnnotatedHistory } from './annotated-history.ts';
@@ -47,11 +48,8 @@ export function parseJsonl(text: string, model: AnyModel): Operation<unknown, un
   return [...parseAnnotatedJsonl(text, model).history];
 }
 
-/** Reads a line in a looser form. `read` parses the line after `fields` have been changed. */
-export type LineAdapter = (
-  fields: Record<string, unknown>,
-  read: () => ReadOperation,
-) => ReadOperation;
+/** Reads a line in a looser form. `read` parses the line after its fields have been changed. */
+export type LineAdapter = (line: JsonLine, read: () => ReadOperation) => ReadOperation;
 
 /** Like {@link parseJsonl}, but also returns the annotations and the failed operations. */
 export function parseAnnotatedJsonl(
@@ -83,6 +81,7 @@ export class LineReader {
   private readonly adapt: LineAdapter | undefined;
   private readonly shapes: Shapes | undefined;
   private isFirst = true;
+  private firstNilLine: number | undefined;
 
   constructor(model: AnyModel, adapt?: LineAdapter) {
     this.adapt = adapt;
@@ -104,7 +103,8 @@ export class LineReader {
       const index = this.annotations.push(readAnnotationLine(line)) - 1;
       if (line.exact !== undefined) this.timestamps.ofAnnotation.set(index, line.exact);
     } else {
-      const read = this.adapt?.(line.fields, () => this.parse(line)) ?? this.parse(line);
+      const read = this.adapt?.(line, () => this.parse(line)) ?? this.parse(line);
+      if (zeroNilRead(this.model, read.operation)) this.firstNilLine ??= line.number;
       checkOperation(line, read.operation, this.model);
       if (line.exact !== undefined) this.timestamps.ofLine.set(line.number, line.exact);
       return read;
@@ -153,6 +153,7 @@ export class LineReader {
     const warnings = [
       ...(rebased ? [rebased.warning] : []),
       ...this.flatLines.finish(),
+      ...(this.firstNilLine === undefined ? [] : [{ line: this.firstNilLine, message: NIL_READ }]),
       ...timeWarnings(operations),
     ];
     return {

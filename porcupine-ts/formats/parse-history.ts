@@ -7,6 +7,7 @@ import {
 } from '../models/cas-register.ts';
 import type { Operation } from '../history/operation.ts';
 import type { AnnotatedHistory } from './annotated-history.ts';
+import { readJepsenEvents } from './jepsen-events.ts';
 import { parseJepsenHistory } from './jepsen-history.ts';
 import { isTransactional } from './jepsen-operation.ts';
 import { parseAnnotatedJsonl } from './jsonl.ts';
@@ -87,21 +88,26 @@ function parseJepsen(text: string, model: AnyModel): AnnotatedHistory<unknown, u
   // Validate the aborted transactions too. The isolation check needs them, because reading a value
   // that an aborted transaction wrote is an anomaly.
   if (isTransactional(model)) forModel(parsed.failed ?? [], model);
-  return { ...parsed, history: forModel(parsed.history, model) };
+  const lineOfEvent = (stamp: number): number | undefined =>
+    readJepsenEvents(text, [])[stamp - 1]?.line;
+  return { ...parsed, history: forModel(parsed.history, model, lineOfEvent) };
 }
 
 /**
  * Validates the parsed operations against the model that the user chose. This is needed because
  * some file formats produce operations for one specific model, which may be a different one.
+ * @param lineOfEvent - returns the line of a return, in a format that gives it a line of its own
  */
 function forModel(
   history: readonly Operation<unknown, unknown>[],
   model: AnyModel,
+  lineOfEvent?: (stamp: number) => number | undefined,
 ): readonly Operation<unknown, unknown>[] {
-  for (const { input, output, metadata } of history) {
+  for (const { input, output, metadata, return: end } of history) {
     const problem = model.validate?.(input, output);
     if (problem === undefined) continue;
-    const { line } = metadata as { readonly line: number };
+    const isInResult = end !== undefined && model.validate!(input, undefined) === undefined;
+    const line = (isInResult && lineOfEvent?.(end)) || (metadata as { readonly line: number }).line;
     throw new HistoryError(`model ${model.name}: ${problem}`, { line });
   }
   return history;

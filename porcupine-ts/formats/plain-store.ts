@@ -1,30 +1,47 @@
-/** Reads a file of puts and gets without versions, in the forms that people write unaided. */
+/** Reads a file of a store without versions, in the forms that people write unaided. */
+import { checkOperations } from '../check.ts';
+import { HistoryError } from '../history/history-error.ts';
+import type { Operation } from '../history/operation.ts';
 import type { AnyModel } from '../model/model.ts';
 import { isRecord } from '../model/shape.ts';
 import { appendModel } from '../models/append.ts';
+import { casRegisterModel } from '../models/cas-register.ts';
 import { registerModel } from '../models/register.ts';
+import { STATUS_FIELD } from '../reading/acknowledgement.ts';
 import { failureIn } from '../reading/reported-failure.ts';
-import type { AnnotatedHistory } from './annotated-history.ts';
+import type { AnnotatedHistory, HistoryWarning } from './annotated-history.ts';
+import { unknownField } from './flat-kv-line.ts';
+import type { HistoryLineMetadata } from './history-line.ts';
 import { type LineAdapter, parseAnnotatedJsonl } from './jsonl.ts';
 
 type Fields = Record<string, unknown>;
+type RegisterOperation = Operation<Fields, Fields>;
 
 /** A history file of a key/value store without versions. */
 export interface PlainStore {
   readonly model: AnyModel;
-  /** @throws HistoryError with the number of the first invalid line */
-  parse(): AnnotatedHistory<unknown, unknown>;
+  /**
+   * @param hasInitial - true if the user has given the initial state
+   * @throws HistoryError with the number of the first invalid line
+   */
+  parse(hasInitial?: boolean): AnnotatedHistory<unknown, unknown>;
 }
 
 const GET = /"op"\s*:\s*"get"/;
 const PUT = /"op"\s*:\s*"put"/;
 const APPEND = /"op"\s*:\s*"append"/;
+const WRITE = /"op"\s*:\s*"write"/;
+const CAS = /"op"\s*:\s*"cas"/;
+const READ = /"op"\s*:\s*"read"/;
+const OTHER_OP = /"op"\s*:\s*"(?!(?:read|cas)")/;
+const GENERAL_LINE = /"invoked"\s*:/;
 const OUTPUT = /"output"\s*:\s*\{[^}]*\}/;
 const VERSION = /"version"\s*:(?!\s*null)/;
 const EMPTY_VALUE = /"value"\s*:\s*""/;
 
 /**
- * Returns undefined unless a file has puts or gets, and no put has a version.
+ * Returns undefined unless a file has puts or gets, and no put has a version, or it has flat
+ * reads and writes instead.
  * @param chunks - the file in chunks of complete lines. It is read up to the first versioned put
  * @param seen - receives the chunks that were read
  */
@@ -42,6 +59,9 @@ export function plainStoreOf(
     }
   }
   const has = (pattern: RegExp): boolean => seen.some((chunk) => pattern.test(chunk));
+  const isRegister = has(WRITE) || (has(READ) && !has(OTHER_OP));
+  if (isRegister && ![PUT, GET, GENERAL_LINE].some(has))
+    return registersOf(seen, has(CAS) ? casRegisterModel : registerModel);
   if (!has(PUT) && (has(VERSION) || !has(GET) || !has(/"value"/))) return undefined;
   const model: AnyModel = has(APPEND) ? appendModel : registerModel;
   const message =
@@ -56,8 +76,65 @@ export function plainStoreOf(
   };
 }
 
+/** Reads a file of registers. The model is a guess, so each doubt is resolved in the file's favour. */
+function registersOf(chunks: readonly string[], model: AnyModel): PlainStore {
+  return {
+    model,
+    parse(hasInitial = false) {
+      const warnings: HistoryWarning[] = [
+        {
+          message: `the file has reads and writes, so it was checked with the model ${model.name}`,
+        },
+      ];
+      let ignored: { line: number; name: string } | undefined;
+      const parsed = parseAnnotatedJsonl(chunks, model, (line, read) => {
+        const fields: Fields = line.fields;
+        if (typeof fields['key'] === 'number') fields['key'] = String(fields['key']);
+        const { operation } = read();
+        const { reportedFailure } = operation.metadata as HistoryLineMetadata;
+        const name = line.has('key') ? undefined : unknownField(fields);
+        if (name !== undefined && !STATUS_FIELD.test(name)) ignored ??= { line: line.number, name };
+        if (reportedFailure === undefined) return { operation, counts: true };
+        const message = 'an operation that reports a failure may or may not have taken effect';
+        if (warnings.length === 1) warnings.push({ line: line.number, message });
+        return { operation: { ...operation, output: undefined, return: undefined }, counts: true };
+      });
+      if (!hasInitial) warnings.push(...readAsInitial(parsed.history as RegisterOperation[]));
+      if (ignored !== undefined) {
+        const { line, name } = ignored;
+        const message = `the field "${name}" is unknown. If it names the register, call it "key"`;
+        // Operations on different registers would contradict each other.
+        if (checkOperations(model, parsed.history, { maxSteps: 100_000 }).verdict !== 'ok')
+          throw new HistoryError(`${message}. Otherwise pass --model ${model.name}`, { line });
+        warnings.push({ line, message });
+      }
+      return { ...parsed, warnings: [...warnings, ...(parsed.warnings ?? [])] };
+    },
+  };
+}
+
+/** Changes 0 and "" to the initial value of each register to which no operation writes them. */
+function readAsInitial(history: readonly RegisterOperation[]): HistoryWarning[] {
+  const id = ({ key = '' }: Fields, value: unknown): string => JSON.stringify([key, value]);
+  const written = new Set(
+    history.map(({ input }) => id(input, input['op'] === 'write' ? input['value'] : input['to'])),
+  );
+  let warning: HistoryWarning | undefined;
+  for (const { input, output = {}, metadata } of history) {
+    if (input['op'] === 'write' || output['ok'] === false) continue;
+    const [fields, name] = input['op'] === 'cas' ? [input, 'from'] : [output, 'value'];
+    const value = fields[name];
+    if ((value !== 0 && value !== '') || written.has(id(input, value))) continue;
+    fields[name] = null;
+    const message = `${JSON.stringify(value)} is never written, so it counts as the initial value null`;
+    warning ??= { line: (metadata as HistoryLineMetadata).line, message };
+  }
+  return warning === undefined ? [] : [warning];
+}
+
 function adapterFor(model: AnyModel, putsEmpty: boolean): LineAdapter {
-  return (fields, read) => {
+  return (line, read) => {
+    const fields: Fields = line.fields;
     const input: Fields = isRecord(fields['input']) ? fields['input'] : fields;
     const { op, key } = input;
     if (typeof key === 'number') input['key'] = String(key);
@@ -66,7 +143,7 @@ function adapterFor(model: AnyModel, putsEmpty: boolean): LineAdapter {
     if ((fields['return'] ?? fields['completed'] ?? undefined) === undefined) return read();
     const { output } = fields;
     if (op !== 'get') {
-      if (!isRecord(output)) fields['output'] = { result: output };
+      if (op !== 'read' && !isRecord(output)) fields['output'] = { result: output };
       return read();
     }
     const bare = output === undefined ? fields['value'] : output;

@@ -4,6 +4,8 @@ import type { Operation } from './operation.ts';
 interface Times {
   readonly invokedUs?: unknown;
   readonly completedUs?: unknown;
+  /** The times to show instead, because their unit is unknown. */
+  readonly shownTimes?: readonly unknown[];
 }
 
 type Stamped = Pick<Operation<unknown, unknown>, 'call' | 'return' | 'metadata'>;
@@ -13,12 +15,14 @@ type Stamped = Pick<Operation<unknown, unknown>, 'call' | 'return' | 'metadata'>
  * result is like `1.204 s`. Otherwise it is the raw `call` timestamp.
  */
 export function calledAt({ call, metadata }: Stamped): string {
-  return timeOr(call, (metadata as Times | undefined)?.invokedUs);
+  const times = metadata as Times | undefined;
+  return timeOr(call, times?.invokedUs, times?.shownTimes?.[0]);
 }
 
 /** Formats the return time, in the same way as {@link calledAt}. */
 export function returnedAt({ return: end, metadata }: Stamped): string {
-  return timeOr(end, (metadata as Times | undefined)?.completedUs);
+  const times = metadata as Times | undefined;
+  return timeOr(end, times?.completedUs, times?.shownTimes?.[1]);
 }
 
 /** Returns true if the operation's metadata has a call time. */
@@ -26,6 +30,9 @@ export function hasTime({ metadata }: Stamped): boolean {
   return typeof (metadata as Times | undefined)?.invokedUs === 'number';
 }
 
-function timeOr(stamp: number | undefined, us: unknown): string {
-  return typeof us === 'number' ? `${Math.round(us) / 1_000_000} s` : String(stamp);
+function timeOr(stamp: number | undefined, us: unknown, shown: unknown): string {
+  if (typeof shown === 'number') return String(shown);
+  if (typeof us !== 'number') return String(stamp);
+  // A recorded history can have nanoseconds. Rounding them would make two moments look like one.
+  return `${(us / 1_000_000).toFixed(Number.isInteger(us) ? 6 : 9).replace(/\.?0+$/, '')} s`;
 }

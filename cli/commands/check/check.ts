@@ -8,6 +8,7 @@ import {
   transactionModels,
   type AnyModel,
   type HistoryFormat,
+  type HistoryWarning,
   type Operation,
 } from '../../../porcupine-ts/index.ts';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
@@ -30,6 +31,7 @@ import { clockNotes } from './clock-notes.ts';
 import { initialNotes } from './initial-notes.ts';
 import { mayBePlainStore } from '../../../framework/harness/judge/model-of-format.ts';
 import { savedReading, withPending } from '../../../framework/harness/judge/run-reading.ts';
+import { listAsLines } from '../../../porcupine-ts/formats/json-list.ts';
 import { plainStoreOf } from '../../../porcupine-ts/formats/plain-store.ts';
 
 type History = readonly Operation<unknown, unknown>[];
@@ -63,8 +65,12 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const limits = new SearchLimits(options.maxSteps, options.timeout);
   const named = options.model === undefined ? undefined : await modelNamed(options.model);
   const page = options.html === undefined ? undefined : await pageFor(options.html, file);
-  const { start, lines: chunks } = await openHistory(file);
-  const format = (options.format as HistoryFormat | undefined) ?? formatOf(start);
+  const input = await openHistory(file);
+  const format = (options.format as HistoryFormat | undefined) ?? formatOf(input.start);
+  const list =
+    format === 'jsonl' ? reading(file, () => listAsLines(input.start, input.lines)) : undefined;
+  const start = list?.text ?? input.start;
+  const chunks = list === undefined ? input.lines : [start].values();
   if (format === 'textbook' && options.initial !== undefined) {
     throw new UsageError(
       '--initial cannot be used with this notation; write R(x)NIL for a read of the initial value',
@@ -88,10 +94,14 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const isSifted = !isWhole && format === 'jsonl' && asked === models['versioned-kv'];
   const passes = (key: History): boolean =>
     checkOperations(asked, opened(key), limits.remaining()).verdict === 'ok';
-  const read = reading(file, () =>
-    isSifted
-      ? siftJsonl(lines, passes)
-      : (plain?.parse() ?? parseAnnotatedHistory(lines, format, asked)),
+  const read = reading(
+    file,
+    () =>
+      isSifted
+        ? siftJsonl(lines, passes)
+        : (plain?.parse(options.initial !== undefined) ??
+          parseAnnotatedHistory(lines, format, asked)),
+    list?.warning,
   );
   const { annotations, failed = [], size, whole = () => read.history } = read;
   const initialized = withInitialState(asked, read.history, options.initial);
@@ -117,6 +127,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
     ...(ignoresClosed
       ? [{ message: `--closed-maybe has no effect on the model ${asked.name}` }]
       : []),
+    ...(list?.warning ? [list.warning] : []),
     ...checkerWarnings(outcome, ofRun?.warning),
     ...(read.warnings ?? []),
     ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
@@ -151,14 +162,15 @@ function parseLevel(text: string | undefined, model: AnyModel): string | undefin
   );
 }
 
-/** Calls `read`, and adds the file's name to any error that it throws. */
-function reading<T>(file: string, read: () => T): T {
+/** Calls `read`, and adds the file's name and a note to any error that it throws. */
+function reading<T>(file: string, read: () => T, note?: HistoryWarning): T {
   try {
     return read();
   } catch (error) {
     // The parser's message has the line number but not the file name.
     if (error instanceof Error && !(error instanceof FileError)) {
-      error.message = visible(`${nameOfInput(file)}: ${error.message}${hint(error)}`);
+      const noted = note === undefined ? '' : ` (${note.message})`;
+      error.message = visible(`${nameOfInput(file)}: ${error.message}${hint(error)}${noted}`);
     }
     throw error;
   }

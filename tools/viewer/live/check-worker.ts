@@ -1,5 +1,6 @@
 /** The web worker that checks a pasted history, so that the page stays responsive. */
 import {
+  type AnnotatedHistory,
   formatOf,
   models,
   parseAnnotatedHistory,
@@ -16,6 +17,7 @@ import {
 } from '../../../framework/harness/judge/model-of-format.ts';
 import { judgedPage } from '../../../framework/report/page/judged-page.ts';
 import { savedReading, withPending } from '../../../framework/harness/judge/run-reading.ts';
+import { listAsLines } from '../../../porcupine-ts/formats/json-list.ts';
 import { plainStoreOf } from '../../../porcupine-ts/formats/plain-store.ts';
 
 /** The worker's reply: the encoded page of the history, or the error that prevented the check. */
@@ -36,8 +38,13 @@ export interface CheckRequest {
   readonly level: string;
 }
 
-function checkToPage({ text, model: chosen, level: chosenLevel }: CheckRequest): Uint8Array {
-  const format = formatOf(text);
+function checkToPage({
+  text: pasted,
+  model: chosen,
+  level: chosenLevel,
+}: CheckRequest): Uint8Array {
+  const format = formatOf(pasted);
+  const { text = pasted, warning } = (format === 'jsonl' && listAsLines(pasted)) || {};
   // The history of a Faultlab run names its model in the first line.
   const [, name = ''] = /^\s*\{[^\n]*"model":"([\w-]+)"/.exec(text) ?? [];
   const builtIn = new Map(Object.entries({ ...models, ...transactionModels }));
@@ -53,7 +60,13 @@ function checkToPage({ text, model: chosen, level: chosenLevel }: CheckRequest):
     const advice = `Choose another model, or one of its levels: ${levels.join(', ')}.`;
     throw new Error(`The model ${model.name} has no level "${level}". ${advice}`);
   }
-  const parsed = plain?.parse() ?? parseAnnotatedHistory(text, format, model);
+  let parsed: AnnotatedHistory<unknown, unknown>;
+  try {
+    parsed = plain?.parse() ?? parseAnnotatedHistory(text, format, model);
+  } catch (error) {
+    if (error instanceof Error && warning) error.message += ` (${warning.message})`;
+    throw error;
+  }
   const { history: recorded, annotations, failed = [], warnings = [] } = parsed;
   const history = withPending(recorded, model, ofRun);
   const algorithm = 'auto';
@@ -69,6 +82,7 @@ function checkToPage({ text, model: chosen, level: chosenLevel }: CheckRequest):
   });
   const file = 'pasted history';
   const allWarnings = [
+    ...(warning ? [warning] : []),
     ...checkerWarnings(outcome, ofRun?.warning),
     ...warnings,
     ...duplicateWarnings(outcome),
