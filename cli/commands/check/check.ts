@@ -6,6 +6,7 @@ import {
   parseAnnotatedHistory,
   siftJsonl,
   transactionModels,
+  type AnnotatedHistory,
   type AnyModel,
   type HistoryFormat,
   type HistoryWarning,
@@ -65,12 +66,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const limits = new SearchLimits(options.maxSteps, options.timeout);
   const named = options.model === undefined ? undefined : await modelNamed(options.model);
   const page = options.html === undefined ? undefined : await pageFor(options.html, file);
-  const input = await openHistory(file);
-  const format = (options.format as HistoryFormat | undefined) ?? formatOf(input.start);
-  const list =
-    format === 'jsonl' ? reading(file, () => listAsLines(input.start, input.lines)) : undefined;
-  const start = list?.text ?? input.start;
-  const chunks = list === undefined ? input.lines : [start].values();
+  const { format, start, chunks, numbering } = await openAs(file, options.format);
   if (format === 'textbook' && options.initial !== undefined) {
     throw new UsageError(
       '--initial cannot be used with this notation; write R(x)NIL for a read of the initial value',
@@ -94,15 +90,9 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const isSifted = !isWhole && format === 'jsonl' && asked === models['versioned-kv'];
   const passes = (key: History): boolean =>
     checkOperations(asked, opened(key), limits.remaining()).verdict === 'ok';
-  const read = reading(
-    file,
-    () =>
-      isSifted
-        ? siftJsonl(lines, passes)
-        : (plain?.parse(options.initial !== undefined) ??
-          parseAnnotatedHistory(lines, format, asked)),
-    list?.warning,
-  );
+  const parse = (): AnnotatedHistory<unknown, unknown> =>
+    plain?.parse(options.initial !== undefined) ?? parseAnnotatedHistory(lines, format, asked);
+  const read = reading(file, isSifted ? () => siftJsonl(lines, passes) : parse, numbering);
   const { annotations, failed = [], size, whole = () => read.history } = read;
   const initialized = withInitialState(asked, read.history, options.initial);
   const checked = checkHistory({
@@ -127,7 +117,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
     ...(ignoresClosed
       ? [{ message: `--closed-maybe has no effect on the model ${asked.name}` }]
       : []),
-    ...(list?.warning ? [list.warning] : []),
+    ...numbering,
     ...checkerWarnings(outcome, ofRun?.warning),
     ...(read.warnings ?? []),
     ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
@@ -139,6 +129,24 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   else print(outcomeText(outcome, notes));
   page?.({ ...outcome, file, annotations, warnings, algorithm });
   return outcome.verdict === 'pass' ? ExitCode.asExpected : exitCodeOfVerdict(outcome.verdict);
+}
+
+/** Opens a history, and rewrites a JSON array as lines. `numbering` explains their numbers. */
+async function openAs(
+  file: string,
+  given: string | undefined,
+): Promise<{
+  format: HistoryFormat;
+  start: string;
+  chunks: IterableIterator<string>;
+  numbering: HistoryWarning[];
+}> {
+  const { start, lines } = await openHistory(file);
+  const format = (given as HistoryFormat | undefined) ?? formatOf(start);
+  const list = format === 'jsonl' ? reading(file, () => listAsLines(start, lines)) : undefined;
+  if (list === undefined) return { format, start, chunks: lines, numbering: [] };
+  const { text, warning } = list;
+  return { format, start: text, chunks: [text].values(), numbering: warning ? [warning] : [] };
 }
 
 /** Returns a function that writes the HTML page. The page code is imported only when needed. */
@@ -163,7 +171,7 @@ function parseLevel(text: string | undefined, model: AnyModel): string | undefin
 }
 
 /** Calls `read`, and adds the file's name and a note to any error that it throws. */
-function reading<T>(file: string, read: () => T, note?: HistoryWarning): T {
+function reading<T>(file: string, read: () => T, [note]: readonly HistoryWarning[] = []): T {
   try {
     return read();
   } catch (error) {
