@@ -1,5 +1,7 @@
 /** Defines the scenario `LAB/calls`, in which a test or its recording drives a lab's cluster. */
 import { z } from 'zod';
+import { profileByName } from '../../sim/index.ts';
+import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { BrokenAssumption } from '../../framework/harness/define/assumptions.ts';
 import type { ParamsSchema } from '../../framework/harness/define/params.ts';
 import {
@@ -47,6 +49,7 @@ interface DrivenLab<S extends ParamsSchema, L extends Layers> extends Pick<
 }
 
 const DAY_MS = 86_400_000;
+const HEAVY_LOSS_PPM = 10_000;
 
 const testPasses: Check<Stage> = {
   name: BODY_CHECKS.passes,
@@ -63,6 +66,14 @@ function protectingBody(broken: BrokenAssumption): BrokenAssumption {
   if (protects === undefined || protects.safety === true) return broken;
   const safety = [...(protects.safety ?? []), BODY_CHECKS.passes];
   return { ...broken, protects: { ...protects, safety } };
+}
+
+/** The course demands progress on its own lossy networks, but another may lose too much. */
+function endlessLoss({ profile }: Plan): BrokenAssumption[] {
+  const { style, requestLossPpm } = profileByName(profile);
+  if (style === 'labrpc' || requestLossPpm < HEAVY_LOSS_PPM) return [];
+  const message = `heavy loss ends, whereas the profile ${profile} loses ${requestLossPpm / 10_000}% of the messages throughout`;
+  return [{ id: 'endless loss', message, protects: { progress: true } }];
 }
 
 const jsonString = z.string().refine((text) => {
@@ -104,7 +115,10 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
     }),
     layers,
     world: labWorld(),
-    brokenAssumptions: (plan) => (definition.brokenAssumptions?.(plan) ?? []).map(protectingBody),
+    brokenAssumptions: (plan) => [
+      ...(definition.brokenAssumptions?.(plan) ?? []).map(protectingBody),
+      ...endlessLoss(plan),
+    ],
     // The deadlines end a run earlier, and with a better message.
     maxSimMs: 3 * DAY_MS,
     setup(t): Stage {

@@ -8,6 +8,7 @@ import {
 import { makeWorker } from '../../mapreduce/index.ts';
 import { makeRaft, type MakeRaft } from '../../raft/index.ts';
 import { makeShardClerk } from '../../shardkv/index.ts';
+import { profiles } from '../../sim/network/profile.ts';
 import {
   ClusterFailed,
   withCluster,
@@ -99,6 +100,59 @@ test('a crash loses unsynced writes, unless the disk is perfect', async () => {
 
   expect(await survivors({})).toContain(false);
   expect([...(await survivors({ disk: 'perfect' }))]).toEqual([true]);
+});
+
+describe('the option profile', () => {
+  const interrupt = async (cluster: ClusterControls, call: Promise<unknown>): Promise<void> => {
+    cluster.partition(cluster.servers[0]!);
+    await cluster.sleep(500);
+    cluster.heal();
+    await call;
+  };
+  const putAndGet = async (cluster: KvService): Promise<void> => {
+    await interrupt(cluster, cluster.client().put('k', 'v', 0));
+    expect((await cluster.client().get('k')).value).toBe('v');
+  };
+
+  test.for([...profiles.keys()])('the reference of each lab passes on %s', async (profile) => {
+    await withCluster('mapreduce', { profile }, (job) => interrupt(job, job.run(['a b', 'b'])));
+    await withCluster('raft', { profile }, (raft) => interrupt(raft, raft.submit('x')));
+    for (const lab of ['kv', 'kvraft', 'shardkv'] as const)
+      await withCluster(lab, { profile }, putAndGet);
+  });
+
+  test.for([
+    [undefined, 'OK'],
+    ['lan', 'ErrNoKey'],
+  ])('%s decides whether a partition drops a request in flight', ([profile, expected]) =>
+    withCluster('kv', { profile, latency: '100ms', repeat: true }, async (cluster) => {
+      const put = cluster.client().put('k', 'v', 0);
+      await cluster.sleep(50);
+      cluster.partition('c0');
+      await cluster.sleep(500);
+      expect((await cluster.client().get('k')).err).toBe(expected);
+      cluster.heal();
+      await put;
+    }),
+  );
+
+  test('a failure names the assumption that the profile breaks', async () => {
+    const reportOf = (profile: string, body: (cluster: KvService) => unknown): Promise<unknown> =>
+      withCluster('kv', { profile }, body).catch((error: Error) =>
+        error.message.replaceAll(/\s+/g, ' '),
+      );
+    const wrong = (): void => expect(1).toBe(2);
+    const stuck = (cluster: KvService): Promise<unknown> => {
+      cluster.crash('server');
+      return cluster.client().get('k');
+    };
+
+    expect(await reportOf('vopr', wrong)).toContain(
+      'assumption that the network does not duplicate',
+    );
+    expect(await reportOf('jepsen', stuck)).toContain('the profile jepsen loses 20%');
+    expect(await reportOf('lab-unreliable', stuck)).not.toContain('assumption');
+  });
 });
 
 test('a one-way cut loses only the replies, until it is healed', () =>

@@ -1,8 +1,9 @@
 /** Turns the options of `withCluster` into a plan. */
-import { Streams, type FaultAction } from '../../sim/index.ts';
+import { profileByName, Streams, type FaultAction } from '../../sim/index.ts';
 import { unknownNameProblem } from '../../framework/harness/define/needed.ts';
 import type { JsonObject, Plan } from '../../framework/harness/define/plan.ts';
 import type { DrawStream, Scenario } from '../../framework/harness/define/scenario.ts';
+import { distanceFaults, peakDelayMs } from '../../framework/harness/experiment/regions.ts';
 import { namedFaults } from '../../framework/harness/experiment/named-faults.ts';
 import {
   faultSettings,
@@ -20,7 +21,7 @@ import { codeProblem } from './node-check-call.ts';
 import type { CodeUnderTest } from './node-code-under-test.ts';
 import { isCrash } from '../../framework/harness/define/assumptions.ts';
 import type { InjectedFault } from '../../framework/harness/define/tester.ts';
-import type { WorldChoices } from '../../framework/harness/define/world-choices.ts';
+import { worldChoicesOf, type WorldChoices } from '../../framework/harness/define/world-choices.ts';
 import type { Topology } from '../../framework/harness/experiment/topology.ts';
 import { parseFaults } from '../../framework/harness/files/plan-file.ts';
 import { sum } from '../../framework/harness/sum.ts';
@@ -45,6 +46,12 @@ export interface ClusterOptions
    * a high loss or latency can keep even correct code from answering a call.
    */
   readonly time?: number | string | undefined;
+  /**
+   * The network, as for `--profile`. Default: `lab-reliable`, which delivers a message that is in
+   * flight when a partition starts. `lan` and the others without the prefix `lab-` drop it. On
+   * those, calls time out, and the timeout allows for a `latency` but not for an injected delay.
+   */
+  readonly profile?: string | undefined;
   /** The effect of a crash on unsynced writes; see docs/faults.md. Default: `reordered`. */
   readonly disk?: string | undefined;
   /** Faults of any kind, with their times, as in the file of `--faults`. Default: none. */
@@ -66,7 +73,7 @@ const COMMON = [
   'seed',
   'time',
   ...faultSettings,
-  ...['faults', 'disk', 'clocks', 'hardware', 'schedule'],
+  ...['faults', 'profile', 'disk', 'clocks', 'hardware', 'schedule'],
   'bug',
   'implementation',
   'layers',
@@ -77,19 +84,13 @@ const INTERNAL_PARAMS = new Set(['calls', 'callbacks', 'limitsEachCall', 'revisi
 
 /** @throws UsageError, PlanError that names the invalid option */
 export function clusterPlan(scenario: DrivenScenario, options: ClusterOptions): Plan {
-  const { seed = 1, disk, clocks = 'perfect', hardware, schedule, callTimeoutMs } = options;
+  const { seed = 1, clocks = 'perfect', profile, callTimeoutMs } = options;
   const params = { ...paramsOf(scenario, options), limitsEachCall: callTimeoutMs !== undefined };
   const faults = parseFaults(JSON.stringify(options.faults ?? []), 'withCluster: faults');
-  const plan = makePlan(scenario, String(seed), {
-    params,
-    faults,
-    disk,
-    clocks,
-    hardware,
-    schedule,
-  });
+  const choices = { ...worldChoicesOf(options), clocks };
+  const plan = makePlan(scenario, String(seed), { ...choices, params, faults });
   const experiment = experimentOf(options);
-  if (experiment === undefined && faults.length === 0) return plan;
+  if (experiment === undefined && faults.length === 0 && profile === undefined) return plan;
   const topology = plannedTopology(scenario, plan);
   const cannotRestart = [...topology.cannotRestart, ...topology.clients];
   const crashed = faults.filter(isCrash).flatMap(({ node }) => [node].flat());
@@ -99,7 +100,21 @@ export function clusterPlan(scenario: DrivenScenario, options: ClusterOptions): 
       `withCluster: faults: ${kept} is assumed not to crash; partition it instead`,
     );
   const named = experiment && namedIn(plan, { ...topology, cannotRestart }, experiment);
-  return { ...plan, faults: [...plan.faults, ...(named ?? [])] };
+  const whole = { ...plan, faults: [...plan.faults, ...(named ?? [])] };
+  return profile === undefined ? whole : onChosenNetwork(whole, topology);
+}
+
+/** Completes a plan whose profile the test has chosen. */
+function onChosenNetwork(plan: Plan, topology: Topology): Plan {
+  const { style, callTimeoutMs } = profileByName(plan.profile);
+  const delayMs = Math.ceil(peakDelayMs(plan.faults));
+  return {
+    ...plan,
+    // The default timeout of a call must cover a round trip, or the latency would act as a loss.
+    ...(style !== 'labrpc' && { network: { callTimeoutMs: callTimeoutMs + 2 * delayMs } }),
+    faults: [...plan.faults, ...distanceFaults(plan.profile, topology)],
+    hasChosenEnvironment: true,
+  };
 }
 
 /** Returns the actions of the faults that the options name. */

@@ -265,7 +265,7 @@ function warnOfWeakPass(
     ...idleNamedFaults(run.plan.faults.slice(faults.length), run.idleFaults),
     ...own
       .filter(({ id }) => run.idleFaults.includes(id))
-      .map((one) => describeFault(one, 'labrpc')),
+      .map((one) => describeFault(one, world.network.profile.style)),
   ];
   for (const fault of idle) {
     const text = `withCluster: in a run of ${lab}, "${fault}" had no effect before the body ended`;
