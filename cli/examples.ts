@@ -102,6 +102,6 @@ export const exampleCommands: readonly string[] = Object.keys(EXAMPLES);
 export function examplesOf(command: string): string | undefined {
   const examples = EXAMPLES[command];
   if (examples === undefined) return undefined;
-  const entries = examples.map(([line, purpose]) => `  faultlab ${line}\n      ${purpose}\n`);
-  return `Examples:\n${entries.join('')}`;
+  const entries = examples.map(([line, purpose]) => `  faultlab ${line}\n      ${purpose}`);
+  return ['Examples:', ...entries].join('\n');
 }

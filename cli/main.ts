@@ -10,10 +10,9 @@ import { addGrade, addSuite, addTest } from './definitions/grading.ts';
 import { addFigure, addReport } from './definitions/reporting.ts';
 import { addDemo, addExplore, addList, addRun, addSweep } from './definitions/running.ts';
 import { addCompletion, addDoctor, addInit } from './definitions/setup.ts';
-import { examplesOf } from './examples.ts';
 import { projectVersionNote } from './options/project-version.ts';
 import type { PackOptions } from './options/target-options.ts';
-import { formatShortHelp, HELP_ALL } from './short-help.ts';
+import { formatHelp, formatShortHelp, HELP_ALL } from './short-help.ts';
 import { forgetNotes, overrideProgress } from './terminal/output.ts';
 import { exitCodeOfError, isUsage, UsageError } from '../framework/harness/judge/usage-error.ts';
 import { drawRandomSeed } from './definitions/shared.ts';
@@ -42,7 +41,7 @@ function program(isHelpComplete: boolean): Command {
     .description(DESCRIPTION)
     .version(VERSION, '-V, --version', 'print the version number')
     .helpOption('-h, --help', 'show this help')
-    .configureHelp(isHelpComplete ? {} : { formatHelp: formatShortHelp })
+    .configureHelp({ formatHelp: isHelpComplete ? formatHelp : formatShortHelp })
     .showSuggestionAfterError(true)
     .showHelpAfterError('(run "faultlab help" for all commands, or add --help to a command)')
     .addHelpText(
@@ -64,8 +63,6 @@ function program(isHelpComplete: boolean): Command {
   for (const command of [root, ...root.commands, ...root.commands.flatMap((c) => c.commands)]) {
     // Make commander throw instead of exiting, so that a usage error gets our exit code.
     command.exitOverride();
-    const examples = examplesOf(command.name());
-    if (examples !== undefined) command.addHelpText('before', examples);
   }
   return root;
 }
@@ -86,10 +83,11 @@ export async function main(): Promise<void> {
   forgetNotes();
   try {
     const given = process.argv.slice(2);
-    const root = program(given.includes(HELP_ALL));
+    const isHelpComplete = given.includes(HELP_ALL);
+    const root = program(isHelpComplete);
     const words = given.map((word) => (word === HELP_ALL ? '--help' : word));
     rejectUnknownHelpTopic(root, words);
-    await addScenarioHelp(root, words);
+    await addScenarioHelp(root, words, isHelpComplete);
     await root.parseAsync(words, { from: 'user' });
   } catch (error) {
     process.exitCode = await fail(error);
@@ -107,14 +105,21 @@ function rejectUnknownHelpTopic(root: Command, [first, name = 'help']: readonly 
 }
 
 /** Extends the help of `run` and `sweep`. The scenarios are loaded only if one may be named. */
-async function addScenarioHelp(root: Command, [first, ...rest]: readonly string[]): Promise<void> {
+async function addScenarioHelp(
+  root: Command,
+  [first, ...rest]: readonly string[],
+  isComplete: boolean,
+): Promise<void> {
   const isHelp = rest.includes('--help') || rest.includes('-h');
   if ((first !== 'run' && first !== 'sweep') || !isHelp || rest.length === 1) return;
   const { scenarioHelp } = await import('./scenario-help.ts');
   root.commands
     .find((command) => command.name() === first)!
     .addHelpText('after', ({ command }) =>
-      command.args.map(scenarioHelp).filter(Boolean).join('\n'),
+      command.args
+        .map((name) => scenarioHelp(name, isComplete))
+        .filter(Boolean)
+        .join('\n'),
     );
 }
 

@@ -1,5 +1,6 @@
 /** The default help, which describes the common commands and options, and only names the others. */
 import { Help, type Command, type Option } from 'commander';
+import { examplesOf } from './examples.ts';
 
 /** The flag that prints the complete help. */
 export const HELP_ALL = '--help-all';
@@ -19,12 +20,31 @@ const COMMON_OPTIONS: Readonly<Record<string, string>> = {
   check: 'model consistency initial timeout json html',
   test: 'lab run seed count race log debug only-failed watch verbose',
   grade: 'lab count seeds watch only-failed reference tests csv reporter',
-  replay: 'seed node from until event why log more step debug',
+  replay: 'seed node from until event why field function log more step debug',
   diff: 'seed impl pack set bug json',
   explore: 'seed messages after late crash impl pack set bug',
   verify: 'seed count impl pack set',
   suite: 'lab count impl set bug reporter',
 };
+
+/** Formats a command's complete help, which starts with its purpose, its usage and examples. */
+export function formatHelp(command: Command, help: Help): string {
+  const rest = Object.assign(Object.create(help) as Help, { commandDescription: () => '' });
+  const [usage, ...sections] = Help.prototype.formatHelp.call(rest, command, rest).split('\n\n');
+  const description = command.description();
+  const purpose =
+    command.parent === null
+      ? description
+      : `${description[0]!.toUpperCase()}${description.slice(1)}.`;
+  return [
+    help.boxWrap(purpose, help.helpWidth ?? 80),
+    usage,
+    examplesOf(command.name()),
+    ...sections,
+  ]
+    .filter(Boolean)
+    .join('\n\n');
+}
 
 /** Formats a command's help. The other entries are still completed, and suggested after a typo. */
 export function formatShortHelp(command: Command, help: Help): string {
@@ -46,7 +66,7 @@ export function formatShortHelp(command: Command, help: Help): string {
   const otherOptions = options.filter((one) => !isCommonOption(one)).map(({ long }) => long!);
   const otherCommands = commands.filter((one) => !isCommonCommand(one)).map((one) => one.name());
   return (
-    Help.prototype.formatHelp.call(short, command, short) +
+    formatHelp(command, short) +
     mention('options', otherOptions) +
     mention('commands', otherCommands)
   );

@@ -47,12 +47,20 @@ describe('help', () => {
     for (const line of out.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
   });
 
+  test("of a lab gives each of an experiment's parameters one default", async () => {
+    const short = (await faultlab('run mapreduce --help')).out.replaceAll(/\s+/g, ' ');
+    expect(short).toMatch(/w0, w1.* files=140 .* mapMs=500 [^=]*adapts it to --time and --input/);
+    expect(short).not.toMatch(/chaosMs=|in an experiment: /);
+    expect((await faultlab('run mapreduce --help-all')).out).toMatch(/files=24 [^]*chaosMs=/);
+  });
+
   test('describes the common options, and all of them with --help-all', async () => {
     const described = (help: string): string[] => help.match(/(?<=^ {2})--[a-z-]+/gm)!;
     const short = (await faultlab('replay --help')).out;
     const all = described((await faultlab('replay --help-all')).out);
 
-    expect(described(short).length).toBeLessThanOrEqual(10);
+    expect(described(short).length).toBeLessThanOrEqual(12);
+    expect(described(short)).toEqual(expect.arrayContaining(['--field', '--function']));
     expect(all).toContain('--perfetto');
     for (const option of all) expect(short).toContain(option);
   });

@@ -49,7 +49,7 @@ test('--metrics shows which client a partition has cut off', async () => {
 });
 
 test('the help of a lab lists its parameters and roles', async () => {
-  expect((await faultlab('run raft --help')).out).toMatch(/electionMs=[^]*roles leader, follower/);
+  expect((await faultlab('run raft --help')).out).toMatch(/roles leader, follower[^]*electionMs=/);
 });
 
 test('merged shards and a resumed sweep give the table of the whole sweep', async () => {

@@ -64,13 +64,15 @@ describe('completion', () => {
 });
 
 test.each(exampleCommands)(
-  'the help of %s starts with examples that use existing options',
+  'the help of %s starts with its purpose, and examples that use existing options',
   async (command) => {
     const env = { COLUMNS: '80' };
     const words = command === 'matrix' ? `bugs ${command}` : command;
     const { out } = await run(`${words} --help-all`, { cwd: folder, env });
-    const [examples = '', help = ''] = out.split('Usage: ');
+    const [purpose, , examples = '', ...sections] = out.split('\n\n');
+    const help = sections.join('\n');
 
+    expect(purpose).toMatch(/^[A-Z][^]*\.$/);
     expect(examples).toMatch(/^Examples:\n {2}faultlab /);
     expect(examples.split('\n').filter((line) => line.length > 80)).toEqual([]);
     for (const [option] of examples.matchAll(/--[a-z-]+/g)) expect(help).toContain(`${option} `);
