@@ -51,12 +51,14 @@ export function scenarioHelp(name: string, isComplete: boolean): string {
     (head.padEnd(indent.length) + wrap(text, indent, textWidth()).join('\n').trimStart()).trimEnd(),
   );
   const targets = plan && wrap(targetChoices(plannedTopology(scenario, plan)), '  ', textWidth());
-  const more = `More parameters: ${others.map((one) => one.name).join(', ')}. ${HELP_ALL} describes them.`;
+  const names = others.map((one) => one.name).join(', ');
+  const when = isShort ? ' if a fault is named' : '';
+  const more = `More parameters: ${names}. ${HELP_ALL} describes them.`;
   return [
     ...(targets
       ? [`\nNodes and roles of ${name} for --crash, --partition, --loss and --latency:`, ...targets]
       : []),
-    `\nParameters of ${name} for --set and --vary, with their defaults${isShort ? ' if a fault is named' : ''}:`,
+    `\nParameters of ${name} for --set and --vary, with their defaults${when}:`,
     ...(lines.length > 0 ? lines : ['  none']),
     ...(others.length > 0 ? ['', ...wrap(more, '', textWidth())] : []),
   ].join('\n');

@@ -53,8 +53,8 @@ describe('registers', () => {
   test('an old value after one write has replaced it', () => {
     const history = [a, done(2, 2, 3, write('b'), {}), done(3, 4, 5, read, { value: 'a' })];
     expect(reasonOf(registerModel, history)).toBe(
-      'the register must have held "a" from time 1 to time 4 (client 1 wrote "a", and later client 3 ' +
-        'read "a"). But within that interval, client 2 wrote "b" (called at 2, returned at ' +
+      'the register must have held "a" from time 1 to time 4 (client 1 wrote "a", and later ' +
+        'client 3 read "a"). But within that interval, client 2 wrote "b" (called at 2, returned at ' +
         '3), and "a" was written only once',
     );
   });
@@ -67,9 +67,9 @@ describe('registers', () => {
       done(4, 6, 7, read, { value: 'a' }),
     ];
     expect(reasonOf(registerModel, history)).toContain(
-      'the register must have held "a" from time 1 to time 6 (client 1 wrote "a", and later client 4 ' +
-        'read "a"). But within that interval, client 3 read "b" (called at 4, returned at 5),' +
-        ' and "a" was written only once',
+      'the register must have held "a" from time 1 to time 6 (client 1 wrote "a", and later ' +
+        'client 4 read "a"). But within that interval, client 3 read "b" (called at 4, ' +
+        'returned at 5), and "a" was written only once',
     );
   });
 
@@ -82,9 +82,10 @@ describe('registers', () => {
       ),
     ];
     expect(reasonOf(registerModel, history)).toBe(
-      'the register must have held "a" from time 3 to time 6 (client 3 read "a", and later client 3 ' +
-        'read "a"). But the register must have held "b" from time 5 to time 8 (client 3 read "b", and ' +
-        'later client 3 read "b"). These intervals overlap, and "a" was written only once',
+      'the register must have held "a" from time 3 to time 6 (client 3 read "a", and later ' +
+        'client 3 read "a"). But the register must have held "b" from time 5 to time 8 ' +
+        '(client 3 read "b", and later client 3 read "b"). These intervals overlap, and ' +
+        '"a" was written only once',
     );
   });
 

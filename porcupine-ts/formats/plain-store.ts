@@ -2,6 +2,7 @@
 import { checkOperations } from '../check.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { Operation } from '../history/operation.ts';
+import { shown } from '../model/excerpt.ts';
 import type { AnyModel } from '../model/model.ts';
 import { isRecord } from '../model/shape.ts';
 import { appendModel } from '../models/append.ts';
@@ -76,7 +77,7 @@ export function plainStoreOf(
   };
 }
 
-/** Reads a file of registers. The model is a guess, so each doubt is resolved in the file's favour. */
+/** Reads a file of registers. The model is a guess, so no doubt may fail the history. */
 function registersOf(chunks: readonly string[], model: AnyModel): PlainStore {
   return {
     model,
@@ -126,7 +127,7 @@ function readAsInitial(history: readonly RegisterOperation[]): HistoryWarning[] 
     const value = fields[name];
     if ((value !== 0 && value !== '') || written.has(id(input, value))) continue;
     fields[name] = null;
-    const message = `${JSON.stringify(value)} is never written, so it counts as the initial value null`;
+    const message = `${shown(value)} is never written, so it counts as the initial value null`;
     warning ??= { line: (metadata as HistoryLineMetadata).line, message };
   }
   return warning === undefined ? [] : [warning];

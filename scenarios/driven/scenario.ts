@@ -72,7 +72,8 @@ function protectingBody(broken: BrokenAssumption): BrokenAssumption {
 function endlessLoss({ profile }: Plan): BrokenAssumption[] {
   const { style, requestLossPpm } = profileByName(profile);
   if (style === 'labrpc' || requestLossPpm < HEAVY_LOSS_PPM) return [];
-  const message = `heavy loss ends, whereas the profile ${profile} loses ${requestLossPpm / 10_000}% of the messages throughout`;
+  const share = `${requestLossPpm / 10_000}% of the messages`;
+  const message = `heavy loss ends, whereas the profile ${profile} loses ${share} throughout`;
   return [{ id: 'endless loss', message, protects: { progress: true } }];
 }
 

@@ -55,7 +55,8 @@ export function blockedTransition(table: VersionTable, bounds: Bounds, sweep: Sw
 }
 
 /**
- * Returns a phrase like `version 7 was created between time 100 and time 105`, or undefined for version 0.
+ * Returns a phrase like `version 7 was created between time 100 and time 105`, or undefined for
+ * version 0.
  */
 function creationPhrase({ part }: VersionTable, sweep: Sweep): string | undefined {
   const { version, frontiers } = sweep;
