@@ -54,8 +54,8 @@ describe('registers', () => {
     const history = [a, done(2, 2, 3, write('b'), {}), done(3, 4, 5, read, { value: 'a' })];
     expect(reasonOf(registerModel, history)).toBe(
       'the register must have held "a" from time 1 to time 4 (client 1 wrote "a", and later ' +
-        'client 3 read "a"). But within that interval, client 2 wrote "b" (called at 2, returned at ' +
-        '3), and "a" was written only once',
+        'client 3 read "a"). But within that interval, client 2 wrote "b" (called at 2, ' +
+        'returned at 3), and "a" was written only once',
     );
   });
 
