@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { replaceImports } from '../build/imports.ts';
 import { instrument } from './instrument.ts';
 import { findModule } from '../build/node-module.ts';
+import { buildModule } from './node-build.ts';
 import { patchedLibrary } from './node-patches.ts';
 import { hashSources } from '../build/node-build-inputs.ts';
 import { edited, fixedLeader, hasGo, open, run, withFiles } from '../testing/node-solutions.ts';
@@ -84,6 +85,17 @@ describe.skipIf(!hasGo)('the build (skipped without Go)', () => {
     });
     const { verdict, reason } = await run(module, 'raft/initial-election');
     expect({ verdict, reason }).toEqual({ verdict: 'pass' });
+  });
+
+  test('compiles rejected code once, and again after an edit', async () => {
+    const root = withFiles(fixedLeader, { 'raft1/more.go': 'package raft\nvar _ = lost' });
+    const build = (): Promise<unknown> =>
+      buildModule(findModule(root), 'raft').catch((error: unknown) => error);
+    const first = await build();
+
+    expect(await build()).toBe(first);
+    writeFileSync(path.join(root, 'raft1/more.go'), 'package raft\nvar _ = gone');
+    expect(String(await build())).toContain('undefined: gone');
   });
 
   test('does not blame the solution for a field that it has added to Persister', async () => {

@@ -114,6 +114,9 @@ async function addRecorder(
   return code;
 }
 
+/** The last build that the compiler rejected. A grade asks for it again in each of its tests. */
+let lastRejected: { readonly inputs: string; readonly error: CompileError } | undefined;
+
 /**
  * Returns the program of a lab. Builds it with the user's Go unless it is in the cache.
  * @throws UserCodeError if the module does not compile
@@ -129,9 +132,14 @@ export async function buildModule(
   // A cleaner of temporary files may have deleted the program and left its folder.
   if (existsSync(folder) && !existsSync(programFile))
     rmSync(folder, { recursive: true, force: true });
+  const inputs = `${module.root} ${folder}`;
+  if (lastRejected?.inputs === inputs) throw lastRejected.error;
   const built = await cachedFolder(path.basename(folder), (empty) =>
     buildInto(empty, module, lab, recipe),
-  );
+  ).catch((error: unknown) => {
+    if (error instanceof CompileError) lastRejected = { inputs, error };
+    throw error;
+  });
   if (built === undefined) return await buildModule(module, lab, isRecorded);
   return {
     folder,
