@@ -2,12 +2,17 @@
 // longer than most commands. Each message is a call, and the reply has its exit code and output.
 
 import { createRequire } from 'node:module';
+import os from 'node:os';
 import { Readable } from 'node:stream';
 import { cachedDataVersionTag } from 'node:v8';
 
 const require = createRequire(import.meta.url);
 const { stdout, stderr } = process;
 const cacheTag = cachedDataVersionTag();
+
+// Vitest already uses every core, and each further worker of a command would load and compile the
+// simulator again. A test of several workers passes --jobs.
+os.availableParallelism = () => 1;
 
 process.on('disconnect', () => process.exit());
 process.on('message', (call) => void answer(call));
