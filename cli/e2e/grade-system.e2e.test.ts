@@ -24,9 +24,7 @@ export const makeReader = (env, report) => ({
 const ALL = `['s0', 's1', 's2']`;
 const HONEST = `report({ type: 'asked', number: 1 })`;
 
-writeFileSync(
-  join(folder, 'mirror.ts'),
-  `import { anyMinority, defineSystem, stringWorkload } from 'faultlab/scenarios';
+const MIRROR = `import { anyMinority, defineSystem, stringWorkload } from 'faultlab/scenarios';
 ${readerWith(ALL, HONEST)}
 const unused = ['crash-at-point', 'isolate-role', 'near-timeouts', 'delay-then-cut'];
 unused.push('short-windows', 'deposed-server', 'lasting-faults');
@@ -48,8 +46,8 @@ export default defineSystem({
     start: () => ({ number }) => (number > 0 ? undefined : 'a number is not positive'),
   }],
   scenarios: [{ name: 'mirror/cache', basedOn: 'mirror/slow-network', part: 'cache' }],
-});`,
-);
+});`;
+writeFileSync(join(folder, 'mirror.ts'), MIRROR);
 
 interface Graded {
   readonly code: number | null;
@@ -127,10 +125,16 @@ test('init takes the prefix of a system, and grade finds the solution in a folde
   expect((await run('init 3pc x', { cwd: folder })).err).toMatch(/there is no lab "3pc"; choose/);
 });
 
-test("a skeleton's grade starts with the failure that needs no fault", async () => {
-  await run('init paxos my-paxos', { cwd: folder });
+test('the grade of unfinished code starts with the failure that needs no fault', async () => {
+  writeFileSync(join(folder, 'reader.ts'), readerWith(ALL, HONEST).replace(`'get'`, `'ask'`));
+  // A system declares its baseline by naming a scenario "quiet".
+  const withBaseline = MIRROR.replace('mirror/cache', 'mirror/quiet').replace(
+    ", part: 'cache'",
+    '',
+  );
+  writeFileSync(join(folder, 'quiet.ts'), withBaseline);
 
-  const { out } = await run('grade my-paxos --count 1 --jobs 1 --verbose', { cwd: folder });
+  const { out } = await run(`${COMMAND.replace('mirror', 'quiet')} --verbose`, { cwd: folder });
 
   const [, first, second] = out.split(/^ \d {2}/m);
   expect(first).toContain('Does a server reply to every kind of request?');

@@ -77,8 +77,8 @@ const row = (csv: string, name: string): string =>
 test('every file gets its output and its CSV row, even if other files are broken', async () => {
   cpSync(join(EXAMPLES, 'raft-async.ts'), join(folder, 'lib/copy.ts'));
   for (const [name, [source]] of Object.entries(CLASS)) writeFileSync(join(folder, name), source);
-  const line = ['grade', '*.ts', '--lab', '3A', '--count', '1', '--csv', 'grades.csv'];
-  const { code, out, err } = await grade(line);
+  const line = 'grade *.ts --lab 3A --count 1 --jobs 1 --csv grades.csv';
+  const { code, out, err } = await grade(line.split(' '));
 
   expect(code).toBe(1);
   expect(err).toMatch(/^about \d+ (s|min) for \d+ more submissions\n$/);
@@ -111,7 +111,8 @@ test('an interrupted class resumes, and each solution gets a report', async () =
   writeFileSync(join(folder, 'class/ben/src/raft.ts'), source);
   writeFileSync(join(folder, 'class/=anna.zip'), zipOf([{ name: 'lab/raft.ts', text: source }]));
   writeFileSync(join(folder, 'class/eve.zip'), zipOf([{ name: '../raft.ts', text: source }]));
-  const line = ['grade', 'class/*', '--lab', '3A', '--count', '1', '--csv', 'class/grades.csv'];
+  const line = ['grade', 'class/*', '--lab', '3A', '--count', '1', '--jobs', '1'];
+  line.push('--csv', 'class/grades.csv');
   const { child, done } = start(line, { cwd: folder, env: SHORT_HANG });
   child.stdout?.once('data', () => child.kill('SIGINT'));
   const first = await done;
@@ -140,7 +141,7 @@ test('an interrupted class resumes, and each solution gets a report', async () =
   const alone = await grade([
     'grade',
     'class/=anna.zip',
-    ...line.slice(2, 6),
+    ...line.slice(2, 8),
     '--resume',
     '--timeout',
     '200s',
@@ -154,15 +155,8 @@ test('grading one file prints a table, a score, the violation and the next comma
   const wrong = source.replace('const isFree = votedFor === undefined', 'const isFree = true');
   expect(wrong).not.toBe(source);
   writeFileSync(join(folder, 'votes.mts'), wrong);
-  const { code, out } = await grade([
-    'grade',
-    '--impl',
-    'votes.mts',
-    '--lab',
-    '3A',
-    '--count',
-    '4',
-  ]);
+  const line = 'grade --impl votes.mts --lab 3A --count 2 --jobs 2';
+  const { code, out } = await grade(line.split(' '));
 
   expect(code).toBe(1);
   expect(out).toMatch(/^ raft\/\S+ {2}.*FAIL \d+\/\d+ seeds: /m);

@@ -77,7 +77,7 @@ describe.skipIf(!hasGo)('in Go', () => {
     const broken = await grade(kvraft('var _ = lost'), '--lab 3A,4B');
 
     expect(skeleton).toMatchObject({ official: { counted: 2, tests: 3 }, exitCode: 0 });
-    expect(broken.parts).toEqual(skeleton.parts);
+    expect(broken).toMatchObject({ parts: skeleton.parts, exitCode: 64 });
   });
 
   test('without test files, the ports of a missing lab or package earn no points', async () => {
