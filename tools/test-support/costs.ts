@@ -23,7 +23,7 @@ declare module 'vitest' {
 }
 
 /** The default budgets of a unit test or a property of `npm test`, and of any other test. */
-const BUDGETS = { quick: 250_000, slow: 1_000_000 };
+const BUDGETS = { quick: 200_000, slow: 500_000 };
 
 /** Linux reports CPU time in ticks of this length. */
 const TICK_MS = 10;

@@ -15,6 +15,7 @@ const MAX_RUNS = 1500;
 
 test.for(readdirSync(GALLERY).filter((file) => file.endsWith('.scenario.ts')))(
   'the search finds the bug in %s, with a plan that the corrected protocol passes',
+  { meta: { budget: [950_000, 'the subject is a whole default search'] } },
   async (file) => {
     const { default: scenario } = (await import(`${GALLERY}/${file}`)) as { default: Scenario };
     const run: Runner['run'] = (plan, how) => runPlan(scenario, plan, { ...how, host: nodeHost() });

@@ -154,7 +154,9 @@ const settings = fc
   .tuple(fc.record(kinds), fc.record(bounds, { requiredKeys: [] }))
   .map(([some, limits]): AutoFaults => ({ ...some, ...limits }));
 
-test('the search, shrinking and nearby plans stay within autoFaults', async () => {
+const MANY_RUNS = { meta: { budget: [850_000, 'each case is a search and a shrink'] } } as const;
+
+test('the search, shrinking and nearby plans stay within autoFaults', MANY_RUNS, async () => {
   let shrunkPlans = 0;
   const holds = async (autoFaults: AutoFaults, seed: number, missing: number): Promise<void> => {
     const scenario = scenarioWith(autoFaults, missing);
