@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { SweepSummary } from '../../framework/harness/sweep/summary.ts';
-import { run, start } from '../testing/built-command.ts';
+import { run, SHRINKING, start } from '../testing/built-command.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'faultlab-hunt-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
@@ -44,7 +44,7 @@ test("a lab's name finds a bug that its chaos misses, and keeps the chaos seeds"
 });
 
 test('the headline and the report name the tests that failed as their commands do', async () => {
-  const { out } = await run(SWEEP, { cwd });
+  const { out } = await run(SWEEP, { cwd, env: SHRINKING });
   const name = 'TestManyClientsUnreliable';
   const titles = out.match(/(?<=^VIOLATION {2}).*?(?= {2})/gm);
 
