@@ -16,6 +16,7 @@ import {
   type Topic,
   type TraceRecord,
 } from '../../../sim/index.ts';
+import { isNodeStart } from '../code/run-index.ts';
 import { loopRows } from '../stall/loop-rows.ts';
 import { stallOf, type Stall } from '../stall/repetitions.ts';
 import { settledEvent } from '../stall/settled-event.ts';
@@ -304,7 +305,9 @@ function failureFacts(
     fact.isCited === true && fact.timeUs === timeUs && fact.nodes.includes(node);
   if (!isCited || node === 'tester' || facts.some(isShown)) return [];
   const text = (): string => (verdict === 'crash' ? 'the error occurs' : 'the check fails');
-  const cause = (room: number): string => exchanges.causeText(exchanges.causeOf(event), room);
+  const trigger = exchanges.causeOf(event);
+  const cause = (room: number): string =>
+    trigger && isNodeStart(trigger) ? '' : exchanges.causeText(trigger, room);
   return [{ type: 'failure', event, timeUs, nodes: [node], isCited, text, cause }];
 }
 
