@@ -90,7 +90,7 @@ describe.skipIf(!hasGo)('the build (skipped without Go)', () => {
   test('compiles rejected code once, and again after an edit', async () => {
     const root = withFiles(fixedLeader, { 'raft1/more.go': 'package raft\nvar _ = lost' });
     const build = (): Promise<unknown> =>
-      buildModule(findModule(root), 'raft').catch((error: unknown) => error);
+      buildModule(findModule(root), 'lab3').catch((error: unknown) => error);
     const first = await build();
 
     expect(await build()).toBe(first);
