@@ -1,5 +1,5 @@
-import { cpSync } from 'node:fs';
 import { join } from 'node:path';
+import { copyPath } from '../../framework/harness/files/node-copy.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { folders } from '../folders.mjs';
 
@@ -20,6 +20,5 @@ export function copySources(
   names: readonly string[] = [...folders(), ...SETTINGS, 'tools/test-support', 'dist'],
 ): void {
   const filter = (file: string): boolean => !/node_modules$|\.claim-|\.test\.ts$/.test(file);
-  for (const name of names)
-    cpSync(packageFile(name), join(root, name), { recursive: true, filter });
+  for (const name of names) copyPath(packageFile(name), join(root, name), filter);
 }

@@ -9,9 +9,10 @@
  * This folder generates Markdown, and VitePress, which is configured in `render/`, renders it.
  */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs, promisify } from 'node:util';
+import { copyPath } from '../../framework/harness/files/node-copy.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
 import { checkerPage, playgroundFiles } from '../../framework/report/page/node-html-page.ts';
@@ -92,7 +93,7 @@ async function writeManual(work: string): Promise<void> {
     'tools/site/render',
   );
   // VitePress empties its output folder, so it must not write to a folder that the user names.
-  cpSync(path.join(work, 'built'), out, { recursive: true });
+  copyPath(path.join(work, 'built'), out);
   writeFiles(out, [...images(), ...redirects(options.api)]);
 }
 

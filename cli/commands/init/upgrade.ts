@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { copyPath } from '../../../framework/harness/files/node-copy.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { readManifest } from '../../options/manifest.ts';
@@ -31,8 +32,8 @@ function updateHandouts(folder: string): void {
   for (const name of readdirSync(source)) {
     const [own, current] = [join(folder, name), join(source, name)];
     if (existsSync(own) && readFileSync(own).equals(readFileSync(current))) continue;
-    if (existsSync(own)) cpSync(own, join(saved, name));
-    cpSync(current, own);
+    if (existsSync(own)) copyPath(own, join(saved, name));
+    copyPath(current, own);
   }
   if (existsSync(saved)) print(`Updated the handouts. The previous ones are in ${saved}`);
 }

@@ -1,6 +1,7 @@
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { copyPath } from '../../harness/files/node-copy.ts';
 import { explain, type ExplainedRun } from '../../explain/code/explain.ts';
 import { failureTimelineLines } from '../../report/text/failure-timeline.ts';
 import { explanationLines } from '../../report/text/explanation.ts';
@@ -44,7 +45,7 @@ export function edited(module: string, file: string, from: string, to: string): 
 /** Returns a copy of a module with files added or replaced. */
 export function withFiles(module: string, files: Readonly<Record<string, string>>): string {
   const copy = temporaryFolder();
-  cpSync(module, copy, { recursive: true });
+  copyPath(module, copy);
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(copy, file)), { recursive: true });
     writeFileSync(path.join(copy, file), text);

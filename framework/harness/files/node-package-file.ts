@@ -11,7 +11,7 @@ export function packageFile(path: string): string {
       const { name } = JSON.parse(readFileSync(candidate, 'utf8')) as { name?: string };
       if (name === 'faultlab') return resolve(dirname(candidate), path);
     } catch {
-      if (url.pathname === '/')
+      if (new URL('..', url).href === url.href)
         throw new Error("cannot find Faultlab's package.json; reinstall the package");
     }
   }

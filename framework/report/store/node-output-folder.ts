@@ -3,7 +3,6 @@ import {
   accessSync,
   closeSync,
   constants,
-  cpSync,
   existsSync,
   linkSync,
   lstatSync,
@@ -15,6 +14,7 @@ import {
 } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { threadId } from 'node:worker_threads';
+import { copyPath } from '../../harness/files/node-copy.ts';
 import { writeExport, writePieces } from './node-export-file.ts';
 import { orFileError, trySaving } from './node-file-errors.ts';
 import { makeFolder } from './node-make-folder.ts';
@@ -116,7 +116,7 @@ function linkOrCopy(from: string, to: string): void {
   } catch {
     // The file system has no hard links.
   }
-  cpSync(from, to);
+  copyPath(from, to);
 }
 
 /**
@@ -263,8 +263,7 @@ export function pointTo(folder: string, root: string = OUTPUT): void {
       const isLinked = tryLink(relative(dirname(latest), folder), next);
       // A rename cannot replace a folder, nor a junction on Windows.
       if (!isLinked || process.platform === 'win32' || isCopiedRun(latest)) removeLatest(latest);
-      // Without a filter, Node.js on Windows can crash on a path that is not ASCII.
-      if (!isLinked) cpSync(folder, next, { recursive: true, filter: () => true });
+      if (!isLinked) copyPath(folder, next);
       renameSync(next, latest);
     } finally {
       rmSync(next, { recursive: true, force: true });

@@ -1,8 +1,9 @@
 /** Runs a program with a planted bug, and reads the report that `run` prints. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { copyPath } from '../../../framework/harness/files/node-copy.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
 import { plant, type Bug, type Program } from './bugs.ts';
 
@@ -26,10 +27,7 @@ export function runPlanted(
   change: (source: string) => string = (source) => source,
 ): PlantedRun {
   const [name, scenario, seed] = bug;
-  cpSync(packageFile(folder), cwd, {
-    recursive: true,
-    filter: (path) => basename(path) !== 'node_modules',
-  });
+  copyPath(packageFile(folder), cwd, (path) => basename(path) !== 'node_modules');
   const planted = plant(readFileSync(join(cwd, file), 'utf8'), bug);
   writeFileSync(join(cwd, file), change(planted.text));
   const args = [command, 'run', scenario, '--seed', String(seed), ...options];

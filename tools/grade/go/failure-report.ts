@@ -1,7 +1,15 @@
 /** Saves and describes failed runs of the course's tests, for `test` and `grade`. */
-import { closeSync, cpSync, openSync, readdirSync, readSync, rmSync, statSync } from 'node:fs';
-import { writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
+import { copyPath } from '../../../framework/harness/files/node-copy.ts';
 import {
   describeBlocked,
   explainOutcome,
@@ -76,14 +84,14 @@ function saveRun(source: string, test: CourseTest, target: string): void {
   saveOutput(path.join(source, OUTPUT_FILE), path.join(target, OUTPUT_FILE));
   const cwd = path.join(source, 'src', test.folder);
   for (const name of readdirSync(cwd).filter((file) => file.endsWith('.html'))) {
-    cpSync(path.join(cwd, name), path.join(target, name));
+    copyPath(path.join(cwd, name), path.join(target, name));
   }
 }
 
 /** Copies a test's output. Of a flood, only the start and the end are saved. */
 function saveOutput(source: string, target: string): void {
   const omitted = statSync(source).size - 2 * SAVED_END_BYTES;
-  if (omitted <= 0) return cpSync(source, target);
+  if (omitted <= 0) return copyPath(source, target);
   const descriptor = openSync(source, 'r');
   const [start, end] = [0, SAVED_END_BYTES + omitted].map((position) => {
     const bytes = Buffer.alloc(SAVED_END_BYTES);

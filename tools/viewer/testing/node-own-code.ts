@@ -1,15 +1,16 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { copyPath } from '../../../framework/harness/files/node-copy.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
 
 /** Copies a file or folder of this package into a new folder, which lasts until the test ends. */
 export function folderWith(path: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab ö-'));
-  cpSync(packageFile(path), join(folder, basename(path)), { recursive: true });
+  copyPath(packageFile(path), join(folder, basename(path)));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
 }
