@@ -3,10 +3,11 @@ import { pathToFileURL } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { transformSync } from 'esbuild';
+import { normalizePath, type Alias } from 'vite';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { folders } from './cli/folders.mjs';
 
-const root = import.meta.dirname;
+const root = normalizePath(import.meta.dirname);
 /** Returns test patterns for the project's folders only, since a user may add other folders. */
 const named = (ending: string): string[] => [
   `tools/test-support/*${ending}`,
@@ -86,6 +87,12 @@ const native = new RegExp(
 );
 const hooks = pathToFileURL(`${root}/tools/test-support/native-loader.mjs`).href;
 const register = `import { register } from 'node:module'; register(${JSON.stringify(hooks)});`;
+const execArgv = [`--import=data:text/javascript,${encodeURIComponent(register)}`];
+
+/** Maps imports to a source file. A `$` in the root must not refer to a group of the pattern. */
+function alias(find: RegExp, file: string): Alias {
+  return { find, replacement: `${root.replaceAll('$', '$$$$')}/${file}` };
+}
 
 // Simulations create many short-lived objects, so a larger young generation (in MB) saves GC time.
 setFlagsFromString('--min-semi-space-size=16');
@@ -96,12 +103,12 @@ export default defineConfig({
   // The examples import the package by name. Resolve that name to the sources.
   resolve: {
     alias: [
-      { find: /^faultlab$/, replacement: `${root}/framework/harness/core.ts` },
-      { find: /^faultlab\/nodejs$/, replacement: `${root}/framework/nodejs/index.ts` },
-      { find: /^faultlab\/testing$/, replacement: `${root}/tools/testing/index.ts` },
-      { find: /^faultlab\/([^/]+)$/, replacement: `${root}/$1/index.ts` },
-      { find: /^faultlab\/(systems\/[^/]+)$/, replacement: `${root}/$1/contract.ts` },
-      { find: /^faultlab\/(testing\/.+)$/, replacement: `${root}/tools/$1.ts` },
+      alias(/^faultlab$/, 'framework/harness/core.ts'),
+      alias(/^faultlab\/nodejs$/, 'framework/nodejs/index.ts'),
+      alias(/^faultlab\/testing$/, 'tools/testing/index.ts'),
+      alias(/^faultlab\/([^/]+)$/, '$1/index.ts'),
+      alias(/^faultlab\/(systems\/[^/]+)$/, '$1/contract.ts'),
+      alias(/^faultlab\/(testing\/.+)$/, 'tools/$1.ts'),
     ],
   },
   test: {
@@ -117,7 +124,7 @@ export default defineConfig({
     hookTimeout: testTimeout,
     setupFiles: [currentBuild, './tools/test-support/setup.ts', './tools/test-support/costs.ts'],
     server: { deps: { external: [native] } },
-    execArgv: [`--import=data:text/javascript,${encodeURIComponent(register)}`],
+    execArgv,
     // Vite does not track natively loaded files, so rerun all watched tests if a source changes.
     forceRerunTriggers: [...configDefaults.forceRerunTriggers, '**/!(*.test).ts'],
     // Map stack frames from the transformed code back to the sources.
@@ -140,6 +147,7 @@ export default defineConfig({
           ],
           setupFiles: [currentBuild],
           server: { deps: { external: [/\/dist\//] } },
+          execArgv: root.includes('%') ? execArgv : [],
           ...common,
           globalSetup: ['./cli/bootstrap.mjs'],
         },

@@ -55,6 +55,8 @@ async function bundle(input, output) {
   const result = await build({
     root: folder,
     configFile: false,
+    // Vite would not find this file by itself if the clone's path has brackets or a #.
+    tsconfig: 'tsconfig.json',
     logLevel: 'error',
     // Accept the same imports as the command does.
     resolve: { tsconfigPaths: true },

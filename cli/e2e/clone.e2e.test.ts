@@ -9,7 +9,9 @@ import { packageFile } from '../../framework/harness/files/node-package-file.ts'
 import { copySources } from '../testing/clone.ts';
 import { run, SHORT_HANG } from '../testing/built-command.ts';
 
-const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-clone-')));
+/** Has characters that are special in code, URLs, patterns and shells. Vitest rejects # and ?. */
+const NAME = `faultlab é中 'a' "b" %20 5% $& (c) [d] {e,f}-`;
+const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), NAME)));
 const SOURCE_LINE = /\b(raft|kvsrv|shardkv|mapreduce)\/[\w/-]+\.ts:\d/;
 const STALE_READ = 'kvraft --bug K11 --partition leader@1s..3s --time 3s --servers 3 --rate 10';
 const POLLING = { timeout: 300_000, interval: 100 };
@@ -203,8 +205,7 @@ test('two commands share one build of an edit, and a replay confirms its fix', a
 test('a saved bug fails the tests until it is fixed', async () => {
   const read = (file: string): string => fs.readFileSync(packageFile(file), 'utf8');
   const [save] = /(?<=`npx faultlab )shrink [^`]*/.exec(read('README.md'))!;
-  const [, words] = /"test": "vitest (.*)"/.exec(read('package.json'))!;
-  const tests = `node_modules/vitest/vitest.mjs ${words}`;
+  const [tests] = /(?<="test": "node )[^"]*/.exec(read('package.json'))!;
   fs.writeFileSync(join(root, 'my.test.ts'), "import { test } from 'vitest'; test('a', () => {});");
   await faultlab(`${breakLab('kvsrv')} --jobs 1 --no-shrink`);
   expect((await faultlab(`${save} --max-runs 20`)).out).toContain('saved in regressions/');

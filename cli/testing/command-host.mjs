@@ -28,6 +28,8 @@ async function answer({ words, cwd, env, input }) {
   process.exitCode = undefined;
   await require('../../dist/cli/program.js').main();
   forgetUserCode();
+  // Windows cannot remove a process's current folder.
+  process.chdir(import.meta.dirname);
   for (const name of Object.keys(env)) delete process.env[name];
   Object.assign(process.env, usual);
   for (const stream of [stdout, stderr]) stream.removeAllListeners('error');

@@ -2,8 +2,8 @@
 // which makes simulations a third slower.
 
 import { createHash } from 'node:crypto';
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { threadId } from 'node:worker_threads';
 import { transform, version } from 'esbuild';
 
@@ -12,6 +12,12 @@ const folder = fileURLToPath(
   new URL(`../../node_modules/.cache/sources-${version}/`, import.meta.url),
 );
 await mkdir(folder, { recursive: true });
+
+/** The resolve hook. Vitest imports a file by its path, in which Node would decode a `%`. */
+export function resolve(specifier, context, next) {
+  const isPath = specifier.startsWith('/') && specifier.includes('%');
+  return next(isPath ? pathToFileURL(specifier).href : specifier, context);
+}
 
 /** The load hook for `register` from node:module. */
 export async function load(url, context, next) {
@@ -22,7 +28,9 @@ export async function load(url, context, next) {
   if (source !== undefined) return { format: 'module', source, shortCircuit: true };
   const { code } = await transform(text, { loader: 'ts' });
   // Write atomically, because other threads may read the file at any time.
-  await writeFile(`${kept}-${process.pid}-${threadId}`, code);
-  await rename(`${kept}-${process.pid}-${threadId}`, kept);
+  const draft = `${kept}-${process.pid}-${threadId}`;
+  await writeFile(draft, code);
+  // Windows cannot replace the file while another thread, which was faster, has it open.
+  await rename(draft, kept).catch(() => rm(draft));
   return { format: 'module', source: code, shortCircuit: true };
 }
