@@ -13,7 +13,7 @@ import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { builderProblem, viteProblem } from './build/problems.cjs';
+import { builderProblem, viteProblem, vitestProblem } from './build/problems.cjs';
 
 const root = path.dirname(path.dirname(fileURLToPath(import.meta.url)));
 const tsc = path.join(root, 'node_modules', 'typescript', 'bin', 'tsc');
@@ -47,7 +47,7 @@ export function setup(project) {
 /** @type {(words: string[]) => void} */
 function main([mode, ...rest]) {
   requireNode();
-  const problem = viteProblem();
+  const problem = vitestProblem();
   if (problem !== undefined) {
     if (/^(pre)?test/.test(process.env.npm_lifecycle_event ?? '')) throw new Stop(problem);
     if (process.env.npm_command !== 'exec') process.stderr.write(`Warning: ${problem}\n`);

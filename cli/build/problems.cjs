@@ -1,14 +1,30 @@
 'use strict';
 // Describes why a clone cannot be built. It is loaded before any dependency is installed.
 
+const { root } = require('./records.cjs');
+
 /**
- * Returns a sentence if Vite and Vitest cannot start on a Node.js that Faultlab itself supports.
- * npm leaves out their native package there.
- * @type {(version?: string) => string | undefined}
+ * Returns a sentence if the clone's path contains a character that ends the path of a URL.
+ * @type {(character: string, failure: string) => string | undefined}
  */
-function viteProblem(version = process.versions.node) {
+function pathProblem(character, failure) {
+  if (!root.includes(character)) return undefined;
+  return `${failure} in a folder whose path contains "${character}". Rename or move ${root}`;
+}
+
+/** Returns a sentence if Vitest cannot run. */
+const vitestProblem = () => viteProblem() ?? pathProblem('#', 'Vitest cannot run the tests');
+
+/**
+ * Returns a sentence if Vite cannot run in this folder, or on a Node.js that Faultlab itself
+ * supports. npm leaves out Vite's native package on such a version.
+ * @type {() => string | undefined}
+ */
+function viteProblem() {
+  const version = process.versions.node;
   const [major = 0, minor = 0] = version.split('.').map(Number);
-  if (major !== 21 && (major !== 22 || minor >= 12)) return undefined;
+  if (major !== 21 && (major !== 22 || minor >= 12))
+    return pathProblem('?', 'Vite cannot run the tests or build the pages');
   return (
     `Node.js ${version} cannot run a clone's tests or build its pages. ` +
     'Use Node.js 22.12 or newer, or 20.19.'
@@ -25,4 +41,4 @@ function builderProblem({ status, signal, error }) {
   return status === 1 ? 'see the error above' : `the builder exited with code ${status}`;
 }
 
-module.exports = { viteProblem, builderProblem };
+module.exports = { viteProblem, vitestProblem, builderProblem };

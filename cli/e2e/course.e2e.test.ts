@@ -151,3 +151,9 @@ test('a run names the layers that the folder lacks', async () => {
 
   expect(err).toContain('Faultlab provides makeRaft, which no file exports');
 });
+
+test('init names a character of the path with which Vitest cannot run', async () => {
+  const { code, err } = await run('init kv lab#2', { cwd });
+
+  expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('path contains "#"') });
+});

@@ -4,7 +4,7 @@ import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { withoutAlias } from '../../../framework/harness/define/lab-alias.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
-import { print, printJson } from '../../terminal/output.ts';
+import { print, printJson, warn } from '../../terminal/output.ts';
 import { writeSkeleton } from './skeletons.ts';
 import { labsIn, OWN_SYSTEM, templateNames } from './template-names.ts';
 import { upgradeCommand } from './upgrade.ts';
@@ -50,7 +50,18 @@ export function initCommand(
     print(`Created in ${folder}: ${[...topLevel].join(', ')}`);
     for (const line of instructions) print(line);
   }
+  if (files.includes('vitest.config.js')) warnOfPath(resolve(folder));
   return ExitCode.asExpected;
+}
+
+/** Vitest reads a path as a URL. It escapes a `%` only on Windows. */
+function warnOfPath(folder: string): void {
+  const [character] = (process.platform === 'win32' ? /#/ : /[#%?]/).exec(folder) ?? [];
+  if (character === undefined) return;
+  warn(
+    `Warning: Vitest cannot run "npm test" in a folder whose path contains "${character}". ` +
+      `Rename or move ${folder}`,
+  );
 }
 
 /** The first steps in a new project. */
