@@ -22,6 +22,7 @@ test.each([
   ['async MyRaft.start (../part.ts:3:14)', '../part.ts:3:14'],
   ['async part.ts:3:14', 'part.ts:3:14'],
   ['raft.ts:3:14', 'raft.ts:3:14'],
+  ['labs (1)/raft.ts:3:14', 'labs (1)/raft.ts:3:14'],
   ['6.5840/raft1.(*Raft).ticker (raft1/raft.go:3)', 'raft1/raft.go:3'],
 ])('a failure is located at the first frame in user code: %s', (frame, place) => {
   expect(placeIn(stackWith(frame, 'later (other.ts:1:1)'))).toBe(place);

@@ -124,7 +124,7 @@ const FOREIGN = /^(?:file:|https?:|node:|evalmachine|eval at|native|<)/;
 /** Returns the file, line and column of the first frame that belongs to the graded code. */
 export function placeIn(stack: string | undefined): string | undefined {
   const frames = (stack ?? '').split('\n').flatMap((line) => {
-    const frame = /^\s*at (?:.*? \()?(?:async )?(.*:\d+(?::\d+)?)\)?$/.exec(line)?.[1];
+    const frame = /^\s*at (?:.*? \((?=.*\)$))?(?:async )?(.*:\d+(?::\d+)?)\)?$/.exec(line)?.[1];
     return frame === undefined || FOREIGN.test(frame) ? [] : [frame];
   });
   return frames.find((frame) => !frame.includes('node_modules/')) ?? frames[0];

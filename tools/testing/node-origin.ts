@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { originOf } from '../../framework/harness/define/origin.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { stackPlaces } from '../../framework/harness/record/stack-places.ts';
 import { isInBundle } from '../../framework/harness/user-code/user-code.ts';
 import { bundlesOf } from './node-loader.ts';
 
@@ -19,9 +20,7 @@ export function originFilesOf(scenario: Scenario): string[] {
   const [bundle] = bundlesOf(scenario);
   const frames = originOf(scenario).split('\n').filter(isInBundle);
   const files = bundle
-    ? frames.flatMap(
-        (frame) => /(?:\(|at )([^()]*):\d+:\d+/.exec(bundle.mapStack(frame))?.[1] ?? [],
-      )
+    ? stackPlaces(bundle.mapStack(frames.join('\n'))).map(({ path }) => path)
     : framesOf(scenario);
   return files.filter((file) => !isOwn(file) && !/[/\\]node_modules[/\\]/.test(file));
 }

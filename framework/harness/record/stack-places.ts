@@ -7,7 +7,7 @@ interface StackPlace {
 
 const ROOT = '<faultlab>';
 
-const FRAME = /^\s+at (?:.*? \()?(?:async )?(.*):(\d+):\d+\)?$/gm;
+const FRAME = /^\s+at (?:.*? \((?=.*\)$))?(?:async )?(.*):(\d+):\d+\)?$/gm;
 
 /** Matches the files of Node.js and of the simulator, which throw for their callers. */
 const PLATFORM = /^node:|^<faultlab>\/(sim|framework)\//;
