@@ -27,7 +27,10 @@ export function openInBrowser(target: string | URL): void {
     ? ['explorer.exe']
     : (openers[process.platform] ?? ['xdg-open']);
   const address = windowsPath ?? (typeof target === 'string' ? resolve(target) : target.href);
-  const child = spawn(command!, [...args, address], { detached: true, stdio: 'ignore' });
+  // Node.js would quote the address only if it has a space, but cmd.exe also splits it at an &.
+  const word = process.platform === 'win32' ? `"${address}"` : address;
+  const options = { detached: true, stdio: 'ignore', windowsVerbatimArguments: true } as const;
+  const child = spawn(command!, [...args, word], options);
   child.on('error', advise);
   child.on('exit', (code) => {
     // explorer.exe exits with 1 even if it has succeeded.
@@ -54,5 +57,5 @@ function adviceFor(target: string | URL): string {
 const openers: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
   darwin: ['open'],
   // The first argument of `start` is the window title.
-  win32: ['cmd', '/c', 'start', ''],
+  win32: ['cmd', '/c', 'start', '""'],
 };
