@@ -173,8 +173,8 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - run: npx vitest run framework/nodejs/
 
-  # The test suites need Linux, for its signals and devices. The other systems build the command,
-  # and must produce the same runs with it.
+  # The README's two commands, in a folder with an accent. Every system must produce the same runs.
+  # The slow tests need Linux, for its signals and devices.
   platform:
     name: node ${{ matrix.node }} on ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
@@ -190,22 +190,25 @@ jobs:
     defaults:
       run:
         shell: bash
+        working-directory: José
     steps:
       - uses: actions/checkout@v7
+        with:
+          path: José
       - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
-          cache: npm
-      - run: npm ci --no-audit --no-fund
       - name: Run the demo
         run: |
           npm start -- --all | tee screen.txt
           grep -m1 -Eo 'digest [0-9a-f]{16}' screen.txt > digest.txt
       - run: node cli/faultlab.js doctor
+      - if: runner.os != 'Linux'
+        run: npm test
       - uses: actions/upload-artifact@v7
         with:
           name: digest-${{ matrix.os }}-${{ matrix.node }}
-          path: digest.txt
+          path: José/digest.txt
 
   one-digest:
     name: the same digest on every machine
