@@ -136,6 +136,7 @@ test('the text timeline shows the owner of each shard below the configurations',
       shard 1  ....1111~~~~222222222222
       1 group 1   2 group 2
       | configuration   ~ in transit
-      . none   (6.000 s in 24 columns)"
+      . not started
+      (6.000 s in 24 columns)"
   `);
 });

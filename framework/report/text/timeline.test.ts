@@ -16,7 +16,7 @@ describe('a timeline', () => {
         '  w10  mmmmm.....',
         '  m task m',
         '  r task r',
-        '  . none',
+        '  . idle',
         '  (1.000 s in 10 columns)',
       ].join('\n'),
     );
@@ -51,7 +51,7 @@ describe('a timeline', () => {
     expect(rows.filter((line) => !/[xb]/.test(line)).length).toBeGreaterThan(5);
     expect(lines.slice(40)).toEqual([
       '  and 1,660 more rows with the same kinds of marks',
-      '  b task b   m task m   x task x   . none',
+      '  b task b   m task m   x task x   . idle',
       '  (1.709 s in 51 columns)',
     ]);
   });

@@ -24,6 +24,7 @@ export function timelineText(spans: readonly Span[], width: number): string {
   const columnOf = (ms: number): number =>
     Math.min(columns - 1, Math.floor((ms * columns) / endMs));
   const drawn = new Set<string>();
+  let hasGap = false;
   const lines = rows.map((row) => {
     const cells = Array.from({ length: columns }, () => IDLE);
     for (const span of byRow.get(row)!) {
@@ -38,6 +39,7 @@ export function timelineText(spans: readonly Span[], width: number): string {
       if (label.length <= room) cells.splice(from + 1, label.length, ...label.split(''));
     }
     for (const cell of cells) drawn.add(cell);
+    hasGap ||= cells.lastIndexOf(IDLE) > cells.findIndex((cell) => cell !== IDLE);
     return `  ${row.padEnd(margin - 4)}  ${cells.join('')}`;
   });
   const kinds = new Map(spans.map(({ mark, what }) => [mark, what]));
@@ -45,7 +47,7 @@ export function timelineText(spans: readonly Span[], width: number): string {
     .filter(([mark]) => drawn.has(mark))
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([mark, what]) => `${mark} ${what}`);
-  if (drawn.has(IDLE)) legend.push(`${IDLE} none`);
+  if (drawn.has(IDLE)) legend.push(`${IDLE} ${hasGap ? 'idle' : 'not started'}`);
   const scale = `(${(endMs / 1000).toFixed(3)} s in ${columns} columns)`;
   const more = byRow.size - rows.length;
   if (more > 0)
