@@ -64,7 +64,11 @@ const params = z.object({
   files: z.int().min(1).max(MAX_FILES).default(24).describe('number of input files to generate'),
   words: z.int().min(1).max(1_000_000).default(500).describe('words per generated file'),
   cpuMsPerMB: settableMs(0, 2000, 'CPU time of a map task per MB'),
-  mapMs: settableMs(0, 0, 'maximum of a random CPU time that each map task takes in addition'),
+  mapMs: settableMs(
+    0,
+    0,
+    'maximum random CPU time added to a map task (an experiment fits it to --time)',
+  ),
   reduceMs: settableMs(0, 0, `maximum CPU time for each of a worker's first ${SLOW_KEYS} keys`),
   ...jobFields,
   skipBadRecords: z

@@ -81,7 +81,7 @@ export const crashPoint: FaultKind<CrashPoint> = {
       const { kernel } = site;
       const at = kernel.now + msToUs(downMs, 'downMs');
       kernel.schedule('action', undefined, at, restart, eventLabel(id));
-      site.crashed(id, at, `crash ${by}${point === undefined ? '' : ` at "${point}"`}`);
+      site.crashed(id, at, `crash node ${by}${point === undefined ? '' : ` at "${point}"`}`);
       site.holdDown(by);
     };
     const traps = nodesOf(node).map((by) =>

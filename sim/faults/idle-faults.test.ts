@@ -60,7 +60,7 @@ test('a crash point is described by the one node that it has crashed', async () 
   ]);
 
   expect(['hits', 'misses'].map((id) => world.describedFault(id).text)).toEqual([
-    'crash a',
+    'crash node a',
     'crash one of b a before its 999th call to env',
   ]);
 });

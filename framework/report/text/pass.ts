@@ -50,14 +50,17 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
   const hasFaults = faults.length > 0 || result.activity['crashes']! + result.activity['lost']! > 0;
   const hasHealed =
     hasTolerance && faults.length > 0 && healedMs !== undefined && result.isUndisturbed !== true;
+  const hasWaited = result.availability?.periods.some(
+    (one) => one.outcome === 'served' && 2 * one.longestWaitMs > one.untilMs - one.fromMs,
+  );
   const rows = [
     ...row('ran', ranText(result, overview), / /),
-    ...row('settings', settingsRow(result, overview), BEFORE_OPTION),
+    ...row('settings', settingsRow(result, overview), AFTER_COMMA),
     ...row('faults', faultsText(result, overview), BETWEEN_ITEMS),
     ...row('checked', checkedText(result, overview), BEFORE_OPTION),
     ...row('progress', progressTexts(result, hasHealed, overview.unit === 'task').join('\n'), / /),
     ...row('service', serviceText(result, overview), BETWEEN_CLAUSES),
-    ...row('outage', measured ? outageText(measured, hasFaults) : '', BETWEEN_ITEMS),
+    ...row('outage', measured ? outageText(measured, hasFaults, hasWaited) : '', BETWEEN_ITEMS),
     ...row('counted', countedText(result, overview), AFTER_COMMA),
   ];
   return [runLine(result, width, rows), ...view].join('\n');
@@ -206,16 +209,14 @@ function networkText({ profile, hasRegions }: Overview): string {
 }
 
 /** Names the profiles of the machines that are not ideal, and the parameters of an experiment. */
-function settingsRow(result: RunResult, { clocks, hardware, unit }: Overview): string {
-  const params = settingsText(result);
-  const sized = unit === 'task' ? ' (by default, the job is sized to fill --time)' : '';
+function settingsRow(result: RunResult, { clocks, hardware }: Overview): string {
   return [
-    ...(clocks === 'perfect' ? [] : [`clock profile ${clocks}`]),
-    ...(hardware === 'ideal' ? [] : [`hardware profile ${hardware}`]),
-    ...(params === ''
-      ? []
-      : [`${params}${sized}; see run ${result.scenario.split('/')[0]} --help`]),
-  ].join(', ');
+    clocks !== 'perfect' && `clock profile ${clocks}`,
+    hardware !== 'ideal' && `hardware profile ${hardware}`,
+    settingsText(result),
+  ]
+    .filter(Boolean)
+    .join(', ');
 }
 
 function checkedText(
@@ -245,15 +246,16 @@ function countedText({ activity }: RunResult, { counters }: Overview): string {
 function serviceText(result: RunResult, overview: Overview): string {
   const { service, measured } = overview;
   if (service === undefined || measured === undefined || service.spanMs === 0) return '';
-  const { unit, fromMs, untilMs, startUpMs } = measured;
+  const { unit, throughput, startUpMs } = measured;
   // The first line says so if an experiment has served nothing.
   if (startUpMs === undefined) return result.isUnserved === true ? '' : measuredText(measured);
   const peak = Math.max(...service.completed);
   const bars = service.completed.map(
     (count) => BARS[Math.ceil(((BARS.length - 1) * count) / peak)],
   );
-  const isWhole = fromMs === 0 && Math.abs(untilMs / ranMs(result, overview) - 1) < TOLERANCE;
-  return `throughput ${bars.join('')}; ${measuredText(measured, isWhole || unit === 'task')}`;
+  const wholeRate = (1000 * result.operations) / ranMs(result, overview);
+  const isWhole = Math.abs(throughput - wholeRate) <= 2 * TOLERANCE * wholeRate;
+  return `throughput ${bars.join('')} ${measuredText(measured, isWhole || unit === 'task')}`;
 }
 
 function moment(ms: number): string {
