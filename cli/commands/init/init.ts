@@ -59,8 +59,8 @@ function warnOfPath(folder: string): void {
   const [character] = (process.platform === 'win32' ? /#/ : /[#%?]/).exec(folder) ?? [];
   if (character === undefined) return;
   warn(
-    `Warning: Vitest cannot run "npm test" in a folder whose path contains "${character}". ` +
-      `Rename or move ${folder}`,
+    `Warning: "npm test" may fail, because Vitest cannot load a package whose path contains ` +
+      `"${character}". Rename or move ${folder}`,
   );
 }
 
