@@ -121,7 +121,10 @@ export function findPart(name: PartName, implementation: Implementation): PartSo
   return (found.get(implementation)![name] ??= readPart(PARTS[name], implementation.files?.()));
 }
 
-/** Returns the parts that are edited in the running Faultlab, for the build of its pages. */
+/**
+ * Returns the parts that are edited in the running Faultlab.
+ * @public because cli/build/pages.mjs imports it from the build
+ */
 export function editedParts(): EditedParts {
   const sources = Object.entries(PARTS).map(([name, part]) => [name, readPart(part)] as const);
   return Object.fromEntries(sources.filter(([, { isEdited }]) => isEdited));
