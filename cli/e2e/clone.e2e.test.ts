@@ -175,14 +175,19 @@ test('a sweep keeps its build while another command builds an edit', async () =>
   expect(builds()).toContain(own);
 });
 
-test.each(['raft', 'mapreduce', 'shardkv'])(
-  'the edit in the README of %s is caught',
-  async (lab) => {
-    const { code, out } = await faultlab(`${breakLab(lab)} --jobs 1 --json`);
-    expect(code).toBe(1);
-    expect(out).toContain('"verdict":"violation"');
-  },
-);
+test("the README's exercise shrinks a seed to one fault, and shows source lines", async () => {
+  const line = breakLab('raft');
+  expect(fs.readFileSync(packageFile('README.md'), 'utf8')).toContain(`\`npx faultlab ${line}\``);
+  const { code, out } = await faultlab(`${line} --jobs 1`);
+  expect(code).toBe(1);
+  expect(out).toMatch(/seed \d[^]* 1 planned fault instead of[^]*raft\/core\/election\.ts:/);
+});
+
+test.each(['mapreduce', 'shardkv'])('the edit in the README of %s is caught', async (lab) => {
+  const { code, out } = await faultlab(`${breakLab(lab)} --jobs 1 --json`);
+  expect(code).toBe(1);
+  expect(out).toContain('"verdict":"violation"');
+});
 
 test('two commands share one build of an edit, and a replay confirms its fix', async () => {
   const line = breakLab('kvsrv');

@@ -19,6 +19,8 @@ interface Setting
   readonly subject?: Subject;
   /** The time at which the server crashes and restarts, in ms. */
   readonly crashMs?: number;
+  /** The number of times that it does so. Default: 1. */
+  readonly crashes?: number;
   readonly faults?: readonly FaultAction[];
   readonly class?: RunResult['class'];
 }
@@ -39,7 +41,7 @@ async function timelineOf(
       await env.call('s', method, args);
     }
   });
-  if (crashMs !== undefined) {
+  for (let i = 0; crashMs !== undefined && i < (setting.crashes ?? 1); i++) {
     await world.run({ untilMs: crashMs });
     world.crash('s');
     world.restart('s');
@@ -76,6 +78,11 @@ test('shows what was written, what a crash lost, and the final state', async () 
     'State at 0.023 s:',
     's disk: log=[{key:one}]',
   ]);
+});
+
+test('names a node once if it crashes twice at the same time', async () => {
+  const lines = await timelineOf(append, [1, 2], { crashMs: 15, crashes: 2 });
+  expect(lines).toContain('fault crash s, restart at 0.015');
 });
 
 const keyed = (count: number): { key: string }[] =>
@@ -542,10 +549,7 @@ async function replicatedTimeline(writes: number): Promise<string[]> {
 test('messages that change nothing are left out only of a longer run, which says so', async () => {
   expect(await replicatedTimeline(3)).toEqual(['ack k0', 'ack k1', 'ack k2']);
   expect(await replicatedTimeline(15)).toEqual(['ack k0', 'ack k1', 'ack k2', 'ack k14']);
-  expect(await replicatedTimeline(30)).toEqual([
-    'without routine messages',
-    'ack k1',
-  ]);
+  expect(await replicatedTimeline(30)).toEqual(['without routine messages', 'ack k1']);
 });
 
 test('a misdirected write says where it has landed', async () => {
