@@ -41,8 +41,9 @@ async function timelineOf(
       await env.call('s', method, args);
     }
   });
-  for (let i = 0; crashMs !== undefined && i < (setting.crashes ?? 1); i++) {
-    await world.run({ untilMs: crashMs });
+  const crashes = crashMs === undefined ? 0 : (setting.crashes ?? 1);
+  for (let i = 0; i < crashes; i++) {
+    await world.run({ untilMs: crashMs! });
     world.crash('s');
     world.restart('s');
   }
