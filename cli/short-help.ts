@@ -20,7 +20,7 @@ const COMMON_OPTIONS: Readonly<Record<string, string>> = {
   check: 'model consistency initial timeout json html',
   test: 'lab run seed count race log debug only-failed watch verbose',
   grade: 'lab count seeds watch only-failed reference tests csv reporter',
-  replay: 'seed node from until event why field function log more step debug',
+  replay: 'seed node until event why field function log step debug',
   diff: 'seed impl pack set bug json',
   explore: 'seed messages after late crash impl pack set bug',
   verify: 'seed count impl pack set',

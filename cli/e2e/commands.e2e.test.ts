@@ -59,7 +59,7 @@ describe('help', () => {
     const short = (await faultlab('replay --help')).out;
     const all = described((await faultlab('replay --help-all')).out);
 
-    expect(described(short).length).toBeLessThanOrEqual(12);
+    expect(described(short).length).toBeLessThanOrEqual(10);
     expect(described(short)).toEqual(expect.arrayContaining(['--field', '--function']));
     expect(all).toContain('--perfetto');
     for (const option of all) expect(short).toContain(option);
