@@ -50,6 +50,7 @@ export interface ClusterOptions
    * The network, as for `--profile`. Default: `lab-reliable`, which delivers a message that is in
    * flight when a partition starts. `lan` and the others without the prefix `lab-` drop it. On
    * those, calls time out, and the timeout allows for a `latency` but not for an injected delay.
+   * On `jepsen`, even correct code may need a longer `callTimeoutMs`.
    */
   readonly profile?: string | undefined;
   /** The effect of a crash on unsynced writes; see docs/faults.md. Default: `reordered`. */
