@@ -21,7 +21,7 @@ import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
 import { codeOf, failureIn, FILE_ADVICE } from '../reading/reported-failure.ts';
 import { builtInOf } from '../model/built-in.ts';
-import type { Shapes } from '../model/shape.ts';
+import { isRecord, type Shapes } from '../model/shape.ts';
 import { timeWarnings } from './time-warnings.ts';
 
 /** The version of the history file format that is read and written. */
@@ -104,7 +104,12 @@ export class LineReader {
       if (line.exact !== undefined) this.timestamps.ofAnnotation.set(index, line.exact);
     } else {
       const read = this.adapt?.(line, () => this.parse(line)) ?? this.parse(line);
-      if (zeroNilRead(this.model, read.operation)) this.firstNilLine ??= line.number;
+      const { metadata, return: end } = read.operation;
+      // An operation that has failed has no result to infer from a null or a bare output.
+      const hasFailed = (metadata as HistoryLineMetadata).reportedFailure !== undefined;
+      if (hasFailed && end !== undefined && isFlat(line) && !isRecord(line.fields['output']))
+        throw line.error(`the line reports a failure. ${FILE_ADVICE}`);
+      if (!hasFailed && zeroNilRead(this.model, read.operation)) this.firstNilLine ??= line.number;
       checkOperation(line, read.operation, this.model);
       if (line.exact !== undefined) this.timestamps.ofLine.set(line.number, line.exact);
       return read;
@@ -184,7 +189,9 @@ function checkHeader(line: JsonLine): void {
 
 function isFlat(line: JsonLine): boolean {
   if (line.has('invoked') || line.has('status')) return false;
-  if (line.has('call') || line.has('op')) return true;
+  if (line.has('call')) return true;
+  if (line.has('op'))
+    throw line.unexpected('call', 'a number, as in {client, call, return, op, key, value, output}');
   throw line.error(
     'expected a history line {id, client, invoked, completed, status, input, output} or a flat ' +
       'key/value line {client, call, return, op, key, value, version, output}',
