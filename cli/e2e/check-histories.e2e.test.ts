@@ -83,13 +83,20 @@ describe('a small history', () => {
   });
 
   test.each<[string, object[], number, string]>([
-    ['', [read(0), write(1), { op: 'read', value: 1 }], 0, 'line 1: 0 is never written'],
+    ['', [read(0), write(1), { op: 'read', value: 1 }], 0, 'line 1: 0 has no earlier write'],
+    ['', [read(0), write(1), write(0), read(0)], 0, 'pass  4 operations'],
+    ['', [read(null), read(0)], 1, 'VIOLATION'],
+    ['', [read(0), { op: 'cas', from: 0, to: 1, output: false }], 1, 'VIOLATION'],
+    [' --model register', [write(1), write(2, { output: 'timeout' }), read(1)], 64, 'a failure'],
+    [' --model register', [write(1), read(null, { error: 'timeout' })], 64, 'a failure'],
+    [' --model counter', [read({ value: null, error: 'timeout' })], 64, 'a failure'],
     ['', [write(1), read(0)], 1, 'VIOLATION'],
     [' --initial 0', [read(0), write(1)], 0, 'pass'],
     ['', [write(1), write(2, { output: { ok: false } }), read(1)], 0, 'line 2: an operation that'],
     ['', [{ op: 'cas', from: 0, to: 1, output: false }, read(null)], 0, 'model cas-register'],
     ['', [write(1, { name: 'x' }), read(null, { name: 'y' })], 64, 'the field "name" is unknown'],
     ['', [write(1, { node: 'a' }), read(1)], 0, 'the field "node" is unknown'],
+    ['', [write(1, { call: undefined, start: 0 })], 64, 'as in {client, call, return, op'],
     ['', [write(1), { op: 'Read' }], 64, 'line 2: unknown operation "Read"'],
     ['', [write(1), read('timeout')], 64, 'line 2: output: expected an object'],
     ['', [write(1), read(undefined, { value: 0, result: 1 })], 64, 'line 2: output: expected'],

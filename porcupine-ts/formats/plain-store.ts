@@ -8,6 +8,7 @@ import { isRecord } from '../model/shape.ts';
 import { appendModel } from '../models/append.ts';
 import { casRegisterModel } from '../models/cas-register.ts';
 import { registerModel } from '../models/register.ts';
+import { startingFrom } from '../models/initial-state.ts';
 import { STATUS_FIELD } from '../reading/acknowledgement.ts';
 import { failureIn } from '../reading/reported-failure.ts';
 import type { AnnotatedHistory, HistoryWarning } from './annotated-history.ts';
@@ -100,37 +101,49 @@ function registersOf(chunks: readonly string[], model: AnyModel): PlainStore {
         if (warnings.length === 1) warnings.push({ line: line.number, message });
         return { operation: { ...operation, output: undefined, return: undefined }, counts: true };
       });
-      if (!hasInitial) warnings.push(...readAsInitial(parsed.history as RegisterOperation[]));
+      const initial = hasInitial ? undefined : initialRead(parsed.history as RegisterOperation[]);
+      const history = startingFrom(model, parsed.history, initial?.value)!;
+      if (initial !== undefined) {
+        const { line, value } = initial;
+        const message = `${shown(value)} has no earlier write, so it counts as the initial value`;
+        warnings.push({ line, message });
+      }
       if (ignored !== undefined) {
         const { line, name } = ignored;
         const message = `the field "${name}" is unknown. If it names the register, call it "key"`;
         // Operations on different registers would contradict each other.
-        if (checkOperations(model, parsed.history, { maxSteps: 100_000 }).verdict !== 'ok')
+        if (checkOperations(model, history, { maxSteps: 100_000 }).verdict !== 'ok')
           throw new HistoryError(`${message}. Otherwise pass --model ${model.name}`, { line });
         warnings.push({ line, message });
       }
-      return { ...parsed, warnings: [...warnings, ...(parsed.warnings ?? [])] };
+      return { ...parsed, history, warnings: [...warnings, ...(parsed.warnings ?? [])] };
     },
   };
 }
 
-/** Changes 0 and "" to the initial value of each register to which no operation writes them. */
-function readAsInitial(history: readonly RegisterOperation[]): HistoryWarning[] {
-  const id = ({ key = '' }: Fields, value: unknown): string => JSON.stringify([key, value]);
-  const written = new Set(
-    history.map(({ input }) => id(input, input['op'] === 'write' ? input['value'] : input['to'])),
-  );
-  let warning: HistoryWarning | undefined;
-  for (const { input, output = {}, metadata } of history) {
-    if (input['op'] === 'write' || output['ok'] === false) continue;
-    const [fields, name] = input['op'] === 'cas' ? [input, 'from'] : [output, 'value'];
-    const value = fields[name];
-    if ((value !== 0 && value !== '') || written.has(id(input, value))) continue;
-    fields[name] = null;
-    const message = `${shown(value)} is never written, so it counts as the initial value null`;
-    warning ??= { line: (metadata as HistoryLineMetadata).line, message };
+/**
+ * Returns the first operation that finds 0 or "" in a register before any write of that value has
+ * started. Returns undefined if an operation finds null, the initial value of the model.
+ */
+function initialRead(
+  history: readonly RegisterOperation[],
+): { line: number; value: unknown } | undefined {
+  const found = ({ input, output }: RegisterOperation): unknown =>
+    input['op'] === 'read' ? output?.['value'] : output?.['ok'] ? input['from'] : undefined;
+  if (history.some((one) => found(one) === null)) return undefined;
+  const firstWrites = new Map<string, number>();
+  for (const { input, call } of history.toSorted((a, b) => b.call - a.call)) {
+    if (input['op'] === 'read') continue;
+    const value = input[input['op'] === 'cas' ? 'to' : 'value'];
+    firstWrites.set(JSON.stringify([input['key'], value]), call);
   }
-  return warning === undefined ? [] : [warning];
+  for (const one of history) {
+    const value = found(one);
+    if (value !== 0 && value !== '') continue;
+    const written = firstWrites.get(JSON.stringify([one.input['key'], value])) ?? Infinity;
+    if (one.return! < written) return { line: (one.metadata as HistoryLineMetadata).line, value };
+  }
+  return undefined;
 }
 
 function adapterFor(model: AnyModel, putsEmpty: boolean): LineAdapter {

@@ -95,7 +95,7 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const read = reading(file, isSifted ? () => siftJsonl(lines, passes) : parse, numbering);
   const { annotations, failed = [], size, whole = () => read.history } = read;
   const initialized = withInitialState(asked, read.history, options.initial);
-  const checked = checkHistory({
+  const outcome = checkHistory({
     ...initialized,
     history: opened(initialized.history),
     failed,
@@ -106,9 +106,6 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
     limits: () => limits.remaining(),
   });
   limits.clearProgress();
-  // Do not count the operations that --initial added.
-  const operations = size?.operations ?? read.history.length;
-  const outcome = { ...checked, result: { ...checked.result, operations } };
   const isJepsenViolation = format === 'jepsen' && outcome.verdict === 'violation';
   const mayLackInitial =
     outcome.verdict === 'violation' && options.initial === undefined && format !== 'textbook';
