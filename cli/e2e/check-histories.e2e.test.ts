@@ -85,7 +85,7 @@ describe('a small history', () => {
   test.each<[string, object[], number, string]>([
     ['', [read(0), write(1), { op: 'read', value: 1 }], 0, 'line 1: 0 has no earlier write'],
     ['', [read(0), write(1), write(0), read(0)], 0, 'pass  4 operations'],
-    ['', [read(null), read(0)], 1, 'VIOLATION'],
+    ['', [read(null), read(0)], 1, 'read 0, which no client wrote'],
     ['', [read(0), { op: 'cas', from: 0, to: 1, output: false }], 1, 'VIOLATION'],
     [' --model register', [write(1), write(2, { output: 'timeout' }), read(1)], 64, 'a failure'],
     [' --model register', [write(1), read(null, { error: 'timeout' })], 64, 'a failure'],
