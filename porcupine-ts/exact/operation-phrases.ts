@@ -1,3 +1,4 @@
+import { describeClient } from '../explain/describe.ts';
 import type { Part } from '../history/partition.ts';
 import { calledAt, returnedAt } from '../history/format-time.ts';
 
@@ -44,7 +45,7 @@ export class OperationPhrases {
 
   /** Returns a phrase like `client 1`. */
   client(operation: number): string {
-    return `client ${String(this.part.operations[operation]!.clientId)}`;
+    return describeClient(this.part.operations[operation]!);
   }
 
   /** Returns a phrase like `client 1 wrote "a"`. */

@@ -2,6 +2,13 @@ import type { Model } from '../model/model.ts';
 import type { Operation } from '../history/operation.ts';
 import { calledAt, returnedAt } from '../history/format-time.ts';
 
+/** Names an operation's client, as in `client 3`. A name of several words is quoted. */
+export function describeClient({
+  clientId,
+}: Pick<Operation<unknown, unknown>, 'clientId'>): string {
+  return `client ${String(clientId).includes(' ') ? JSON.stringify(clientId) : String(clientId)}`;
+}
+
 /** Formats an operation on one line, with its client and its call and return times. */
 export function describeOperation<S, I, O>(
   model: Model<S, I, O>,

@@ -1,3 +1,4 @@
+import { describeClient } from '../../explain/describe.ts';
 import { calledAt, returnedAt } from '../../history/format-time.ts';
 import type { VersionedGetOutput, VersionedKvOperation, VersionedPut } from './operation.ts';
 import {
@@ -43,7 +44,7 @@ export function quote(text: string): string {
 
 /** Names an operation's client, for example `client 3`. */
 export function clientOf({ operation }: ClaimedOperation): string {
-  return `client ${String(operation.clientId)}`;
+  return describeClient(operation);
 }
 
 /** Names an operation's key, for example `key "x"`. */
