@@ -109,10 +109,11 @@ export class DurablePromises implements MessageInvariant {
     // A server that does not save its votes can stay safe by casting no more in that term.
     const isAbstaining = votedFor !== undefined && this.ids[votedFor] === id;
     if (currentTerm === term && vote !== undefined && votedFor !== vote && !isAbstaining) {
+      const who = this.ids[vote] === id ? 'itself' : `s${vote}`;
       return {
         kind: `${id} has forgotten its vote for s${vote} in term ${term}`,
         subject: { node: id, term, field: 'votedFor' },
-        message: `${id} restarted without the vote that it had granted to s${vote} in term ${term}`,
+        message: `${id} restarted without the vote that it had granted to ${who} in term ${term}`,
       };
     }
     if (index > log.snapshotIndex && server.hash(index) !== hash) {
