@@ -94,5 +94,5 @@ const LATE_US = 50_000;
 
 /** Returns the remark on a line that several nodes share, or `''` if their steps were close. */
 export function lastTimeText(firstUs: number, lastUs: number): string {
-  return lastUs - firstUs < LATE_US ? '' : `on the last node at ${timeText(lastUs)}`;
+  return lastUs - firstUs < LATE_US ? '' : `once each until ${timeText(lastUs)}`;
 }

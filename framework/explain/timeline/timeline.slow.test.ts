@@ -438,7 +438,7 @@ test('a long timeline gives its room to the key of the failure', async () => {
 
 test.each([
   [11, 'timer'],
-  [200, 'timer, on the last node at 0.200'],
+  [200, 'timer, once each until 0.200'],
 ])('a change at 10 ms and an equal one at %i ms have the cause "%s"', async (lastMs, cause) => {
   const trace = new Trace();
   const world = new World(1, { host: nodeHost(), trace });
