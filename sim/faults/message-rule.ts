@@ -115,7 +115,9 @@ export function describeEnds({ from, to, between }: Messages): string {
   if (between !== undefined) {
     const [one, other] = between;
     if (other === undefined) return ` to or from ${describeTarget(one)}`;
-    return ` between ${describeTarget(one)} and ${describeTarget(peersOf(one, other))}`;
+    const [left, right] = [describeTarget(one), describeTarget(peersOf(one, other))];
+    const areLists = [one, other].every((side) => isConcrete(side) && nodesOf(side).length > 1);
+    return areLists ? ` between {${left}} and {${right}}` : ` between ${left} and ${right}`;
   }
   if (from === undefined) return to === undefined ? '' : ` to ${describeTarget(to)}`;
   if (to === undefined) return ` from ${describeTarget(from)}`;
