@@ -32,11 +32,13 @@ const MAX_NAMED_NODES = 6;
 /**
  * Returns the present condition of a cluster.
  * @param isNetworkProven true if the service has started and answered on the present network
+ * @param noun the word for the servers, such as `workers`
  */
 export function conditionOf(
   { world, topology, plan }: ClusterRun,
   tolerance: ToleratedFaults,
   isNetworkProven: boolean,
+  noun: string,
 ): ClusterHealth {
   const active = world.activeFaults.filter(hasTargets);
   const present = survivorsOf(active, topology);
@@ -49,7 +51,7 @@ export function conditionOf(
   const excuse =
     (unknown && `"${world.describedFault(unknown.id).text}" was in force`) ??
     (network.quality === 'bad' ? network.texts.join(' and ') : undefined) ??
-    lossExcuse(present, topology);
+    lossExcuse(present, topology, noun);
   if (excuse !== undefined) return { survivors, isTolerated: false, text: excuse };
   const text = [...lossTexts(present), ...network.texts].join(' and ');
   if (survivors.excused === undefined) {
@@ -88,7 +90,7 @@ function isUnderstood(fault: FaultAction, { fragile }: Topology): boolean {
 }
 
 /** Returns why the service need not work without some nodes, or undefined if it must. */
-function lossExcuse(survivors: Survivors, topology: Topology): string | undefined {
+function lossExcuse(survivors: Survivors, topology: Topology, noun: string): string | undefined {
   const { excused, isClearCut, down, cutOff } = survivors;
   const { clients, groups, servers } = topology;
   if (!isClearCut) return 'the network was partially partitioned';
@@ -104,7 +106,7 @@ function lossExcuse(survivors: Survivors, topology: Topology): string | undefine
     const count = crashed!.length + away!.length;
     if (count < 2 || 2 * count < nodes.length) continue;
     const how = [crashed!.length > 0 && 'down', away!.length > 0 && 'cut off'].filter(Boolean);
-    return `${count} of ${nodes.length} servers${suffix} were ${how.join(' or ')}`;
+    return `${count} of ${nodes.length} ${noun}${suffix} were ${how.join(' or ')}`;
   }
   return lossTexts(survivors).join(' and ');
 }
