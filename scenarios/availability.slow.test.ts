@@ -165,6 +165,25 @@ test('a pass that has served nothing during its faults says so once', async () =
   expect(text).not.toMatch(/recovered|completed/);
 });
 
+test('a pass that counts work after a fault says when the fault ended', async () => {
+  const text = passText(await runExperiment('lock', { loss: '20%', time: '4s' }), 100);
+
+  expect(text).toMatch(/lose 20% of the messages until 4 s\n.*after the faults/);
+  expect(text).toContain('rounds/s offered');
+});
+
+test('a pass that claims a recovery includes it in the time of the run', async () => {
+  const text = passText(await runExperiment('kv', { crash: 'server@500ms', time: '1s' }), 100);
+
+  expect(text).toMatch(/clients for 1\.\d+ s;[^]*recovered/);
+});
+
+test('a job calls its servers workers', async () => {
+  const { result } = await runExperiment('mapreduce', { crash: 'all@500ms..1s', time: '1s' });
+
+  expect(result.availability?.periods[0]?.condition).toBe('5 of 5 workers were down');
+});
+
 test('a sweep says what its service has survived, and what it has checked', async () => {
   const { result } = await runExperiment('raft', { ...SMALL, crash: 's1', time: '2s' });
 

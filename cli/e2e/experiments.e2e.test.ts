@@ -37,7 +37,7 @@ test('a file of faults needs no IDs, and adds to the named faults', async () => 
   const { out } = await faultlab('run kv --time 1s --loss 0.1 --faults pause.json');
 
   expect(out).toMatch(
-    /^ {2}faults +lose 10% of the messages, pause server from 0.5 s to [\d.]+ s$/m,
+    /^ {2}faults +lose 10% of the messages until [\d.]+ s, pause server from 0.5 s to [\d.]+ s$/m,
   );
 });
 

@@ -17,7 +17,11 @@ import { groupBy } from '../group-by.ts';
 /** A summary of a run that has passed. */
 export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'hardware'> {
   readonly servers: number;
+  /** True if a script has added more nodes, which `servers` does not count. */
+  readonly hasAddedNodes?: true | undefined;
   readonly clients: number;
+  /** The unit of an experiment's rate, such as `rounds`. Undefined if that is one operation. */
+  readonly loadUnit?: string | undefined;
   /** The most by which a lab has slowed down a server's clock. Undefined if it has slowed none. */
   readonly slowPpm?: number | undefined;
   /** The time at which the phase of faults ended, in ms. Undefined if there was no such phase. */
@@ -71,6 +75,8 @@ export function overviewOf(
   const { tolerance } = tester.topology;
   return {
     ...sizesOf(scenario, tester),
+    ...(hasAddedNodes(scenario, tester) && { hasAddedNodes: true }),
+    loadUnit: scenario.experiment?.operationsParam,
     healedMs,
     ...(slowPpm > 0 && { slowPpm }),
     profile,
@@ -110,6 +116,14 @@ function sizesOf(
   const recorded = new Set(history.lines.map(({ client }) => client));
   const { size } = new Set([...topology.clients, ...[...recorded].filter((id) => planned.has(id))]);
   return { servers: topology.servers.length, clients: size || (job ? 0 : recorded.size) };
+}
+
+/** Without a declared cluster, any node that is added later and is no client may be a server. */
+function hasAddedNodes({ cluster, job }: Scenario, tester: ScenarioTester): boolean {
+  if ((cluster ?? job) !== undefined) return false;
+  const known = new Set([...tester.plannedNodes, ...tester.programs].map(({ id }) => id));
+  for (const { client } of tester.history.lines) known.add(client);
+  return tester.world.targets().some((id) => !known.has(id));
 }
 
 /** Says where the nodes are, if the user has chosen a network with regions. */

@@ -9,7 +9,7 @@ import { quoted } from '../shell-word.ts';
 import { activityText, AFTER_COMMA, counted, detailLines, runLine, seconds, wrap } from './run.ts';
 import { isCrash } from '../../harness/define/assumptions.ts';
 import { duration, measuredText, outageText, rounded } from './measurements.ts';
-import { checksText, progressTexts, settingsText } from './survival.ts';
+import { checksText, hasRecovered, progressTexts, settingsText } from './survival.ts';
 
 /** A result with the overview that a traced run has if it passes. */
 interface Outcome {
@@ -53,10 +53,13 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
   const hasWaited = result.availability?.periods.some(
     (one) => one.outcome === 'served' && 2 * one.longestWaitMs > one.untilMs - one.fromMs,
   );
+  // The final checks take a moment, which matters only if the report refers to that time.
+  const isExact = (hasHealed && hasRecovered(result)) || backlogOf(result, overview) > 0;
+  const endMs = isExact ? result.simMs : ranMs(result, overview);
   const rows = [
-    ...row('ran', ranText(result, overview), / /),
+    ...row('ran', ranText(result, overview, endMs), / /),
     ...row('settings', settingsRow(result, overview), AFTER_COMMA),
-    ...row('faults', faultsText(result, overview), BETWEEN_ITEMS),
+    ...row('faults', faultsText(result, overview, endMs), BETWEEN_ITEMS),
     ...row('checked', checkedText(result, overview), BEFORE_OPTION),
     ...row('progress', progressTexts(result, hasHealed, overview.unit === 'task').join('\n'), / /),
     ...row('service', serviceText(result, overview), BETWEEN_CLAUSES),
@@ -100,20 +103,21 @@ export function passDetails({ result, overview }: Outcome, width: number = 80): 
   ];
 }
 
-/** The final checks take a moment after any phase of faults, which is not worth a mention. */
+/** Returns the length of a run, without the final checks if they took only a moment. */
 function ranMs({ simMs }: RunResult, { healedMs = simMs }: Overview): number {
   return simMs > 1.1 * healedMs ? simMs : healedMs;
 }
 
-function ranText(result: RunResult, overview: Overview): string {
+function ranText(result: RunResult, overview: Overview, endMs: number): string {
   const {
     wallMs,
     unrecovered,
     activity: { lost = 0 },
   } = result;
-  const { servers, clients, unit, sent, measured } = overview;
+  const { servers, hasAddedNodes, clients, unit, sent, measured } = overview;
+  const noun = unit === 'task' ? 'worker' : 'server';
   const nodes = [
-    ...(servers === 0 ? [] : [counted(servers, unit === 'task' ? 'worker' : 'server')]),
+    ...(servers === 0 ? [] : [hasAddedNodes ? `${servers}+ ${noun}s` : counted(servers, noun)]),
     ...(clients === 0 ? [] : [counted(clients, 'client')]),
   ].join(' and ');
   const messages =
@@ -121,13 +125,13 @@ function ranText(result: RunResult, overview: Overview): string {
   const what =
     measured?.unit === 'task' && unrecovered === undefined
       ? `${nodes}; the job took ${duration(measured.untilMs)}`
-      : `${nodes} for ${duration(ranMs(result, overview))}`.trimStart();
+      : `${nodes} for ${duration(endMs)}`.trimStart();
   return `${what}; ${messages}; simulated in ${seconds(wallMs)}`;
 }
 
 /** Names the faults that took effect. Those that came after the end of a job are only counted. */
-function faultsText({ simMs, programsHash }: RunResult, overview: Overview): string {
-  const { messageFaults, crashes, measured, healedMs = simMs } = overview;
+function faultsText({ programsHash }: RunResult, overview: Overview, endMs: number): string {
+  const { messageFaults, crashes, measured } = overview;
   const jobEndMs = measured?.unit === 'task' ? measured.untilMs : Infinity;
   const faults = overview.faults.filter(({ fromUs }) => fromUs / 1000 <= jobEndMs);
   const kinds = new Set(faults.map(({ kind }) => kind)).size;
@@ -135,7 +139,7 @@ function faultsText({ simMs, programsHash }: RunResult, overview: Overview): str
     .toSorted(([, a], [, b]) => b.length - a.length)
     .flatMap(([kind, same]) => {
       const isListed = (same.length === 1 ? kinds : faults.length) <= MAX_LISTED_FAULTS;
-      if (isListed) return same.map((one) => one.text + windowText(one, healedMs, jobEndMs));
+      if (isListed) return same.map((one) => one.text + windowText(one, endMs, jobEndMs));
       // One fault can crash several nodes, and every report counts the nodes that crashed.
       return countedFaults(kind === 'crash' ? crashes : same.length, kind);
     });
@@ -158,26 +162,35 @@ function faultsText({ simMs, programsHash }: RunResult, overview: Overview): str
 /** Returns the kind under which a reader would count a fault. */
 function countedKind(fault: FaultAction): FaultAction['kind'] {
   if (fault.kind === 'cut') return fault.types === undefined ? 'partition' : 'loss';
-  return fault.kind === 'crash-point' ? 'crash' : fault.kind;
+  return COUNTED_AS[fault.kind] ?? fault.kind;
 }
+
+const COUNTED_AS: Partial<Record<FaultAction['kind'], FaultAction['kind']>> = {
+  'crash-point': 'crash',
+  clog: 'delay',
+  limp: 'slow',
+  priorities: 'late-wakes',
+};
 
 /** The nouns by which faults are counted. Each has a regular plural. */
 const NOUNS: Partial<Record<FaultAction['kind'], string>> = {
   partition: 'partition',
   pause: 'pause',
-  clog: 'stalled link',
+  capacity: 'link queue limit',
+  bandwidth: 'bandwidth limit',
   reset: 'connection reset',
   clock: 'wrong clock',
   slow: 'node slowdown',
 };
 
-/** The faults that act on a share of the messages are counted as periods. */
+/** The faults that act on a share of the messages or tasks are counted as periods. */
 const PERIODS: Partial<Record<FaultAction['kind'], string>> = {
   loss: 'message loss',
   delay: 'delayed messages',
   duplicate: 'duplicated messages',
   reorder: 'reordered messages',
   corrupt: 'corrupted messages',
+  'late-wakes': 'reordered tasks',
 };
 
 function countedFaults(count: number, kind: FaultAction['kind']): string {
@@ -186,15 +199,16 @@ function countedFaults(count: number, kind: FaultAction['kind']): string {
   return counted(count, NOUNS[kind] ?? `${kind} fault`);
 }
 
-/** Returns nothing for a fault that has lasted for the whole phase of faults, or the whole job. */
+/** Returns nothing for a fault that has lasted for the whole run, or the whole job. */
 function windowText(
   { fromUs, untilUs = Infinity }: DescribedFault,
-  healedMs: number,
+  endMs: number,
   jobEndMs: number,
 ): string {
   const [from, until] = [moment(fromUs / 1000), moment(untilUs / 1000)];
-  if (fromUs === 0 && untilUs / 1000 >= Math.min(healedMs, jobEndMs)) return '';
+  if (fromUs === 0 && untilUs / 1000 >= Math.min(endMs, jobEndMs)) return '';
   if (from === until) return ` at ${from}`;
+  if (fromUs === 0) return ` until ${until}`;
   return ` from ${from} ${untilUs / 1000 >= jobEndMs ? 'on' : `to ${until}`}`;
 }
 
@@ -208,27 +222,29 @@ function networkText({ profile, hasRegions }: Overview): string {
   return `the network profile ${profile} adds delays${loss}${where}`;
 }
 
-/** Names the profiles of the machines that are not ideal, and the parameters of an experiment. */
-function settingsRow(result: RunResult, { clocks, hardware }: Overview): string {
-  return [
-    clocks !== 'perfect' && `clock profile ${clocks}`,
-    hardware !== 'ideal' && `hardware profile ${hardware}`,
-    settingsText(result),
-  ]
+/** Names imperfect clocks, and the parameters of an experiment. */
+function settingsRow(result: RunResult, { clocks }: Overview): string {
+  const settings = settingsText(result);
+  return [clocks !== 'perfect' && `clock profile ${clocks}`, settings && `${settings}; see --help`]
     .filter(Boolean)
     .join(', ');
 }
 
-function checkedText(
-  { operations }: RunResult,
-  { checks, invariants, unit, service, faults }: Overview,
-): string {
-  const all = [...checks, ...invariants];
-  if (all.length === 0) return 'no error was thrown, and the run ended';
-  // A few operations always read the final state, but a large backlog says less about the faults.
+/** Counts the operations after the faults, or returns 0 if they are only a few final reads. */
+function backlogOf({ operations }: RunResult, { service, faults }: Overview): number {
   const { afterwards = 0 } = service ?? {};
-  const late =
-    faults.length > 0 && 10 * afterwards > operations ? ` (${afterwards} after the faults)` : '';
+  return faults.length > 0 && 10 * afterwards > operations ? afterwards : 0;
+}
+
+function checkedText(result: RunResult, overview: Overview): string {
+  const { operations } = result;
+  const { checks, invariants, unit } = overview;
+  // A deadline says less about a run than the properties that held.
+  const isDeadline = (title: string): number => Number(/ within \d/.test(title));
+  const all = [...checks, ...invariants].toSorted((a, b) => isDeadline(a) - isDeadline(b));
+  if (all.length === 0) return 'no error was thrown, and the run ended';
+  const backlog = backlogOf(result, overview);
+  const late = backlog > 0 ? ` (${backlog} after the faults)` : '';
   const prefix =
     operations === 0 || unit === 'task' ? '' : `${counted(operations, 'operation')}${late}: `;
   const texts = all.map(
@@ -237,16 +253,24 @@ function checkedText(
   return texts.findLast(({ length }) => length <= CHECKS_WIDTH) ?? texts[0]!;
 }
 
-function countedText({ activity }: RunResult, { counters }: Overview): string {
+function countedText({ activity }: RunResult, { counters, unit }: Overview): string {
   // A message without a handler is usually a slip in the user's code.
   const shown = [...counters, 'unknown'];
-  return activityText(Object.entries(activity).filter(([name]) => shown.includes(name)));
+  const counts = Object.entries(activity).filter(([name]) => shown.includes(name));
+  if (unit !== 'task') return activityText(counts);
+  // The coordinator's totals count the maps a second time, so they are left to `--metrics`.
+  const totals = shown.includes('map attempts') ? ['attempts', 'done again'] : [];
+  return activityText(
+    counts
+      .filter(([name]) => !totals.includes(name))
+      .map(([name, count]) => [name === 'outputs' ? 'output files' : name, count]),
+  );
 }
 
 function serviceText(result: RunResult, overview: Overview): string {
-  const { service, measured } = overview;
+  const { service, measured, healedMs, loadUnit } = overview;
   if (service === undefined || measured === undefined || service.spanMs === 0) return '';
-  const { unit, throughput, startUpMs } = measured;
+  const { unit, throughput, startUpMs, fromMs, untilMs } = measured;
   // The first line says so if an experiment has served nothing.
   if (startUpMs === undefined) return result.isUnserved === true ? '' : measuredText(measured);
   const peak = Math.max(...service.completed);
@@ -255,7 +279,9 @@ function serviceText(result: RunResult, overview: Overview): string {
   );
   const wholeRate = (1000 * result.operations) / ranMs(result, overview);
   const isWhole = Math.abs(throughput - wholeRate) <= 2 * TOLERANCE * wholeRate;
-  return `throughput ${bars.join('')} ${measuredText(measured, isWhole || unit === 'task')}`;
+  const part = fromMs === 0 && untilMs === healedMs ? ' until the faults ended' : undefined;
+  const when = isWhole || unit === 'task' ? '' : part;
+  return `throughput ${bars.join('')} ${measuredText(measured, when, loadUnit)}`;
 }
 
 function moment(ms: number): string {

@@ -86,20 +86,21 @@ export function settingsText({ settings = {} }: Pick<RunResult, 'settings'>): st
  * Says how the service fared while the faults of a run lasted, with one sentence per outcome.
  * @param hasHealed true if a cluster had faults, which then ended
  */
-export function progressTexts(
-  { availability, unrecovered, isUnserved }: RunResult,
-  hasHealed: boolean,
-  isJob: boolean,
-): string[] {
-  const periods = availability?.periods ?? [];
-  // A service that never stopped had nothing to recover from, and a job simply finishes.
-  const hasAnswered = periods.length > 0 && periods.every(({ outcome }) => outcome === 'served');
-  const hasRecovered = hasHealed && unrecovered === undefined && !hasAnswered && !isJob;
-  const how = isUnserved === true ? 'answered only' : 'recovered';
+export function progressTexts(result: RunResult, hasHealed: boolean, isJob: boolean): string[] {
+  const how = result.isUnserved === true ? 'answered only' : 'recovered';
   return [
-    ...periods.map((period) => periodText(period, isJob)),
-    ...(hasRecovered ? [`the service ${how} after the faults ended`] : []),
+    ...(result.availability?.periods ?? []).map((period) => periodText(period, isJob)),
+    ...(hasHealed && !isJob && hasRecovered(result)
+      ? [`the service ${how} after the faults ended`]
+      : []),
   ];
+}
+
+/** Returns false if recovery was not checked, or if the service had nothing to recover from. */
+export function hasRecovered({ availability, unrecovered }: RunResult): boolean {
+  const periods = availability?.periods ?? [];
+  const hasAnswered = periods.length > 0 && periods.every(({ outcome }) => outcome === 'served');
+  return unrecovered === undefined && !hasAnswered;
 }
 
 function periodText(period: FaultPeriod, isJob: boolean): string {
@@ -111,11 +112,18 @@ function periodText(period: FaultPeriod, isJob: boolean): string {
   if (outcome === 'served') {
     // Among many faults, the nodes could otherwise have been lost one after another.
     const together = count > 1 && lostNodes > 1 ? ' at the same time' : '';
-    return sentence(outcome, who, `while ${condition}${together}`);
+    const example = count > 1 ? ', e.g.' : '';
+    return `${servedText(who)}${example} while ${condition}${together}`;
   }
   if (outcome === 'unserved') return sentence(outcome, who, `while ${condition} (${length})`);
   const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
-  return sentence(outcome, who, `for ${length} while ${condition}${groups}`);
+  // Unlike lost servers, a bad network does not explain by itself why nothing was required.
+  const why = outcome === 'excused' && lostNodes === 0 ? ', which excuses a stall' : '';
+  return sentence(outcome, who, `for ${length} while ${condition}${groups || why}`);
+}
+
+function servedText(who: string): string {
+  return who === JOB ? 'the job still advanced' : 'the service still answered';
 }
 
 function groupsText(servedBy: Readonly<Record<string, number>>): string {
@@ -125,7 +133,7 @@ function groupsText(servedBy: Readonly<Record<string, number>>): string {
 
 function sentence(outcome: PeriodOutcome, who: string, when: string): string {
   const sentences: Record<PeriodOutcome, string> = {
-    served: `${who === JOB ? 'the job still advanced' : 'the service still answered'} ${when}`,
+    served: `${servedText(who)} ${when}`,
     unserved: `${who} waited ${when}, a period too short to check progress`,
     waived: `not checked ${when}, because ${who} may wait for a server that is cut off`,
     excused: `not checked ${when}`,
