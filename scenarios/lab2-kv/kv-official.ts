@@ -160,7 +160,9 @@ export const unreliableNet: Scenario = defineScenario({
               subject: { node: env.id, key: 'k' },
               message: wasMaybe
                 ? `a put was repeated after ErrMaybe and returned ${err}; expected ErrVersion`
-                : `a put with the key's current version returned ${err}; expected OK`,
+                : `a put with the key's current version returned ${err}` +
+                  (err === 'ErrVersion' ? ', which means "not applied"' : '') +
+                  '; expected OK, or ErrMaybe if the clerk has sent it more than once',
             };
           },
         );

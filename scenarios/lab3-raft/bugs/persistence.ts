@@ -21,7 +21,7 @@ export const persistence: readonly Entry[] = [
   },
   {
     id: 'R4',
-    title: 'A follower does not persist the entries that it accepts',
+    title: 'A server does not persist the entries that it appends',
     guarantee: 'acknowledged entries are durable',
     class: 'safety',
     lesson:

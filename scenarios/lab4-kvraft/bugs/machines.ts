@@ -117,7 +117,7 @@ export const machines: readonly Bug[] = [
   },
   {
     id: 'K13',
-    title: 'The snapshot omits the versions of the keys',
+    title: 'The snapshot stores version 1 for every key',
     guarantee: 'a snapshot contains the entire state',
     lesson:
       'A snapshot must include all metadata that decides the outcome of a request: key ' +
