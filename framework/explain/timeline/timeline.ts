@@ -6,6 +6,7 @@
 import type { HistoryLine } from '../../harness/define/history.ts';
 import { CHECKED_FIELDS } from '../../harness/pack/view.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
+import type { StoryLine } from '../../harness/judge/verdict.ts';
 import { layerCallOf } from '../../harness/record/layer-call.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import {
@@ -344,15 +345,20 @@ function recentStart(trace: Trace, end: number = trace.length): number {
 }
 
 /** Returns the records up to the failure, with the fields that its check has read. */
-function recordsOf({ result, trace, checkedFields = [] }: TracedFailure): TraceRecord[] {
+function recordsOf(failure: TracedFailure): TraceRecord[] {
+  const { result, trace, history = [], checkedFields = [] } = failure;
   const all = Trace.from(trace);
   const records: TraceRecord[] = [];
   let end = all.length;
   // A check of the history may cite operations that return after the one that fails.
-  const toldUs = Math.max(-1, ...(result.story ?? []).map(({ timeUs }) => timeUs));
+  const { story = [], event: failedEvent = Infinity } = result;
+  const toldUs = Math.max(-1, ...story.map(({ timeUs }) => timeUs));
+  const eventOf = ({ who }: StoryLine): number =>
+    history.findLast((one) => one.client === who && one.completedUs === toldUs)?.event ?? Infinity;
+  const toldEvent = Math.max(...story.filter(({ timeUs }) => timeUs === toldUs).map(eventOf));
   const { event: numbers, timeUs: times } = trace.numbers;
-  while (end > 0 && numbers[end - 1]! > (result.event ?? Infinity) && times[end - 1]! > toldUs)
-    end--;
+  const isUntold = (i: number): boolean => times[i]! > toldUs || numbers[i]! > toldEvent;
+  while (end > 0 && numbers[end - 1]! > failedEvent && isUntold(end - 1)) end--;
   // A check may fail long after the event that it is about.
   const { events, fields } = partsOfSubject(result.subject, new Set());
   const citedEvent = Math.max(...events);
