@@ -19,7 +19,19 @@ export function shrinkingText(outcome: Shrunk | 'out of time', original?: Plan):
   );
   const changes = original === undefined ? [] : changesOf(outcome.plan, original);
   const more = changes.length === 0 ? '' : ` Shrinking has also ${changes.join(' and ')}.`;
-  return `This is a shrunk run, with ${gains.join(', and ')}.${more}`;
+  const messages = gains.join().includes('planned') ? messageFaultsText(outcome.plan) : '';
+  return `This is a shrunk run, with ${gains.join(', and ')}.${messages}${more}`;
+}
+
+/** Names the faults of single messages, because a timeline has no `fault` line for them. */
+function messageFaultsText({ overrides }: Plan): string {
+  if (overrides.length === 0) return '';
+  const words = { delay: 'delayed', drop: 'lost', duplicate: 'duplicated' };
+  const kinds = overrides.map(
+    ({ fate }) => words[typeof fate === 'string' ? fate : (fate.and ?? 'delay')],
+  );
+  const noun = `${[...new Set(kinds)].join(' or ')} message${kinds.length === 1 ? '' : 's'}`;
+  return ` That includes ${kinds.length} ${noun}.`;
 }
 
 /** Describes the changes after which a run no longer matches the options in its headline. */
@@ -32,7 +44,9 @@ function changesOf({ faults, params }: Plan, original: Plan): string[] {
     .map(([name, value]) => `${name}=${JSON.stringify(value)}`);
   return [
     ...(hasOtherTimes ? ['changed fault times'] : []),
-    ...(settings.length > 0 ? [`set ${settings.join(', ')}`] : []),
+    ...(settings.length > 0
+      ? [`set the parameter${settings.length === 1 ? '' : 's'} ${settings.join(', ')}`]
+      : []),
   ];
 }
 
