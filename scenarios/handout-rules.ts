@@ -46,7 +46,7 @@ export function withRules(scenarios: readonly Scenario[], lists: readonly RuleLi
   const rules = new Map<string, HandoutRule>();
   for (const { name, part, handout, rules: numbered, limits = [] } of lists.toReversed()) {
     for (const check of limits)
-      rules.set(check, { title: `a limit of lab ${part}`, part, handout });
+      rules.set(check, { title: `the Limits table of lab ${part}`, part, handout });
     for (const [number, checks] of Object.entries(numbered)) {
       const rule = { title: `rule ${number} of ${name}`, part, handout, number: Number(number) };
       for (const check of checks.map((one) => [one].flat().join('/')))

@@ -134,7 +134,7 @@ describe('suite', () => {
     expect(out).toMatch(/^ TestInitialElection3A +VIOLATION /m);
     expect(out).toMatch(/^ {3}seed 1: no leader was elected/m);
     expect(out.replace(/\s+/g, ' ')).toContain(
-      '(failed check: "a leader is elected within 5 s", a limit of lab 3A)',
+      '(failed check: "a leader is elected within 5 s", the Limits table of lab 3A)',
     );
     expect(out).toMatch(
       /^ {3}npx faultlab run TestInitialElection3A --seed 1 --impl raft\.ts {2}# faultlab .*, te/m,

@@ -47,7 +47,7 @@ describe('user code', () => {
 
     expect([code, verdict]).toEqual([0, 'pass']);
     expect(repro).toContain(`--impl ${impl}`);
-    expect(repro).toMatch(/# faultlab \S+, tested code \S+-[0-9a-f]{12}$/);
+    expect(repro).toMatch(/# faultlab \S+, code hash \S+-[0-9a-f]{12}$/);
   });
 
   test('a pattern skips the parts that a solution lacks, and reports them', async () => {

@@ -80,7 +80,7 @@ function codeOptions({ pack = [], impl, reference, bug, strict }: CodeChoices): 
 }
 
 function line(words: readonly string[], version: string, codeHash: string | undefined): string {
-  const code = codeHash === undefined ? '' : `, tested code ${codeHash}`;
+  const code = codeHash === undefined ? '' : `, code hash ${codeHash}`;
   const command = ['npx', 'faultlab', ...words].map(quoted).join(' ');
   return withComment(command, `faultlab ${version}${code}`);
 }

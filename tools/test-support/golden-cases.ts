@@ -170,7 +170,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'stall-one-server': {
     ...planted('asks one server forever', 'The clerk never tries another server.'),
-    shows: /these steps repeat .* s0 put .*ErrWrongLeader.*leader:4/,
+    shows: /all steps below repeat .* s0 put .*ErrWrongLeader.*leader:4/,
   },
 
   'protocol-abd': {

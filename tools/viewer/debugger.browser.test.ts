@@ -41,7 +41,7 @@ describePages('the page of a stall', (pages) => {
     await text('.old-values').toContain('seat.holder = 59');
     await text('.from-end').not.toContain('{id:30}');
     await page.locator('.moment[aria-expanded]').click();
-    await text('.from-end').toMatch(/\{id:30\}[^]*\{id:59\}[^]*these steps repeat/);
+    await text('.from-end').toMatch(/\{id:30\}[^]*\{id:59\}[^]*all steps below repeat/);
 
     await page.getByRole('button', { name: 'More controls' }).click();
     await page.locator('#search').fill('book {id:60}');

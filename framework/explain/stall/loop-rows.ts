@@ -27,7 +27,7 @@ export function loopRows({ loop }: Stall, { subject }: Past, maxSteps: number): 
   const lastUs = Math.max(...shown.map(({ facts }) => facts.at(-1)!.timeUs));
   const more = loop.length === shown.length ? '' : `, and ${loop.length - shown.length} more,`;
   const facts = shown.map(factOf).toSorted(byTime);
-  return [{ facts, text: `these steps${more} repeat until ${timeText(lastUs)}:` }, ...facts];
+  return [{ facts, text: `all steps below${more} repeat until ${timeText(lastUs)}:` }, ...facts];
 }
 
 function isLost({ record }: Fact): boolean {
@@ -55,7 +55,7 @@ function factOf({ facts, unanswered }: Repetition): Fact {
     isExact ? nodesText(senders) : first.type === 'change' ? first.cause?.(0) : first.sender,
     isExact
       ? `${facts.length} times`
-      : `the first of ${facts.length}${isWider ? ` ${others} ${nodesText(nodes)}` : ''}`,
+      : `the first of ${facts.length}${isWider ? ` in total ${others} ${nodesText(nodes)}` : ''}`,
     unanswered.length > 0 ? `and ${unanswered.length} lost or unanswered` : '',
     isExact ? '' : trendText(facts),
   ];

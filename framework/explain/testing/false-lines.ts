@@ -91,7 +91,9 @@ class Evidence {
   problemOf(line: TimelineLine, isInLoop: boolean): string | undefined {
     const { type, event, laterEvents = [], timeUs, nodes, cause } = line;
     const count = (
-      isInLoop ? /(\d+) times|the first of (\d+)/ : /(\d+)(?: times)? until|in (\d+) steps/
+      isInLoop
+        ? /(\d+) times|the first of (\d+)/
+        : /(\d+)(?: times| such operations)? until|in (\d+) steps/
     )
       .exec(cause)
       ?.slice(1)

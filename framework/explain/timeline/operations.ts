@@ -80,7 +80,11 @@ export function operationsOf(
       mentions: mentions.length,
       isAboutSubject: mentions.length > 0,
       isAboutOtherKey: mentionsIn(past.otherKeys, input).length > 0,
-      repeats: { series: `operation ${client}`, isRepeatedBy: (to) => isEqual(to.values, values) },
+      repeats: {
+        series: `operation ${client}`,
+        isRepeatedBy: (to) => isEqual(to.values, values),
+        countText: (count) => `${count} such operations`,
+      },
       // Only a model can describe an operation that has no label and no name.
       text: (room) =>
         ((line.label ?? operationName(input)) === undefined ? told?.text : undefined) ??
@@ -144,7 +148,7 @@ function calledText(past: Past, line: HistoryLine, room: number): string {
 function operationText(past: Past, line: HistoryLine, hasReturned: boolean, room: number): string {
   const call = calledText(past, line, room);
   if (!hasReturned) return `calls ${call}${past.isStall ? ', and gets no result' : ''}`;
-  if (line.status === 'failed') return `${call} failed`;
+  if (line.status === 'failed') return `${call} fails and has no effect`;
   return `${call} returns ${past.quote(line.output, room)}`;
 }
 

@@ -136,7 +136,7 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   if (past.records.some((record) => isUnpairedReply(record) && !past.isHidden(record.label)))
     omissions.push('without replies that the trace links to no request');
   if (size.lines !== Infinity && past.records.some((one) => layerCallOf(one)?.isRoutine))
-    omissions.push('without routine calls inside servers');
+    omissions.push('without routine function calls between layers');
   const later = past.records.filter(({ event }) => event > past.lastEvent);
   if (later.some(({ kind }) => kind === 'fault' || kind === 'crash'))
     omissions.push(`without the faults after ${timeText(all.at(-1)?.timeUs ?? 0)}`);
@@ -309,6 +309,9 @@ function failureFacts(
   const trigger = exchanges.causeOf(event);
   const cause = (room: number): string =>
     trigger && isNodeStart(trigger) ? '' : exchanges.causeText(trigger, room);
+  // A node that only runs the check has no part in the failure.
+  const hasActed = facts.some(({ nodes, sender }) => sender === node || nodes.includes(node));
+  if (verdict !== 'crash' && !hasActed && cause(0) === '') return [];
   return [{ type: 'failure', event, timeUs, nodes: [node], isCited, text, cause }];
 }
 

@@ -86,8 +86,8 @@ export function questionHint(
   isJavaScript: boolean = false,
 ): string[] {
   if (folder === undefined) return [];
-  const names = isJavaScript ? '--field NAME, --function NAME' : '--field NAME';
-  const other = hasCode ? names : '--grep TEXT';
+  const names = isJavaScript ? '--field VARIABLE, --function NAME' : '--field VARIABLE';
+  const other = hasCode ? `trace code: ${names}` : '--grep TEXT';
   return [`${INDENT}Show an event: ${replayCommand(folder)} --event ${event} (or ${other})`];
 }
 

@@ -112,7 +112,8 @@ function heading(summary: SweepSummary): string {
   const title = someTests(culprits) || titleOf(summary) + others;
   const total = counted(seeds + runs, runs > 0 ? 'run' : 'seed');
   const failures = summary.failures + failed.length;
-  const count = failures === 0 ? total : `${failures} of ${total} failed`;
+  const scope = runs > 0 ? ' in the whole sweep' : '';
+  const count = failures === 0 ? total : `${failures} of ${total} failed${scope}`;
   // The virtual time is known for one run per seed only, and a shrunk failure has another.
   const time =
     search === undefined && runs + failures === 0 ? `${seconds(simMs)} simulated in` : 'took';

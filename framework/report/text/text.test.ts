@@ -24,7 +24,7 @@ describe('the rerun command', () => {
 
     expect(line).toBe(
       'npx faultlab run kv/chaos --seed 7 --set clients=2 --set keys=1 --profile lan ' +
-        `--faults none --impl ./my-kv.ts  # faultlab ${VERSION}, tested code 0.1.0-abc`,
+        `--faults none --impl ./my-kv.ts  # faultlab ${VERSION}, code hash 0.1.0-abc`,
     );
   });
 

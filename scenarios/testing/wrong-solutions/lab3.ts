@@ -245,7 +245,7 @@ if (end < log.lastIndex) { log.replaceFrom(end + 1, []); this.persist(); }
       bug: 'a leader backs up one entry per round trip',
       changes: [['this.nextIndexAfterConflict(reply, prevLogIndex),', 'prevLogIndex,']],
       shows: ['raft/backup-unreliable', 1],
-      cites: 'a limit of lab 3B',
+      cites: 'the Limits table of lab 3B',
     },
     {
       rule: 'rule 1 of lab 3D',
@@ -353,7 +353,7 @@ this.log.compact(index, term);`,
         ],
       ],
       shows: ['raft/catch-up-by-snapshot', 1],
-      cites: 'a limit of lab 3A',
+      cites: 'the Limits table of lab 3A',
     },
     {
       rule: 'rule 8 of lab 3D',
