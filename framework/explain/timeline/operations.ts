@@ -46,7 +46,7 @@ export function operationsOf(
         unmatched.has(one) && one.who === client && one.timeUs === (completedUs ?? invokedUs),
     );
     if (told !== undefined) unmatched.delete(told);
-    else if (invokedUs > endUs) return [];
+    else if (invokedUs > endUs || (invokedUs === endUs && line.id >= calls.length)) return [];
     const hasReturned = (line.event ?? Infinity) <= (told === undefined ? lastEvent : 2 ** 53);
     const called = calls[line.id]?.event ?? 0;
     const end = hasReturned ? line.event! : Infinity;
