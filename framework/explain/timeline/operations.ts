@@ -80,11 +80,7 @@ export function operationsOf(
       mentions: mentions.length,
       isAboutSubject: mentions.length > 0,
       isAboutOtherKey: mentionsIn(past.otherKeys, input).length > 0,
-      repeats: {
-        series: `operation ${client}`,
-        isRepeatedBy: (to) => isEqual(to.values, values),
-        countText: (count) => `${count} such operations`,
-      },
+      repeats: repeatsOf(client, values),
       // Only a model can describe an operation that has no label and no name.
       text: (room) =>
         ((line.label ?? operationName(input)) === undefined ? told?.text : undefined) ??
@@ -95,6 +91,15 @@ export function operationsOf(
   });
   const others = [...unmatched].map((told) => storyFact(past, told));
   return { facts: [...facts, ...others], attempts, covered };
+}
+
+/** Lets a client's equal operations share a line. Its count must not read as one of retries. */
+function repeatsOf(client: string, values: readonly unknown[]): NonNullable<Fact['repeats']> {
+  return {
+    series: `operation ${client}`,
+    isRepeatedBy: (to) => isEqual(to.values, values),
+    countText: (count) => `${count} such operations`,
+  };
 }
 
 /** Returns, for each operation, the event in which its client called the next one. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Shrunk } from '../../harness/shrink/shrink-plan.ts';
 import { shrunkBlock } from './shrink.ts';
+import { shrinkingText } from './smaller-run.ts';
 
 const plan: Partial<Shrunk['plan']> = { clients: [], faults: [], overrides: [] };
 const after = { faults: 0, overrides: 0, clients: 0, intents: 0, events: 9 };
@@ -17,4 +18,12 @@ test('faults, clients and operations are counted only if a plan lists some', () 
 
 test('a shrink that has removed nothing says so', () => {
   expect(shrunkFrom(0, 0)).toMatch(/^Shrinking removed nothing/);
+});
+
+test('a count of planned faults names those that affect single messages', () => {
+  const overrides = [{ fate: 'drop' }, { fate: { delayUs: 20_000 } }];
+  const sizes = { before: { ...after, faults: 11 }, after: { ...after, overrides: 2 } };
+  expect(shrinkingText({ plan: { ...plan, overrides }, ...sizes } as Shrunk)).toMatch(
+    /2 planned faults instead of 11\. That includes 2 lost or delayed messages\.$/,
+  );
 });
