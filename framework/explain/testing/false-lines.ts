@@ -186,7 +186,7 @@ class Evidence {
     return history.some(({ client, invokedUs, completedUs, status, output }) => {
       if (!nodes.includes(client)) return false;
       if (text.startsWith('calls ')) return invokedUs === timeUs;
-      const end = status === 'failed' ? ' failed' : ` returns ${quote(output)}`;
+      const end = status === 'failed' ? ' fails and has no effect' : ` returns ${quote(output)}`;
       return (
         completedUs === timeUs &&
         text.endsWith(end) &&
