@@ -215,7 +215,7 @@ class Evidence {
 
   /** Returns false if the line names a message that is not among the causes of its event. */
   private hasCause({ event, cause }: TimelineLine): boolean {
-    const [, message, sender] = /^(.*) from (.+?)(?: \(|,|$)/s.exec(cause) ?? [];
+    const [, message, sender] = /^(.*)(?<! goes) from (.+?)(?: \(|,|$)/s.exec(cause) ?? [];
     if (message === undefined) return true;
     for (let at = this.byEvent.get(event)?.[0]; at && at.cause < at.event;) {
       const label = at.label.endsWith('.reply') ? 'reply' : at.label;
