@@ -71,7 +71,7 @@ test('run explains a shrunk run and saves its plan, unless --no-shrink is given'
 
   expect(out).toMatch(/rerun .*--seed 2[^]*This is a shrunk run[^]*Timeline/);
   const digest = /digest (\w+)/.exec(original.out)![1]!;
-  expect(out).toContain(`the original run has digest ${digest}`);
+  expect(out).toContain(`digest ${digest} before shrinking`);
   expect(out.match(/s\d restarted without.*/g)).toEqual([shrunk.reason]);
   expect(dataOf('shrunk.html').match(/(?<="digest":")\w+/g)).toEqual([shrunk.digest, digest]);
   expect(original.out).not.toContain('shrunk');
