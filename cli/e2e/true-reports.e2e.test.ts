@@ -81,3 +81,10 @@ test('an error says which of its two messages is that of the shrunk run', async 
 
   expect(out).toMatch(/failed at \d[^]*from the original run\. The shrunk run .*\n +failed at \d/);
 });
+
+test('a timeline ends with the last operation that the check cites', async () => {
+  const { out } = await run('run lock --bug LK5 --seed 1', { cwd, env: SHRINKING });
+
+  expect(out).toMatch(/\* c2 +acquire .*\n +State at .*\n +c1 c2 +l1=held\n/);
+  expect(out).not.toContain('calls release');
+});
