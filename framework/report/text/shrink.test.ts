@@ -24,6 +24,6 @@ test('a count of planned faults names those that affect single messages', () => 
   const overrides = [{ fate: 'drop' }, { fate: { delayUs: 20_000 } }];
   const sizes = { before: { ...after, faults: 11 }, after: { ...after, overrides: 2 } };
   expect(shrinkingText({ plan: { ...plan, overrides }, ...sizes } as unknown as Shrunk)).toMatch(
-    /2 planned faults instead of 11\. That includes 2 lost or delayed messages\.$/,
+    /2 planned faults instead of 11\. The faults include 2 lost or delayed messages\.$/,
   );
 });

@@ -31,7 +31,7 @@ function messageFaultsText({ overrides }: Plan): string {
     ({ fate }) => words[typeof fate === 'string' ? fate : (fate.and ?? 'delay')],
   );
   const noun = `${[...new Set(kinds)].join(' or ')} message${kinds.length === 1 ? '' : 's'}`;
-  return ` That includes ${kinds.length} ${noun}.`;
+  return ` The faults include ${kinds.length} ${noun}.`;
 }
 
 /** Describes the changes after which a run no longer matches the options in its headline. */

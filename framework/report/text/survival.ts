@@ -118,7 +118,7 @@ function periodText(period: FaultPeriod, isJob: boolean): string {
   if (outcome === 'unserved') return sentence(outcome, who, `while ${condition} (${length})`);
   const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
   // Unlike lost servers, a bad network does not explain by itself why nothing was required.
-  const why = outcome === 'excused' && lostNodes === 0 ? ', which excuses a stall' : '';
+  const why = outcome === 'excused' && lostNodes === 0 ? ', when a stall is allowed' : '';
   return sentence(outcome, who, `for ${length} while ${condition}${groups || why}`);
 }
 
