@@ -87,7 +87,7 @@ export function questionHint(
 ): string[] {
   if (folder === undefined) return [];
   const names = isJavaScript ? '--field VARIABLE, --function NAME' : '--field VARIABLE';
-  const other = hasCode ? `trace code: ${names}` : '--grep TEXT';
+  const other = hasCode ? names : '--grep TEXT';
   return [`${INDENT}Show an event: ${replayCommand(folder)} --event ${event} (or ${other})`];
 }
 
