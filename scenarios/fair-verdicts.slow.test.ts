@@ -44,6 +44,19 @@ describe('naming what a seed already has', () => {
     },
   );
 
+  test("still replaces the settings that a user's scenario has adjusted", () => {
+    const scenario = defineScenario({
+      name: 'far',
+      description: 'adjusts its profiles',
+      plan: () => ({ profile: 'lan', network: { latencyUs: [9000, 9000] }, machines: {} }),
+      setup: () => {},
+    });
+    const { profile, hardware } = makePlan(scenario, '1');
+    const { network, machines } = makePlan(scenario, '1', { profile, hardware });
+
+    expect([network, machines]).toEqual([undefined, undefined]);
+  });
+
   test('hides no known bug', async () => {
     const { result, plan } = await runExperiment('raft', { bug: 'R43' });
 
