@@ -87,3 +87,10 @@ test('a wrong history takes precedence over a missed deadline', async () => {
 
   expect(result.signature).toMatch(/linearizable/);
 });
+
+test('a `judging` callback without parameters is called once', async () => {
+  let calls = 0;
+  await runPlan(reads, makePlan(reads, '1'), { host: nodeHost(), judging: () => void calls++ });
+
+  expect(calls).toBe(1);
+});

@@ -89,7 +89,7 @@ export interface RunOptions extends LimitOptions {
    * called again if the run has to be repeated, and must then act in the same way.
    */
   readonly attach?: ((world: World) => void) | undefined;
-  /** Called when the simulation has ended and the checks start. */
+  /** Called when the checks start. If it has parameters, it is also called around each check. */
   readonly judging?: Judging | undefined;
 }
 

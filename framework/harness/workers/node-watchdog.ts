@@ -89,7 +89,7 @@ export class WatchdogWriter {
   };
 
   /** Records that the checks, or one of them, have started. A hard history needs more time. */
-  readonly judging = (check: string = '', stall?: KnownFailure): void => {
+  readonly judging = (check?: string, stall?: KnownFailure): void => {
     const texts = ['the checks', check, ...(stall ? [stall.check, stall.message] : [])];
     this.monitor({ id: texts.join(SEPARATOR), incarnation: 0 }, this.time[0] as number, 0);
     this.ints[TIMEOUT_FACTOR] = CHECKS_FACTOR;
