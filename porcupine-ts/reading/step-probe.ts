@@ -119,8 +119,8 @@ export class StepProbe {
     // A state may store an argument that is false.
     if (partsOf(input).includes(false)) return false;
     if (isObject(before) && partsOf(after).includes(before)) return true;
-    const initial: unknown = this.model.init();
-    return Array.isArray(after) ? !Array.isArray(initial) : !('ok' in Object(initial));
+    const states: unknown[] = [before, this.model.init()];
+    return !states.some((one) => (Array.isArray(after) ? Array.isArray(one) : 'ok' in Object(one)));
   }
 
   /** Returns true if `step` checks some result of this operation, but not the one that it has. */

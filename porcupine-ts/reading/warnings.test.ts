@@ -71,6 +71,15 @@ describe('a custom step', () => {
     expect(outcomeOf(model, [write, true], [write, true])).toEqual(['ok', 1]);
   });
 
+  test('may have pairs as its states, although the initial one is null', () => {
+    const step = (lease: [boolean, string] | null, input: object): unknown => {
+      if (input === write) return lease?.[0] ? ILLEGAL : [true, 'holder'];
+      return lease?.[0] ? [false, lease[1]] : ILLEGAL;
+    };
+    const model: AnyModel = { name: 'lease', init: () => null, step };
+    expect(outcomeOf(model, [write, {}], [read, {}])).toEqual(['ok', 0]);
+  });
+
   test('may store an argument that is false next to its earlier state', () => {
     const step = (stack: unknown[], input: { value?: unknown }, output: unknown): unknown => {
       if (input !== read) return [input.value, stack];
