@@ -109,7 +109,7 @@ export class Leadership {
   /** Records a follower's reply to a heartbeat, and serves any reads that the reply confirms. */
   onHeartbeatReply(from: string, round: Round, nowMs: number): void {
     const { rules } = this.replica.node;
-    const sentAt = rules.leaseStart(round.sentAt, nowMs);
+    const sentAt = rules.leaseStart?.(round.sentAt, nowMs) ?? round.sentAt;
     let contact = this.contacts.get(from);
     if (contact === undefined) {
       contact = { round: 0, sentAt, heardAt: nowMs };

@@ -5,6 +5,7 @@ import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import type { Outcome } from './contract.ts';
 import type { Episode } from './episode.ts';
+import { extensionRules } from './rules.ts';
 import { lazyLayers } from './testing/lazy.ts';
 import * as plainRaft from './testing/plain-raft.ts';
 import { raftBeyond } from './system.ts';
@@ -157,4 +158,13 @@ test.each([
 
   // Only a voter can become the leader.
   expect(result.activity).toMatchObject({ removals: 1, 'rejected changes': 1 });
+});
+
+test('rules that were written before `leaseStart` existed still run', async () => {
+  const { leaseStart: _, ...earlier } = extensionRules;
+  // Only a plain object is completed with the reference's rules.
+  const layers = { rules: Object.assign(Object.create(null) as object, earlier) };
+  const { result } = await runScenario(quiet, 1, { layers, params: { groups: 1, operations: 1 } });
+
+  expect(result.verdict).toBe('pass');
 });

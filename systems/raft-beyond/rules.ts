@@ -59,7 +59,7 @@ export interface ExtensionRules {
    * Returns the time from which a follower's reply to a heartbeat extends the lease. This must be
    * `sentAt`, because the follower's promise may start right after it (§6.4.1).
    */
-  leaseStart(sentAt: number, repliedAt: number): number;
+  leaseStart?(sentAt: number, repliedAt: number): number;
   /**
    * Returns true if a leader may serve reads from its lease. Sending `TimeoutNow` ends the lease,
    * because followers vote in the resulting election even though they have a leader.
