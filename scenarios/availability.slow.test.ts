@@ -158,6 +158,31 @@ test('a pass credits a job only with the faults that it has worked through', asy
   expect(text).toContain('progress the job still advanced while w1 was down\n  service');
 });
 
+test('a pass does not take the last task of an unfinished job for its end', async () => {
+  const params = { safetyOnly: true };
+  const text = passText(
+    await runExperiment('mapreduce', { crash: 'all@500ms', time: 600, params }),
+  );
+
+  expect(text).toMatch(/faults +crash w0 w1 w2 w3 w4 from 0.5 s on\n/);
+});
+
+test.for(['mapreduce', 'kvraft'])(
+  'with safetyOnly, %s lists no check of recovery',
+  async (name) => {
+    const { overview } = await runExperiment(name, { time: 300, params: { safetyOnly: true } });
+
+    expect(overview!.checks.join()).not.toContain('after the faults have ended');
+  },
+);
+
+test('a brief wait at the end of a long period does not make that period short', async () => {
+  const faults = { crash: 'server@60s..61s', loss: '10%' };
+  const run = await runExperiment('kv', { ...faults, time: '62s', rate: 0.2, clients: 20 }, 41);
+
+  expect(passText(run, 200)).toMatch(/c4 waited while 10% .* lost, but too briefly to check/);
+});
+
 test('a pass that has served nothing during its faults says so once', async () => {
   const text = passText(await runExperiment('kv', { loss: '100%', time: '1s' }));
 

@@ -32,6 +32,8 @@ export interface Overview extends Pick<Plan, 'profile' | 'disk' | 'clocks' | 'ha
   readonly hasTolerance?: boolean | undefined;
   /** The worst network on which such progress is always required. */
   readonly network?: Pick<ToleratedFaults, 'maxLossPpm' | 'maxRoundTripMs'> | undefined;
+  /** The end of a job's last task. Undefined unless the run had to finish the job. */
+  readonly jobEndMs?: number | undefined;
   /** The number of times that a node crashed or exited, except after the end of a job. */
   readonly crashes: number;
   /** The number of the plan's overrides that have applied to a message. */
@@ -70,7 +72,8 @@ export function overviewOf(
     .nodeIds()
     .reduce((max, id) => Math.max(max, world.machine(id).clock.slowPpm), 0);
   const measured = measureRun(scenario, tester);
-  const endUs = measured?.unit === 'task' ? Math.round(1000 * measured.untilMs) : Infinity;
+  const isDone = measured?.unit === 'task' && tester.faultPhase.unrecovered === undefined;
+  const endUs = isDone ? Math.round(1000 * measured.untilMs) : Infinity;
   const crashTimesUs = world.nodeIds().flatMap((id) => world.machine(id).crashTimesUs);
   const { tolerance } = tester.topology;
   return {
@@ -91,6 +94,7 @@ export function overviewOf(
       maxLossPpm: tolerance.maxLossPpm,
       maxRoundTripMs: tolerance.maxRoundTripMs,
     },
+    ...(isDone && { jobEndMs: measured.untilMs }),
     crashes: world.crashes - crashTimesUs.filter((us) => us > endUs).length,
     messageFaults: world.network.overrides.total - world.network.overrides.unmatched,
     sent: world.network.counters.sentWithReplies,
@@ -100,9 +104,7 @@ export function overviewOf(
     measured,
     service: measured && serviceOf(workOf(scenario, tester), measured),
     ...(isMetered &&
-      measured?.unit === 'operation' && {
-        byClient: measureClients(scenario, tester),
-      }),
+      measured?.unit === 'operation' && { byClient: measureClients(scenario, tester) }),
     ...(placementOf(plan.faults, tester.topology).size > 0 && { hasRegions: true }),
   };
 }

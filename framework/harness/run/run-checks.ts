@@ -35,6 +35,7 @@ export class RunChecks {
   asserted: Set<string> | undefined = undefined;
   readonly isKnownBug: boolean;
   private readonly isBuiltIn: boolean;
+  private readonly isSafetyOnly: boolean;
   private readonly output: RunOutput;
 
   constructor(scenario: Scenario, plan: Plan, implementation: Implementation, output: RunOutput) {
@@ -44,6 +45,7 @@ export class RunChecks {
     if (this.isKnownBug || plan.params[CHECK_RULES] === false) this.uncounted.push('observer');
     this.essential = plan.params[ESSENTIAL_ONLY] === true ? new Set() : undefined;
     this.isBuiltIn = scenario.isBuiltIn === true;
+    this.isSafetyOnly = plan.params['safetyOnly'] === true;
     this.output = output;
   }
 
@@ -102,7 +104,8 @@ export class RunChecks {
   /** @throws InvariantViolation if the check counts, does not hold, and is not advice */
   assert(kind: ViolationClass, check: string, holds: boolean, why?: Description): void {
     this.output.evidence.hasAsserted = true;
-    this.asserted?.add(check);
+    // With `safetyOnly`, a scenario asserts its recovery without waiting for it.
+    if (kind !== 'liveness' || !this.isSafetyOnly) this.asserted?.add(check);
     if (typeof holds !== 'boolean') this.checking(() => checkCondition(check, holds, why));
     if (holds && this.essential === undefined) return;
     if (!this.isCounted(check, kind) || holds) return;

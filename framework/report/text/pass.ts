@@ -109,12 +109,8 @@ function ranMs({ simMs }: RunResult, { healedMs = simMs }: Overview): number {
 }
 
 function ranText(result: RunResult, overview: Overview, endMs: number): string {
-  const {
-    wallMs,
-    unrecovered,
-    activity: { lost = 0 },
-  } = result;
-  const { servers, hasAddedNodes, clients, unit, sent, measured } = overview;
+  const { lost = 0 } = result.activity;
+  const { servers, hasAddedNodes, clients, unit, sent, jobEndMs } = overview;
   const noun = unit === 'task' ? 'worker' : 'server';
   const nodes = [
     ...(servers === 0 ? [] : [hasAddedNodes ? `${servers}+ ${noun}s` : counted(servers, noun)]),
@@ -123,16 +119,15 @@ function ranText(result: RunResult, overview: Overview, endMs: number): string {
   const messages =
     lost === 0 ? counted(sent, 'message') : `${lost} of ${counted(sent, 'message')} lost`;
   const what =
-    measured?.unit === 'task' && unrecovered === undefined
-      ? `${nodes}; the job took ${duration(measured.untilMs)}`
-      : `${nodes} for ${duration(endMs)}`.trimStart();
-  return `${what}; ${messages}; simulated in ${seconds(wallMs)}`;
+    jobEndMs === undefined
+      ? `${nodes} for ${duration(endMs)}`.trimStart()
+      : `${nodes}; the job took ${duration(jobEndMs)}`;
+  return `${what}; ${messages}; simulated in ${seconds(result.wallMs)}`;
 }
 
 /** Names the faults that took effect. Those that came after the end of a job are only counted. */
 function faultsText({ programsHash }: RunResult, overview: Overview, endMs: number): string {
-  const { messageFaults, crashes, measured } = overview;
-  const jobEndMs = measured?.unit === 'task' ? measured.untilMs : Infinity;
+  const { messageFaults, crashes, measured, jobEndMs = Infinity } = overview;
   const faults = overview.faults.filter(({ fromUs }) => fromUs / 1000 <= jobEndMs);
   const kinds = new Set(faults.map(({ kind }) => kind)).size;
   const texts = [...groupBy(faults, countedKind)]
@@ -149,7 +144,7 @@ function faultsText({ programsHash }: RunResult, overview: Overview, endMs: numb
   if (crashes > 0 && !faults.some(isCrash)) texts.push(countedFaults(crashes, 'crash') + exits);
   if (messageFaults > 0) texts.push(counted(messageFaults, 'message fault'));
   const late = overview.faults.length - faults.length;
-  const lifted = measured?.liftedMs;
+  const lifted = jobEndMs === Infinity ? undefined : measured?.liftedMs;
   return [
     [texts.join(', '), networkText(overview)].filter(Boolean).join('; ') || 'none',
     ...(late === 0 ? [] : [`not counting ${counted(late, 'fault')} after the job had finished`]),

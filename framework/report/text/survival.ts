@@ -115,7 +115,7 @@ function periodText(period: FaultPeriod, isJob: boolean): string {
     const example = count > 1 ? ', e.g.' : '';
     return `${servedText(who)}${example} while ${condition}${together}`;
   }
-  if (outcome === 'unserved') return sentence(outcome, who, `while ${condition} (${length})`);
+  if (outcome === 'unserved') return sentence(outcome, who, `while ${condition}`);
   const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
   // Unlike lost servers, a bad network does not explain by itself why nothing was required.
   const why = outcome === 'excused' && lostNodes === 0 ? ', when a stall is allowed' : '';
@@ -134,7 +134,7 @@ function groupsText(servedBy: Readonly<Record<string, number>>): string {
 function sentence(outcome: PeriodOutcome, who: string, when: string): string {
   const sentences: Record<PeriodOutcome, string> = {
     served: `${servedText(who)} ${when}`,
-    unserved: `${who} waited ${when}, a period too short to check progress`,
+    unserved: `${who} waited ${when}, but too briefly to check progress`,
     waived: `not checked ${when}, because ${who} may wait for a server that is cut off`,
     excused: `not checked ${when}`,
   };
