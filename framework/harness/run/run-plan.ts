@@ -90,7 +90,7 @@ export interface RunOptions extends LimitOptions {
    */
   readonly attach?: ((world: World) => void) | undefined;
   /** Called when the checks start. If it has parameters, it is also called around each check. */
-  readonly judging?: Judging | undefined;
+  readonly judging?: Judging | (() => void) | undefined;
 }
 
 /** A finished run with its result and recordings. */
