@@ -24,6 +24,8 @@ declare module 'vitest' {
 
 /** The default budgets of a unit test or a property of `npm test`, and of any other test. */
 const BUDGETS = { quick: 200_000, slow: 500_000 };
+/** The labs' folders may hold a user's tests, so their budgets must never fall. */
+const LAB_BUDGETS = { quick: 250_000, slow: 1_000_000 };
 
 /** Linux reports CPU time in ticks of this length. */
 const TICK_MS = 10;
@@ -88,7 +90,8 @@ function enforceBudget(
 ): void {
   const { cost, budget } = meta;
   const isQuick = ['unit', 'properties', 'framework'].includes(file.projectName ?? '');
-  const [limit] = isQuick ? [BUDGETS.quick] : (budget ?? [BUDGETS.slow]);
+  const usual = /^(raft|kvsrv|mapreduce|shardkv)\//.test(file.name) ? LAB_BUDGETS : BUDGETS;
+  const [limit] = isQuick ? [usual.quick] : (budget ?? [usual.slow]);
   if (cost!.events <= limit || process.env['FAULTLAB_DEEP'] === '1') return;
   throw new Error(
     `${subject} simulated ${withSeparators(cost!.events)} events, but the budget is ` +
