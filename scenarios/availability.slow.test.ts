@@ -6,6 +6,7 @@ import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
 import { passText } from '../framework/report/text/pass.ts';
+import { sweepSurvivalTexts } from '../framework/report/text/survival.ts';
 import { makeReplicatedKvClerk, type MakeReplicatedKvClerk } from '../kvsrv/index.ts';
 import { makeCoordinator } from '../mapreduce/index.ts';
 import { makeRaft, raftOf, raftPorts, type MakeRaft } from '../raft/index.ts';
@@ -216,6 +217,10 @@ test('a sweep says what its service has survived, and what it has checked', asyn
     periods: { served: { seeds: 2, text: 's1 was down' } },
     checked: { main: expect.arrayContaining(['the history is linearizable']) },
   });
+  const failed = { ...result, verdict: 'violation', signature: 'stale' } as const;
+  expect(sweepSurvivalTexts(summarise('raft', [result, failed], [], false)).join()).toContain(
+    'checks held (see run --metrics) in the runs that passed',
+  );
 });
 
 test('a run that loses all data says that its recovery was not checked', async () => {

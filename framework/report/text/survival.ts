@@ -112,8 +112,7 @@ function periodText(period: FaultPeriod, isJob: boolean): string {
   if (outcome === 'served') {
     // Among many faults, the nodes could otherwise have been lost one after another.
     const together = count > 1 && lostNodes > 1 ? ' at the same time' : '';
-    const example = count > 1 ? ', e.g.' : '';
-    return `${servedText(who)}${example} while ${condition}${together}`;
+    return `${servedText(who)}${count > 1 ? ', e.g.' : ''} while ${condition}${together}`;
   }
   if (outcome === 'unserved') return sentence(outcome, who, `while ${condition}`);
   const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
@@ -163,9 +162,10 @@ export function checksText(named: readonly string[], count: number, option: stri
 }
 
 /** Names the main check of a sweep's passing runs, and counts the others. */
-export function checkedOfSweep({ survival }: Pick<SweepSummary, 'survival'>): string {
+export function checkedOfSweep({ survival, failures }: SweepSummary): string {
   const { main = [], count = 0 } = survival?.checked ?? {};
-  return checksText(main.slice(0, 1), count, 'run --metrics');
+  const scope = failures > 0 && count > 0 ? ' in the runs that passed' : '';
+  return checksText(main.slice(0, 1), count, 'run --metrics') + scope;
 }
 
 /** Like {@link assumptionTexts}, for a sweep. */
