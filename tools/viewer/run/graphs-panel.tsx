@@ -47,11 +47,10 @@ function Plots({ app }: Props): VNode {
 }
 
 function summaryOf(measured: Measurements): string {
-  const { unit, fromMs, startUpMs, outageMs } = measured;
+  const { unit, startUpMs, outageMs } = measured;
   const text = measuredText(measured);
   if (unit === 'task' || startUpMs === undefined) return text;
-  const since = fromMs > 0 ? `from ${duration(fromMs)}: ` : '';
-  return `${since}${text}; at most ${duration(outageMs)} without an answer`;
+  return `${text}; at most ${duration(outageMs)} without an answer`;
 }
 
 /**
