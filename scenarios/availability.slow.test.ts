@@ -5,6 +5,7 @@ import { parsePlan } from '../framework/harness/files/plan-file.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
+import { measuredText } from '../framework/report/text/measurements.ts';
 import { passText } from '../framework/report/text/pass.ts';
 import { sweepSurvivalTexts } from '../framework/report/text/survival.ts';
 import { makeReplicatedKvClerk, type MakeReplicatedKvClerk } from '../kvsrv/index.ts';
@@ -166,6 +167,13 @@ test('a pass does not take the last task of an unfinished job for its end', asyn
   );
 
   expect(text).toMatch(/faults +crash w0 w1 w2 w3 w4 from 0.5 s on\n/);
+});
+
+test('a report and a page both say that a job has outlasted its faults', async () => {
+  const run = await runExperiment('mapreduce', { crash: 'all@500ms', time: '2s' });
+
+  expect(passText(run, 200)).toContain('the job finished only after the faults ended at 2 s');
+  expect(measuredText(run.overview!.measured!)).toContain('(the faults ended at 2 s)');
 });
 
 test.for(['mapreduce', 'kvraft'])(
