@@ -6,6 +6,7 @@ import { drawAppends } from './chaos/chaos-plan.ts';
 import { logIsLinearizable, throughChaos } from './chaos/chaos.ts';
 import { Cluster, leader, raftLayers } from './cluster.ts';
 import { promisesField } from './scripted.ts';
+import { pumpField, snapshotEveryField } from './load-fields.ts';
 
 /**
  * A scenario without built-in faults, for lessons and for users who add their own. It checks Raft's
@@ -22,18 +23,9 @@ export const quiet: Scenario = defineScenario({
     clients: z.int().min(1).max(50).default(1).describe('number of clients'),
     operations: z.int().min(0).max(10_000).default(6).describe('commands per client'),
     thinkMs: settableMs(0, 600, "maximum pause between a client's commands"),
-    snapshotEvery: z
-      .int()
-      .min(0)
-      .default(0)
-      .describe('entries between snapshots, or 0 for no snapshots'),
+    snapshotEvery: snapshotEveryField(0),
     applyMs: settableMs(0, 0, 'maximum time for the state machine to apply an entry'),
-    pumpMs: settableMs(
-      0,
-      0,
-      'maximum pause between extra commands, which are sent to all servers so that deposed ' +
-        'leaders also get some; 0 sends none',
-    ),
+    pumpMs: pumpField(0),
     view: viewField,
     // By default, check only the five safety properties of Figure 3. The other invariants would
     // stop a lesson at a bug's first symptom, such as a lost vote, before it shows the consequence,

@@ -10,7 +10,7 @@ import type { Booted, Replicas } from './replicas.ts';
 import { rulesUpToLab4 } from './rules.ts';
 import { kvRaftCluster } from './declaration.ts';
 import type { Session } from '../driven/session.ts';
-import { checkStorage, serviceFields } from './service-fields.ts';
+import { maxRaftStateField, checkStorage, serviceFields } from './service-fields.ts';
 import { brokenStoreAssumptions } from './chaos/chaos-run.ts';
 
 /** The cluster of lab 4, with the servers `s0`, `s1`, ... */
@@ -27,11 +27,7 @@ export const replicatedFields: Readonly<
   ...serviceFields,
   servers: z.int().min(1).max(MAX_SERVERS).default(3).describe('number of servers in a Raft group'),
   clients: clientsField,
-  maxRaftState: z
-    .int()
-    .min(-1)
-    .default(-1)
-    .describe('Raft state size in bytes that triggers a snapshot, or -1 for never'),
+  maxRaftState: maxRaftStateField(-1),
 };
 
 /** Waits for a leader of these servers that can commit. */

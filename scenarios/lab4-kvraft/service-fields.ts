@@ -7,6 +7,15 @@ import type { Storage } from '../lab3-raft/chaos/chaos-plan.ts';
 import { timeoutField } from '../lab3-raft/timing.ts';
 import { raftFields } from '../lab3-raft/settings.ts';
 
+/** Returns the schema of the parameter `maxRaftState`. */
+export function maxRaftStateField(bytes: number): z.ZodDefault<z.ZodInt> {
+  return z
+    .int()
+    .min(-1)
+    .default(bytes)
+    .describe('Raft state size in bytes that triggers a snapshot, or -1 for never');
+}
+
 /** The schemas, to spread into a scenario's parameters. */
 export const serviceFields: typeof raftFields & {
   clerkTimeoutMs: z.ZodOptional<z.ZodInt>;

@@ -22,6 +22,7 @@ import { waitForConvergence } from './convergence.ts';
 import { isCtrler } from './chaos-plan.ts';
 import { FIRST_GID, type Lab5Layers, ShardCluster, shardLayers } from './cluster.ts';
 import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
+import { maxRaftStateField } from '../lab4-kvraft/service-fields.ts';
 
 /** Id of the node that stores the first two configurations. */
 const ADMIN = 'admin';
@@ -56,11 +57,7 @@ const params = z.object({
   thinkMs: settableMs(0, 40, 'maximum pause between operations'),
   restMs: settableMs(0, 100, 'maximum pause between two changes by a controller'),
   forMs: settableMs(1, 2000, 'duration of the phase in which groups join and leave'),
-  maxRaftState: z
-    .int()
-    .min(-1)
-    .default(20_000)
-    .describe('Raft state size in bytes that triggers a snapshot, or -1 for never'),
+  maxRaftState: maxRaftStateField(20_000),
 });
 type Params = z.output<typeof params>;
 type Run = Tester<Params, Lab5Layers>;

@@ -153,25 +153,20 @@ export class ScriptedCtrler extends ScriptedNode<ShardCtrler> {
       }),
     );
     const now = await this.query();
-    t.expect(
-      'the current configuration is the one that was requested',
-      isSame(now, config),
-      () => ({
-        kind: `asked for ${describe(config)}, and there is ${describe(now)}`,
-        subject: { num: config.num },
-        message:
-          `the controller changed to ${describe(config)}, but query then ` +
-          `returned ${describe(now)}`,
-      }),
-    );
-    const hasMembers = now.num === config.num && hasSameMembers(now, config);
-    t.expect('the configuration has the groups that the change requested', hasMembers, () => ({
+    const mismatch = () => ({
       kind: `asked for ${describe(config)}, and there is ${describe(now)}`,
       subject: { num: config.num },
       message:
         `the controller changed to ${describe(config)}, but query then ` +
         `returned ${describe(now)}`,
-    }));
+    });
+    t.expect(
+      'the current configuration is the one that was requested',
+      isSame(now, config),
+      mismatch,
+    );
+    const hasMembers = now.num === config.num && hasSameMembers(now, config);
+    t.expect('the configuration has the groups that the change requested', hasMembers, mismatch);
     countReconfiguration(t);
     return now;
   }

@@ -14,6 +14,7 @@ import { linearizable } from '../../../framework/harness/judge/linearizable.ts';
 import { Watch } from '../invariants/watch.ts';
 import { accountModel, paymentText, type Payment } from './account.ts';
 import { bankServer, type BankLayers, type PayReply } from './server.ts';
+import { snapshotEveryField } from '../load-fields.ts';
 
 const layers: BankLayers = { makeRaft };
 
@@ -49,11 +50,7 @@ export const bank: Scenario = defineScenario({
       .max(60_000)
       .optional()
       .describe('shortest election timeout in ms; the longest is twice as long (default: 400)'),
-    snapshotEvery: z
-      .int()
-      .min(0)
-      .default(0)
-      .describe('entries between snapshots, or 0 for no snapshots'),
+    snapshotEvery: snapshotEveryField(0),
     emptySnapshots: z.boolean().default(false).describe('leave the account out of snapshots'),
     serials: z.boolean().default(true).describe('detect repeated payments by serial numbers'),
     ...phaseFields,

@@ -22,6 +22,7 @@ import { Supervisor } from '../supervisor.ts';
 import { raftFields } from '../settings.ts';
 import { brokenFixedTiming } from '../timing.ts';
 import { healProfile } from '../../../framework/harness/define/environment.ts';
+import { pumpField, snapshotEveryField } from '../load-fields.ts';
 
 /** Returns true if the fault is an outage of a whole zone. */
 function isOutage({ id }: FaultAction): boolean {
@@ -83,18 +84,9 @@ function underFaults({ faults, snapshotEvery = 20, ...variant }: Variant): Scena
       clients: z.int().min(1).max(50).default(4).describe('number of clients'),
       operations: z.int().min(1).default(30).describe('commands per client'),
       thinkMs: settableMs(0, 150, "maximum pause between a client's commands"),
-      snapshotEvery: z
-        .int()
-        .min(0)
-        .default(snapshotEvery)
-        .describe('entries between snapshots, or 0 for no snapshots'),
+      snapshotEvery: snapshotEveryField(snapshotEvery),
       applyMs: settableMs(0, 3, 'maximum time for the state machine to apply an entry'),
-      pumpMs: settableMs(
-        0,
-        40,
-        'maximum pause between extra commands, which are sent to all servers so that deposed ' +
-          'leaders also get some; 0 sends none',
-      ),
+      pumpMs: pumpField(40),
       polls: pollsField,
       view: viewField,
       ...everythingFields,

@@ -33,6 +33,7 @@ import { raftCluster, raftLimitMs } from '../declaration.ts';
 import { brokenTiming, timingOf, type TimingParams } from '../timing.ts';
 import { MAX_TIME_MS } from '../../../framework/harness/experiment/settings.ts';
 import { raftFields } from '../settings.ts';
+import { pumpField, snapshotEveryField } from '../load-fields.ts';
 
 const intent = z.object({
   op: z.literal('append'),
@@ -118,18 +119,9 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
       clients: z.int().min(1).max(MAX_CLIENTS).default(4).describe('number of clients'),
       operations: z.int().min(1).max(MAX_OPERATIONS).default(30).describe('commands per client'),
       thinkMs: settableMs(0, 150, "maximum pause between a client's commands"),
-      snapshotEvery: z
-        .int()
-        .min(0)
-        .default(20)
-        .describe('entries between snapshots, or 0 for no snapshots'),
+      snapshotEvery: snapshotEveryField(20),
       applyMs: settableMs(0, 3, 'maximum time for the state machine to apply an entry'),
-      pumpMs: settableMs(
-        0,
-        40,
-        'maximum pause between extra commands, which are sent to all servers so that deposed ' +
-          'leaders also get some; 0 sends none',
-      ),
+      pumpMs: pumpField(40),
       ...raftFields,
       polls: pollsField,
       persister: persisterField,

@@ -14,6 +14,7 @@ import { ADVERSARY, drawRounds, round } from './shifting-majority-plan.ts';
 import { persisterField } from '../persister.ts';
 import { raftFields } from '../settings.ts';
 import { brokenFixedTiming } from '../timing.ts';
+import { pumpField, snapshotEveryField } from '../load-fields.ts';
 
 const isMajorityShifter = ({ id }: Pick<ClientPlan, 'id'>): boolean => id === ADVERSARY;
 
@@ -34,18 +35,9 @@ export function raftHunt(servers: number): Scenario {
       clients: z.int().min(0).max(50).default(2).describe('number of clients'),
       operations: z.int().min(1).max(10_000).default(20).describe('commands per client'),
       thinkMs: settableMs(0, 1000, "maximum pause between a client's commands"),
-      snapshotEvery: z
-        .int()
-        .min(0)
-        .default(7)
-        .describe('entries between snapshots, or 0 for no snapshots'),
+      snapshotEvery: snapshotEveryField(7),
       applyMs: settableMs(0, 3, 'maximum time for the state machine to apply an entry'),
-      pumpMs: settableMs(
-        0,
-        0,
-        'maximum pause between extra commands, which are sent to all servers so that deposed ' +
-          'leaders also get some; 0 sends none',
-      ),
+      pumpMs: pumpField(0),
       polls: pollsField,
       persister: persisterField,
       view: viewField,

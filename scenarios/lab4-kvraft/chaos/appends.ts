@@ -8,6 +8,7 @@ import { oneRunIn } from '../../../framework/harness/judge/probes.ts';
 import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
 import { addKvServers, addRecordedClerk, replicatedKvLayers } from '../cluster.ts';
 import { throughTroubles } from '../fault-round.ts';
+import { maxRaftStateField } from '../service-fields.ts';
 
 /** The key to which all clients append. */
 const KEY = 'k';
@@ -36,11 +37,7 @@ export const kvAppends: Scenario = defineScenario({
     partitions: z.boolean().default(true).describe('partition the servers repeatedly'),
     crashes: z.boolean().default(true).describe('crash and restart all servers'),
     unreliable: z.boolean().default(true).describe('drop and delay requests and replies'),
-    maxRaftState: z
-      .int()
-      .min(-1)
-      .default(-1)
-      .describe('Raft state size in bytes that triggers a snapshot, or -1 for never'),
+    maxRaftState: maxRaftStateField(-1),
     thinkMs: z
       .int()
       .min(0)
