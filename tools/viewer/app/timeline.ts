@@ -1,5 +1,5 @@
 import type { Frame } from '../canvas/frame.ts';
-import { Palette } from '../canvas/palette.ts';
+import type { Palette } from '../canvas/palette.ts';
 import { Surface, type Grip, type Painter, type Place } from '../canvas/surface.ts';
 import {
   AXIS_PX,
@@ -9,7 +9,6 @@ import {
   drawGrid,
   type Flag,
 } from '../canvas/time-axis.ts';
-import { onTheme } from '../parts/theme.ts';
 import { lengthOf, toX } from '../time/time-window.ts';
 import type { App } from './app.ts';
 
@@ -36,35 +35,21 @@ export class Timeline<A extends App, F extends Frame, H> implements Painter {
   private readonly app: A;
   private readonly drawing: Drawing<A, F, H>;
   private readonly onHover: OnHover<H>;
-  private palette = new Palette();
   private last: F | undefined = undefined;
-  private readonly ends: (() => void)[];
 
   constructor(canvas: HTMLCanvasElement, app: A, drawing: Drawing<A, F, H>, onHover: OnHover<H>) {
     this.app = app;
     this.drawing = drawing;
     this.onHover = onHover;
-    this.surface = new Surface(canvas, this, {
-      window: () => app.state.window,
-      bounds: () => app.axis.bounds,
-      setWindow: (window) => app.setWindow(window),
-    });
-    this.ends = [
-      app.store.listen(() => this.surface.invalidate()),
-      onTheme(() => {
-        this.palette = new Palette();
-        this.surface.invalidate();
-      }),
-    ];
+    this.surface = new Surface(canvas, this, app);
   }
 
   close(): void {
-    for (const end of this.ends) end();
     this.surface.close();
   }
 
-  draw(context: CanvasRenderingContext2D, width: number, height: number): void {
-    const { app, palette } = this;
+  draw(context: CanvasRenderingContext2D, width: number, height: number, palette: Palette): void {
+    const { app } = this;
     app.setViewHeight(height - AXIS_PX);
     const { window, scroll } = app.state;
     const named = (text: string): string => app.named(text);

@@ -1,9 +1,11 @@
 import { lengthOf, zoomed, panned, toUs, type TimeWindow } from '../time/time-window.ts';
 import { scaleOf } from './scale.ts';
+import { Palette } from './palette.ts';
+import { onTheme } from '../parts/theme.ts';
 
 /** Draws on a {@link Surface} and receives its pointer events. Coordinates are unscaled px. */
 export interface Painter {
-  draw(context: CanvasRenderingContext2D, width: number, height: number): void;
+  draw(context: CanvasRenderingContext2D, width: number, height: number, palette: Palette): void;
   /** Called with the mouse position when it moves, and with undefined when it leaves the canvas. */
   hover?(at: Place | undefined): void;
   click?(at: Place, event: MouseEvent): void;
@@ -25,10 +27,11 @@ export interface Place {
   readonly y: number;
 }
 
-/** Reads and changes the time range that is visible on a {@link Surface} canvas. */
-export interface WindowControl {
-  window(): TimeWindow;
-  bounds(): TimeWindow;
+/** The part of an app that a {@link Surface} follows, and whose visible time range it changes. */
+interface SurfaceApp {
+  readonly store: { listen(listener: () => void): () => void };
+  readonly state: { readonly window: TimeWindow };
+  readonly axis: { readonly bounds: TimeWindow };
   setWindow(window: TimeWindow): void;
 }
 
@@ -54,8 +57,8 @@ export function scrollsOuterPage({ ctrlKey, shiftKey, altKey }: WheelEvent): boo
 
 /**
  * A canvas with a horizontal time axis. It follows the size of its element and the screen's pixel
- * density, and redraws at most once per frame. The wheel zooms at the pointer. A drag, a sideways
- * scroll or the wheel with Shift pans.
+ * density, and redraws at most once per frame when the app's state or the theme changes. The wheel
+ * zooms at the pointer. A drag, a sideways scroll or the wheel with Shift pans.
  */
 export class Surface {
   readonly canvas: HTMLCanvasElement;
@@ -63,20 +66,22 @@ export class Surface {
   height = 1;
   private readonly context: CanvasRenderingContext2D;
   private readonly painter: Painter;
-  private readonly time: WindowControl;
+  private readonly app: SurfaceApp;
   private readonly observer: ResizeObserver;
+  private readonly ends: (() => void)[];
+  private palette = new Palette();
   /** The number of CSS pixels per unscaled px. */
   private scale = 1;
   private frame = 0;
   private drag: Drag | undefined = undefined;
 
-  constructor(canvas: HTMLCanvasElement, painter: Painter, time: WindowControl) {
+  constructor(canvas: HTMLCanvasElement, painter: Painter, app: SurfaceApp) {
     const context = canvas.getContext('2d');
     if (context === null) throw new Error('this browser does not support canvas');
     this.canvas = canvas;
     this.context = context;
     this.painter = painter;
-    this.time = time;
+    this.app = app;
     this.observer = new ResizeObserver(() => this.resize());
     this.observer.observe(canvas);
     canvas.addEventListener('wheel', this.onWheel, { passive: false });
@@ -87,6 +92,13 @@ export class Surface {
     canvas.addEventListener('pointerleave', this.onLeave);
     canvas.addEventListener('dblclick', this.onDouble);
     this.resize();
+    this.ends = [
+      app.store.listen(() => this.invalidate()),
+      onTheme(() => {
+        this.palette = new Palette();
+        this.invalidate();
+      }),
+    ];
   }
 
   /** Schedules a redraw for the next animation frame. */
@@ -96,10 +108,11 @@ export class Surface {
 
   /** Returns the time at an x coordinate. */
   momentAt(x: number): number {
-    return toUs(x, this.time.window(), this.width);
+    return toUs(x, this.app.state.window, this.width);
   }
 
   close(): void {
+    for (const end of this.ends) end();
     cancelAnimationFrame(this.frame);
     this.observer.disconnect();
   }
@@ -109,7 +122,7 @@ export class Surface {
     const scale = devicePixelRatio * this.scale;
     this.context.setTransform(scale, 0, 0, scale, 0, 0);
     this.context.clearRect(0, 0, this.width, this.height);
-    this.painter.draw(this.context, this.width, this.height);
+    this.painter.draw(this.context, this.width, this.height, this.palette);
   }
 
   private resize(): void {
@@ -128,14 +141,14 @@ export class Surface {
     event.preventDefault();
     const unit = event.deltaMode === WheelEvent.DOM_DELTA_LINE ? 16 : 1;
     const [dx, dy] = [event.deltaX * unit, event.deltaY * unit];
-    const window = this.time.window();
+    const window = this.app.state.window;
     const isSideways = event.shiftKey || Math.abs(dx) > Math.abs(dy);
     if (event.altKey) this.painter.scroll?.(dy);
     else if (isSideways) this.pan(Math.abs(dx) > Math.abs(dy) ? dx : dy);
     else {
       const factor = Math.exp(dy * ZOOM_PER_PIXEL);
       const { x } = this.placeOf(event);
-      this.time.setWindow(zoomed(window, factor, this.momentAt(x), this.time.bounds()));
+      this.app.setWindow(zoomed(window, factor, this.momentAt(x), this.app.axis.bounds));
     }
   };
 
@@ -176,9 +189,9 @@ export class Surface {
     this.painter.doubleClick?.(this.placeOf(event));
 
   private pan(byPx: number): void {
-    const window = this.time.window();
+    const window = this.app.state.window;
     const by = (byPx / this.width) * lengthOf(window);
-    this.time.setWindow(panned(window, by, this.time.bounds()));
+    this.app.setWindow(panned(window, by, this.app.axis.bounds));
   }
 
   private placeOf(event: MouseEvent): Place {

@@ -6,6 +6,7 @@ import type { ChallengeActivity } from './activity.ts';
 import { followingOf, hasPlayed, openChallenge, playSolution } from './lessons.ts';
 import { MoveList } from './move-list.tsx';
 import type { Session } from './session.ts';
+import { button } from './card-button.tsx';
 
 interface CardProps {
   readonly session: Session;
@@ -35,16 +36,6 @@ export function ChallengeCard({ session, activity }: CardProps): VNode {
   const isJudged = length > 0 && outcome !== undefined && hasPlayed(player);
   const isSolved = isJudged && outcome === 'solved';
   const following = followingOf(session, activity);
-  const button = (label: string, action: () => unknown, isPrimary: boolean = false): VNode => (
-    <button
-      key={label}
-      type="button"
-      class={isPrimary ? 'primary' : ''}
-      onClick={() => void action()}
-    >
-      {label}
-    </button>
-  );
   return (
     <>
       <div class="guide-head">

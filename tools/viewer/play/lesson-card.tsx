@@ -7,6 +7,7 @@ import { MoveList } from './move-list.tsx';
 import { rewindNotice } from './rewind.ts';
 import type { Session } from './session.ts';
 import { SliderChart } from './slider-chart.tsx';
+import { button } from './card-button.tsx';
 
 interface CardProps {
   readonly session: Session;
@@ -148,16 +149,6 @@ function Navigation({ session, activity }: CardProps): VNode {
   const { lesson, step, phase, prediction } = activity;
   const isChanged = !isSameSpec(session.state.spec, specOf(activity));
   const hasQuestion = lesson.steps[step]!.ask !== undefined;
-  const button = (label: string, action: () => unknown, isPrimary: boolean = false): VNode => (
-    <button
-      key={label}
-      type="button"
-      class={isPrimary ? 'primary' : ''}
-      onClick={() => void action()}
-    >
-      {label}
-    </button>
-  );
   const { label, open } = followingOf(session, activity);
   return (
     <p class="actions step-buttons">

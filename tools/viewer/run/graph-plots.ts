@@ -1,7 +1,6 @@
-import { Palette } from '../canvas/palette.ts';
+import type { Palette } from '../canvas/palette.ts';
 import { Surface, type Painter, type Place } from '../canvas/surface.ts';
 import { stepsOf, type Graph, type Steps } from '../model/graphs.ts';
-import { onTheme } from '../parts/theme.ts';
 import { clamp, toX, type TimeWindow } from '../time/time-window.ts';
 import type { RunApp } from './run-app.ts';
 import { scaleOf, tickText } from '../../../framework/report/figure/scale.ts';
@@ -36,28 +35,14 @@ interface Scale {
 export class GraphPlots implements Painter {
   private readonly app: RunApp;
   private readonly surface: Surface;
-  private palette = new Palette();
   private numbers: Numbers | undefined = undefined;
-  private readonly ends: (() => void)[];
 
   constructor(canvas: HTMLCanvasElement, app: RunApp) {
     this.app = app;
-    this.surface = new Surface(canvas, this, {
-      window: () => app.state.window,
-      bounds: () => app.axis.bounds,
-      setWindow: (window) => app.setWindow(window),
-    });
-    this.ends = [
-      app.store.listen(() => this.surface.invalidate()),
-      onTheme(() => {
-        this.palette = new Palette();
-        this.surface.invalidate();
-      }),
-    ];
+    this.surface = new Surface(canvas, this, app);
   }
 
   close(): void {
-    for (const end of this.ends) end();
     this.surface.close();
   }
 
@@ -69,8 +54,8 @@ export class GraphPlots implements Painter {
     this.app.moveCursor(this.surface.momentAt(x));
   }
 
-  draw(context: CanvasRenderingContext2D, width: number, height: number): void {
-    const { app, palette } = this;
+  draw(context: CanvasRenderingContext2D, width: number, height: number, palette: Palette): void {
+    const { app } = this;
     const { graphs } = app.model;
     const { window, cursorUs, pointerUs } = app.state;
     const { steps, values } = this.numbersOf(window, width);
