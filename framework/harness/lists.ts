@@ -22,11 +22,18 @@ function partsOf(name: string): string[] {
  * Returns the first index in a sorted list whose value is at least `value`, or the list's length.
  */
 export function lowerBound(sorted: ArrayLike<number>, value: number): number {
-  let low = 0;
-  let high = sorted.length;
+  return partitionPoint(sorted.length, (i) => sorted[i]! < value);
+}
+
+/**
+ * Returns the first index below `length` for which `isBefore` is false, or `length`. It must be
+ * true for all earlier indexes, and false for all later ones.
+ */
+export function partitionPoint(length: number, isBefore: (index: number) => boolean): number {
+  let [low, high] = [0, length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((sorted[middle] as number) < value) low = middle + 1;
+    if (isBefore(middle)) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -9,6 +9,7 @@ import { callTerms, fitting, timeText, type Fact, type Past } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
 import { isEqual, isResultOf } from './differences.ts';
 import { callText, operationName } from '../../harness/value-text.ts';
+import { partitionPoint } from '../../harness/lists.ts';
 
 /** An operation's line names at most this many of the nodes that replied. */
 const REPLIERS_MAX = 3;
@@ -130,14 +131,9 @@ function storyFact({ records }: Past, { timeUs, who, text }: StoryLine): Fact {
 /** Returns the requests that were sent from one event up to another, which is left out. */
 function between(exchanges: readonly Exchange[], first: number, end: number): Exchange[] {
   // A request arrives after it was sent, so the search can start at the first later arrival.
-  let [low, high] = [0, exchanges.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (exchanges[middle]!.request.event < first) low = middle + 1;
-    else high = middle;
-  }
+  const start = partitionPoint(exchanges.length, (i) => exchanges[i]!.request.event < first);
   const own: Exchange[] = [];
-  for (let i = low; i < exchanges.length && exchanges[i]!.request.event <= end; i++) {
+  for (let i = start; i < exchanges.length && exchanges[i]!.request.event <= end; i++) {
     const { event } = exchanges[i]!.sent;
     if (event >= first && event < end) own.push(exchanges[i]!);
   }

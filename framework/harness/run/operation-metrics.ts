@@ -1,6 +1,7 @@
 import type { RunMetrics, World } from '../../../sim/index.ts';
 import type { HistoryLine } from '../define/history.ts';
 import { operationName } from '../define/latency.ts';
+import { partitionPoint } from '../lists.ts';
 
 /** An operation of a client, or a task of a job. */
 export type Work = Pick<HistoryLine, 'status' | 'invokedUs' | 'completedUs'>;
@@ -56,11 +57,6 @@ export function meetsFaults(work: readonly Work[], faults: FaultTimes): boolean 
 
 /** Returns true if one of the sorted, disjoint intervals overlaps the given one. */
 function overlaps(times: FaultTimes, fromUs: number, untilUs: number): boolean {
-  let [low, high] = [0, times.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (times[middle]!.fromUs <= untilUs) low = middle + 1;
-    else high = middle;
-  }
-  return low > 0 && times[low - 1]!.untilUs > fromUs;
+  const started = partitionPoint(times.length, (i) => times[i]!.fromUs <= untilUs);
+  return started > 0 && times[started - 1]!.untilUs > fromUs;
 }

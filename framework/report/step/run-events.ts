@@ -1,5 +1,5 @@
 import type { Trace, TraceRecord } from '../../../sim/index.ts';
-import { lowerBound } from '../../harness/lists.ts';
+import { partitionPoint, lowerBound } from '../../harness/lists.ts';
 
 /** Indexes a recorded run by the events at which the stepper can stop. */
 export class RunEvents {
@@ -55,11 +55,6 @@ export class RunEvents {
 
 /** Returns the last event at or before a time, or 0 if there is none. */
 export function lastEventAt(trace: Trace, timeUs: number): number {
-  let [low, high] = [0, trace.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (trace.at(middle).timeUs <= timeUs) low = middle + 1;
-    else high = middle;
-  }
-  return low === 0 ? 0 : trace.at(low - 1).event;
+  const end = partitionPoint(trace.length, (i) => trace.at(i).timeUs <= timeUs);
+  return end === 0 ? 0 : trace.at(end - 1).event;
 }

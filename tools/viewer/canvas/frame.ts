@@ -1,6 +1,7 @@
 import { toUs, toX, type TimeWindow } from '../time/time-window.ts';
 import type { Palette } from './palette.ts';
 import { AXIS_PX } from './time-axis.ts';
+import { partitionPoint } from '../../../framework/harness/lists.ts';
 
 /** The context for drawing one frame of a diagram. */
 export interface Frame {
@@ -67,14 +68,7 @@ export function rowAt<R extends PlacedRow>(
   y: number,
 ): R | undefined {
   if (y < AXIS_PX) return undefined;
-  let [low, high] = [0, rows.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const row = rows[middle]!;
-    if (topOf(frame, row) + row.height <= y) low = middle + 1;
-    else high = middle;
-  }
-  return rows[low];
+  return rows[partitionPoint(rows.length, (i) => topOf(frame, rows[i]!) + rows[i]!.height <= y)];
 }
 
 /**
