@@ -1,14 +1,6 @@
-/** Groups items by key, preserving the order of both the keys and the items. */
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}
+import { groupBy } from '../../porcupine-ts/group-by.ts';
+
+export { groupBy };
 
 /** Returns the groups of items that have the same key. The largest group comes first. */
 export function largestGroups<T>(items: Iterable<T>, keyOf: (item: T) => unknown): T[][] {

@@ -1,5 +1,6 @@
 import { type DependencyGraph, Edge, NONE } from './graph.ts';
 import type { Versions } from './problem.ts';
+import { groupBy } from '../group-by.ts';
 
 /** The maximum total size of the vector clocks, in 32-bit words (256 MiB). */
 const MAX_WORDS = 2 ** 26;
@@ -77,13 +78,8 @@ export class Reachability {
    * group from its earliest node to its latest.
    */
   groupByChain(nodes: readonly number[]): number[][] {
-    const groups = new Map<number, number[]>();
-    for (const node of nodes.toSorted((a, b) => this.positionOf[a]! - this.positionOf[b]!)) {
-      const group = groups.get(this.chainOf[node]!);
-      if (group === undefined) groups.set(this.chainOf[node]!, [node]);
-      else group.push(node);
-    }
-    return [...groups.values()];
+    const sorted = nodes.toSorted((a, b) => this.positionOf[a]! - this.positionOf[b]!);
+    return [...groupBy(sorted, (node) => this.chainOf[node]).values()];
   }
 
   /**

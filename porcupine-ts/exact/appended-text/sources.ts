@@ -1,5 +1,6 @@
 import { NONE } from '../blocks/blocks.ts';
 import { TextFinder } from './text-finder.ts';
+import { groupBy } from '../../group-by.ts';
 
 /** Returned instead of an operation index when more than one write may have produced a string. */
 export const SEVERAL = -2;
@@ -37,12 +38,7 @@ export class Sources {
   private readonly byText: readonly SameText[];
 
   constructor(sources: readonly Source[]) {
-    const byText = new Map<string, Source[]>();
-    for (const source of sources) {
-      const same = byText.get(source.text);
-      if (same === undefined) byText.set(source.text, [source]);
-      else same.push(source);
-    }
+    const byText = groupBy(sources, ({ text }) => text);
     this.finder = new TextFinder(byText.keys());
     this.byText = this.finder.texts.map((text) => {
       const same = byText.get(text)!.sort((a, b) => a.from - b.from);

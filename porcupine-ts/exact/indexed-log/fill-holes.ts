@@ -1,4 +1,5 @@
 import { NONE } from '../blocks/blocks.ts';
+import { groupBy } from '../../group-by.ts';
 
 /** A log index that must hold an entry, but that no completed append wrote. */
 export interface Hole {
@@ -36,12 +37,7 @@ export function fillHoles(
   fillers: readonly Filler[],
 ): readonly number[] | { readonly empty: Hole } {
   const byCall = fillers.toSorted((a, b) => a.callAt - b.callAt);
-  const byValue = new Map<unknown, Filler[]>();
-  for (const filler of byCall) {
-    const same = byValue.get(filler.value);
-    if (same === undefined) byValue.set(filler.value, [filler]);
-    else same.push(filler);
-  }
+  const byValue = groupBy(byCall, ({ value }) => value);
   const taken = new Set<Filler>();
   const filled = holes.map(() => NONE);
   /**

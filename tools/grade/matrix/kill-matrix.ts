@@ -2,6 +2,7 @@ import type { CourseCatch } from '../../../framework/harness/pack/pack.ts';
 import { ExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { median } from '../../../framework/harness/sweep/summary.ts';
 import { sum } from '../../../framework/harness/sum.ts';
+import { largestGroups } from '../../../framework/harness/group-by.ts';
 
 /** The result of searching one range of seeds for a seed that catches a bug. */
 export interface SeedSearch {
@@ -230,11 +231,8 @@ function countsOf(checks: readonly string[]): MatrixSummary['checks'] {
 
 /** Returns the distinct names, the most frequent first. Ties keep their original order. */
 export function byFrequency(names: readonly (string | undefined)[]): string[] {
-  const counts = new Map<string, number>();
-  for (const name of names) {
-    if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
-  }
-  return [...counts].toSorted(([, a], [, b]) => b - a).map(([name]) => name);
+  const known = names.filter((name) => name !== undefined);
+  return largestGroups(known, (name) => name).map(([name]) => name!);
 }
 
 /** Converts Infinity to null, because JSON cannot represent it. */
