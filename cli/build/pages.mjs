@@ -138,8 +138,11 @@ const UNUSED_ZOD = [
 /** The text that the pages leave out, by the files that contain it. */
 const REMOVALS = [
   { id: /scenarios\/lab[1-5][^/]+\/pack\.ts$/, patterns: UNLISTED },
-  // The playground's worker records no code, so it has none to explain.
-  { id: /report\/page\/page-explanation\.ts$/, patterns: [/^ +if \(report\.recording\) .*;$/gm] },
+  // The playground's worker records no code, so it has none to explain or to fit into a page.
+  {
+    id: /page\/(page-explanation|run-page)\.ts$/,
+    patterns: [/^ +if \(report\.recording\) .*;$/gm],
+  },
   { id: /scenarios\/lab[3-5][^/]+\/pack\.ts$/, patterns: [/^.*\bdiagnoseRaftStall\b.*$/gm] },
   // Only shrinking, which no page does, checks a history while its run is in progress.
   { id: /judge\/linearizable\.ts$/, patterns: [/^ +watch: .*,$/gm] },

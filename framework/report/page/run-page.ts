@@ -65,11 +65,9 @@ export function runPage(
   const story = [...explanation.moments, ...explanation.trail, ...explanation.oldValues].map(
     ({ event }) => event,
   );
-  const recording = pageRecording(
-    report.recording ?? NO_RECORDING,
-    new Set(story),
-    explanation.stallEvent,
-  );
+  const { stallEvent } = explanation;
+  let recording = NO_RECORDING;
+  if (report.recording) recording = pageRecording(report.recording, new Set(story), stallEvent);
   const about: RunAbout = {
     result,
     measured: report.overview?.measured,
