@@ -12,6 +12,10 @@ import { MAX_DRIFT_PPM, Rate } from './rate.ts';
 export class Clock {
   /** How much slower the clock runs than its profile says, apart from faults. */
   slowPpm = 0;
+  /** The number of readings of the wall clock, which alone shows an offset. */
+  wallReads = 0;
+  /** The number of monotonic readings and of timers that were set, which follow the rate. */
+  rateUses = 0;
   private readonly profile: ClockProfile;
   private readonly random: Random | undefined;
   /** Offset added by faults, in µs. Synchronisation does not correct it. */
@@ -47,12 +51,14 @@ export class Clock {
    * back.
    */
   read(trueUs: number): number {
+    this.wallReads++;
     this.synchronise(trueUs);
     return this.offsetUs + this.shownUs + this.current.toOwnUs(trueUs - this.sinceUs);
   }
 
   /** Returns the monotonic reading in µs, which follows the clock's rate but ignores jumps. */
   elapsed(trueUs: number): number {
+    this.rateUses++;
     return this.elapsedUs + this.current.toOwnUs(trueUs - this.elapsedSinceUs);
   }
 
@@ -69,6 +75,7 @@ export class Clock {
   }
 
   rate(): Rate {
+    this.rateUses++;
     return this.current;
   }
 

@@ -18,6 +18,8 @@ interface Place {
 
 /** Decides whether a buggify point fires each time a node reaches it. */
 export class Buggify {
+  /** The IDs of the faults that have made a point fire. */
+  readonly fired: Set<string> = new Set();
   private readonly inForce: ActiveFault[] = [];
   /**
    * The state of each buggify point, by fault id and then by point name. Caching the state avoids
@@ -45,7 +47,9 @@ export class Buggify {
         stream = this.stream(`fault/${id}/${name}/${node}`);
         streams.set(node, stream);
       }
-      if (stream.chance(...CHANCE)) isFiring = true;
+      if (!stream.chance(...CHANCE)) continue;
+      isFiring = true;
+      this.fired.add(id);
     }
     return isFiring;
   }

@@ -13,5 +13,8 @@ export interface BuggifyFault extends FaultBase {
 export const buggify: FaultKind<BuggifyFault> = {
   problem: ({ points }) => namesProblem('points', points),
   describe: ({ points }) => `buggify ${points?.join(', ') ?? 'everything'}`,
-  start: (site, action) => site.buggify.add(action, (name) => site.streams.stream(name)),
+  start(site, action) {
+    site.changesIf(action.id, () => site.buggify.fired.has(action.id));
+    return site.buggify.add(action, (name) => site.streams.stream(name));
+  },
 };

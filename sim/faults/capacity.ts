@@ -26,6 +26,8 @@ export const capacity: FaultKind<Capacity> = {
       const draws = site.streams.stream(`fault/${action.id}/${link.name}`);
       let underWay: UnderWay[] = [];
       let victim = 0;
+      let wasFull = false;
+      site.changesIf(action.id, () => wasFull);
       return {
         // Pick the message to evict even if the link is not full. Every message then consumes one
         // random draw, so later draws do not depend on how full the link was.
@@ -34,6 +36,7 @@ export const capacity: FaultKind<Capacity> = {
           // Stop counting replies whose caller has crashed. `arrived` is never called for them.
           underWay = underWay.filter(({ receiver }) => receiver?.alive !== false);
           if (underWay.length >= action.messages) {
+            wasFull = true;
             for (const evicted of underWay.splice(victim, 1)) evicted.isEvicted = true;
           }
           underWay.push(flight);

@@ -50,6 +50,11 @@ export interface FaultSite {
   letUp(id: string): void;
   /** Reports that the action has affected something, such as a message or a disk operation. */
   matched(actionId: string): void;
+  /**
+   * Declares that an action can meet messages or nodes and still leave the run as it would have
+   * been. It then counts as ineffective unless one of its tests returns true before it ends.
+   */
+  changesIf(actionId: string, hasChanged: () => boolean): void;
   /** Reports that a crash point fires now. `text` describes it with the node that it crashes. */
   crashed(id: string, restartUs: number, text: string): void;
 }

@@ -15,7 +15,10 @@ import {
 } from './target.ts';
 
 /** The parts of the world that {@link Faults} needs, including the resolution of targets. */
-export interface FaultWorld extends Omit<FaultSite, 'matched' | 'crashed' | 'addRule'> {
+export interface FaultWorld extends Omit<
+  FaultSite,
+  'matched' | 'changesIf' | 'crashed' | 'addRule'
+> {
   /** Returns the names of the scenario's selectors. */
   selections(): string[];
   /** Returns the nodes that a target refers to at the current time. */
@@ -34,6 +37,8 @@ export interface DescribedFault {
   readonly fromUs: number;
   /** Undefined if the fault has not ended. */
   readonly untilUs: number | undefined;
+  /** True if the fault has changed nothing so far, like a loss that has let every message pass. */
+  readonly isIneffective?: true | undefined;
 }
 
 /** A fault in force, with its targets resolved to node names. */
@@ -71,6 +76,8 @@ export class Faults {
   private readonly times = new Map<string, TimeInForce>();
   /** Ids of the actions that have not started or have not affected anything yet. */
   private readonly idle = new Set<string>();
+  /** See {@link FaultSite.changesIf}. The tests of an action that has ended are constant. */
+  private readonly changeTests = new Map<string, (() => boolean)[]>();
   /**
    * Number of calls to `heal`. A scheduled fault is skipped if this number has changed by the time
    * that the fault is due to start.
@@ -94,6 +101,10 @@ export class Faults {
       holdDown: (id, keepsPower) => world.holdDown(id, keepsPower),
       letUp: (id) => world.letUp(id),
       matched: (id) => void this.idle.delete(id),
+      changesIf: (id, hasChanged) => {
+        if (!this.changeTests.has(id)) this.changeTests.set(id, []);
+        this.changeTests.get(id)!.push(hasChanged);
+      },
       crashed: (id, restartUs, text) => {
         this.texts.set(id, text);
         this.crashEvents.set(id, kernel.event);
@@ -181,6 +192,7 @@ export class Faults {
       text: this.texts.get(id)!,
       fromUs: this.crashesUs.get(id) ?? fromUs,
       untilUs: endUs > this.kernel.now ? undefined : endUs,
+      ...((this.idle.has(id) || !this.hasChanged(id)) && { isIneffective: true }),
     };
   }
 
@@ -237,9 +249,15 @@ export class Faults {
     const lift = this.active.get(id)?.lift;
     if (lift === undefined) return;
     this.active.delete(id);
+    const hasChanged = this.hasChanged(id);
+    this.changeTests.set(id, [() => hasChanged]);
     this.times.get(id)!.untilUs = this.kernel.now;
     this.kernel.tell({ kind: 'heal', label: id });
     lift();
+  }
+
+  private hasChanged(id: string): boolean {
+    return this.changeTests.get(id)?.some((test) => test()) ?? true;
   }
 
   private check(action: FaultAction, i: number, ids: Set<string>): Planned {

@@ -50,20 +50,28 @@ function among(target: NodeTarget | undefined): (id: string) => boolean {
  * values that later messages get.
  */
 export function shaping(
-  { streams }: FaultSite,
+  site: FaultSite,
   id: string,
   shape: (fate: Fate, draws: Random, lane: MessageType, bytes: number) => void,
 ): EffectOn {
+  let hasChanged = false;
+  site.changesIf(id, () => hasChanged);
   return (link) => {
     const lanes = new Map<MessageType, Random>();
     return {
       shape(fate, lane, bytes) {
         let draws = lanes.get(lane);
         if (draws === undefined) {
-          draws = streams.stream(`fault/${id}/${link.name}/${lane.type}`);
+          draws = site.streams.stream(`fault/${id}/${link.name}/${lane.type}`);
           lanes.set(lane, draws);
         }
+        const { isLost, delayUs, copies, isDamaged } = fate;
         shape(fate, draws, lane, bytes);
+        hasChanged ||=
+          fate.isLost !== isLost ||
+          fate.delayUs !== delayUs ||
+          fate.copies !== copies ||
+          fate.isDamaged !== isDamaged;
       },
     };
   };

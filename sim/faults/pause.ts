@@ -1,3 +1,4 @@
+import type { Machine } from '../machine/machine.ts';
 import type { FaultBase, FaultKind } from './fault-kind.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
@@ -12,11 +13,19 @@ export interface Pause extends FaultBase {
 
 export const pause: FaultKind<Pause> = {
   describe: ({ node }) => `pause ${describeTarget(node)}`,
-  start(site, { node }) {
-    const machines = nodesOf(node).map((id) => site.machine(id));
+  start(site, { id, node }) {
+    const machines = nodesOf(node).map((name) => site.machine(name));
+    for (const machine of machines) site.changesIf(id, hasWorkWaiting(machine));
     for (const machine of machines) machine.pause();
     return () => {
       for (const machine of machines) machine.resume();
     };
   },
 };
+
+/** Returns a test of whether a pause that starts now has held up any of a node's work. */
+function hasWorkWaiting(machine: Machine): () => boolean {
+  const { life, hardware } = machine;
+  // A crash discards the waiting events, and work on a CPU is not among them.
+  return () => machine.life !== life || hardware !== undefined || (life?.parked.length ?? 0) > 0;
+}

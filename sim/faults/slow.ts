@@ -15,9 +15,14 @@ export const slow: FaultKind<Slow> = {
   describe: ({ node, stepMs }) =>
     `slow down ${describeTarget(node)} by ${rangeText(stepMs)} ms per event`,
   start(site, { id, node, stepMs }) {
+    let hasRunCode = false;
+    site.changesIf(id, () => hasRunCode);
     const lifts = nodesOf(node).map((name) => {
       const draws = site.streams.stream(`fault/${id}/${name}`);
-      return site.machine(name).slowDown(() => drawUs(draws, stepMs));
+      return site.machine(name).slowDown(() => {
+        hasRunCode = true;
+        return drawUs(draws, stepMs);
+      });
     });
     return () => {
       for (const lift of lifts) lift();

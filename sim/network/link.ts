@@ -107,7 +107,7 @@ export class Link {
   tell(what: 'sent' | 'arrived', type: string, message: UnderWay): void {
     if (this.isQuiet()) return;
     for (const effect of this.effects.values()) {
-      if (concerns(effect, type)) effect[what]?.(message);
+      if (effect[what] !== undefined && concerns(effect, type)) effect[what](message);
     }
   }
 

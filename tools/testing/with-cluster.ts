@@ -261,10 +261,15 @@ function warnOfWeakPass(
     ...run.plan.faults.slice(0, faults.length),
     ...world.faultsStarted.filter(({ id }) => !planned.has(id) && !needNoEffect.has(id)),
   ];
+  // Among the many short runs of a property, a random loss is bound to spare some.
+  const unchanged = run.plan.faults.filter(
+    (one) => !('ppm' in one) && run.ineffectiveFaults?.includes(one.id),
+  );
+  const idleIds = [...run.idleFaults, ...unchanged.map(({ id }) => id)];
   const idle = [
-    ...idleNamedFaults(run.plan.faults.slice(faults.length), run.idleFaults),
+    ...idleNamedFaults(run.plan.faults.slice(faults.length), idleIds),
     ...own
-      .filter(({ id }) => run.idleFaults.includes(id))
+      .filter(({ id }) => idleIds.includes(id))
       .map((one) => describeFault(one, world.network.profile.style)),
   ];
   for (const fault of idle) {

@@ -27,6 +27,26 @@ export function idleReason(
   return healedMs !== undefined && targets.every(isConcrete) ? UNMET[action.kind] : undefined;
 }
 
+/** Says why a fault that has met a message or a node has changed nothing. */
+export function unchangedReason(action: FaultAction): string | undefined {
+  if (action.kind !== 'clock') return UNCHANGED[action.kind];
+  return (action.driftPpm ?? 0) === 0
+    ? 'its nodes did not read the wall clock, and timers ignore an offset; try a drift'
+    : 'its nodes used no timer or clock while it lasted';
+}
+
+const UNCHANGED: Partial<Record<FaultAction['kind'], string>> = {
+  loss: 'by chance, it lost no message that would have arrived',
+  delay: 'by chance, it delayed no message',
+  duplicate: 'by chance, it duplicated no message',
+  reorder: 'by chance, it held no message',
+  corrupt: 'by chance, it corrupted no message',
+  capacity: 'no link was full',
+  pause: 'its nodes had nothing to do while it lasted',
+  slow: 'its nodes had nothing to do while it lasted',
+  buggify: 'no call of env.buggify returned true',
+};
+
 const NO_MESSAGE = 'no message was sent on its links while it lasted';
 
 /** The reasons why a fault that has started on some nodes has met nothing. */
@@ -40,6 +60,7 @@ const UNMET: Partial<Record<FaultAction['kind'], string>> = {
   reorder: NO_MESSAGE,
   bandwidth: NO_MESSAGE,
   'disk-slow': 'its nodes waited for no fsync while it lasted',
+  'disk-error': 'no disk operation failed; its nodes may have made few or none',
   'crash-point': 'no node reached that point often enough',
   limp: 'ideal hardware cannot be slowed down; choose another with --hardware',
 };

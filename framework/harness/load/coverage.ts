@@ -5,9 +5,9 @@ import type { CommandOverrides } from '../run/make-plan.ts';
 import type { Run } from '../run/run-plan.ts';
 import { idleNamedFaults } from '../experiment/named-faults.ts';
 import { isTimed } from '../experiment/settings.ts';
-import { idleReason } from '../experiment/idle-reason.ts';
+import { idleReason, unchangedReason } from '../experiment/idle-reason.ts';
 
-type Outcome = Pick<Run, 'plan' | 'result' | 'idleFaults' | 'impact'>;
+type Outcome = Pick<Run, 'plan' | 'result' | 'idleFaults' | 'ineffectiveFaults' | 'impact'>;
 
 /** Returns the fields of a result that depend on the overrides with which its plan was drawn. */
 export function coverageOf(
@@ -21,9 +21,10 @@ export function coverageOf(
     (experiment ?? faults ?? profile) !== undefined || Object.keys(params).length > 0;
   const isChangedLab = isChanged && scenario.lab !== undefined && scenario.experiment !== undefined;
   const named = run.plan.faults.filter(({ id }) => !faults?.some((one) => one.id === id));
+  const ineffective = run.ineffectiveFaults ?? run.idleFaults;
   const idleFaults = [
-    ...run.idleFaults.filter((id) => faults?.some((one) => one.id === id)),
-    ...(experiment?.faults[0] === undefined ? [] : idleNamedFaults(named, run.idleFaults)),
+    ...ineffective.filter((id) => faults?.some((one) => one.id === id)),
+    ...(experiment?.faults[0] === undefined ? [] : idleNamedFaults(named, ineffective)),
   ];
   const isUndisturbed = run.impact?.isUndisturbed === true && (isOwnLoad || isChangedLab);
   return {
@@ -38,11 +39,14 @@ export function coverageOf(
 
 function reasonsOf(
   names: readonly string[],
-  { plan, result, impact }: Outcome,
+  { plan, result, impact, idleFaults }: Outcome,
 ): Record<string, string> {
   const reasons = names.flatMap((name) => {
     const first = plan.faults.find(({ id }) => id === name || id.startsWith(`${name} #`));
-    const reason = first && idleReason(first, result.simMs, impact?.faultsEndMs);
+    if (first === undefined) return [];
+    const reason = idleFaults.includes(first.id)
+      ? idleReason(first, result.simMs, impact?.faultsEndMs)
+      : unchangedReason(first);
     return reason === undefined ? [] : [[name, reason] as const];
   });
   return Object.fromEntries(reasons);

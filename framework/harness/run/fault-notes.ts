@@ -4,6 +4,7 @@ import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { aimedEntries } from '../define/tolerance.ts';
 import type { Finding } from '../judge/verdict.ts';
+import { excusing } from '../experiment/ineffective.ts';
 import { isOpenScenario, makePlan } from './make-plan.ts';
 import type { ScenarioTester } from './scenario-tester.ts';
 
@@ -55,7 +56,7 @@ function brokenAssumptions(
   plan: Plan,
   tester: ScenarioTester,
 ): BrokenAssumption[] {
-  const broken = tester.faultPhase.brokenBy(plan);
+  const broken = tester.faultPhase.brokenBy({ ...plan, faults: excusing(tester, plan.faults) });
   if (broken.length === 0) return [];
   // An experiment with named faults has none of the scenario's own.
   const own = plan.checksProgress === true ? [] : brokenByScenario(scenario, tester);

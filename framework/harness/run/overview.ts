@@ -10,6 +10,7 @@ import { serviceOf, workOf, type Service } from './service.ts';
 import type { RunResult } from '../judge/result.ts';
 import { measureClients, measureRun } from './measure-run.ts';
 import type { Measurements } from '../measure/measurements.ts';
+import { ineffectiveFaults } from '../experiment/ineffective.ts';
 import { healingMs } from '../experiment/load.ts';
 import { isDistance, placementOf } from '../experiment/regions.ts';
 import { groupBy } from '../group-by.ts';
@@ -66,7 +67,7 @@ export function overviewOf(
 ): Overview {
   const { plan, world } = tester;
   const { profile, disk, clocks, hardware } = plan;
-  const idle = new Set(world.idleFaults);
+  const ineffective = ineffectiveFaults(world);
   const healedMs = tester.faultPhase.hasStarted ? world.healedMs : undefined;
   const slowPpm = world
     .nodeIds()
@@ -87,7 +88,7 @@ export function overviewOf(
     clocks,
     hardware,
     faults: world.faultsStarted
-      .filter((fault) => !idle.has(fault.id) && !isDistance(fault))
+      .filter((fault) => !ineffective.has(fault.id) && !isDistance(fault))
       .map((fault) => ({ ...fault, ...world.describedFault(fault.id) })),
     hasTolerance: scenario.experiment !== undefined && tolerance !== undefined,
     network: tolerance && {

@@ -33,6 +33,7 @@ import type { Finding, Judging } from '../judge/verdict.ts';
 import type { FindPart, RunCode } from './earlier-parts.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
 import { faultLimitsOf, withTargets, type LimitOptions } from './fault-limits.ts';
+import { ineffectiveFaults } from '../experiment/ineffective.ts';
 import { withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
@@ -114,6 +115,8 @@ export interface Run {
   readonly idleFaults: readonly string[];
   /** The subset of `idleFaults` that did start, but matched no node or reached no crash point. */
   readonly unmatchedTargets: readonly string[];
+  /** `idleFaults`, and the faults that met a message or a node but changed nothing. */
+  readonly ineffectiveFaults?: readonly string[] | undefined;
   /** The faults that `t.keepHealthy` has kept past their planned end, with their real end. */
   readonly prolongedFaults?: World['prolongedFaults'] | undefined;
   /** The event in which each crash point has crashed its node, by the fault's ID. */
@@ -198,6 +201,7 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     unmatchedOverrides: tester.world.network.overrides.unmatched,
     unmatchedSkips: [...world.unmatchedSkips],
     idleFaults: tester.world.idleFaults,
+    ineffectiveFaults: [...ineffectiveFaults(world)],
     unmatchedTargets: tester.world.unmatchedTargets,
     prolongedFaults: tester.world.prolongedFaults,
     crashEvents: world.crashEvents,
