@@ -2,7 +2,10 @@ import { rangeProblem, rangeText, type FaultBase, type FaultKind } from './fault
 import { drawUs } from './message-rule.ts';
 import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 
-/** Slows nodes down: each step of their code keeps them busy for a random time. */
+/**
+ * Slows nodes down: after each event, a node is busy for a random time. That delays its next event,
+ * but not the messages that the present one sends.
+ */
 export interface Slow extends FaultBase {
   readonly kind: 'slow';
   readonly node: NodeTarget;
@@ -13,7 +16,7 @@ export interface Slow extends FaultBase {
 export const slow: FaultKind<Slow> = {
   problem: ({ stepMs }) => rangeProblem('stepMs', stepMs),
   describe: ({ node, stepMs }) =>
-    `slow down ${describeTarget(node)} by ${rangeText(stepMs)} ms per event`,
+    `slow down ${describeTarget(node)} (after each event, its next one waits ${rangeText(stepMs)} ms)`,
   start(site, { id, node, stepMs }) {
     let hasRunCode = false;
     site.changesIf(id, () => hasRunCode);
