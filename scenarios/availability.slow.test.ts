@@ -46,7 +46,11 @@ describe('a Raft that cannot fail over', () => {
   test.for<[Settings, string, string]>([
     [{ crash: 's0@2s..4s' }, 'unserved', 's0 was down'],
     [{ crash: 's0,s1@2s' }, 'excused', '2 of 3 servers were down'],
-    [{ crash: 's0', loss: '11%' }, 'excused', 's0 was down and 11% of the messages were lost'],
+    [
+      { partition: 's0', loss: '11%' },
+      'excused',
+      's0 was cut off and 11% of the messages were lost',
+    ],
   ])('passes %j, but is not said to have kept working', async ([settings, outcome, condition]) => {
     const { result } = await runExperiment('raft', { ...SMALL, ...settings, time: '5s', layers });
 

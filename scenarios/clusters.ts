@@ -31,6 +31,7 @@ export function toleranceOf(
     maxLossPpm: requestLossPpm,
     maxRoundTripMs: requestDelayMs[1],
     slowNetwork: SLOW_NETWORK,
+    coversPauses: true,
     excused({ down, cutOff }) {
       const lost = [...down, ...cutOff];
       const isTolerated =

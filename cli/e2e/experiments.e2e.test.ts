@@ -77,3 +77,13 @@ test.for([
   expect(code).toBe(64);
   expect(err).toContain(`use ${ours}`);
 });
+
+test('a guessed option prints a file of faults, which the headline then names', async () => {
+  const { code, err } = await faultlab('run raft --duplicate 10%');
+  writeFileSync(join(cwd, 'guess.json'), err.trim().split('\n').at(-1)!);
+  const { out } = await faultlab('run raft --time 3s --rate 5 --faults guess.json');
+
+  expect(code).toBe(64);
+  expect(out).toMatch(/^pass {2}raft --time 3s --rate 5 --faults guess.json {2}seed 1/);
+  expect(out).toMatch(/faults +duplicate/);
+});

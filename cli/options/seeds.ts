@@ -8,7 +8,7 @@ import {
 } from '../../framework/harness/define/seed-range.ts';
 import { ExitCode, worstExitCode } from '../../framework/harness/judge/exit-code.ts';
 import { onInterrupt } from '../terminal/interrupt.ts';
-import { durationMs } from '../../framework/harness/experiment/settings.ts';
+import { durationMs } from '../../framework/harness/experiment/amounts.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 
 /** The options that select the seeds of a sweep, as a range or as a time limit. */

@@ -19,6 +19,7 @@ import type { TargetOptions } from './target-options.ts';
 import { readText } from '../../framework/harness/files/node-read-text.ts';
 import type { CodeRuntime } from '../../framework/harness/define/code-runtime.ts';
 import { codeOfPlan } from '../../framework/harness/regression/node-code-paths.ts';
+import { optionName } from '../../framework/harness/experiment/fault-options.ts';
 import { settingNames } from '../../framework/harness/experiment/settings.ts';
 
 /** The options of a command that takes one run as its argument. */
@@ -90,8 +91,8 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const given = unfit.find((name) => options[name] !== undefined);
   if (given !== undefined) {
     throw new UsageError(
-      `--${given} cannot be used with a plan, because the plan already fixes the seed and ` +
-        'all settings',
+      `--${optionName(given)} cannot be used with a plan, because the plan already fixes ` +
+        'the seed and all settings',
     );
   }
   if (isFolder) rejectCourseTest(what);

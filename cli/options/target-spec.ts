@@ -29,6 +29,7 @@ export function targetSpec(scenario: string, options: TargetOptions & EachSeedOp
   if (unpaired !== undefined) throw new UsageError(`--set: expected key=value, not "${unpaired}"`);
   const params = { ...parseSettings(set), ...Object.fromEntries(files) } as JsonObject;
   const experiment = parseExperiment(options, '--');
+  const faultsFile = faults === 'auto' ? undefined : faults;
   return {
     scenario,
     // Only an experiment's plan is slow to draw.
@@ -44,7 +45,8 @@ export function targetSpec(scenario: string, options: TargetOptions & EachSeedOp
     overrides: {
       ...worldChoicesOf(options),
       params,
-      faults: faults === undefined || faults === 'auto' ? undefined : faultsOf(faults, options),
+      faults: faultsFile === undefined ? undefined : faultsOf(faultsFile, options),
+      faultsFile,
       experiment,
       timeoutMs: parseTimeout(options.timeout),
     },

@@ -27,8 +27,12 @@ export function sweepHeader(runs: Runs, { range, whole, shard, hunt }: SweepPart
   const { overrides, isStrict = false, hasAutoFaults } = targetSpec(scenario, options);
   const { experiment } = overrides;
   const meant = JSON.stringify([
-    // The spelling of a setting does not change the runs.
-    { ...overrides, experiment: experiment && { ...experiment, settings: undefined } },
+    // Neither the spelling of a setting nor the name of a file changes the runs.
+    {
+      ...overrides,
+      faultsFile: undefined,
+      experiment: experiment && { ...experiment, settings: undefined },
+    },
     isStrict,
     options.bug,
     ...(hasAutoFaults ? ['auto'] : []),

@@ -163,7 +163,7 @@ export class TestFaults {
     const names = [nodes].flat().flatMap((list) => list.split(',').map((name) => name.trim()));
     if (names.every((name) => t.world.targets().includes(name))) return names;
     const problem = names.includes('random')
-      ? '"random" is a series of faults; pass it as the option "crash" or "partition"'
+      ? '"random" is a series of faults; pass it as the option "crash", "partition" or "pause"'
       : unknownTargetProblem(names, topology);
     if (problem !== undefined) throw new UsageError(`${method}: ${problem}`);
     const state = { ...t.selectors.roleState(), reserved };

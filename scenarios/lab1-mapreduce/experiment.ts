@@ -6,7 +6,7 @@ import {
   type ExperimentSupport,
 } from '../../framework/harness/define/experiment-support.ts';
 import { sum } from '../../framework/harness/sum.ts';
-import { MAX_TIME_MS } from '../../framework/harness/experiment/settings.ts';
+import { MAX_TIME_MS } from '../../framework/harness/experiment/amounts.ts';
 import type { MapReduceLayers } from '../../mapreduce/index.ts';
 
 /** The maximum number of generated input files. A longer job gets longer tasks instead. */

@@ -25,4 +25,6 @@ export const shardCluster: ClusterDeclaration<GroupParams> = {
   tolerance: (params) =>
     toleranceOf(slowdownOf(params) * LIMITS_MS.operation, Object.values(shardGroups(params))),
   mayWaitForServer: mayWait('makeShardClerk'),
+  // The handouts forbid only Raft to wait for one call, and not the group clerk.
+  mayOmitTimeouts: (node) => !/^g\d+\./.test(node),
 };

@@ -76,3 +76,24 @@ test.each(Object.keys(KINDS))('a fault is reported as idle without %s', async (w
   expect(world.idleFaults).toEqual(['misses']);
   expect(world.faultTimes).toEqual([{ fromUs: 10_000, untilUs: 50_000 }]);
 });
+
+test.for<[object, object]>([
+  [{ kind: 'loss', ppm: 500_000 }, { ppm: 1 }],
+  [{ kind: 'duplicate', ppm: 500_000 }, { ppm: 1 }],
+  [{ kind: 'clock', node: 'a', driftPpm: 1000 }, { node: 'b' }],
+  [
+    { kind: 'pause', node: 'b' },
+    { atMs: 150, untilMs: 160 },
+  ],
+  [
+    { kind: 'slow', node: 'b', stepMs: [1, 1] },
+    { atMs: 150, untilMs: 160 },
+  ],
+])('%j has an effect, but none with %j', async ([fault, change]) => {
+  const isIneffective = async (fields: object): Promise<true | undefined> =>
+    (await run([{ id: 'f', ...during, ...fields } as FaultAction])).describedFault('f')
+      .isIneffective;
+
+  expect(await isIneffective(fault)).toBeUndefined();
+  expect(await isIneffective({ ...fault, ...change })).toBe(true);
+});

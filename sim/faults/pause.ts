@@ -9,16 +9,22 @@ import { describeTarget, nodesOf, type NodeTarget } from './target.ts';
 export interface Pause extends FaultBase {
   readonly kind: 'pause';
   readonly node: NodeTarget;
+  /**
+   * True if a user has asked for the pause, and false if a scenario has drawn it. Faultlab sets
+   * this field. Messages then also wait for a node whose program has not started, instead of being
+   * lost, and a lab must keep working without the node. Default: false.
+   */
+  readonly isChosen?: boolean | undefined;
 }
 
 export const pause: FaultKind<Pause> = {
   describe: ({ node }) => `pause ${describeTarget(node)}`,
-  start(site, { id, node }) {
+  start(site, { id, node, isChosen = false }) {
     const machines = nodesOf(node).map((name) => site.machine(name));
     for (const machine of machines) site.changesIf(id, hasWorkWaiting(machine));
-    for (const machine of machines) machine.pause();
+    for (const machine of machines) machine.pause(isChosen);
     return () => {
-      for (const machine of machines) machine.resume();
+      for (const machine of machines) machine.resume(isChosen);
     };
   },
 };

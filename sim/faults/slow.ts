@@ -16,7 +16,8 @@ export interface Slow extends FaultBase {
 export const slow: FaultKind<Slow> = {
   problem: ({ stepMs }) => rangeProblem('stepMs', stepMs),
   describe: ({ node, stepMs }) =>
-    `slow down ${describeTarget(node)} (after each event, its next one waits ${rangeText(stepMs)} ms)`,
+    `slow down ${describeTarget(node)} ` +
+    `(after each event, its next one waits ${rangeText(stepMs)} ms)`,
   start(site, { id, node, stepMs }) {
     let hasRunCode = false;
     site.changesIf(id, () => hasRunCode);

@@ -18,6 +18,8 @@ export class Call {
   /** Delivers the outcome. Cleared once it was called or the caller died, to free memory. */
   resolve: ((reply: unknown) => void) | undefined = undefined;
   timeOut: SimEvent | undefined = undefined;
+  /** False if the caller waits for as long as the server is up and reachable. */
+  canTimeOut = false;
   /**
    * True once the caller was told that the call failed. If the server handles the request after
    * that, the request is counted in `Counters.late`.

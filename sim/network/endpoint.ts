@@ -56,3 +56,16 @@ export interface Endpoint {
    */
   orphans?: Set<(payload: unknown, from: string) => boolean>;
 }
+
+/**
+ * Returns a handler for a node whose program has not started yet. It looks up the program's own
+ * handler when it runs, and calls `missing` if there is none.
+ */
+export function laterHandler<Missing>(
+  endpoint: Endpoint,
+  table: 'calls' | 'messages',
+  type: string,
+  missing: () => Missing,
+): (payload: never, from: string) => Missing {
+  return (payload, from) => (endpoint[table].get(type) ?? missing)(payload, from) as Missing;
+}

@@ -5,7 +5,7 @@ import type { Incarnation } from '../node/incarnation.ts';
 import { PlanError } from '../plan/plan-error.ts';
 import type { Streams } from '../random/streams.ts';
 import { Counters } from './counters.ts';
-import type { Endpoint, MessageHandler } from './endpoint.ts';
+import { laterHandler, type Endpoint, type MessageHandler } from './endpoint.ts';
 import type { Fate } from './fate.ts';
 import { Message, type Flight } from './flight.ts';
 import type { InTransit } from './in-transit.ts';
@@ -19,7 +19,7 @@ import {
   type Interceptor,
   type MessageOverride,
 } from './override.ts';
-import { pack, recorded, weighted, type Payload } from './payload.ts';
+import { isUnchanged, pack, recorded, weighted, type Payload } from './payload.ts';
 import { profileByName, type NetworkProfile } from './profile.ts';
 import type { Rewriter, Wiretap } from './wiretap.ts';
 
@@ -369,8 +369,9 @@ export class Network {
     const up = endpoint?.up;
     if (up === undefined) return this.lose(link, lane, n);
     const handler = endpoint?.messages.get(lane.type);
-    if (handler === undefined) return this.unknown(link, lane, n);
-    message.handler = handler;
+    if (handler === undefined && !up.awaitsHandlers) return this.unknown(link, lane, n);
+    message.handler =
+      handler ?? laterHandler(endpoint!, 'messages', lane.type, () => this.unknown(link, lane, n));
     this.kernel.enter(up, lane.label, callHandler, message);
   };
 
@@ -487,13 +488,4 @@ function resetFate(fate: Fate): void {
 
 function callHandler({ handler, payload, link }: Message): unknown {
   return handler?.(payload.value as never, link.from);
-}
-
-function isUnchanged(value: unknown, { bytes, hash }: Payload): boolean {
-  try {
-    const now = pack(value);
-    return weighted(now, bytes - now.bytes).hash === hash;
-  } catch {
-    return false;
-  }
 }

@@ -202,6 +202,16 @@ function copyObject(value: object, depth: number): unknown {
   return copyRecord(value, depth);
 }
 
+/** Returns true if a value still has the content with which it was packed. */
+export function isUnchanged(value: unknown, packed: Payload): boolean {
+  try {
+    const now = pack(value);
+    return weighted(now, packed.bytes - now.bytes).hash === packed.hash;
+  } catch {
+    return false;
+  }
+}
+
 function copyRecord(value: object, depth: number): Record<string, unknown> {
   const shape = shapes.of(value, depth);
   fold(shape.hash);

@@ -5,7 +5,13 @@ import { isPromise, type Incarnation } from '../node/incarnation.ts';
 import { Backoff } from './backoff.ts';
 import { BulkReply } from './bulk.ts';
 import { Call, Refusal, Reply, Request, type Landing } from './call.ts';
-import type { CallHandler, CallOptions, Endpoint, ReplyToken } from './endpoint.ts';
+import {
+  laterHandler,
+  type CallHandler,
+  type CallOptions,
+  type Endpoint,
+  type ReplyToken,
+} from './endpoint.ts';
 import { LaterReply } from './later-reply.ts';
 import type { WayBack } from './link.ts';
 import { waitUs, type Network } from './network.ts';
@@ -90,6 +96,7 @@ export class Rpc implements Landing {
       const at = kernel.stepNow + (call.timed?.timeoutUs ?? trueUs);
       if (options?.timeoutMs === undefined)
         this.defaultTimeoutsEndUs = Math.max(this.defaultTimeoutsEndUs, at);
+      call.canTimeOut = options?.waitsForHandler !== true;
       const usual = options?.timeoutMs === undefined ? this.expireDefault : this.expireOwn;
       const expire = options?.waitsForHandler === true ? this.expireUnlessServed(timeoutUs) : usual;
       call.timeOut = kernel.schedule('timer', caller, at, expire, TIME_OUT, 0, undefined, call);
@@ -133,6 +140,13 @@ export class Rpc implements Landing {
     }
   }
 
+  /** Returns the nodes that wait, without a timeout, for the reply of a call to a node. */
+  blockedCallers(node: string): string[] {
+    return this.serving
+      .filter((call) => call.link.to === node && call.resolve !== undefined && !call.canTimeOut)
+      .map(({ caller }) => caller.id);
+  }
+
   /**
    * Handles a node crash: drops the node's own calls, and lets the calls that it was serving fail.
    */
@@ -163,7 +177,7 @@ export class Rpc implements Landing {
       return;
     }
     const handler = endpoint?.calls.get(call.method);
-    if (handler === undefined) return this.unhandled(call);
+    if (handler === undefined && !server.awaitsHandlers) return this.unhandled(call);
     if (call.hasFailed) {
       network.counters.late++;
       network.kernel.tell({ kind: 'late', node: link.to, label: call.method, from: link.from, n });
@@ -174,7 +188,7 @@ export class Rpc implements Landing {
     if (isBusy) this.startServing(call, server);
     request.arrival = network.kernel.event;
     request.server = server;
-    request.handler = handler;
+    request.handler = handler ?? laterHandler(endpoint!, 'calls', call.method, () => UNKNOWN);
     network.kernel.enter(server, lane.label, this.handle, request);
   }
 

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../framework/harness/define/plan.ts';
-import { MAX_TIME_MS } from '../../framework/harness/experiment/settings.ts';
+import { MAX_TIME_MS } from '../../framework/harness/experiment/amounts.ts';
 
 /** A node validates its whole chain after each restart, so a run's cost is quadratic in this. */
 const MAX_BLOCKS = 1000;

@@ -193,3 +193,19 @@ test.each(['kv', 'kvraft'] as const)('-0 is a valid time and version in %s', (la
     expect(await cluster.client().put('k', 'v', -0)).toBe('OK');
   }),
 );
+
+test('the side "all" of a cut includes the clients that the body adds', () =>
+  withCluster('kv', { cut: 'server:all@0s..2s' }, async (kv) => {
+    // The replies are lost, so the client cannot know that its first put was applied.
+    expect(await kv.client().put('k', 'v', 0)).toBe('ErrMaybe');
+    expect(kv.now()).toBeGreaterThan(2000);
+  }));
+
+test('a paused leader is replaced', () =>
+  withCluster('kvraft', { pause: 'leader@2s' }, async (cluster) => {
+    await cluster.sleep(1990);
+    const first = await cluster.leader();
+    await cluster.sleep(100);
+    await cluster.client().put('k', 'v', 0);
+    expect(await cluster.leader()).not.toBe(first);
+  }));

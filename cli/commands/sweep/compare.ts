@@ -1,7 +1,7 @@
 /** `sweep --vary`: runs one ordinary sweep per row, each with the same seeds. */
 import { seedCount } from '../../../framework/harness/define/seed-range.ts';
 import { shownValue } from '../../../framework/harness/experiment/identity.ts';
-import { faultSettings } from '../../../framework/harness/experiment/settings.ts';
+import { faultSettings } from '../../../framework/harness/experiment/fault-options.ts';
 import type { ComparisonRow, SweepHeader } from '../../../framework/harness/files/sweep-file.ts';
 import { ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
@@ -14,7 +14,13 @@ import type { TargetOptions } from '../../options/target-options.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { placeOf, sweep, type SweepJob } from '../../running/sweep-runs.ts';
 import { Runs } from '../../runs.ts';
-import { combinationsOf, optionsOfRow, parseVariables, VARIED_OPTIONS } from './variables.ts';
+import {
+  combinationsOf,
+  optionsOfRow,
+  parseVariables,
+  VARIED_OPTIONS,
+  YIELDING_OPTIONS,
+} from './variables.ts';
 import { availableCores } from '../../../framework/harness/workers/node-cores.ts';
 import type { SweepSummary } from '../../../framework/harness/sweep/summary.ts';
 import { sweepHeader } from '../../running/sweep-header.ts';
@@ -25,9 +31,12 @@ export interface CompareOptions extends TargetOptions, SeedOptions, JobsOption {
   readonly onlyFailed?: boolean | undefined;
 }
 
-interface Row {
+interface RowTarget {
   readonly scenario: string;
   readonly options: TargetOptions;
+}
+
+interface Row extends RowTarget {
   readonly place: ComparisonRow;
 }
 
@@ -61,7 +70,7 @@ export async function compare(
   const summaries: SweepSummary[] = [];
   try {
     const rows: CheckedRow[] = [];
-    for (const row of rowsOf(scenarios, { ...options, faultFiles: new Map() }))
+    for (const row of await rowsOf(scenarios, { ...options, faultFiles: new Map() }, opener))
       rows.push(await checkRow(row, opener, job));
     for (const row of rows) {
       if (job.bail?.isReached === true || interrupted.aborted) break;
@@ -106,12 +115,21 @@ function rejectChanged(row: CheckedRow, { code, settings }: SweepHeader): void {
   );
 }
 
-function rowsOf(scenarios: readonly string[], options: CompareOptions): Row[] {
+async function rowsOf(
+  scenarios: readonly string[],
+  options: CompareOptions,
+  opener: RowOpener,
+): Promise<Row[]> {
   const variables = parseVariables(options.vary ?? [], options);
   const combinations = combinationsOf(variables, scenarios.length);
   const fixed = optionWords(options).map((word, i, all) =>
-    all[i - 1] === '--loss' ? shownValue('loss', word) : word,
+    all[i - 1]?.startsWith('--') ? shownValue(all[i - 1]!.slice(2), word) : word,
   );
+  const params = new Map<string, readonly string[]>();
+  if (variables.some(({ name }) => YIELDING_OPTIONS.includes(name))) {
+    for (const scenario of scenarios)
+      params.set(scenario, await yieldingParams({ scenario, options }, opener));
+  }
   const title = [...scenarios, ...fixed].join(' ');
   const comparison = planHash([title, variables]).slice(0, 8);
   const pairs = combinations.flatMap((given) => scenarios.map((scenario) => ({ given, scenario })));
@@ -126,8 +144,20 @@ function rowsOf(scenarios: readonly string[], options: CompareOptions): Row[] {
       values,
       measures: options.measure,
     };
-    return { scenario, options: optionsOfRow(options, given), place };
+    return { scenario, options: optionsOfRow(options, given, params.get(scenario)), place };
   });
+}
+
+/** Returns those of {@link YIELDING_OPTIONS} that are parameters of a scenario. */
+async function yieldingParams(target: RowTarget, opener: RowOpener): Promise<readonly string[]> {
+  try {
+    const { params = [] } = (await opener.open(target)).info;
+    return YIELDING_OPTIONS.filter((name) => params.includes(name));
+  } catch (error) {
+    // The scenario may need the varied parameter. If not, its rows report the error.
+    if ((error as Error).name === 'ParamsError') return YIELDING_OPTIONS;
+    throw error;
+  }
 }
 
 /**
@@ -182,7 +212,7 @@ class RowOpener {
     this.jobs = jobs;
   }
 
-  async open({ scenario, options }: Row): Promise<Runs> {
+  async open({ scenario, options }: RowTarget): Promise<Runs> {
     try {
       return (this.runs = await Runs.next(
         this.runs,

@@ -29,3 +29,10 @@ test.for([
 ] as const)('%j is rejected', ([words, message]) => {
   expect(() => rowsOf(words, { time: '1s', set: ['keys=1'] })).toThrow(message);
 });
+
+test('a plus stays the sign of a drift, and a parameter wins over a newer option', () => {
+  expect(rowsOf(['clock=s0+s1=+5%', 'disk-error=all=1%'])).toEqual([
+    '--clock s0,s1=+5% --disk-error all=1%',
+  ]);
+  expect(optionsOfRow({}, [['pause', '5']], ['pause'])).toEqual({ set: ['pause=5'] });
+});

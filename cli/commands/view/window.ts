@@ -1,6 +1,7 @@
 /** Chooses the part of a run that a page draws. Its graphs always cover the whole run. */
 import { healingMs } from '../../../framework/harness/experiment/load.ts';
-import { parseExperiment, timesOf } from '../../../framework/harness/experiment/settings.ts';
+import { timesOf } from '../../../framework/harness/experiment/amounts.ts';
+import { parseExperiment } from '../../../framework/harness/experiment/settings.ts';
 import { isAsExpected } from '../../../framework/harness/judge/result.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import type { IntervalUs } from '../../../framework/harness/measure/outages.ts';

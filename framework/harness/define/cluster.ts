@@ -51,6 +51,11 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
   neededServers?(cluster: C, client: string): readonly string[];
   /** Returns true if a client may wait for as long as its server is cut off. Default: false. */
   mayWaitForServer?(t: Tester<P, object>): boolean;
+  /**
+   * Returns true if a node need not give its calls a timeout. The service may then stall while such
+   * a call waits for a paused node. Default: false.
+   */
+  mayOmitTimeouts?(node: string): boolean;
   /** Returns the group that has served a client's latest operation. Default: it is unknown. */
   servingGroup?(cluster: C, client: string): string | undefined;
   /**
@@ -89,6 +94,8 @@ export interface ToleratedFaults {
     | undefined;
   /** The time for which a node still counts as lost after its fault, in ms. Default: 0. */
   readonly recoveryMs?: number | undefined;
+  /** True if a node that the user has paused counts as cut off. Default: no progress is due. */
+  readonly coversPauses?: boolean | undefined;
   /** True if a client may wait beyond the limit while others are served. Default: false. */
   readonly mayStarve?: boolean | undefined;
   /**

@@ -88,6 +88,8 @@ export interface Plan extends Omit<Decisions, 'drawnFromProfiles'> {
   readonly isDiskSearched?: boolean | undefined;
   /** The experiment that the plan was drawn for. It labels the run, and does not change it. */
   readonly experiment?: ExperimentIdentity | undefined;
+  /** The value of `--faults` that the plan was drawn with. It only labels the run. */
+  readonly faultsFile?: string | undefined;
   /** The code that the plan was run with. A replay uses it unless other code is given. */
   readonly code?: PlanCode | undefined;
 }

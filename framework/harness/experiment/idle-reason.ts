@@ -23,6 +23,8 @@ export function idleReason(
     return `it was planned for ${atMs} ms, but all faults ended at ${Math.round(healedMs)} ms`;
   if ('types' in action && action.types !== undefined)
     return `no message had the type ${action.types.join(' or ')}`;
+  if (action.kind === 'cut' && (action.from ?? action.to) !== undefined)
+    return "it lost no message; on the labs' networks, this kind lets replies pass, unlike --cut";
   // Without these facts, the fault may have been cancelled or may have picked no node.
   return healedMs !== undefined && targets.every(isConcrete) ? UNMET[action.kind] : undefined;
 }

@@ -1,4 +1,5 @@
 /** Compares the loss and the latency of the moment with what a service tolerates. */
+import { describeShare } from '../../../sim/faults/message-rule.ts';
 import type { FaultAction, NetworkProfile } from '../../../sim/index.ts';
 import type { ToleratedFaults } from '../define/cluster.ts';
 import { longestDelayMs } from './regions.ts';
@@ -47,8 +48,10 @@ export function networkStateOf(
     isWithin(tolerance.slowNetwork) && faults.every(isEverywhere) && profile.style === 'labrpc';
   const share = `${lossPpm / 10_000}%`;
   const lost = losses.every(isEverywhere) ? `${share} of the` : `up to ${share} of some nodes'`;
+  const cuts = losses.filter(({ ppm, from, to }) => ppm === MILLION && (from ?? to) !== undefined);
+  const messages = cuts.map((cut) => describeShare(cut)).join(' and ') || `${lost} messages`;
   const lossText = losses.some(({ ppm }) => ppm > 0)
-    ? `${lost} messages were lost`
+    ? `${messages} were lost`
     : `the network profile had a loss rate of ${share}`;
   return {
     quality: isWithin(tolerance) ? 'good' : isSlow ? 'slow' : 'bad',

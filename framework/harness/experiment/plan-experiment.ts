@@ -10,6 +10,7 @@ import {
   type Load,
   type FaultCycle,
 } from './load.ts';
+import { settingName } from './fault-options.ts';
 import { namedFaults } from './named-faults.ts';
 import { plannedTopology } from './scenario-nodes.ts';
 import { isTimed, type Experiment, type NamedChange } from './settings.ts';
@@ -95,7 +96,7 @@ function rejectScripted(scenario: Scenario, { prefix, faults, changes, timeMs }:
   if (scenario.isBuiltIn !== true || scenario.experiment !== undefined) return;
   const setting = (faults[0] ?? changes?.[0])?.kind ?? (timeMs === undefined ? 'rate' : 'time');
   throw new PlanError(
-    `${prefix}${setting}: ${scenario.name} relies on its own faults and load; ` +
+    `${settingName(setting, prefix)}: ${scenario.name} relies on its own faults and load; ` +
       'name a lab or a system instead, such as raft or paxos',
   );
 }

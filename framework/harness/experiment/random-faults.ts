@@ -1,4 +1,4 @@
-/** Draws crashes and partitions that repeat throughout a window, at a constant density. */
+/** Draws crashes, partitions and pauses that repeat throughout a window, at a constant density. */
 import type { FaultAction, Random } from '../../../sim/index.ts';
 import {
   faultOnNodes,
@@ -9,7 +9,7 @@ import {
 } from './selectors.ts';
 import { otherSide, type Topology } from './topology.ts';
 
-/** The longest fault and the longest pause between two faults. Raft can elect a leader in each. */
+/** The longest fault and the longest gap between two faults. Raft can elect a leader in each. */
 const PACE_MS = 2000;
 
 /** A quick restart takes at most this long, so that other nodes rarely notice the crash. */
@@ -43,7 +43,7 @@ export function drawRandomFaults(
   const servers = topology.servers.filter((id) =>
     kind === 'crash'
       ? !neverCrash.includes(id) && !cannotRestart.includes(id)
-      : otherSide([id], topology).length > 0,
+      : kind === 'pause' || otherSide([id], topology).length > 0,
   );
   if (servers.length === 0) return undefined;
   const isDurable = recoveryMs === undefined;

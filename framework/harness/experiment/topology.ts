@@ -1,9 +1,11 @@
+import type { World } from '../../../sim/index.ts';
 import type { NodeSets, ToleratedFaults } from '../define/cluster.ts';
 import type { PlannedNode } from '../define/auto-faults.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { Span } from '../define/span.ts';
 import type { Tester } from '../define/tester.ts';
+import { groupBy } from '../group-by.ts';
 
 /** The nodes of one plan, classified by the declaration of its cluster. */
 export interface Topology {
@@ -24,6 +26,8 @@ export interface Topology {
   readonly cannotRestart: readonly string[];
   /** The nodes that lose their state in a crash. */
   readonly fragile: readonly string[];
+  /** The nodes whose disk is also that of another node. */
+  readonly sharingDisks: readonly string[];
   /** The time that must separate two crashes, in ms. Undefined if no node is fragile. */
   readonly recoveryMs?: number | undefined;
   /** The servers that may be away only briefly, and the limit in ms. */
@@ -51,7 +55,7 @@ export function topologyOf(
   scenario: Scenario,
   plan: Plan,
   nodes: readonly PlannedNode[],
-  regionOf: (id: string) => string | undefined,
+  world: Pick<World, 'machine'>,
 ): Topology {
   const { cluster, experiment = {}, selectors, isBuiltIn = false, job } = scenario;
   const { params } = plan;
@@ -68,6 +72,8 @@ export function topologyOf(
   const clients = idsOf(
     ({ id, isClient }) => cluster?.isClient?.(id) ?? (isClient && (!declared || entries.has(id))),
   );
+  const regionOf = (id: string): string | undefined => world.machine(id).labels['region'];
+  const byDisk = groupBy(nodes, ({ id }) => world.machine(id).disk);
   const limits = scenario.crashLimits?.(params);
   const clientsRestart = limits?.clientsRestart ?? !isBuiltIn;
   return {
@@ -86,6 +92,7 @@ export function topologyOf(
       ...(clientsRestart ? [] : clients),
     ],
     fragile: limits?.fragile ?? [],
+    sharingDisks: idsOf(({ id }) => byDisk.get(world.machine(id).disk)!.length > 1),
     recoveryMs: recoveryMsOf(scenario, plan),
     briefLosses: cluster?.briefLosses?.(params),
     tolerance: cluster?.tolerance?.(params),

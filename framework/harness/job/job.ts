@@ -70,6 +70,8 @@ export interface TargetInfo {
   readonly probes: readonly ProbeBound[];
   readonly atLeast: Readonly<Record<string, number>>;
   readonly expect: Verdict;
+  /** The names of all parameters. */
+  readonly params?: readonly string[];
   /** Names of the parameters that set the number of nodes. */
   readonly sizes: readonly string[];
   readonly lighterParams?: Scenario['lighterParams'];
@@ -155,6 +157,7 @@ export interface JobReport {
   readonly unmatchedSkips?: Run['unmatchedSkips'];
   /** IDs of the faults that had no effect. */
   readonly idleFaults: readonly string[];
+  readonly ineffectiveFaults?: Run['ineffectiveFaults'];
   readonly prolongedFaults?: Run['prolongedFaults'];
   readonly impact?: Run['impact'];
   /** Set only if the run has passed and the job set `isTraced`. */
@@ -267,6 +270,7 @@ export async function runJob(
     unmatchedOverrides,
     unmatchedSkips: run.unmatchedSkips,
     idleFaults,
+    ineffectiveFaults: run.ineffectiveFaults,
     prolongedFaults: run.prolongedFaults,
     impact: run.impact,
     overview: run.overview,

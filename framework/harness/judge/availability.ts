@@ -4,7 +4,7 @@
  * The outcomes of a period in which the faults did not change, in the order of a report:
  * - `served`: every client that asked, and could reach the survivors, was served;
  * - `unserved`: some were not, but they did not wait for as long as the limit;
- * - `waived`: a client waited while its server was cut off, which its contract allows;
+ * - `waived`: a client waited while its server was cut off or paused, which its contract allows;
  * - `excused`: the service is not declared to tolerate the faults.
  */
 export const periodOutcomes = ['served', 'unserved', 'waived', 'excused'] as const;
@@ -20,7 +20,7 @@ export interface FaultPeriod {
   readonly untilMs: number;
   /** Says what was wrong, as in `s4 was down`. */
   readonly condition: string;
-  /** The number of nodes that were down or cut off. */
+  /** The number of nodes that were down, cut off or paused. */
   readonly lostNodes: number;
   /** The longest wait of a client that was then answered, in ms. */
   readonly longestWaitMs: number;

@@ -109,6 +109,7 @@ export class ScenarioTarget {
       isEditedSolution: loaded.isEditedSolution,
       isScripted: scenario.isBuiltIn === true && scenario.experiment === undefined,
       layers: loaded.layers,
+      params: Object.keys(scenario.params.shape),
       lighterParams: scenario.lighterParams,
       ...(runtime && { runtime }),
     };

@@ -14,7 +14,7 @@ import {
   type KeyedWork,
 } from './keyed.ts';
 import { labWorld, type ExperimentSupport } from '../define/experiment-support.ts';
-import { sharePpm } from '../experiment/settings.ts';
+import { sharePpm } from '../experiment/amounts.ts';
 import { forwardMethods } from './forward-methods.ts';
 import {
   KV_OPERATIONS,

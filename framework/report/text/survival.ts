@@ -134,7 +134,7 @@ function sentence(outcome: PeriodOutcome, who: string, when: string): string {
   const sentences: Record<PeriodOutcome, string> = {
     served: `${servedText(who)} ${when}`,
     unserved: `${who} waited ${when}, but too briefly to check progress`,
-    waived: `not checked ${when}, because ${who} may wait for a server that is cut off`,
+    waived: `not checked ${when}, because ${who} may wait for a node that does not answer`,
     excused: `not checked ${when}`,
   };
   return sentences[outcome];

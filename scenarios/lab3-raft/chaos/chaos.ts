@@ -31,7 +31,7 @@ import { endingAt, endOf } from '../../../framework/harness/workload/clients.ts'
 import { noteLateness } from '../../../framework/harness/define/lateness.ts';
 import { raftCluster, raftLimitMs } from '../declaration.ts';
 import { brokenTiming, timingOf, type TimingParams } from '../timing.ts';
-import { MAX_TIME_MS } from '../../../framework/harness/experiment/settings.ts';
+import { MAX_TIME_MS } from '../../../framework/harness/experiment/amounts.ts';
 import { raftFields } from '../settings.ts';
 import { pumpField, snapshotEveryField } from '../load-fields.ts';
 
@@ -273,7 +273,7 @@ export async function startUnasked(
 ): Promise<void> {
   const { cluster } = waiter;
   await cluster.t.record({ id: by }, { op: 'append', value }, async () => {
-    const isUp = cluster.server(i) !== undefined;
+    const isUp = waiter.isRunning(i);
     const started = await waiter.ask(i, () => cluster.start(i, value));
     const isDropped = started === undefined ? !isUp : !started.isLeader;
     return isDropped ? NO_EFFECT : NO_ANSWER;
@@ -288,7 +288,7 @@ async function append(waiter: Waiter, value: string): Promise<AppendResult> {
   for (;;) {
     for (const i of servers) {
       if (!waiter.shouldAsk(i)) continue;
-      const isUp = cluster.server(i) !== undefined;
+      const isUp = waiter.isRunning(i);
       const started = await waiter.ask(i, () => cluster.start(i, value));
       // The server crashed during `start`. It may have persisted the command first, so the outcome
       // is unknown.

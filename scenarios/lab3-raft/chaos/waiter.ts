@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isChosenPause } from '../../../framework/harness/experiment/survivors.ts';
 import { TESTER } from '../../../framework/harness/run/scenario-tester.ts';
 import { eventLabel } from '../../../sim/kernel/event.ts';
 import type { Cluster, ServerChange } from '../cluster.ts';
@@ -11,6 +12,9 @@ export const pollsField: z.ZodDefault<z.ZodBoolean> = z
 
 /** A server that is not the leader is asked again after this time at the latest, in ms. */
 const ASK_AGAIN_MS = 1000;
+
+/** The interval at which a call that takes time looks whether its server is paused, in ms. */
+const PAUSE_POLL_MS = 10;
 
 const SLEEP = eventLabel('sleep');
 
@@ -27,6 +31,7 @@ const SLEEP = eventLabel('sleep');
 export class Waiter {
   readonly cluster: Cluster;
   private polls: boolean;
+  private readonly hasChosenPauses: boolean;
   /** For each server, the number of requests that it has sent and replies that it has received. */
   private readonly rpcs: number[];
   /** For each server, the time until which it is assumed not to be the leader, in ms. */
@@ -38,6 +43,7 @@ export class Waiter {
     this.cluster = cluster;
     // A single server becomes the leader without an RPC.
     this.polls = cluster.t.plan.params['polls'] !== false || cluster.size === 1;
+    this.hasChosenPauses = cluster.t.plan.faults.some(isChosenPause);
     this.rpcs = cluster.ids.map(() => 0);
     this.skippedUntilMs = cluster.ids.map(() => 0);
     if (this.polls) return;
@@ -61,13 +67,39 @@ export class Waiter {
     return this.polls || this.cluster.t.now() >= this.skippedUntilMs[i]!;
   }
 
+  /** Returns true if server `i` is up, and the user has not paused it. */
+  isRunning(i: number): boolean {
+    return this.cluster.server(i) !== undefined && !this.isPaused(i);
+  }
+
+  /** Calls server `i`, but gives up if the user pauses it, because the call would wait. */
+  unlessPaused<T>(i: number, call: () => Promise<T | undefined>): Promise<T | undefined> {
+    return this.hasChosenPauses ? this.untilPaused(i, call) : call();
+  }
+
+  private async untilPaused<T>(
+    i: number,
+    call: () => Promise<T | undefined>,
+  ): Promise<T | undefined> {
+    if (this.isPaused(i)) return undefined;
+    const result = call();
+    while (!(await this.cluster.t.inTime(PAUSE_POLL_MS, result)))
+      if (this.isPaused(i)) return undefined;
+    return await result;
+  }
+
+  private isPaused(i: number): boolean {
+    const { t, ids } = this.cluster;
+    return t.world.machine(ids[i]!).hasChosenPause;
+  }
+
   /** Calls server `i`, and records whether it is the leader. Returns undefined if it is down. */
   async ask<T extends { readonly isLeader: boolean }>(
     i: number,
     call: () => Promise<T | undefined>,
   ): Promise<T | undefined> {
     const rpcs = this.rpcs[i];
-    const result = await call();
+    const result = await this.unlessPaused(i, call);
     // The result may be outdated if the server took part in an RPC during the call.
     if (this.rpcs[i] !== rpcs) return result;
     if (result?.isLeader !== true) this.skippedUntilMs[i] = this.cluster.t.now() + ASK_AGAIN_MS;
