@@ -163,6 +163,8 @@ export interface MakeShardGroup {
    * the scenarios then extend their time limits. Default: false.
    */
   readonly mayCommitSlowly?: boolean;
+  /** See {@link MakeRsm.mayWaitForIndex}. Default: the value of the replicated state machine. */
+  readonly mayWaitForIndex?: boolean;
 }
 
 /** The outcome of a request to a group, including its retries. */

@@ -58,6 +58,8 @@ export interface MakeReplicatedKvServer {
    * create none. The simulator can run such a server many times faster.
    */
   readonly isSynchronous?: boolean;
+  /** See {@link MakeRsm.mayWaitForIndex}. Default: the value of the replicated state machine. */
+  readonly mayWaitForIndex?: boolean;
 }
 
 /**

@@ -77,7 +77,8 @@ export interface MakeRsm {
   readonly isSynchronous?: boolean;
   /**
    * True if a deposed leader may keep a request pending until another entry is applied at that
-   * request's index, which the course allows. Default: false.
+   * request's index, which the course allows. The scenarios then send further requests while one
+   * waits. Default: false.
    */
   readonly mayWaitForIndex?: boolean;
 }

@@ -60,6 +60,11 @@ export class BlackBoxJudge {
     return leading.toSorted((a, b) => term(b) - term(a))[0];
   }
 
+  /** Returns the term that a server claimed to lead when it was last polled. */
+  ledTerm(id: string): number | undefined {
+    return this.leading.get(id);
+  }
+
   started(index: number, command: Command): void {
     if (this.chosen.isChosen(index)) return this.lostPlace(index, command);
     const others = this.accepted.get(index);

@@ -156,16 +156,18 @@ function overheardHandlers(hear: Hear, ids: readonly string[], raft: Raft): Raft
         if (from !== undefined && !ids.includes(from)) return UNKNOWN;
         hear({ method, args, reply: undefined, isOwn: false });
         const answer = handler(args);
-        const answered = (reply: unknown): void => {
-          hear({ method, args, reply, isOwn: true }, from);
-        };
-        if (answer instanceof LaterReply) answer.whenAnswered(answered);
-        else if (isPromise(answer)) void answer.then(answered);
-        else answered(answer);
+        whenAnswered(answer, (reply) => hear({ method, args, reply, isOwn: true }, from));
         return answer;
       },
     ]),
   );
+}
+
+/** Calls `listener` with the reply that a handler's result stands for, as soon as it exists. */
+export function whenAnswered(answer: unknown, listener: (reply: unknown) => void): void {
+  if (answer instanceof LaterReply) answer.whenAnswered(listener);
+  else if (isPromise(answer)) void answer.then(listener);
+  else listener(answer);
 }
 
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

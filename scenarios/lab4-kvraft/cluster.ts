@@ -35,14 +35,17 @@ export function addKvServers(
   t: Tester<unknown, ReplicatedKvLayers>,
   options: Omit<ReplicasOptions<ReplicatedKvServer>, 'isSynchronous' | 'boot'>,
 ): KvReplicas {
-  const { isSynchronous = false } = t.declaredLayers().makeReplicatedKvServer;
+  const { isSynchronous = false, mayWaitForIndex } = t.declaredLayers().makeReplicatedKvServer;
   // Reject a timeout that the clerk cannot obey before any node starts.
   plannedKvClerk(t, t.declaredLayers().makeReplicatedKvClerk);
-  return new Replicas(t, {
+  const replicas: KvReplicas = new Replicas(t, {
     ...options,
     isSynchronous,
+    mayWaitForIndex,
+    addEntry: (client) => t.addNode(client, (env) => addClerk(t, env, replicas.ids).get('')),
     boot: (env, host) => t.layers(env).makeReplicatedKvServer(env, host),
   });
+  return replicas;
 }
 
 /**

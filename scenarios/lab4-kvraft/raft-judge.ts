@@ -93,6 +93,14 @@ export class RaftJudge {
     return leaders.toSorted((a, b) => b.term - a.term)[0]?.id ?? this.outside.leader(present);
   }
 
+  /** Returns the term that a server leads, from the same sources as {@link leader}. */
+  ledTerm(id: string): number | undefined {
+    const fields = this.t.world.shown.get(id);
+    return fields?.get('role') === 'leader'
+      ? (fields.get('term') as number)
+      : this.outside.ledTerm(id);
+  }
+
   /**
    * Wraps a server's `apply` callback with two checks from the course's tests: entries are applied
    * in index order, and all servers apply the same command at each index.

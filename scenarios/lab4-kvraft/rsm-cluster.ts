@@ -46,6 +46,10 @@ export class RsmCluster {
       maxRaftState,
       view,
       isSynchronous: true,
+      addEntry: () => {
+        const leader = this.replicas.ids.indexOf(this.replicas.knownLeader()!);
+        if (leader >= 0) void this.submit(leader, 'null');
+      },
       boot(env, host) {
         const counter = new Counter(t, env.id);
         const rsm = host.makeRsm(env, host, counter);

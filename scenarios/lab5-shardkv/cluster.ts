@@ -184,14 +184,16 @@ export class ShardCluster {
     describeStep(t, () => `start group ${name}`);
     const owned = gid === FIRST_GID ? Array.from({ length: shards }, (_, i) => i) : [];
     for (const shard of owned) this.moves.add(gid, shard, FIRST_NUM);
-    const { isSynchronous = false } = t.declaredLayers().makeShardGroup;
-    const group = new Replicas<ShardGroup>(t, {
+    const { isSynchronous = false, mayWaitForIndex } = t.declaredLayers().makeShardGroup;
+    const group: GroupReplicas = new Replicas<ShardGroup>(t, {
       group: name,
       servers,
       view: looksBelow,
       maxRaftState,
       storage,
       isSynchronous,
+      mayWaitForIndex,
+      addEntry: (client) => t.addNode(client, (env) => this.askGroup(env, group)),
       boot(env, host) {
         let server: ShardGroup | undefined = undefined;
         const view = () => (isOpen ? t.world.kernel.inspect(() => server?.view?.()) : undefined);
@@ -277,10 +279,7 @@ export class ShardCluster {
    * group without shards would otherwise get no such entry, because clients never contact it.
    */
   async askAll(env: Env): Promise<void> {
-    for (const { ids } of this.groups.values()) {
-      const peers = ids.map((id) => env.peer(id));
-      await this.groupClerk(env, peers).get('');
-    }
+    for (const group of this.groups.values()) await this.askGroup(env, group);
   }
 
   /** True if the implementation assigns shards to groups itself. See {@link MakeShardCtrler}. */
@@ -312,6 +311,11 @@ export class ShardCluster {
   /** Creates a group's clerk of the implementation under test, without observing it. */
   groupClerk(env: Env, servers: readonly Peer[]): GroupClerk {
     return this.plannedGroupClerk(this.t.layers(env))(env, servers);
+  }
+
+  private askGroup(env: Env, { ids }: GroupReplicas): Promise<unknown> {
+    const peers = ids.map((id) => env.peer(id));
+    return this.groupClerk(env, peers).get('');
   }
 
   private plannedGroupClerk(layers: Lab5Layers): MakeGroupClerk {

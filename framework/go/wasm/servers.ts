@@ -35,6 +35,8 @@ export function kvServerOf(start: Start): MakeKvServer {
   return Object.assign(make, { isVolatile: true });
 }
 
+const REPLICATED = { isSynchronous: true, mayWaitForIndex: true };
+
 /** Returns a factory for servers of lab 4 that run Raft and the service in one Go program. */
 export function replicatedKvServerOf(
   program: ServerProgram,
@@ -45,10 +47,10 @@ export function replicatedKvServerOf(
     // Until 2024, students could name the handlers freely, so `get` and `put` may not exist.
     return { getState, handlers: { get: rejectCall, put: rejectCall, ...(handlers as object) } };
   };
-  return Object.assign(make, { isSynchronous: true });
+  return Object.assign(make, REPLICATED);
 }
 
-const SHARD_GROUP = { isSynchronous: true, mayCommitSlowly: true };
+const SHARD_GROUP = { ...REPLICATED, mayCommitSlowly: true };
 
 /** Returns a factory for shard group servers that run Raft and the service in one Go program. */
 export function shardGroupOf(program: ServerProgram): MakeShardGroup {
@@ -98,7 +100,7 @@ export function rsmOf(program: ServerProgram): MakeRsm {
       new Promise((resolve) => propose(request, resolve));
     return { submit, propose, getState, handlers };
   };
-  return Object.assign(make, { isSynchronous: true, mayWaitForIndex: true });
+  return Object.assign(make, REPLICATED);
 }
 
 interface Replicated {
