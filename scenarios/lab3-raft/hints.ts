@@ -45,6 +45,13 @@ export const hints: readonly Hint[] = labHints([
     tests: ['TestCount3B'],
   },
   {
+    checks: ['a leader keeps its term while a follower is unreachable'],
+    guarantee: 'a slow or failing call to one follower does not delay the heartbeats to the others',
+    source: 'Raft §5.1: servers issue RPCs in parallel',
+    part: '3A',
+    tests: ['TestFailAgree3B'],
+  },
+  {
     checks: ['a candidate becomes a follower when another server wins its term'],
     guarantee:
       'a candidate becomes a follower when it receives a message from the leader of its term',

@@ -23,7 +23,11 @@ export const lab3Rules: readonly RuleList[] = [
         'a server resets its election timer when it grants a vote',
         'a rejected request does not reset the election timer',
       ],
-      7: ['the leader and the term do not change while nothing fails', 'servers agree on the term'],
+      7: [
+        'the leader and the term do not change while nothing fails',
+        'servers agree on the term',
+        'a leader keeps its term while a follower is unreachable',
+      ],
       8: ['a leader stops its background work when its term ends'],
     },
     limits: [

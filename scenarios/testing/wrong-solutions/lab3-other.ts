@@ -48,6 +48,12 @@ export const otherLab3Edits: readonly WrongEdit[] = [
     check: 'electing a new leader takes few terms',
   },
   {
+    bug: 'a leader waits for each heartbeat before it sends the next',
+    changes: [["this.env.spawn('sender', () => this.send(i, term));", 'await this.send(i, term);']],
+    shows: ['raft/idle', 1],
+    check: 'a leader keeps its term while a follower is unreachable',
+  },
+  {
     bug: 'heartbeats of a deposed leader restart the election timer',
     changes: [
       [
