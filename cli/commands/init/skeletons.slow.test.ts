@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { inspectCode } from '../../../framework/harness/load/node-inspect.ts';
 import { Target } from '../../../framework/harness/load/node-target.ts';
 import { gradedTests, hintOn, labsOf } from '../../../tools/grade/grading.ts';
 import { systemNames } from '../../../scenarios/node-system-names.ts';
+import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
 import { writeSkeleton } from './skeletons.ts';
 
 let folder = '';
@@ -61,6 +63,19 @@ describe('a skeleton', () => {
     for (const name of files) expect(readFileSync(join(own, name), 'utf8')).not.toContain('{{');
     const [result] = await runs(join(own, file), scenario, [1]);
     expect(result!.reason).toContain(`lab ${part} is not implemented`);
+  });
+
+  test.each(['raft', 'system', 'paxos'])('of %s declares console, but no timers', (kind) => {
+    const own = join(folder, `typed-${kind}`);
+    // The sources import Faultlab, which is not installed here.
+    const sources = writeSkeleton(kind, own).filter((name) => /(?<!\.d)\.ts$/.test(name));
+    for (const name of sources) rmSync(join(own, name));
+    writeFileSync(join(own, 'mine.ts'), "console.log('a', 1);\nsetTimeout(() => {}, 1);\n");
+    const tsc = packageFile('node_modules/typescript/bin/tsc');
+
+    const { stdout } = spawnSync(process.execPath, [tsc], { cwd: own, encoding: 'utf8' });
+
+    expect(stdout.trim().split('\n')).toEqual([expect.stringContaining("name 'setTimeout'")]);
   });
 
   test.each(systemNames())('of %s is recognized, and fails with a hint', async (system) => {

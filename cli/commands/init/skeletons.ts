@@ -5,6 +5,7 @@ import type { Pack } from '../../../framework/harness/pack/pack.ts';
 import { orFileError } from '../../../framework/report/store/node-file-errors.ts';
 import { packageFile } from '../../../framework/harness/files/node-package-file.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { CONSOLE_TYPES } from '../../../framework/harness/user-code/console-types.ts';
 import { packs } from '../../../scenarios/loaded-packs.ts';
 import { appendUnless, setUpProject } from './project-setup.ts';
 import { labsIn, OWN_SYSTEM, type LabTemplate } from './template-names.ts';
@@ -37,6 +38,7 @@ export function writeSkeleton(kind: string, folder: string): readonly string[] {
   requireEmptyFolder(folder);
   const values = valuesFor(kind, folder);
   const templates = labsIn(kind).length > 0 ? labTemplates(kind) : systemTemplates(kind);
+  templates.set('globals.d.ts', CONSOLE_TYPES);
   if ([...templates.keys()].some((name) => name.endsWith('.test.ts'))) {
     templates.set('vitest.config.js', VITEST_CONFIG);
   }

@@ -1,5 +1,6 @@
 /** The worker that runs TypeScript's language service on the student's files. */
 import ts from 'typescript';
+import { CONSOLE_TYPES } from '../../../../framework/harness/user-code/console-types.ts';
 import { courseComponents } from '../../../../scenarios/lab-components.ts';
 import type { Files } from '../../page-data.ts';
 import type { Place } from '../reports.ts';
@@ -24,11 +25,6 @@ export interface CallInfo {
   readonly pieces: readonly [before: string, parameter: string, after: string];
   readonly documentation: string;
 }
-
-/** The language does not define the console, but every node has one. */
-const GLOBALS = `declare var console: {
-  [name in 'log' | 'info' | 'debug' | 'warn' | 'error']: (...values: unknown[]) => void;
-};`;
 
 /** The options of the `tsconfig.json` that `init` writes, for files that have no package.json. */
 const OPTIONS: ts.CompilerOptions = {
@@ -56,7 +52,7 @@ const SOLUTIONS = new Set(
 );
 
 const texts = new Map<string, { readonly text: string; readonly version: number }>();
-texts.set('/globals.d.ts', { text: GLOBALS, version: 0 });
+texts.set('/globals.d.ts', { text: CONSOLE_TYPES, version: 0 });
 let roots: string[] = [];
 let edits = 0;
 let ready: Promise<void>;
