@@ -6,6 +6,14 @@ import { transformSync } from 'esbuild';
 import { normalizePath, type Alias } from 'vite';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { folders } from './cli/folders.mjs';
+import {
+  addedTests,
+  findTestFiles,
+  isInSources,
+  quickProperties,
+  quickUnits,
+  smoke,
+} from './tools/test-support/test-files.ts';
 
 const root = normalizePath(import.meta.dirname);
 /** Returns test patterns for the project's folders only, since a user may add other folders. */
@@ -13,6 +21,16 @@ const named = (ending: string): string[] => [
   `tools/test-support/*${ending}`,
   `{${folders().join(',')}}/**/*${ending}`,
 ];
+/** Returns a pattern that matches only this path. */
+const literal = (path: string): string => path.replaceAll(/[!()*+?@[\]{|}]/g, String.raw`\$&`);
+const found = findTestFiles(root);
+/** The tests that a user has added and no quick suite matches. Only `npm test` runs them. */
+const added = addedTests(root, found);
+/** Returns true if a test can import the sources around it, unlike an example. */
+const needsSources = (file: string): boolean => isInSources(file) && !file.startsWith('examples/');
+const notOurs = added.map(literal);
+/** The folders that `npm test` leaves out. */
+const skipped = found.skipped.map((folder) => `${literal(folder)}/**`);
 /** The suites that have their own commands. */
 const special = '**/*.{deep,browser}.test.ts';
 /** The suites that compile Go code. `npm run test:slow` runs them too. */
@@ -20,12 +38,6 @@ const go = [
   'framework/go/**/*.test.ts',
   'tools/grade/go/failure-log.test.ts',
   'cli/e2e/{course-tests,course-processes,course-tools,edit-loop,go,shared-options}.e2e.test.ts',
-];
-/** The properties in `npm test`: all of the labs, and the cheap ones of the rest of the core. */
-const quickProperties = [
-  '{raft,kvsrv,mapreduce,shardkv}/**/*.prop.test.ts',
-  'sim/**/{world,service-queue,histogram}.prop.test.ts',
-  'porcupine-ts/**/frontier.prop.test.ts',
 ];
 /**
  * The other suites that `npm run test:slow` runs, so that `npm test` is short and about the core.
@@ -37,16 +49,8 @@ const slow = [
   '{systems,tools/site,tools/ide,tools/viewer}/**/*.test.ts',
   '{scenarios/lesson-style,tools/test-support/docs}.test.ts',
 ];
-/** The unit tests in `npm test`. Those of the framework and the tools run with the slow tests. */
-const quickUnits = [
-  '{sim,porcupine-ts,raft,kvsrv,mapreduce,shardkv}/**/*.test.ts',
-  'scenarios/{chaos,lab*/**/*}.test.ts',
-  'examples/raft-property.test.ts',
-];
 /** The files that are not unit tests. Skeletons fail until a user completes them. */
-const notUnits = [special, ...slow, ...go, 'examples/*/**/*'];
-/** The only end-to-end suite in `npm test`. */
-const smoke = 'cli/e2e/smoke.e2e.test.ts';
+const notUnits = [special, ...slow, ...go, 'examples/*/**/*', ...skipped, ...notOurs];
 /** The suites that run in every CI run, and with more cases or larger sizes as deep tests. */
 const scaled = [
   ...named('.prop.test.ts'),
@@ -144,12 +148,23 @@ export default defineConfig({
             '*.test.ts',
             '{test,tests}/**/*.test.ts',
             'tools/test-support/user-regressions.ts',
+            ...added.filter((file) => !needsSources(file)).map(literal),
           ],
+          exclude: skipped,
           setupFiles: [currentBuild],
           server: { deps: { external: [/\/dist\//] } },
           execArgv: root.includes('%') ? execArgv : [],
           ...common,
           globalSetup: ['./cli/bootstrap.mjs'],
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'added',
+          include: added.filter(needsSources).map(literal),
+          ...common,
+          globalSetup: buildAndCleanUp,
         },
       },
       {
@@ -166,7 +181,16 @@ export default defineConfig({
           ...common,
         },
       },
-      { extends: true, test: { name: 'properties', include: quickProperties, isolate, ...common } },
+      {
+        extends: true,
+        test: {
+          name: 'properties',
+          include: quickProperties,
+          exclude: skipped,
+          isolate,
+          ...common,
+        },
+      },
       {
         extends: true,
         test: {
@@ -188,6 +212,7 @@ export default defineConfig({
             special,
             smoke,
             ...quickProperties,
+            ...notOurs,
             ...(name === 'slow' ? go : []),
           ],
           isolate,
@@ -200,6 +225,7 @@ export default defineConfig({
         test: {
           name: 'browser',
           include: named('.browser.test.ts'),
+          exclude: [...configDefaults.exclude, ...notOurs],
           isolate,
           ...common,
           expect: { poll: { timeout: 60_000 } },
@@ -212,6 +238,7 @@ export default defineConfig({
         test: {
           name: 'deep',
           include: deep ? [...named('.deep.test.ts'), ...scaled] : [],
+          exclude: [...configDefaults.exclude, ...notOurs],
           ...common,
           globalSetup: buildAndCleanUp,
         },

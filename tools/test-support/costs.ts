@@ -82,7 +82,10 @@ function charge(meta: TaskMeta): void {
 
 const withSeparators = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, '_');
 
-/** Throws if a cost exceeds its budget. The deep tests have no budget, since they add seeds. */
+/**
+ * Throws if a cost exceeds its budget. The deep tests have no budget, since they add seeds, and nor
+ * do those that a user has added.
+ */
 function enforceBudget(
   { meta, file }: Readonly<RunnerTask>,
   subject: string,
@@ -92,7 +95,8 @@ function enforceBudget(
   const isQuick = ['unit', 'properties', 'framework'].includes(file.projectName ?? '');
   const usual = /^(raft|kvsrv|mapreduce|shardkv)\//.test(file.name) ? LAB_BUDGETS : BUDGETS;
   const [limit] = isQuick ? [usual.quick] : (budget ?? [usual.slow]);
-  if (cost!.events <= limit || process.env['FAULTLAB_DEEP'] === '1') return;
+  const isExempt = process.env['FAULTLAB_DEEP'] === '1' || file.projectName === 'added';
+  if (cost!.events <= limit || isExempt) return;
   throw new Error(
     `${subject} simulated ${withSeparators(cost!.events)} events, but the budget is ` +
       `${withSeparators(limit)}. Use fewer seeds or a shorter run, or ` +

@@ -15,6 +15,7 @@ import { run as recordCosts } from '../bench/costs.ts';
 import { GOLDEN_CASES } from './golden-cases.ts';
 import { refreshPlan, restampPlan } from './refresh-plans.ts';
 import { packNamed, runCommand, runOnce, updateTests } from './refresh-runs.ts';
+import { SLOWER_TESTS, slowerTestsText } from './test-files.ts';
 
 interface RecordKind {
   readonly about: string;
@@ -43,6 +44,11 @@ export const RECORDS: Readonly<Record<string, RecordKind>> = {
   reports: { about: 'the golden reports', refresh: refreshReports },
   docs: { about: 'the command reference and the output in the manual', refresh: refreshDocs },
   figures: { about: 'the measurements and charts of the figures', refresh: refreshFigures },
+  tests: {
+    about: 'only for tests that everybody gets: the list of those that npm test leaves out',
+    isOnRequest: true,
+    refresh: refreshTestList,
+  },
   sources: {
     about: 'nothing, because an edit of Raft needs no new hash; kept for existing scripts',
     isOnRequest: true,
@@ -85,6 +91,11 @@ async function refreshDigests(selected: readonly Pack[]): Promise<string[]> {
   if (includes(selected, 'kv'))
     problems.push(...(await updateTests(['scenarios/lab2-kv/plans.slow'], 'keep their digests')));
   return problems;
+}
+
+async function refreshTestList(): Promise<string[]> {
+  writeFileSync(SLOWER_TESTS, slowerTestsText('.'));
+  return [];
 }
 
 async function refreshCosts(selected: readonly Pack[]): Promise<string[]> {

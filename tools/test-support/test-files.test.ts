@@ -1,0 +1,37 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { packageFile } from '../../framework/harness/files/node-package-file.ts';
+import { addedTests, findTestFiles, SLOWER_TESTS, slowerTestsText } from './test-files.ts';
+
+// In a user's clone, the list rightly lacks the user's tests.
+test.runIf(process.env['CI'])('the list of slower tests is current', () => {
+  expect(readFileSync(packageFile(SLOWER_TESTS), 'utf8'), 'run npm run refresh -- tests').toBe(
+    slowerTestsText(packageFile('.')),
+  );
+});
+
+test('a test is an added one unless it is listed, quick, generated or of another project', () => {
+  const root = mkdtempSync(join(tmpdir(), 'faultlab-tests-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const added = [
+    'a.spec.ts',
+    'distributed/a.test.js',
+    'raft/a.slow.test.ts',
+    'raft/a.spec.ts',
+    'scenarios/a.test.ts',
+  ];
+  const folders = ['dist', 'dist-1', '.faultlab', 'b/node_modules', 'c', 'examples/skeletons/d'];
+  const others = [
+    ...['package.json', 'c/package.json', SLOWER_TESTS, 'scenarios/listed.test.ts', 'a.ts'],
+    ...['raft/a.test.ts', 'raft/a.prop.test.ts', 'tools/test-support/project/a.test.js'],
+    ...folders.map((folder) => `${folder}/a.test.ts`),
+  ];
+  for (const file of [...added, ...others]) {
+    mkdirSync(dirname(join(root, file)), { recursive: true });
+    writeFileSync(join(root, file), 'scenarios/listed.test.ts\r\n');
+  }
+
+  expect(addedTests(root, findTestFiles(root))).toEqual(added);
+});
