@@ -12,6 +12,7 @@ const guide = fs.readFileSync(packageFile('docs/extending.md'), 'utf8');
 const [sweep, comparison] = guide.match(/(?<=^npx faultlab ).*/gm)!;
 const parent = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'faultlab-extending-')));
 const root = join(parent, 'clone');
+const OPERATIONS = 'framework/harness/workload/kv-operations.ts';
 
 function edit(file: string, find: string, replacement: string): void {
   const parts = fs.readFileSync(join(root, file), 'utf8').split(find);
@@ -19,8 +20,8 @@ function edit(file: string, find: string, replacement: string): void {
   fs.writeFileSync(join(root, file), parts.join(replacement));
 }
 
-function node(line: string): { code: number | null; text: string } {
-  const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1' };
+function node(line: string, variables: object = {}): { code: number | null; text: string } {
+  const env = { ...process.env, FORCE_COLOR: '', NO_COLOR: '1', ...variables };
   const { status, stdout, stderr } = spawnSync(process.execPath, line.split(' '), {
     cwd: root,
     env,
@@ -49,6 +50,9 @@ beforeAll(() => {
     for (const [, context, added] of diff!.matchAll(/^ (.*\n)((?:\+.*\n)+)/gm))
       edit(file!, context!, context! + added!.replaceAll(/^\+/gm, ''));
   }
+  const loop = "while (process.env['STEP_LOOPS']);";
+  edit(OPERATIONS, '(state) => [state,', `(state) => { ${loop} return [state,`);
+  edit(OPERATIONS, 'state.value.length }],', 'state.value.length }]; },');
   edit('raft/server.ts', 'getState: ', "hasLease: () => state.role === 'leader', getState: ");
   edit('kvsrv/clerk.ts', 'async get(key) {', 'async scan() {}, async get(key) {');
   edit('../before/package.json', `"version": "${VERSION}"`, '"version": "0.14.0"');
@@ -110,6 +114,14 @@ test('the property holds, and can call the added operation and method', () => {
   fs.writeFileSync(join(root, 'announce.test.ts'), property + size);
 
   expect(node('node_modules/vitest/vitest.mjs run announce')).toEqual(PASSED);
+});
+
+test("a loop in the added operation's step is a hang", () => {
+  const variables = { STEP_LOOPS: '1', FAULTLAB_HANG_MS: '300' };
+  const { code, text } = node('cli/faultlab.js run kv --seed 1 --no-shrink', variables);
+
+  expect(text).toMatch(/an operation's step ran for [^]*kv-operations\.ts:\d+/);
+  expect(code).toBe(1);
 });
 
 test('the added operation is checked, or reported as missing', () => {

@@ -62,7 +62,12 @@ const LOOP = "{ name: 'loop', init: () => 0, step() { for (;;); } }";
 const STUCK = "t.addClient('stuck', () => new Promise(() => {}));";
 
 test.each([
-  ['models.counter', '', 2, /^unknown[^]*the check "sums" did not finish within 1\.8 s of CPU/],
+  [
+    'models.counter',
+    '',
+    2,
+    /^unknown[^]*the check "sums" did not finish within 1\.8 s of CPU[^]*these functions:\n +.*<faultlab>\/porcupine-ts\/\S+\.ts/,
+  ],
   ['models.counter', STUCK, 1, /^VIOLATION[^]*deadlock[^]*"sums"/],
   [LOOP, '', 1, /^CRASH[^]*1800 ms[^]*sums\.ts:3:/],
 ])(

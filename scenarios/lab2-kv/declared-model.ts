@@ -4,6 +4,7 @@ import { versionedKvModel } from '../../porcupine-ts/models/versioned-kv.ts';
 import type { VersionedKvInput } from '../../porcupine-ts/index.ts';
 import { canonicalJson } from '../../sim/network/canonical-json.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { runUserStep } from '../../framework/harness/judge/user-step.ts';
 import { valueText } from '../../framework/harness/value-text.ts';
 import {
   KV_OPERATIONS,
@@ -41,7 +42,7 @@ function declaredModel(operations: Readonly<Record<string, KvOperation>>): typeo
     step(state, input, output) {
       const step = stepOf(input);
       if (step === undefined) return base.step(state, input, output);
-      const [next, expected] = step(state, input as KvArgs);
+      const [next, expected] = runUserStep(() => step(state, input as KvArgs));
       return output === undefined || canonicalJson(output) === canonicalJson(expected)
         ? next
         : ILLEGAL;

@@ -11,7 +11,7 @@ import type { Finding } from '../../framework/harness/judge/verdict.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import type { RunOptions } from '../../framework/harness/run/run-plan.ts';
 import { killedFinding, outOfTimeFinding } from '../../framework/harness/workers/killed-run.ts';
-import { isOwnStack } from '../../framework/harness/workers/node-own-sources.ts';
+import { ownFunctionsIn, withinStep } from '../../framework/harness/workers/node-own-sources.ts';
 import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
 import {
   watchdogMemory,
@@ -175,8 +175,10 @@ function interrupted(worker: Worker, heldMs: number): void {
   const frames = (new Error('interrupted').stack ?? '').split('\n');
   const below = frames.slice(frames.findIndex((at) => at.includes('<anonymous>:1:')) + 1);
   const [seen, stack] = [reader.lastSeen(), below.join('\n')];
-  if (excess.limitMs !== undefined && seen.check !== undefined && isOwnStack(stack))
-    work.abandon({ ...outOfTimeFinding(seen, excess.limitMs), stack });
+  const own = seen.check === undefined ? undefined : ownFunctionsIn([stack]);
+  if (seen.isInStep === true) work.abandon(killedFinding(seen, excess, withinStep(stack)));
+  else if (excess.limitMs !== undefined && own !== undefined)
+    work.abandon({ ...outOfTimeFinding(seen, excess.limitMs, own), stack });
   else work.abandon(killedFinding(seen, excess, stack));
   forgetAsyncScopes();
   worker.postMessage(true);

@@ -13,28 +13,38 @@ export interface LastSeen {
   /** Set once the run's events have ended: the name of the running check, or an empty string. */
   readonly check?: string | undefined;
   readonly stall?: KnownFailure;
+  /** True if the check has spent a hang's time in the running call of a user's `step`. */
+  readonly isInStep?: boolean;
 }
 
 /** Describes code that had to be ended, given the last event that entered it. */
 export function killedFinding(
-  { node, incarnation, timeUs, event }: LastSeen,
+  { node, incarnation, timeUs, event, isInStep }: LastSeen,
   { check, what, kind }: Readonly<Record<'check' | 'what' | 'kind', string>>,
   stack: string | undefined,
 ): Finding {
   const who = incarnation === 0 ? node : `${node}#${incarnation}`;
-  const where =
-    node === '' ? 'the code under test, while loading,' : `${who} at ${formatUs(timeUs)}`;
+  const running = isInStep === true ? "an operation's step" : `${who} at ${formatUs(timeUs)}`;
+  const where = node === '' ? 'the code under test, while loading,' : running;
   const message = `${where} ${shortenMiddle(what)}`;
   return { verdict: 'crash', check, message, kind: `${where} ${kind}`, where, event, stack };
 }
 
-/** Describes a run that had to be ended while Faultlab's own code checked or reported it. */
-export function outOfTimeFinding({ check, stall, event }: LastSeen, limitMs: number): Finding {
+/**
+ * Describes a run that had to be ended while Faultlab's own code checked or reported it.
+ * @param functions the functions that were running, which the user of a clone may have edited
+ */
+export function outOfTimeFinding(
+  { check, stall, event }: LastSeen,
+  limitMs: number,
+  functions: readonly string[],
+): Finding {
+  const note = ['Samples of its stack were in these functions:', ...functions].join('\n  ');
   const work = check ? `the check "${check}"` : "Faultlab's work after the run";
   const late = `${work} did not finish within ${limitMs / 1000} s of CPU time`;
   if (stall !== undefined) {
     const message = `${stall.message}. Afterwards, ${late}`;
-    return { ...stall, verdict: 'violation', class: 'liveness', message, event };
+    return { ...stall, verdict: 'violation', class: 'liveness', message, event, note };
   }
   return {
     verdict: 'unknown',
@@ -44,6 +54,7 @@ export function outOfTimeFinding({ check, stall, event }: LastSeen, limitMs: num
       'FAULTLAB_HANG_MS',
     kind: 'out of time',
     event,
+    note,
   };
 }
 
@@ -57,7 +68,7 @@ export function killedRun(
   killed: Killed,
 ): JobReport {
   const { finding, plan, wallMs } = killed;
-  const { verdict, check, message: reason, where, stack, event } = finding;
+  const { verdict, check, message: reason, where, stack, event, note } = finding;
   return {
     plan,
     result: {
@@ -72,6 +83,7 @@ export function killedRun(
       where,
       stack,
       event,
+      ...(note !== undefined && { note }),
       digest: '',
       events: event ?? 0,
       simMs: 0,

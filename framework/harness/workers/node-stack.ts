@@ -1,5 +1,5 @@
 import { isInBundle } from '../user-code/user-code.ts';
-import { inOwnSources, isOwnStack } from './node-own-sources.ts';
+import { inOwnSources } from './node-own-sources.ts';
 
 /** The fields of Node's diagnostic report that are used here. */
 interface WorkerReport {
@@ -25,8 +25,8 @@ const PROTOCOL_FRAME = /<faultlab>\/(raft|kvsrv|mapreduce|shardkv|systems)\//;
 export function stackOf(threadId: number): string | undefined {
   const others: string[] = [];
   for (let sample = 0; sample < MAX_SAMPLES; sample++) {
-    const frames = reportOf(threadId)?.javascriptStack?.stack ?? [];
-    const stack = frames.map((frame) => `    ${frame}`).join('\n');
+    const frames = framesOf(threadId);
+    const stack = frames.join('\n');
     if (isInBundle(stack)) return stack;
     // A loop in WebAssembly gives the same frames in every sample, and each takes 50 ms.
     if (frames[0]?.includes('wasm://') === true) return undefined;
@@ -35,10 +35,13 @@ export function stackOf(threadId: number): string | undefined {
   return others.find((stack) => PROTOCOL_FRAME.test(inOwnSources(stack)));
 }
 
-/** Returns true if a worker spends most of its time in Faultlab's own code. */
-export function isInOwnCode(threadId: number): boolean {
-  const stacks = Array.from({ length: 9 }, () => reportOf(threadId)?.javascriptStack?.stack ?? []);
-  return 2 * stacks.filter((frames) => isOwnStack(frames.join('\n'))).length > stacks.length;
+/** Returns some samples of a worker's stack, whichever code it runs. */
+export function sampleStacks(threadId: number, count: number): string[] {
+  return Array.from({ length: count }, () => framesOf(threadId).join('\n'));
+}
+
+function framesOf(threadId: number): string[] {
+  return (reportOf(threadId)?.javascriptStack?.stack ?? []).map((frame) => `    ${frame}`);
 }
 
 /** Returns a worker's current heap plus external memory, in MB. */

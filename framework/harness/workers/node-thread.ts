@@ -7,10 +7,14 @@ import type { Finding } from '../judge/verdict.ts';
 import { killedFinding, outOfTimeFinding } from './killed-run.ts';
 import { HEAP_LIMIT_MB, watchLimits, type Excess, type Limits } from './node-limits.ts';
 import { shortenMiddle } from '../shorten.ts';
-import { isInOwnCode, stackOf } from './node-stack.ts';
+import { ownFunctionsIn, withinStep } from './node-own-sources.ts';
+import { sampleStacks, stackOf } from './node-stack.ts';
 import { WatchdogReader, watchdogMemory } from './node-watchdog.ts';
 import type { WorkerData } from './node-worker.ts';
 import { onEdit, reportInputs } from '../../nodejs/load/inputs.ts';
+
+/** The number of samples of the stack that show whose code a slow check is running. */
+const CHECK_SAMPLES = 9;
 
 /** The maximum length of an error's message, which may hold a compiler's output. */
 const MAX_ERROR_LENGTH = 12_000;
@@ -117,8 +121,11 @@ export class Thread {
     const { threadId } = this.worker;
     const onExcess = ({ check, what, kind, limitMs }: Excess): void => {
       const seen = this.watchdog.lastSeen();
-      if (limitMs !== undefined && seen.check !== undefined && isInOwnCode(threadId))
-        this.settleKilled(outOfTimeFinding(seen, limitMs));
+      const stacks = seen.check === undefined ? [] : sampleStacks(threadId, CHECK_SAMPLES);
+      const own = ownFunctionsIn(stacks);
+      if (seen.isInStep === true) this.reportKilled(check, what, withinStep(stacks[0]!), kind);
+      else if (limitMs !== undefined && own !== undefined)
+        this.settleKilled(outOfTimeFinding(seen, limitMs, own));
       else this.reportKilled(check, what, stackOf(threadId), kind);
       void this.kill();
     };

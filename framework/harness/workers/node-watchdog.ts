@@ -1,3 +1,4 @@
+import { onUserStep } from '../judge/user-step.ts';
 import type { KnownFailure } from '../judge/verdict.ts';
 import type { LastSeen } from './killed-run.ts';
 import type { Monitor } from '../../../sim/index.ts';
@@ -15,11 +16,15 @@ const NAME_LENGTH = 3;
 const EVENT = 4;
 const THREAD = 5;
 const SEED_INDEX = 6;
+/** The number of the call of a user's `step` that a check is making, or 0. */
+const STEP = 7;
+/** The number of the call of a `step` that has taken as long as a hang. The reader writes it. */
+const HUNG_STEP = 8;
 /**
  * The number of 32-bit integers at the start of the shared memory. It is even, so that the 64-bit
  * time that follows them is aligned.
  */
-const INTS = 8;
+const INTS = 10;
 const NAME_BYTES = 1024;
 const TIME_OFFSET = INTS * 4;
 const NAME_OFFSET = TIME_OFFSET + 8;
@@ -73,6 +78,7 @@ export class WatchdogWriter {
     this.name = new Uint8Array(memory, NAME_OFFSET, NAME_BYTES);
     this.ints[THREAD] = systemThreadId();
     watchers.push(this.ints);
+    onUserStep((call) => (this.ints[STEP] = call));
   }
 
   /** Records that the code under test is being loaded, outside of any node. */
@@ -93,6 +99,7 @@ export class WatchdogWriter {
     const texts = ['the checks', check, ...(stall ? [stall.check, stall.message] : [])];
     this.monitor({ id: texts.join(SEPARATOR), incarnation: 0 }, this.time[0] as number, 0);
     this.ints[TIMEOUT_FACTOR] = CHECKS_FACTOR;
+    this.ints[STEP] = 0;
   };
 
   /** Records which seed of the current request is starting. */
@@ -128,6 +135,7 @@ export class WatchdogReader {
   private readonly name: Uint8Array;
   private entries = -1;
   private since = 0;
+  private step = { call: 0, since: 0 };
 
   constructor(memory: SharedArrayBuffer) {
     this.ints = new Int32Array(memory, 0, INTS);
@@ -169,16 +177,21 @@ export class WatchdogReader {
       this.entries = entries;
       this.since = ranMs;
     }
-    return (ranMs - this.since) / this.factor;
+    const heldMs = (ranMs - this.since) / this.factor;
+    const call = this.ints[STEP] as number;
+    if (call !== this.step.call) this.step = { call, since: ranMs };
+    this.ints[HUNG_STEP] = ranMs - this.step.since > heldMs ? call : 0;
+    return heldMs;
   }
 
   lastSeen(): LastSeen {
     const name = new TextDecoder().decode(this.name.slice(0, this.ints[NAME_LENGTH]));
     const isChecking = this.factor === CHECKS_FACTOR;
+    const isInStep = this.ints[STEP] !== 0 && this.ints[STEP] === this.ints[HUNG_STEP];
     const [node = '', check, failed, message = ''] = name.split(SEPARATOR);
     return {
       node,
-      ...(isChecking && { check }),
+      ...(isChecking && { check, isInStep }),
       ...(isChecking && failed !== undefined && { stall: { check: failed, message } }),
       incarnation: this.ints[INCARNATION] as number,
       timeUs: this.time[0] as number,
