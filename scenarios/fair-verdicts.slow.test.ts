@@ -15,6 +15,9 @@ import { makeKvServer, type GetArgs, type MakeKvServer } from '../kvsrv/index.ts
 import type { FaultAction } from '../sim/index.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
 import { forSomeSeed } from './testing/some-seed.ts';
+import { assumptionTexts, sweepAssumptionTexts } from '../framework/report/text/survival.ts';
+import { makeReplicatedKvClerk, makeReplicatedKvServer } from '../kvsrv/index.ts';
+import { summarise } from '../framework/harness/sweep/tally.ts';
 
 const small = { servers: 3, clients: 1, rate: 5 };
 const onAll = { id: 'fault', node: ['s0', 's1', 's2'], atMs: 1500 };
@@ -188,6 +191,20 @@ describe('a final check', () => {
   });
 });
 
+test.for([
+  ['10s', []],
+  ['11s', [expect.stringMatching(/^not checked: recovery on the network profile lab-unreliable/)]],
+] as const)('a pass of %s says whether its harsh network has ended', async ([time, texts]) => {
+  const { result } = await runExperiment('raft', {
+    time,
+    rate: 1,
+    profile: 'lab-unreliable-long-delays',
+  });
+
+  expect(assumptionTexts(result)).toEqual(texts);
+  expect(sweepAssumptionTexts(summarise('raft', [result], [], false))).toEqual(texts);
+});
+
 describe('a broken assumption', () => {
   test.for([
     { latency: '60ms' },
@@ -214,6 +231,47 @@ describe('a broken assumption', () => {
     expect(result.brokenAssumptions).toEqual([expect.stringContaining(word)]);
   });
 
+  const CLERK = "three round trips fit into the clerk's timeout";
+  /** A factory that does the same as ours, but hides its parts as a user's does. */
+  const opaque =
+    <Make extends (...args: never[]) => unknown>(make: Make) =>
+    (...args: Parameters<Make>): unknown =>
+      make(...args);
+
+  test.for([
+    ['all of the reference', undefined, true],
+    ["a user's servers", { makeReplicatedKvServer: opaque(makeReplicatedKvServer) }, true],
+    ["a user's clerk", { makeReplicatedKvClerk: opaque(makeReplicatedKvClerk) }, false],
+  ] as const)("about the default clerk's timeout, with %s", async ([, layers, isNamed]) => {
+    const given = { ...(layers && { layers }), params: { electionMs: '2000..4000' } };
+    const passed = await runExperiment('kvraft', { ...given, latency: '300ms', time: '1s' });
+    const faults = [{ id: 'far', kind: 'delay', atMs: 0, extraMs: [300, 300] } as const];
+    const failed = await runExperiment('TestSpeed4B', { ...given, faults, timeoutMs: 20_000 });
+
+    expect(passed.result.verdict).toBe('pass');
+    expect(passed.result.brokenAssumptions).toEqual(isNamed ? [CLERK] : undefined);
+    expect(failed.result.excusingAssumptions?.includes(CLERK)).toBe(isNamed);
+  });
+
+  test('about a default timeout excuses no stall once the delay has ended', async () => {
+    const options = { latency: '300ms', time: '1s', params: { convergeMs: 1 } };
+    const { result } = await runExperiment('kvraft', options);
+
+    expect([result.class, result.excusingAssumptions]).toEqual(['liveness', undefined]);
+    expect(result.brokenAssumptions).toContain(CLERK);
+  });
+
+  test.for([
+    ['TestInitialElection3A', { electionMs: '300..600' }, 'pass', false],
+    ['TestInitialElection3A', { electionMs: '30..60' }, 'violation', true],
+  ] as const)('of a setting is named in %s with %j', async ([name, params, verdict, excuses]) => {
+    const { result } = await runExperiment(name, { params });
+
+    expect(result.verdict).toBe(verdict);
+    expect(result.brokenAssumptions).toContainEqual(expect.stringContaining('the usual ones'));
+    expect(result.excusingAssumptions !== undefined).toBe(excuses);
+  });
+
   test('of a healed profile does not excuse a clerk that hangs', async () => {
     const hang = (): Promise<never> => new Promise(() => {});
     const layers = { makeKvClerk: () => ({ get: hang, put: hang }) };
@@ -235,6 +293,7 @@ describe('a broken assumption', () => {
     ['pbft', { bug: 'PB1', profile: 'jepsen' }, 'safety', false],
     ['kvraft', { bug: 'R14', profile: 'vopr' }, 'safety', false],
     ['raft', { bug: 'R14', params: { electionMs: '400..400' } }, 'safety', false],
+    ['raft/figure-8-by-hand', { bug: 'R13', params: { electionMs: '401..800' } }, 'safety', false],
     ['raft', { time: 1, params: { electionMs: '400..400', convergeMs: 1 } }, 'liveness', true],
     ['kv', { profile: 'vopr', time: '2s', loss: 0 }, 'safety', true],
     ['zookeeper', { params: { syncsReads: false } }, 'safety', true],

@@ -11,11 +11,16 @@ import { CHECK_RULES } from '../framework/harness/run/run-checks.ts';
 import { withSkippableFaults } from '../framework/harness/workload/rpc-faults.ts';
 import { observers } from './stricter.ts';
 import { checkClasses } from './check-classes.ts';
+import { turningOff } from '../framework/harness/define/check-switches.ts';
 
-const checkRulesField = z
-  .boolean()
-  .optional()
-  .describe('false lets a run continue after a call that breaks a rule of the handout');
+const checkRulesField = turningOff(
+  'the rules of the handout',
+  false,
+  z
+    .boolean()
+    .optional()
+    .describe('false lets a run continue after a call that breaks a rule of the handout'),
+);
 
 /** The name of a check. If the check covers several rules, also the `field` of its subject. */
 type RuleCheck = string | readonly [check: string, field: string];

@@ -116,8 +116,8 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
     }),
     layers,
     world: labWorld(),
-    brokenAssumptions: (plan) => [
-      ...(definition.brokenAssumptions?.(plan) ?? []).map(protectingBody),
+    brokenAssumptions: (plan, run) => [
+      ...(definition.brokenAssumptions?.(plan, run) ?? []).map(protectingBody),
       ...endlessLoss(plan),
     ],
     // The deadlines end a run earlier, and with a better message.

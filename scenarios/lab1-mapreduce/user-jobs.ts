@@ -42,6 +42,7 @@ import type { ClusterDeclaration } from '../../framework/harness/define/cluster.
 import type { Plan } from '../../framework/harness/define/plan.ts';
 import { predates } from '../../framework/harness/define/upgrade.ts';
 import { JOB_LIMIT_MS, jobCluster } from './declaration.ts';
+import { turningOff } from '../../framework/harness/define/check-switches.ts';
 
 /** Only this many keys per worker take time, so that reduce tasks stay short for any input. */
 const SLOW_KEYS = 500;
@@ -75,12 +76,16 @@ const params = z.object({
     .boolean()
     .default(false)
     .describe('skip lines and keys on which the application throws twice, instead of failing'),
-  compare: z
-    .boolean()
-    .default(true)
-    .describe(
-      "check the job's output against a sequential run, whose whole output is held in memory",
-    ),
+  compare: turningOff(
+    "the job's output",
+    false,
+    z
+      .boolean()
+      .default(true)
+      .describe(
+        "check the job's output against a sequential run, whose whole output is held in memory",
+      ),
+  ),
   ...phaseFields,
   convergeMs: settableMs(1, 3_000_000, 'time allowed to finish after the faults end'),
 });

@@ -1,7 +1,11 @@
 /** The parameters that change the timeouts of the reference implementation. */
 import { z } from 'zod';
 import type { BrokenAssumption } from '../../framework/harness/define/assumptions.ts';
+import { profileFaults } from '../../framework/harness/define/environment.ts';
 import type { Plan } from '../../framework/harness/define/plan.ts';
+import { AIMED } from '../../framework/harness/define/searched-faults.ts';
+import type { RunState } from '../../framework/harness/define/tester.ts';
+import { profileByName, type FaultAction, type World } from '../../sim/index.ts';
 import { CALL_TIMEOUT_MS } from '../../kvsrv/replicated/clerk.ts';
 import { raftPorts, type raftOf, type MakeRaft } from '../../raft/index.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
@@ -63,39 +67,104 @@ export function timingOf(make: MakeRaft, params: TimingParams): Record<string, s
   return { electionMs: electionRange(params).join('..'), heartbeatMs };
 }
 
-/** Returns the requirements on timing (Raft §5.2, §5.6) that a plan's parameters break. */
-export function brokenTiming({ params, faults }: Plan): BrokenAssumption[] {
-  const timing: TimingParams = params;
-  const [minMs, maxMs] = electionRange(timing);
-  const { heartbeatMs = raftPorts.heartbeatMs } = timing;
-  // The reliable network takes up to 1 ms per message.
-  const delayMs = 1 + peakDelayMs(faults);
-  const isUsual = (timing.electionMs ?? timing.heartbeatMs) === undefined;
-  const assumptions = [
-    [
-      isUsual || heartbeatMs + 2 * delayMs < minMs,
-      'a heartbeat and its reply fit into an election timeout',
-    ],
-    [
-      isUsual || maxMs - minMs > delayMs,
-      'election timeouts differ by more than the delay of a message',
-    ],
-    // A request takes two round trips, and may first wait for an AppendEntries that is in flight.
-    [
-      6 * delayMs < (timing.clerkTimeoutMs ?? Infinity),
-      "three round trips fit into the clerk's timeout",
-    ],
-  ] as const;
-  return assumptions.flatMap(([holds, message]) =>
-    holds ? [] : { id: message, message, protects: { progress: true } },
+/** A part of the reference implementation that has timeouts. */
+type TimedPart = 'raft' | 'clerk';
+
+const timedParts = new WeakMap<World, Set<TimedPart>>();
+
+/** Records that a run uses a part with the reference's timeouts, and so makes their assumptions. */
+export function noteReferenceTimeouts({ world }: Pick<RunState, 'world'>, part: TimedPart): void {
+  timedParts.set(world, (timedParts.get(world) ?? new Set<TimedPart>()).add(part));
+}
+
+/** Records that a run's servers use the Raft of this factory. */
+export function noteRaft(t: Pick<RunState, 'world'>, make: MakeRaft): void {
+  if (hasReferenceTimers(make)) noteReferenceTimeouts(t, 'raft');
+}
+
+export function usesReferenceTimeouts(
+  { world }: Pick<RunState, 'world'>,
+  part: TimedPart,
+): boolean {
+  return timedParts.get(world)?.has(part) === true;
+}
+
+interface TimingAssumption {
+  readonly part: TimedPart;
+  readonly message: string;
+  /** @param delayMs the longest time that a message takes */
+  holds(delayMs: number): boolean;
+}
+
+function timingAssumptions(params: TimingParams): TimingAssumption[] {
+  const [minMs, maxMs] = electionRange(params);
+  const { heartbeatMs = raftPorts.heartbeatMs, clerkTimeoutMs = CALL_TIMEOUT_MS } = params;
+  return [
+    {
+      part: 'raft',
+      message: 'a heartbeat and its reply fit into an election timeout',
+      holds: (delayMs) => heartbeatMs + 2 * delayMs < minMs,
+    },
+    {
+      part: 'raft',
+      message: 'election timeouts differ by more than the delay of a message',
+      holds: (delayMs) => maxMs - minMs > delayMs,
+    },
+    {
+      part: 'clerk',
+      message: "three round trips fit into the clerk's timeout",
+      // A request takes two round trips, and may first wait for an AppendEntries that is in flight.
+      holds: (delayMs) => 6 * delayMs < clerkTimeoutMs,
+    },
+  ];
+}
+
+/**
+ * Returns the faults that the user has chosen. The default timeouts must survive the others, which
+ * come from the scenario, a search or a network of the course.
+ */
+function chosenFaults({ faults, checksProgress, profile }: Plan): FaultAction[] {
+  const isCourse = profileByName(profile).style === 'labrpc';
+  const ofProfile = isCourse ? profileFaults(profileByName(profile)).map(({ id }) => id) : [];
+  return faults.filter(
+    ({ id, isOptional }) =>
+      !id.startsWith(AIMED) && !ofProfile.includes(id) && (checksProgress === true || !isOptional),
   );
 }
 
+/** Returns the requirements on timing (Raft §5.2, §5.6) that the reference's timeouts miss. */
+export function brokenTiming(plan: Plan, run?: RunState): BrokenAssumption[] {
+  const timing: TimingParams = plan.params;
+  const settings = { raft: timing.electionMs ?? timing.heartbeatMs, clerk: timing.clerkTimeoutMs };
+  const chosen = chosenFaults(plan);
+  return timingAssumptions(timing).flatMap(({ part, message, holds }) => {
+    const isSet = settings[part] !== undefined;
+    // The reliable network takes up to 1 ms per message.
+    const survives = (faults: Plan['faults']): boolean => holds(1 + peakDelayMs(faults));
+    const isUsed = run === undefined ? isSet : usesReferenceTimeouts(run, part);
+    if (!isUsed || survives(isSet ? plan.faults : chosen)) return [];
+    // A default suits the healed network, so it excuses a stall only while the delay lasts.
+    const lasting = chosen.filter(({ id }) => run?.world.activeFaults.some((one) => one.id === id));
+    return {
+      id: message,
+      message,
+      protects: isSet || !survives(lasting) ? { progress: true } : {},
+    };
+  });
+}
+
 /** Like {@link brokenTiming}, for a scenario whose waits and limits do not follow the timeouts. */
-export function brokenFixedTiming(plan: Plan): BrokenAssumption[] {
+export function brokenFixedTiming(plan: Plan, run?: RunState): BrokenAssumption[] {
+  const broken = brokenTiming(plan, run);
   const { electionMs, heartbeatMs = SCRIPTED_TIMING.heartbeatMs }: TimingParams = plan.params;
-  if (electionMs === undefined && heartbeatMs === SCRIPTED_TIMING.heartbeatMs) return [];
-  const message =
-    "Raft's timeouts are the usual ones, for which this scenario's limits were chosen";
-  return [...brokenTiming(plan), { id: message, message }];
+  if (
+    electionRange({ electionMs }).join() !== ELECTION_TIMEOUT_MS.join() ||
+    heartbeatMs !== SCRIPTED_TIMING.heartbeatMs
+  ) {
+    const message =
+      "Raft's timeouts are the usual ones, for which this scenario's limits were chosen";
+    broken.push({ id: message, message, protects: { progress: true } });
+  }
+  // A script expects, for example, that a leader stays. The paper's invariants hold with any timing.
+  return broken.map((one) => ({ ...one, protectsScript: one.protects?.progress === true }));
 }

@@ -10,7 +10,11 @@ import { CALL_TIMEOUT_MS, callWithin } from '../../kvsrv/replicated/clerk.ts';
 import { leaderSearch } from '../../kvsrv/replicated/leader-search.ts';
 import type { GroupClerkPorts } from '../../shardkv/index.ts';
 import { PlanError } from '../../sim/index.ts';
-import type { TimingParams } from '../lab3-raft/timing.ts';
+import {
+  noteReferenceTimeouts,
+  usesReferenceTimeouts,
+  type TimingParams,
+} from '../lab3-raft/timing.ts';
 import { searchWithoutReturns } from './earlier.ts';
 import { isBuiltFromParts } from '../../framework/harness/user-code/complete-layers.ts';
 
@@ -30,9 +34,17 @@ const hasReferenceTimeout = (make: object): boolean =>
   hasParts(make) && Reflect.get(make.ports.call, 'timeoutMs') === CALL_TIMEOUT_MS;
 
 /** Returns the timeout of a run's clerk, as `--set` spells it, if it is known. */
-export function clerkTimingOf(make: object, params: TimingParams): Record<string, number> {
-  const { clerkTimeoutMs = CALL_TIMEOUT_MS } = params;
-  return hasReferenceTimeout(make) ? { clerkTimeoutMs } : {};
+export function clerkTimingOf(t: Run): Record<string, number> {
+  const { clerkTimeoutMs = CALL_TIMEOUT_MS } = t.params as TimingParams;
+  return usesReferenceTimeouts(t, 'clerk') ? { clerkTimeoutMs } : {};
+}
+
+/**
+ * Records that a client or a controller uses a clerk of this factory. The layers do not show that,
+ * because a solution of lab 5 may ignore the group clerks that it is offered.
+ */
+export function noteClerk(t: Run, make: object): void {
+  if (hasReferenceTimeout(make)) noteReferenceTimeouts(t, 'clerk');
 }
 
 /**

@@ -12,7 +12,7 @@ import type { Env } from '../../sim/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import { recordedClerk } from '../../framework/harness/workload/versioned-kv.ts';
 import { ClerkGuard } from '../lab2-kv/clerk-guard.ts';
-import { plannedKvClerk } from './clerk-settings.ts';
+import { noteClerk, plannedKvClerk } from './clerk-settings.ts';
 import { Replicas, type ReplicasOptions } from './replicas.ts';
 
 /** The size of the largest cluster in the course's tests. */
@@ -42,7 +42,8 @@ export function addKvServers(
     ...options,
     isSynchronous,
     mayWaitForIndex,
-    addEntry: (client) => t.addNode(client, (env) => addClerk(t, env, replicas.ids).get('')),
+    addEntry: (client) =>
+      t.addNode(client, async (env) => void (await addClerk(t, env, replicas.ids).get(''))),
     boot: (env, host) => t.layers(env).makeReplicatedKvServer(env, host),
   });
   return replicas;
@@ -61,8 +62,9 @@ export function addClerk(
 ): KvClerk {
   const guard = new ClerkGuard(t, env, options, servers.length / MAX_OFFICIAL_SERVERS);
   const peers = servers.map((id) => guard.peer(env.peer(id)));
-  const make = plannedKvClerk(t, t.layers(env).makeReplicatedKvClerk);
-  return guard.clerk(make(env, peers, options));
+  const make = t.layers(env).makeReplicatedKvClerk;
+  noteClerk(t, make);
+  return guard.clerk(plannedKvClerk(t, make)(env, peers, options));
 }
 
 /** Like {@link addClerk}, but also records the clerk's operations for the linearizability check. */

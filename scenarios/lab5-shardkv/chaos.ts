@@ -38,6 +38,7 @@ import {
 import { shardCluster } from './declaration.ts';
 import { serviceFields } from '../lab4-kvraft/service-fields.ts';
 import { shardExperiment } from './experiment.ts';
+import { turningOff } from '../../framework/harness/define/check-switches.ts';
 
 /** Id of the node that stores the first configuration. */
 const ADMIN = 'admin';
@@ -133,10 +134,16 @@ export function shardChaos(groups: number): Scenario {
       ...serviceFields,
       maxRaftState: chaosFields.maxRaftState,
       persister: persisterField,
-      view: z
-        .boolean()
-        .default(true)
-        .describe('check the internal shard state of each group; if false, check only the replies'),
+      view: turningOff(
+        'the invariants on the ownership of shards',
+        false,
+        z
+          .boolean()
+          .default(true)
+          .describe(
+            'check the internal shard state of each group; if false, check only the replies',
+          ),
+      ),
       ...phaseFields,
       warmUpMs: settableMs(0, 600, 'time before the first fault'),
       chaosMs: settableMs(1, 4000, 'duration of the fault phase'),

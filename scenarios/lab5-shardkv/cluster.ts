@@ -44,7 +44,7 @@ import type { ShardChange } from './cluster-view.ts';
 import { ShardTimeline } from './shard-timeline.ts';
 import { checkedResult } from '../../framework/harness/judge/checked-result.ts';
 import type { StorageParams } from '../lab3-raft/chaos/chaos-plan.ts';
-import { plannedClerk, plannedKvClerk } from '../lab4-kvraft/clerk-settings.ts';
+import { noteClerk, plannedClerk, plannedKvClerk } from '../lab4-kvraft/clerk-settings.ts';
 import { searchWithoutReturns } from '../lab4-kvraft/earlier.ts';
 import { checkStorage } from '../lab4-kvraft/service-fields.ts';
 
@@ -310,12 +310,14 @@ export class ShardCluster {
 
   /** Creates a group's clerk of the implementation under test, without observing it. */
   groupClerk(env: Env, servers: readonly Peer[]): GroupClerk {
-    return this.plannedGroupClerk(this.t.layers(env))(env, servers);
+    const layers = this.t.layers(env);
+    noteClerk(this.t, layers.makeGroupClerk);
+    return this.plannedGroupClerk(layers)(env, servers);
   }
 
-  private askGroup(env: Env, { ids }: GroupReplicas): Promise<unknown> {
+  private async askGroup(env: Env, { ids }: GroupReplicas): Promise<void> {
     const peers = ids.map((id) => env.peer(id));
-    return this.groupClerk(env, peers).get('');
+    await this.plannedGroupClerk(this.t.layers(env))(env, peers).get('');
   }
 
   private plannedGroupClerk(layers: Lab5Layers): MakeGroupClerk {
@@ -325,9 +327,9 @@ export class ShardCluster {
   private storeClerk(env: Env): KvClerk {
     const layers = this.t.layers(env);
     const peers = this.store.map((id) => env.peer(id));
-    return this.replicas === undefined
-      ? layers.makeKvClerk(env, peers[0]!)
-      : plannedKvClerk(this.t, layers.makeReplicatedKvClerk)(env, peers);
+    if (this.replicas === undefined) return layers.makeKvClerk(env, peers[0]!);
+    noteClerk(this.t, layers.makeReplicatedKvClerk);
+    return plannedKvClerk(this.t, layers.makeReplicatedKvClerk)(env, peers);
   }
 
   private addReplicatedStore(): Replicas<Booted> {

@@ -15,7 +15,7 @@ import {
 } from '../lab4-kvraft/chaos/chaos-run.ts';
 import { clerkTimingOf } from '../lab4-kvraft/clerk-settings.ts';
 import { isCtrler, type ChaosParams } from './chaos-plan.ts';
-import { FIRST_GID, type Lab5Layers } from './cluster.ts';
+import { FIRST_GID } from './cluster.ts';
 
 type Params = ChaosParams & StoreParams & { readonly shards: number };
 
@@ -43,7 +43,7 @@ export const shardExperiment: ExperimentSupport<Params> = {
   settings: (t) => ({
     groups: t.params.groups,
     ...serverSettings(t),
-    ...clerkTimingOf((t.declaredLayers() as Lab5Layers).makeGroupClerk, t.params),
+    ...clerkTimingOf(t),
   }),
   counters: ['reconfigurations'],
   adaptClient(client, timeMs, params, random) {

@@ -152,7 +152,14 @@ export async function repeatLeniently(
   );
   // If the seed now passes with all checks too, then the stricter checks did not cause its crash.
   if (excused !== undefined && (await passesNow(host, test, excused.seed))) return strict;
-  return { ...repeated, stricter: strict };
+  // The first runs have made the checks that the setting turns off.
+  const { unchecked: gaps = [], ...summary } = repeated.summary;
+  const unchecked = gaps.filter((text) => !text.endsWith(`(${setting})`));
+  return {
+    ...repeated,
+    summary: { ...summary, ...(unchecked.length > 0 && { unchecked }) },
+    stricter: strict,
+  };
 }
 
 /** Runs one seed again with all checks, and returns true if it passes. */

@@ -21,8 +21,10 @@ export const quickProperties: string[] = [
 /** The only end-to-end suite in `npm test`. */
 export const smoke = 'cli/e2e/smoke.e2e.test.ts';
 
-const isQuickUnit = picomatch(quickUnits, { ignore: '**/*.{slow,prop,e2e,deep,browser}.test.ts' });
+const isUnit = picomatch(quickUnits);
 const isQuickOther = picomatch([...quickProperties, smoke]);
+const isQuick = (file: string): boolean =>
+  /\.(slow|prop|e2e|deep|browser)\.test\.ts$/.test(file) ? isQuickOther(file) : isUnit(file);
 
 /** Matches the names that Vitest takes for tests by default. */
 const TEST_FILE = /\.(test|spec)\.[cm]?[jt]sx?$/;
@@ -58,8 +60,7 @@ export function findTestFiles(root: string): TestFiles {
     for (const entry of entries) {
       const path = prefix + entry.name;
       if (!entry.isDirectory()) {
-        if (TEST_FILE.test(path) && !isQuickUnit(path) && !isQuickOther(path))
-          found.others.push(path);
+        if (TEST_FILE.test(path) && !isQuick(path)) found.others.push(path);
       } else if (GENERATED.test(entry.name) || TEMPLATES.includes(path)) found.skipped.push(path);
       else visit(`${path}/`);
     }

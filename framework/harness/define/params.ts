@@ -3,6 +3,7 @@ import type { Json, JsonObject } from './plan.ts';
 import { describeField } from './schema-problem.ts';
 import { unstorableIn } from './stored-values.ts';
 import { canonicalJson } from '../../../sim/network/canonical-json.ts';
+import { turningOff } from './check-switches.ts';
 
 /** The schema of a scenario's parameters. Every field has a default and a description. */
 export type ParamsSchema = z.ZodObject<z.ZodRawShape>;
@@ -116,10 +117,14 @@ function descriptionOf(field: z.core.$ZodType): string {
 }
 
 /** The `rules` parameter of official tests, which can turn off Faultlab's stricter checks. */
-export const rulesField: z.ZodDefault<z.ZodEnum<{ all: 'all'; course: 'course' }>> = z
-  .enum(['all', 'course'])
-  .default('all')
-  .describe('"course" runs only the checks of the course\'s own test');
+export const rulesField: z.ZodDefault<z.ZodEnum<{ all: 'all'; course: 'course' }>> = turningOff(
+  "Faultlab's stricter checks",
+  'course',
+  z
+    .enum(['all', 'course'])
+    .default('all')
+    .describe('"course" runs only the checks of the course\'s own test'),
+);
 
 /** Returns true if the parameters turn off the checks that are stricter than the course's. */
 export function hasCourseRules(params: unknown): boolean {
@@ -127,10 +132,14 @@ export function hasCourseRules(params: unknown): boolean {
 }
 
 /** The `view` parameter of scenarios that can also run without inspecting the servers' state. */
-export const viewField: z.ZodDefault<z.ZodBoolean> = z
-  .boolean()
-  .default(true)
-  .describe("check the servers' internal state; false runs only black-box checks");
+export const viewField: z.ZodDefault<z.ZodBoolean> = turningOff(
+  "the invariants on the servers' internal state",
+  false,
+  z
+    .boolean()
+    .default(true)
+    .describe("check the servers' internal state; false runs only black-box checks"),
+);
 
 /** Converts settings of the form `key=value`, as `--set` takes them, to parameters. */
 export function parseSettings(settings: readonly string[]): JsonObject {

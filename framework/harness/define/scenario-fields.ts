@@ -8,6 +8,7 @@ import type { HandoutRule } from './handout-rule.ts';
 import type { JsonObject, Plan } from './plan.ts';
 import type { ExperimentSupport } from './experiment-support.ts';
 import type { Span } from './span.ts';
+import type { RunState } from './tester.ts';
 
 /** A scenario's place in the course. */
 export interface CourseFields {
@@ -110,8 +111,14 @@ export interface FaultLimitFields<P> {
   budget?(params: P): FaultBudget | undefined;
   /** If set, a run that wipes or damages a disk says that it breaks an assumption. */
   readonly trustedDisks?: TrustedDisks | undefined;
-  /** Returns the assumptions of the protocol that a plan's faults break. Default: none. */
-  brokenAssumptions?(plan: Plan): readonly Omit<BrokenAssumption, 'endsWithFaults'>[];
+  /**
+   * Returns the assumptions of the protocol that a plan's faults and parameters break. Default: none.
+   * @param run the run so far, for the assumptions that only some implementations make
+   */
+  brokenAssumptions?(
+    plan: Plan,
+    run?: RunState,
+  ): readonly Omit<BrokenAssumption, 'endsWithFaults'>[];
   /** Returns the crashes that the protocol is not designed to survive. Default: none. */
   crashLimits?(params: P): CrashLimits;
   /** Adapts options such as `--time` and `--crash` to the scenario. */

@@ -123,7 +123,9 @@ export interface RunResult {
   readonly availability?: Availability | undefined;
   /** The reason why a passing run did not have to recover from its faults. */
   readonly unrecovered?: string | undefined;
-  /** The assumptions of the protocol that a passing experiment or a failing run has broken. */
+  /** The harsh network profile that ended with the faults, before a passing run recovered. */
+  readonly healedProfile?: string | undefined;
+  /** The assumptions of the protocol that the run has broken, unless its scenario is meant to. */
   readonly brokenAssumptions?: readonly string[] | undefined;
   /** The `brokenAssumptions` on which the failed check depends. Correct code may fail it too. */
   readonly excusingAssumptions?: readonly string[] | undefined;

@@ -1,12 +1,14 @@
 import { diskProfileByName } from '../../../sim/index.ts';
 import type { BrokenAssumption } from '../define/assumptions.ts';
+import { parseParams } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { aimedEntries } from '../define/tolerance.ts';
+import type { RunResult } from '../judge/result.ts';
 import type { Finding } from '../judge/verdict.ts';
 import { excusing } from '../experiment/ineffective.ts';
 import { isOpenScenario, makePlan } from './make-plan.ts';
-import type { ScenarioTester } from './scenario-tester.ts';
+import { TESTER, type ScenarioTester } from './scenario-tester.ts';
 
 /** Adds notes on the faults of its run to a failure. */
 export function withFaultNotes(
@@ -27,6 +29,22 @@ export function withFaultNotes(
     ...(excuses.length > 0 && { excusingAssumptions: excuses }),
     ...(strategy !== undefined && aimedEntries(plan).length > 0 && { strategy }),
   };
+}
+
+/** Names the assumptions that the user's settings and faults have broken in a run that passed. */
+export function assumptionsOfPass(
+  scenario: Scenario,
+  tester: ScenarioTester,
+): Pick<RunResult, 'brokenAssumptions'> {
+  const { plan, world } = tester;
+  // Outside an experiment, a scenario or a search has drawn the optional faults.
+  const faults = world.faultsStarted.filter((fault) =>
+    plan.checksProgress === true
+      ? true
+      : fault.isOptional !== true && plan.faults.some(({ id }) => id === fault.id),
+  );
+  const broken = brokenAssumptions(scenario, { ...plan, faults }, tester);
+  return broken.length > 0 ? { brokenAssumptions: broken.map(({ message }) => message) } : {};
 }
 
 function diskNote({ disk, isDiskSearched }: Plan): string | undefined {
@@ -64,8 +82,9 @@ function brokenAssumptions(
 }
 
 /** Returns true if breaking an assumption can cause a failure. */
-function canCause({ protects }: BrokenAssumption, finding: Finding): boolean {
+function canCause({ protects, protectsScript }: BrokenAssumption, finding: Finding): boolean {
   if (protects === undefined) return true;
+  if (protectsScript === true && finding.place?.node === TESTER) return true;
   const checks = (finding.class ?? 'safety') === 'safety' ? protects.safety : protects.progress;
   return checks === true || checks?.includes(finding.check) === true;
 }
@@ -83,14 +102,17 @@ function assumptionsNote(broken: readonly string[]): string | undefined {
 function brokenByScenario(scenario: Scenario, tester: ScenarioTester): string[] {
   const { seed, params, hasChosenEnvironment } = tester.plan;
   let own: Plan;
+  let defaults: Plan['params'];
   try {
     own = makePlan(scenario, seed, { params });
+    defaults = scenario.params.safeParse({}).success ? parseParams(scenario, {}) : params;
   } catch {
     // A stored plan is complete, so it keeps its verdict even if the generator no longer works.
     return [];
   }
   const idsOf = (plan: Plan): string[] => tester.faultPhase.brokenBy(plan).map(({ id }) => id);
-  // If the main scenario of a lab or system breaks one without faults, the user's `--set` has.
-  const byParams = isOpenScenario(scenario) ? idsOf({ ...own, faults: [] }) : [];
+  // If the plan breaks one without faults, the user's `--set` has, unless a script is meant to.
+  const meant = isOpenScenario(scenario) ? [] : idsOf({ ...own, params: defaults, faults: [] });
+  const byParams = idsOf({ ...own, faults: [] }).filter((id) => !meant.includes(id));
   return idsOf({ ...own, hasChosenEnvironment }).filter((id) => !byParams.includes(id));
 }

@@ -34,7 +34,8 @@ import type { FindPart, RunCode } from './earlier-parts.ts';
 import { finished, stopAt, verdictOf } from './judge-run.ts';
 import { faultLimitsOf, withTargets, type LimitOptions } from './fault-limits.ts';
 import { ineffectiveFaults } from '../experiment/ineffective.ts';
-import { withFaultNotes } from './fault-notes.ts';
+import { switchedOff } from '../define/check-switches.ts';
+import { assumptionsOfPass, withFaultNotes } from './fault-notes.ts';
 import { measureOperations, underFaults } from './operation-metrics.ts';
 import { stuckMutexes, withMutexWaits } from './mutex-waits.ts';
 import { type HostPorts, ScenarioTester, type ReadInput } from './scenario-tester.ts';
@@ -250,13 +251,16 @@ function withGaps(
 ): RunResult {
   const code = implementation === ours ? undefined : implementation.name;
   const { vacuity, unchecked } = tester.evidence.gaps(scenario, code, isIdle(scenario, tester));
-  // The reference implementation exposes all events and state that the checks need.
-  if (code !== undefined)
-    unchecked.push(...tester.skippedChecks, ...(scenario.unchecked?.(tester.cluster) ?? []));
+  unchecked.push(
+    ...switchedOff(scenario.params.shape, tester.plan.params),
+    ...tester.skippedChecks,
+    ...(scenario.unchecked?.(tester.cluster) ?? []),
+  );
   return {
     ...result,
     ...experimentOverview(scenario, tester),
     ...tester.faultPhase.passFields(),
+    ...assumptionsOfPass(scenario, tester),
     ...(vacuity !== undefined && { vacuity }),
     ...(unchecked.length > 0 && { unchecked }),
     ...tester.evidence.resultGaps(result),

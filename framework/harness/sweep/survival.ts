@@ -23,12 +23,18 @@ export interface Survival extends Pick<
   /** The number of runs that served something, but stalled for most of a long fault. */
   readonly stalled?: number | undefined;
   readonly unrecovered?: Occurrence | undefined;
+  readonly healedProfile?: Occurrence | undefined;
 }
 
 /** Adds a result. Returns undefined for as long as no result has any of the fields. */
 export function addSurvival(before: Survival | undefined, result: RunResult): Survival | undefined {
-  const { seed, availability, unrecovered, checked, settings, brokenAssumptions = [] } = result;
-  if ((availability ?? unrecovered ?? checked) === undefined) return before;
+  const { seed, availability, unrecovered, healedProfile, checked, settings } = result;
+  // A failure names its assumptions itself.
+  const { brokenAssumptions = [] } = result.verdict === 'pass' ? result : {};
+  if (
+    (availability ?? unrecovered ?? healedProfile ?? checked ?? brokenAssumptions[0]) === undefined
+  )
+    return before;
   const add = (known: Occurrence | undefined, text: string | undefined): Occurrence | undefined => {
     if (text === undefined) return known;
     if (known === undefined) return { seeds: 1, seed, text, isUniform: true };
@@ -50,6 +56,7 @@ export function addSurvival(before: Survival | undefined, result: RunResult): Su
     limitMs: availability?.limitMs,
     periods: Object.fromEntries(periods),
     unrecovered: add(before?.unrecovered, unrecovered),
+    healedProfile: add(before?.healedProfile, healedProfile),
     brokenAssumptions: [...new Set([...(before?.brokenAssumptions ?? []), ...brokenAssumptions])],
   };
 }

@@ -8,19 +8,28 @@ import type { Env, Problem } from '../../../sim/index.ts';
 import type { Tester } from '../define/tester.ts';
 import { subjectOfRecords } from '../judge/subject.ts';
 import { withoutValues } from '../judge/verdict.ts';
+import { turningOff } from '../define/check-switches.ts';
 
 /** The parameters that turn off some checks. Every system has them. */
 export const checkFields: Record<'checkEvents' | 'essentialOnly', z.ZodOptional<z.ZodBoolean>> = {
-  essentialOnly: z
-    .boolean()
-    .optional()
-    .describe(
-      "true turns off the safety and cost checks, except those on the protocol's main idea",
-    ),
-  checkEvents: z
-    .boolean()
-    .optional()
-    .describe('false turns off the checks on the events that the code under test reports'),
+  essentialOnly: turningOff(
+    "safety and costs, apart from the protocol's main idea",
+    true,
+    z
+      .boolean()
+      .optional()
+      .describe(
+        "true turns off the safety and cost checks, except those on the protocol's main idea",
+      ),
+  ),
+  checkEvents: turningOff(
+    'the invariants on reported events',
+    false,
+    z
+      .boolean()
+      .optional()
+      .describe('false turns off the checks on the events that the code under test reports'),
+  ),
 };
 
 /** Returns true unless a run's parameters turn off the checks on reported events. */

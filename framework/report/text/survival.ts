@@ -53,16 +53,22 @@ function uncheckedCaveats(count: number | undefined): string[] {
   return [`${count} ${count === 1 ? 'result was' : 'results were'} not checked`];
 }
 
-/** Explains why a run did not have to recover, and names the assumptions that it has broken. */
+/** Says from what a run did not have to recover, and names the assumptions that it has broken. */
 export function assumptionTexts({
   unrecovered,
+  healedProfile,
   brokenAssumptions = [],
   reason,
-}: Pick<RunResult, 'unrecovered' | 'brokenAssumptions' | 'reason'>): string[] {
+}: Pick<RunResult, 'unrecovered' | 'healedProfile' | 'brokenAssumptions' | 'reason'>): string[] {
   // A failure names the assumptions in its note.
   if (reason !== undefined && unrecovered === undefined) return [];
   return [
     ...(unrecovered === undefined ? [] : [`not checked: recovery, because ${unrecovered}`]),
+    ...(healedProfile === undefined
+      ? []
+      : [
+          `not checked: recovery on the network profile ${healedProfile}, which ended with the faults`,
+        ]),
     ...brokenAssumptions.map((text) => `note: the run breaks the assumption that ${text}`),
   ];
 }
@@ -170,9 +176,12 @@ export function checkedOfSweep({ survival, failures }: SweepSummary): string {
 
 /** Like {@link assumptionTexts}, for a sweep. */
 export function sweepAssumptionTexts({ survival }: Pick<SweepSummary, 'survival'>): string[] {
-  const { unrecovered, brokenAssumptions } = survival ?? {};
+  const { unrecovered, healedProfile: healed, brokenAssumptions } = survival ?? {};
   return assumptionTexts({
     unrecovered: unrecovered && `${unrecovered.text} (first in seed ${unrecovered.seed})`,
+    healedProfile:
+      healed &&
+      `${healed.text}${healed.isUniform ? '' : ' or another'} (in ${seedsText(healed.seeds)})`,
     brokenAssumptions,
   });
 }

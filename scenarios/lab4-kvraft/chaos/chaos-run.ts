@@ -11,7 +11,7 @@ import {
 } from '../../../framework/harness/define/phases.ts';
 import { DEPOSITIONS, type Plan } from '../../../framework/harness/define/plan.ts';
 import type { Selector } from '../../../framework/harness/define/scenario.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
+import type { RunState, Tester } from '../../../framework/harness/define/tester.ts';
 import { keysOf, readBack } from '../../../framework/harness/workload/keyed.ts';
 import {
   addKvClient,
@@ -84,7 +84,7 @@ export const replicatedExperiment: ExperimentSupport<StoreParams> = {
   }),
   settings: (t) => ({
     ...serverSettings(t),
-    ...clerkTimingOf((t.declaredLayers() as ReplicatedKvLayers).makeReplicatedKvClerk, t.params),
+    ...clerkTimingOf(t),
   }),
 };
 
@@ -102,8 +102,8 @@ export const serverSettings: NonNullable<ExperimentSupport<StoreParams>['setting
 };
 
 /** Returns the assumptions of a store on Raft that a plan breaks. */
-export function brokenStoreAssumptions(plan: Plan): BrokenAssumption[] {
-  return [...duplicatedPuts(plan), ...brokenTiming(plan)];
+export function brokenStoreAssumptions(plan: Plan, run?: RunState): BrokenAssumption[] {
+  return [...duplicatedPuts(plan), ...brokenTiming(plan, run)];
 }
 
 /** Events that must each occur at least once when a chaos scenario is run with many seeds. */

@@ -32,6 +32,7 @@ import {
   MAX_SERVERS,
 } from '../../../framework/harness/define/experiment-support.ts';
 import { kvRaftCluster } from '../declaration.ts';
+import { brokenTiming } from '../../lab3-raft/timing.ts';
 import { withLocks } from '../../clusters.ts';
 
 /** Runs the locks of lab 2 on the replicated service, with leader changes while locks are held. */
@@ -57,6 +58,7 @@ export const replicatedLockChaos: Scenario = defineScenario({
     convergeMs: settableMs(1, 60_000, 'time allowed to finish after the faults end'),
   }),
   layers: replicatedKvLayers,
+  brokenAssumptions: brokenTiming,
   checks: [lockIsExclusive],
   atLeast: { operations: 80, 'under faults': 40, crashes: 2, leaders: 3, acquired: 40 },
   probes: [
