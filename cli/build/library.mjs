@@ -20,6 +20,12 @@ const PROGRAMS = [
 ];
 
 /**
+ * Returns true for the checker's CommonJS file, whose `require` would fail in a compiled module.
+ * @type {(file: string) => boolean}
+ */
+const isCopied = (file) => /\bporcupine-ts\/.*\.cjs$/.test(file);
+
+/**
  * Returns the sources of the package's exports.
  * @type {() => string[]}
  */
@@ -63,7 +69,12 @@ export async function buildLibrary(out, edit) {
   const files = Object.keys(graph).filter(
     (file) => !compiled.has(file) || edit?.changed.includes(file),
   );
-  const outputs = await compile(out, files);
+  for (const file of files.filter(isCopied))
+    fs.cpSync(path.join(root, file), path.join(out, outputOf(file)));
+  const outputs = await compile(
+    out,
+    files.filter((file) => !isCopied(file)),
+  );
   for (const [name, { entryPoint = '', imports }] of Object.entries(outputs)) {
     const file = path.join(root, name);
     const kept = new Set(imports.map((one) => one.path));
@@ -131,7 +142,7 @@ function withCompiledImports(file, code, imports, kept) {
   const targets = new Map(imports.map((one) => [one.original, one]));
   for (const specifier of kept) {
     const target = targets.get(specifier);
-    if (target === undefined || target.external) continue;
+    if (target === undefined || target.external || isCopied(target.path)) continue;
     const to = path.posix.relative(
       path.posix.dirname(outputOf(file)),
       `${outputOf(target.path)}.js`,

@@ -96,10 +96,10 @@ describe('a small history', () => {
     ['', [{ op: 'cas', from: 0, to: 1, output: false }, read(null)], 0, 'model cas-register'],
     ['', [write(1, { name: 'x' }), read(null, { name: 'y' })], 64, 'the field "name" is unknown'],
     ['', [write(1, { node: 'a' }), read(1)], 0, 'the field "node" is unknown'],
-    ['', [write(1, { call: undefined, start: 0 })], 64, 'as in {client, call, return, op'],
-    ['', [write(1), { op: 'Read' }], 64, 'line 2: unknown operation "Read"'],
+    ['', [write(1, { call: undefined, t0: 0 })], 64, 'as in {client, call, return, op'],
+    ['', [write(1), { op: 'Peek' }], 64, 'line 2: unknown operation "Peek"'],
     ['', [write(1), read('timeout')], 64, 'line 2: output: expected an object'],
-    ['', [write(1), read(undefined, { value: 0, result: 1 })], 64, 'line 2: output: expected'],
+    ['', [write(1), read(undefined, { value: 0, got: 1 })], 64, 'line 2: output: expected'],
     [' --model register', [write(1), write(2), read({ value: 1 })], 1, 'VIOLATION'],
     [' --model counter', [read(null), { op: 'add', delta: 1 }], 0, 'line 1: a read of nil or null'],
   ])('is not failed by a guess:%s %j', async (options, operations, code, text) => {
@@ -124,6 +124,19 @@ describe('a small history', () => {
     expect(outcome.out + outcome.err).toMatch(text);
     expect(outcome.code).toBe(code);
   });
+});
+
+test('a table is read with its own names, and the report says how', async () => {
+  const rows = [
+    'proc,start,end,kind,key,arg,out',
+    '1,0,5,SET,k,a,',
+    '1,6,9,del,k,,',
+    '2,10,12,get,k,,a',
+  ];
+  const { code, out } = await check('run.csv', rows.join('\n'));
+  expect(out).toMatch(/^ +\|-\| +4 +2 +\[10, 12\] +read\("k"\) -> "a"/m);
+  expect(out).toContain('the check read "proc" as client');
+  expect(code).toBe(1);
 });
 
 describe('a history that starts from a non-empty state', () => {

@@ -67,6 +67,7 @@ test('check loads the checker and its output code, but not the simulator', () =>
     'framework/harness/judge/exit-code.ts',
     'framework/harness/judge/history-messages.ts',
     'framework/harness/judge/model-of-format.ts',
+    'framework/harness/judge/read-history-file.ts',
     'framework/harness/judge/result.ts',
     'framework/harness/judge/run-reading.ts',
     'framework/harness/judge/usage-error.ts',

@@ -1,7 +1,10 @@
 import type { Annotation } from '../annotation.ts';
+import { HistoryError } from '../history/history-error.ts';
 import type { Operation } from '../history/operation.ts';
+import type { QuotedOperation } from '../history/validate-history.ts';
 import type { HistoryWarning } from './annotated-history.ts';
 import type { HistoryLineMetadata } from './history-line.ts';
+import { parseIsoTime } from './iso-time.ts';
 import type { ExactInterval } from './json-fields.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
@@ -32,9 +35,16 @@ export class ExactTimestamps {
     return this.ofLine.size + this.ofAnnotation.size > 0;
   }
 
+  /** Returns an operation's client, and its times as the file has them. */
+  asWritten({ clientId, call, return: end, metadata }: AnyOperation): QuotedOperation {
+    const exact = this.ofLine.get((metadata as HistoryLineMetadata).line);
+    return { clientId, call: exact?.start ?? call, return: exact?.end ?? end };
+  }
+
   /**
    * Returns copies of the operations and annotations with smaller timestamps that a double can hold
    * exactly, such as offsets from the earliest timestamp. The order of the timestamps is unchanged.
+   * @throws HistoryError if the timestamps are of kinds that cannot be compared
    */
   rebase(operations: readonly AnyOperation[], annotations: readonly Annotation[]): RebasedHistory {
     const literals: string[] = [];
@@ -46,7 +56,18 @@ export class ExactTimestamps {
       add(call, end, this.ofLine.get((metadata as HistoryLineMetadata).line));
     }
     annotations.forEach(({ start, end }, index) => add(start, end, this.ofAnnotation.get(index)));
-    const { offsets, message } = toOffsets(literals);
+    const decimals = literals.map(parseDecimal);
+    const other = decimals.findIndex(({ hasZone }) => hasZone !== decimals[0]!.hasZone);
+    if (other !== -1) {
+      const { line } = (operations[other >> 1]?.metadata ?? {}) as Partial<HistoryLineMetadata>;
+      const hasNumber = [0, other].some((index) => decimals[index]!.hasZone === undefined);
+      const remedy = hasNumber
+        ? 'only one is a number. Write all times in the same form'
+        : 'only one has a time zone. Add the zone to every time';
+      const problem = `the times ${literals[other]} and ${literals[0]} cannot be compared`;
+      throw new HistoryError(`${problem}, because ${remedy}`, line === undefined ? {} : { line });
+    }
+    const { offsets, message } = toOffsets(literals, decimals);
     return {
       operations: operations.map((operation, index) => {
         const call = offsets[2 * index]!;
@@ -69,8 +90,14 @@ const MAX_OFFSET = BigInt(Number.MAX_SAFE_INTEGER);
  * Converts timestamps, given as decimal strings, to safe integers in the same order. Also returns a
  * message that explains the conversion to the user.
  */
-function toOffsets(literals: readonly string[]): { offsets: number[]; message: string } {
-  const decimals = literals.map(parseDecimal);
+function toOffsets(
+  literals: readonly string[],
+  decimals: readonly Decimal[],
+): { offsets: number[]; message: string } {
+  const isIso = decimals[0]!.hasZone !== undefined;
+  const intro = isIso
+    ? 'the times are shown as'
+    : 'the timestamps have too many digits to display, so they are shown as';
   const exponent = decimals.reduce((least, each) => Math.min(least, each.exponent), 0);
   const values = decimals.map((each) => each.digits * 10n ** BigInt(each.exponent - exponent));
   const min = values.reduce((a, b) => (b < a ? b : a));
@@ -78,26 +105,32 @@ function toOffsets(literals: readonly string[]): { offsets: number[]; message: s
 
   if (max - min <= MAX_OFFSET) {
     const earliestTimestamp = literals[values.indexOf(min)];
-    const unit = exponent === 0 ? '' : ` in units of 1e${exponent}`;
+    const scale = exponent === 0 ? '' : ` in units of 1e${exponent}`;
+    const unit = isIso ? `${scale || ' in'} seconds` : scale;
     return {
       offsets: values.map((value) => Number(value - min)),
-      message:
-        'the timestamps have too many digits to display, ' +
-        `so they are shown as offsets from ${earliestTimestamp}${unit}`,
+      message: `${intro} offsets from ${earliestTimestamp}${unit}`,
     };
   }
   const sorted = [...new Set(values)].sort((a, b) => (a < b ? -1 : 1));
   const rankOf = new Map(sorted.map((value, rank) => [value, rank]));
   return {
     offsets: values.map((value) => rankOf.get(value)!),
-    message:
-      'the timestamps have too many digits to display, ' +
-      'so they are shown as their ranks in time order',
+    message: `${intro} their ranks in time order`,
   };
 }
 
-/** Splits a literal such as `-1.25e3` into an integer and a power of ten. */
-function parseDecimal(literal: string): { digits: bigint; exponent: number } {
+/** An integer times a power of ten. `hasZone` is set only for an ISO time. */
+interface Decimal {
+  readonly digits: bigint;
+  readonly exponent: number;
+  readonly hasZone?: boolean;
+}
+
+/** Parses a literal such as `-1.25e3`, or an ISO time as seconds. */
+function parseDecimal(literal: string): Decimal {
+  const time = parseIsoTime(literal);
+  if (time !== undefined) return time;
   const [, whole, fraction = '', power = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e(.+))?$/.exec(literal)!;
   return { digits: BigInt(whole! + fraction), exponent: Number(power) - fraction.length };
 }

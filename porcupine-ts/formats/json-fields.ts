@@ -1,6 +1,7 @@
 import { HistoryError } from '../history/history-error.ts';
-import { excerpt, shown } from '../model/excerpt.ts';
+import { excerpt, shown, shownNames } from '../model/excerpt.ts';
 import { findTrailingComma, parseJsonExactly, parseLongFractions } from './exact-numbers.ts';
+import { parseIsoTime } from './iso-time.ts';
 import type { NumberedLine } from './lines.ts';
 
 /** Matches the literal of a timestamp that has too many digits for a double. */
@@ -45,14 +46,23 @@ export class JsonLine {
 
   /**
    * Reads the field `name` as a timestamp, or throws a HistoryError. `side` says whether it is the
-   * start or the end time. If a double cannot hold the timestamp, this method returns the nearest
-   * double and stores the original text in {@link exact}.
+   * start or the end time. If it is an ISO time or too long for a double, this method returns
+   * the nearest double and stores the original text in {@link exact}.
    */
   timestamp(name: string, side: keyof ExactInterval): number {
-    const literal = [this.fields[name], this.fractions?.[name]].find(isLongTimestamp);
+    const value = this.fields[name];
+    const time = typeof value === 'string' ? parseIsoTime(value) : undefined;
+    const literal = time ? String(value) : [value, this.fractions?.[name]].find(isLongTimestamp);
     if (literal === undefined) return this.finiteNumber(name);
     (this.exact ??= {})[side] = literal;
-    return Number(literal);
+    return Number(time ? `${time.digits}e${time.exponent}` : literal);
+  }
+
+  /** Returns the fields, with each time that a double would round as a string of its digits. */
+  withExactTimes(isTime: (name: string) => boolean): Readonly<Record<string, unknown>> {
+    if (this.fractions === undefined) return this.fields;
+    const times = Object.entries(this.fractions).filter(([name]) => isTime(name));
+    return { ...this.fields, ...Object.fromEntries(times) };
   }
 
   /** Reads a field that must be a finite number, or throws a HistoryError. */
@@ -81,7 +91,8 @@ export class JsonLine {
    * such as `a finite number`.
    */
   unexpected(name: string, expected: string): HistoryError {
-    return this.error(`expected ${expected}, got ${shown(this.fields[name])}`, name);
+    const note = name in this.fields ? '' : fieldsNote(this);
+    return this.error(`expected ${expected}, got ${shown(this.fields[name])}${note}`, name);
   }
 
   /** Creates an error that refers to this line. */
@@ -91,6 +102,12 @@ export class JsonLine {
       ...(field === undefined ? {} : { field }),
     });
   }
+}
+
+/** Returns a sentence that lists the fields of a line, for the end of an error message. */
+export function fieldsNote(line: JsonLine | undefined): string {
+  const names = Object.keys(line?.fields ?? {});
+  return names.length === 0 ? '' : `. The line has the fields ${shownNames(names)}`;
 }
 
 function isLongTimestamp(value: unknown): value is string {

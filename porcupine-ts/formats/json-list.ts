@@ -1,6 +1,7 @@
-/** Reads JSON objects that are in an array, or that span several lines. */
+/** Reads JSON objects that are in an array, are in a list inside an object, or span lines. */
 import { HistoryError } from '../history/history-error.ts';
-import { excerpt } from '../model/excerpt.ts';
+import { excerpt, shown, shownNames } from '../model/excerpt.ts';
+import { isRecord } from '../model/shape.ts';
 import type { HistoryWarning } from './annotated-history.ts';
 import { EdnReader } from './edn.ts';
 import { findTrailingComma, parseJsonExactly } from './exact-numbers.ts';
@@ -48,10 +49,14 @@ export function* jsonObjects(text: string, item: string): Generator<JsonObjectIn
 /** Matches the start of an array of objects, or of an object that continues on the next line. */
 const LIST_START = /^\s*(?:\[\s*[{\]]|\{(?:.*,)?[ \t]*[\r\n])/;
 
-/** A history with one object per line. `warning` explains how its lines are numbered. */
+/** Matches the start of a list that is a field of an object, and may hold objects. */
+const INNER_LIST = /:\s*\[\s*(?:[{\]]|$)/;
+const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]/g;
+
+/** A history with one object per line. `warnings` say how it was taken from the file. */
 export interface ListedLines {
   readonly text: string;
-  readonly warning?: HistoryWarning;
+  readonly warnings: readonly HistoryWarning[];
 }
 
 /**
@@ -65,9 +70,10 @@ export function listAsLines(
   start: string,
   chunks: Iterable<string> = [start],
 ): ListedLines | undefined {
-  if (!LIST_START.test(start)) return undefined;
-  const text = withLineFeeds([...chunks].join(''));
-  assertWithinLimits(text);
+  if (!LIST_START.test(start) && !mayEncloseList(start)) return undefined;
+  const whole = withLineFeeds([...chunks].join(''));
+  assertWithinLimits(whole);
+  const { text, warnings } = innerList(whole) ?? { text: whole, warnings: [] };
   const sources: string[] = [];
   const gaps: number[] = [];
   let previous = 0;
@@ -77,9 +83,51 @@ export function listAsLines(
     previous = line;
   }
   if (!gaps.includes(0))
-    return { text: sources.map((source, i) => `${'\n'.repeat(gaps[i]! - 1)}${source}\n`).join('') };
+    return {
+      text: sources.map((source, i) => `${'\n'.repeat(gaps[i]! - 1)}${source}\n`).join(''),
+      warnings,
+    };
   const message = 'several operations share a line of the file, so "line N" means the Nth one';
-  return { text: `${sources.join('\n')}\n`, warning: { message } };
+  return { text: `${sources.join('\n')}\n`, warnings: [...warnings, { message }] };
+}
+
+/** Returns true if a file starts with an object that has a list, and not with a line of many. */
+function mayEncloseList(start: string): boolean {
+  const [, first = '', next] = /^\s*(\{.*)\s*(\S)?/.exec(start) ?? [];
+  return INNER_LIST.test(first) && (next === undefined || !first.trimEnd().endsWith('}'));
+}
+
+/**
+ * If a file is one object that encloses the operations, returns their list on its original lines.
+ * @throws HistoryError if the object has several lists of objects
+ */
+function innerList(text: string): ListedLines | undefined {
+  if (!/^\s*\{/.test(text)) return undefined;
+  const [only, second] = jsonObjects(text, 'an operation');
+  const { fields, line } = only!;
+  if (second !== undefined || 'call' in fields || 'invoked' in fields) return undefined;
+  const arrays = Object.keys(fields).filter((name) => Array.isArray(fields[name]));
+  const filled = arrays.filter((name) => isRecord((fields[name] as unknown[])[0]));
+  if (filled.length > 1) {
+    const problem = `the lists ${shownNames(filled)} could each hold the operations`;
+    throw new HistoryError(`${problem}. Keep only the right one`, { line });
+  }
+  const [name = arrays.find((one) => (fields[one] as unknown[]).length === 0)] = filled;
+  if (name === undefined) return undefined;
+  let [depth, key, from, to] = [0, '', 0, 0];
+  for (const { 0: token, index } of text.matchAll(JSON_TOKEN)) {
+    if (token === '[' || token === '{') {
+      if (++depth === 2 && JSON.parse(key) === name) from = index;
+    } else if (token === ']' || token === '}') {
+      if (--depth === 1 && JSON.parse(key) === name) to = index + 1;
+    } else if (depth === 1) key = token;
+  }
+  const others = Object.keys(fields).filter((one) => one !== name);
+  const message = `the check read the list ${shown(name)}, and ignored ${shownNames(others)}`;
+  return {
+    text: text.slice(0, from).replaceAll(/[^\n]/g, '') + text.slice(from, to),
+    warnings: others.length === 0 ? [] : [{ message }],
+  };
 }
 
 function oneLine(source: string): string {

@@ -7,6 +7,7 @@ import { buildTimeline } from '../history/timeline.ts';
 import {
   findClientOverlap,
   overlapProblem,
+  type QuotedOperation,
   timestampProblem,
 } from '../history/validate-history.ts';
 import { isAnnotationLine, readAnnotationLine } from './annotation-line.ts';
@@ -15,7 +16,7 @@ import { ExactTimestamps } from './exact-timestamps.ts';
 import { FlatLines } from './flat-kv-line.ts';
 import type { AnnotatedHistory } from './annotated-history.ts';
 import { type HistoryLineMetadata, type ReadOperation, readHistoryLine } from './history-line.ts';
-import { JsonLine } from './json-fields.ts';
+import { fieldsNote, JsonLine } from './json-fields.ts';
 import { isNestedDeeper, MAX_DEPTH } from './limits.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
@@ -149,10 +150,13 @@ export class LineReader {
     const operations = rebased?.operations ?? all;
     for (const operation of rebased?.operations ?? []) {
       if (timestampProblem(operation) === undefined) continue;
-      throw new HistoryError('the return is before the call', { line: lineOf(operation) });
+      const line = lineOf(operation);
+      const { call, return: end } = timestamps.asWritten(all.find((one) => lineOf(one) === line)!);
+      throw new HistoryError(`the return is before the call: ${end} is before ${call}`, { line });
     }
     if (!isRising) checkIdentities(operations);
-    if (!isInTurn || rebased !== undefined) checkOverlaps(operations);
+    if (!isInTurn || rebased !== undefined)
+      checkOverlaps(operations, (index) => timestamps.asWritten(all[index]!));
     const failedLines = new Set(failed.map(lineOf));
     const isFailed = (each: Operation<unknown, unknown>): boolean => failedLines.has(lineOf(each));
     const warnings = [
@@ -170,7 +174,8 @@ export class LineReader {
   }
 }
 
-function isHeader(line: JsonLine): boolean {
+/** Returns true if a line has the form of a file's header. */
+export function isHeader(line: JsonLine): boolean {
   return line.has('format') && line.has('kind');
 }
 
@@ -194,7 +199,8 @@ function isFlat(line: JsonLine): boolean {
     throw line.unexpected('call', 'a number, as in {client, call, return, op, key, value, output}');
   throw line.error(
     'expected a history line {id, client, invoked, completed, status, input, output} or a flat ' +
-      'key/value line {client, call, return, op, key, value, version, output}',
+      'key/value line {client, call, return, op, key, value, version, output}' +
+      fieldsNote(line),
   );
 }
 
@@ -210,7 +216,9 @@ function checkOperation(
   if (model.validate === undefined && isNestedDeeper([input, output], MAX_DEPTH + 1)) {
     throw line.error(`values may be nested at most ${MAX_DEPTH} deep`);
   }
-  const problem = timestampProblem(operation) ?? model.validate?.(input, output);
+  // Rounded timestamps are compared at the end of the file, with all their digits.
+  const problem =
+    (line.exact ? undefined : timestampProblem(operation)) ?? model.validate?.(input, output);
   if (problem === undefined) return;
   const hasFailed =
     problem.startsWith('output') && failureIn(line.fields['output'], {}) !== undefined;
@@ -233,11 +241,19 @@ function checkIdentities(operations: readonly Operation<unknown, unknown>[]): vo
   }
 }
 
-function checkOverlaps(operations: readonly Operation<unknown, unknown>[]): void {
+/** @param asWritten - returns the operation at an index, with its times as the file has them */
+function checkOverlaps(
+  operations: readonly Operation<unknown, unknown>[],
+  asWritten: (index: number) => QuotedOperation,
+): void {
   const overlap = findClientOverlap(operations, buildTimeline(operations));
   if (overlap === undefined) return;
   const [earlier, later] = [operations[overlap.earlier]!, operations[overlap.later]!];
-  const problem = overlapProblem(earlier, later, `line ${lineOf(earlier)}`);
+  const problem = overlapProblem(
+    asWritten(overlap.earlier),
+    asWritten(overlap.later),
+    `line ${lineOf(earlier)}`,
+  );
   throw new HistoryError(problem, { line: lineOf(later) });
 }
 

@@ -61,3 +61,12 @@ export function withLineFeeds(text: string): string {
 function hasMark(text: string): boolean {
   return text.startsWith('\uFEFF');
 }
+
+/** Puts chunks that were already read back in front of the others. */
+export function* startingWith(
+  start: readonly string[],
+  rest: Iterable<string>,
+): Generator<string, void> {
+  yield* start;
+  yield* rest;
+}

@@ -13,13 +13,14 @@ import { isTransactional } from './jepsen-operation.ts';
 import { parseAnnotatedJsonl } from './jsonl.ts';
 import { type Lines, withLineFeeds } from './lines.ts';
 import { parsePorcupineKv } from './porcupine-kv.ts';
+import { openRecorded, readRecorded } from './recorded/recorded-file.ts';
 import { parseTextbook } from './textbook.ts';
 
 /** The supported file formats, each with a description. */
 export const historyFormats: Readonly<Record<HistoryFormat, string>> = {
   jsonl:
     "one JSON object per line, for any model: Faultlab's history lines or flat key/value " +
-    'lines',
+    'lines, also with other field names, in a list, or as CSV',
   jepsen:
     'Jepsen and Maelstrom output: history.edn, history.txt, the log, or the same events in JSON',
   'porcupine-kv': "the EDN logs of Porcupine's key/value test data, for the model append",
@@ -46,10 +47,11 @@ export function parseHistory<S, I, O>(
 }
 
 /**
- * Like {@link parseHistory}, but also returns the file's annotations.
+ * Like {@link parseHistory}, but also returns the file's annotations, and warnings that say which
+ * fields were read under another name or not at all.
  *
- * @param text - content of the file, or chunks of complete lines. `jsonl` chunks are processed one
- * at a time, so a large file is never fully in memory.
+ * @param text - content of the file, or chunks of complete lines. General operations are processed
+ * one chunk at a time, so a large file of them is never fully in memory.
  */
 export function parseAnnotatedHistory<S, I, O>(
   text: Lines,
@@ -72,7 +74,8 @@ function parse(
   format: HistoryFormat,
   model: AnyModel,
 ): AnnotatedHistory<unknown, unknown> {
-  if (format === 'jsonl') return parseAnnotatedJsonl(lines, model);
+  if (format === 'jsonl')
+    return readRecorded(openRecorded(lines), model, (own) => parseAnnotatedJsonl(own, model));
   const whole = typeof lines === 'string' ? lines : [...lines].join('');
   const text = withLineFeeds(whole.replace(/^\uFEFF/, ''));
   if (format === 'jepsen') return parseJepsen(text, model);

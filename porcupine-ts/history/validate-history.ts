@@ -13,6 +13,13 @@ export interface ClientOverlap {
 
 type AnyOperation = Operation<unknown, unknown>;
 
+/** The parts of an operation that an error quotes. A time may be the text from a file. */
+export interface QuotedOperation {
+  readonly clientId: string | number;
+  readonly call: number | string;
+  readonly return?: number | string | undefined;
+}
+
 /**
  * Rejects a history that no run can have produced.
  *
@@ -44,8 +51,8 @@ export function validateHistory(history: readonly AnyOperation[]): Timeline {
  * returned. `earlierLocation` says where to find `earlier`, such as its line number.
  */
 export function overlapProblem(
-  earlier: AnyOperation,
-  later: AnyOperation,
+  earlier: QuotedOperation,
+  later: QuotedOperation,
   earlierLocation: string,
 ): string {
   return (

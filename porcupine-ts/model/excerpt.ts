@@ -19,3 +19,12 @@ export function shown(value: unknown): string {
     return 'a value that is nested too deeply';
   }
 }
+
+/** Maximum number of field names that a message lists. */
+const SHOWN_NAMES = 20;
+
+/** Formats the names of a user's fields for a message. */
+export function shownNames(names: readonly string[]): string {
+  const first = names.slice(0, SHOWN_NAMES).map(shown).join(', ');
+  return names.length > SHOWN_NAMES ? `${first} and ${names.length - SHOWN_NAMES} more` : first;
+}

@@ -3,13 +3,10 @@ import {
   checkOperations,
   formatOf,
   models,
-  parseAnnotatedHistory,
   siftJsonl,
   transactionModels,
-  type AnnotatedHistory,
   type AnyModel,
   type HistoryFormat,
-  type HistoryWarning,
   type Operation,
 } from '../../../porcupine-ts/index.ts';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
@@ -23,17 +20,19 @@ import type { PicturedHistory } from '../../../framework/report/page/judged-page
 import { visible } from '../../../framework/report/text/fold.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../../terminal/output.ts';
-import { nameOfInput, openHistory, startingWith } from './history-input.ts';
+import { nameOfInput, openHistory } from './history-input.ts';
 import { withInitialState, modelNamed, modelOfFile } from './model.ts';
 import { outcomeJson, outcomeText } from './outcome.ts';
 import { SearchLimits } from './search-limits.ts';
 import { EVENTUAL_WORKLOADS, workloadNotes } from './workload-notes.ts';
 import { clockNotes } from './clock-notes.ts';
 import { initialNotes } from './initial-notes.ts';
-import { mayBePlainStore } from '../../../framework/harness/judge/model-of-format.ts';
+import { readHistoryFile } from '../../../framework/harness/judge/read-history-file.ts';
 import { savedReading, withPending } from '../../../framework/harness/judge/run-reading.ts';
-import { listAsLines } from '../../../porcupine-ts/formats/json-list.ts';
-import { plainStoreOf } from '../../../porcupine-ts/formats/plain-store.ts';
+import {
+  type OpenedFile,
+  openRecorded,
+} from '../../../porcupine-ts/formats/recorded/recorded-file.ts';
 
 type History = readonly Operation<unknown, unknown>[];
 
@@ -66,40 +65,45 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const limits = new SearchLimits(options.maxSteps, options.timeout);
   const named = options.model === undefined ? undefined : await modelNamed(options.model);
   const page = options.html === undefined ? undefined : await pageFor(options.html, file);
-  const { format, start, chunks, numbering } = await openAs(file, options.format);
+  const input = await openAs(file, options.format);
+  const { format, start } = input;
   if (format === 'textbook' && options.initial !== undefined) {
     throw new UsageError(
       '--initial cannot be used with this notation; write R(x)NIL for a read of the initial value',
     );
   }
   const usual = named ?? (await modelOfFile(start, format));
-  const seen: string[] = [];
-  const plain =
-    named === undefined && mayBePlainStore(start, usual) ? plainStoreOf(chunks, seen) : undefined;
-  const lines = startingWith(seen, chunks);
-  const asked = plain?.model ?? usual;
-  const ofRun = savedReading(start, asked.name);
-  const level = parseLevel(options.consistency ?? ofRun?.level, asked);
-  const isClosed = options.closedMaybe === true && asked.name.startsWith('versioned-kv');
-  const opened = (history: History): History =>
-    isClosed ? history : withPending(history, asked, ofRun);
-  const algorithm = options.search === true ? 'search' : 'auto';
-  const isWhole = [options.html, options.initial, options.search, level].some(
+  const isClosedFor = ({ name }: AnyModel): boolean =>
+    options.closedMaybe === true && name.startsWith('versioned-kv');
+  const ofRun = savedReading(start, usual.name);
+  const opened = (history: History, model: AnyModel): History =>
+    isClosedFor(model) ? history : withPending(history, model, ofRun);
+  const wanted = options.consistency ?? ofRun?.level;
+  const isWhole = [options.html, options.initial, options.search, wanted].some(
     (each) => each !== undefined,
   );
-  const isSifted = !isWhole && format === 'jsonl' && asked === models['versioned-kv'];
   const passes = (key: History): boolean =>
-    checkOperations(asked, opened(key), limits.remaining()).verdict === 'ok';
-  const parse = (): AnnotatedHistory<unknown, unknown> =>
-    plain?.parse(options.initial !== undefined) ?? parseAnnotatedHistory(lines, format, asked);
-  const read = reading(file, isSifted ? () => siftJsonl(lines, passes) : parse, numbering);
+    checkOperations(usual, opened(key, usual), limits.remaining()).verdict === 'ok';
+  const isSifted = !isWhole && usual === models['versioned-kv'];
+  const read = reading(file, () =>
+    readHistoryFile(input, {
+      format,
+      model: usual,
+      isChosen: named !== undefined,
+      hasInitial: options.initial !== undefined,
+      sift: isSifted ? (lines) => siftJsonl(lines, passes) : undefined,
+    }),
+  );
+  const asked = read.model;
+  const level = parseLevel(wanted, asked);
+  const algorithm = options.search === true ? 'search' : 'auto';
   const { annotations, failed = [], size, whole = () => read.history } = read;
   const initialized = withInitialState(asked, read.history, options.initial);
   const outcome = checkHistory({
     ...initialized,
-    history: opened(initialized.history),
+    history: opened(initialized.history, asked),
     failed,
-    whole: size && { ...size, build: () => opened(whole()) },
+    whole: size && { ...size, build: () => opened(whole(), asked) },
     level,
     isOfRun: ofRun !== undefined,
     algorithm,
@@ -109,12 +113,11 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const isJepsenViolation = format === 'jepsen' && outcome.verdict === 'violation';
   const mayLackInitial =
     outcome.verdict === 'violation' && options.initial === undefined && format !== 'textbook';
-  const ignoresClosed = options.closedMaybe === true && !isClosed;
+  const ignoresClosed = options.closedMaybe === true && !isClosedFor(asked);
   const notes = [
     ...(ignoresClosed
       ? [{ message: `--closed-maybe has no effect on the model ${asked.name}` }]
       : []),
-    ...numbering,
     ...checkerWarnings(outcome, ofRun?.warning),
     ...(read.warnings ?? []),
     ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
@@ -128,22 +131,15 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   return outcome.verdict === 'pass' ? ExitCode.asExpected : exitCodeOfVerdict(outcome.verdict);
 }
 
-/** Opens a history, and rewrites a JSON array as lines. `numbering` explains their numbers. */
+/** Opens a history, and takes its operations out of a list or table. */
 async function openAs(
   file: string,
   given: string | undefined,
-): Promise<{
-  format: HistoryFormat;
-  start: string;
-  chunks: IterableIterator<string>;
-  numbering: HistoryWarning[];
-}> {
+): Promise<OpenedFile & { format: HistoryFormat }> {
   const { start, lines } = await openHistory(file);
   const format = (given as HistoryFormat | undefined) ?? formatOf(start);
-  const list = format === 'jsonl' ? reading(file, () => listAsLines(start, lines)) : undefined;
-  if (list === undefined) return { format, start, chunks: lines, numbering: [] };
-  const { text, warning } = list;
-  return { format, start: text, chunks: [text].values(), numbering: warning ? [warning] : [] };
+  if (format !== 'jsonl') return { format, start, chunks: lines, warnings: [] };
+  return { format, ...reading(file, () => openRecorded(lines)) };
 }
 
 /** Returns a function that writes the HTML page. The page code is imported only when needed. */
@@ -167,15 +163,14 @@ function parseLevel(text: string | undefined, model: AnyModel): string | undefin
   );
 }
 
-/** Calls `read`, and adds the file's name and a note to any error that it throws. */
-function reading<T>(file: string, read: () => T, [note]: readonly HistoryWarning[] = []): T {
+/** Calls `read`, and adds the file's name to any error that it throws. */
+function reading<T>(file: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
     // The parser's message has the line number but not the file name.
     if (error instanceof Error && !(error instanceof FileError)) {
-      const noted = note === undefined ? '' : ` (${note.message})`;
-      error.message = visible(`${nameOfInput(file)}: ${error.message}${hint(error)}${noted}`);
+      error.message = visible(`${nameOfInput(file)}: ${error.message}${hint(error)}`);
     }
     throw error;
   }

@@ -1,3 +1,4 @@
+import { startingWith } from '../../../porcupine-ts/formats/lines.ts';
 import { TextPieces, textPieces } from '../../../framework/harness/files/node-read-text.ts';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
@@ -26,15 +27,6 @@ export async function openHistory(file: string): Promise<HistoryInput> {
   const first = pieces.next();
   const start = first.done === true ? '' : first.value;
   return { start, lines: startingWith([start], pieces) };
-}
-
-/** Puts chunks that were already read back in front of the others. */
-export function* startingWith(
-  start: readonly string[],
-  rest: Iterable<string>,
-): Generator<string, void> {
-  yield* start;
-  yield* rest;
 }
 
 /**

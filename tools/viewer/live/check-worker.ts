@@ -1,24 +1,15 @@
 /** The web worker that checks a pasted history, so that the page stays responsive. */
-import {
-  type AnnotatedHistory,
-  formatOf,
-  models,
-  parseAnnotatedHistory,
-  transactionModels,
-} from '../../../porcupine-ts/index.ts';
+import { formatOf, models, transactionModels } from '../../../porcupine-ts/index.ts';
 import { checkHistory, levelsOf } from '../../../framework/harness/judge/check-history.ts';
 import {
   duplicateWarnings,
   checkerWarnings,
 } from '../../../framework/harness/judge/history-messages.ts';
-import {
-  defaultModelName,
-  mayBePlainStore,
-} from '../../../framework/harness/judge/model-of-format.ts';
+import { defaultModelName } from '../../../framework/harness/judge/model-of-format.ts';
 import { judgedPage } from '../../../framework/report/page/judged-page.ts';
 import { savedReading, withPending } from '../../../framework/harness/judge/run-reading.ts';
-import { listAsLines } from '../../../porcupine-ts/formats/json-list.ts';
-import { plainStoreOf } from '../../../porcupine-ts/formats/plain-store.ts';
+import { readHistoryFile } from '../../../framework/harness/judge/read-history-file.ts';
+import { openRecorded } from '../../../porcupine-ts/formats/recorded/recorded-file.ts';
 
 /** The worker's reply: the encoded page of the history, or the error that prevented the check. */
 export type Judged = { readonly page: Uint8Array } | { readonly why: string };
@@ -44,15 +35,18 @@ function checkToPage({
   level: chosenLevel,
 }: CheckRequest): Uint8Array {
   const format = formatOf(pasted);
-  const { text = pasted, warning } = (format === 'jsonl' && listAsLines(pasted)) || {};
+  const opened =
+    format === 'jsonl'
+      ? openRecorded(pasted)
+      : { start: pasted, chunks: [pasted].values(), warnings: [] };
+  const text = opened.start;
   // The history of a Faultlab run names its model in the first line.
   const [, name = ''] = /^\s*\{[^\n]*"model":"([\w-]+)"/.exec(text) ?? [];
   const builtIn = new Map(Object.entries({ ...models, ...transactionModels }));
   const usual =
     builtIn.get(chosen) ?? builtIn.get(name) ?? builtIn.get(defaultModelName(text, format))!;
-  const plain =
-    chosen === '' && mayBePlainStore(text, usual) ? plainStoreOf([text].values()) : undefined;
-  const model = plain?.model ?? usual;
+  const parsed = readHistoryFile(opened, { format, model: usual, isChosen: chosen !== '' });
+  const { model, history: recorded, annotations, failed = [], warnings = [] } = parsed;
   const ofRun = savedReading(text, model.name);
   const level = chosenLevel || (ofRun?.level ?? '');
   const levels = levelsOf(model);
@@ -60,14 +54,6 @@ function checkToPage({
     const advice = `Choose another model, or one of its levels: ${levels.join(', ')}.`;
     throw new Error(`The model ${model.name} has no level "${level}". ${advice}`);
   }
-  let parsed: AnnotatedHistory<unknown, unknown>;
-  try {
-    parsed = plain?.parse() ?? parseAnnotatedHistory(text, format, model);
-  } catch (error) {
-    if (error instanceof Error && warning) error.message += ` (${warning.message})`;
-    throw error;
-  }
-  const { history: recorded, annotations, failed = [], warnings = [] } = parsed;
   const history = withPending(recorded, model, ofRun);
   const algorithm = 'auto';
   const limits = (): { maxSteps: number } => ({ maxSteps: MAX_STEPS });
@@ -82,7 +68,6 @@ function checkToPage({
   });
   const file = 'pasted history';
   const allWarnings = [
-    ...(warning ? [warning] : []),
     ...checkerWarnings(outcome, ofRun?.warning),
     ...warnings,
     ...duplicateWarnings(outcome),

@@ -1,0 +1,61 @@
+/** The words and flags with which recorders say how an operation has ended. */
+import { failureIn } from '../../reading/reported-failure.ts';
+import { simplified } from './field-names.ts';
+
+/** `failed` means that the operation had no effect, and `absent` that it found no such key. */
+export type Outcome = 'ok' | 'failed' | 'pending' | 'absent';
+
+const WORDS: Readonly<Record<Outcome, RegExp>> = {
+  ok: /^(ok|true|success(ful)?|succeeded|done|completed?|committed|applied|found)$/,
+  failed: /^(fail|failed|failure|refused|rejected|aborted)$/,
+  pending: /^(unknown|info|indeterminate|pending|timed?out|(err)?maybe|ambiguous|incomplete)$/,
+  absent: /^((key|err)?notfound|(err)?nokey|missing|absent|nil|none|null)$/,
+};
+
+/** The names of flags, each with the value that it must have to report an outcome. */
+const FLAGS: readonly (readonly [name: RegExp, value: boolean, Outcome])[] = [
+  [WORDS.pending, true, 'pending'],
+  [/^(completed?|returned)$/, false, 'pending'],
+  [/^(found|exists|present)$/, false, 'absent'],
+  [/^(notfound|missing|absent)$/, true, 'absent'],
+];
+
+/** Matches the name of a flag whose value false does not say whether the operation took effect. */
+export const SUCCESS_FLAG: RegExp = /^(ok|success|succeeded)$/i;
+
+const FLAG_VALUES = new Map<unknown, boolean>([
+  ...[true, 'true', 1, '1'].map((value) => [value, true] as const),
+  ...[false, 'false', 0, '0'].map((value) => [value, false] as const),
+]);
+
+const RESULT_NAME = /res|ret|out|val|read|got|seen|stat|ok$|succe|err|fail|found|exist|reply/;
+
+/** Returns the outcome for which a word stands, or undefined for any other value. */
+export function outcomeOfWord(word: unknown): Outcome | undefined {
+  if (typeof word !== 'string' && word !== true) return undefined;
+  const text = simplified(String(word));
+  return (Object.keys(WORDS) as Outcome[]).find((outcome) => WORDS[outcome].test(text));
+}
+
+/** Returns the value of a flag, which a table may have as a word or a digit. */
+export function flagOf(value: unknown): boolean | undefined {
+  return FLAG_VALUES.get(typeof value === 'string' ? value.toLowerCase() : value);
+}
+
+/** Returns the value with which a flag of this name reports an outcome, and that outcome. */
+export function flagNamed(name: string): { value: boolean; outcome: Outcome } | undefined {
+  const text = simplified(name).replace(/^is/, '');
+  const found = FLAGS.find(([pattern]) => pattern.test(text));
+  return found && { value: found[1], outcome: found[2] };
+}
+
+/** Returns true if the name or the value of a field suggests a result or an outcome. */
+export function mayBeResult(name: string, value: unknown): boolean {
+  if ((value ?? '') === '') return false;
+  return (
+    RESULT_NAME.test(simplified(name)) ||
+    typeof value === 'boolean' ||
+    (outcomeOfWord(value) ?? 'ok') !== 'ok' ||
+    failureIn(value, {}) !== undefined
+  );
+}

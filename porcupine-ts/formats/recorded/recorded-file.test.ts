@@ -1,0 +1,320 @@
+import { describe, expect, test } from 'vitest';
+import {
+  type AnnotatedHistory,
+  type AnyModel,
+  checkOperations,
+  models,
+  parseAnnotatedHistory,
+  parseHistory,
+} from '../../index.ts';
+import { parseIsoTime } from '../iso-time.ts';
+import { parseAnnotatedJsonl } from '../jsonl.ts';
+import { plainStoreOf } from '../plain-store.ts';
+import { openRecorded, readRecorded } from './recorded-file.ts';
+
+const register = models['register']!;
+
+/** Checks a file as the command does without `--model`. Each note starts with its line. */
+function check(text: string): { verdict: string; notes: string } {
+  const { model, history, warnings } = readRecorded(openRecorded(text), undefined, (chunks) => {
+    const seen = [...chunks];
+    const plain = plainStoreOf(seen.values());
+    const model = plain?.model ?? models['versioned-kv']!;
+    return { ...(plain?.parse() ?? parseAnnotatedJsonl(seen, model)), model };
+  });
+  return {
+    verdict: checkOperations(model, history).verdict,
+    notes: notesOf({ warnings: warnings ?? [] }),
+  };
+}
+
+const notesOf = ({ warnings = [] }: Pick<AnnotatedHistory<unknown, unknown>, 'warnings'>): string =>
+  warnings.map(({ line = '-', message }) => `${line}: ${message}`).join('\n');
+
+const jsonl = (lines: readonly object[]): string =>
+  lines.map((one) => `${JSON.stringify(one)}\n`).join('');
+const flat = (...lines: object[]): string =>
+  jsonl(lines.map((one, i) => ({ client: 1, call: 10 * i, return: 10 * i + 5, ...one })));
+const foreign = (...lines: object[]): string =>
+  jsonl(lines.map((one, i) => ({ proc: 1, start: 10 * i, end: 10 * i + 5, ...one })));
+const put = (value: unknown, more?: object): object => ({ op: 'put', key: 'k', value, ...more });
+const get = (output: unknown, more?: object): object => ({ op: 'get', key: 'k', output, ...more });
+
+/** Writes `a`, then `b`, and then reads a value, in a recorder's layout. */
+type Layout = (isWrite: boolean, value: string, time: number) => object;
+const linesOf = (layout: Layout, read: string): object[] => [
+  layout(true, 'a', 1),
+  layout(true, 'b', 3),
+  layout(false, read, 5),
+];
+
+const LAYOUTS: Record<string, Layout> = {
+  'suffixes and capitals': (isWrite, Value, t) => ({
+    ClientID: 1,
+    CallNs: t,
+    ReturnNs: t + 1,
+    Kind: isWrite ? 'SET' : 'Get',
+    Key: 'k',
+    Value,
+  }),
+  'every field on every line': (isWrite, value, t) => ({
+    proc: 0,
+    inv: t,
+    ret: t + 1,
+    f: isWrite ? 'write' : 'read',
+    arg: isWrite ? value : '',
+    out: isWrite ? '' : value,
+    ok: true,
+  }),
+  'nested arguments': (isWrite, value, t) => ({
+    client_id: 1,
+    call: t,
+    return: t + 1,
+    input: { op: isWrite ? 'put' : 'get', key: 'k', value: isWrite ? value : '' },
+    output: { Value: isWrite ? '' : value },
+  }),
+  'a result next to a status': (isWrite, value, t) => ({
+    invoked: t,
+    completed: t + 1,
+    type: isWrite ? 'put' : 'get',
+    key: 7,
+    status: 'ok',
+    ...(isWrite ? { value } : { result: value }),
+  }),
+  'a result that is the outcome': (isWrite, value, t) => ({
+    client: 1,
+    start_time: t,
+    end_time: t + 1,
+    op: isWrite ? 'put' : 'get',
+    key: 'k',
+    value,
+    result: 'ok',
+  }),
+  'ISO times that differ by nanoseconds': (isWrite, value, t) => ({
+    client: 1,
+    start: `2024-02-29T23:59:59.00000000${t}Z`,
+    end: `2024-03-01T01:59:59.00000000${t + 1}+02:00`,
+    op: isWrite ? 'put' : 'get',
+    key: 'k',
+    value,
+  }),
+};
+
+describe.each(Object.entries(LAYOUTS))('a file with %s', (_, layout) => {
+  test.each([
+    ['lines', jsonl],
+    ['an array', (lines: object[]) => JSON.stringify(lines)],
+    ['an object', (ops: object[]) => JSON.stringify({ nodes: ['s0'], ops })],
+    ['an indented object', (ops: object[]) => JSON.stringify({ meta: { ops: [1] }, ops }, null, 1)],
+  ])('is read from %s', (_name, write) => {
+    for (const [read, verdict] of [
+      ['b', 'ok'],
+      ['a', 'illegal'],
+    ] as const) {
+      const text = write(linesOf(layout, read));
+      expect(check(text).verdict).toBe(verdict);
+      expect(checkOperations(register, parseHistory(text, 'jsonl', register)).verdict).toBe(
+        verdict,
+      );
+    }
+  });
+});
+
+test('one line names the fields that were read as others, and those that were ignored', () => {
+  expect(check(foreign({ kind: 'set', key: 'k', arg: 1, node: 's0' })).notes.split('\n')[0]).toBe(
+    '-: the check read "proc" as client, "start" as call, "end" as return, "kind" as op, ' +
+      '"arg" as value, "set" as put; ignored "node"',
+  );
+});
+
+test('the operations of an enclosed list keep their lines', () => {
+  const text = `{"seed": 1,\n"ops": [\n${flat(put('a')).trim()}\n]}`;
+  expect(parseHistory(text, 'jsonl', register)).toMatchObject([{ metadata: { line: 3 } }]);
+});
+
+describe.each([flat, foreign])('the second of two puts, in a file that is %o,', (file) => {
+  const verdicts = (more: object): string[] =>
+    ['a', 'b'].map((read) => check(file(put('a'), put('b', more), get(read))).verdict);
+  test.each([
+    [{ outcome: 'unknown' }, 'ok', 'ok'],
+    [{ indeterminate: true, ok: false }, 'ok', 'ok'],
+    [{ output: { unknown: true } }, 'ok', 'ok'],
+    [{ [file === flat ? 'return' : 'end']: 2 ** 63 }, 'ok', 'ok'],
+    [{ status: 'Refused' }, 'ok', 'illegal'],
+    [{ result: 'fail' }, 'ok', 'illegal'],
+    [{ status: 'ok', indeterminate: false }, 'illegal', 'ok'],
+  ])('has %j', (more, ...expected) => expect(verdicts(more)).toEqual(expected));
+});
+
+test.each<[string, string, string, string]>([
+  ['a delete', flat(put('a'), { op: 'delete', key: 'k' }, get(null)), 'ok', 'as a put of null'],
+  [
+    'a lost delete',
+    flat(put('a'), { op: 'DEL', key: 'k', output: false }, get('a')),
+    'illegal',
+    'DEL',
+  ],
+  [
+    'a delete among appends',
+    flat({ op: 'append', key: 'k', value: 'a' }, { op: 'del', key: 'k' }, get('')),
+    'ok',
+    'put of ""',
+  ],
+  [
+    'a cas among puts',
+    foreign(put(1), { op: 'cas', key: 'k', old: 1, new: 2, ok: false }),
+    'illegal',
+    'cas-register',
+  ],
+  ['a word for an absent key', foreign(get('NotFound'), put('a')), 'ok', '"NotFound" as an absent'],
+  ['that word as a value', foreign(get('NotFound'), put('NotFound')), 'illegal', 'as call'],
+  [
+    'a flag for an absent key',
+    foreign(put(0), get(0, { found: false })),
+    'illegal',
+    '"found": false',
+  ],
+  ['an error', foreign(put('a'), put('b', { err: 'EOF' }), get('a')), 'ok', '"err" as pending'],
+  ['an unread part of a result', flat(put(0), get({ value: 0, hit: false })), 'ok', '"output.hit"'],
+  ['a read that timed out', foreign(put('a'), get('timeout')), 'ok', '"timeout" as pending'],
+  [
+    'a placeholder as output',
+    flat(put(1), get('ok', { value: 1 })),
+    'ok',
+    '2: the read has different',
+  ],
+  [
+    'an invented value',
+    flat(get(null, { value: 7 }), put(1)),
+    'illegal',
+    '1: the read has different',
+  ],
+  ['a stored "ok"', flat(put('ok'), get('ok', { value: '' })), 'ok', 'plain store'],
+  [
+    'an unread outcome',
+    flat(put('a'), put('b', { how: 'timeout' }), get('a')),
+    'illegal',
+    '2: the field "how" was not read',
+  ],
+  [
+    'another name next to ours',
+    flat(put('a'), get('a', { out: 'b' })),
+    'ok',
+    '2: the field "out" was not read',
+  ],
+  [
+    'ok: false in a flat file',
+    flat(put('a'), put('b', { ok: false }), get('b')),
+    'ok',
+    '2: "ok": false does not say',
+  ],
+  [
+    'two results in a flat file',
+    flat(put('a'), get(undefined, { out: 1, output_val: 2, value: 'a' })),
+    'ok',
+    '2: the fields "out", "output_val"',
+  ],
+])('%s', (_, text, verdict, note) => {
+  expect(check(text)).toEqual({ verdict, notes: expect.stringContaining(note) });
+});
+
+const HEADER = 'client,start,end,op,key,value,result';
+const iso = (call: string, end: string): object => put('a', { call, return: end });
+
+test.each([
+  [
+    foreign(put('a'), put('b', { invoke: 1 })),
+    'line 2: the fields "start", "invoke" could each be "call". Rename',
+  ],
+  [
+    foreign({ op: 1, key: 'k' }),
+    'line 1: the operation is the number 1, whose meaning is unknown. Write',
+  ],
+  [
+    foreign(put('a'), put('b', { ok: false })),
+    'line 2: "ok": false does not say whether the operation took effect. Write',
+  ],
+  [foreign(put('a', { status: 'error' })), 'line 1: "error" does not say'],
+  [
+    jsonl([{ call_ms: 1, return_ns: 2, op: 'get' }]),
+    'line 1: "call_ms" and "return_ns" have different units',
+  ],
+  [
+    jsonl([{ t0: 1, t1: 2, op: 'get' }]),
+    'no field has the time of the call. The file has the fields "t0", "t1", "op"',
+  ],
+  [
+    foreign({ op: 'put', key: 'k', text: 'a' }),
+    'got nothing. The line has the fields "proc", "start", "end", "op", "key", "text"',
+  ],
+  [
+    flat(
+      iso('2024-01-01T00:00:00Z', '2024-01-01T00:00:01Z'),
+      iso('2024-01-01T00:00:02', '2024-01-01T00:00:03'),
+    ),
+    /line 2: .* only one has a time zone/,
+  ],
+  [
+    flat(
+      iso('2024-01-01T00:00:00Z', '2024-01-01T00:00:05Z'),
+      iso('2024-01-01T00:00:02Z', '2024-01-01T00:00:06Z'),
+    ),
+    /called at 2024-01-01T00:00:02Z, .* at 2024-01-01T00:00:05Z/,
+  ],
+  [
+    flat(iso('1700000000000000009', '1700000000000000001')),
+    '1700000000000000001 is before 1700000000000000009',
+  ],
+  [
+    JSON.stringify({ ops: [put('a')], faults: [{}] }),
+    'line 1: the lists "ops", "faults" could each',
+  ],
+  ['1,0,5,put,k,a\n1,6,9,get,k,a\n', 'line 1: the columns have no known names'],
+  [`${HEADER}\n1,0,5,put,k,a,,x\n`, 'line 2: column 8 has the value "x" but no name'],
+  [`${HEADER},op\n`, 'line 1: two columns have the name "op"'],
+  [`${HEADER}\n1,0,5,put,k,"a,\n`, 'line 2: a quoted cell is not closed'],
+])('an unclear file is refused: %#', (text, message) => {
+  expect(() => check(text)).toThrow(message);
+});
+
+describe('a table', () => {
+  const table = (read: string): string => `${HEADER}\n1,0,5,put,k,007,\n2,6,9,get,k,,${read}\n`;
+
+  test.each<[string, (text: string) => string]>([
+    ['is clean', (text) => text],
+    ['has a title', (text) => `Run 3, with 2 clients\n\n${text}`],
+    ['has semicolons', (text) => text.replaceAll(',', ';')],
+    ['comes from Excel', (text) => `\uFEFF${text.replaceAll('\n', ',\r\n,,,,,,,\r\n')}`],
+  ])('that %s keeps its text', (_, saved) => {
+    const verdicts = ['007', '7', ''].map((read) => check(saved(table(read))).verdict);
+    expect(verdicts).toEqual(['ok', 'illegal', 'illegal']);
+  });
+
+  test('keeps its lines after a cell with a line break', () => {
+    const history = parseHistory(table('x').replace('007', '"a\nb"'), 'jsonl', register);
+    expect(history).toMatchObject([{ input: { value: 'a\nb' } }, { metadata: { line: 4 } }]);
+  });
+
+  test('may have versions', () => {
+    const rows = 'call,return,op,key,value,version,err\n0,1,put,k,7,0,OK\n2,3,get,k,7,';
+    expect([1, 2].map((one) => check(`${rows}${one},OK`).verdict)).toEqual(['ok', 'illegal']);
+  });
+});
+
+test("a user's model receives its operations and arguments unchanged", () => {
+  const own: AnyModel = { name: 'own', init: () => 0, step: (state) => state };
+  const inputOf = (text: string): unknown => parseHistory(text, 'jsonl', own)[0]!.input;
+  const input = { op: 'Delete', arg: 1, status: 'sold', type: 2 };
+  expect(inputOf(foreign({ ...input, out: {} }))).toEqual(input);
+  const nested = { op: 0, id: 5, client: 'ann', start: 3, end: 4, outcome: 'fail' };
+  expect(inputOf(foreign({ input: nested, output: 1 }))).toEqual(nested);
+  const text = flat({ op: 'SET', outcome: 'fail', output: {} });
+  expect(inputOf(text)).toEqual({ op: 'SET', outcome: 'fail' });
+  expect(notesOf(parseAnnotatedHistory(text, 'jsonl', own))).toMatch(/^1: .* "outcome" as an arg/);
+});
+
+test('ISO times agree with Date', () => {
+  for (let time = -4e12; time < 5e12; time += 77_777_777_777)
+    expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));
+  expect(parseIsoTime('2023-02-29T00:00:00Z')).toBeUndefined();
+});

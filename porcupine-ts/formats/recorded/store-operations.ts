@@ -1,0 +1,260 @@
+/** Translates the operations and results of another recorder for the built-in models. */
+import { builtInOf } from '../../model/built-in.ts';
+import { shown } from '../../model/excerpt.ts';
+import type { AnyModel } from '../../model/model.ts';
+import { isRecord, type Shapes } from '../../model/shape.ts';
+import { failureIn } from '../../reading/reported-failure.ts';
+import { ERROR_FIELDS } from '../flat-kv-line.ts';
+import type { Mapping } from './field-names.ts';
+import { flagOf, outcomeOfWord } from './outcomes.ts';
+import { type Fields, isNumeric, type Remarks, type Row } from './survey.ts';
+
+type Line = Record<string, unknown>;
+
+const READS = ['get', 'read'];
+const DELETES = ['delete', 'del', 'remove'];
+const WRITES = ['put', 'write', 'set', ...DELETES];
+
+/** The operations of the models that are chosen for a file without `--model`. */
+export const STORE_OPERATIONS: readonly string[] = [...READS, 'put', 'write', 'append', 'cas'];
+
+/** The models of stores without versions, in which a delete is a write of the initial value. */
+const PLAIN_MODELS = ['register', 'cas-register', 'append'];
+
+/** The fields of a result, for which Go writes names such as `Value` if they have no JSON tag. */
+const RESULT_FIELD = /^(values?|version|ok|success|status|outcome|index|present|changed)$/i;
+
+/** What the rest of a line says about its result. */
+interface ResultContext {
+  readonly isAbsent: boolean;
+  /** True if the result may follow the conventions of other recorders. */
+  readonly isLoose: boolean;
+  /** True if no unread field may hold the result, so that the `value` of a read can. */
+  readonly isInlineSafe: boolean;
+  /** The value of a flag such as `ok`, or true if the line's outcome is a success. */
+  readonly success: boolean | undefined;
+  readonly warn: (message: string) => void;
+}
+
+/** Changes the lines of one file in place, after their fields have been renamed. */
+export class StoreOperations {
+  /** True if the file has an operation under another name than the model's. */
+  readonly hasOtherNames: boolean;
+  /** True for a key/value store or register without versions. */
+  readonly isPlain: boolean;
+  private readonly isVersioned: boolean;
+  private readonly hasStrings: boolean;
+  private readonly shapes: Shapes | undefined;
+  private readonly isTable: boolean;
+  private readonly readings: Set<string>;
+  /** The model's name for each operation of the file. */
+  private readonly operations = new Map<unknown, string>();
+  private readonly written = new Set<unknown>();
+  /** True if the reads have their results in `value`, and only a placeholder in `output`. */
+  private readonly readsInline: boolean;
+
+  /** @param readings - receives a phrase for each interpretation, such as `"set" as put` */
+  constructor(
+    rows: readonly Row[],
+    { op = 'op', value = 'value', version = 'version', to = 'to', output = 'output' }: Mapping,
+    model: AnyModel | undefined,
+    isTable: boolean,
+    readings: Set<string>,
+  ) {
+    this.isTable = isTable;
+    this.readings = readings;
+    const builtIn = model && builtInOf(model);
+    this.shapes = builtIn?.shapes;
+    const nameOf = ({ fields }: Row): string => String(fields[op]).toLowerCase().replace(/^:/, '');
+    const spellings = new Map(rows.map((row) => [row.fields[op], nameOf(row)]));
+    const has = (name: string): boolean => [...spellings.values()].includes(name);
+    const writes = rows.filter((row) => !READS.includes(nameOf(row)));
+    const reads = rows.filter((row) => READS.includes(nameOf(row)));
+    const name = builtIn?.model.name;
+    this.isVersioned =
+      name?.startsWith('versioned-kv') ??
+      ((has('put') || has('set')) && writes.some(({ fields }) => fields[version] != null));
+    this.isPlain = name === undefined ? !this.isVersioned : PLAIN_MODELS.includes(name);
+    this.hasStrings = this.isVersioned || (name === undefined ? has('append') : name === 'append');
+    const isStore = !has('cas') && ['get', 'put', 'set', 'append'].some(has);
+    const known = this.shapes
+      ? Object.keys(this.shapes)
+      : isStore
+        ? ['get', 'put', 'append']
+        : ['read', 'write', 'cas'];
+    const isKnown = (one: string): boolean =>
+      known.includes(one) ||
+      (name === undefined && isStore && !has('append') && STORE_OPERATIONS.includes(one));
+    for (const [spelling, lower] of spellings) {
+      const mayRename = this.isPlain || (this.isVersioned && lower === 'set');
+      const synonyms = mayRename ? [READS, WRITES].find((list) => list.includes(lower)) : undefined;
+      const own = isKnown(lower) ? lower : synonyms?.find(isKnown);
+      if (own !== undefined) this.operations.set(spelling, own);
+    }
+    this.hasOtherNames = [...this.operations].some(([spelling, own]) => spelling !== own);
+    for (const row of writes) {
+      if (!DELETES.includes(nameOf(row))) this.written.add(row.fields[value]).add(row.fields[to]);
+    }
+    const isAcknowledged = ({ fields }: Row): boolean =>
+      this.isStatus(fields[output]) && outcomeOfWord(fields[output]) === 'ok';
+    this.readsInline =
+      reads.every(({ fields }) => this.isPlaceholder(valueIn(fields[output]))) &&
+      reads.some(
+        (row) => Boolean(row.fields[value]) || (row.fields[value] === 0 && isAcknowledged(row)),
+      );
+  }
+
+  /** Gives a line the model's name for its operation, and the model's types for its arguments. */
+  readInput(line: Line, number: number, doubts: Remarks): void {
+    const { op, output } = line;
+    if (isNumeric(op)) {
+      const problem = `the operation is the number ${String(op)}, whose meaning is unknown`;
+      doubts.add(number, `${problem}. Write its name, such as "get" or "put"`);
+    }
+    const own = this.operations.get(op);
+    if (own === undefined) return;
+    const lower = String(op).toLowerCase().replace(/^:/, '');
+    line['op'] = own;
+    if (this.isPlain && DELETES.includes(lower)) {
+      this.readings.add(`${shown(op)} as a ${own} of ${this.hasStrings ? '""' : 'null'}`);
+      line['value'] = this.hasStrings ? '' : null;
+      // A delete often returns the old value, or whether the key existed, which no write does.
+      if ((valueIn(output) ?? '') !== '' && !this.isStatus(valueIn(output))) {
+        this.readings.add(`the result of ${shown(op)} as success`);
+        if (!isRecord(output)) line['output'] = undefined;
+      }
+    } else if (own !== lower) this.readings.add(`${shown(op)} as ${own}`);
+    if (own === 'cas' && line['to'] === undefined) line['to'] = line['value'];
+    if (typeof line['key'] === 'number') line['key'] = String(line['key']);
+    if (isRecord(output)) line['output'] = withOwnNames(output);
+    if (!this.isTable) return;
+    line['key'] ??= undefined;
+    line['version'] ??= undefined;
+    for (const name of this.hasStrings ? ['value', 'output'] : []) {
+      if (typeof line[name] === 'number') line[name] = String(line[name]);
+    }
+    if (this.hasStrings && !READS.includes(own)) line['value'] ??= '';
+  }
+
+  /** Returns a line's result if that is a word for an outcome, and not a value of the store. */
+  statusIn(line: Line): unknown {
+    const result = valueIn(line['output']);
+    const mayBeStatus = this.isPlain || this.isVersioned;
+    return mayBeStatus && !this.returnsFlag(line) && this.isStatus(result) ? result : undefined;
+  }
+
+  /** Returns true if the model expects true or false as the result of a line's operation. */
+  returnsFlag({ op }: Fields): boolean {
+    return op === 'cas' || this.shapes?.[String(op)]?.output['ok'] !== undefined;
+  }
+
+  /** Returns true if a failed operation has a result that the model checks, such as ErrVersion. */
+  hasRejection({ op, output }: Fields, isForeign: boolean): boolean {
+    const fields = isRecord(output) ? output : { ok: output };
+    // Other recorders also write false for a `cas` that never reached the server.
+    if (this.returnsFlag({ op })) return !isForeign && fields['ok'] === false;
+    return ERROR_FIELDS.some((name) => /^Err(Version|NoKey)$/.test(String(fields[name])));
+  }
+
+  /** Puts the result of a completed operation into `output`, in the form that the model expects. */
+  readResult(line: Line, context: ResultContext): void {
+    const { op, output } = line;
+    if (line['return'] == null) return;
+    if (this.returnsFlag(line)) {
+      const isImplied = (output ?? '') === '' && context.isInlineSafe;
+      const ok = isImplied ? context.success : flagOf(output);
+      if (ok !== undefined) line['output'] = { ok };
+      if (ok !== undefined && isImplied)
+        this.readings.add(`the outcome of a ${String(op)} as its result`);
+    } else if (this.isVersioned) {
+      if (context.isLoose && !isRecord(output)) line['output'] = versionedOutput(line, context);
+    } else if (READS.includes(String(op)) && (this.isPlain || this.readsValue(op))) {
+      this.readValue(line, context);
+    } else if (this.isPlain && context.isAbsent) {
+      // A delete of an absent key has succeeded.
+      line['output'] = undefined;
+      for (const name of ERROR_FIELDS) line[name] = undefined;
+    }
+  }
+
+  private readValue(line: Line, { isAbsent, isLoose, isInlineSafe, warn }: ResultContext): void {
+    const { value, output } = line;
+    const result = valueIn(output);
+    const isBare = output !== undefined && !isRecord(output);
+    const hasFailed = [line, output].some((one) => failureIn(one, { value }) !== undefined);
+    if (hasFailed && !isAbsent) return;
+    const hasOnlyStatus = isLoose && this.isStatus(result);
+    const isInline =
+      value !== undefined &&
+      (output === undefined
+        ? isInlineSafe
+        : hasOnlyStatus || (this.readsInline && (isBare || isLoose)));
+    const hasBoth = isBare && value !== result && (isInline || Boolean(value));
+    // Other recorders commonly put the value of a read next to a status or an empty cell.
+    if (hasBoth && !(isInline && (hasOnlyStatus || this.isTable))) {
+      warn(
+        `the read has different values as its argument and its result, and the check took the ` +
+          `${isInline ? 'argument' : 'result'} as the value that was read`,
+      );
+    }
+    let read = isInline ? value : result;
+    const isEmpty = read === '' && isLoose && this.isPlain && !this.written.has('');
+    const isWord = isLoose && this.isStatus(read) && outcomeOfWord(read) === 'absent';
+    if (isEmpty || isWord) this.readings.add(`${shown(read)} as an absent key`);
+    if (isAbsent || isEmpty || isWord) read = null;
+    else if (read === undefined || (!isInline && !isLoose)) return;
+    const absent = this.hasStrings && isLoose ? '' : null;
+    line['output'] = hasOnlyStatus && !isInline && read !== null ? {} : { value: read ?? absent };
+    if (isAbsent) for (const name of ERROR_FIELDS) line[name] = undefined;
+  }
+
+  private readsValue(op: unknown): boolean {
+    const result = this.shapes?.[String(op)]?.result;
+    return typeof result === 'object' && result.field === 'value';
+  }
+
+  /** Returns true for a word such as `NotFound` or `timeout`, unless an operation has stored it. */
+  private isStatus(value: unknown): boolean {
+    if (typeof value !== 'string' || this.written.has(value)) return false;
+    // Appends can form a string that no single operation has written.
+    return (
+      outcomeOfWord(value) !== undefined || (!this.hasStrings && failureIn(value, {}) !== undefined)
+    );
+  }
+
+  private isPlaceholder(result: unknown): boolean {
+    return (result ?? '') === '' || result === true || this.isStatus(result);
+  }
+}
+
+/** Returns true if the reader knows a field of this name in an output. */
+export function isResultField(name: string): boolean {
+  return RESULT_FIELD.test(name) || ERROR_FIELDS.includes(name);
+}
+
+function valueIn(output: unknown): unknown {
+  return isRecord(output)
+    ? output['value'] === undefined
+      ? output['Value']
+      : output['value']
+    : output;
+}
+
+function withOwnNames(output: Fields): Fields {
+  const ownName = (name: string): string =>
+    RESULT_FIELD.test(name) && !(name.toLowerCase() in output) ? name.toLowerCase() : name;
+  return Object.fromEntries(Object.entries(output).map(([name, value]) => [ownName(name), value]));
+}
+
+/** Builds the output of a versioned store from a line without nested fields, as in a table. */
+function versionedOutput(line: Fields, { isAbsent }: ResultContext): Fields {
+  const { op, output, value, version } = line;
+  const isCode = typeof output === 'string' && /^(OK|Err[A-Z]\w*)$/.test(output);
+  const error = isAbsent ? 'ErrNoKey' : isCode ? output : undefined;
+  if (op !== 'get') return { error };
+  return {
+    value: (isCode ? value : (output ?? value)) ?? '',
+    version: version ?? (isAbsent ? 0 : undefined),
+    error,
+  };
+}
