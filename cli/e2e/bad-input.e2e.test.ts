@@ -245,7 +245,7 @@ describe('check', () => {
     ['text', 'garbage\n', /h\.jsonl: line 1: not JSON: garbage/],
     ['a very long line', 'x'.repeat(1e6), /h\.jsonl: line 1: not JSON: x{60}\.\.\.$/m],
     ['a list', '[1]\n', /line 1: expected a JSON object, got \[1\]/],
-    ['an object of other fields', '{"a":1}\n', /line 1: expected a history line \{id, client/],
+    ['an object of other fields', '{"a":1}\n', /line 1: no field has the time .* fields "a"/],
     [
       'a field of another type',
       history(get(0), get(1, { output: { value: 'x', version: '4', err: 'OK' } })),

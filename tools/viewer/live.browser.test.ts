@@ -237,6 +237,15 @@ describePages('the checker page', (pages) => {
     expect(await page.getByRole('textbox', { name: 'History' }).inputValue()).toBe(text);
   });
 
+  test('reads a table with its own names, and says how', async () => {
+    const page = await pages.open(checkerPage('check'));
+    const table = 'proc;start;end;op;key;value\n1;0;5;set;k;a\n1;6;9;del;k;\n2;10;12;get;k;a\n';
+    await page.getByRole('textbox', { name: 'History' }).fill(table);
+    await page.getByRole('button', { name: 'Check' }).click();
+    await page.locator('header', { hasText: 'violation' }).waitFor();
+    await page.getByLabel('How the history was read').getByText('"proc" as client').waitFor();
+  });
+
   test('checks the level that the user selects', async () => {
     const staleRead = [
       { client: 'c0', input: { op: 'write', value: 1 }, output: {} },

@@ -3,7 +3,6 @@ import { HistoryError } from '../../history/history-error.ts';
 import { shown, shownNames } from '../../model/excerpt.ts';
 import { isRecord } from '../../model/shape.ts';
 import type { HistoryWarning } from '../annotated-history.ts';
-import { isIsoTime } from '../iso-time.ts';
 import { candidatesFor, haveOtherUnits, type Mapping, type Role, ROLES } from './field-names.ts';
 import { outcomeOfWord } from './outcomes.ts';
 
@@ -24,6 +23,11 @@ export const INPUT_ROLES: readonly Role[] = ['op', 'key', 'value', 'version', 'f
 /** Returns true for a number, or a string that has only a decimal number. */
 export function isNumeric(value: unknown): boolean {
   return typeof value === 'number' || (typeof value === 'string' && /^-?\d+(\.\d+)?$/.test(value));
+}
+
+/** Returns true even for a string such as `1,000`, so that the reader names its problem. */
+function mayBeTime(value: unknown): boolean {
+  return typeof value === 'number' || (typeof value === 'string' && /^-?\d/.test(value));
 }
 
 /** Collects at most one remark of each kind, with the first line to which it applies. */
@@ -110,8 +114,7 @@ export class Survey {
     const values = this.valuesOf(name);
     const hasOnlyOutcomes = (): boolean =>
       values.length > 0 && values.every((one) => outcomeOfWord(one) !== undefined);
-    if (role === 'call' || role === 'return')
-      return values.length === 0 || values.some((one) => isNumeric(one) || isIsoTime(one));
+    if (role === 'call' || role === 'return') return values.length === 0 || values.some(mayBeTime);
     if (role === 'op') return !hasOnlyOutcomes();
     if (role === 'from' || role === 'to')
       return this.valuesOf(this.mapping.op).some((op) => /^cas$/i.test(String(op)));
