@@ -84,7 +84,7 @@ describePages('the page of the labs', (pages) => {
     await page.keyboard.press('Enter');
     await page.locator('.cm-focused').waitFor();
     await page.keyboard.press('Control+s');
-    await page.locator('.cited:not(.breaks-rule)').waitFor();
+    await page.locator('.cited').waitFor();
     expect(await page.locator('.cm-focused .cm-activeLineGutter').innerText()).toBe('1');
     expect((await page.locator('.notation[open] dl').boundingBox())!.height).toBeLessThan(360);
     await page.getByRole('button', { name: /last\.c0: \d -> 1/ }).click();

@@ -8,6 +8,6 @@ export interface HandoutRule {
   readonly handout: string;
   /** The rule's number in the section's first numbered list. Undefined for a table of limits. */
   readonly number?: number | undefined;
-  /** True if the check judges one call, so that the call in which it fails breaks the rule. */
+  /** True if the check judges one call, so that a report shows the call in which it fails. */
   readonly isJudgedAtCall?: true | undefined;
 }

@@ -54,10 +54,10 @@ export function raftFacts(
   return { event, subject, findings, related: [], starts: startsOf(traced, broken), broken };
 }
 
-/** Returns the statement that broke a rule, or else the one that made the state which breaks it. */
+/** Returns the statement in which a server broke a rule, or else the one that made its state. */
 function startsOf(traced: ConvertedTrace, broken: BrokenRule): Start[] {
   const { pointer, isLatestChange = false, isUncertain = false } = broken;
-  const remark = 'the wrong step';
+  const remark = 'the step described above';
   const pointed = pointer && startAt(traced.recording, { remark, ...pointer });
   if (pointed !== undefined) return [pointed];
   const step = findStatement(traced, broken.node, broken.siteEvent, broken.site);
