@@ -161,3 +161,24 @@ describe('two runs aligned by cause', () => {
     expect(new Alignment(a, b).count()).toMatchObject({ same: 1, changed: 1 });
   });
 });
+
+describe('the two sides never have the same words', () => {
+  const reply = (payload: unknown): Draft => ({
+    ...message(0, payload, 'n'),
+    kind: 'send',
+    to: 'm',
+  });
+  const long = 'x'.repeat(300);
+  const save = (text: string): Draft => ({ kind: 'save', label: 'save', payload: 'f', text });
+
+  test.each<[Draft[], Draft[], RegExp]>([
+    [[reply({ ok: true })], [reply({ ok: false })], /-> m put #0: ok is true in A, false in B$/],
+    [[reply(`${long}a${long}`)], [reply(`${long}b${long}`)], /…x+ax+… in A, …x+bx+… in B$/],
+    [[save('1')], [save('2')], /disk f: text is "?1"? in A, "?2"? in B$/],
+    [[save('1'), reply(1)], [save('2'), reply(2)], /put #0: 1 in A, 2 in B$/],
+    [[{ kind: 'crash', node: 'a' }], [{ kind: 'crash', node: 'b' }], /node is a in A, b in B$/],
+  ])('for the effects of an event (%#)', (a, b, expected) => {
+    const [first] = words(traceOf([1, 0, 0, start], ...a), traceOf([1, 0, 0, start], ...b));
+    expect(first).toMatch(expected);
+  });
+});

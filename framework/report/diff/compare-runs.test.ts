@@ -2,6 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { kvChaos } from '../../../scenarios/lab2-kv/kv-chaos.ts';
 import { makePlan } from '../../harness/run/make-plan.ts';
+import { Trace } from '../../../sim/index.ts';
 import { steppedRun } from '../../../tools/testing/stepped-run.ts';
 import type { SteppedRun } from '../step/stepper.ts';
 import { widthOf } from '../text/fold.ts';
@@ -49,6 +50,20 @@ describe('two runs', () => {
     const rows = textOf(compareRuns(one, later)).split('\n');
     expect(rows.filter((row) => /^- .*<- server put\.reply #1 /.test(row))).toHaveLength(1);
     expect(rows.filter((row) => /^\+ .*<- server put\.reply #1 /.test(row))).toHaveLength(1);
+  });
+
+  test('say what differs in a message and a result whose lines hide it', () => {
+    const at = one.trace.records.findIndex(({ kind }) => kind === 'send');
+    const withMiddle = (middle: string): SteppedRun => {
+      const [trace, value] = [new Trace(), { value: 'x'.repeat(200) + middle + 'y'.repeat(200) }];
+      for (const [i, record] of one.trace.records.slice(0, at + 1).entries())
+        trace.record(i === at ? { ...record, payload: value } : record);
+      return { ...one, trace, history: [{ ...one.history[0]!, status: 'ok', output: value }] };
+    };
+    const text = textOf(compareRuns(withMiddle('a'), withMiddle('b')));
+
+    expect(text).toMatch(/^- .*-> .*\n +value is\s+…x+ay[^]*^\+ .*-> .*\n +value is\s+…x+by/m);
+    expect(text).toMatch(/output\.value is\s+…x+ay[^]*output\.value is\s+…x+by/);
   });
 
   test('of different seeds share few events, and the output fits the page', () => {

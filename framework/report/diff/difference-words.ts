@@ -1,16 +1,14 @@
 import type { TraceRecord } from '../../../sim/index.ts';
-import { fieldsText } from '../../harness/value-text.ts';
 import { milliseconds } from '../text/gutter.ts';
 import { wordsOf } from '../../explain/trace/words.ts';
 import type { Alignment, Difference } from './alignment.ts';
-import { pathOf } from './content-difference.ts';
+import { isSameStep, partOfRecords } from './content-difference.ts';
 import { noteEdits } from './note-edits.ts';
 import type { EventWithNotes } from '../trace/event-groups.ts';
 
-const VALUE_ROOM = 100;
-
 /** Describes one difference between two runs in a sentence. */
-export function differenceWords({ a, b }: Alignment, difference: Difference): string {
+export function differenceWords(alignment: Alignment, difference: Difference): string {
+  const { a, b } = alignment;
   switch (difference.kind) {
     case 'only': {
       const { side, at } = difference;
@@ -28,7 +26,10 @@ export function differenceWords({ a, b }: Alignment, difference: Difference): st
     case 'order': {
       const [one, other] = [a.at(difference.a).event, b.at(difference.b).event];
       const at = `different order at ${milliseconds(one.timeUs)} ms`;
-      return `${at}: A continues with ${describeEvent(one)}; B with ${describeEvent(other)}`;
+      const [inA, inB] = [describeEvent(one), describeEvent(other)];
+      if (inA !== inB) return `${at}: A continues with ${inA}; B with ${inB}`;
+      const later = b.at(alignment.inB(difference.a)!).event;
+      return `${at}: ${inA} is event ${one.event} in A, and event ${later.event} in B`;
     }
     case 'content': {
       const [one, other] = [a.at(difference.a), b.at(difference.b)];
@@ -39,15 +40,13 @@ export function differenceWords({ a, b }: Alignment, difference: Difference): st
   }
 }
 
-/** Describes the difference in an event's incarnation or payload. */
+/** Describes the difference in an event's incarnation, text or payload. */
 function contentWords(a: TraceRecord, b: TraceRecord): string {
   if (a.incarnation !== b.incarnation) {
     return `incarnation ${a.incarnation} in A, ${b.incarnation} in B`;
   }
-  const path = pathOf(a.payload, b.payload);
-  const where = path.length === 0 ? '' : `${path.join('.')} is `;
-  const [one, other] = [a, b].map(({ payload }) => fieldsText(within(payload, path), VALUE_ROOM));
-  return `${where}${one} in A, ${other} in B`;
+  const { name, texts } = partOfRecords(a, b);
+  return `${name === '' ? '' : `${name} is `}${texts[0]} in A, ${texts[1]} in B`;
 }
 
 /** Describes the first effect of an event that differs between the runs. */
@@ -57,19 +56,24 @@ function noteWords(a: EventWithNotes, b: EventWithNotes): string {
   const rest = edits.slice(first);
   const end = rest.findIndex((edit) => edit.a !== undefined && edit.b !== undefined);
   const run = end === -1 ? rest : rest.slice(0, end);
-  const [one, other] = [run.find((edit) => edit.a)?.a, run.find((edit) => edit.b)?.b];
+  const [inA, inB] = [run.flatMap((edit) => edit.a ?? []), run.flatMap((edit) => edit.b ?? [])];
+  // A field of a message says more than the bytes that were saved before it was sent.
+  const sends = [inA, inB].flatMap((notes) => notes.find(({ kind }) => kind === 'send') ?? []);
+  const isSave = inA[0]?.kind === 'save' && inB[0]?.kind === 'save';
+  const [one, other] = isSave && sends.length === 2 ? sends : [inA[0], inB[0]];
   if (one !== undefined && other !== undefined) {
-    return `A: ${noteText(one)}; B: ${noteText(other)}`;
+    // The words of a record may shorten its content, or leave it out.
+    const isHidden =
+      wordsOf(one) === wordsOf(other) || (one.kind === 'send' && isSameStep(one, other));
+    return isHidden
+      ? `${wordsOf(one)}: ${contentWords(one, other)}`
+      : `A: ${wordsOf(one)}; B: ${wordsOf(other)}`;
   }
   return one === undefined ? `only in B: ${noteText(other)}` : `only in A: ${noteText(one)}`;
 }
 
 function noteText(note: TraceRecord | undefined): string {
   return note === undefined ? '' : wordsOf(note);
-}
-
-function within(value: unknown, path: readonly string[]): unknown {
-  return path.reduce((inner, name) => (inner as Record<string, unknown>)[name], value);
 }
 
 function describeEvent(event: TraceRecord): string {

@@ -64,3 +64,12 @@ test('another message is the same outcome, and another kind is not', () => {
   // A sweep of 0.9.0 has the kind only in its signature.
   expect(endsOf({ failureKind: 'x' })).toBe(0);
 });
+
+test('two different crashes are told apart by their messages', () => {
+  const [before, after] = ['lost', 'doubled'].map((reason) => [
+    result('1', { verdict: 'crash', reason, signature: reason }),
+  ]);
+  expect(sweepChangesText(sweepChanges('a/b', before!, after!), 200)).toMatch(
+    /: lost -> .*: doubled/,
+  );
+});

@@ -65,7 +65,7 @@ export function sweepChangesText(changes: SweepChanges, width: number): string {
   if (ends.length > 0) {
     lines.push(...listed(`${ends.length} with a different outcome`, ends, width));
     for (const { seed, before, after } of ends.slice(0, MAX_LISTED_SEEDS)) {
-      lines.push(...wrap(`seed ${seed}: ${ending(before)} -> ${ending(after)}`, '    ', width));
+      lines.push(...wrap(`seed ${seed}: ${endingsText(before, after)}`, '    ', width));
     }
     if (ends.length > MAX_LISTED_SEEDS)
       lines.push(`    ... and ${ends.length - MAX_LISTED_SEEDS} more`);
@@ -84,6 +84,15 @@ export function sweepChangesText(changes: SweepChanges, width: number): string {
 
 function listed(what: string, changed: readonly ChangedSeed[], width: number): string[] {
   return wrap(`${what}: ${ranges(changed.map(({ seed }) => seed))}`, '  ', width);
+}
+
+/** Adds the messages if two different outcomes have the same verdict and check. */
+function endingsText(before: RunResult, after: RunResult): string {
+  const detail = before.reason === after.reason ? 'signature' : 'reason';
+  const isAlike = ending(before) === ending(after);
+  return [before, after]
+    .map((result) => (isAlike ? `${ending(result)}: ${result[detail]}` : ending(result)))
+    .join(' -> ');
 }
 
 function ending(result: RunResult): string {

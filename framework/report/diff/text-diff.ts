@@ -9,6 +9,14 @@ import { verdictText } from '../text/run.ts';
 import type { HistoryLine } from '../../harness/define/history.ts';
 import type { Counts, Difference } from './alignment.ts';
 import type { ComparedRun, Comparison } from './compare-runs.ts';
+import {
+  fromDifference,
+  isSame,
+  isSameStep,
+  partOfRecords,
+  partOfValues,
+  type DifferingPart,
+} from './content-difference.ts';
 import { differenceWords } from './difference-words.ts';
 import type { OperationChange } from './operations.ts';
 import type { PlanChange } from './plan-changes.ts';
@@ -82,7 +90,9 @@ function sortLines(changes: readonly PlanChange[], width: number): string[] {
     const name = sort === 'world' ? what : `${sort} ${what}`;
     const one = (mark: string, text: string): string[] =>
       fold(`${mark} ${name}: ${text}`, width - 2, 2).map((line) => painted(mark, `  ${line}`));
-    return [...(a === undefined ? [] : one('-', a)), ...(b === undefined ? [] : one('+', b))];
+    if (a === undefined || b === undefined) return a === undefined ? one('+', b!) : one('-', a);
+    const [inA, inB] = one(' ', a).join() === one(' ', b).join() ? fromDifference(a, b) : [a, b];
+    return [...one('-', inA), ...one('+', inB)];
   });
   const more = changes.length - MAX_CHANGES;
   if (more > 0) lines.push(pc.dim(`    ... and ${more} more`));
@@ -98,11 +108,36 @@ function rowLines(
   const forms = [inA, inB].map((messages) => new LineForm(records, width - 2, messages));
   const [ofA, ofB] = forms as [LineForm, LineForm];
   const lines = [`  ${ofA.header()}`];
-  for (const { mark, record } of rows) {
-    const formatted = (mark === '+' ? ofB : ofA).rows(record);
+  const details = hiddenDetails(rows, ofA);
+  for (const row of rows) {
+    const { mark, record } = row;
+    const [form, detail] = [mark === '+' ? ofB : ofA, details.get(row)];
+    const formatted = [...form.rows(record), ...(detail === undefined ? [] : form.remark(detail))];
     lines.push(...formatted.map((line, i) => `${painted(mark, i === 0 ? mark : ' ')} ${line}`));
   }
   return lines;
+}
+
+/** Says what differs for each pair of rows that would otherwise have the same words. */
+function hiddenDetails(rows: readonly DiffRow[], form: LineForm): Map<DiffRow, string> {
+  const details = new Map<DiffRow, string>();
+  const textOf = ({ record }: DiffRow): string => form.rows({ ...record, event: 0, n: 0 }).join();
+  for (const [i, row] of rows.entries()) {
+    const isTwin = (other: DiffRow): boolean =>
+      other.mark === '+' &&
+      !details.has(other) &&
+      isSameStep(row.record, other.record) &&
+      textOf(row) === textOf(other);
+    const twin = row.mark === '-' ? rows.slice(i).find(isTwin) : undefined;
+    if (twin === undefined || isSame(row.record, twin.record)) continue;
+    const part = partOfRecords(row.record, twin.record);
+    details.set(row, partText(part, 0)).set(twin, partText(part, 1));
+  }
+  return details;
+}
+
+function partText({ name, texts }: DifferingPart, side: number): string {
+  return `${name === '' ? 'the value' : name} is ${texts[side]}`;
 }
 
 function sentence(title: string, words: string, width: number): string[] {
@@ -142,10 +177,16 @@ function operationLines({ operations }: Comparison, width: number): string[] {
 }
 
 function changeLines({ client, number, a, b }: OperationChange, width: number): string[] {
+  // A long value is shortened, which may hide the difference.
+  const part =
+    a && b && operationText({ ...a, event: 0 }) === operationText({ ...b, event: 0 })
+      ? partOfValues({ input: a.input, output: a.output }, { input: b.input, output: b.output })
+      : undefined;
   return ([a, b] as const).flatMap((line, i) => {
     const mark = i === 0 ? '-' : '+';
     const text = `${mark} ${client}, operation ${number}: ${operationText(line)}`;
-    return fold(text, width - 2, 3).map((part) => painted(mark, `  ${part}`));
+    const detail = part === undefined ? [] : fold(`  ${partText(part, i)}`, width - 2);
+    return [...fold(text, width - 2, 3), ...detail].map((row) => painted(mark, `  ${row}`));
   });
 }
 
