@@ -65,6 +65,7 @@ export function oldValues(
         nodes: [...new Set(own.map((one) => one.reader.event.node ?? ''))].toSorted(byName),
         ...{ reader: frameOf(reader.site), writer: frameOf(writer), step: read.from! },
         ...{ event: written.event, timeUs: written.timeUs },
+        ...gapAfter(graph, writer, written),
       };
     });
   // The statements take turns, so that the elements of one list do not displace all other values.
@@ -73,6 +74,17 @@ export function oldValues(
     .flatMap((same) => same.map((one, turn) => ({ one, turn })))
     .toSorted((a, b) => a.turn - b.turn)
     .map(({ one }) => one);
+}
+
+/** The recorder of JavaScript follows every write, but that of Go sees none while it is off. */
+function gapAfter(
+  { recording: { files, droppedUntil = 0 }, index }: DependencyGraph,
+  writer: CodeSite,
+  written: TraceRecord,
+): Pick<OldValue, 'gapEndUs'> {
+  if (written.event > droppedUntil || !files[writer.file]!.path.endsWith('.go')) return {};
+  const next = index.events.find(({ record }) => record.event > droppedUntil);
+  return { gapEndUs: (next ?? index.events.at(-1)!).record.timeUs };
 }
 
 function isDirect({ reader }: Use): boolean {

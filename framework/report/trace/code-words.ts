@@ -109,7 +109,8 @@ export const OLD_VALUES_TITLE = 'Near the end, the conditions kept reading these
 export const OLD_VALUES_MAX = 8;
 
 /** Says when and where an old value was set, as in `set at 1.240 by raft.ts:259`. */
-export function originText({ nodes, timeUs, writer }: OldValue): string {
-  const verb = nodes.length > 1 ? 'last set' : 'set';
-  return `${verb} at ${timeText(timeUs)} by ${writer.path}:${writer.line}`;
+export function originText({ nodes, timeUs, writer, gapEndUs }: OldValue): string {
+  const origin = `set at ${timeText(timeUs)} by ${writer.path}:${writer.line}`;
+  if (gapEndUs !== undefined) return `${origin}, or unrecorded before ${timeText(gapEndUs)}`;
+  return nodes.length > 1 ? `last ${origin}` : origin;
 }

@@ -54,6 +54,8 @@ export interface GroupHistory {
   /** No fault has started or ended since this time. */
   readonly sinceUs: number;
   readonly endUs: number;
+  /** The time at which the last gap in the trace ends. Undefined if it has none. */
+  readonly gapEndUs: number | undefined;
 }
 
 /** A condition must have lasted this long to count, so that a command in flight is not blamed. */
@@ -78,6 +80,21 @@ export function seconds(timeUs: number): string {
   return `${(timeUs / 1e6).toFixed(3)} s`;
 }
 
+/** Starts a sentence about the RPCs in `recent`, which may be only the end of a longer series. */
+export function recentText({ sinceUs, endUs }: GroupHistory): string {
+  return `In the last ${seconds(endUs - sinceUs)} of the run`;
+}
+
+/** Starts a sentence about a condition that the trace shows from some time on. */
+export function sinceText(group: GroupHistory, timeUs: number): string {
+  return `Since ${seconds(timeUs)}${mayStartInGap(group, timeUs) ? ' or earlier' : ''}`;
+}
+
+/** Returns true if a condition that the trace shows from some time on may be partly in its gap. */
+export function mayStartInGap({ gapEndUs = -Infinity }: GroupHistory, timeUs: number): boolean {
+  return timeUs < gapEndUs + STUCK_US;
+}
+
 function isPreVote(args: Request): boolean {
   return Object.entries(args).some(([name, value]) => value === true && /pre_?vote/i.test(name));
 }
@@ -85,7 +102,8 @@ function isPreVote(args: Request): boolean {
 class HistoryReader {
   private endUs = 0;
   private lastFaultUs = 0;
-  private hasGap = false;
+  private isInGap = false;
+  private gapEndUs: number | undefined = undefined;
   private readonly down = new Set<string>();
   private readonly paused = new Set<string>();
   /** The links, as `from to`, that have carried a request which is not in the paper. */
@@ -101,7 +119,10 @@ class HistoryReader {
     const { kind, node = '', label, payload, timeUs } = record;
     this.endUs = timeUs;
     if (['crash', 'restart', 'fault', 'heal'].includes(kind)) this.lastFaultUs = timeUs;
-    this.hasGap ||= kind === 'action' && label === 'untraced';
+    this.isInGap ||= kind === 'action' && label === 'untraced';
+    if (this.isInGap) this.gapEndUs = timeUs;
+    // A gap still has its faults, but no messages.
+    if (kind === 'send') this.isInGap = false;
     if (kind === 'pause') this.paused.add(node);
     if (kind === 'resume' || kind === 'crash') this.paused.delete(node);
     if (kind === 'crash') {
@@ -120,7 +141,7 @@ class HistoryReader {
   }
 
   finish(): GroupHistory[] {
-    const { endUs } = this;
+    const { endUs, gapEndUs } = this;
     const sinceUs = Math.max(this.lastFaultUs, endUs - RECENT_US);
     // The last index of a server in Go may be unknown, and no diagnosis may depend on it then.
     const known = [...this.states].filter(
@@ -139,7 +160,7 @@ class HistoryReader {
         const recent = late.filter((x) => connected.includes(x.from) && connected.includes(x.to));
         const states = new Map(known.filter(([name]) => servers.includes(name)));
         const isComplete =
-          !this.hasGap &&
+          gapEndUs === undefined &&
           servers.every((a) => servers.every((b) => !this.otherLinks.has(`${a} ${b}`)));
         return {
           size: servers.length,
@@ -150,6 +171,7 @@ class HistoryReader {
           recent,
           sinceUs,
           endUs,
+          gapEndUs,
         };
       });
   }

@@ -1,7 +1,9 @@
 /** Says why a follower does not get the entries of a leader that it can reach. */
 import {
   FLOOD_RPCS,
+  mayStartInGap,
   seconds,
+  sinceText,
   STUCK_US,
   type Exchange,
   type GroupHistory,
@@ -16,6 +18,8 @@ export interface Link {
   readonly leader: string;
   readonly follower: string;
   readonly requests: readonly Exchange[];
+  /** All RPCs of that term between them. A finding takes its times and counts from these. */
+  readonly allRequests: readonly Exchange[];
 }
 
 export function diagnoseReplication(group: GroupHistory, link: Link): Diagnosis | undefined {
@@ -42,6 +46,13 @@ function after(rpcs: readonly Exchange[], matches: (rpc: Exchange) => boolean): 
   return rpcs.slice(rpcs.findLastIndex(matches) + 1);
 }
 
+/** Starts a sentence such as `Since 2.000 s, s1 has rejected 40 AppendEntries from leader s0`. */
+function seriesText(group: GroupHistory, verb: string, rpcs: readonly Exchange[]): string {
+  const [{ from, to, sent }, { label }] = [rpcs[0]!, rpcs.at(-1)!.sent];
+  const count = `${mayStartInGap(group, sent.timeUs) ? 'at least ' : ''}${rpcs.length}`;
+  return `${sinceText(group, sent.timeUs)}, ${to} has ${verb} ${count} ${label} from leader ${from}`;
+}
+
 function missingReplies(group: GroupHistory, link: Link): Diagnosis | undefined {
   const first = after(link.requests, ({ replied }) => replied !== undefined).find(
     ({ arrived }) => arrived !== undefined,
@@ -65,7 +76,7 @@ function silence(group: GroupHistory, { leader, follower }: Link): Diagnosis | u
 }
 
 function rejections(group: GroupHistory, link: Link): Diagnosis | undefined {
-  const { leader, follower, requests } = link;
+  const { requests, allRequests } = link;
   const answered = requests.filter((one) => one.answered !== undefined);
   const refused = answered.filter(({ isAccepted }) => isAccepted === false);
   // A leader may back up only when entries are rejected, and ignore the replies to heartbeats.
@@ -78,8 +89,10 @@ function rejections(group: GroupHistory, link: Link): Diagnosis | undefined {
   const isProgress = ({ isAccepted, args }: Exchange): boolean =>
     isAccepted === true &&
     ((args.entries?.length ?? 0) > 0 || args.prevLogIndex! >= last.args.prevLogIndex!);
-  const rejected = after(requests, isProgress).filter(({ isAccepted }) => isAccepted === false);
-  if (!persists(group, rejected)) return undefined;
+  const rejectedIn = (rpcs: readonly Exchange[]): Exchange[] =>
+    after(rpcs, isProgress).filter(({ isAccepted }) => isAccepted === false);
+  if (!persists(group, rejectedIn(requests))) return undefined;
+  const rejected = rejectedIn(allRequests);
   const indexes = rejected.map(({ args }) => args.prevLogIndex).toSorted((a = 0, b = 0) => a - b);
   const lowest = rejected.find(({ args }) => args.prevLogIndex === indexes[0])!;
   const isMoving =
@@ -99,26 +112,24 @@ function rejections(group: GroupHistory, link: Link): Diagnosis | undefined {
     { event: last.replied!.event, role: 'decision', remark: 'before it rejects' },
   ];
   return {
-    finding:
-      `Since ${seconds(rejected[0]!.sent.timeUs)}, ${follower} has rejected ${rejected.length} ` +
-      `${last.sent.label} from leader ${leader}${indexes.includes(undefined) ? '' : detail}.`,
+    finding: `${seriesText(group, 'rejected', rejected)}${indexes.includes(undefined) ? '' : detail}.`,
     // Every log matches at its start, so the leader cannot go back any further.
     pointers: last.args.prevLogIndex! <= 0 ? pointers.toReversed() : pointers,
   };
 }
 
 function repeatedSnapshot(group: GroupHistory, link: Link): Diagnosis | undefined {
-  const snapshots = after(
-    link.requests,
-    ({ method, isAccepted, args }) =>
-      method === 'AppendEntries' && isAccepted !== false && args.entries?.length !== 0,
-  ).filter(({ method, answered }) => method === 'InstallSnapshot' && answered !== undefined);
-  if (!persists(group, snapshots)) return undefined;
-  const { sent, replied, answered } = snapshots.at(-1)!;
+  const snapshotsIn = (rpcs: readonly Exchange[]): Exchange[] =>
+    after(
+      rpcs,
+      ({ method, isAccepted, args }) =>
+        method === 'AppendEntries' && isAccepted !== false && args.entries?.length !== 0,
+    ).filter(({ method, answered }) => method === 'InstallSnapshot' && answered !== undefined);
+  if (!persists(group, snapshotsIn(link.requests))) return undefined;
+  const snapshots = snapshotsIn(link.allRequests);
+  const { replied, answered } = snapshots.at(-1)!;
   return {
-    finding:
-      `Since ${seconds(snapshots[0]!.sent.timeUs)}, ${link.follower} has answered ` +
-      `${snapshots.length} ${sent.label} from leader ${link.leader}, and accepted no entries.`,
+    finding: `${seriesText(group, 'answered', snapshots)}, and accepted no entries.`,
     pointers: [
       { event: answered!.event, role: 'decision', remark: 'after the reply' },
       { event: replied!.event, role: 'decision' },
@@ -134,7 +145,7 @@ function missingEntries(group: GroupHistory, link: Link): Diagnosis | undefined 
   const later = requests.filter(({ sent, replied }) => sent.timeUs > sinceUs && replied);
   if (behind.lastIndex >= ahead.lastIndex || !persists(group, later)) return undefined;
   const logs =
-    `Since ${seconds(sinceUs)}, the log has ended at index ${ahead.lastIndex} on leader ` +
+    `${sinceText(group, sinceUs)}, the log has ended at index ${ahead.lastIndex} on leader ` +
     `${leader} and at ${behind.lastIndex} on ${follower}.`;
   const { sent, args } = later.at(-1)!;
   if (args.entries?.length !== 0) return { finding: logs };

@@ -17,9 +17,13 @@ function rpc(from: string, to: string, label: string, args: object, reply?: obje
   return reply === undefined ? records.slice(0, 1) : records;
 }
 
-/** Diagnoses ten rounds that are 300 ms apart. */
-function diagnose(round: (n: number) => Untimed[][], subject?: Subject): string | undefined {
-  const records = Array.from({ length: 10 }, (_, n) =>
+/** Diagnoses some rounds that are 300 ms apart. */
+function diagnose(
+  round: (n: number) => Untimed[][],
+  subject?: Subject,
+  rounds: number = 10,
+): string | undefined {
+  const records = Array.from({ length: rounds }, (_, n) =>
     round(n)
       .flat()
       .map((record) => ({ ...record, n, timeUs: n * 300_000 })),
@@ -50,6 +54,23 @@ test('successful heartbeats do not hide repeated rejections', () => {
   expect(diagnose(() => [append('s1', true), append('s2', false), append('s2', true, 0)])).toBe(
     'Since 0.000 s, s2 has rejected 10 AppendEntries from leader s0, all with prevLogIndex 4.',
   );
+});
+
+test('dates and counts a long series from its start, or says that a gap may hide that', () => {
+  const round = (n: number): Untimed[][] => [append('s1', true), append('s2', n < 5)];
+  const gap: Untimed = { kind: 'action', label: 'untraced' };
+  const withGap = (n: number): Untimed[][] => (n < 2 || n > 50 ? round(n) : n === 2 ? [[gap]] : []);
+
+  expect(diagnose(round, {}, 100)).toMatch(/^Since 1\.500 s, s2 has rejected 95 /);
+  expect(diagnose(withGap, {}, 100)).toMatch(/^Since 15\.300 s or earlier, .* at least 49 /);
+});
+
+test('says that it counts the elections of only the end of a long run', () => {
+  const round = (n: number): Untimed[][] => [
+    vote('s0', 's1', n, false),
+    vote('s0', 's2', n, false),
+  ];
+  expect(diagnose(round, {}, 100)).toMatch(/^In the last 10\.000 s of the run, there were 34 /);
 });
 
 test('names the follower that a leader neglects', () => {

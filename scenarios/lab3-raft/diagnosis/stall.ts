@@ -75,13 +75,18 @@ function diagnoseMajority(group: GroupHistory): Diagnosis | undefined {
       ? undefined
       : diagnoseElection(group);
   }
-  const own = recent.filter(
-    ({ method, from, args }) => method !== 'RequestVote' && from === leader && args.term === term,
-  );
+  const isOwn = ({ method, from, args }: Exchange): boolean =>
+    method !== 'RequestVote' && from === leader && args.term === term;
+  const own = recent.filter(isOwn);
   const followers = exchanges.some(({ method }) => method === 'AppendEntries') ? connected : [];
   const stuck = followers
     .filter((follower) => follower !== leader)
-    .map((follower) => ({ leader, follower, requests: own.filter(({ to }) => to === follower) }))
+    .map((follower) => ({
+      leader,
+      follower,
+      requests: own.filter(({ to }) => to === follower),
+      allRequests: exchanges.filter((one) => isOwn(one) && one.to === follower),
+    }))
     .map((link) => diagnoseReplication(group, link))
     .find(Boolean);
   return (

@@ -11,6 +11,8 @@ export interface ClerkCall {
   readonly method: string;
   readonly startNs: number;
   readonly rpcs: Rpc[];
+  /** True if the call was pending at a gap in the trace, so that some of its RPCs are missing. */
+  spansGap?: boolean;
   /** Undefined if the call had not returned when the test failed. */
   returned?: { readonly ns: number; readonly event: number };
 }
@@ -63,7 +65,8 @@ export function stuckCall(
 }
 
 /** Describes a call and its RPCs. Equal ones are counted, and the latest kinds are listed. */
-export function describeCall({ node, method, startNs, returned, rpcs }: ClerkCall): string {
+export function describeCall(call: ClerkCall): string {
+  const { node, method, startNs, returned, rpcs, spansGap = false } = call;
   const start = `${node} called ${method} at ${(startNs / 1e9).toFixed(3)} s`;
   const end =
     returned === undefined ? 'has not returned' : `returned at ${(returned.ns / 1e9).toFixed(3)} s`;
@@ -81,7 +84,8 @@ export function describeCall({ node, method, startNs, returned, rpcs }: ClerkCal
   });
   const omitted = kinds.slice(0, -MAX_KINDS).flat().length;
   const all = [...listed, ...(omitted > 0 ? [`and ${omitted} more`] : [])].join('; ');
-  return `${start}, and it ${end}.${all && ` Its RPCs: ${all}.`}`;
+  const title = spansGap ? 'Its RPCs in the traced parts of the run' : 'Its RPCs';
+  return `${start}, and it ${end}.${all && ` ${title}: ${all}.`}`;
 }
 
 /** Returns the Err that the caller of an RPC has received, or says that it has received none. */

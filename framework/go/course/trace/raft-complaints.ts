@@ -106,7 +106,7 @@ function busiestSender({ rpcs, recording }: ConvertedTrace): ComplaintFacts | un
   return { findings: [finding], starts };
 }
 
-function resentEntries({ rpcs, recording }: ConvertedTrace): ComplaintFacts | undefined {
+function resentEntries({ rpcs, recording, gap }: ConvertedTrace): ComplaintFacts | undefined {
   const copies = rpcs.flatMap((rpc): { rpc: Rpc; index: number }[] => {
     const { prevLogIndex, entries = [] } = raftRequest(rpc) ?? {};
     return prevLogIndex === undefined
@@ -120,9 +120,10 @@ function resentEntries({ rpcs, recording }: ConvertedTrace): ComplaintFacts | un
   if (most.length < 2) return undefined;
   const { rpc, index } = most.at(-1)!;
   const pointer = { event: rpc.sendEvent ?? 0, role: 'write', field: /entries$/i } as const;
+  const count = `${gap === undefined ? '' : 'at least '}${most.length}`;
   return {
     findings: [
-      `${rpc.caller.node} sent ${rpc.to} the entry at index ${index} in ${most.length} requests.`,
+      `${rpc.caller.node} sent ${rpc.to} the entry at index ${index} in ${count} requests.`,
     ],
     starts: startsAt(recording, { ...pointer, remark: 'sends it again' }),
   };
