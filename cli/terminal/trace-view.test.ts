@@ -95,3 +95,14 @@ describe('invalid selections', () => {
     expect(() => validateView(viewOf(options), trace, 3)).toThrow(message);
   });
 });
+
+test('a time without a unit that selects nothing is said to be in ms', () => {
+  const textOf = (options: ViewOptions): string =>
+    [...viewLines(trace, viewOf(options), 80)].join();
+
+  expect(textOf({ from: '900' })).toContain('900 was read as ms. For seconds, write 900s.');
+  expect(textOf({ from: '900ms' }) + textOf({ until: '900' })).not.toContain('read as');
+  expect(() => viewOf({ from: '1s', until: '2' })).toThrow(
+    /--until 2 is before --from 1s\n2 was read/,
+  );
+});

@@ -9,7 +9,7 @@ import { eventLines, eventRecords } from '../../framework/report/text/event.ts';
 import { stateLines } from '../../framework/report/text/state.ts';
 import { tracePage } from '../../framework/report/text/trace.ts';
 import { causesOn, whyLines } from '../../framework/report/text/why.ts';
-import { matches, type TraceFilter } from '../../framework/report/trace/filter.ts';
+import { matches, withUnitHint, type TraceFilter } from '../../framework/report/trace/filter.ts';
 import { lastEventAt } from '../../framework/report/step/run-events.ts';
 import { parseSpan } from '../../framework/report/step/moment.ts';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
@@ -54,12 +54,16 @@ export function viewOf(options: ViewOptions): View {
   const filter: TraceFilter = {
     fromMs: milliseconds(options.from, '--from'),
     untilMs: milliseconds(options.until, '--until'),
+    unitHint: unitHintFor(options),
     nodes: options.node,
     topics: options.topic?.flatMap((list) => list.split(',')).map(topicNamed),
     isComplete: options.all,
   };
   const { fromMs = 0, untilMs = Infinity } = filter;
-  if (fromMs > untilMs) throw new UsageError(`--until ${untilMs} is before --from ${fromMs}`);
+  if (fromMs > untilMs)
+    throw new UsageError(
+      withUnitHint(`--until ${options.until} is before --from ${options.from}`, filter),
+    );
   const isWhole = why === undefined && event === undefined;
   return {
     filter,
@@ -134,6 +138,7 @@ function* selectedLines(trace: Trace, view: View, width: number): Generator<stri
     yield line;
   }
   if (isEmpty && isComplete !== true) yield 'No events match. --all also shows timers.';
+  if (isEmpty && filter.unitHint !== undefined) yield filter.unitHint;
 }
 
 function heldLines(trace: Trace, view: View, width: number, run: RunFacts): string[] {
@@ -195,6 +200,14 @@ function milliseconds(text: string | undefined, flag: string): number | undefine
   const value = span === undefined ? Number(text) : span / 1000;
   if (text.trim() !== '' && Number.isFinite(value) && value >= 0) return value;
   throw new UsageError(`${flag}: expected milliseconds of virtual time, or 1.2s, not "${text}"`);
+}
+
+/** Reports print seconds, so a user may copy a time from one without adding the unit. */
+function unitHintFor({ from, until }: ViewOptions): string | undefined {
+  const times = [from, until].filter((text) => Number(text) > 0);
+  if (times.length === 0) return undefined;
+  const verb = times.length > 1 ? 'were' : 'was';
+  return `${times.join(' and ')} ${verb} read as ms. For seconds, write ${times.join('s and ')}s.`;
 }
 
 function topicNamed(name: string): Topic {

@@ -12,7 +12,11 @@ import {
 import { callData, callLines } from '../../../framework/report/text/function-call.ts';
 import { pageWidth } from '../../../framework/report/text/node-width.ts';
 import { counted } from '../../../framework/report/text/run.ts';
-import { isStepSelected, type TraceFilter } from '../../../framework/report/trace/filter.ts';
+import {
+  isStepSelected,
+  withUnitHint,
+  type TraceFilter,
+} from '../../../framework/report/trace/filter.ts';
 import type { Runs } from '../../runs.ts';
 import { print, printJson, warn } from '../../terminal/output.ts';
 import type { View } from '../../terminal/trace-view.ts';
@@ -47,7 +51,7 @@ export async function printCalls(
     throw new UsageError(`--function: the code cannot be shown, because ${recorded}`);
   const recording = recorded.recording!;
   for (const problem of new Set(recording.problems)) warn(`Note: ${problem}.`);
-  const heading = headingOf(name, recording);
+  const heading = headingOf(name, recording, view.filter);
   const { kept } = recording.calls!;
   if (options.json === true) {
     warn(heading);
@@ -77,7 +81,11 @@ function requestOf(name: string, { trace }: JobReport, filter: TraceFilter): Cal
 }
 
 /** Says how many calls the answer has, or why it has none. */
-function headingOf(name: string, { calls, sites, packages = [] }: Recording): string {
+function headingOf(
+  name: string,
+  { calls, sites, packages = [] }: Recording,
+  filter: TraceFilter,
+): string {
   const { kept, selected, total } = calls!;
   if (selected > kept.length) {
     const isShared = new Set(kept.map(({ site }) => `${site.file}:${site.line}`)).size > 1;
@@ -87,7 +95,8 @@ function headingOf(name: string, { calls, sites, packages = [] }: Recording): st
     return `${which} (--node and --until select others):`;
   }
   if (selected > 0) return `${counted(selected, 'call')} of ${name}:`;
-  if (total > 0) return `This part of the run has no call of ${name}. The whole run has ${total}.`;
+  const elsewhere = `This part of the run has no call of ${name}. The whole run has ${total}.`;
+  if (total > 0) return withUnitHint(elsewhere, filter);
   const names = new Set(sites.flatMap((site) => functionNameAt(site) ?? []));
   const exists = names.delete(name);
   const similar =

@@ -14,7 +14,11 @@ import { stepLines, timelineRoom } from '../../../framework/report/text/failure-
 import { textWidth } from '../../../framework/report/text/node-width.ts';
 import { counted } from '../../../framework/report/text/run.ts';
 import { FieldLines } from '../../../framework/report/trace/field-lines.ts';
-import { isStepSelected, type TraceFilter } from '../../../framework/report/trace/filter.ts';
+import {
+  isStepSelected,
+  withUnitHint,
+  type TraceFilter,
+} from '../../../framework/report/trace/filter.ts';
 import { unknownStateText } from '../../../framework/report/trace/held-state.ts';
 import { Trace } from '../../../sim/index.ts';
 import { print, printJson, warn } from '../../terminal/output.ts';
@@ -109,7 +113,7 @@ function printChanges(
     print(lines.of(field, { ...answer, changes }, filter.isComplete === true).join('\n'));
   else {
     const all = answer.changes.map((one) => ({ nodes: [one.node], timeUs: lines.timeUs(one) }));
-    print(elsewhereText(all, 'change'));
+    print(withUnitHint(elsewhereText(all, 'change'), filter));
   }
 }
 
@@ -124,7 +128,7 @@ function printMatches(report: JobReport, text: string, filter: TraceFilter, isJs
   else if (matches.size === 0)
     print(`No value or name in the timeline contains "${text}". A field is written like key:k1.`);
   else if (!selected.some((fact) => matches.has(fact)))
-    print(elsewhereText([...matches], 'such line'));
+    print(withUnitHint(elsewhereText([...matches], 'such line'), filter));
   else {
     const omissions = [`the lines with "${text}", and the faults`];
     if (omitsLowerLayer) omissions.push('--all adds the layer below');

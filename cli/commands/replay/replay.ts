@@ -14,6 +14,7 @@ import {
 } from '../../../framework/report/text/run.ts';
 import { timelineText } from '../../../framework/report/text/timeline.ts';
 import { unmatchedTexts } from '../../../framework/report/trace/unmatched.ts';
+import { withUnitHint } from '../../../framework/report/trace/filter.ts';
 import { ownLogLines } from '../../../framework/report/text/own-log.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 import type { Job, JobReport } from '../../../framework/harness/job/job.ts';
@@ -231,7 +232,7 @@ function printOwnLog(
   const options = { ...view, grep, width: pageWidth(), isPrintedOnly: kind === 'go' };
   const lines = ownLogLines(Trace.from(trace), result, options);
   const empty = grep === undefined ? EMPTY_LOG[kind] : `No line of this part contains "${grep}".`;
-  for (const line of lines.length > 0 ? lines : [empty]) print(line);
+  for (const line of lines.length > 0 ? lines : [withUnitHint(empty, view.filter)]) print(line);
 }
 
 /** Repeats a run of Go code without its logging, and says so if the logging has changed the run. */

@@ -26,7 +26,7 @@ export async function printSavedLog(
       `Note: this log was saved. To set a switch, repeat the test with --log ${log}.\n`,
     );
   }
-  const { fromMs = 0, untilMs = Infinity, nodes } = view.filter;
+  const { fromMs = 0, untilMs = Infinity, nodes, unitHint } = view.filter;
   const page: LogLine[] = [];
   const printers = new Set<string>();
   let [total, matches, characters, isStreamed] = [0, 0, 0, false];
@@ -56,6 +56,7 @@ export async function printSavedLog(
   if (matches === 0) {
     print(`No line matches. ${file} has ${counted(total, 'printed line')}, and ends with:`);
     await printPlain(page.slice(-1));
+    if (unitHint !== undefined) print(unitHint);
   } else if (isStreamed || grep !== '') await printPlain(page);
   else print(logColumns(page, { width: pageWidth(), isLines: view.isLines }).join('\n'));
 }

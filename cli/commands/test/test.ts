@@ -50,6 +50,7 @@ import { printsText, type ReporterOptions } from '../../options/reporters.ts';
 import { startLaps } from '../../reporters/laps.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
 import { withReporter } from '../../reporters/with-reporter.ts';
+import { unwrittenLines } from './unwritten.ts';
 import { testCaseOf } from './test-case.ts';
 import { Bail } from '../../../framework/harness/sweep/bail.ts';
 
@@ -297,7 +298,7 @@ function sessionFor(
 }
 
 function heading(
-  { suite, unstarted, namedLabs }: Selection,
+  { suite, tests, unstarted, namedLabs }: Selection,
   go: string,
   options: TestOptions,
 ): string {
@@ -314,6 +315,7 @@ function heading(
       : [`Some tests cannot run, because these files are missing: ${untested}`]),
     ...(lacksLab1 ? ['Not run, because its test is a shell script: lab 1 (use "grade")'] : []),
     ...(unstarted.length > 0 ? [`Not run, because not started: ${unstarted.join(', ')}`] : []),
+    ...unwrittenLines(module, tests),
   ].join('\n');
 }
 

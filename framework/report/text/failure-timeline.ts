@@ -68,6 +68,7 @@ export function formatTimeline(
     );
     const rows = [
       ...stepLines({ ...timeline, lines }, width),
+      ...(lines.length === 0 && filter.unitHint !== undefined ? [INDENT + filter.unitHint] : []),
       ...(more ? [pc.dim(`${INDENT}All lines: ${replayCommand(folder)} --more`)] : []),
       ...stateLines({ ...timeline, states }, width),
     ];

@@ -6,6 +6,8 @@ import { topicOf, type Topic, type TraceRecord } from '../../../sim/index.ts';
 export interface TraceFilter {
   readonly fromMs?: number | undefined;
   readonly untilMs?: number | undefined;
+  /** Says how a time without a unit was read. Undefined if the user has given no such time. */
+  readonly unitHint?: string | undefined;
   /**
    * With one node, shows everything that involves it. With several, shows their own records and the
    * messages between them. Faults are always shown.
@@ -21,6 +23,11 @@ export interface TraceFilter {
  * of their own, which are still shown.
  */
 const QUIET: ReadonlySet<TraceRecord['kind']> = new Set(['timer', 'wake', 'start', 'action']);
+
+/** Completes a message which says that a filter has selected nothing. */
+export function withUnitHint(message: string, { unitHint }: TraceFilter): string {
+  return unitHint === undefined ? message : `${message}\n${unitHint}`;
+}
 
 export function matches(record: TraceRecord, filter: TraceFilter): boolean {
   const { fromMs = 0, untilMs = Infinity, nodes, topics, isComplete = false } = filter;
