@@ -4,6 +4,7 @@ import { byName } from '../../harness/lists.ts';
 import { differences, isEqual, pathText } from '../timeline/differences.ts';
 import { byTime, timeText, type Fact, type Past, type Row } from '../timeline/fact.ts';
 import { nodesText } from '../timeline/lines.ts';
+import { AFTER_CRASH } from '../trace/messages.ts';
 import { contentOf, type Repetition, type Stall } from './repetitions.ts';
 
 /** A line names at most this many numbers that change. */
@@ -36,8 +37,9 @@ function isLost({ record }: Fact): boolean {
 
 /** The steps of the nodes that the check names come first, and routine messages last. */
 function rankOf({ facts: [first] }: Repetition, named: readonly string[]): number {
-  const { sender, nodes, isAboutSubject, isAboutOtherKey, isQuiet } = first!;
-  if (named.includes(sender ?? nodes[0]!) || isAboutSubject === true) return 0;
+  const { sender, nodes, isAboutSubject, isAboutOtherKey, isQuiet, isOfKilled } = first!;
+  if (named.includes(sender ?? nodes[0]!) || isAboutSubject === true || isOfKilled === true)
+    return 0;
   return isAboutOtherKey === true || isQuiet === true || isLost(first!) ? 2 : 1;
 }
 
@@ -53,6 +55,7 @@ function factOf({ facts, unanswered }: Repetition): Fact {
   const others = ['on', 'to'][senders.length] ?? `from ${nodesText(senders)} to`;
   const cause = [
     isExact ? nodesText(senders) : first.type === 'change' ? first.cause?.(0) : first.sender,
+    first.isOfKilled === true ? AFTER_CRASH : '',
     isExact
       ? `${facts.length} times`
       : `the first of ${facts.length}${isWider ? ` in total ${others} ${nodesText(nodes)}` : ''}`,

@@ -143,6 +143,8 @@ class Evidence {
       !(isInLoop ? / \+\d|\w\.\.\w/.test(cause) || cause.includes(from) : cause.startsWith(from))
     )
       return false;
+    const [, tookMs, exchange] = /^gets a reply after (\d+) ms: (.*)$/s.exec(text) ?? [];
+    if (exchange !== undefined) return this.isReply(record, Number(tookMs), exchange);
     const [, call = '', fate = ''] = /^(.*?)(?: \(([a-z\d ,]+)\))?$/s.exec(text)!;
     const steps = this.byMessage.get(messageKey(record))!;
     const isLost = /^(message lost|packet lost|no handler)$/.test(fate);
@@ -156,6 +158,17 @@ class Evidence {
       this.textsOf(isLost ? steps[0]! : record).some((request) => call === request + result) &&
       (isInLoop || (fate === 'reply lost') === isReplyLost) &&
       (!/^(no reply|unfinished)/.test(fate) || reply === undefined)
+    );
+  }
+
+  private isReply(arrival: TraceRecord, tookMs: number, text: string): boolean {
+    const steps = this.byMessage.get(messageKey(arrival))!;
+    const { replyTo, timeUs, payload } = steps[0]!;
+    if (replyTo === undefined || !isDelivery(arrival, steps)) return false;
+    const result = payload === undefined ? '' : ` returns ${quote(payload)}`;
+    return (
+      Math.round((arrival.timeUs - timeUs) / 1000) === tookMs &&
+      this.textsOf(this.byEvent.get(replyTo)![0]!).some((request) => text === request + result)
     );
   }
 

@@ -68,7 +68,13 @@ export function changeFacts(
       isForKey(past.subject.data, trigger?.payload) ||
       (trigger?.kind === 'message' && attempts.has(exchanges.of(trigger)));
     const line: ChangeLine = {
-      ...{ record, nodes: [node], parts, trigger, lastUs: timeUs, steps: 1, laterEvents: [] },
+      record,
+      nodes: [node],
+      parts,
+      trigger,
+      lastUs: timeUs,
+      steps: 1,
+      laterEvents: [],
       cause: label === 'revert' ? 'crash' : exchanges.causeText(trigger, 0),
       isAboutSubject: hasData || parts.some((part) => isChecked(past, node, part)),
       isWeakMatch: !hasData,
@@ -169,7 +175,14 @@ function factOf(past: Past, changes: Changes, exchanges: Exchanges, line: Change
   const describe = (part: Part, room: number): string =>
     partText(past, changes, record, part, room) + savedText(part, parts);
   return {
-    ...{ type: 'change', record, event, timeUs, nodes, isAboutSubject, isCited, laterEvents },
+    type: 'change',
+    record,
+    event,
+    timeUs,
+    nodes,
+    isAboutSubject,
+    isCited,
+    laterEvents,
     isWeakMatch: line.isWeakMatch,
     mentions: new Set(parts.flatMap((part) => mentionsInChange(past.dataFor(nodes), part))).size,
     causeValues: [line.cause, trigger?.payload],

@@ -30,7 +30,7 @@ export interface Exchange {
   /** True if some TCP segments of the message have not arrived. */
   readonly isPartial: boolean;
   /** The record of the reply's send. */
-  reply?: TraceRecord;
+  reply?: TraceRecord | undefined;
   /** True if the request was dropped because its receiver has no handler for it. */
   readonly isUnhandled: boolean;
 }
@@ -98,6 +98,11 @@ export class Exchanges {
     );
   }
 
+  /** See {@link Messages.isOfKilled}. */
+  isOfKilled({ sent }: Exchange): boolean {
+    return sent.kind === 'send' && this.messages.isOfKilled(sent);
+  }
+
   isReplyLost({ reply }: Exchange): boolean {
     return reply !== undefined && this.messages.end(reply)?.kind === 'lost';
   }
@@ -117,6 +122,15 @@ export class Exchanges {
   remarksOnReply({ reply }: Exchange): string {
     const end = reply && this.messages.end(reply);
     return end === undefined ? '' : this.messages.remarks(end);
+  }
+
+  /** Returns the arrival of a reply that the network has held, or that the plan has delayed. */
+  heldReplyOf({ reply }: Exchange): TraceRecord | undefined {
+    const end = reply && this.messages.end(reply);
+    if (end === undefined || !isArrival(end)) return undefined;
+    const isDelayed =
+      this.past.overriddenEvents.has(end.event) && this.messages.remarks(end) !== '';
+    return isDelayed || this.messages.wasHeld(end) ? end : undefined;
   }
 
   /** Returns true if the reply has reached the sender by the end of an event. */

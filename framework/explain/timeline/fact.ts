@@ -14,6 +14,8 @@ export interface Fact {
   readonly nodes: string[];
   /** The node that has sent a request. */
   readonly sender?: string | undefined;
+  /** True if that node had been killed before. */
+  readonly isOfKilled?: boolean;
   /** The name of a request or an operation. */
   readonly name?: string | undefined;
   /** The values that the text shows. Undefined if the fact is never part of a loop. */
@@ -87,7 +89,7 @@ export interface Repeats {
   readonly series: string;
   isRepeatedBy(next: Fact): boolean;
   /** Default: `3 times`. */
-  readonly countText?: (count: number) => string;
+  readonly countText?: ((count: number) => string) | undefined;
 }
 
 /** The part of a run that precedes its failure. */

@@ -41,7 +41,8 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     const { request, sent, reply, fate, remarks, isOfClient, isNamed, isAboutSubject } = own;
     const { event, timeUs, from, to = '' } = request;
     const link = linkOf(exchange);
-    const isWanted = cited.has(exchange) || attempts.has(exchange) || isNamed;
+    const isOfKilled = exchanges.isOfKilled(exchange);
+    const isWanted = cited.has(exchange) || attempts.has(exchange) || isNamed || isOfKilled;
     const isUsual = remarks === '' && (fate === '' || (isWithoutReply(fate) && !isOfClient));
     const isChange =
       changing.has(exchange) && (!isOfClient || (reply?.payload === undefined && isUsual));
@@ -58,10 +59,21 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     // Equal responses over TCP are no repetition if another line shows a request between them.
     const askedAt = isSegment(sent) && shownAt.get(`${to} ${from}`);
     const ending = fate === '' && exchanges.isUnanswered(exchange) ? ' (unfinished)' : fate;
+    // A long run has so many requests that a spread in this literal would take seconds.
     const fact: Fact = {
-      ...{ type: 'request', record: request, event, timeUs, nodes: [to], sender: from },
-      ...{ name: own.name, mentions: own.mentions, values: [own.content, reply?.payload, fate] },
-      ...{ isAboutSubject, isCited: cited.has(exchange), repliedUs: reply?.timeUs },
+      type: 'request',
+      record: request,
+      event,
+      timeUs,
+      nodes: [to],
+      sender: from,
+      isOfKilled,
+      name: own.name,
+      mentions: own.mentions,
+      values: [own.content, reply?.payload, fate],
+      isAboutSubject,
+      isCited: cited.has(exchange),
+      repliedUs: reply?.timeUs,
       // The subject's numbers count for a request if it names either end, but the line is for one.
       isWeakMatch:
         !isWanted && !isOfClient && past.mentions([own.content, reply?.payload], [to]) === 0,
@@ -76,7 +88,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
           if (isCounted) return (other.remarks === '') === (remarks === '');
           return other.remarks === remarks && isRepetition(exchange, other);
         },
-        ...(isCounted && { countText: (count) => `the first of ${count}` }),
+        countText: isCounted ? firstOfText : undefined,
       },
       text: (room) => fitting(room, (left) => exchangeText(past, exchange, left) + ending),
       cause: () => `${from}${remarks}`,
@@ -84,6 +96,43 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     };
     requestOfFact.set(fact, own);
     return [fact];
+  });
+}
+
+/**
+ * Returns one fact for the arrival of each held reply, because its receiver may have changed since
+ * the line of the request.
+ * @param causes the arrivals that the lines of changes name
+ * @param clients the nodes whose results the lines of operations show
+ */
+export function heldReplyFacts(
+  past: Past,
+  exchanges: Exchanges,
+  causes: ReadonlySet<TraceRecord | undefined>,
+  clients: RequestRoles['clients'],
+): Fact[] {
+  return exchanges.all.flatMap((exchange): Fact[] => {
+    const arrival = exchanges.heldReplyOf(exchange);
+    if (arrival === undefined || causes.has(arrival) || clients.has(arrival.to)) return [];
+    const { event, timeUs, from, to = '', payload } = arrival;
+    const { name, content, reply } = exchange;
+    const start = `gets a reply after ${Math.round((timeUs - reply!.timeUs) / 1000)} ms: `;
+    return [
+      {
+        ...{ type: 'request', record: arrival, event, timeUs, nodes: [to], sender: from, name },
+        ...{ values: [content, payload, 'held'], causeValues: [from] },
+        isAboutSubject: past.mentions(payload, [to]) > 0,
+        repeats: {
+          series: `held ${linkOf(exchange)}`,
+          isRepeatedBy: ({ record }) =>
+            record!.label === arrival.label && isEqual(record!.payload, payload),
+          countText: firstOfText,
+        },
+        text: (room) => fitting(room, (left) => start + exchangeText(past, exchange, left)),
+        cause: () => from ?? '',
+        terms: () => [from ?? '', ...callTerms(past, name, content, payload)],
+      },
+    ];
   });
 }
 
@@ -106,7 +155,7 @@ function requestOf(
   exchange: Exchange,
   { attempts, clients, cited }: RequestRoles,
 ): Request {
-  const { request, sent, content, reply } = exchange;
+  const { request, sent, name, content, reply, isPartial, isUnhandled } = exchange;
   const { from, to, label } = sent;
   const isNamed = past.subject.data.some(([name, type]) => name === 'request' && type === label);
   const mentions = past.mentions(
@@ -119,7 +168,13 @@ function requestOf(
   const hasFailed = !past.isStall && node === to && incarnation === request.incarnation;
   const isCutShort = hasFailed || cited.has(exchange);
   return {
-    ...exchange,
+    request,
+    sent,
+    name,
+    content,
+    reply,
+    isPartial,
+    isUnhandled,
     fate: isWithoutReply(fate) && isCutShort ? '' : fate,
     remarks: exchanges.remarksOn(request),
     isOfClient: clients.has(from) || clients.has(to),
@@ -127,6 +182,10 @@ function requestOf(
     mentions,
     isAboutSubject: isNamed || mentions > 0 || attempts.has(exchange),
   };
+}
+
+function firstOfText(count: number): string {
+  return `the first of ${count}`;
 }
 
 function linkOf({ sent: { from, to, label } }: Exchange): string {

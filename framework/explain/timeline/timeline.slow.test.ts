@@ -603,3 +603,10 @@ test('a change hides a reply only in a short timeline about something else', asy
   expect(textOf({}, { value: 'denied' })).toContain('vote 2 returns denied');
   expect(textOf({})).not.toContain('denied');
 });
+
+test('shows a reply that was held where it arrives', async () => {
+  const faults = [{ id: 'f', kind: 'clog', from: 's', to: 'c', atMs: 0, untilMs: 60 } as const];
+  const lines = await timelineOf(() => 'ok', [{ key: 'k' }], { faults });
+
+  expect(lines.at(-1)).toMatch(/^c gets a reply after 49 ms: put \{key:k\} returns ok <- s$/);
+});

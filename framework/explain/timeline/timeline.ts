@@ -41,7 +41,7 @@ import {
 import { operationsOf } from './operations.ts';
 import { layerCallFacts, outputFacts, withOutput } from './output.ts';
 import { foldRepeats } from './repeats.ts';
-import { requestFacts, type RequestRoles } from './requests.ts';
+import { heldReplyFacts, requestFacts, type RequestRoles } from './requests.ts';
 import { selectRows } from './selection.ts';
 import { statesOf, type TimelineState } from './states.ts';
 import { valueText } from '../../harness/value-text.ts';
@@ -72,7 +72,18 @@ export type TracedFailure = Pick<JobReport, 'result' | 'trace' | 'focus'> &
     readonly isShrunk?: boolean;
     /** True if the report shows the printed lines elsewhere. Default: false. */
     readonly omitsOutput?: boolean;
+    /** The result of {@link analyze} for this run, if a caller has needed it before. */
+    readonly analysis?: Analysis | undefined;
   };
+
+/** The facts of a run, which take seconds to find if it is long. */
+export interface Analysis {
+  readonly past: Past;
+  readonly changes: Changes;
+  readonly facts: readonly Fact[];
+  /** Undefined unless the run has missed a deadline. */
+  readonly stall: Stall | undefined;
+}
 
 export interface TimelineSize {
   /**
@@ -113,15 +124,15 @@ const HANDLING_US = 50_000;
 
 export function failureTimeline(failure: TracedFailure, size: TimelineSize = {}): FailureTimeline {
   const { room = ROOM } = size;
-  const past = pastOf(failure);
-  const changes = new Changes(past);
-  const all = factsOf(failure, past, changes, size);
+  const isUsual = size.lines !== Infinity && size.addedReplies === undefined;
+  const analysis = (isUsual ? failure.analysis : undefined) ?? analyze(failure, size);
+  const { past, changes, facts: all } = analysis;
   // A service without clients has no facts of its own, so those of the layer below are shown.
   if (
     all.every(({ type }) => ['fault', 'failure', 'call', 'output'].includes(type)) &&
     failure.focus !== undefined
   )
-    return failureTimeline({ ...failure, focus: undefined }, size);
+    return failureTimeline({ ...failure, focus: undefined, analysis: undefined }, size);
   const maxStates =
     size.lines === undefined
       ? Math.max(STATE_LINES, past.subject.nodes.length)
@@ -129,7 +140,11 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const hasRoom = (size.lines ?? size.addedReplies) === undefined && !past.isStall && isShort(all);
   const fuller = hasRoom && factsOf(failure, past, changes, { addedReplies: 'about the subject' });
   const facts = fuller !== false && isShort(fuller) ? fuller : all;
-  const { rows, omissions } = rowsOf(facts, past, size, Math.min(changes.states.size, maxStates));
+  const { rows, omissions } = rowsOf(
+    { ...analysis, facts },
+    size,
+    Math.min(changes.states.size, maxStates),
+  );
   const recentUs = failure.trace.numbers.timeUs[recentStart(Trace.from(failure.trace))];
   if (past.isStall && recentUs !== undefined)
     omissions.push(`without most messages before ${timeText(recentUs)}`);
@@ -193,7 +208,7 @@ function lossCauseOf({ plan }: TracedFailure, past: Past): string | undefined {
 /** Returns the time from which a stalled run did almost nothing new. Undefined for other runs. */
 export function stallStartUs(failure: TracedFailure): number | undefined {
   if (failure.result.class !== 'liveness') return undefined;
-  return stallIn(failure, pastOf(failure)).startUs;
+  return analyze(failure).stall!.startUs;
 }
 
 /** Returns the event after which a stalled run only repeats itself, if there is one. */
@@ -201,29 +216,32 @@ export function stallSettledEvent(failure: TracedFailure): number | undefined {
   const { class: kind, subject = {} } = failure.result;
   // A trace does not show when a deadlock has started.
   if (kind !== 'liveness' || 'stuckMutexes' in subject) return undefined;
-  const past = pastOf(failure);
+  const { past, stall } = failure.analysis ?? analyze(failure);
   const knownUs = failure.trace.numbers.timeUs[recentStart(Trace.from(failure.trace))] ?? 0;
-  return past.isStall ? settledEvent(stallIn(failure, past), past, knownUs) : undefined;
+  return past.isStall ? settledEvent(stall!, past, knownUs) : undefined;
 }
 
-function stallIn(failure: TracedFailure, past: Past): Stall {
-  return stallOf(factsOf({ ...failure, omitsOutput: true }, past, new Changes(past)), past);
+export function analyze(failure: TracedFailure, size: TimelineSize = {}): Analysis {
+  const past = pastOf(failure);
+  const changes = new Changes(past);
+  const facts = factsOf(failure, past, changes, size);
+  const hasStall = failure.result.class === 'liveness' && size.lines !== Infinity;
+  return { past, changes, facts, stall: hasStall ? stallOf(evidenceIn(facts), past) : undefined };
+}
+
+function evidenceIn(facts: readonly Fact[]): Fact[] {
+  return facts.filter(({ type }) => type !== 'output');
 }
 
 /** Chooses the rows. A stall has the steps that have led into its loop, and then the loop once. */
-function rowsOf(
-  all: readonly Fact[],
-  past: Past,
-  size: TimelineSize,
-  stateLines: number,
-): Selection {
-  const evidence = all.filter(({ type }) => type !== 'output');
-  const stall = past.isStall && size.lines !== Infinity ? stallOf(evidence, past) : undefined;
+function rowsOf(analysis: Analysis, size: TimelineSize, stateLines: number): Selection {
+  const { past, facts: all } = analysis;
+  const stall = past.isStall ? analysis.stall : undefined;
   const hasLoop = stall !== undefined && stall.loop.length > 0;
   const { lines = hasLoop ? STALL_LINES : WHOLE_LINES } = size;
   const loop = hasLoop ? loopRows(stall, past, Math.ceil(Math.min(LOOP_LINES, lines / 4))) : [];
   const stemSize = hasLoop ? { ...size, lines: lines - loop.length } : size;
-  const stem = evidenceRows(stall?.stem ?? evidence, past, stemSize, stateLines);
+  const stem = evidenceRows(stall?.stem ?? evidenceIn(all), past, stemSize, stateLines);
   const room = lines - stateLines - loop.length - stem.rows.length;
   const { rows, omissions } = withOutput(stem, all, room, size.lines !== undefined);
   return { rows: [...rows, ...loop], omissions };
@@ -270,6 +288,7 @@ function factsOf(
     return cause === undefined || timeUs - cause.timeUs > HANDLING_US ? [] : [exchanges.of(cause)];
   });
   const changed = changeFacts(past, changes, exchanges, operations.attempts);
+  const causes = changes.events().map((event) => exchanges.causeOf(event));
   const facts = [
     ...faultFacts(past, failure.crashEvents),
     ...changed,
@@ -280,10 +299,16 @@ function factsOf(
       ...operations,
       addedReplies: size.addedReplies,
       cited: new Set(cited),
-      changing: new Set(changes.events().map((event) => exchanges.of(exchanges.causeOf(event)))),
+      changing: new Set(causes.map((cause) => exchanges.of(cause))),
       stateful: new Set(changed.flatMap(({ nodes }) => nodes)),
       clients: clientsOf(failure, exchanges, changes),
     }),
+    ...heldReplyFacts(
+      past,
+      exchanges,
+      new Set(causes),
+      new Set(history.map(({ client }) => client)),
+    ),
   ];
   // A client's operation has no record, and returns before the client calls the next one.
   const positions = new Map(past.records.map((record, i) => [record, i]));

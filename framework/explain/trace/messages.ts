@@ -18,14 +18,21 @@ export function slowFrom(times: readonly number[]): number {
 /** The label to show on a message's arrival for each thing that can happen to it in flight. */
 const INCIDENT_LABELS = { held: 'was held', corrupted: 'damaged', duplicated: 'duplicated' };
 
+/** The remark that follows the sender of a message, if that was a killed server. */
+export const AFTER_CRASH = 'sent after its crash';
+
 /** Looks up where the message of a record was sent, how long it took and what happened to it. */
 export class Messages {
   private readonly index = new MessageIndex<TraceRecord>();
   /** The latency in µs from which a message counts as slow, by message type. */
   private readonly slowUs = new Map<string, number>();
 
+  /** The event in which each incarnation has crashed, by its node and its number. */
+  private readonly crashes = new Map<string, number>();
+
   constructor(trace: Iterable<TraceRecord>) {
     for (const record of trace) {
+      if (record.kind === 'crash') this.crashes.set(incarnationOf(record), record.event);
       const key = messageOf(record);
       if (key !== undefined) this.index.add(key, record.kind, record.event, record);
     }
@@ -64,8 +71,27 @@ export class Messages {
     // during this event is printed on a line of its own.
     const earlier = message.incidents.filter(({ event }) => event < record.event);
     const labels = new Set(earlier.map(({ kind }) => INCIDENT_LABELS[kind]));
+    if (this.isOfKilled(message.sent)) labels.add(AFTER_CRASH);
     return [...(isSlow ? [`after ${Math.round(tookUs / 1000)} ms`] : []), ...labels].join(', ');
   }
+
+  /**
+   * Returns true for the `send` of an incarnation that had crashed. In the course's tests in Go, the
+   * goroutines of a killed server continue to run.
+   */
+  isOfKilled(send: TraceRecord): boolean {
+    return send.event > (this.crashes.get(incarnationOf(send)) ?? Infinity);
+  }
+
+  /** Returns true if the network has held a message before its arrival. */
+  wasHeld(arrival: TraceRecord): boolean {
+    const { incidents = [] } = this.index.get(messageOf(arrival)) ?? {};
+    return incidents.some(({ kind, event }) => kind === 'held' && event < arrival.event);
+  }
+}
+
+function incarnationOf({ node, incarnation }: TraceRecord): string {
+  return `${node} ${incarnation}`;
 }
 
 /** Returns true if a record delivers a message. The record of a failed RPC does not. */

@@ -14,13 +14,16 @@ import {
 import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
 import { toJson } from '../export/json.ts';
 import { Messages } from '../../explain/trace/messages.ts';
-import { earlierWork, messageOrigins } from '../trace/message-origins.ts';
+import { earlierWork, laterWork, messageOrigins } from '../trace/message-origins.ts';
 import { codeText, fittedExcerpt } from './explanation.ts';
 import { fold } from './fold.ts';
 import { LineForm } from './lines.ts';
 
 /** The number of lines for the statement that built a message. */
 const ORIGIN_LINES = 16;
+
+/** The number of later events that are named. */
+const LATER_MAX = 4;
 
 export const CODE_INDENT: string = ' '.repeat(8);
 
@@ -46,6 +49,7 @@ export function eventLines(
   if (records.length === 0 && nodes !== undefined)
     return [`None of these events involves ${nodes.join(' or ')}.`];
   const earlier = first === last ? earlierWork(trace, recording, first) : [];
+  const later = first === last ? laterWork(trace, first) : [];
   const origins =
     first === last ? messageOrigins(trace, recording, first, focus?.lowerLayerNames) : [];
   const form = new LineForm(records, width, new Messages(trace));
@@ -75,6 +79,7 @@ export function eventLines(
       `This continues event ${event}, which ran this code:`,
       ...code(shown, event, width),
     ]),
+    ...(later.length === 0 ? [] : ['', ...fold(continuationText(later), width)]),
     ...origins.flatMap(({ text, excerpt }) => [
       '',
       ...fold(text, width),
@@ -82,6 +87,13 @@ export function eventLines(
     ]),
     ...(folded.length === 0 ? [] : ['', pc.dim(`--more adds ${folded.join(', and ')}.`)]),
   ];
+}
+
+/** Says in which events the tasks run that an event has started or woken. */
+function continuationText(later: readonly TraceRecord[]): string {
+  const shown = later.slice(0, LATER_MAX).map((one) => `event ${one.event}`);
+  const rest = later.length > LATER_MAX ? `, and ${later.length - LATER_MAX} more` : '';
+  return `${later[0]!.node} continues this work in ${shown.join(', ')}${rest}.`;
 }
 
 /** Returns the IDs of the steps at which a run's check has failed or its error has started. */

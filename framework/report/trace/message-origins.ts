@@ -92,6 +92,16 @@ export function earlierWork(trace: Trace, { events }: Recording, event: number):
   return [...new Set(withCode)].slice(-EARLIER_MAX);
 }
 
+/** Returns the events in which the tasks of a node run that one of its events has woken or started. */
+export function laterWork(trace: Trace, event: number): TraceRecord[] {
+  const { node } = trace.of(event)[0] ?? {};
+  const isTask = (one: TraceRecord): boolean =>
+    (one.kind === 'wake' || one.kind === 'start') && !isNodeStart(one);
+  return [...trace].filter(
+    (one) => one.cause === event && one.event > event && one.node === node && isTask(one),
+  );
+}
+
 /** Returns the sends of the message that led to an event, and of a reply in a later event. */
 function sendsAround(trace: Trace, event: number): TraceRecord[] {
   const exchanges = new Exchanges(wholePast(trace));

@@ -188,13 +188,15 @@ class Converter {
       this.log.isOpen = false;
       this.readSteps(record);
       this.log.isOpen = true;
-    }
+    } else if (record.kind === 'call' || record.kind === 'return')
+      this.rpcs.convertOfKilled(record);
   }
 
   private noteGap(): void {
     const { builder } = this;
     builder.startEvent(builder.tester, { kind: 'action', label: 'untraced', node: undefined });
     this.gapEnd = builder.event;
+    for (const call of this.calls.values()) call.spansGap ||= call.returned === undefined;
   }
 
   private readSteps({ process, steps }: RawRecord<'code'>): void {
@@ -268,7 +270,9 @@ class Converter {
       checks.applied(actor, record);
     } else if (['call', 'handle', 'reply', 'return'].includes(record.kind)) {
       const rpc = rpcs.convert(record as Parameters<RpcConverter['convert']>[0]);
-      if (rpc !== undefined && record.kind !== 'return') checks.onRpc(actor, rpc);
+      // Raft's rules are about running servers, whose state the trace has.
+      if (rpc !== undefined && rpc.isOfKilled !== true && record.kind !== 'return')
+        checks.onRpc(actor, rpc);
     }
   }
 

@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { failureTimeline } from '../../../explain/timeline/timeline.ts';
+import type { RunResult } from '../../../harness/judge/result.ts';
 import { NO_RECORDING } from '../../../harness/record/recording.ts';
 import { watchRaft } from '../../../../scenarios/lab3-raft/node-go-watch.ts';
 import { NO_CODE } from '../../record/code-tables.ts';
@@ -100,6 +102,29 @@ describe('a Raft that has committed index 1', () => {
   test('may restart with the entry in its snapshot', async () => {
     expect((await run(...start(2, { base: 1 }))).violations).toEqual([]);
   });
+});
+
+test("a killed server's RPCs are in the timeline if they are delivered", async () => {
+  const call = (id: number, term: number): object => {
+    const method = 'Raft.AppendEntries';
+    return { kind: 'call', owner: 1, call: id, method, end: 'e', value: { term }, stack: [] };
+  };
+  const records = [
+    ...[0, 1].map((server) => ({ kind: 'start', owner: server + 1, server })),
+    { kind: 'end', owner: 0, name: 'e', value: 1 },
+    { kind: 'crash', owner: 0, name: 0 },
+    call(1, 7),
+    { kind: 'return', owner: 1, call: 1, ok: false },
+    call(2, 8),
+    { kind: 'handle', owner: 2, call: 2 },
+  ].map((one, i) => ({ ns: i * 1e6, ...one }) as RawRecord);
+  const context = { module: 'labs', fields: undefined, watch: watchRaft, code: NO_CODE };
+  const trace = (await convertTrace(records, context)).trace.toColumns();
+  const result = { verdict: 'violation' } as RunResult;
+
+  expect(failureTimeline({ result, trace }).lines.slice(1)).toMatchObject([
+    { nodes: ['s1'], text: 'AppendEntries {term:8}', cause: 's0 (sent after its crash)' },
+  ]);
 });
 
 describe('a wrong result of a clerk', () => {

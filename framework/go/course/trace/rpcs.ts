@@ -21,6 +21,8 @@ export interface Rpc {
   handler?: Actor;
   isReachable?: boolean;
   isHandled?: boolean;
+  /** True if the caller had been killed when it sent the request. */
+  isOfKilled?: boolean;
   /** The result of `Call`. Undefined if the call had not returned when the test failed. */
   isAnswered?: boolean;
   /** The RPC's number among those of its method on its link. */
@@ -115,6 +117,16 @@ export class RpcConverter {
       rpc.handlerEvent = rpc.arrivalEvent = this.builder.event;
     }
     return rpc;
+  }
+
+  /**
+   * Adds the RPCs of a killed server that are delivered. Its goroutines may still run, and reach
+   * other servers once the tester has enabled its endpoints again.
+   */
+  convertOfKilled(record: RawRecord<'call' | 'return'>): void {
+    const rpc = this.rpcs.get(record.call);
+    if (record.kind === 'call' && rpc?.isHandled === true) rpc.isOfKilled = true;
+    if (rpc?.isOfKilled === true) this.convert(record);
   }
 
   private send(rpc: Rpc, { cause }: RawRecord<'call'>): void {
