@@ -365,3 +365,45 @@ test("a protocol in the scenario's own file is explained even if it imports a he
 
   expect(await trailOf(file)).toContain('^ state.sum: 6 -> 12');
 });
+
+/** Writes a scenario whose node votes on line 9, and runs two statements at long intervals. */
+function voterWith(name: string, middle: string, end: string): string {
+  const text = `import { defineScenario } from 'faultlab/scenarios';
+export default defineScenario({ name: 'voter', description: 'one vote', setup(t) {
+  t.addNode('s', (env) => {
+    const [state, check] = [{ vote: 0 }, (subject: {}) => t.expect('the vote stays', false,
+      () => ({ message: 'it is gone', subject: { node: 's', field: 'vote', ...subject } }))];
+    if (t.world.now() > 0) check({});
+    const idle = async () => { for (let i = 0; i < 600; i++) await env.sleep(1); };
+    env.setTimer(10, async function act() {
+      state.vote = 7;
+      const voted = t.world.events;
+      await idle();
+      ${middle}
+      await idle();
+      ${end}
+    });
+  });
+}, async run(t) { await t.sleep(2000); t.world.crash('s'); t.world.restart('s'); await t.sleep(1); } });`;
+  writeFileSync(path.join(cwd, name), text);
+  return name;
+}
+
+test.for([
+  [
+    'erased',
+    'state.vote = 0;',
+    'check({ event: [voted, t.world.events] });',
+    /:12 in act.* replaces the vote/,
+  ],
+  ['unsaved', '', '', /:9 in act.* the last change of vote before the crash/],
+  ['thrown', '', 'throw new Error(`${voted}`);', /:14 in act.* before the error[^]*const voted =/],
+] as const)(
+  'a report records back to the write of a value that was %s',
+  async ([name, middle, end, shown]) => {
+    const { out } = await run(['run', voterWith(`${name}.ts`, middle, end), '--seed', '1'], {
+      cwd,
+    });
+    expect(out).toMatch(shown);
+  },
+);

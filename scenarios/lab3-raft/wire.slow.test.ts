@@ -35,6 +35,20 @@ test('only one server may send entries in a term', () => {
   expect(judged(said('s0', 3))).toEqual([]);
 });
 
+test('a double vote names the events of the first vote and of the second', () => {
+  const [world, subjects] = [{ events: 0 }, [] as unknown[]];
+  const wire = new Wire({
+    world,
+    expect: (_, holds, problem) => void (holds || subjects.push(problem())),
+  });
+  for (const candidate of ['s1', 's1', 's2']) {
+    world.events += 10;
+    wire.said('s0', vote(3), candidate);
+  }
+
+  expect(subjects).toMatchObject([{ subject: { field: 'votedFor', event: [10, 30] } }]);
+});
+
 test('a server may vote for only one candidate per term, even across a crash', () => {
   const votes = (second: ObservedMessage, candidate: string) => (wire: Wire) => {
     wire.said('s0', vote(3), 's1');

@@ -2,6 +2,7 @@ import { isPositive, promisedTerm, type ObservedMessage } from './invariants/obs
 import type { Problem } from '../../sim/index.ts';
 
 interface Judge {
+  readonly world?: { readonly events?: number | undefined };
   expect(check: string, holds: boolean, problem: () => Problem): void;
 }
 
@@ -13,6 +14,8 @@ interface Answered {
   term: number;
   /** The candidate that the server voted for in `term`, or undefined if it has not voted. */
   vote: string | undefined;
+  /** The event in which the server first granted that vote, if that is known. */
+  voteEvent?: number | undefined;
 }
 
 /**
@@ -53,7 +56,7 @@ export class Wire {
     // Allow term 0, because some implementations do not know their term right after starting.
     this.t.expect("a server's term never decreases", term === 0 || term >= before, () => ({
       kind: `${id} is back in term ${term}; it has answered in term ${before} before it crashed`,
-      subject: { node: id, term: before },
+      subject: { node: id, term: before, field: 'currentTerm' },
       message:
         `${id} restarted in term ${term}, although it had replied in term ${before} before ` +
         'it crashed',
@@ -84,13 +87,18 @@ export class Wire {
     const answered = this.of(id);
     // Ignore a delayed reply from an earlier term.
     if (term < answered.term) return;
-    const { vote = candidate } = answered;
+    const now = this.t.world?.events;
+    if (answered.vote === undefined) answered.voteEvent = now;
+    const { vote = candidate, voteEvent } = answered;
     Object.assign(answered, { term, vote });
     // Once a term has a leader, another vote for that leader changes nothing.
     const holds = vote === candidate || this.leaders.get(term) === candidate;
     this.t.expect(SINGLE_VOTE, holds, () => ({
       kind: `${id} has voted for ${vote} in term ${term}, and now votes for ${candidate}`,
-      subject: { node: [id, vote, candidate], term, field: 'votedFor' },
+      subject: {
+        ...{ node: [id, vote, candidate], term, field: 'votedFor' },
+        ...(voteEvent !== undefined && { event: [voteEvent, now!] }),
+      },
       message: `${id} voted for both ${vote} and ${candidate} in term ${term}`,
     }));
   }

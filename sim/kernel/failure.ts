@@ -24,6 +24,7 @@ export type Problem =
  * - `node`: the nodes that are involved.
  * - `field`: the field of a node's state whose change broke the rule, such as `commitIndex`.
  * - `event`: the number of the event that broke the rule, or those of two conflicting events.
+ *   For two events of one node, a report also shows how `field` has lost its value between them.
  *   Default: the event in which the check failed.
  */
 export type Subject = Readonly<Record<string, string | number | readonly (string | number)[]>>;

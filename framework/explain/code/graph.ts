@@ -59,7 +59,7 @@ export class DependencyGraph {
       if (event === undefined) continue;
       const ofErrors = errorSteps(recording, recorded);
       for (const [i, raw] of steps.entries()) {
-        const [siteIndex, ...values] = raw;
+        const [siteIndex, values] = [raw[0], raw.slice(1) as string[]];
         const [site, order] = [recording.sites[siteIndex]!, this.steps.length];
         const links = dependencies?.[i] ?? withoutLinks(site, raw, order);
         const { id, parent, reads } = links;

@@ -64,6 +64,7 @@ export class CodeRecorder {
     this.log = new StepLog(undefined, job.recordsFrom);
     this.recorder = new StepRecorder(this.log, job.recordsSteps);
     this.recordedPackages = job.recordsPackages ?? [];
+    this.log.isBrief = job.isBrief === true;
     this.log.skipsTo = job.skipsTo ?? 0;
     this.log.preferred = job.recordsEvents;
     this.log.writtenName = job.recordsState?.name;

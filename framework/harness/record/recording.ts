@@ -9,6 +9,11 @@ import type { StateLog, StateRequest } from './state-log.ts';
 export interface RecordRequest {
   /** The first event whose code is recorded. Default: the run's first. */
   readonly recordsFrom?: number | undefined;
+  /**
+   * True to record only the starts of nodes and operations before that event. Default: also the
+   * first runs of each statement.
+   */
+  readonly isBrief?: boolean | undefined;
   /** A recording that would exceed its limit on memory skips to this event. Default: none. */
   readonly skipsTo?: number | undefined;
   /** The first and the last of some earlier events to record too. Default: none. */

@@ -45,6 +45,10 @@ export class StepLog {
   preferred: readonly [first: number, last: number] | undefined = undefined;
   /** If the steps before this event would exceed the limit, the rest of them are not collected. */
   skipsTo = 0;
+  /** See {@link RecordRequest.isBrief}. */
+  isBrief = false;
+  /** The time at which a node has last started, in µs. */
+  private startUs = 0;
   private isSkipping = false;
   private events: RecordedEvent[] = [];
   private droppedUntil: number | undefined = undefined;
@@ -71,6 +75,10 @@ export class StepLog {
     return {
       record: (record) => {
         if (isEvent(record)) this.begin(record.event, record.node);
+        if (record.kind === 'start' && record.label === 'start') this.startUs = record.timeUs;
+        // A node's endless loops are entered in the tasks that it spawns as it starts.
+        if (this.isBrief && record.kind === 'start' && record.timeUs === this.startUs)
+          this.isOpen = true;
         // An operation that is pending at the end may have been called long before the first event.
         if (record.kind === 'invocation' && !this.isPaused) this.isOpen = true;
         if (record.kind === 'save' && record.n !== undefined && !this.isPaused) this.onSave?.();

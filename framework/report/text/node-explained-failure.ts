@@ -2,13 +2,15 @@
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
 import {
+  briefWindow,
   excerptWindow,
   mayHaveExcerpt,
   stallEnding,
   tryToExplain,
 } from '../../explain/code/explain.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
-import { recordRun, type Repeatable } from '../../harness/job/record-run.ts';
+import { MAX_CUT_SHARE, recordRun, type Repeatable } from '../../harness/job/record-run.ts';
+import type { RecordRequest } from '../../harness/record/recording.ts';
 import { showsCode } from '../../harness/job/shown-code.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import type { JobReport } from '../../harness/job/job.ts';
@@ -21,7 +23,7 @@ import { smallerRun, type Shrinking, type SmallerRun } from './node-smaller-run.
 import { hasTimeline, outcomeText, type OutcomeOptions } from './outcome.ts';
 import { premisesText, shrinkingText } from './smaller-run.ts';
 import { failureFoot, failureHead, failureHeadline, wrap } from './run.ts';
-import { stallSettledEvent, type TracedFailure } from '../../explain/timeline/timeline.ts';
+import { analyze, stallSettledEvent, type TracedFailure } from '../../explain/timeline/timeline.ts';
 import { Trace } from '../../../sim/index.ts';
 import { textWidth } from './node-width.ts';
 
@@ -130,8 +132,13 @@ export async function explanationOf(
       ? []
       : wrap(shrinkingText(isShrunk ? smaller.shrunk : smaller, run.plan), '   ', width);
   const traced = isTraced(shown) ? shown : await tracedRun(runs, shown);
-  const code = await explainCode(runs, traced ?? shown, options);
-  const body = withTimeline(traced && { ...traced, ...(isShrunk && { isShrunk }) }, code, {
+  const failure = traced && { ...traced, ...(isShrunk && { isShrunk }) };
+  const analyzed =
+    failure && mayEndEarly(runs, failure, options)
+      ? { ...failure, analysis: analyze(failure) }
+      : failure;
+  const code = await explainCode(runs, analyzed ?? shown, options);
+  const body = withTimeline(analyzed, code, {
     width,
     filter: options.filter,
     hasCode: showsCode(runs.info, run.result, true),
@@ -193,7 +200,7 @@ function joined(first: readonly string[], second: readonly string[]): string[] {
 /** Returns the explanation, the reason why there is none, or undefined if no code is concerned. */
 async function explainCode(
   runs: Runs,
-  run: Repeatable | JobReport,
+  run: Repeatable | (JobReport & TracedFailure),
   { maxLines, recordsPackages = [], isRequested = false, showsReference }: ExplanationOptions,
 ): Promise<Explanation | string | undefined> {
   if (!isExplainable(runs, run.result, showsReference)) return undefined;
@@ -201,7 +208,7 @@ async function explainCode(
   if (!isRequested && run.result.class === 'performance') return undefined;
   if (!isRequested && maxLines !== Infinity && !mayHaveExcerpt(run.result)) return undefined;
   const hasTrail = maxLines === Infinity;
-  const lastEvent = hasTrail ? undefined : lastEventOfStall(run);
+  const lastEvent = 'analysis' in run ? lastEventOfStall(run) : undefined;
   const events = lastEvent ?? run.result.event ?? run.result.events;
   const maxEvents =
     MAX_RECORDED_EVENTS[runs.info.runtime === undefined ? 'typescript' : 'go'] *
@@ -213,32 +220,48 @@ async function explainCode(
   const part = { ...run.result, events: lastEvent ?? run.result.events };
   const window = isRequested || hasTrail ? undefined : excerptWindow(part, hasLowerLayer);
   const skipsTo = isTraced(run) && !hasTrail ? stallEnding(part, run.trace) : undefined;
-  const attempt = async (
-    recordsSteps: readonly number[],
-  ): Promise<Explanation | string | undefined> => {
+  const attempt = async (request: RecordRequest): Promise<Explanation | string | undefined> => {
     const recorded = await recordRun(runs, run, {
       isExplained: true,
       foldsLowerLayer: !hasTrail,
       lastEvent,
       skipsTo,
-      recordsSteps,
       recordsPackages,
-      ...(window !== undefined && { recordsFrom: window }),
+      ...request,
     });
     return typeof recorded === 'object' ? recorded.explanation : recorded;
   };
-  const explanation = await attempt([]);
+  if (window !== undefined) {
+    // The recorder of Go does not know the sources of values from before its window.
+    const brief = runs.info.runtime === undefined ? briefWindow(run.result) : undefined;
+    const first = await attempt({ recordsFrom: brief ?? window, isBrief: brief !== undefined });
+    const lacks = typeof first === 'object' ? first.lacks : undefined;
+    if (lacks === 'lost write' && (brief ?? window) > 0) return await attempt({});
+    return lacks !== undefined && (brief ?? 0) > 0 ? await attempt({ recordsFrom: window }) : first;
+  }
+  const explanation = await attempt({});
   // If the trail leaves the recorded end of a long run, record the earlier steps that it needs.
-  const needsTrail = window === undefined && (hasTrail || run.result.class !== 'liveness');
+  const needsTrail = hasTrail || run.result.class !== 'liveness';
   return needsTrail && typeof explanation === 'object' && explanation.missing.length > 0
-    ? await attempt(explanation.missing)
+    ? await attempt({ recordsSteps: explanation.missing })
     : explanation;
 }
 
+/** Returns true for a stall whose code is recorded, but perhaps not up to its end. */
+function mayEndEarly(
+  runs: Runs,
+  { result }: JobReport,
+  { maxLines, showsReference }: ExplanationOptions,
+): boolean {
+  const isLongStall = result.class === 'liveness' && result.events > MIN_SAVED_EVENTS;
+  return isLongStall && maxLines !== Infinity && isExplainable(runs, result, showsReference);
+}
+
 /** Returns the event at which the recording of a stall can end, if that saves enough. */
-function lastEventOfStall(run: Repeatable | JobReport): number | undefined {
-  const latest = run.result.events - MIN_SAVED_EVENTS;
-  const event = latest > 0 && isTraced(run) ? stallSettledEvent(run) : undefined;
+function lastEventOfStall(run: TracedFailure): number | undefined {
+  const { events } = run.result;
+  const latest = Math.min(events - MIN_SAVED_EVENTS, MAX_CUT_SHARE * events);
+  const event = stallSettledEvent(run);
   return event !== undefined && event < latest ? event : undefined;
 }
 

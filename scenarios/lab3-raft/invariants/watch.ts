@@ -70,9 +70,7 @@ export class Watch {
   private readonly servers = new Map<string, ObservedServer>();
   private readonly committed = new Committed();
   private readonly promises: DurablePromises;
-  private readonly wire: Wire = new Wire({
-    expect: (name, holds, problem) => (holds ? undefined : this.broken(name, problem())),
-  });
+  private readonly wire: Wire;
   /**
    * The restarted servers whose state has not been compared with their promises yet. Each has a
    * function that returns true while the server has not read its saved state.
@@ -88,6 +86,10 @@ export class Watch {
     this.t = t;
     this.demanded = demanded;
     this.ids = ids;
+    this.wire = new Wire({
+      world: t.world,
+      expect: (name, holds, problem) => (holds ? undefined : this.broken(name, problem())),
+    });
     const matchIndex = new MatchIndex(ids);
     this.promises = new DurablePromises(ids);
     this.elected = new ElectedByMajority(ids);

@@ -68,7 +68,7 @@ export class StepRecorder<Frame> {
     }
     const outcome = 2 * site + Number(isTrue);
     while (runs.length <= outcome) runs.push(0);
-    if (runs[outcome]!++ < FIRST_RUNS) log.isOpen = true;
+    if (runs[outcome]!++ < FIRST_RUNS && !log.isBrief) log.isOpen = true;
     if (wanted.length > 0 && id >= wanted.at(-1)! - STEPS_BEFORE_WANTED) {
       log.keepEvent();
       if (id >= wanted.at(-1)!) wanted.pop();
