@@ -3,7 +3,7 @@ import type { TraceRecord } from '../../../sim/index.ts';
 import { isSegment } from '../trace/tcp-messages.ts';
 import { isEqual } from './differences.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
-import { callTerms, fitting, type Fact, type Past } from './fact.ts';
+import { callTerms, fitting, type Fact, type Past, type Repeats } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
 import type { Operations } from './operations.ts';
 
@@ -54,8 +54,6 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       if (!(isAdded && hidesReply)) return [];
     }
     const isRoutine = isUsual && !isWanted && !isOfClient && !releasing.has(exchange);
-    // A server's lost and late messages that have changed nothing are counted, whatever they hold.
-    const isCounted = !isOfClient && (request.kind === 'lost' || remarks !== '');
     // Equal responses over TCP are no repetition if another line shows a request between them.
     const askedAt = isSegment(sent) && shownAt.get(`${to} ${from}`);
     const ending = fate === '' && exchanges.isUnanswered(exchange) ? ' (unfinished)' : fate;
@@ -80,16 +78,7 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       isAboutOtherKey: mentionsIn(past.otherKeys, own.content).length > 0,
       causeValues: [from, remarks],
       isQuiet: isRoutine && stateful.has(to),
-      repeats: {
-        series: `${link} ${shownAt.get(link)} ${askedAt} ${isAboutSubject}`,
-        isRepeatedBy(next) {
-          const other = requestOfFact.get(next)!;
-          if (other.name !== own.name || other.fate !== fate) return false;
-          if (isCounted) return (other.remarks === '') === (remarks === '');
-          return other.remarks === remarks && isRepetition(exchange, other);
-        },
-        countText: isCounted ? firstOfText : undefined,
-      },
+      repeats: repeatsOf(own, `${link} ${shownAt.get(link)} ${askedAt}`, requestOfFact),
       text: (room) => fitting(room, (left) => exchangeText(past, exchange, left) + ending),
       cause: () => `${from}${remarks}`,
       terms: () => [from ?? '', ...callTerms(past, own.name, own.content, reply?.payload)],
@@ -181,6 +170,22 @@ function requestOf(
     isNamed,
     mentions,
     isAboutSubject: isNamed || mentions > 0 || attempts.has(exchange),
+  };
+}
+
+function repeatsOf(own: Request, link: string, requestOfFact: ReadonlyMap<Fact, Request>): Repeats {
+  const { request, name, fate, remarks } = own;
+  // A server's lost and late messages that have changed nothing are counted, whatever they hold.
+  const isCounted = !own.isOfClient && (request.kind === 'lost' || remarks !== '');
+  return {
+    series: `${link} ${own.isAboutSubject}`,
+    isRepeatedBy(next) {
+      const other = requestOfFact.get(next)!;
+      if (other.name !== name || other.fate !== fate) return false;
+      if (isCounted) return (other.remarks === '') === (remarks === '');
+      return other.remarks === remarks && isRepetition(own, other);
+    },
+    countText: isCounted ? firstOfText : undefined,
   };
 }
 

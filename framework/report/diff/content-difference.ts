@@ -78,7 +78,10 @@ export function partOfValues(a: unknown, b: unknown): DifferingPart {
   );
   const short = [fieldsText(one, VALUE_ROOM), fieldsText(other, VALUE_ROOM)] as const;
   if (short[0] !== short[1]) return { name: path.join('.'), texts: short };
-  const whole = fromDifference(String(toJson(one)), String(toJson(other)));
+  const whole = fromDifference(
+    one === undefined ? 'absent' : toJson(one),
+    other === undefined ? 'absent' : toJson(other),
+  );
   const [inA, inB] = whole.map((text) => ellipsized(text, VALUE_ROOM));
   return { name: path.join('.'), texts: [inA!, inB!] };
 }

@@ -233,7 +233,7 @@ async function explainCode(
   };
   if (window !== undefined) {
     // The recorder of Go does not know the sources of values from before its window.
-    const brief = runs.info.runtime === undefined ? briefWindow(run.result) : undefined;
+    const brief = runs.info.runtime === undefined && isTraced(run) ? briefWindow(run) : undefined;
     const first = await attempt({ recordsFrom: brief ?? window, isBrief: brief !== undefined });
     const lacks = typeof first === 'object' ? first.lacks : undefined;
     if (lacks === 'lost write' && (brief ?? window) > 0) return await attempt({});

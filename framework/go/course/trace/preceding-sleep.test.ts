@@ -5,7 +5,13 @@ import type { ConvertedTrace } from './convert-trace.ts';
 import { sleepBefore } from './preceding-sleep.ts';
 
 /** A step: its event, its parent, its site's kind and text, and the source of what it reads. */
-type Step = [event: number, parent: number | undefined, CodeSite['kind'], string, from?: number];
+type Step = [
+  event: number,
+  parent: number | undefined,
+  CodeSite['kind'],
+  string,
+  from?: number | undefined,
+];
 
 /** Two loops wake in the event in which a handler replies. The ID of a step is its index. */
 function citedSleep(sender: number | undefined): string | undefined {
