@@ -384,7 +384,9 @@ export default defineScenario({ name: 'voter', description: 'one vote', setup(t)
       ${end}
     });
   });
-}, async run(t) { await t.sleep(2000); t.world.crash('s'); t.world.restart('s'); await t.sleep(1); } });`;
+}, async run(t) {
+  await t.sleep(2000); t.world.crash('s'); t.world.restart('s'); await t.sleep(1);
+} });`;
   writeFileSync(path.join(cwd, name), text);
   return name;
 }

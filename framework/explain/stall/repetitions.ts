@@ -109,7 +109,8 @@ function loopOf(steps: readonly Fact[], calm: Period): Repetition[] {
   for (const [fact, text] of texts)
     if (!outlines.has(text)) outlines.set(text, outlineOf(contentOf(fact)));
   const shapeOf = (fact: Fact): string =>
-    `${fact.record?.kind === 'lost'} ${fact.isOfKilled} ${fact.name} ${outlines.get(texts.get(fact)!)}`;
+    `${fact.record?.kind === 'lost'} ${fact.isOfKilled} ${fact.name} ` +
+    outlines.get(texts.get(fact)!)!;
   const groups = [...groupBy(steps, shapeOf).values()];
   const recurring = new Set(groups.filter((group) => recurs(group, calm)));
   const others = groups.filter((group) => !recurring.has(group)).flat();

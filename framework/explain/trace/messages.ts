@@ -76,8 +76,8 @@ export class Messages {
   }
 
   /**
-   * Returns true for the `send` of an incarnation that had crashed. In the course's tests in Go, the
-   * goroutines of a killed server continue to run.
+   * Returns true for the `send` of an incarnation that had crashed. In the course's tests in Go,
+   * the goroutines of a killed server continue to run.
    */
   isOfKilled(send: TraceRecord): boolean {
     return send.event > (this.crashes.get(incarnationOf(send)) ?? Infinity);

@@ -8,7 +8,7 @@ import { NO_RECORDING, type RecordRequest } from '../record/recording.ts';
 /** Only this many events before the failure are recorded in full, because recording is slow. */
 const RECORDED_EVENTS = 20_000;
 
-/** Ending a recording early takes a further run, so it pays only before this share of the events. */
+/** Ending a recording early takes a further run, so it pays only before this share of a run. */
 export const MAX_CUT_SHARE = 0.8;
 
 /** A run that can be repeated, from its plan or else from its seed. */

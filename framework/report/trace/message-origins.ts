@@ -92,7 +92,7 @@ export function earlierWork(trace: Trace, { events }: Recording, event: number):
   return [...new Set(withCode)].slice(-EARLIER_MAX);
 }
 
-/** Returns the events in which the tasks of a node run that one of its events has woken or started. */
+/** Returns the events of the tasks that an event has woken or started on its node. */
 export function laterWork(trace: Trace, event: number): TraceRecord[] {
   const { node } = trace.of(event)[0] ?? {};
   const isTask = (one: TraceRecord): boolean =>

@@ -50,7 +50,8 @@ function after(rpcs: readonly Exchange[], matches: (rpc: Exchange) => boolean): 
 function seriesText(group: GroupHistory, verb: string, rpcs: readonly Exchange[]): string {
   const [{ from, to, sent }, { label }] = [rpcs[0]!, rpcs.at(-1)!.sent];
   const count = `${mayStartInGap(group, sent.timeUs) ? 'at least ' : ''}${rpcs.length}`;
-  return `${sinceText(group, sent.timeUs)}, ${to} has ${verb} ${count} ${label} from leader ${from}`;
+  const since = sinceText(group, sent.timeUs);
+  return `${since}, ${to} has ${verb} ${count} ${label} from leader ${from}`;
 }
 
 function missingReplies(group: GroupHistory, link: Link): Diagnosis | undefined {
@@ -102,6 +103,7 @@ function rejections(group: GroupHistory, link: Link): Diagnosis | undefined {
     new Set(indexes).size === 1
       ? `, all with prevLogIndex ${indexes[0]}`
       : `, with prevLogIndex between ${indexes[0]} and ${indexes.at(-1)}${pace}`;
+  const series = seriesText(group, 'rejected', rejected);
   const pointers: Pointer[] = [
     {
       event: last.answered!.event,
@@ -112,7 +114,7 @@ function rejections(group: GroupHistory, link: Link): Diagnosis | undefined {
     { event: last.replied!.event, role: 'decision', remark: 'before it rejects' },
   ];
   return {
-    finding: `${seriesText(group, 'rejected', rejected)}${indexes.includes(undefined) ? '' : detail}.`,
+    finding: `${series}${indexes.includes(undefined) ? '' : detail}.`,
     // Every log matches at its start, so the leader cannot go back any further.
     pointers: last.args.prevLogIndex! <= 0 ? pointers.toReversed() : pointers,
   };

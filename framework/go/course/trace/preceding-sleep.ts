@@ -4,7 +4,6 @@
  */
 import type { TraceRecord } from '../../../../sim/index.ts';
 import type { CodeSite, Dependencies } from '../../../harness/record/recording.ts';
-import { isArrival } from '../../../explain/trace/messages.ts';
 import type { ConvertedTrace } from './convert-trace.ts';
 import { findStatement, type FoundStep } from './find-step.ts';
 import { WAKE_US } from './trace-builder.ts';
@@ -27,7 +26,7 @@ export function sleepBefore(
   chain: readonly TraceRecord[],
 ): FoundStep | undefined {
   const { node = '', timeUs } = chain[0]!;
-  const arrival = chain.slice(1).find(isArrival);
+  const arrival = chain.slice(1).find(({ from }) => from !== undefined);
   const steps = stepsOf(traced, node, arrival?.cause ?? chain.at(-1)!.event);
   const timeOf = ({ event }: FoundStep): number => traced.trace.of(event)[0]!.timeUs;
   let step = arrival === undefined ? steps.at(-1) : senderOf(traced, steps, arrival);
