@@ -168,7 +168,8 @@ function foreignTextOf(model: AnyModel | undefined): (chunk: string) => boolean 
   const operations = (shapes ? Object.keys(shapes) : STORE_OPERATIONS).join('|');
   const foreign = new RegExp(
     String.raw`[{,]\s*"(?!(?:${names})"|(?<="output":\s?\{")ok")[^"]*"\s*:` +
-      String.raw`|"op"\s*:(?!\s*"(?:${operations})")|"return"\s*:\s*"?(?:9\.?22337|1\.?84467)`,
+      String.raw`|"op"\s*:(?!\s*"(?:${operations})")` +
+      String.raw`|"return"\s*:\s*"?(?:9\.?22337203685477|1\.?84467440737095)`,
   );
   const isAmbiguousRead = (line: string): boolean =>
     /"(?:read|get)"/.test(line) && /"value"\s*:(?!\s*null)/.test(line) && BARE_OUTPUT.test(line);
