@@ -66,7 +66,7 @@ describePages('the site', (pages) => {
     const page = await pages.open(`${site.url}play.html#system=raft&t=600`);
     await page.getByRole('button', { name: 'Timeline', exact: true }).click();
     await page.locator('canvas.diagram').waitFor();
-    expect(await page.locator('.clock').innerText()).toBe('600.0 ms');
+    expect(await page.locator('.clock').innerText()).toBe('0.600 s');
   });
 
   test.each([1440, 390])('draws every figure at a readable size at %i px', async (width) => {

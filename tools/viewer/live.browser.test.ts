@@ -96,7 +96,7 @@ describePages('the timeline of a run that can be changed', (pages) => {
   test('both views offer the same moves, and list those of the other', async () => {
     const page = await opened('Try');
     await page.goto(`${page.url().split('#')[0]}#scenario=raft/quiet&t=100`);
-    await says(page, '.clock', '100.0 ms');
+    await says(page, '.clock', '0.100 s');
     await page.keyboard.press('x');
     await page.locator('.menu').waitFor();
     const offered = await page.locator('.menu button').allInnerTexts();
@@ -105,7 +105,7 @@ describePages('the timeline of a run that can be changed', (pages) => {
     await page.getByRole('tab', { name: 'Try' }).click();
     await page.getByLabel(/^Start of partition/).fill('700');
     await page.keyboard.press('Tab');
-    await says(page, '.moves', 's2 at 700.0 ms');
+    await says(page, '.moves', 's2 at 0.700 s');
 
     await clickButton(page, 'Cluster');
     expect(await page.locator('.moves li').count()).toBe(1);

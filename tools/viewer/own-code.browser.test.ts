@@ -22,7 +22,7 @@ async function move(page: Page, atMs: number, node: string, action: string): Pro
     address.set('t', t);
     location.hash = address.toString();
   }, String(atMs));
-  await waitForText(page, '.play-bar', `${atMs}.0 ms`);
+  await waitForText(page, '.play-bar', `${(atMs / 1000).toFixed(3)} s`);
   await page.getByRole('button', { name: new RegExp(`^${node}\\b`) }).click();
   await clickButton(page, action);
   await page.locator('.moves li').nth(moves).waitFor();

@@ -32,7 +32,7 @@ describePages('the playground', (pages) => {
     expect(await nodesOf(page)).toContain('S5, crashed, term 1');
     await page.keyboard.press('Control+z');
     await page.getByRole('button', { name: 'S5, leader, term 1' }).waitFor();
-    expect(await page.locator('.clock').innerText()).toBe('600.0 ms');
+    expect(await page.locator('.clock').innerText()).toBe('0.600 s');
   });
 
   test('a partition is drawn, and can be healed', async () => {

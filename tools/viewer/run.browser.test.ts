@@ -132,7 +132,7 @@ describePages('the timeline', (pages) => {
     const box = (await page.locator('canvas.diagram').boundingBox())!;
     await page.mouse.move(box.x + box.width / 2, box.y + 300);
     await page.mouse.wheel(0, -6000);
-    await expect.poll(() => page.locator('.clock').innerText()).toMatch(/^\d+\.\d{3} ms/);
+    await expect.poll(() => page.locator('.clock').innerText()).toMatch(/^\d+\.\d{6} s/);
     await page.keyboard.press('0');
     const [x, y] = await message(page);
     await page.mouse.move(x, y);

@@ -73,6 +73,7 @@ export function Stage<A extends App<R>, R extends PlacedRow, F extends Frame, H>
       <div class="corner dim">{labels.corner}</div>
       <canvas class="overview" ref={strip} role="img" aria-label={labels.strip} />
       <Gutter app={app} parts={parts} />
+      <AxisNote app={app} />
       <div class="canvas-box">
         <canvas class="diagram" ref={picture} tabIndex={0} role="img" aria-label={labels.picture} />
         {shown < 1 && (
@@ -96,6 +97,16 @@ export function Stage<A extends App<R>, R extends PlacedRow, F extends Frame, H>
       {Below !== undefined && <Below app={app} />}
     </section>
   );
+}
+
+/** Says that the axis is not to scale, if it shortens any of the visible time. */
+function AxisNote({ app }: { readonly app: App }): VNode {
+  const isShortened = (): boolean => {
+    const { window } = app.state;
+    return (window.short?.during(window).length ?? 0) > 0;
+  };
+  useValues(app.store, () => [isShortened()]);
+  return <div class="axis-note dim">{isShortened() && 'idle time shortened'}</div>;
 }
 
 interface TooltipProps {

@@ -1,14 +1,7 @@
 import type { Frame } from '../canvas/frame.ts';
 import type { Palette } from '../canvas/palette.ts';
 import { Surface, type Grip, type Painter, type Place } from '../canvas/surface.ts';
-import {
-  AXIS_PX,
-  drawAxis,
-  drawFlag,
-  drawGapLengths,
-  drawGrid,
-  type Flag,
-} from '../canvas/time-axis.ts';
+import { AXIS_PX, drawAxis, drawGapLengths, drawGrid, type Flag } from '../canvas/time-axis.ts';
 import { lengthOf, toX } from '../time/time-window.ts';
 import type { App } from './app.ts';
 
@@ -64,7 +57,8 @@ export class Timeline<A extends App, F extends Frame, H> implements Painter {
     context.clip();
     drawGrid(context, window, { width, height }, palette);
     this.drawing.draw(now);
-    drawGapLengths(context, window, width, palette);
+    // The lengths are written into the first heading. Any other row has its own text there.
+    if (scroll === 0) drawGapLengths(context, window, width, palette);
     this.drawLines(frame);
     context.restore();
     this.drawHead(frame);
@@ -119,22 +113,15 @@ export class Timeline<A extends App, F extends Frame, H> implements Painter {
     // Round the time labels to the duration of one pixel, because further digits would be noise.
     let step = axis.least;
     while (step * 10 <= lengthOf(window) / width) step *= 10;
-    const flagAt = (us: number, text: string): Flag => ({ x: toX(us, window, width), width, text });
-    const cursor = flagAt(cursorUs, this.app.cursorText());
-    drawAxis(
-      context,
-      window,
-      width,
-      palette,
-      (us, by) => axis.label(us, by, window.untilUs),
-      cursor,
-    );
-    drawFlag(context, cursor, palette.select, palette);
+    const flagAt = (us: number, text: string, fill: string): Flag => {
+      return { x: toX(us, window, width), width, text, fill };
+    };
+    const cursor = flagAt(cursorUs, this.app.cursorText(), palette.select);
     const us = Math.round(state.pointerUs / step) * step;
-    const label = axis.label(us, step, window.untilUs);
-    if (Number.isNaN(us) || label === '') return;
+    const label = Number.isNaN(us) ? '' : axis.label(us, step);
     const sign = us < cursorUs ? '−' : '+';
     const gap = Number.isNaN(cursorUs) ? '' : `  ${sign}${axis.distance(Math.abs(us - cursorUs))}`;
-    drawFlag(context, flagAt(us, `${label}${gap}`), palette.dim, palette);
+    const pointer = label === '' ? [] : [flagAt(us, `${label}${gap}`, palette.dim)];
+    drawAxis(context, window, width, palette, (at, by) => axis.label(at, by), [...pointer, cursor]);
   }
 }

@@ -15,7 +15,8 @@ const GAP_PX = 4;
 
 /**
  * Draws the time axis with its ticks and labels.
- * @param flag a highlighted label, such as the cursor's time, that tick labels must not overlap
+ * @param flags highlighted labels, such as the cursor's time. A label is left out if it would
+ *   overlap an earlier one
  */
 export function drawAxis(
   context: CanvasRenderingContext2D,
@@ -23,7 +24,7 @@ export function drawAxis(
   width: number,
   palette: Palette,
   label: (us: number, stepUs: number) => string = clockText,
-  flag?: Flag,
+  flags: readonly Flag[] = [],
 ): void {
   context.fillStyle = palette.card;
   context.fillRect(0, 0, width, AXIS_PX);
@@ -31,13 +32,18 @@ export function drawAxis(
   context.fillRect(0, AXIS_PX - 1, width, 1);
   const { stepUs, majors, minors, afterGaps } = ticksOf(window, width, LABEL_PX);
   const x = (us: number): number => toX(us, window, width);
-  const taken = flag === undefined ? [] : [boxOf(context, flag, palette)];
+  const taken: LabelExtent[] = [];
+  const reserve = ({ from, until }: LabelExtent): boolean => {
+    if (taken.some((other) => from < other.until + 8 && until > other.from - 8)) return false;
+    taken.push({ from, until });
+    return true;
+  };
+  const shownFlags = flags.filter((flag) => reserve(boxOf(context, flag, palette)));
   const texts = new Set<string>();
   const write = (text: string, from: number): void => {
     const until = from + context.measureText(text).width;
-    if (taken.some((other) => from < other.until + 8 && until > other.from - 8)) return;
-    taken.push({ from, until });
-    context.fillText(text, from, AXIS_PX / 2 - 1);
+    if (from >= 0 && until <= width && reserve({ from, until }))
+      context.fillText(text, from, AXIS_PX / 2 - 1);
   };
   context.font = `11px ${palette.sans}`;
   context.textBaseline = 'middle';
@@ -50,15 +56,16 @@ export function drawAxis(
   for (const us of majors) tick(context, x(us), AXIS_PX - 9, AXIS_PX);
   context.stroke();
   context.fillStyle = palette.dim;
-  const drawLabel = (us: number, step: number): void => {
-    const text = label(us, step);
+  const drawLabel = (us: number, byUs: number): void => {
+    const text = label(us, byUs);
     if (!texts.has(text)) write(text, x(us) + 4);
     texts.add(text);
   };
   // The axis may compress idle periods. Label the end of each such period first, because the time
   // at which activity resumes is more informative than a regular tick's round number.
-  for (const us of afterGaps) drawLabel(us, Math.min(stepUs, 1000));
-  for (const us of majors) drawLabel(us, stepUs);
+  const step = afterGaps.length > 0 ? Math.min(stepUs, 1000) : stepUs;
+  for (const us of [...afterGaps, ...majors]) drawLabel(us, step);
+  for (const flag of shownFlags) drawFlag(context, flag, palette);
 }
 
 /** The horizontal extent of a label, in px. */
@@ -146,18 +153,14 @@ export interface Flag {
   readonly x: number;
   readonly width: number;
   readonly text: string;
+  readonly fill: string;
 }
 
 /** Draws a highlighted label, such as the cursor's time, on the time axis. */
-export function drawFlag(
-  context: CanvasRenderingContext2D,
-  flag: Flag,
-  fill: string,
-  palette: Palette,
-): void {
+function drawFlag(context: CanvasRenderingContext2D, flag: Flag, palette: Palette): void {
   const { from, until } = boxOf(context, flag, palette);
   if (until === from) return;
-  context.fillStyle = fill;
+  context.fillStyle = flag.fill;
   context.beginPath();
   context.roundRect(from, 2, until - from, AXIS_PX - 6, 4);
   context.fill();

@@ -12,7 +12,7 @@ import { clockText } from '../time/clock-text.ts';
 import type { Session } from './session.ts';
 import { withoutMoves } from './spec-changes.ts';
 
-/** Describes an action that the user took in a run, such as `Crash s0 at 510.0 ms`. */
+/** Describes an action that the user took in a run, such as `Crash s0 at 0.510 s`. */
 function moveText({ player }: Session, move: Move): string {
   const { cluster } = player.scene;
   if (isMessageMove(move)) {

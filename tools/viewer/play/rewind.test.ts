@@ -4,7 +4,7 @@ import { rewindNotice } from './rewind.ts';
 
 test.each<[Partial<LessonStep>, string | undefined]>([
   [{ windowMs: [200, 300] }, undefined],
-  [{ windowMs: [150, 300] }, 'Rewound to 150 ms'],
+  [{ windowMs: [150, 300] }, 'Rewound to 0.150 s'],
   [{ windowMs: [150, 300], change: { bug: 'R2' } }, 'Starting over'],
 ])('after a step that ends at 200 ms, %j has the notice %s', (second, notice) => {
   const first: LessonStep = { act: '', say: '', windowMs: [100, 200] };

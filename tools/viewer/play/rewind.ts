@@ -1,4 +1,5 @@
 import { stepSpec, type Lesson, type LessonStep } from '../../../framework/harness/pack/lesson.ts';
+import { clockText } from '../time/clock-text.ts';
 import { isSameSpec } from './activity.ts';
 
 function windowMsOf({ windowMs = [0, Infinity], slider }: LessonStep): readonly [number, number] {
@@ -14,6 +15,6 @@ export function rewindNotice(lesson: Lesson, step: number): string | undefined {
   const [fromMs] = windowMsOf(lesson.steps[step]!);
   if (fromMs >= windowMsOf(lesson.steps[step - 1]!)[1]) return undefined;
   return isSameSpec(stepSpec(lesson, step), stepSpec(lesson, step - 1))
-    ? `Rewound to ${Math.round(fromMs)} ms`
+    ? `Rewound to ${clockText(fromMs * 1000)}`
     : 'Starting over';
 }

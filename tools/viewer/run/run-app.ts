@@ -30,6 +30,8 @@ const CROSSING_SECONDS = 8;
 
 /** The clock shows microseconds if the visible time range is shorter than this. */
 const EXACT_CLOCK_US = 1000;
+/** The clock shows tenths of a millisecond if the visible time range is shorter than this. */
+const FINE_CLOCK_US = 5000;
 
 /**
  * The fields of the page's state that require the diagram's rows to be rebuilt when they change.
@@ -303,12 +305,9 @@ export class RunApp extends App<Row> {
   }
 
   cursorText(): string {
-    const { window } = this.state;
-    return clockText(
-      this.cursorUs,
-      lengthOf(window) < EXACT_CLOCK_US ? 1 : undefined,
-      window.untilUs,
-    );
+    const lengthUs = lengthOf(this.state.window);
+    const stepUs = lengthUs < EXACT_CLOCK_US ? 1 : lengthUs < FINE_CLOCK_US ? 100 : undefined;
+    return clockText(this.cursorUs, stepUs);
   }
 
   /**

@@ -27,7 +27,7 @@ export function summarizeRun(model: RunModel): RunSummary {
     events: timeUs,
     bounds,
     least: 1,
-    label: (us, step, last) => clockText(Math.max(0, us), step, last),
+    label: (us, step) => clockText(Math.max(0, us), step),
     distance: lengthText,
   });
   return {

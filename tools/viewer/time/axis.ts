@@ -7,11 +7,8 @@ export interface Axis {
   readonly bounds: TimeWindow;
   /** The resolution of the axis. Positions that are closer together have the same label. */
   readonly least: number;
-  /**
-   * Formats an axis position, with just enough digits to distinguish positions `step` apart.
-   * @param last the last visible position, which decides the unit of all labels
-   */
-  label(us: number, step: number, last?: number): string;
+  /** Formats an axis position, with just enough digits to distinguish positions `step` apart. */
+  label(us: number, step: number): string;
   /** Formats the distance between two positions. */
   distance(us: number): string;
 }

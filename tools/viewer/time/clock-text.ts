@@ -1,17 +1,14 @@
-/** Times from this one on are shown in seconds instead of milliseconds. */
-const SECONDS_FROM_US = 10_000_000;
+/** Before this time, a tenth of a millisecond matters, because some runs are hardly longer. */
+const EARLY_US = 10_000;
 
 /**
- * Formats a virtual time as every view shows it, such as `468.9 ms` or `12.310 s`.
+ * Formats a virtual time in seconds, as the report's timeline does, such as `0.469 s`.
  * @param stepUs if given, the text has just enough decimals to distinguish times this far apart, as
- *   in `469 ms` and `468.913 ms`
- * @param latestUs the latest of the times that must have the same unit, such as those of one axis
+ *   in `0.5 s` and `0.468913 s`
  */
-export function clockText(us: number, stepUs?: number, latestUs: number = us): string {
-  const isSeconds = Math.max(us, latestUs) >= SECONDS_FROM_US;
-  const unitUs = isSeconds ? 1_000_000 : 1000;
-  const step = stepUs ?? (isSeconds ? 1000 : 100);
+export function clockText(us: number, stepUs?: number): string {
+  const step = stepUs ?? (us < EARLY_US && us % 1000 !== 0 ? 100 : 1000);
   let decimals = 0;
-  for (let unit = unitUs; unit > 1 && step % unit !== 0; unit /= 10) decimals++;
-  return `${(us / unitUs).toFixed(decimals)} ${isSeconds ? 's' : 'ms'}`;
+  for (let unit = 1_000_000; unit > 1 && step % unit !== 0; unit /= 10) decimals++;
+  return `${(us / 1_000_000).toFixed(decimals)} s`;
 }

@@ -65,9 +65,10 @@ test('no tick lies before the start of the run', () => {
 });
 
 test('times have as many decimals as the ticks need', () => {
-  expect(clockText(1_250_013)).toBe('1250.0 ms');
-  expect(clockText(1_250_000, 50_000)).toBe('1250 ms');
-  expect(clockText(1_250_013, 1)).toBe('1250.013 ms');
+  expect(clockText(1_250_013)).toBe('1.250 s');
+  expect(clockText(413)).toBe('0.0004 s');
+  expect(clockText(1_250_000, 50_000)).toBe('1.25 s');
+  expect(clockText(1_250_013, 1)).toBe('1.250013 s');
   expect(clockText(12_310_400)).toBe('12.310 s');
   expect(clockText(12_500_000, 500_000)).toBe('12.5 s');
 });
