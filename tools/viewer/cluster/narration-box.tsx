@@ -10,9 +10,14 @@ import type { Player } from './player.ts';
 
 /**
  * Shows a sentence that describes the latest event. When playback reaches the run's failure, it
- * shows an explanation of the failure instead.
+ * shows an explanation of the failure instead, unless `hasSummary` says that the page already has a
+ * {@link RunSummaryBox}.
  */
-export function NarrationBox({ player }: { readonly player: Player }): VNode {
+export function NarrationBox(props: {
+  readonly player: Player;
+  readonly hasSummary: boolean;
+}): VNode {
+  const { player, hasSummary } = props;
   const { isPlaying, emphasis } = useStore(
     player.store,
     'revision',
@@ -30,7 +35,8 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
       </section>
     );
   }
-  if (isAtFailure(player)) return <FailureBox player={player} />;
+  const hasFailed = isAtFailure(player);
+  if (hasFailed && !hasSummary) return <FailureBox player={player} place="narration" />;
   // When a lesson step has ended, the latest event would distract from the lesson's explanation.
   if (emphasis !== undefined) {
     return (
@@ -41,9 +47,10 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
   }
   const { scene, record, isAtEnd } = player;
   const past = scene.notes.filter((note) => note.record <= record);
-  const ending = 'The run has ended, and all checks passed.';
-  const note = isAtEnd ? undefined : past.pop();
-  const latest = note?.text ?? (isAtEnd ? ending : 'The nodes have just started.');
+  const ending = hasFailed ? 'The run has failed.' : 'The run has ended, and all checks passed.';
+  const isOver = isAtEnd || hasFailed;
+  const note = isOver ? undefined : past.pop();
+  const latest = note?.text ?? (isOver ? ending : 'The nodes have just started.');
   // The box also shows the sentence before the latest one. If the latest sentence says that an
   // operation finished, skip the one that says it started, because that would be redundant.
   const earlier = past.findLast(
@@ -59,8 +66,10 @@ export function NarrationBox({ player }: { readonly player: Player }): VNode {
   );
 }
 
+type Listed = Pick<Cause, 'kind' | 'timeUs' | 'text'>;
+
 /** Returns the list entries for a failure's causes. Faults that started together share an entry. */
-function rowsOf(causes: readonly Cause[]): Cause[] {
+function rowsOf(causes: readonly Listed[]): Listed[] {
   const groups = groupBy(causes, (cause) => (cause.kind === 'fault' ? cause.timeUs : cause));
   return [...groups.values()].map((same) => {
     const texts = same.map(({ text }) => text);
@@ -75,15 +84,51 @@ function reasonText(reason: string): string {
     .replaceAll(/(?<=[\d\]]),(?=["[])/g, ', ');
 }
 
-function FailureBox({ player }: { readonly player: Player }): VNode {
+/** Shows the failure and the faults of a finished run, wherever the cursor is. */
+export function RunSummaryBox({ player }: { readonly player: Player }): VNode {
+  useStore(player.store, 'revision', 'names');
+  const { data, faults } = player.scene.model;
+  if (data.about.result.verdict !== 'pass') return <FailureBox player={player} place="summary" />;
+  const causes = faults.map(({ fromUs: timeUs, text }) => ({
+    kind: 'fault' as const,
+    timeUs,
+    text,
+  }));
+  return (
+    <section class="summary" aria-label="Faults">
+      <h2>Faults</h2>
+      <Causes player={player} causes={causes} />
+    </section>
+  );
+}
+
+function Causes(props: { readonly player: Player; readonly causes: readonly Listed[] }): VNode {
+  return (
+    <ol class="causes">
+      {rowsOf(props.causes).map(({ kind, timeUs, text }, i) => (
+        <li key={i}>
+          <span class="dim">{clockText(timeUs)}</span>
+          <span class={`badge is-${kind === 'fault' ? 'warn' : 'bad'}`}>{kind}</span>
+          <span>{props.player.named(text)}</span>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+interface FailureProps {
+  readonly player: Player;
+  readonly place: 'narration' | 'summary';
+}
+
+function FailureBox({ player, place }: FailureProps): VNode {
   const { data, failure } = player.scene.model;
   const { result } = data.about;
   const { verdict, reason = '' } = result;
   const heading = verdict === 'violation' ? 'Violation' : `Result: ${verdict}`;
   const { omittedFaults = 0 } = failure ?? {};
-  const causes = rowsOf(failure?.causes ?? []);
   return (
-    <section class="narration failure" tabIndex={0} aria-label="Failure">
+    <section class={`${place} failure`} tabIndex={0} aria-label="Failure">
       <h2>
         ✗ {heading}{' '}
         {data.recording.events.length > 0 && (
@@ -96,15 +141,7 @@ function FailureBox({ player }: { readonly player: Player }): VNode {
         {player.named(reasonText(reason))} <span class="dim">({failureTitle(result)})</span>
       </p>
       {result.note !== undefined && <p>{player.named(result.note)}</p>}
-      <ol>
-        {causes.map(({ kind, timeUs, text }, i) => (
-          <li key={i}>
-            <span class="dim">{clockText(timeUs)}</span>
-            <span class={`badge is-${kind === 'fault' ? 'warn' : 'bad'}`}>{kind}</span>
-            <span>{player.named(text)}</span>
-          </li>
-        ))}
-      </ol>
+      <Causes player={player} causes={failure?.causes ?? []} />
       {omittedFaults > 0 && (
         <p class="earlier">The run has {omittedFaults} earlier faults, which the timeline shows.</p>
       )}

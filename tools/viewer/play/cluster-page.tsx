@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
 import { useEffect } from 'preact/hooks';
-import { useStore } from '../app/hooks.ts';
+import { useStore, useValues } from '../app/hooks.ts';
 import { isTyping } from '../app/keys.ts';
 import { Diagram } from '../cluster/diagram.tsx';
-import { NarrationBox } from '../cluster/narration-box.tsx';
+import { NarrationBox, RunSummaryBox } from '../cluster/narration-box.tsx';
 import { Panels } from '../cluster/panels/panels.tsx';
 import type { Player } from '../cluster/player.ts';
 import { Guide } from './guide.tsx';
@@ -25,17 +25,31 @@ export function ClusterPage({ player, session, onPick }: ClusterProps): VNode {
   useEffect(() => listenToPlaybackKeys(player), [player]);
   const { servers, clients, cluster } = player.scene;
   const omitted = cluster.nodes.length - servers.length - clients.length;
+  const { data, faults } = player.scene.model;
+  const isFinished = (): boolean =>
+    session === undefined ||
+    (session.config.recorded !== undefined && session.state.activity.kind === 'free');
+  useValues<object>(session?.store ?? player.store, () => [isFinished()]);
+  const hasSummary = isFinished() && (data.about.result.verdict !== 'pass' || faults.length > 0);
+  const summary = hasSummary && <RunSummaryBox player={player} />;
   return (
     <>
-      <main class={session === undefined ? 'cluster-page recorded' : 'cluster-page'}>
-        {session !== undefined && <Guide session={session} />}
+      <main class={session === undefined && !hasSummary ? 'cluster-page recorded' : 'cluster-page'}>
+        {session !== undefined && <Guide session={session} summary={summary} />}
+        {session === undefined && hasSummary && (
+          <div class="guide">
+            <div class="guide-text" tabIndex={0} role="group" aria-label="Summary">
+              {summary}
+            </div>
+          </div>
+        )}
         <div class="scene">
           <section class="diagram-pane" aria-label="Cluster">
             <Diagram player={player} onPick={onPick ?? open} />
             {omitted > 0 && <p class="fine-print">{omitted} more nodes are not drawn.</p>}
           </section>
           <Panels player={player} />
-          <NarrationBox player={player} />
+          <NarrationBox player={player} hasSummary={hasSummary} />
           <button
             type="button"
             class="link legend-button"

@@ -1,4 +1,4 @@
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
 import { ChallengeCard } from './challenge-card.tsx';
 import { LessonCard } from './lesson-card.tsx';
@@ -7,11 +7,17 @@ import { MoveList } from './move-list.tsx';
 import type { Session } from './session.ts';
 import { StoryCard, StoryList } from './story-list.tsx';
 
+interface GuideProps {
+  readonly session: Session;
+  /** The failure and the faults of a finished run, which come before the introduction. */
+  readonly summary?: ComponentChildren;
+}
+
 /**
  * The text next to the diagram: the current lesson step or challenge, or else an introduction to
  * the system.
  */
-export function Guide({ session }: { readonly session: Session }): VNode {
+export function Guide({ session, summary }: GuideProps): VNode {
   const { activity } = useStore(session.store, 'activity', 'spec', 'system');
   return (
     <section class={`guide guide-${activity.kind}`} aria-label="Guide">
@@ -19,12 +25,12 @@ export function Guide({ session }: { readonly session: Session }): VNode {
       {activity.kind === 'challenge' && (
         <ChallengeCard key={activity.lesson.name} session={session} activity={activity} />
       )}
-      {activity.kind === 'free' && <Introduction session={session} />}
+      {activity.kind === 'free' && <Introduction session={session} summary={summary} />}
     </section>
   );
 }
 
-function Introduction({ session }: { readonly session: Session }): VNode {
+function Introduction({ session, summary }: GuideProps): VNode {
   const { spec, system, notes } = session.state;
   const { local } = session.config;
   const bug = system?.bugs.find(({ id }) => id === spec.bug);
@@ -32,6 +38,7 @@ function Introduction({ session }: { readonly session: Session }): VNode {
   const story = system?.stories.find(({ scenario }) => scenario === spec.scenario);
   return (
     <div class="guide-text" tabIndex={0} role="group" aria-label="Introduction">
+      {summary}
       <div class="guide-situation">
         {story === undefined ? (
           <>
