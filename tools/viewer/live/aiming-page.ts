@@ -4,7 +4,7 @@ import type { Drawing } from '../app/timeline.ts';
 import { DIAGRAM } from '../run/diagram.ts';
 import type { Hit } from '../run/hit.ts';
 import type { DiagramFrame } from '../run/diagram-frame.ts';
-import type { Row } from '../run/rows.ts';
+import type { Row } from '../run/row.ts';
 import type { RunApp } from '../run/run-app.ts';
 import { RUN_PAGE } from '../run/run-page.tsx';
 import { aimAt, spotAt, type Aim, type Spot } from './aim.ts';

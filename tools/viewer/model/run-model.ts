@@ -6,6 +6,7 @@ import { hueOfMessage } from './colors.ts';
 import { namedSides } from '../../../framework/report/trace/cuts.ts';
 import { failureOf, type Failure } from './failure.ts';
 import { Flights } from './flights.ts';
+import { focusOf, type Focus } from './focus.ts';
 import { graphsOf, type Graph } from './graphs.ts';
 import type { ShortTime } from '../time/short-time.ts';
 import { idleTime } from './idle.ts';
@@ -17,6 +18,7 @@ import { nodeLanes, type NodeLane } from './nodes.ts';
 import { Operations } from './operations.ts';
 import { RevealedState } from './revealed.ts';
 import type { RunData } from './run-data.ts';
+import { withScriptedOutages } from './scripted-faults.ts';
 import { unionOf } from './spans.ts';
 import { storyOf, violationIn, withMessageFaults, type StoryItem } from './story.ts';
 
@@ -64,6 +66,7 @@ export interface RunModel {
   readonly violation: number | undefined;
   /** The failure's timeline and excerpts, in the order of time. */
   readonly moments: readonly PlacedMoment[];
+  readonly focus: Focus | undefined;
   readonly code: RecordedCode;
   /** The operations and faults that take part in the violation. */
   readonly failure: Failure | undefined;
@@ -93,7 +96,7 @@ export function runModel(data: RunData): RunModel {
   const operations = new Operations(data);
   const fields = data.about.views.find((view) => view.kind === 'fields');
   const strip = fields?.strip;
-  const faults = faultSpans([...data.bare()]);
+  const faults = withScriptedOutages(faultSpans([...data.bare()]), data, histories);
   const flights = new Flights(data);
   const notable = storyOf(data, histories, operations, flights, faults);
   const causality = new Causality(data, laneOfNode, lanes.length);
@@ -103,6 +106,7 @@ export function runModel(data: RunData): RunModel {
   const failure =
     failedAt < 0 ? undefined : failureOf(failedAt, { data, flights, operations, faults });
   const story = withMessageFaults(notable, failure);
+  const moments = placedMoments(data, data.about.explanation.moments);
   return {
     data,
     lanes,
@@ -128,7 +132,8 @@ export function runModel(data: RunData): RunModel {
     ...typesOf(data),
     violation,
     failure,
-    moments: placedMoments(data, data.about.explanation.moments),
+    moments,
+    focus: focusOf(data, flights, moments),
     code: new RecordedCode(data),
   };
 }

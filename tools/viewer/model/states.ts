@@ -100,13 +100,13 @@ export class NodeHistory {
   }
 
   /** Returns the intervals in which the node was down or paused. */
-  outages(data: RunData): { fromUs: number; untilUs: number; status: Status }[] {
+  outages(data: RunData): { record: number; fromUs: number; untilUs: number; status: Status }[] {
     const { statuses } = this;
     return statuses.flatMap(({ record, status }, i) => {
       if (status === 'up') return [];
       const next = statuses[i + 1];
       const untilUs = next === undefined ? data.endUs : (data.timeUs[next.record] as number);
-      return [{ fromUs: data.timeUs[record] as number, untilUs, status }];
+      return [{ record, fromUs: data.timeUs[record] as number, untilUs, status }];
     });
   }
 }

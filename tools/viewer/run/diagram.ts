@@ -1,5 +1,5 @@
 import type { Drawing } from '../app/timeline.ts';
-import { isInSight, topOf, xOf } from '../canvas/frame.ts';
+import { fitted, isInSight, topOf, xOf } from '../canvas/frame.ts';
 import { drawFact } from './draw-facts.ts';
 import { drawCausalChain, drawFlights } from './draw-flights.ts';
 import { drawLabels } from './draw-labels.ts';
@@ -8,14 +8,16 @@ import {
   drawLane,
   drawLine,
   drawMarks,
+  drawOutageLabels,
   drawOutages,
   drawVeil,
 } from './draw-lanes.ts';
 import { drawMoments, placeMoments } from './draw-moments.ts';
 import { drawFaultRow, drawOperationRow, drawSpanRow } from './draw-spans.ts';
+import { drawTraffic, TRAFFIC_LEGEND } from './draw-traffic.ts';
 import { hitAt, type Hit } from './hit.ts';
 import { diagramFrameOf, type DiagramFrame } from './diagram-frame.ts';
-import type { Row } from './rows.ts';
+import type { Row } from './row.ts';
 import type { RunApp } from './run-app.ts';
 
 /** The space-time diagram: one horizontal line per node, with messages as arrows between them. */
@@ -28,18 +30,22 @@ export const DIAGRAM: Drawing<RunApp, DiagramFrame, Hit> = {
 
 function draw(now: DiagramFrame): void {
   const visible = now.rows.filter((row) => isInSight(now, row));
+  const lanes = visible.filter((row) => row.kind === 'lane');
   drawFaultShades(now);
-  for (const row of visible.filter((one) => one.kind === 'lane')) {
-    drawLine(now, row);
+  for (const row of lanes) {
+    drawLine(now, row.lane);
     drawOutages(now, row);
   }
+  for (const row of visible) if (row.kind === 'folded') drawLine(now, row.lanes[0]!);
+  if (now.isCrowded) drawTraffic(now);
   drawFlights(now);
   for (const row of visible) drawRow(now, row);
-  drawVeil(now);
-  drawUnrecorded(now, visible);
-  drawCausalChain(now);
   const marks = placeMoments(now);
-  drawLabels(now, marks);
+  drawVeil(now);
+  drawCausalChain(now);
+  for (const row of lanes) drawOutageLabels(now, row);
+  drawUnrecorded(now, visible);
+  drawLabels(now);
   drawMoments(now, marks);
   for (const row of visible) if (row.kind === 'section') drawSection(now, row);
 }
@@ -68,7 +74,9 @@ function drawRow(now: DiagramFrame, row: Row): void {
   switch (row.kind) {
     case 'lane':
       drawLane(now, row);
-      return drawMarks(now, row);
+      return drawMarks(now, row.lane);
+    case 'folded':
+      return row.lanes.forEach((lane) => drawMarks(now, lane));
     case 'operations':
       return drawOperationRow(now, row);
     case 'spans':
@@ -110,4 +118,9 @@ function drawSection(now: DiagramFrame, row: Row): void {
   context.fillStyle = palette.line;
   context.fillRect(0, top, width, 1);
   context.fillRect(0, top + row.height - 1, width, 1);
+  if (row.key !== 'nodes' || !now.isCrowded) return;
+  context.fillStyle = palette.dim;
+  context.font = `11px ${palette.sans}`;
+  context.textBaseline = 'middle';
+  fitted(now, TRAFFIC_LEGEND, 24, top + row.height / 2 + 0.5, width - 30);
 }

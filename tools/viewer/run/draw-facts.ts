@@ -4,7 +4,7 @@ import { spanKinds } from './draw-spans.ts';
 import { drawLog } from './draw-log.ts';
 import { fitted, topOf } from '../canvas/frame.ts';
 import { forEachVisible, type Band, type DiagramFrame } from './diagram-frame.ts';
-import type { Row } from './rows.ts';
+import type { Row } from './row.ts';
 
 type FactRow = Extract<Row, { kind: 'fact' }>;
 

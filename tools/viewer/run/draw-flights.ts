@@ -1,3 +1,4 @@
+import { groupBy } from '../../../framework/harness/group-by.ts';
 import { xOf } from '../canvas/frame.ts';
 import { isReply } from '../model/run-model.ts';
 import { cross } from './draw-lanes.ts';
@@ -12,19 +13,6 @@ import {
   type DiagramFrame,
 } from './diagram-frame.ts';
 
-/** If more messages than this are visible, only a sample is drawn, to keep the frame rate up. */
-const MAX_MESSAGES = 2500;
-/**
- * The maximum number of dashed lines, such as those of lost messages. They are sampled separately,
- * because they are slow to draw.
- */
-const MAX_UNUSUAL = 600;
-/** If more messages than this are visible, their arrowheads are omitted. */
-const MAX_HEADS = 500;
-/** If more messages than this are visible, their lines are faint hairlines. */
-const MAX_WIDE = 250;
-/** The width of a hairline, in device pixels. Browsers draw lines up to 1 pixel much faster. */
-const HAIRLINE = 0.99;
 /** The minimum horizontal length of the line that shows a lost message, in px. */
 const STUB_PX = 10;
 /** The fraction of the distance to the receiver that the short line of a lost message covers. */
@@ -39,7 +27,7 @@ export interface Arrow {
   readonly fate: number;
 }
 
-/** Returns the line of a message, or undefined if its sender or receiver is hidden. */
+/** Returns the line of a message, or undefined if its nodes are hidden or share a row. */
 export function arrowOf(diagram: DiagramFrame, i: number): Arrow | undefined {
   const { model, laneY } = diagram;
   const { data, flights, laneOfNode } = model;
@@ -48,7 +36,7 @@ export function arrowOf(diagram: DiagramFrame, i: number): Arrow | undefined {
   const to = laneOfNode[data.to[sent] as number] as number;
   const y = laneY[from] ?? NaN;
   const endY = laneY[to] ?? NaN;
-  if (Number.isNaN(y) || Number.isNaN(endY) || from === to) return undefined;
+  if (Number.isNaN(y) || Number.isNaN(endY) || y === endY) return undefined;
   const x = xOf(diagram, flights.fromUs[i] as number);
   const end = xOf(diagram, flights.untilUs[i] as number);
   const fate = flights.fate[i] as number;
@@ -57,73 +45,19 @@ export function arrowOf(diagram: DiagramFrame, i: number): Arrow | undefined {
   return { x, y, toX, toY: y + (endY - y) * (end - x > STUB_PX ? 0.85 : STUB), fate };
 }
 
-/**
- * Returns false if the user's filter hides the type of message `i` or its outcome, such as lost.
- */
-export function isShown({ model, state }: DiagramFrame, i: number): boolean {
-  const { data, flights, typeOf, types } = model;
-  const { hiddenFates, hiddenTypes } = state;
-  if (hiddenFates.size > 0 && hiddenFates.has(flights.fateOf(i))) return false;
-  if (hiddenTypes.size === 0) return true;
-  const type = typeOf[data.label[flights.sent[i] as number] as number] as number;
-  return !hiddenTypes.has(types[type] ?? '');
-}
-
-/** Draws the arrows of the messages in the visible time range. */
 export function drawFlights(diagram: DiagramFrame): void {
-  const { model, window, spotlight } = diagram;
-  const { flights } = model;
-  const isFew = spotlight !== undefined && spotlight.flights.size <= MAX_WIDE;
-  const [first, end] = flights.during(window.fromUs, window.untilUs);
-  let unusual = 0;
-  let visible = 0;
-  // One slow message extends the range back over many that have long ended.
-  for (let i = first; i < end; i++) {
-    if ((flights.untilUs[i] as number) < window.fromUs) continue;
-    visible++;
-    if (flights.fate[i] !== DELIVERED) unusual++;
-  }
-  const every = samplingStep(visible, MAX_MESSAGES);
-  const everyUnusual = samplingStep(unusual, MAX_UNUSUAL);
-  const hasHeads = visible < MAX_HEADS;
-  const groups = new Map<string, number[]>();
-  for (let i = first; i < end; i++) {
-    const fate = flights.fate[i] as number;
-    const isPlain = fate === DELIVERED;
-    if ((flights.untilUs[i] as number) < window.fromUs) continue;
-    const isSampled = i % (isPlain ? every : everyUnusual) === 0;
-    if (!isSampled && !(isFew && spotlight.flights.has(i))) continue;
-    if (!isShown(diagram, i)) continue;
-    const key = styleKey(diagram, i);
-    const same = groups.get(key);
-    if (same === undefined) groups.set(key, [i]);
-    else same.push(i);
-  }
-  for (const [key, members] of groups) {
-    // Dimmed messages do not crowd the few in the spotlight.
-    const isLit = isFew && !isDimmed(diagram, members[0]!);
-    drawGroup(diagram, key, members, isLit ? 0 : visible, isLit || hasHeads);
-  }
-}
-
-/**
- * Returns n such that drawing every n-th of `count` messages stays within `max`. It is a power of
- * two, and messages are picked by index, so that they do not flicker when the user pans.
- */
-function samplingStep(count: number, max: number): number {
-  let step = 1;
-  while (count / step > max) step *= 2;
-  return step;
+  for (const [key, members] of groupBy(diagram.arrows, (i) => styleKey(diagram, i)))
+    drawGroup(diagram, key, members);
 }
 
 /** Returns a key for grouping messages by line style. Each group is drawn as one canvas path. */
 function styleKey(diagram: DiagramFrame, i: number): string {
-  const { data, failure, flights, typeOf } = diagram.model;
+  const { data, failure, focus, flights, typeOf } = diagram.model;
   const label = data.label[flights.sent[i] as number] as number;
   const reply = isReply(data.string(label)) ? 1 : 0;
   const apart = isDimmed(diagram, i) ? 1 : 0;
-  const conflicting = failure?.messages.has(i) === true ? 1 : 0;
-  return `${typeOf[label]} ${flights.fate[i]} ${reply} ${apart} ${conflicting}`;
+  const bold = failure?.messages.has(i) === true || focus?.numbers.has(i) === true ? 1 : 0;
+  return `${typeOf[label]} ${flights.fate[i]} ${reply} ${apart} ${bold}`;
 }
 
 /** Returns true if a message is outside the spotlight, or concurrent with the selected event. */
@@ -139,28 +73,18 @@ export function isDimmed({ model, cone, spotlight, state }: DiagramFrame, i: num
   return !isIn(flights.sent[i] as number) || (ended >= 0 && !isIn(ended));
 }
 
-function drawGroup(
-  diagram: DiagramFrame,
-  key: string,
-  members: readonly number[],
-  crowd: number,
-  hasHeads: boolean,
-): void {
+function drawGroup(diagram: DiagramFrame, key: string, members: readonly number[]): void {
   const { context, palette } = diagram;
-  const [type = -1, fate = 0, reply = 0, apart = 0, conflicting = 0] = key.split(' ').map(Number);
+  const [type = -1, fate = 0, reply = 0, apart = 0, bold = 0] = key.split(' ').map(Number);
   const isBad = fate === LOST || fate === DAMAGED;
   const colour = isBad ? palette.bad : hueOfType(diagram, type);
   const arrows = members.map((i) => arrowOf(diagram, i)).filter((arrow) => arrow !== undefined);
   context.strokeStyle = colour;
-  const width = conflicting === 1 ? 2.2 : fate === DELIVERED || fate === DELAYED ? 1 : 1.4;
-  const plain = crowd > 700 ? 0.3 : crowd > MAX_WIDE ? 0.5 : reply === 1 ? 0.6 : 0.9;
+  context.lineWidth = bold === 1 ? 2 : fate === DELIVERED || fate === DELAYED ? 1 : 1.4;
+  const plain = reply === 1 ? 0.6 : 0.9;
   const isUsual = fate === DELIVERED || fate === DELAYED || fate === DUPLICATED;
   const alpha = apart === 1 ? Math.min(0.2, plain / 4) : isUsual ? plain : 0.95;
-  const isThin = crowd > MAX_WIDE && conflicting === 0;
-  const devicePixelsPerPx = context.getTransform().a;
-  context.lineWidth = isThin ? Math.min(width, HAIRLINE / devicePixelsPerPx) : width;
-  // A line that was made thinner is more opaque, so that it looks as strong.
-  context.globalAlpha = Math.min(1, (alpha * width) / context.lineWidth);
+  context.globalAlpha = alpha;
   context.setLineDash([...(DASHES[fate] ?? [])]);
   context.beginPath();
   for (const { x, y, toX, toY } of arrows) {
@@ -169,10 +93,8 @@ function drawGroup(
   }
   context.stroke();
   context.setLineDash([]);
-  context.globalAlpha = alpha;
-  if (fate === LOST && arrows.length < 1500) {
-    for (const { toX, toY } of arrows) cross(context, toX, toY, 3, colour);
-  } else if (hasHeads) heads(context, arrows, colour);
+  if (fate === LOST) for (const { toX, toY } of arrows) cross(context, toX, toY, 3, colour);
+  else heads(context, arrows, colour);
   context.globalAlpha = 1;
 }
 

@@ -3,14 +3,15 @@ import { lowerBound } from '../../../framework/harness/lists.ts';
 import type { Tone } from '../../../framework/harness/pack/view.ts';
 import type { FieldInterval } from '../model/states.ts';
 import { fitted, topOf, usAt, xOf } from '../canvas/frame.ts';
-import type { DiagramFrame } from './diagram-frame.ts';
-import { STRIP_PX, type Row } from './rows.ts';
+import { reserveText, type DiagramFrame } from './diagram-frame.ts';
+import { STRIP_PX } from './lane-rows.ts';
+import type { Row } from './row.ts';
 
 type LaneRow = Extract<Row, { kind: 'lane' }>;
 
 /** Draws the horizontal line that represents a node in the space-time diagram. */
-export function drawLine({ context, palette, width, laneY }: DiagramFrame, row: LaneRow): void {
-  const y = Math.round(laneY[row.lane] as number) + 0.5;
+export function drawLine({ context, palette, width, laneY }: DiagramFrame, lane: number): void {
+  const y = Math.round(laneY[lane] as number) + 0.5;
   context.strokeStyle = palette.line;
   context.lineWidth = 1;
   context.beginPath();
@@ -49,7 +50,10 @@ function drawStrip(diagram: DiagramFrame, strip: readonly FieldInterval[], y: nu
       interval.beside === '' ? interval.value : `${interval.value}, ${short} ${interval.beside}`;
     const isWide = words.length * 6.2 < end - x - 8;
     const shown = isWide ? words : interval.beside === '' ? interval.value : interval.beside;
-    fitted(diagram, shown, x + 4, y + (STRIP_PX - 2) / 2 + 0.5, end - x - 6);
+    const middle = y + (STRIP_PX - 2) / 2;
+    const room = Math.min(end - x - 6, context.measureText(diagram.named(shown)).width + 12);
+    diagram.texts.push({ left: x + 4, right: x + 4 + room, y: middle });
+    fitted(diagram, shown, x + 4, middle + 0.5, room);
   }
 }
 
@@ -80,31 +84,50 @@ function coloursOf(
   }
 }
 
+/** Returns the visible intervals in which a node is down or paused, with their places in px. */
+function outagesOf(
+  diagram: DiagramFrame,
+  row: LaneRow,
+): { x: number; width: number; text: string; colour: string }[] {
+  const { model, palette, window } = diagram;
+  const outages = model.histories.get(model.lanes[row.lane]!.id)?.outages(model.data) ?? [];
+  return outages
+    .filter(({ fromUs, untilUs }) => untilUs >= window.fromUs && fromUs <= window.untilUs)
+    .map(({ fromUs, untilUs, status }) => {
+      const x = Math.max(-2, xOf(diagram, fromUs));
+      const width = Math.max(2, Math.min(diagram.width + 2, xOf(diagram, untilUs)) - x);
+      return { x, width, text: status, colour: status === 'down' ? palette.bad : palette.odd };
+    });
+}
+
 /** Draws the intervals in which a node is down or paused. The messages are drawn on top of them. */
 export function drawOutages(diagram: DiagramFrame, row: LaneRow): void {
-  const { context, palette, model, window } = diagram;
-  const { id } = model.lanes[row.lane]!;
-  const outages = model.histories.get(id)?.outages(model.data) ?? [];
-  const top = topOf(diagram, row) + 3;
-  const height = row.height - 5;
-  const middle = top + (height + row.stripHeight) / 2;
-  for (const { fromUs, untilUs, status } of outages) {
-    if (untilUs < window.fromUs || fromUs > window.untilUs) continue;
-    const x = Math.max(-2, xOf(diagram, fromUs));
-    const width = Math.max(2, Math.min(diagram.width + 2, xOf(diagram, untilUs)) - x);
+  const { context, palette } = diagram;
+  const [top, height] = [topOf(diagram, row) + 3, row.height - 5];
+  for (const { x, width, colour } of outagesOf(diagram, row)) {
     context.fillStyle = palette.raised;
     context.fillRect(x, top, width, height);
-    hatch(context, x, top, width, height, status === 'down' ? palette.bad : palette.odd);
-    if (width < 40) continue;
-    context.font = `600 11px ${palette.sans}`;
-    context.textBaseline = 'middle';
-    const text = status === 'down' ? '✕ down' : '‖ paused';
-    const left = Math.max(0, x) + 6;
-    const box = context.measureText(text).width + 8;
+    hatch(context, x, top, width, height, colour);
+  }
+}
+
+/** Writes "down" or "paused" into each outage, at the first place that other text leaves free. */
+export function drawOutageLabels(diagram: DiagramFrame, row: LaneRow): void {
+  const { context, palette } = diagram;
+  const top = topOf(diagram, row);
+  context.font = `600 11px ${palette.sans}`;
+  context.textBaseline = 'middle';
+  for (const { x, width, text, colour } of outagesOf(diagram, row)) {
+    const textPx = context.measureText(text).width;
+    const y = top + (text === 'down' ? 10.5 : row.height - 9);
+    let left = x + 8;
+    const isInside = (): boolean => left + textPx < x + width;
+    while (isInside() && !reserveText(diagram, left - 2, left + textPx + 2, y)) left += 8;
+    if (!isInside()) continue;
     context.fillStyle = palette.raised;
-    context.fillRect(left - 4, middle - 7, box, 14);
-    context.fillStyle = status === 'down' ? palette.bad : palette.odd;
-    context.fillText(text, left, middle + 0.5);
+    context.fillRect(left - 2, y - 6, textPx + 4, 12);
+    context.fillStyle = colour;
+    context.fillText(text, left, y + 0.5);
   }
 }
 
@@ -143,23 +166,28 @@ function hatch(
  * If a node has more events per pixel than this, its row shows a density plot instead of each one.
  */
 const MARKS_PER_PIXEL = 0.35;
+/** The maximum height of a density plot above and below its line, in px. */
+const DENSITY_PX = 8;
 
-/** Draws a node's events as symbols on its line, or as a density plot if there are too many. */
-export function drawMarks(diagram: DiagramFrame, row: LaneRow): void {
-  const { model, window, width } = diagram;
-  const times = model.markTimes[row.lane]!;
+/**
+ * Draws a node's events as symbols on its line, or as a density plot if there are too many. If the
+ * lane shows the amount of traffic, it draws only the landmarks.
+ */
+export function drawMarks(diagram: DiagramFrame, lane: number): void {
+  const { model, window, width, isCrowded } = diagram;
+  const times = model.markTimes[lane]!;
   const first = lowerBound(times, window.fromUs);
   const end = lowerBound(times, window.untilUs);
-  if (end - first <= width * MARKS_PER_PIXEL) {
-    return drawEach(diagram, row, model.marks[row.lane]!.subarray(first, end));
+  if (!isCrowded && end - first <= width * MARKS_PER_PIXEL) {
+    return drawEach(diagram, lane, model.marks[lane]!.subarray(first, end));
   }
-  drawDensity(diagram, row, times);
-  drawEach(diagram, row, model.landmarks[row.lane]!);
+  if (!isCrowded) drawDensity(diagram, lane, times);
+  drawEach(diagram, lane, model.landmarks[lane]!);
 }
 
-function drawDensity(diagram: DiagramFrame, row: LaneRow, times: Float64Array): void {
+function drawDensity(diagram: DiagramFrame, lane: number, times: Float64Array): void {
   const { context, palette, window, width, laneY } = diagram;
-  const y = laneY[row.lane] as number;
+  const y = laneY[lane] as number;
   const columnPx = 2;
   context.fillStyle = palette.dim;
   context.globalAlpha = diagram.spotlight === undefined ? 0.75 : 0.25;
@@ -170,13 +198,13 @@ function drawDensity(diagram: DiagramFrame, row: LaneRow, times: Float64Array): 
     before = next;
     if (count === 0 || window.short?.isIdle(usAt(diagram, x)) === true) continue;
     // The scale is logarithmic, so that a single event is visible next to a thousand.
-    const half = Math.min(row.height / 2 - 7, 1 + Math.log2(count) * 0.9);
+    const half = Math.min(DENSITY_PX, 1 + Math.log2(count) * 0.9);
     context.fillRect(x, y - half, columnPx - 0.5, 2 * half);
   }
   context.globalAlpha = 1;
 }
 
-function drawEach(diagram: DiagramFrame, row: LaneRow, records: Uint32Array): void {
+function drawEach(diagram: DiagramFrame, lane: number, records: Uint32Array): void {
   const { model, state, cone, spotlight, window } = diagram;
   const { data } = model;
   for (const record of records) {
@@ -187,7 +215,7 @@ function drawEach(diagram: DiagramFrame, row: LaneRow, records: Uint32Array): vo
     if (isQuiet && isHidden === true) continue;
     const event = data.event[record] as number;
     const isDimmed = cone?.of[event] === 0 || spotlight?.events.has(event) === false;
-    drawMark(diagram, row.lane, record, kind, isQuiet, isDimmed);
+    drawMark(diagram, lane, record, kind, isQuiet, isDimmed);
   }
 }
 

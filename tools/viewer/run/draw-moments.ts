@@ -3,7 +3,7 @@ import { xOf } from '../canvas/frame.ts';
 import type { PlacedMoment } from '../model/moments.ts';
 import type { DiagramFrame } from './diagram-frame.ts';
 
-export const RADIUS_PX = 8;
+const RADIUS_PX = 8;
 /** The distance from a node's line down to the centre of a number, in px. */
 const BELOW_PX = 12;
 /** A number is drawn this far to the left of its event, so that the cursor does not cover it. */
@@ -15,6 +15,7 @@ export interface MomentMark {
   readonly x: number;
   readonly y: number;
   readonly eventX: number;
+  readonly lineY: number;
 }
 
 /** Places the numbers of the story's events below their nodes' lines. */
@@ -35,9 +36,15 @@ export function placeMoments(diagram: DiagramFrame): MomentMark[] {
       // At the right edge, the numbers of visible events leave room for those that follow.
       const limit = eventX > width ? Infinity : width - (own.length - i) * (2 * RADIUS_PX + 1);
       if (eventX < 0) continue;
-      const x = Math.max(Math.min(eventX - LEFT_PX, limit), free);
+      const first = Math.max(Math.min(eventX - LEFT_PX, limit), free);
+      const isOnCursor =
+        Math.abs(first - eventX) < RADIUS_PX && eventX + LEFT_PX <= limit + RADIUS_PX;
+      const x = isOnCursor ? eventX + LEFT_PX : first;
       free = x + 2 * RADIUS_PX + 1;
-      marks.push({ number, x, y, eventX });
+      marks.push({ number, x, y, eventX, lineY });
+      // A number is higher than a line of text.
+      for (const at of [y - 2, y + 2])
+        diagram.texts.push({ left: x - RADIUS_PX, right: x + RADIUS_PX, y: at });
     }
   }
   return marks;
@@ -50,11 +57,11 @@ export function drawMoments(
   context.font = `600 11px ${palette.sans}`;
   context.textAlign = 'center';
   context.textBaseline = 'middle';
-  for (const { number, x, y, eventX } of marks) {
+  for (const { number, x, y, eventX, lineY } of marks) {
     context.strokeStyle = context.fillStyle = palette.bad;
     context.lineWidth = 1;
     context.beginPath();
-    context.moveTo(eventX, y - BELOW_PX);
+    context.moveTo(eventX, lineY);
     context.lineTo(x, y);
     context.stroke();
     context.beginPath();

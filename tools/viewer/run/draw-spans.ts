@@ -1,5 +1,5 @@
 import { statusText, type Operation } from '../model/operations.ts';
-import type { TimedSpan, Tracks, Row } from './rows.ts';
+import type { TimedSpan, Tracks, Row } from './row.ts';
 import { TRACK_PX } from './rows.ts';
 import { drawBar, drawSelected, type BarLook, type Box } from '../canvas/bar.ts';
 import { fitted, topOf } from '../canvas/frame.ts';
@@ -27,73 +27,73 @@ function eachBar<T>(
 }
 
 export function drawFaultRow(diagram: DiagramFrame, row: Extract<Row, { kind: 'faults' }>): void {
-  const { shade, shadeEdge } = diagram.palette;
-  eachBar(diagram, row.tracks, topOf(diagram, row) + 3, (fault, box) =>
-    drawBar(diagram, box, {
-      hue: shade,
-      alpha: 1,
-      edgeHue: shadeEdge,
-      text: () => fault.text,
-    }),
-  );
+  const { shade, shadeEdge, text } = diagram.palette;
+  drawNamedBars(diagram, row.tracks, topOf(diagram, row) + 3, (fault) => {
+    const look = { hue: shade, alpha: 1, edgeHue: shadeEdge, text: () => fault.text };
+    return { ...look, isSpecial: true, besideHue: text };
+  });
 }
 
 export function drawOperationRow(
   diagram: DiagramFrame,
   row: Extract<Row, { kind: 'operations' }>,
 ): void {
-  const bars: (readonly [Operation, Box])[] = [];
-  eachBar(
-    diagram,
-    row.tracks,
-    topOf(diagram, row) + 2,
-    (operation, box) => void bars.push([operation, box]),
-  );
+  drawNamedBars(diagram, row.tracks, topOf(diagram, row) + 2, (one) => lookOf(diagram, one));
+}
+
+interface NamedLook extends BarLook {
+  /** If set, a text that does not fit into its bar is written next to it in this colour. */
+  readonly besideHue?: string | undefined;
+  readonly isSelected?: boolean;
+}
+
+function drawNamedBars<T>(
+  diagram: DiagramFrame,
+  tracks: Tracks<T>,
+  top: number,
+  look: (item: T) => NamedLook,
+): void {
+  const bars: (readonly [NamedLook, Box])[] = [];
+  eachBar(diagram, tracks, top, (item, box) => void bars.push([look(item), box]));
   // The right end of everything that has been drawn in each track, by the track's top.
   const taken = new Map<number, number>();
-  for (const [i, [operation, box]] of bars.entries()) {
-    const look = lookOf(diagram, operation);
+  for (const [i, [bar, box]] of bars.entries()) {
     const next = bars[i + 1]?.[1];
     const free = {
       left: taken.get(box.top) ?? 0,
       right: next?.top === box.top ? next.left : diagram.width,
     };
-    const end = conflicts(diagram, operation)
-      ? labelBeside(diagram, look.text(), box, free)
-      : undefined;
-    drawBar(diagram, box, end === undefined ? look : { ...look, text: () => '' });
+    const end = labelBeside(diagram, bar, box, free);
+    drawBar(diagram, box, end === undefined ? bar : { ...bar, text: () => '' });
     taken.set(box.top, Math.max(box.right, end ?? 0));
-    if (operation.id === diagram.state.operation) drawSelected(diagram, box);
+    if (bar.isSelected === true) drawSelected(diagram, box);
   }
 }
 
 /**
  * Writes a text next to its bar, if it does not fit into the bar and a side has more room. Returns
- * the right end of the text, or undefined if nothing was written.
+ * the right end of the text, or undefined if the text belongs into the bar.
  */
 function labelBeside(
   diagram: DiagramFrame,
-  text: string,
+  { text, besideHue }: NamedLook,
   box: Box,
   free: Pick<Box, 'left' | 'right'>,
 ): number | undefined {
   const { context, palette } = diagram;
+  if (besideHue === undefined) return undefined;
   context.font = `11px ${palette.sans}`;
-  const wanted = Math.ceil(context.measureText(diagram.named(text)).width) + 2 * LABEL_GAP_PX;
+  const wanted = Math.ceil(context.measureText(diagram.named(text())).width) + 2 * LABEL_GAP_PX;
   const [before, after] = [box.left - free.left, free.right - box.right];
+  const inside = Math.min(box.right, diagram.width) - Math.max(box.left, 0);
   const room = Math.min(wanted, Math.max(before, after));
-  if (room <= Math.min(box.right, diagram.width) - Math.max(box.left, 0)) return undefined;
+  if (room <= inside) return undefined;
   const left = after >= room ? box.right : box.left - room;
-  context.fillStyle = palette.bad;
+  context.fillStyle = besideHue;
   context.textBaseline = 'middle';
   context.textAlign = 'left';
-  fitted(
-    diagram,
-    text,
-    left + LABEL_GAP_PX,
-    box.top + box.height / 2 + 0.5,
-    room - 2 * LABEL_GAP_PX,
-  );
+  const y = box.top + box.height / 2 + 0.5;
+  fitted(diagram, text(), left + LABEL_GAP_PX, y, room - 2 * LABEL_GAP_PX);
   return left + room;
 }
 
@@ -101,7 +101,7 @@ function conflicts({ model }: DiagramFrame, { id, checked }: Operation): boolean
   return checked?.blame !== undefined || model.failure?.operations.has(id) === true;
 }
 
-function lookOf(diagram: DiagramFrame, operation: Operation): BarLook {
+function lookOf(diagram: DiagramFrame, operation: Operation): NamedLook {
   const { palette } = diagram;
   const { result, status, text } = operation;
   const isConflicting = conflicts(diagram, operation);
@@ -112,6 +112,8 @@ function lookOf(diagram: DiagramFrame, operation: Operation): BarLook {
     alpha: isConflicting ? 0.85 : 0.18,
     text: () => `${isConflicting ? '✗ ' : ''}${text}${outcome}`,
     textHue: isConflicting ? palette.card : undefined,
+    besideHue: isConflicting ? palette.bad : undefined,
+    isSelected: operation.id === diagram.state.operation,
     // An operation that never returned or had no effect has a dashed outline.
     dash: status === 'ok' ? [] : [3, 3],
   };
@@ -144,8 +146,10 @@ export function drawSpanRow(diagram: DiagramFrame, row: Extract<Row, { kind: 'sp
     const left = Math.max(x, 0);
     const room = x + width - left - 6;
     const words = span.label ?? span.what;
-    const text = context.measureText(diagram.named(words)).width <= room ? words : span.mark;
-    fitted(diagram, text, left + 5, y + BAR_PX / 2 + 0.5, Math.max(room, 14));
+    const text = [words, span.mark]
+      .map(diagram.named)
+      .find((one) => context.measureText(one).width <= room);
+    if (text !== undefined) context.fillText(text, left + 5, y + BAR_PX / 2 + 0.5);
   });
 }
 

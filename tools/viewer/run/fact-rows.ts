@@ -1,6 +1,9 @@
+import { groupBy } from '../../../framework/harness/group-by.ts';
 import type { OwnershipView, TableView } from '../../../framework/harness/pack/view.ts';
+import { namesRow, type Focus } from '../model/focus.ts';
 import type { Fact } from '../model/over-time.ts';
 import type { RunModel } from '../model/run-model.ts';
+import type { Content } from './row.ts';
 
 /**
  * For each table in a node's state, this many of its rows are initially plotted in the timeline.
@@ -11,6 +14,9 @@ const FIRST_ROWS = 6;
  * timeline.
  */
 const FIRST_COMMON_ROWS = 48;
+
+/** More rows of the state that a check names would take the room of the lanes. */
+const NAMED_FACTS_MAX = 4;
 
 const LINE_PX = 24;
 const LOG_PX = 70;
@@ -79,7 +85,52 @@ export function ownershipOf({ data }: RunModel): OwnershipView | undefined {
   return view?.kind === 'ownership' && data.about.spans.length > 0 ? view : undefined;
 }
 
-export function heightOfFact({ drawn }: Fact): number {
+/** Caches the result of {@link namedFacts}, because the rows are rebuilt while the user zooms. */
+const named = new WeakMap<Focus, ReadonlyMap<string, readonly Fact[]>>();
+
+/**
+ * Returns the rows of the fields and table entries that a failed check names, by node. It leaves out
+ * logs, which the failure's card compares, and the field that a lane's strip already shows.
+ */
+export function namedFacts(model: RunModel, focus: Focus): ReadonlyMap<string, readonly Fact[]> {
+  if (named.has(focus)) return named.get(focus)!;
+  const { nodeFacts, failure, fields } = model;
+  const isNamed = ({ key, drawn }: Fact): boolean =>
+    focus.fields.includes(key) && drawn.kind !== 'log' && key !== fields?.strip?.beside?.name;
+  const all = [...focus.nodes].flatMap((node) => {
+    const isChecked = focus.fields.length > 0 && failure?.nodes.has(node) === true;
+    const entries = nodeFacts.tables.flatMap((view) => namedRows(model, focus, view, node));
+    const facts = [...(isChecked ? nodeFacts.factsOf(node).filter(isNamed) : []), ...entries];
+    return facts.map((fact) => ({ node, fact }));
+  });
+  const byNode = groupBy(all.slice(0, NAMED_FACTS_MAX), ({ node }) => node);
+  named.set(focus, new Map([...byNode].map(([node, own]) => [node, own.map(({ fact }) => fact)])));
+  return named.get(focus)!;
+}
+
+/** Returns the timeline rows for the entries of a node's table that a failed check names. */
+export function namedRows(
+  { nodeFacts }: RunModel,
+  focus: Focus,
+  view: TableView,
+  node: string,
+): Fact[] {
+  return nodeFacts
+    .rowsOf(view, node)
+    .filter((row) => namesRow(focus, row) || namesRow(focus, `${view.key} ${row}`))
+    .flatMap((row) => nodeFacts.rowFact(view, node, row));
+}
+
+/** Builds timeline rows for state over time. `isInner` is true if they are nested under a node. */
+export function factRows(key: string, facts: readonly Fact[], isInner: boolean): Content[] {
+  return facts.map((fact) => {
+    const { title } = fact;
+    const height = heightOfFact(fact);
+    return { kind: 'fact', key: `${key} ${fact.key}`, title, height, fact, isInner };
+  });
+}
+
+function heightOfFact({ drawn }: Fact): number {
   switch (drawn.kind) {
     case 'log':
       return LOG_PX;

@@ -55,21 +55,24 @@ function summaryOf(measured: Measurements): string {
 
 /**
  * The legends of the graphs. They show the values at the mouse pointer, or at the playback cursor
- * if the pointer is elsewhere.
+ * if the pointer is elsewhere. Until the cursor is moved, they describe the whole run.
  */
 function Names({ app }: Props): VNode {
-  const state = useStore(app.store, 'window', 'pointerUs', 'cursorUs');
-  const { window, pointerUs, cursorUs } = state;
+  const state = useStore(app.store, 'window', 'pointerUs', 'cursorUs', 'hasCursorMoved');
+  const { window, pointerUs, cursorUs, hasCursorMoved } = state;
   const us = Number.isNaN(pointerUs) ? cursorUs : pointerUs;
   const canvas = document.querySelector('.graphs');
   const width = canvas === null ? 1000 : canvas.clientWidth / scaleOf(canvas);
   const steps = stepsOf(window, width);
   const at = Math.max(0, lowerBound(steps.fromUs, us + 1) - 1);
-  const [fromUs, untilUs] = [steps.fromUs[at]!, steps.untilUs[at]!];
+  const isWhole = !hasCursorMoved && Number.isNaN(pointerUs);
+  const [fromUs, untilUs] = isWhole
+    ? [0, app.model.data.endUs + 1]
+    : [steps.fromUs[at]!, steps.untilUs[at]!];
   return (
     <div class="graph-names">
       {app.model.graphs.map((graph) => (
-        <GraphName key={graph.title} graph={graph} fromUs={fromUs} untilUs={untilUs} />
+        <GraphName key={graph.title} {...{ graph, fromUs, untilUs, isWhole }} />
       ))}
     </div>
   );
@@ -79,14 +82,16 @@ interface NameProps {
   readonly graph: Graph;
   readonly fromUs: number;
   readonly untilUs: number;
+  /** True if the interval is the whole run. */
+  readonly isWhole: boolean;
 }
 
-function GraphName({ graph, fromUs, untilUs }: NameProps): VNode {
+function GraphName({ graph, fromUs, untilUs, isWhole }: NameProps): VNode {
   const { title, unit, lines } = graph;
   return (
     <div class="graph-name" style={{ height: em(heightOf(graph)) }}>
       <div>
-        <b>{title}</b> <span class="dim">{unit}</span>
+        <b>{title}</b> <span class="dim">{isWhole ? `${unit}, overall` : unit}</span>
       </div>
       {lines.map(({ name, hue, isHollow = false, in: valueIn }) => (
         <div key={name} class="graph-line">

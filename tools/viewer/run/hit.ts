@@ -4,9 +4,10 @@ import { rowAt, topOf, usAt, xOf } from '../canvas/frame.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import type { Fact } from '../model/over-time.ts';
 import type { Operation } from '../model/operations.ts';
-import { arrowOf, isShown } from './draw-flights.ts';
+import { arrowOf } from './draw-flights.ts';
 import type { DiagramFrame } from './diagram-frame.ts';
-import { TRACK_PX, type Row, type TimedSpan, type Tracks } from './rows.ts';
+import type { Row, TimedSpan, Tracks } from './row.ts';
+import { TRACK_PX } from './rows.ts';
 
 /** An item of the diagram that is under the pointer. */
 export type Hit =
@@ -19,8 +20,6 @@ export type Hit =
 
 /** An item counts as being under the pointer if it is at most this many px away. */
 const NEAR_PX = 7;
-/** Hit testing ignores messages if there are more candidates than this, to stay fast. */
-const MAX_FLIGHTS = 20_000;
 
 export function hitAt(diagram: DiagramFrame, x: number, y: number): Hit | undefined {
   const row = rowAt(diagram, diagram.rows, y);
@@ -87,14 +86,9 @@ function markAt(diagram: DiagramFrame, x: number, y: number): Hit | undefined {
 }
 
 function flightAt(diagram: DiagramFrame, x: number, y: number): Hit | undefined {
-  const { flights } = diagram.model;
-  const slackPx = diagram.width / 50;
-  const [first, end] = flights.during(usAt(diagram, x - slackPx), usAt(diagram, x + slackPx));
-  if (end - first > MAX_FLIGHTS) return undefined;
   let best: number | undefined;
   let least = NEAR_PX - 2;
-  for (let i = first; i < end; i++) {
-    if (!isShown(diagram, i)) continue;
+  for (const i of diagram.arrows) {
     const arrow = arrowOf(diagram, i);
     if (arrow === undefined) continue;
     const distance = toSegment(x, y, arrow.x, arrow.y, arrow.toX, arrow.toY);

@@ -3,7 +3,6 @@ import type { PlacedMoment } from '../model/moments.ts';
 import type { RunModel } from '../model/run-model.ts';
 import { SHORTEST_US, toUs, wholeOf, within, type TimeWindow } from '../time/time-window.ts';
 import type { RunState } from './run-state.ts';
-import type { RunSummary } from './run-summary.ts';
 
 /** The maximum number of messages whose labels fit on one screen. */
 export const READABLE_MESSAGES = 16;
@@ -13,16 +12,27 @@ const DISTINCT_MESSAGES = 60;
 /** The time that is shown before a violation in a run without messages, in µs. */
 const BEFORE_VIOLATION_US = 400_000;
 
-/** Returns the initial state of the timeline. It shows the violation if the run has one. */
+/**
+ * Returns the initial state of the timeline. It shows the violation if the run has one.
+ * @param bounds the whole run, with its idle time shortened
+ */
 export function initialView(
   model: RunModel,
-  { axes }: RunSummary,
+  bounds: TimeWindow,
 ): Pick<
   RunState,
-  'model' | 'window' | 'isShort' | 'at' | 'cursorUs' | 'selected' | 'operation' | 'place' | 'trail'
+  | 'model'
+  | 'hasCursorMoved'
+  | 'window'
+  | 'isShort'
+  | 'at'
+  | 'cursorUs'
+  | 'selected'
+  | 'operation'
+  | 'place'
+  | 'trail'
 > {
   const { data, violation, operations } = model;
-  const { bounds } = axes.short;
   const isConflict = (model.failure?.operations.size ?? 0) > 1;
   const first = openingMoment(model);
   const step = first && (model.code.stepOf(first) ?? model.code.why.stepsAt(first.event).at(-1));
@@ -30,10 +40,8 @@ export function initialView(
   const shown = opening ?? violation;
   return {
     model,
-    window:
-      violation === undefined
-        ? beginning(model, bounds)
-        : aroundViolation(model, lastShown(model, opening) ?? violation, bounds),
+    window: violation === undefined ? beginning(model, bounds) : failureWindow(model, bounds),
+    hasCursorMoved: false,
     isShort: true,
     place: step?.site,
     trail: step === undefined ? [] : [{ step }],
@@ -55,9 +63,11 @@ export function openingMoment({ moments, data }: RunModel): PlacedMoment | undef
   return moments.slice(0, loop).findLast(isProgress) ?? moments[loop + 1];
 }
 
-/** Returns the last record that a page must show if it opens at a line. Its check may be later. */
-function lastShown({ moments, data }: RunModel, opening: number | undefined): number | undefined {
-  if (opening === undefined || data.about.explanation.stallEvent !== undefined) return opening;
+/** Returns the last record that the first screen of a failure must show. */
+function lastShown(model: RunModel): number {
+  const { moments, data, violation = 0 } = model;
+  const opening = openingMoment(model)?.record ?? violation;
+  if (data.about.explanation.stallEvent !== undefined) return opening;
   return Math.max(opening, ...moments.filter(({ number }) => number).map(({ record }) => record));
 }
 
@@ -78,9 +88,9 @@ function beginning({ flights, data }: RunModel, bounds: TimeWindow): TimeWindow 
  * Returns a time range that shows a violation, its story, and as many of the faults before it as
  * fit without crowding.
  */
-function aroundViolation(model: RunModel, violation: number, bounds: TimeWindow): TimeWindow {
+export function failureWindow(model: RunModel, bounds: TimeWindow): TimeWindow {
   const { data, operations, flights, moments } = model;
-  const atUs = data.timeUs[violation] ?? 0;
+  const atUs = data.timeUs[lastShown(model)] ?? 0;
   const sent = lowerBound(flights.fromUs, atUs);
   const before = (count: number): number | undefined => flights.fromUs[Math.max(0, sent - count)];
   const near = before(READABLE_MESSAGES) ?? Math.max(0, atUs - BEFORE_VIOLATION_US);

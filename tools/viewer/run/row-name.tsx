@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
 import { ownershipOf } from './fact-rows.ts';
-import type { Row } from './rows.ts';
+import type { Row } from './row.ts';
 import type { RunApp } from './run-app.ts';
 
 interface RowNameProps {
@@ -16,6 +16,15 @@ export function RowName({ app, row }: RowNameProps): VNode {
       return <SectionName app={app} row={row} />;
     case 'lane':
       return <LaneName app={app} id={app.model.lanes[row.lane]!.id} />;
+    case 'folded': {
+      const names = row.lanes.map((lane) => app.named(app.model.lanes[lane]!.id));
+      const title = `${names.join(', ')}. To unfold all lanes, turn off "Dim the rest" (m).`;
+      return (
+        <span class="row-name dim" title={title}>
+          {names.length > 2 ? `${names[0]} and ${names.length - 1} more` : names.join(', ')}
+        </span>
+      );
+    }
     case 'fact':
     case 'operations':
     case 'spans':

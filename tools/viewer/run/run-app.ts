@@ -18,7 +18,9 @@ import { clockText } from '../time/clock-text.ts';
 import { lengthOf, SHORTEST_US, toUs, toX, within, type TimeWindow } from '../time/time-window.ts';
 import { initialView, lastOfEvent, openingMoment, READABLE_MESSAGES } from './initial-view.ts';
 import { initiallyExpanded, initialPins } from './fact-rows.ts';
-import { rowsOf, type Row, type RowChoices } from './rows.ts';
+import { hasAnythingIn } from './lane-rows.ts';
+import type { Row, RowChoices } from './row.ts';
+import { rowsOf } from './rows.ts';
 import type { RunState, Tab } from './run-state.ts';
 import { summarizeRun, type RunSummary } from './run-summary.ts';
 
@@ -43,6 +45,7 @@ const ROWS_FOLLOW: readonly (keyof RowChoices | 'viewHeight' | 'model')[] = [
   'expanded',
   'pinned',
   'isByOwner',
+  'isDimmed',
   'viewHeight',
 ];
 
@@ -64,6 +67,7 @@ export class RunApp extends App<Row> {
   readonly store: Store<RunState>;
   private summary: RunSummary;
   private rowsFor: RunState | undefined = undefined;
+  private sightFor = '';
   private rowsNow: readonly Row[] = [];
   private coneFor = -1;
   private coneNow: Cone | undefined = undefined;
@@ -75,9 +79,10 @@ export class RunApp extends App<Row> {
     this.summary = summarizeRun(model);
     // A failure opens with only the rows and controls that explain it.
     const isFailure = model.moments.length > 0;
+    const isAboutSpan = (model.focus?.spanRows.length ?? 0) > 0;
     this.store = new Store<RunState>({
       ...FIRST_STATE,
-      ...initialView(model, this.summary),
+      ...initialView(model, this.summary.axes.short.bounds),
       isCalm: isFailure,
       hasCone: false,
       hasGraphs: false,
@@ -98,7 +103,10 @@ export class RunApp extends App<Row> {
       pinned: initialPins(model),
       isByOwner: false,
       // The source pane takes the room of the faults, whose effects are still shown on the lanes.
-      folded: new Set([...(model.code.isEmpty ? [] : ['faults']), ...(isFailure ? ['spans'] : [])]),
+      folded: new Set([
+        ...(model.code.isEmpty ? [] : ['faults']),
+        ...(isFailure && !isAboutSpan ? ['spans'] : []),
+      ]),
     });
   }
 
@@ -129,7 +137,7 @@ export class RunApp extends App<Row> {
     this.store.set({ place: undefined, trail: [] });
     if (sameUntilUs === undefined) {
       this.store.set({
-        ...initialView(model, this.summary),
+        ...initialView(model, this.summary.axes.short.bounds),
         model,
         hasCone: false,
         unfolded: new Set(),
@@ -188,11 +196,21 @@ export class RunApp extends App<Row> {
   /** The current rows of the diagram. They are cached until one of their inputs changes. */
   get rows(): readonly Row[] {
     const { state, rowsFor: before } = this;
-    if (before === undefined || ROWS_FOLLOW.some((key) => before[key] !== state[key])) {
+    const { sight } = this;
+    if (sight !== this.sightFor || ROWS_FOLLOW.some((key) => before?.[key] !== state[key])) {
+      this.sightFor = sight;
       this.rowsFor = state;
       this.rowsNow = rowsOf(this.model, this.summary.parts, state, state.viewHeight);
     }
     return this.rowsNow;
+  }
+
+  /** A string that changes when a zoom or a selection may fold or unfold a failure's lanes. */
+  private get sight(): string {
+    const { model, window, selected } = this.state;
+    if (model.focus === undefined) return '';
+    const lanes = model.lanes.map((_, lane) => hasAnythingIn(model, lane, window));
+    return `${model.data.node[selected]} ${lanes.join()}`;
   }
 
   /** The lines of the run's summary (the Story tab), after filtering and folding. */
@@ -349,13 +367,14 @@ export class RunApp extends App<Row> {
   moveCursor(us: number): void {
     const { data } = this.model;
     const cursorUs = Math.min(Math.max(us, 0), data.endUs);
-    this.store.set({ cursorUs, at: Math.max(0, data.firstAt(cursorUs + 1) - 1) });
+    const at = Math.max(0, data.firstAt(cursorUs + 1) - 1);
+    this.store.set({ cursorUs, at, hasCursorMoved: true });
   }
 
   private moveTo(record: number, us?: number): void {
     const { data } = this.model;
     const cursorUs = us ?? data.timeUs[record] ?? 0;
-    this.store.set({ at: lastOfEvent(this.model, record), cursorUs });
+    this.store.set({ at: lastOfEvent(this.model, record), cursorUs, hasCursorMoved: true });
     if (us === undefined) this.reveal(cursorUs);
   }
 

@@ -10,7 +10,7 @@ import { RUN_KEYS } from './keys.ts';
 import { OperationsPanel } from './operations-panel.tsx';
 import type { DiagramFrame } from './diagram-frame.ts';
 import { RowName } from './row-name.tsx';
-import type { Row } from './rows.ts';
+import type { Row } from './row.ts';
 import type { RunApp } from './run-app.ts';
 import type { Tab } from './run-state.ts';
 import { RunPanel } from './run-panel.tsx';
@@ -66,7 +66,7 @@ export const RUN_PAGE: PageParts<RunApp, Row, DiagramFrame, Hit> = {
   tools: [
     {
       text: 'Dim the rest',
-      title: 'Dim the events that do not explain the failure',
+      title: 'Dim the events and fold the lanes that do not explain the failure',
       key: 'm',
       isOn: ({ state }) => state.isDimmed,
       isHidden: ({ model }) => model.moments.length === 0,
@@ -129,7 +129,8 @@ function Reading(): VNode {
       <p class="dim">
         A line between two lanes is a message. A dashed line that ends in ✕ was lost, and other
         dashed lines were delayed, held or duplicated. <b>Filter</b> has the legend. A lane is
-        shaded during a fault, and hatched while its node is down or paused.
+        shaded during a fault, and hatched while its node is down or paused. If there are too many
+        messages for arrows, bars show their number.
       </p>
       <p class="dim">
         Click <b>states</b> or a node's name to see its state over time. A log grows upwards, with

@@ -2,7 +2,7 @@ import type { AppState } from '../app/app.ts';
 import type { Place } from '../model/recorded-code.ts';
 import type { RunModel } from '../model/run-model.ts';
 import type { Visit } from '../model/why.ts';
-import type { RowChoices } from './rows.ts';
+import type { RowChoices } from './row.ts';
 
 /** The tabs of the side panel. */
 export type Tab = 'Story' | 'Event' | 'State' | 'Operations' | 'Run' | 'Test';
@@ -18,6 +18,8 @@ export interface RunState extends AppState, RowChoices {
   readonly at: number;
   /** The time of the cursor, in µs. */
   readonly cursorUs: number;
+  /** False until the cursor leaves the place at which the run has opened. */
+  readonly hasCursorMoved: boolean;
   /** The ID of the selected operation, or -1 if none is selected. */
   readonly operation: number;
   /** True if the causal past and future of the selected event are highlighted. */
@@ -25,8 +27,6 @@ export interface RunState extends AppState, RowChoices {
   readonly hasGraphs: boolean;
   /** True if the source pane is open. A run without recorded code never shows it. */
   readonly hasSource: boolean;
-  /** True if everything but the events that explain the failure is dimmed. */
-  readonly isDimmed: boolean;
   /** The selected line of the user's code. */
   readonly place: Place | undefined;
   /** The steps that the user has followed by asking why. The last one is shown. */

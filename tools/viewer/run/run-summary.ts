@@ -5,6 +5,7 @@ import type { Axis } from '../time/axis.ts';
 import { clockText } from '../time/clock-text.ts';
 import { lengthText } from '../time/ticks.ts';
 import { wholeOf, type TimeWindow } from '../time/time-window.ts';
+import { failureWindow } from './initial-view.ts';
 import { rowParts, type RowParts } from './rows.ts';
 import { runCaveats } from '../../../framework/report/text/survival.ts';
 
@@ -30,6 +31,8 @@ export function summarizeRun(model: RunModel): RunSummary {
     label: (us, step) => clockText(Math.max(0, us), step),
     distance: lengthText,
   });
+  const axes = { even: axisOf(wholeOf(endUs)), short: axisOf(wholeOf(endUs, shortTime)) };
+  const hasFailed = model.violation !== undefined;
   return {
     head: {
       verdict,
@@ -37,11 +40,11 @@ export function summarizeRun(model: RunModel): RunSummary {
       note: [`seed ${seed}`, ...runCaveats(result)].join('; '),
       violation: reason === undefined ? undefined : { kind: failureTitle(result), reason },
     },
-    axes: { even: axisOf(wholeOf(endUs)), short: axisOf(wholeOf(endUs, shortTime)) },
+    axes,
     shades: faults.map(({ fromUs, untilUs }) => {
       return { fromUs, untilUs: Math.min(untilUs, endUs) };
     }),
     violations: story.filter(({ kind }) => kind === 'violation').map((item) => item.timeUs),
-    parts: rowParts(model),
+    parts: rowParts(model, hasFailed ? failureWindow(model, axes.short.bounds) : axes.even.bounds),
   };
 }

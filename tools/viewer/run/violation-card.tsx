@@ -13,6 +13,7 @@ import {
 } from '../../../framework/report/trace/code-words.ts';
 import { useStore } from '../app/hooks.ts';
 import { placedLine, type PlacedMoment } from '../model/moments.ts';
+import { FailedState } from './failed-state.tsx';
 import type { RunApp } from './run-app.ts';
 
 /** The maximum length of an old value with its name, in characters. */
@@ -44,6 +45,7 @@ export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
         </p>
       ))}
       <OldValues app={app} />
+      <FailedState app={app} />
       <Moments app={app} />
       {explanation.states.length > 0 && (
         <details>

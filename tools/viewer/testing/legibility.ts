@@ -40,3 +40,53 @@ export function legibilityProblems(minPx: number): string[] {
   }
   return problems;
 }
+
+/** A text that the timeline has drawn on its canvas. The coordinates are in unscaled px. */
+export interface DrawnText {
+  readonly text: string;
+  readonly left: number;
+  readonly right: number;
+  readonly top: number;
+  readonly bottom: number;
+}
+
+/**
+ * Redraws the timeline, and returns the texts that are on the screen. Like
+ * {@link legibilityProblems}, it runs in the browser.
+ */
+export async function timelineTexts(): Promise<DrawnText[]> {
+  const canvas = document.querySelector<HTMLCanvasElement>('canvas.diagram')!;
+  const context = canvas.getContext('2d')!;
+  const fillText = context.fillText.bind(context);
+  const clearRect = context.clearRect.bind(context);
+  let texts: DrawnText[] = [];
+  let height = 0;
+  context.clearRect = (...box) => {
+    [texts, height] = [[], box[3]];
+    clearRect(...box);
+  };
+  context.fillText = (text, x, y) => {
+    const ink = context.measureText(text);
+    const [left, right] = [x - ink.actualBoundingBoxLeft, x + ink.actualBoundingBoxRight];
+    const [top, bottom] = [y - ink.actualBoundingBoxAscent, y + ink.actualBoundingBoxDescent];
+    if (y < height) texts.push({ text, left, right, top, bottom });
+    fillText(text, x, y);
+  };
+  // A canvas is redrawn when its size changes.
+  for (const width of ['99%', '']) {
+    canvas.style.width = width;
+    await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+  }
+  Object.assign(context, { fillText, clearRect });
+  return texts;
+}
+
+/** Returns one line for each pair of texts of which one covers the other. */
+export function overlapsAmong(texts: readonly DrawnText[]): string[] {
+  return texts.flatMap((a, i) =>
+    texts
+      .slice(0, i)
+      .filter((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)
+      .map((b) => `"${a.text}" overlaps "${b.text}"`),
+  );
+}

@@ -11,7 +11,7 @@ import { Empty, QuorumPanel, ShardsPanel, TablePanel } from './lists.tsx';
 import { LogPanel } from './log-grid.tsx';
 import type { PanelProps } from './panel-props.ts';
 
-const COMPONENTS: Readonly<Record<PanelKind, (props: PanelProps<never>) => VNode>> = {
+export const PANEL_COMPONENTS: Readonly<Record<PanelKind, (props: PanelProps<never>) => VNode>> = {
   log: LogPanel,
   quorum: QuorumPanel,
   intervals: IntervalsPanel,
@@ -129,7 +129,7 @@ function Panel({ player, panel, width, isCompact }: Props): VNode {
   const named = (text: string): string => player.named(text);
   const drawn = useMemo(() => {
     if (content === undefined) return <Empty />;
-    const Component = COMPONENTS[kind];
+    const Component = PANEL_COMPONENTS[kind];
     const isDown = (id: string): boolean => down.includes(id);
     return (
       <Component {...{ highlights, width, isCompact, nowMs, named, isDown }} content={content} />
