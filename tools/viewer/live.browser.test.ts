@@ -6,6 +6,7 @@ import { problemsIn } from './testing/node-axe.ts';
 import { describePages } from './testing/node-pages.ts';
 import { clickButton, usePlayground } from './testing/node-playground.ts';
 import { livePageOf, runOf } from './testing/views.ts';
+import { clockText } from './time/clock-text.ts';
 
 const linkTo = async (spec: unknown, digest: string): Promise<string> =>
   `#run=${await encodeRun(spec, digest)}`;
@@ -84,10 +85,10 @@ describePages('the timeline of a run that can be changed', (pages) => {
     await page.mouse.move(x + width * 0.6, y + 58, { steps: 5 });
     await page.mouse.up();
     await expect.poll(() => start.inputValue()).not.toBe(before);
+    const listed = async (): Promise<string> =>
+      `s0 at ${clockText(Number(await start.inputValue()) * 1000)}`;
     await expect
-      .poll(async () =>
-        (await page.locator('.moves').innerText()).includes(`s0 at ${await start.inputValue()}`),
-      )
+      .poll(async () => (await page.locator('.moves').innerText()).includes(await listed()))
       .toBe(true);
     await page.getByRole('button', { name: 'Remove crash s0' }).click();
     await start.waitFor({ state: 'detached' });

@@ -94,7 +94,7 @@ describePages('the playground', (pages) => {
     );
     await page.locator('[data-node=s0]').press('Enter');
     await clickButton(page, 'Restart');
-    await waitForText(page, '.moves', 'Restart s0 at 800');
+    await waitForText(page, '.moves', 'Restart s0 at 0.800 s');
   });
 
   test('a move after the end of the run is rejected with its reason', async () => {
