@@ -23,7 +23,7 @@ export interface DiagramFrame extends Frame {
   readonly laneHeight: Float64Array;
   /** True if too many messages are in view to tell their arrows apart. */
   readonly isCrowded: boolean;
-  /** The messages that are drawn as arrows. If the view is crowded, only the highlighted ones are. */
+  /** The messages that are drawn as arrows. In a crowded view, these are the highlighted ones. */
   readonly arrows: readonly number[];
   /** The places of the texts that have been drawn on the lanes so far. */
   readonly texts: { readonly left: number; readonly right: number; readonly y: number }[];
@@ -73,7 +73,7 @@ function arrowsOf(
   };
 }
 
-/** Returns false if the user's filter hides the type of message `i` or its outcome, such as lost. */
+/** Returns false if the user's filter hides the type or the outcome of message `i`. */
 export function isShown(
   { model, state }: Pick<DiagramFrame, 'model' | 'state'>,
   i: number,

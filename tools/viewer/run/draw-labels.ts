@@ -119,7 +119,8 @@ function placesOn(arrow: Arrow, zones: readonly Zone[], half: number): Point[] {
 
 /**
  * Returns the candidate centres of a label that starts with a number, from the best. That is near
- * the node that got the request or sent the reply. The number identifies the arrow, so the label may also be next to it.
+ * the node that got the request or sent the reply. The number identifies the arrow, so the label
+ * may also be next to it.
  */
 function placesNear(arrow: Arrow, zones: readonly Zone[], half: number, isReply: boolean): Point[] {
   const { y, toY } = arrow;

@@ -89,8 +89,8 @@ export function ownershipOf({ data }: RunModel): OwnershipView | undefined {
 const named = new WeakMap<Focus, ReadonlyMap<string, readonly Fact[]>>();
 
 /**
- * Returns the rows of the fields and table entries that a failed check names, by node. It leaves out
- * logs, which the failure's card compares, and the field that a lane's strip already shows.
+ * Returns the rows of the fields and table entries that a failed check names, by node. It leaves
+ * out logs, which the failure's card compares, and the field that a lane's strip already shows.
  */
 export function namedFacts(model: RunModel, focus: Focus): ReadonlyMap<string, readonly Fact[]> {
   if (named.has(focus)) return named.get(focus)!;

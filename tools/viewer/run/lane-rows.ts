@@ -108,7 +108,7 @@ function fold(rows: Content[], lane: number, id: string): void {
     rows.push({ kind: 'folded', key: `folded ${id}`, title: id, lanes: [lane], height: FOLDED_PX });
 }
 
-/** Returns a lane's row, followed by the rows of its state if it is expanded or `named` has some. */
+/** Returns a lane's row, followed by all rows of its state if it is expanded, or else `named`. */
 function laneRows(
   model: RunModel,
   { expanded, pinned }: RowChoices,
