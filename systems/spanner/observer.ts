@@ -42,6 +42,11 @@ export class SpannerObserver {
   private readonly replicas = new Map<string, SpannerReplica>();
   /** The outcome of each transaction attempt that a coordinator has decided, by `tid`. */
   private readonly outcomes = new Map<string, Outcome>();
+  /**
+   * Says for each of `outcomes` whether it is final. The only replica of a group applies a record
+   * before it saves it, so it decides again if it has crashed in between.
+   */
+  private readonly isFinal = new Map<string, () => boolean>();
   /** The timestamps of the transactions that have returned to their clients. */
   private readonly returned: Witnessed[] = [];
 
@@ -65,8 +70,10 @@ export class SpannerObserver {
     if (event.type === 'written' || event.type === 'promise') {
       this.t.reveal(event.type, node, () => event.ts);
     }
-    if (event.type !== 'outcome' || this.outcomes.has(event.tid)) return;
+    if (event.type !== 'outcome' || this.isFinal.get(event.tid)?.() === true) return;
     const { tid, outcome } = event;
+    const [{ life }, reportedIn] = [this.t.world.machine(node), this.t.world.kernel.event];
+    this.isFinal.set(tid, () => life?.diedIn !== reportedIn);
     this.outcomes.set(tid, outcome);
     if (outcome === 'ABORTED') return;
     const atMs = this.t.world.now();

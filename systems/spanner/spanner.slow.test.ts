@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { runExperiment } from '../../scenarios/testing/run-experiment.ts';
 import { overSeeds, runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
@@ -36,4 +37,13 @@ test('a replica that reports no events passes, with its invariants unchecked', a
   const { verdict, unchecked } = await overSeeds(chaos, { seeds: 2, layers });
   expect(verdict).toBe('pass');
   expect(unchecked).toHaveLength(4);
+});
+
+test('a commit that an only replica could not save is not taken for the outcome', async () => {
+  const faults = [
+    { id: 'full', kind: 'disk-full', atMs: 4176, node: 'g1-0', restartMs: 200 },
+  ] as const;
+  const settings = { servers: 1, clients: 2, time: '10s', clocks: 'ntp', faults };
+
+  expect((await runExperiment('spanner', settings, 938)).result.verdict).toBe('pass');
 });
