@@ -41,6 +41,10 @@ export interface SuiteRow extends SuiteFigures {
   readonly stricter?: Omit<SuiteRow, 'stricter'> | undefined;
   /** Warnings, such as too little activity or a failure that did not reproduce. */
   readonly remarks: readonly string[];
+  /** The checks that no passing run has made, each with its reason. */
+  readonly unchecked?: readonly string[] | undefined;
+  /** The assumptions of the protocol that a run has broken. */
+  readonly brokenAssumptions?: readonly string[] | undefined;
   readonly digest: string;
   /** The exit code for this test, taking the stricter checks into account. */
   readonly exitCode: number;
@@ -80,6 +84,7 @@ export function suiteRow(
   const { scenario, verdict, digest, exitCode } = summary;
   const middle = (of: (result: RunResult) => number): number => median(results.map(of));
   const failed = results.find((result) => !isAsExpected(result));
+  const broken = new Set(results.flatMap(({ brokenAssumptions = [] }) => brokenAssumptions));
   return {
     format: 1,
     test,
@@ -96,6 +101,8 @@ export function suiteRow(
     course,
     failure: failed && failureOf(failed),
     remarks: warningsFor(summary),
+    ...(summary.unchecked !== undefined && { unchecked: summary.unchecked }),
+    ...(broken.size > 0 && { brokenAssumptions: [...broken] }),
     digest,
     exitCode,
   };

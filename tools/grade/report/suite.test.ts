@@ -267,3 +267,13 @@ Official tests, seed 1. The Go figures are from the course's 2025 sample run.
     expect(new Set(columns.map((line) => line.length)).size).toBe(1);
   });
 });
+
+test('the footer names each gap and broken assumption of the tests once', () => {
+  const result = resultOf({ unchecked: ['logs (no view)'], brokenAssumptions: ['time passes'] });
+  const rows = ['TestA3A', 'TestB3A'].map((name) => rowOf(testOf(name, '3A'), [result]));
+
+  expect(String(screen(rows)).match(/(note|not checked): [\w ()]*/g)).toEqual([
+    'note: the run breaks the assumption that time passes',
+    'not checked: logs (no view)',
+  ]);
+});

@@ -10,6 +10,7 @@ import {
   type SuiteTotal,
 } from '../suite-rows.ts';
 import { inItsColour, seconds, spelled, wrap } from '../../../framework/report/text/run.ts';
+import { assumptionTexts } from '../../../framework/report/text/survival.ts';
 
 /** The measurements in a row: the simulation's, and the course's if it publishes any. */
 interface Figures extends SuiteFigures {
@@ -108,9 +109,19 @@ export class SuiteTable {
     return [
       ...(last === undefined ? [] : this.endOfPart(last.part)),
       ...(isDivided ? [this.total(summary), ''] : []),
+      ...this.gapLines(),
       ...wrap(verdictLine(summary), '', this.width),
       ...(summary.isInterrupted ? [pc.yellow('interrupted; these results are incomplete')] : []),
     ].join('\n');
+  }
+
+  /** Names what any of the tests has left out, and the assumptions that the settings break. */
+  private gapLines(): string[] {
+    const texts = this.rows.flatMap(({ brokenAssumptions, unchecked = [] }) => [
+      ...assumptionTexts({ brokenAssumptions }),
+      ...unchecked.map((check) => `not checked: ${check}`),
+    ]);
+    return [...new Set(texts)].flatMap((text) => wrap(text, '', this.width).map(pc.yellow));
   }
 
   private heading(): string {
