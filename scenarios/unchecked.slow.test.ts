@@ -1,7 +1,6 @@
 /** Tests that a pass names the checks that a parameter has cost it, also for the reference. */
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import type { JsonObject } from '../framework/harness/define/plan.ts';
 import type { Scenario } from '../framework/harness/define/scenario.ts';
 import { packs } from './catalogue.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
@@ -47,7 +46,7 @@ async function checksOf(
   const { shape } = scenario.params;
   const short = 'chaosMs' in shape ? { chaosMs: 300 } : 'operations' in shape && { operations: 5 };
   const params = { ...short, ...setting };
-  const { overview, result } = await runExperiment(scenario, { params: params as JsonObject });
+  const { overview, result } = await runExperiment(scenario, { params });
   return overview && [[...overview.checks, ...overview.invariants], [...(result.unchecked ?? [])]];
 }
 

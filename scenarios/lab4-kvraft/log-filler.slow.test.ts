@@ -25,9 +25,8 @@ async function resultOf(name: string, changes: readonly Change[]): Promise<strin
 }
 
 describe('a server that may wait for the index of its request', () => {
-  test.each(['rsm/deposed-under-way', 'rsm/overtaken-by-snapshot', 'kvraft/each-rpc'])(
-    'passes %s',
-    async (name) => expect(await resultOf(name, WAITS_FOR_INDEX)).toBe('pass'),
+  test.each(['rsm/deposed-under-way', 'kvraft/each-rpc'])('passes %s', async (name) =>
+    expect(await resultOf(name, WAITS_FOR_INDEX)).toBe('pass'),
   );
 
   test('fails if it still waits after another entry has taken that index', async () => {

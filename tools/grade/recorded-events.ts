@@ -570,7 +570,7 @@ export const RECORDED_EVENTS: Readonly<Record<string, number>> = {
   'raft/growth': 5800,
   'raft/halves': 640,
   'raft/hunt-5': 6000,
-  'raft/idle': 6200,
+  'raft/idle': 8400,
   'raft/initial-election': 190,
   'raft/late-replies': 1000,
   'raft/late-votes': 1700,

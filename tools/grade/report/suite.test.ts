@@ -272,7 +272,7 @@ test('the footer names each gap and broken assumption of the tests once', () => 
   const result = resultOf({ unchecked: ['logs (no view)'], brokenAssumptions: ['time passes'] });
   const rows = ['TestA3A', 'TestB3A'].map((name) => rowOf(testOf(name, '3A'), [result]));
 
-  expect(String(screen(rows)).match(/(note|not checked): [\w ()]*/g)).toEqual([
+  expect(screen(rows).match(/(note|not checked): [\w ()]*/g)).toEqual([
     'note: the run breaks the assumption that time passes',
     'not checked: logs (no view)',
   ]);
