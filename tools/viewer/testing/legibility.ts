@@ -59,17 +59,31 @@ export async function timelineTexts(): Promise<DrawnText[]> {
   const context = canvas.getContext('2d')!;
   const fillText = context.fillText.bind(context);
   const clearRect = context.clearRect.bind(context);
+  const arc = context.arc.bind(context);
+  let circle: readonly number[] = [];
   let texts: DrawnText[] = [];
   let height = 0;
   context.clearRect = (...box) => {
     [texts, height] = [[], box[3]];
     clearRect(...box);
   };
+  context.arc = (x, y, radius, from, to) => {
+    circle = [x, y, radius];
+    arc(x, y, radius, from, to);
+  };
   context.fillText = (text, x, y) => {
     const ink = context.measureText(text);
     const [left, right] = [x - ink.actualBoundingBoxLeft, x + ink.actualBoundingBoxRight];
     const [top, bottom] = [y - ink.actualBoundingBoxAscent, y + ink.actualBoundingBoxDescent];
-    if (y < height) texts.push({ text, left, right, top, bottom });
+    // A number covers as much as the circle around it.
+    const [centreX, centreY = 0, r = 0] = circle;
+    const around = x === centreX && {
+      left: x - r,
+      right: x + r,
+      top: centreY - r,
+      bottom: centreY + r,
+    };
+    if (y < height) texts.push({ text, left, right, top, bottom, ...around });
     fillText(text, x, y);
   };
   // A canvas is redrawn when its size changes.
@@ -77,7 +91,7 @@ export async function timelineTexts(): Promise<DrawnText[]> {
     canvas.style.width = width;
     await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
   }
-  Object.assign(context, { fillText, clearRect });
+  Object.assign(context, { fillText, clearRect, arc });
   return texts;
 }
 
