@@ -399,7 +399,6 @@ test.for([
     /:12 in act.* replaces the vote/,
   ],
   ['unsaved', '', '', /:9 in act.* the last change of vote before the crash/],
-  ['thrown', '', 'throw new Error(`${voted}`);', /:14 in act.* before the error[^]*const voted =/],
 ] as const)(
   'a report records back to the write of a value that was %s',
   async ([name, middle, end, shown]) => {
@@ -409,3 +408,26 @@ test.for([
     expect(out).toMatch(shown);
   },
 );
+
+test('a report records again if a handler has woken a call that started long before', async () => {
+  const text = `import { defineScenario } from 'faultlab/scenarios';
+export default defineScenario({ name: 'late', description: 'one request', setup(t) {
+  t.addNode('s', async (env) => {
+    await env.sleep(1);
+    async function act() {
+      const state = { sum: 40 + 2 };
+      await new Promise((resolve) => env.serve({ wake: resolve }));
+      throw new Error(String(state.sum));
+    }
+    await act();
+  });
+  t.addClient('c', async (env) => {
+    for (let i = 0; i < 100; i++) await env.sleep(1);
+    await env.call('s', 'wake', 1);
+  });
+} });`;
+  writeFileSync(path.join(cwd, 'woken.ts'), text);
+  const { out } = await run('run woken.ts --seed 1', { cwd });
+
+  expect(out).toMatch(/const state = .*\n.*\^ at 0\.001 s: .*42[^]*> +8 \|/);
+});
