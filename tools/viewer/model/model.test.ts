@@ -165,7 +165,7 @@ describe('node state', () => {
     expect(history.after(2)?.fields).toEqual({});
     expect(history.after(4)?.fields).toEqual({ term: 1 });
     expect(history.statusAfter(2)?.status).toBe('down');
-    expect(history.outages(data)).toEqual([{ fromUs: 30, untilUs: 40, status: 'down' }]);
+    expect(history.outages(data)).toEqual([{ record: 2, fromUs: 30, untilUs: 40, status: 'down' }]);
     const values = history.intervals(data, 'role', 'term').map(({ value }) => value);
     expect(values).toEqual(['follower', 'leader']);
   });
