@@ -321,7 +321,11 @@ describe('a broken assumption', () => {
     const scenario = defineScenario({
       name: 'sum',
       description: 'fails its only check',
-      setup: (t) => t.addNode('s', () => {}),
+      // The delay counts only if it meets a message.
+      setup(t) {
+        t.addNode('s', () => {});
+        t.addNode('c', async (env) => void (await env.peer('s').call('ping', {})));
+      },
       brokenAssumptions: (plan) => brokenDeclarations(plan, cluster),
       run: async (t) => {
         await t.sleep(1);
