@@ -1,6 +1,7 @@
 /** Pauses, cuts, wrong clocks and disk errors, as a user names them. */
 import { describe, expect, test } from 'vitest';
 import type { Settings } from '../framework/harness/experiment/settings.ts';
+import type { PlanOverrides } from '../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan } from '../framework/harness/run/run-plan.ts';
 import { passText } from '../framework/report/text/pass.ts';
@@ -116,10 +117,14 @@ describe('a pause that the user has asked for', () => {
 });
 
 describe('a fault that changes nothing', () => {
-  test.for<[Settings, string]>([
+  test.for<[Settings & PlanOverrides, string]>([
     [{ clock: 's0=-500ms' }, 'did not read the wall clock'],
     [{ loss: '0.0001%' }, 'it lost no message'],
     [{ diskError: 's0=0.0001%' }, 'no disk operation failed'],
+    [
+      { faults: [{ id: 'deaf', kind: 'cut', to: { select: 'leader' }, atMs: 1500 }] },
+      'lets replies pass',
+    ],
   ])('%j is reported as such', async ([settings, reason]) => {
     const run = await runExperiment('raft', { ...SMALL, time: '2s', ...settings });
 
