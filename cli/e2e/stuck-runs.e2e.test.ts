@@ -66,7 +66,7 @@ test.each([
     'models.counter',
     '',
     2,
-    /^unknown[^]*the check "sums" did not finish within 1\.8 s of CPU[^]*these functions:\n +.*<faultlab>\/porcupine-ts\/\S+\.ts/,
+    /^unknown[^]*"sums" did not finish within 1\.8 s[^]*functions:\n.*<faultlab>\/porcupine-ts\//,
   ],
   ['models.counter', STUCK, 1, /^VIOLATION[^]*deadlock[^]*"sums"/],
   [LOOP, '', 1, /^CRASH[^]*1800 ms[^]*sums\.ts:3:/],

@@ -165,6 +165,6 @@ export function brokenFixedTiming(plan: Plan, run?: RunState): BrokenAssumption[
       "Raft's timeouts are the usual ones, for which this scenario's limits were chosen";
     broken.push({ id: message, message, protects: { progress: true } });
   }
-  // A script expects, for example, that a leader stays. The paper's invariants hold with any timing.
+  // A script may expect that a leader stays, whereas the paper's invariants hold with any timing.
   return broken.map((one) => ({ ...one, protectsScript: one.protects?.progress === true }));
 }

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, type Dirent } from 'node:fs';
 import picomatch from 'picomatch';
 import { folders } from '../../cli/folders.mjs';
 
-/** The list of Faultlab's tests that `npm test` leaves out. `npm run refresh -- tests` writes it. */
+/** Lists Faultlab's tests that `npm test` leaves out. `npm run refresh -- tests` writes it. */
 export const SLOWER_TESTS = 'tools/test-support/slower-tests.txt';
 
 /** The unit tests in `npm test`. Those of the framework and the tools run with the slow tests. */

@@ -112,7 +112,7 @@ export interface FaultLimitFields<P> {
   /** If set, a run that wipes or damages a disk says that it breaks an assumption. */
   readonly trustedDisks?: TrustedDisks | undefined;
   /**
-   * Returns the assumptions of the protocol that a plan's faults and parameters break. Default: none.
+   * Returns the protocol's assumptions that a plan's faults and parameters break. Default: none.
    * @param run the run so far, for the assumptions that only some implementations make
    */
   brokenAssumptions?(

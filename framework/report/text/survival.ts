@@ -67,7 +67,8 @@ export function assumptionTexts({
     ...(healedProfile === undefined
       ? []
       : [
-          `not checked: recovery on the network profile ${healedProfile}, which ended with the faults`,
+          `not checked: recovery on the network profile ${healedProfile}, ` +
+            'which ended with the faults',
         ]),
     ...brokenAssumptions.map((text) => `note: the run breaks the assumption that ${text}`),
   ];
