@@ -1,5 +1,6 @@
 import { withLineFeeds } from './lines.ts';
 import type { HistoryFormat } from './parse-history.ts';
+import { candidatesFor } from './recorded/field-names.ts';
 import { startsLikeTextbook } from './textbook-line.ts';
 
 /** Matches a Jepsen event line, on its own or within a log. */
@@ -22,10 +23,17 @@ export function formatOf(text: string): HistoryFormat {
   const start = withLineFeeds(text.slice(0, SAMPLE_LENGTH));
   if (PORCUPINE_LINE.test(start)) return 'porcupine-kv';
   if (JSON_START.test(start))
-    return JSON_MARKER.exec(start)?.[1] === undefined ? 'jsonl' : 'jepsen';
+    return JSON_MARKER.exec(start)?.[1] === undefined || hasIntervals(start) ? 'jsonl' : 'jepsen';
   if (EDN.test(start) || JEPSEN_LINE.test(start)) return 'jepsen';
   const lines = start.replace(/^\uFEFF/, '').split('\n');
   return lines.some(startsLikeTextbook) ? 'textbook' : 'jsonl';
+}
+
+/** Returns true if JSON objects have both times of an operation, and no event that Jepsen writes. */
+function hasIntervals(start: string): boolean {
+  const names = Array.from(start.matchAll(/"(\w+)"\s*:/g), ([, name]) => name!);
+  if (names.includes('f') || /:\s*":?invoke"/.test(start) || TRANSACTION.test(start)) return false;
+  return (['call', 'return'] as const).every((role) => candidatesFor(role, names).length > 0);
 }
 
 /**

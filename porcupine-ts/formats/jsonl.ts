@@ -82,6 +82,8 @@ export class LineReader {
   private readonly adapt: LineAdapter | undefined;
   private readonly shapes: Shapes | undefined;
   private isFirst = true;
+  /** True if the first operation is a general one, in which case no line has been rewritten. */
+  private startsGeneral: boolean | undefined;
   private firstNilLine: number | undefined;
 
   constructor(model: AnyModel, adapt?: LineAdapter) {
@@ -119,7 +121,10 @@ export class LineReader {
   }
 
   private parse(line: JsonLine): ReadOperation {
-    const read = isFlat(line) ? this.flatLines.read(line) : readHistoryLine(line);
+    const isGeneral = !isFlat(line);
+    this.startsGeneral ??= isGeneral;
+    if (this.startsGeneral && !isGeneral) this.flatLines.noteUnreadFields(line);
+    const read = isGeneral ? readHistoryLine(line) : this.flatLines.read(line);
     const { input, output, metadata, return: end } = read.operation;
     const used = this.shapes?.[(input as { op: string } | null)?.op ?? '']?.output;
     if (used === undefined || end === undefined || !read.counts) return read;

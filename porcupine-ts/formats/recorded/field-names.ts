@@ -33,7 +33,11 @@ const NAMES: Readonly<Record<Role, readonly RegExp[]>> = {
   from: names('(?:val|value)?', 'from expect expected old'),
   to: names('(?:val|value)?', 'to new'),
   outcome: names('', 'outcome status', 'result type'),
-  output: names('(?:val|value)?', 'output out', 'result res ret returned response read observed'),
+  output: names(
+    '(?:val|value)?',
+    'output out',
+    'result res ret returned response read observed got',
+  ),
 };
 
 /** The field of a file that has each role. */

@@ -28,13 +28,25 @@ const FLAG_VALUES = new Map<unknown, boolean>([
   ...[false, 'false', 0, '0'].map((value) => [value, false] as const),
 ]);
 
-const RESULT_NAME = /res|ret|out|val|read|got|seen|stat|ok$|succe|err|fail|found|exist|reply/;
+const RESULT_NAME =
+  /res|ret|out|val|read|got|seen|stat|ok$|succe|err|fail|found|exist|reply|answer|code|^rc$|^ack/;
 
 /** Returns the outcome for which a word stands, or undefined for any other value. */
 export function outcomeOfWord(word: unknown): Outcome | undefined {
   if (typeof word !== 'string' && word !== true) return undefined;
   const text = simplified(String(word));
   return (Object.keys(WORDS) as Outcome[]).find((outcome) => WORDS[outcome].test(text));
+}
+
+/** Returns true for the text that a program prints for no value, such as Go's `<nil>`. */
+export function isNothing(value: unknown): boolean {
+  return typeof value === 'string' && /^(<?nil>?|none|null|undefined|false|0|-|n\/a)$/i.test(value);
+}
+
+/** Returns the name of the field that holds the outcome inside a result. */
+export function outcomeIn(result: Readonly<Record<string, unknown>>): string {
+  if (result['status'] != null) return 'status';
+  return result['outcome'] == null && outcomeOfWord(result['type']) ? 'type' : 'outcome';
 }
 
 /** Returns the value of a flag, which a table may have as a word or a digit. */

@@ -7,6 +7,7 @@ import {
   parseAnnotatedHistory,
   parseHistory,
 } from '../../index.ts';
+import { formatOf } from '../format-of.ts';
 import { parseIsoTime } from '../iso-time.ts';
 import { parseAnnotatedJsonl } from '../jsonl.ts';
 import { plainStoreOf } from '../plain-store.ts';
@@ -140,6 +141,7 @@ describe.each([flat, foreign])('the second of two puts, in a file that is %o,', 
     [{ indeterminate: true, ok: false }, 'ok', 'ok'],
     [{ output: { unknown: true } }, 'ok', 'ok'],
     [{ [file === flat ? 'return' : 'end']: 2 ** 63 }, 'ok', 'ok'],
+    [{ outcome: 'fail', error: 'context deadline exceeded' }, 'ok', 'ok'],
     [{ status: 'Refused' }, 'ok', 'illegal'],
     [{ result: 'fail' }, 'ok', 'illegal'],
     [{ status: 'ok', indeterminate: false }, 'illegal', 'ok'],
@@ -218,6 +220,83 @@ test.each<[string, string, string, string]>([
   expect(check(text)).toEqual({ verdict, notes: expect.stringContaining(note) });
 });
 
+describe.each([flat, foreign])('in a file that is %o,', (file) => {
+  test.each([get({ value: '', found: false, error: 'EOF' }), get(undefined, { err: 'EOF' })])(
+    'the failed read %j does not show an absent key',
+    (failed) => {
+      expect(check(file(put('a'), get('a', { found: true }), failed)).verdict).toBe('ok');
+    },
+  );
+
+  test('a read may return a stored word that is also an outcome', () => {
+    const verdictOf = (result: string): string =>
+      check(file(put('pending'), put('done'), get(undefined, { result }))).verdict;
+    expect(['done', 'pending'].map(verdictOf)).toEqual(['ok', 'illegal']);
+  });
+
+  test('a timeout of 1 on every line does not make the operations pending', () => {
+    const timeout = 1;
+    const text = file(put('a', { timeout }), get({ value: null }, { timeout }));
+    expect(check(text).verdict).toBe('illegal');
+  });
+
+  test.each([
+    [[put('a', { ok: true }), put('b')], '2: the line lacks the field "ok"'],
+    [[put('a'), put('b', { code: 504 })], '2: the field "code" was not read'],
+    [[put('a'), get('a', { found: true }), get(undefined)], 'a missing "found" as an absent key'],
+    [['x', 'y', 'x'].map((path) => ({ op: 'put', path, value: 1 })), 'If it holds the key'],
+  ])('%j gets a warning', (lines, note) => expect(check(file(...lines)).notes).toContain(note));
+});
+
+test.each<[string, string, string, string]>([
+  [
+    'an error next to an unset flag',
+    foreign(put('a'), put('b', { found: false, err: 'EOF' }), get('a')),
+    'ok',
+    '"err" as pending',
+  ],
+  [
+    'a put that returns None',
+    foreign(put('a', { out: 'None' }), get(undefined, { out: 'a' })),
+    'ok',
+    '"out" as',
+  ],
+  ['a put without its key', flat(put('a', { outcome: 'NotFound' })), 'ok', '"NotFound" does not'],
+  [
+    'a versioned put with an unset flag',
+    foreign(put('a', { version: 0, found: false })),
+    'ok',
+    'as call',
+  ],
+  ['a new version', foreign(put('a', { version: 1 })), 'illegal', 'the version that it expects'],
+  [
+    'an outcome inside a result',
+    foreign(put('a'), get({ type: 'nil' })),
+    'illegal',
+    '"nil" as an absent key',
+  ],
+  [
+    'a flat line after a general one',
+    jsonl([{ id: 1, client: 2, invoked: 0, status: 'pending', input: put('a') }]) +
+      flat(put('b', { outcome: 'unknown' }), get(null)),
+    'illegal',
+    '2: the field "outcome" was not read',
+  ],
+])('%s is reported', (_, text, verdict, note) => {
+  expect(check(text)).toEqual({ verdict, notes: expect.stringContaining(note) });
+});
+
+test.each(['<nil>', 'None', 'false', '-'])('the error %s is no error', (err) => {
+  const verdictOf = (read: unknown): string =>
+    check(foreign(put('a', { err }), get({ value: read, err }))).verdict;
+  expect(['a', null].map(verdictOf)).toEqual(['ok', 'illegal']);
+});
+
+test("a type of ok next to two times is not Jepsen's format", () => {
+  expect(formatOf(foreign(put('a', { type: 'ok' })))).toBe('jsonl');
+  expect(formatOf(foreign({ type: 'ok', f: 'write', value: 1 }))).toBe('jepsen');
+});
+
 const HEADER = 'client,start,end,op,key,value,result';
 const iso = (call: string, end: string): object => put('a', { call, return: end });
 
@@ -234,6 +313,7 @@ test.each([
     foreign(put('a'), put('b', { ok: false })),
     'line 2: "ok": false does not say whether the operation took effect. Write',
   ],
+  [foreign(get('', { ok: false, found: false })), 'line 1: "ok": false does not say'],
   [foreign(put('a', { status: 'error' })), 'line 1: "error" does not say'],
   [
     jsonl([{ call_ms: 1, return_ns: 2, op: 'get' }]),

@@ -8,34 +8,29 @@ import type { HistoryWarning } from '../annotated-history.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
 import { isIsoTime } from '../iso-time.ts';
 import { type Mapping, type Role, ROLES } from './field-names.ts';
+import { outcomeOf, type RecordedFile } from './line-outcome.ts';
 import {
   flagNamed,
   flagOf,
+  isNothing,
   mayBeResult,
-  type Outcome,
+  outcomeIn,
   outcomeOfWord,
   SUCCESS_FLAG,
 } from './outcomes.ts';
 import { isResultField, StoreOperations } from './store-operations.ts';
-import { type Fields, INPUT_ROLES, isNumeric, Remarks, type Row, Survey } from './survey.ts';
-
-type Line = Record<string, unknown>;
-
-/** The largest 64-bit integers, which are the usual return time of an operation that timed out. */
-const NEVER = new Set([2 ** 63, 2 ** 64]);
-
-/** The return times that a recorder leaves in an operation that never returned. */
-const UNSET = new Set<unknown>([0, -1, '0001-01-01T00:00:00Z']);
-
-const MEANINGS: Readonly<Record<Outcome, string>> = {
-  ok: 'success',
-  failed: 'no effect',
-  pending: 'pending',
-  absent: 'an absent key',
-};
+import {
+  type Fields,
+  INPUT_ROLES,
+  isNumeric,
+  type Line,
+  Remarks,
+  type Row,
+  Survey,
+} from './survey.ts';
 
 /** Rewrites the operations of one file, and records every interpretation that it has made. */
-export class LineRewriter {
+export class LineRewriter implements RecordedFile {
   /** The lines of the operations that had no effect. They are rewritten as pending operations. */
   readonly failedLines: Set<number> = new Set();
   readonly doubts: Remarks;
@@ -44,17 +39,19 @@ export class LineRewriter {
    * of a flat operation, such as `NotFound` for an absent key, apply only to such a file.
    */
   readonly isForeign: boolean;
-  private readonly survey: Survey;
+  readonly survey: Survey;
   private readonly mapping: Mapping;
   private readonly shapes: Shapes | undefined;
   /** Undefined for a user's model. */
-  private readonly store: StoreOperations | undefined;
+  readonly store: StoreOperations | undefined;
   /** The fields that are passed on under their own names. */
   private readonly kept: readonly string[];
   private readonly unread: readonly string[];
-  private readonly flags: readonly string[];
+  /** An unread field that may hold the key, in a file without keys. */
+  private readonly possibleKey: string | undefined;
+  readonly flags: readonly string[];
   /** The interpretations of values, such as `"set" as put`. */
-  private readonly readings = new Set<string>();
+  readonly readings: Set<string> = new Set();
   private readonly remarks = new Remarks();
 
   /**
@@ -85,9 +82,13 @@ export class LineRewriter {
       if (mapping.op === undefined && isBuiltIn) throw survey.missing('op', 'the operation');
     }
     const others = survey.others();
+    // A field such as `"timeout": 1` on every line is a setting.
+    const isSetting = (name: string): boolean =>
+      flagNamed(name)?.outcome === 'pending' && rows.every(({ fields }) => fields[name] === 1);
     const isFlag = (name: string): boolean =>
       (flagNamed(name) !== undefined || SUCCESS_FLAG.test(name)) &&
-      survey.valuesOf(name).every((value) => flagOf(value) !== undefined);
+      survey.valuesOf(name).every((value) => flagOf(value) !== undefined) &&
+      !isSetting(name);
     this.flags = others.filter(isFlag);
     const known = new Set([
       ...ERROR_FIELDS,
@@ -101,10 +102,17 @@ export class LineRewriter {
     this.kept = others.filter((name) =>
       this.unread.includes(name) ? !this.isForeign || mayBeKey(name) : !this.flags.includes(name),
     );
+    if (this.store === undefined) return;
+    if (this.isForeign && this.store.isVersioned && mapping.version !== undefined)
+      this.readings.add(`the ${shown(mapping.version)} of a put as the version that it expects`);
+    this.possibleKey = mapping.key === undefined ? this.unread.find(mayBeKey) : undefined;
+    for (const name of this.flags) if (SUCCESS_FLAG.test(name)) this.warnOfOmitted(name, rows);
   }
 
   /** Returns the fields of an operation's line in Faultlab's format. */
-  rewrite(row: Row): Line {
+  rewrite(given: Row): Line {
+    const row =
+      this.isForeign && this.store ? { ...given, fields: withoutBlankErrors(given.fields) } : given;
     const { fields, line: number } = row;
     const line: Line = Object.fromEntries(this.kept.map((name) => [name, fields[name]]));
     for (const role of ROLES) {
@@ -114,10 +122,14 @@ export class LineRewriter {
     if (this.mapping.client === undefined) line['client'] = number;
     for (const role of ['call', 'return']) line[role] = timeOf(line[role]);
     if (this.store === undefined) return this.forOwnModel(row, line);
-    const isInlineSafe = !this.warnOfUnread(row, line['output']);
     const isLoose = this.isForeign || (this.mapping.output ?? 'output') !== 'output';
+    const isInlineSafe = !this.warnOfUnread(row, line['output'], isLoose);
     this.store.readInput(line, number, this.doubts);
-    const outcome = this.outcomeOf(row, line, isLoose);
+    if (this.possibleKey !== undefined && line['op'] === 'put') {
+      const problem = `the field ${shown(this.possibleKey)} was not read`;
+      this.remarks.add(number, `${problem}. If it holds the key, name it "key"`);
+    }
+    const outcome = outcomeOf(this, row, line, isLoose);
     if (outcome === 'failed') this.failedLines.add(number);
     if (outcome === 'failed' || outcome === 'pending')
       return { ...line, return: undefined, output: undefined };
@@ -125,7 +137,7 @@ export class LineRewriter {
     const isConfirmed =
       this.isForeign && outcomeOfWord(fields[this.mapping.outcome ?? 'outcome']) === 'ok';
     this.store.readResult(line, {
-      isAbsent: outcome === 'absent' || this.omitsFound(fields),
+      isAbsent: outcome === 'absent',
       isLoose,
       isInlineSafe,
       success: flag === undefined ? isConfirmed || undefined : flagOf(fields[flag]),
@@ -151,78 +163,32 @@ export class LineRewriter {
     return [...summary, ...this.remarks.list()];
   }
 
-  /** Returns true if a line lacks a flag such as `found`, which Go omits if it is false. */
-  private omitsFound(fields: Fields): boolean {
-    const isFound = (name: string): boolean => {
-      const flag = flagNamed(name);
-      return flag?.outcome === 'absent' && !flag.value;
-    };
-    const { value = 'value', output = 'output' } = this.mapping;
-    const isEmpty = (name: string): boolean => fields[name] === undefined;
-    return this.flags.some((one) => isFound(one) && [one, value, output].every(isEmpty));
-  }
-
-  /** Combines all that a line says about its outcome. An unknown outcome overrides the others. */
-  private outcomeOf({ fields, line: number }: Row, line: Line, isLoose: boolean): Outcome {
-    const found = new Set<Outcome>();
-    const note = (text: string, outcome: Outcome | undefined): void => {
-      if (outcome === undefined) return;
-      found.add(outcome);
-      if (outcome !== 'ok') this.readings.add(`${text} as ${MEANINGS[outcome]}`);
-    };
-    const { output, call, return: end } = line;
-    const nested = isRecord(output) && this.store !== undefined ? output : {};
-    const outer = [...this.flags, ...ERROR_FIELDS].map((name) => [name, fields[name]] as const);
-    const entries = [...outer, ...Object.entries(nested)];
-    const words = [
-      ...(this.mapping.outcome === undefined ? [] : [fields[this.mapping.outcome]]),
-      ...(isLoose ? [nested['status'] ?? nested['outcome'], this.store?.statusIn(line)] : []),
-    ].filter((word) => (word ?? '') !== '');
-    for (const word of words) note(shown(word), outcomeOfWord(word));
-    for (const [name, value] of entries) {
-      const flag = flagNamed(name);
-      if (flag !== undefined && flagOf(value) === flag.value)
-        note(`${shown(name)}: ${shown(value)}`, flag.outcome);
-    }
-    for (const [name, error] of this.isForeign && this.store?.isPlain ? entries : []) {
-      if (!ERROR_FIELDS.includes(name) || failureIn({ error }, {}) === undefined) continue;
-      if (outcomeOfWord(error) === 'absent') note(shown(error), 'absent');
-      // A store without versions has no result for an error, which may follow the effect.
-      else if (!found.has('failed') && !found.has('absent'))
-        note(`an error in ${shown(name)}`, 'pending');
-    }
-    const isUnset = this.isForeign && UNSET.has(end) && !(Number(call) <= Number(end));
-    if (isUnset || NEVER.has(Number(end))) note(`the return time ${String(end)}`, 'pending');
-    if (found.has('pending')) return 'pending';
-    if (found.has('failed') && this.store?.hasRejection(line, this.isForeign) !== true)
-      return 'failed';
-    const unclear = words.filter((word) => outcomeOfWord(word) === undefined).map(shown);
-    // For a `cas` without another result, false means that the comparison has failed.
-    const returnsFlag = this.store?.returnsFlag(line) === true;
-    const isExplained =
-      end == null || found.has('absent') || !this.store || (returnsFlag && (output ?? '') === '');
-    for (const [name, value] of isExplained ? [] : isLoose && !returnsFlag ? entries : outer) {
-      if (!SUCCESS_FLAG.test(name) || flagOf(value) !== false) continue;
-      unclear.push(`${shown(name)}: ${shown(value)}`);
-      // If the file is accepted nevertheless, the reader has its own rule for this flag.
-      line[name] = fields[name];
-    }
-    if (unclear.length > 0) {
-      const name = shown(this.mapping.outcome ?? 'outcome');
-      this.doubts.add(
-        number,
-        `${unclear[0]} does not say whether the operation took effect. Write ${name}: "ok" if ` +
-          `it did, "fail" if it did not, or "unknown" if it may have`,
-      );
-    }
-    return found.has('absent') ? 'absent' : 'ok';
+  /** Warns if a flag such as `ok` is true or missing, because Go can omit a false flag. */
+  private warnOfOmitted(flag: string, rows: readonly Row[]): void {
+    const { op = 'op', return: end = 'return' } = this.mapping;
+    if (!this.survey.valuesOf(flag).every(flagOf)) return;
+    const has = ({ fields }: Row): boolean => fields[flag] != null;
+    const flagged = new Set(rows.filter(has).map(({ fields }) => fields[op]));
+    const lacking = rows.find(
+      (row) => !has(row) && row.fields[end] != null && flagged.has(row.fields[op]),
+    );
+    if (lacking === undefined) return;
+    this.remarks.add(
+      lacking.line,
+      `the line lacks the field ${shown(flag)}, which others have, and the check did not take ` +
+        'that as a failure. If the operation may have failed, write "outcome": "unknown"',
+    );
   }
 
   /** Warns of the unread fields that may hold a result. Returns true if the line has one. */
-  private warnOfUnread({ fields, line: number }: Row, output: unknown): boolean {
-    const inner = Object.entries(isRecord(output) ? output : {}).filter(
-      ([name, value]) =>
-        !isResultField(name) && flagNamed(name) === undefined && outcomeOfWord(value) !== 'ok',
+  private warnOfUnread({ fields, line: number }: Row, output: unknown, isLoose: boolean): boolean {
+    const result = isRecord(output) ? output : {};
+    const isRead = (name: string): boolean =>
+      isResultField(name) ||
+      flagNamed(name) !== undefined ||
+      (isLoose && name === outcomeIn(result));
+    const inner = Object.entries(result).filter(
+      ([name, value]) => !isRead(name) && outcomeOfWord(value) !== 'ok',
     );
     const names = [
       ...this.unread.filter((name) => mayBeResult(name, fields[name])),
@@ -246,7 +212,7 @@ export class LineRewriter {
       .filter((role) => this.isForeign || role !== 'outcome')
       .map((role) => this.mapping[role]);
     const own = Object.entries(fields).filter(([name]) => !framing.includes(name) && name !== 'id');
-    const outcome = this.isForeign ? this.outcomeOf(row, line, false) : 'ok';
+    const outcome = this.isForeign ? outcomeOf(this, row, line, false) : 'ok';
     if (outcome === 'failed') this.failedLines.add(number);
     const isPending = end == null || outcome === 'failed' || outcome === 'pending';
     for (const [name, value] of isPending ? [] : own) {
@@ -270,6 +236,16 @@ export class LineRewriter {
       : output;
     return { ...start, status: 'ok', completed: end, output: result };
   }
+}
+
+/** Removes each error such as `<nil>` from a line and from the objects in it. */
+function withoutBlankErrors(fields: Fields, isNested = false): Fields {
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => {
+      if (ERROR_FIELDS.includes(name) && isNothing(value)) return [name, ''];
+      return [name, isRecord(value) && !isNested ? withoutBlankErrors(value, true) : value];
+    }),
+  );
 }
 
 function hasBareOutput({ fields }: Row): boolean {

@@ -7,13 +7,12 @@ import { failureIn } from '../../reading/reported-failure.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
 import type { Mapping } from './field-names.ts';
 import { flagOf, outcomeOfWord } from './outcomes.ts';
-import { type Fields, isNumeric, type Remarks, type Row } from './survey.ts';
-
-type Line = Record<string, unknown>;
+import { type Fields, isNumeric, type Line, type Remarks, type Row } from './survey.ts';
 
 const READS = ['get', 'read'];
 const DELETES = ['delete', 'del', 'remove'];
-const WRITES = ['put', 'write', 'set', ...DELETES];
+const PUTS = ['put', 'write', 'set'];
+const WRITES = [...PUTS, ...DELETES];
 
 /** The operations of the models that are chosen for a file without `--model`. */
 export const STORE_OPERATIONS: readonly string[] = [...READS, 'put', 'write', 'append', 'cas'];
@@ -42,8 +41,10 @@ export class StoreOperations {
   readonly hasOtherNames: boolean;
   /** True for a key/value store or register without versions. */
   readonly isPlain: boolean;
-  private readonly isVersioned: boolean;
+  readonly isVersioned: boolean;
   private readonly hasStrings: boolean;
+  /** The field that holds the operation. */
+  private readonly op: string;
   private readonly shapes: Shapes | undefined;
   private readonly isTable: boolean;
   private readonly readings: Set<string>;
@@ -61,11 +62,12 @@ export class StoreOperations {
     isTable: boolean,
     readings: Set<string>,
   ) {
+    this.op = op;
     this.isTable = isTable;
     this.readings = readings;
     const builtIn = model && builtInOf(model);
     this.shapes = builtIn?.shapes;
-    const nameOf = ({ fields }: Row): string => String(fields[op]).toLowerCase().replace(/^:/, '');
+    const nameOf = ({ fields }: Row): string => plainName(fields[op]);
     const spellings = new Map(rows.map((row) => [row.fields[op], nameOf(row)]));
     const has = (name: string): boolean => [...spellings.values()].includes(name);
     const writes = rows.filter((row) => !READS.includes(nameOf(row)));
@@ -113,16 +115,14 @@ export class StoreOperations {
     }
     const own = this.operations.get(op);
     if (own === undefined) return;
-    const lower = String(op).toLowerCase().replace(/^:/, '');
+    const lower = plainName(op);
     line['op'] = own;
     if (this.isPlain && DELETES.includes(lower)) {
-      this.readings.add(`${shown(op)} as a ${own} of ${this.hasStrings ? '""' : 'null'}`);
-      line['value'] = this.hasStrings ? '' : null;
+      const value = (line['value'] = this.hasStrings ? '' : null);
+      this.readings.add(`${shown(op)} as a ${own} of ${shown(value)} with an unchecked result`);
       // A delete often returns the old value, or whether the key existed, which no write does.
-      if ((valueIn(output) ?? '') !== '' && !this.isStatus(valueIn(output))) {
-        this.readings.add(`the result of ${shown(op)} as success`);
-        if (!isRecord(output)) line['output'] = undefined;
-      }
+      if (!isRecord(output) && (output ?? '') !== '' && !this.isStatus(output))
+        line['output'] = undefined;
     } else if (own !== lower) this.readings.add(`${shown(op)} as ${own}`);
     if (own === 'cas' && line['to'] === undefined) line['to'] = line['value'];
     if (typeof line['key'] === 'number') line['key'] = String(line['key']);
@@ -134,6 +134,11 @@ export class StoreOperations {
       if (typeof line[name] === 'number') line[name] = String(line[name]);
     }
     if (this.hasStrings && !READS.includes(own)) line['value'] ??= '';
+  }
+
+  /** Returns true if a row's operation stores a value, unlike a read, a `cas` or a delete. */
+  isPut({ fields }: Row): boolean {
+    return [...PUTS, 'append'].includes(plainName(fields[this.op]));
   }
 
   /** Returns a line's result if that is a word for an outcome, and not a value of the store. */
@@ -166,6 +171,8 @@ export class StoreOperations {
       if (ok !== undefined) line['output'] = { ok };
       if (ok !== undefined && isImplied)
         this.readings.add(`the outcome of a ${String(op)} as its result`);
+      else if (ok !== undefined && isNumeric(output))
+        this.readings.add(`the result ${shown(output)} of a ${String(op)} as ${ok}`);
     } else if (this.isVersioned) {
       if (context.isLoose && !isRecord(output)) line['output'] = versionedOutput(line, context);
     } else if (READS.includes(String(op)) && (this.isPlain || this.readsValue(op))) {
@@ -230,6 +237,10 @@ export class StoreOperations {
 /** Returns true if the reader knows a field of this name in an output. */
 export function isResultField(name: string): boolean {
   return RESULT_FIELD.test(name) || ERROR_FIELDS.includes(name);
+}
+
+function plainName(op: unknown): string {
+  return String(op).toLowerCase().replace(/^:/, '');
 }
 
 function valueIn(output: unknown): unknown {

@@ -8,6 +8,9 @@ import { outcomeOfWord } from './outcomes.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
+/** The fields of a line that is being rewritten. */
+export type Line = Record<string, unknown>;
+
 /** The line of one operation. */
 export interface Row {
   readonly line: number;
@@ -122,6 +125,11 @@ export class Survey {
     if (role === 'version') return this.mapping.op !== 'op' || this.mapping.call !== 'call';
     if (role === 'value') return !values.some(isRecord);
     if (role !== 'outcome') return true;
-    return (this.isBuiltIn && /^(outcome|status)$/i.test(name)) || hasOnlyOutcomes();
+    if (this.isBuiltIn && /^(outcome|status)$/i.test(name)) return true;
+    // A store may hold words such as "pending", which its reads then return.
+    const stored = new Set(this.valuesOf(this.mapping.value));
+    return (
+      hasOnlyOutcomes() && !values.some((one) => stored.has(one) && !/^ok$/i.test(String(one)))
+    );
   }
 }

@@ -1,0 +1,154 @@
+/** Combines the words, flags, errors and return time of a line into one outcome. */
+import { shown } from '../../model/excerpt.ts';
+import { isRecord } from '../../model/shape.ts';
+import { failureIn } from '../../reading/reported-failure.ts';
+import { ERROR_FIELDS } from '../flat-kv-line.ts';
+import {
+  flagNamed,
+  flagOf,
+  isNothing,
+  type Outcome,
+  outcomeIn,
+  outcomeOfWord,
+  SUCCESS_FLAG,
+} from './outcomes.ts';
+import type { StoreOperations } from './store-operations.ts';
+import type { Fields, Line, Row, Survey } from './survey.ts';
+
+type Entry = readonly [name: string, value: unknown];
+
+/** The largest 64-bit integers, which are the usual return time of an operation that timed out. */
+const NEVER = new Set([2 ** 63, 2 ** 64]);
+
+/** The return times that a recorder leaves in an operation that never returned. */
+const UNSET = new Set<unknown>([0, -1, '0001-01-01T00:00:00Z']);
+
+const TIMEOUT = /timed?.?out|deadline/i;
+
+const MEANINGS: Readonly<Record<Outcome, string>> = {
+  ok: 'success',
+  failed: 'no effect',
+  pending: 'pending',
+  absent: 'an absent key',
+};
+
+/** The facts about a whole file on which the outcomes of its lines depend. */
+export interface RecordedFile {
+  readonly survey: Survey;
+  /** Undefined for a user's model. */
+  readonly store: StoreOperations | undefined;
+  readonly isForeign: boolean;
+  /** The fields that are flags, such as `found` or `ok`. */
+  readonly flags: readonly string[];
+  /** Receives a phrase for each interpretation, such as `"info" as pending`. */
+  readonly readings: Set<string>;
+}
+
+/**
+ * Returns the outcome of an operation. An unknown outcome overrides the others.
+ * @param line - the row's fields under Faultlab's names
+ * @param isLoose - true if the result may follow the conventions of other recorders
+ */
+export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boolean): Outcome {
+  const { survey, store, isForeign, flags, readings } = file;
+  const { fields } = row;
+  const { outcome: outcomeName } = survey.mapping;
+  const found = new Set<Outcome>();
+  const note = (text: string, outcome: Outcome | undefined): void => {
+    if (outcome === undefined) return;
+    found.add(outcome);
+    if (outcome !== 'ok') readings.add(`${text} as ${MEANINGS[outcome]}`);
+  };
+  const { output, call, return: end } = line;
+  const nested = isRecord(output) && store !== undefined ? output : {};
+  const outer = [...flags, ...ERROR_FIELDS].map((name): Entry => [name, fields[name]]);
+  const entries = [...outer, ...Object.entries(nested)];
+  const isPut = store?.isPut(row) === true;
+  const meaningOf = isPut && store.isPlain ? outcomeOfPut : outcomeOfWord;
+
+  const words = [
+    ...(outcomeName === undefined ? [] : [fields[outcomeName]]),
+    ...(isLoose ? [nested[outcomeIn(nested)], store?.statusIn(line)] : []),
+  ].filter((word) => (word ?? '') !== '');
+  for (const word of words) note(shown(word), meaningOf(word));
+  for (const flag of flagsFor('pending', entries)) note(flag, 'pending');
+  const errors = entries.filter(
+    ([name, error]) => ERROR_FIELDS.includes(name) && failureIn({ error }, {}) !== undefined,
+  );
+  for (const [name, error] of errors) {
+    // Many recorders call every error a failure, although a request may outlive its timeout.
+    if (found.has('failed')) {
+      if (TIMEOUT.test(String(error))) note(`a timeout in ${shown(name)}`, 'pending');
+    } else if (isForeign && store?.isPlain === true) {
+      if (meaningOf(error) === 'absent') note(shown(error), 'absent');
+      // A store without versions has no result for an error, which may follow the effect.
+      else if (!found.has('absent')) note(`an error in ${shown(name)}`, 'pending');
+    }
+  }
+  const isUnset = isForeign && UNSET.has(end) && !(Number(call) <= Number(end));
+  if (isUnset || NEVER.has(Number(end))) note(`the return time ${String(end)}`, 'pending');
+  if (found.has('pending')) return 'pending';
+  if (found.has('failed') && store?.hasRejection(line, isForeign) !== true) return 'failed';
+
+  const unclear = words.filter((word) => meaningOf(word) === undefined).map(shown);
+  // For a `cas` without another result, false means that the comparison has failed.
+  const returnsFlag = store?.returnsFlag(line) === true;
+  const isExplained =
+    end == null || found.has('absent') || !store || (returnsFlag && (output ?? '') === '');
+  for (const [name, value] of isExplained ? [] : isLoose && !returnsFlag ? entries : outer) {
+    if (!isFalseSuccess([name, value])) continue;
+    unclear.push(`${shown(name)}: ${shown(value)}`);
+    // If the file is accepted nevertheless, the reader has its own rule for this flag.
+    line[name] = fields[name];
+  }
+  if (unclear[0] !== undefined)
+    survey.doubts.add(row.line, unclearProblem(unclear[0], outcomeName));
+  // A recorder also leaves `found` false in a put, and in an operation that has failed.
+  const hasFailed =
+    unclear.length > 0 ||
+    entries.some(isFalseSuccess) ||
+    errors.some(([, error]) => meaningOf(error) !== 'absent');
+  if (!isPut && !hasFailed && end != null) {
+    for (const flag of [...flagsFor('absent', entries), ...omittedFound(file, fields)])
+      note(flag, 'absent');
+  }
+  return found.has('absent') ? 'absent' : 'ok';
+}
+
+/** A put in a plain store may return nothing, but it cannot miss its key. */
+function outcomeOfPut(word: unknown): Outcome | undefined {
+  const outcome = outcomeOfWord(word);
+  if (outcome !== 'absent') return outcome;
+  return isNothing(word) ? 'ok' : undefined;
+}
+
+/** Returns the flags that report an outcome, each in the form `"found": false`. */
+function flagsFor(outcome: Outcome, entries: readonly Entry[]): string[] {
+  return entries.flatMap(([name, value]) => {
+    const flag = flagNamed(name);
+    const isSet = flag?.outcome === outcome && flagOf(value) === flag.value;
+    return isSet ? `${shown(name)}: ${shown(value)}` : [];
+  });
+}
+
+function unclearProblem(text: string, outcomeName: string = 'outcome'): string {
+  return (
+    `${text} does not say whether the operation took effect. Write ${shown(outcomeName)}: "ok" if ` +
+    'it did, "fail" if it did not, or "unknown" if it may have'
+  );
+}
+
+function isFalseSuccess([name, value]: Entry): boolean {
+  return SUCCESS_FLAG.test(name) && flagOf(value) === false;
+}
+
+/** Names each flag such as `found` that a line without a value lacks. Go can omit a false flag. */
+function omittedFound({ survey, flags }: RecordedFile, fields: Fields): string[] {
+  const { value = 'value', output = 'output' } = survey.mapping;
+  return flags.flatMap((name) => {
+    const flag = flagNamed(name);
+    const isFound = flag?.outcome === 'absent' && !flag.value;
+    const isOmitted = isFound && [name, value, output].every((one) => fields[one] === undefined);
+    return isOmitted ? `a missing ${shown(name)}` : [];
+  });
+}
