@@ -163,3 +163,21 @@ test('an outage that starts when a fault ends is attributed to that end', async 
     /follower@2s..5s: no answer for [\d.]+ ms, and for \d{3} ms after it ended$/m,
   );
 });
+
+test('the outage of a fault is not attributed to one that has just ended', async () => {
+  const crash = ['follower@1s..2s', 'leader@2s..4s'];
+  const { result } = await runExperiment('raft', { ...SMALL, crash, time: '4s' });
+
+  expect(result.measured!.recoveries.map((one) => one.outageAtEndMs)).toEqual([
+    undefined,
+    undefined,
+  ]);
+});
+
+test('a cut does not hide a random loss from the report', async () => {
+  const run = await runExperiment('raft', { ...SMALL, cut: 's0:s1', loss: '40%', time: '3s' });
+
+  expect(passText(run, 200)).toContain(
+    'all messages from s0 to s1 and 40% of the messages were lost',
+  );
+});

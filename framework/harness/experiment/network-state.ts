@@ -30,10 +30,7 @@ export function networkStateOf(
 ): NetworkState {
   const faults = active.filter(isNetworkFault);
   const losses = faults.filter((fault) => fault.kind === 'loss');
-  const lossPpm = losses.reduce(
-    (total, { ppm }) => total + ppm - Math.round((total * ppm) / MILLION),
-    Math.max(profile.requestLossPpm, profile.replyLossPpm),
-  );
+  const lossPpm = combinedPpm(losses, profile);
   const delayMs = profile.requestDelayMs[1] + 2 * (latencyMs + longestDelayMs(faults));
   const isWithin = (limits: ToleratedFaults | ToleratedFaults['slowNetwork']): boolean =>
     limits !== undefined &&
@@ -46,10 +43,15 @@ export function networkStateOf(
   // style of profile has rare long latencies, which `delayMs` does not cover.
   const isSlow =
     isWithin(tolerance.slowNetwork) && faults.every(isEverywhere) && profile.style === 'labrpc';
-  const share = `${lossPpm / 10_000}%`;
-  const lost = losses.every(isEverywhere) ? `${share} of the` : `up to ${share} of some nodes'`;
   const cuts = losses.filter(({ ppm, from, to }) => ppm === MILLION && (from ?? to) !== undefined);
-  const messages = cuts.map((cut) => describeShare(cut)).join(' and ') || `${lost} messages`;
+  const shares = losses.filter((one) => !cuts.includes(one));
+  const sharePpm = combinedPpm(shares, profile);
+  const share = `${sharePpm / 10_000}%`;
+  const lost = shares.every(isEverywhere) ? `${share} of the` : `up to ${share} of some nodes'`;
+  const messages = [
+    ...cuts.map((cut) => describeShare(cut)),
+    ...(sharePpm > 0 ? [`${lost} messages`] : []),
+  ].join(' and ');
   const lossText = losses.some(({ ppm }) => ppm > 0)
     ? `${messages} were lost`
     : `the network profile had a loss rate of ${share}`;
@@ -62,4 +64,12 @@ export function networkStateOf(
       profile.longReplyPpm > 0 && 'replies were seconds late',
     ].filter((text) => text !== false),
   };
+}
+
+/** Returns the share of messages that the profile or one of some faults loses. */
+function combinedPpm(losses: readonly { readonly ppm: number }[], profile: NetworkProfile): number {
+  return losses.reduce(
+    (total, { ppm }) => total + ppm - Math.round((total * ppm) / MILLION),
+    Math.max(profile.requestLossPpm, profile.replyLossPpm),
+  );
 }
