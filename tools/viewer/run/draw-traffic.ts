@@ -9,7 +9,8 @@ const COLUMN_PX = 4;
 const BAR_PX = 18;
 
 export const TRAFFIC_LEGEND =
-  'Grey bars count the messages of a node that arrived, and red bars those that were lost. Zoom in for arrows.';
+  'Grey bars count the messages of a node that arrived, and red bars those that were lost. ' +
+  'Zoom in for arrows.';
 
 /** Draws the messages from and to each node: above its line if they arrived, and below if not. */
 export function drawTraffic(diagram: DiagramFrame): void {
