@@ -10,7 +10,7 @@ func (rf *Raft) persist() {}
 func (rf *Raft) Snapshot(index int, snapshot []byte) {}
 `;
 
-test('names each unwritten part once, unless only earlier parts are tested', () => {
+test('names each unwritten part once, unless no test depends on it', () => {
   const module = findModule(withFiles(fixedLeader, { 'raft1/raft.go': END_OF_3B }));
   const linesFor = (...parts: string[]): string[] =>
     unwrittenLines(
@@ -23,4 +23,6 @@ test('names each unwritten part once, unless only earlier parts are tested', () 
     expect.stringMatching(/lab 3C is not written yet \(.*raft\.go:3\)$/),
     expect.stringMatching(/lab 3D is not written yet \(.*raft\.go:4\)$/),
   ]);
+  expect(linesFor('4A', '4B')).toEqual([expect.stringContaining('lab 3C')]);
+  expect([linesFor('4C'), linesFor('5A')].map((lines) => lines.length)).toEqual([2, 2]);
 });
