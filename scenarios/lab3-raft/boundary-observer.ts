@@ -54,7 +54,7 @@ export function observerHost(
   { isDurable, hasOwnFiles }: { readonly isDurable: boolean; readonly hasOwnFiles: boolean },
 ): ObserverHost | undefined {
   if (hasCourseRules(t.params)) return undefined;
-  if (hasOwnFiles) t.skipCheck("Raft's use of the persister", 'the servers write their own files');
+  if (hasOwnFiles) t.skipCheck("Raft's use of the persister", 'this run allows it to write files');
   const hasRestarted = (id: string): boolean => (t.world.machine(id).life?.incarnation ?? 0) > 1;
   const mustPersist = (): boolean => isDurable && !hasOwnFiles && ids.some(hasRestarted);
   return { t, hasOwnFiles, mustPersist, savable: new Map() };
