@@ -15,18 +15,21 @@ const WAITS_FOR_INDEX: readonly Change[] = [
 ];
 
 /** The paper's timeouts, with which a deposed leader's successor is often deposed too. */
-const params = { electionMs: '150..300', heartbeatMs: 50 };
+const PAPER_TIMEOUTS = { electionMs: '150..300', heartbeatMs: 50 };
 
 /** Returns the verdict of a run, or the check that has failed. */
 async function resultOf(name: string, changes: readonly Change[]): Promise<string> {
   const implementation = await loadChanged('examples/kvraft-async.ts', changes);
-  const { result } = await runScenario(registry.scenario(name), 1, { implementation, params });
+  const scenario = registry.scenario(name);
+  const params = 'electionMs' in scenario.params.shape ? PAPER_TIMEOUTS : {};
+  const { result } = await runScenario(scenario, 1, { implementation, params });
   return result.checkTitle ?? result.verdict;
 }
 
 describe('a server that may wait for the index of its request', () => {
-  test.each(['rsm/deposed-under-way', 'kvraft/each-rpc'])('passes %s', async (name) =>
-    expect(await resultOf(name, WAITS_FOR_INDEX)).toBe('pass'),
+  test.each(['rsm/deposed-under-way', 'rsm/any-raft', 'kvraft/each-rpc'])(
+    'passes %s',
+    async (name) => expect(await resultOf(name, WAITS_FOR_INDEX)).toBe('pass'),
   );
 
   test('fails if it still waits after another entry has taken that index', async () => {
