@@ -8,7 +8,7 @@ const COLUMN_PX = 4;
 /** The maximum height of a bar, in px. */
 const BAR_PX = 18;
 
-export const TRAFFIC_LEGEND =
+export const TRAFFIC_LEGEND: string =
   'Grey bars count the messages of a node that arrived, and red bars those that were lost. ' +
   'Zoom in for arrows.';
 
