@@ -1,6 +1,6 @@
 /** The table that maps the field names of other recorders to those of a flat operation. */
 
-/** What a field means. It is also the field's name in a flat operation. */
+/** The meaning of a field, which is also the field's name in a flat operation. */
 export type Role = 'client' | 'call' | 'return' | 'outcome' | 'output' | InputRole;
 type InputRole = 'op' | 'key' | 'value' | 'version' | 'from' | 'to';
 

@@ -23,7 +23,7 @@ const PLAIN_MODELS = ['register', 'cas-register', 'append'];
 /** The fields of a result, for which Go writes names such as `Value` if they have no JSON tag. */
 const RESULT_FIELD = /^(values?|version|ok|success|status|outcome|index|present|changed)$/i;
 
-/** What the rest of a line says about its result. */
+/** The other facts of a line that decide how its result is read. */
 interface ResultContext {
   readonly isAbsent: boolean;
   /** True if the result may follow the conventions of other recorders. */
