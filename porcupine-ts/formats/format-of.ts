@@ -29,7 +29,7 @@ export function formatOf(text: string): HistoryFormat {
   return lines.some(startsLikeTextbook) ? 'textbook' : 'jsonl';
 }
 
-/** Returns true if JSON objects have both times of an operation, and no event that Jepsen writes. */
+/** Returns true if JSON objects have both times of an operation, and no event of Jepsen's. */
 function hasIntervals(start: string): boolean {
   const names = Array.from(start.matchAll(/"(\w+)"\s*:/g), ([, name]) => name!);
   if (names.includes('f') || /:\s*":?invoke"/.test(start) || TRANSACTION.test(start)) return false;

@@ -133,8 +133,9 @@ function flagsFor(outcome: Outcome, entries: readonly Entry[]): string[] {
 
 function unclearProblem(text: string, outcomeName: string = 'outcome'): string {
   return (
-    `${text} does not say whether the operation took effect. Write ${shown(outcomeName)}: "ok" if ` +
-    'it did, "fail" if it did not, or "unknown" if it may have'
+    `${text} does not say whether the operation took effect. ` +
+    `Write ${shown(outcomeName)}: "ok" if it did, "fail" if it did not, ` +
+    'or "unknown" if it may have'
   );
 }
 
