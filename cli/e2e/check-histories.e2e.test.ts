@@ -99,7 +99,7 @@ describe('a small history', () => {
     ['', [write(1, { call: undefined, t0: 0 })], 64, 'as in {client, call, return, op'],
     ['', [write(1), { op: 'Peek' }], 64, 'line 2: unknown operation "Peek"'],
     ['', [write(1), read('timeout')], 64, 'line 2: output: expected an object'],
-    ['', [write(1), read(undefined, { value: 0, got: 1 })], 64, 'line 2: output: expected'],
+    ['', [write(1), read(undefined, { value: 0, got: 1 })], 0, 'read "got" as output'],
     [' --model register', [write(1), write(2), read({ value: 1 })], 1, 'VIOLATION'],
     [' --model counter', [read(null), { op: 'add', delta: 1 }], 0, 'line 1: a read of nil or null'],
   ])('is not failed by a guess:%s %j', async (options, operations, code, text) => {
