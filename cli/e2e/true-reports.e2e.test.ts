@@ -49,12 +49,12 @@ test('--field accepts the path of a file as a timeline prints it', async () => {
 });
 
 test('a pass describes a fault as a timeline does, with its end', async () => {
-  const cut = { id: 'deaf', kind: 'cut', atMs: 100, untilMs: 900, to: 's1' };
+  const cut = { id: 'deaf', kind: 'cut', atMs: 700, untilMs: 900, to: 's1' };
   writeFileSync(path.join(cwd, 'faults.json'), JSON.stringify([cut]));
   const text = 'cut all requests to s1, and the replies to them';
 
   expect(await outputOf('run raft/initial-election --faults faults.json')).toContain(
-    `${text} from 0.1 s to 0.9 s`,
+    `${text} from 0.7 s to 0.9 s`,
   );
   expect(await outputOf('replay .faultlab/latest --grep cut')).toContain(`${text}, until 0.900`);
 });
