@@ -1,25 +1,35 @@
-import { type Env, LaterReply, pack, partsOfPlan, type Peer, UNKNOWN } from '../sim/index.ts';
-import { type Apply, CommandTooLarge, type MakeRaft, type Raft } from './contract.ts';
+import { type Env, LaterReply, pack, type Peer, UNKNOWN } from '../sim/index.ts';
+import { type Apply, CommandTooLarge, type Raft } from './contract.ts';
 import { Core } from './core/core.ts';
 import type { Effects } from './core/effects.ts';
 import type { Input } from './core/input.ts';
 import type { Method, Request, Rpcs } from './core/messages.ts';
-import { type Rules, rules as correctRules } from './core/rules.ts';
-import * as senders from './core/sending.ts';
+import type { Rules } from './core/rules.ts';
 import type { Durable } from './core/state.ts';
 import type { FlowControl } from './core/step.ts';
 import { Outbox } from './outbox.ts';
-import { type Ports, ports as correctPorts } from './ports.ts';
+import type { Ports } from './ports.ts';
 import type { Storage } from './storage/storage.ts';
 
 /** Maximum size of a command for {@link Raft.start}, in bytes of the message encoding. */
 const MAX_COMMAND_BYTES = 1 << 20;
 
+interface ServerOptions {
+  /** All servers of the cluster. This server is `peers[me]`. */
+  readonly peers: readonly Peer[];
+  readonly me: number;
+  readonly apply: Apply;
+  readonly storage: Storage;
+  readonly rules: Rules;
+  readonly ports: Ports;
+  readonly flow: FlowControl | undefined;
+}
+
 /**
  * A Raft server, which connects the Raft core (a pure state machine) to a clock, a network, a disk
  * and a service. It holds back outgoing messages until all earlier state changes are durable.
  */
-class Server {
+export class Server {
   private readonly env: Env;
   private readonly peers: readonly Peer[];
   private readonly apply: Apply;
@@ -32,21 +42,13 @@ class Server {
   /** For how many heartbeat intervals requests kept arriving during the last request's save. */
   private diskBeats = 0;
 
-  constructor(
-    env: Env,
-    peers: readonly Peer[],
-    me: number,
-    apply: Apply,
-    parts: Parts & { readonly openStorage: (ports: Ports) => Storage },
-  ) {
-    const lab = { rules: correctRules, senders };
-    const { rules, ports, flow } = partsOfPlan<ServerParts>(env, { ...parts, lab });
+  constructor(env: Env, { peers, me, apply, storage, rules, ports, flow }: ServerOptions) {
     this.env = env;
     this.peers = peers;
     this.apply = apply;
     this.ports = ports;
-    this.storage = parts.openStorage(ports);
-    this.core = new Core(rules, me, peers.length, this.storage.recover(), flow);
+    this.storage = storage;
+    this.core = new Core(rules, me, peers.length, storage.recover(), flow);
     this.restartElectionTimer();
     this.watchElectionTimer();
   }
@@ -170,44 +172,5 @@ function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/**
- * The replaceable parts of a Raft server: its protocol decisions (`rules`) and its I/O (`ports`).
- */
-export interface Parts {
-  readonly rules: Rules;
-  readonly ports: Ports;
-}
-
-/** The parts with which a server starts. */
-export interface ServerParts extends Parts {
-  /** The code of this lab, from which a stored plan builds the parts that it replaces. */
-  readonly lab: { readonly rules: Rules; readonly senders: typeof senders };
-  /** Default: the flow control of core/flow.ts. */
-  readonly flow?: FlowControl;
-}
-
-/**
- * Builds a Raft from protocol decisions (`rules`) and I/O functions (`ports`). The result stores
- * its state through a `Persister`. Its `onDisk` variant writes to the node's disk directly.
- */
-export function raftOf({ rules, ports }: Parts): MakeRaft & Parts {
-  const make: MakeRaft = (env, peers, me, persister, apply) => {
-    const openStorage = (planned: Ports): Storage => planned.storage(persister, env);
-    return new Server(env, peers, me, apply, { rules, ports, openStorage }).raft;
-  };
-  const onDisk: MakeRaft = (env, peers, me, _persister, apply) => {
-    const openStorage = (planned: Ports): Storage => planned.storageOnDisk(env);
-    return new Server(env, peers, me, apply, { rules, ports, openStorage }).raft;
-  };
-  const isSynchronous = true;
-  const onDiskVariant = Object.assign(onDisk, { isSynchronous });
-  // A scenario builds the same Raft with other settings. `self` tells it from a wrapper's copy.
-  const origin = { rules, ports, build: raftOf, self: make };
-  return Object.assign(make, { isSynchronous, onDisk: onDiskVariant, ...origin });
-}
-
-/** The reference Raft. */
-export const makeRaft: MakeRaft & Parts = raftOf({
-  rules: correctRules,
-  ports: correctPorts,
-});
+// This export lets `--impl raft/server.ts` find the Raft.
+export { makeRaft, raftOf } from './make-raft.ts';

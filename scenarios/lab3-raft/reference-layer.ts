@@ -9,9 +9,10 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/storage/',
     'raft/applier.ts',
     'raft/checking/log-view.ts',
+    'raft/make-raft.ts',
     'raft/outbox.ts',
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '65584c8697d7',
+  hash: 'd52a8950ee62',
 };

@@ -8,7 +8,7 @@ import * as senders from '../../raft/core/sending.ts';
 import type { Progress } from '../../raft/core/state.ts';
 import type { FlowControl, Step } from '../../raft/core/step.ts';
 import type { Ports } from '../../raft/ports.ts';
-import type { ServerParts } from '../../raft/server.ts';
+import type { ServerParts } from '../../raft/make-raft.ts';
 import { type Env, runPredates } from '../../sim/index.ts';
 
 /** Returns the parts with which a server runs its plan. A new plan changes none of them. */
