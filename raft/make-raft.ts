@@ -4,6 +4,7 @@ import type { MakeRaft, Persister } from './contract.ts';
 import { type Rules, rules as correctRules } from './core/rules.ts';
 import * as senders from './core/sending.ts';
 import type { FlowControl } from './core/step.ts';
+import { rebuildable, synchronous } from './factory.ts';
 import { type Ports, ports as correctPorts } from './ports.ts';
 import { Server } from './server.ts';
 import type { Storage } from './storage/storage.ts';
@@ -25,13 +26,12 @@ export interface ServerParts extends Parts {
 type OpenStorage = (ports: Ports, env: Env, persister: Persister) => Storage;
 
 function factoryOf(parts: Parts, openStorage: OpenStorage): MakeRaft {
-  const make: MakeRaft = (env, peers, me, persister, apply) => {
+  return synchronous<MakeRaft>((env, peers, me, persister, apply) => {
     const lab = { rules: correctRules, senders };
     const { rules, ports, flow } = partsOfPlan<ServerParts>(env, { ...parts, lab });
     const storage = openStorage(ports, env, persister);
     return new Server(env, { peers, me, apply, storage, rules, ports, flow }).raft;
-  };
-  return Object.assign(make, { isSynchronous: true });
+  });
 }
 
 /**
@@ -42,7 +42,7 @@ export function raftOf({ rules, ports }: Parts): MakeRaft & Parts {
   const parts = { rules, ports };
   const make = factoryOf(parts, (ports, env, persister) => ports.storage(persister, env));
   const onDisk = factoryOf(parts, (ports, env) => ports.storageOnDisk(env));
-  return Object.assign(make, { ...parts, onDisk, build: raftOf, self: make });
+  return rebuildable(make, raftOf, { ...parts, onDisk });
 }
 
 /** The reference Raft. */

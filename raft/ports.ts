@@ -2,6 +2,7 @@ import type { Env, Peer } from '../sim/index.ts';
 import type { Apply, ApplyMessage, Persister } from './contract.ts';
 import type { Changes } from './core/effects.ts';
 import type { Durable } from './core/state.ts';
+import { withTimes } from './factory.ts';
 import { diskStorage } from './storage/disk-storage.ts';
 import { persisterStorage } from './storage/persister-storage.ts';
 import type { Storage } from './storage/storage.ts';
@@ -43,9 +44,9 @@ export interface Ports {
  */
 export const ELECTION_TIMEOUT_MS = [400, 800] as const;
 
-/** Returns a port that draws timeouts from a range, which a scenario can read as `rangeMs`. */
+/** Returns a port that draws timeouts from a range. */
 export function timeoutsBetween(rangeMs: readonly [number, number]): Ports['electionTimeoutMs'] {
-  return Object.assign(({ random }: Env) => random.between(...rangeMs), { rangeMs });
+  return withTimes(({ random }: Env) => random.between(...rangeMs), { rangeMs });
 }
 
 /** The reference Raft's side effects and timing: storage, RPCs, applying entries and timeouts. */

@@ -6,6 +6,7 @@ import {
   replicatedClerkRules,
 } from '../kvsrv/index.ts';
 import { callServer } from '../kvsrv/replicated/clerk.ts';
+import { rebuildable } from '../raft/factory.ts';
 import type { Env, Peer } from '../sim/index.ts';
 import type { GivesUp, GroupClerk, MakeGroupClerk, Tried } from './contract.ts';
 
@@ -53,8 +54,7 @@ export function groupClerk(
       deleteShard: (args, givesUp = never) => ask('deleteShard', args, givesUp),
     };
   };
-  // A scenario reads the parts in order to build the same clerk with other settings.
-  return Object.assign(make, { rules, ports, search, build: groupClerk, self: make });
+  return rebuildable(make, groupClerk, { rules, ports, search });
 }
 
 /** Creates the reference clerk that sends requests to the servers of one shard group. */

@@ -1,4 +1,5 @@
 import { throughTheLog } from '../kvsrv/index.ts';
+import { synchronous } from '../raft/factory.ts';
 import type { Rsm, StateMachine } from '../raft/index.ts';
 import type { Env } from '../sim/index.ts';
 import type { GroupView, MakeShardGroup, ShardGroupHost } from './contract.ts';
@@ -42,7 +43,7 @@ export function shardGroup(rules: GroupRules, ports: GroupPorts): MakeShardGroup
       view: () => machine,
     };
   };
-  return Object.assign(make, { isSynchronous: true });
+  return synchronous(make);
 }
 
 /** Creates one server of the reference implementation of a shard group. */

@@ -1,3 +1,4 @@
+import { synchronous } from '../../raft/factory.ts';
 import {
   CommandTooLarge,
   type Rsm,
@@ -52,7 +53,7 @@ export function replicatedKvServer(ports: ReplicatedServerPorts): MakeReplicated
       getState: () => rsm.getState(),
     };
   };
-  return Object.assign(make, { isSynchronous: true });
+  return synchronous(make);
 }
 
 /** Creates one server of the reference implementation of lab 4's replicated key/value service. */

@@ -1,4 +1,5 @@
 import { type Env, pack, worldKeyOf } from '../../sim/index.ts';
+import { synchronous } from '../factory.ts';
 import type { MakeRsm, Rsm, RsmHost, StateMachine, SubmitResult } from './contract.ts';
 import { Replica } from './replica.ts';
 
@@ -59,5 +60,5 @@ export function perfectRsm(latencyMs: number): MakeRsm {
       handlers: {},
     };
   };
-  return Object.assign(make, { isSynchronous: true });
+  return synchronous(make);
 }

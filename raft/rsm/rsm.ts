@@ -1,6 +1,7 @@
 import type { Env } from '../../sim/index.ts';
 import { applier } from '../applier.ts';
 import type { ApplyMessage, Raft } from '../contract.ts';
+import { synchronous } from '../factory.ts';
 import type { MakeRsm, Rsm, RsmHost, StateMachine, SubmitResult } from './contract.ts';
 import { Replica } from './replica.ts';
 import { type RsmRules, rsmRules, type Waiting } from './rules.ts';
@@ -165,7 +166,7 @@ export function rsmOf(parts: RsmParts): MakeRsm {
       handlers: rsm.raft.handlers,
     };
   };
-  return Object.assign(make, { isSynchronous: true });
+  return synchronous(make);
 }
 
 /** The reference replicated state machine. */

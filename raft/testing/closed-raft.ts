@@ -1,4 +1,5 @@
 import type { MakeRaft, Raft } from '../contract.ts';
+import { synchronous } from '../factory.ts';
 
 /** Wraps a Raft so that it exposes no `view`, like a black-box implementation. */
 export function closedRaft(
@@ -15,5 +16,5 @@ export function closedRaft(
       ...change(raft),
     };
   };
-  return Object.assign(makeClosed, { isSynchronous: make.isSynchronous === true });
+  return synchronous(makeClosed, make.isSynchronous === true);
 }

@@ -1,4 +1,5 @@
 import type { Apply, Command, MakeRaft, StartResult } from '../contract.ts';
+import { synchronous } from '../factory.ts';
 
 /** A fake Raft that a test controls directly. It starts as the leader of term 1. */
 export class ScriptedRaft {
@@ -25,7 +26,7 @@ export class ScriptedRaft {
         handlers: { RequestVote: () => 'a vote' },
       };
     };
-    this.make = Object.assign(make, { isSynchronous });
+    this.make = synchronous(make, isSynchronous);
   }
 
   /** Starts a new term with a different leader. */

@@ -14,5 +14,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: 'd52a8950ee62',
+  hash: '95118aaaa0a2',
 };

@@ -8,7 +8,8 @@ import type {
 } from '../../kvsrv/index.ts';
 import { CALL_TIMEOUT_MS, callWithin } from '../../kvsrv/replicated/clerk.ts';
 import { leaderSearch } from '../../kvsrv/replicated/leader-search.ts';
-import type { GroupClerkPorts } from '../../shardkv/index.ts';
+import { type Rebuildable, timesOf } from '../../raft/factory.ts';
+import type { groupClerk, GroupClerkPorts } from '../../shardkv/index.ts';
 import { PlanError } from '../../sim/index.ts';
 import {
   noteReferenceTimeouts,
@@ -20,18 +21,15 @@ import { isBuiltFromParts } from '../../framework/harness/user-code/complete-lay
 
 type Run = Pick<Tester<unknown, unknown>, 'world' | 'params'>;
 
-/** The fields of a factory that `replicatedKvClerk` or `groupClerk` has built. */
-interface ClerkParts {
-  readonly rules: ReplicatedClerkRules;
-  readonly ports: GroupClerkPorts;
-  readonly search: LeaderSearch;
-  /** The function that has built it, which may belong to another checkout. */
-  build(rules: ReplicatedClerkRules, ports: GroupClerkPorts, search: LeaderSearch): object;
-}
+/** A factory that `groupClerk` has built, or `replicatedKvClerk`, which takes the same parts. */
+type BuiltClerk = Rebuildable<
+  { rules: ReplicatedClerkRules; ports: GroupClerkPorts; search: LeaderSearch },
+  typeof groupClerk
+>;
 
-const hasParts = (make: object): make is ClerkParts => isBuiltFromParts(make);
+const hasParts = (make: object): make is BuiltClerk => isBuiltFromParts(make);
 const hasReferenceTimeout = (make: object): boolean =>
-  hasParts(make) && Reflect.get(make.ports.call, 'timeoutMs') === CALL_TIMEOUT_MS;
+  hasParts(make) && timesOf(make.ports.call).timeoutMs === CALL_TIMEOUT_MS;
 
 /** Returns the timeout of a run's clerk, as `--set` spells it, if it is known. */
 export function clerkTimingOf(t: Run): Record<string, number> {

@@ -1,3 +1,4 @@
+import { synchronous } from '../../raft/factory.ts';
 import type { MakeShardGroup } from '../contract.ts';
 
 /** Wraps a group's servers so that they expose no `view`, like a black-box implementation. */
@@ -6,5 +7,5 @@ export function closedGroup(make: MakeShardGroup): MakeShardGroup {
     const { handlers, getState } = make(env, host);
     return { handlers, getState };
   };
-  return Object.assign(closed, { isSynchronous: make.isSynchronous === true });
+  return synchronous(closed, make.isSynchronous === true);
 }

@@ -6,10 +6,7 @@ export type Contract = readonly string[];
 
 type Make = (...args: never[]) => unknown;
 
-/**
- * Returns true for a factory that a lab has built from rules and ports, as `raftOf` does. A wrapper
- * that has copied the factory's fields is not one, and building it again would drop the wrapper.
- */
+/** Returns true for a `Rebuildable` factory (raft/factory.ts), but not for a wrapper of one. */
 export function isBuiltFromParts(make: object): boolean {
   return 'self' in make && make.self === make;
 }
