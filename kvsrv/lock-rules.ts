@@ -26,7 +26,6 @@ export interface LockRules {
 /** The value of a lock that is not held. */
 export const FREE = '';
 
-/** The reference lock's rules for naming its key and interpreting the results of gets and puts. */
 export const lockRules: LockRules = {
   keyOf: (name) => `lock/${name}`,
   holderId: (token) => token,

@@ -11,7 +11,6 @@ export interface LockPorts {
   backOff(env: Env, looked: number): Promise<void>;
 }
 
-/** The reference lock's backoff between attempts to acquire it. */
 export const lockPorts: LockPorts = {
   // Randomised exponential backoff, so that waiters neither retry in lockstep nor flood the server.
   backOff: (env, looked) => env.sleep(env.random.between(1, 2 << Math.min(looked, DOUBLINGS))),

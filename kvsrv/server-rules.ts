@@ -15,9 +15,6 @@ export interface ServerRules {
   answerGet(entry: Entry | undefined): GetReply;
 }
 
-/**
- * The reference key/value server's rules for accepting puts, updating versions and serving gets.
- */
 export const serverRules: ServerRules = {
   judgePut(entry, { version }) {
     if (entry === undefined) return version === 0 ? 'OK' : 'ErrNoKey';

@@ -72,5 +72,4 @@ export function coordinatorOf(
   };
 }
 
-/** The reference coordinator. */
 export const makeCoordinator: MakeCoordinator = coordinatorOf(coordinatorRules);

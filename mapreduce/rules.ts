@@ -61,10 +61,6 @@ export interface CoordinatorRules {
 /** A task gets a backup attempt once it has run this many times as long as the median task. */
 const STRAGGLER_FACTOR = 1.5;
 
-/**
- * The reference coordinator's rules for starting the reduce phase, expiring and accepting attempts,
- * starting backup tasks and ending the job.
- */
 export const coordinatorRules: CoordinatorRules = {
   mayReduce: ({ total, completed }) => completed === total,
   hasExpired: ({ sinceMs }, nowMs, expiryMs) => nowMs - sinceMs >= expiryMs,

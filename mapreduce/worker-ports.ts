@@ -33,7 +33,6 @@ export interface WorkerPorts {
 /** Number of attempts to fetch from a node before its map outputs are reported as lost. */
 const MAX_FETCH_ATTEMPTS = 5;
 
-/** The reference worker's retry settings and I/O, such as storing and fetching map output. */
 export const workerPorts: WorkerPorts = {
   waitMs: (env) => env.random.between(50, 150),
   patience: 20,

@@ -144,5 +144,4 @@ export function workerOf(ports: WorkerPorts): MakeWorker {
   return (env, host, app) => new Worker(env, host, app, ports).work();
 }
 
-/** The reference worker. */
 export const makeWorker: MakeWorker = workerOf(workerPorts);

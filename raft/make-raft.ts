@@ -45,5 +45,4 @@ export function raftOf({ rules, ports }: Parts): MakeRaft & Parts {
   return rebuildable(make, raftOf, { ...parts, onDisk });
 }
 
-/** The reference Raft. */
 export const makeRaft: MakeRaft & Parts = raftOf({ rules: correctRules, ports: correctPorts });

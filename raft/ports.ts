@@ -49,7 +49,6 @@ export function timeoutsBetween(rangeMs: readonly [number, number]): Ports['elec
   return withTimes(({ random }: Env) => random.between(...rangeMs), { rangeMs });
 }
 
-/** The reference Raft's side effects and timing: storage, RPCs, applying entries and timeouts. */
 export const ports: Ports = {
   persist: (_env, storage, changes, whole, done) => storage.persist(changes, whole, done),
   storage: persisterStorage,

@@ -55,9 +55,6 @@ export interface CtrlerRules {
   mayReplace(current: ShardConfig | undefined, config: ShardConfig): boolean;
 }
 
-/**
- * The reference shard controller's decisions, such as whether it may claim a configuration number.
- */
 export const ctrlerRules: CtrlerRules = {
   // A controller claims a configuration number by writing the key `next` with a versioned put, so
   // only one configuration can get each number. Two controllers may both work on the same

@@ -60,7 +60,6 @@ export interface CtrlerPorts {
   moveOne(env: Env, move: Move, steps: Steps): Promise<void>;
 }
 
-/** The reference shard controller's procedures for moving shards between groups. */
 export const ctrlerPorts: CtrlerPorts = {
   // Move all shards concurrently, so that a group that is down only delays its own shards.
   moveAll: async (_env, moves, moveOne) => {

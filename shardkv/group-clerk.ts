@@ -24,7 +24,6 @@ export interface GroupClerkPorts {
   pause(env: Env, rounds: number): Promise<void>;
 }
 
-/** The reference group clerk's side effects: calls with a timeout, and pauses between rounds. */
 export const groupClerkPorts: GroupClerkPorts = {
   call: callServer,
   pause: replicatedClerkPorts.pause,

@@ -54,7 +54,6 @@ type Row = readonly [
   ...arriving: Arriving[],
 ];
 
-/** The reference shard group's rules for serving, freezing, installing and deleting shards. */
 export const groupRules: GroupRules = {
   ...serverRules,
 

@@ -12,9 +12,6 @@ export interface GroupPorts {
   submit(rsm: Rsm, request: GroupRequest, machine: GroupMachine): unknown;
 }
 
-/**
- * The reference shard group's function for submitting requests, all of which go through the log.
- */
 export const groupPorts: GroupPorts = {
   // Gets and shard moves also go through the log, so that they are ordered with respect to puts.
   submit: (rsm, request) => throughTheLog(rsm, request),

@@ -29,9 +29,6 @@ export interface ShardClerkRules extends ClerkRules {
   carriedOver(before: number, here: number): number;
 }
 
-/**
- * The reference shard clerk's rules for the result of a put, including one retried at a new group.
- */
 export const shardClerkRules: ShardClerkRules = {
   ...clerkRules,
   // Keep counting the uncertain attempts at earlier groups. If the old owner executed the put, the
@@ -48,7 +45,6 @@ export interface ShardClerkPorts {
   pause(env: Env, rounds: number): Promise<void>;
 }
 
-/** The reference shard clerk's pause between retries. */
 export const shardClerkPorts: ShardClerkPorts = {
   // Retry without a pause the first time. The first failure usually means that the clerk's
   // configuration is stale, and reading the configuration again fixes that.

@@ -12,7 +12,6 @@ export interface KvMachineRules extends ServerRules {
   entriesOf(snapshot: string): Map<string, Entry>;
 }
 
-/** The reference key/value state machine's rules for gets, puts and the snapshot format. */
 export const kvMachineRules: KvMachineRules = {
   ...serverRules,
   // Include the versions. Without them, a stale put could succeed after a restore.

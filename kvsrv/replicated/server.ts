@@ -17,10 +17,6 @@ export interface ReplicatedServerPorts {
   submit(rsm: Rsm, request: KvRequest): unknown;
 }
 
-/**
- * The reference replicated server's functions for creating its state machine and submitting
- * requests to the log.
- */
 export const replicatedServerPorts: ReplicatedServerPorts = {
   machine: () => kvMachine(kvMachineRules),
   // Reads go through the log too. A deposed leader may not know that it is deposed, and a new

@@ -76,7 +76,6 @@ export interface Rules {
 /** The maximum number of vote requests that a candidate sends to one server in one term. */
 const MAX_VOTE_REQUESTS = 25;
 
-/** The reference Raft's protocol decisions, such as when to adopt a term or grant a vote. */
 export const rules: Rules = {
   // "If RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
   // follower" (Figure 2, all servers).

@@ -27,7 +27,6 @@ export interface RsmPorts {
   compact(raft: Raft, replica: Replica): void;
 }
 
-/** The reference replicated state machine's steps for starting a request and compacting the log. */
 export const rsmPorts: RsmPorts = {
   start(_env, start, wait) {
     const waiting = start();
@@ -169,5 +168,4 @@ export function rsmOf(parts: RsmParts): MakeRsm {
   return synchronous(make);
 }
 
-/** The reference replicated state machine. */
 export const makeRsm: MakeRsm = rsmOf({ rules: rsmRules, ports: rsmPorts });

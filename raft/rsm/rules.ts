@@ -39,10 +39,6 @@ export interface RsmRules {
   acceptsSnapshot(lastApplied: number, index: number): boolean;
 }
 
-/**
- * The reference replicated state machine's rules for matching requests to applied entries,
- * detecting lost leadership and deciding when to take a snapshot.
- */
 export const rsmRules: RsmRules = {
   // An index can be reused, by another leader or by this server in a later term. Only the id
   // identifies a request.
