@@ -7,18 +7,12 @@ import type { Streams } from '../random/streams.ts';
 import { Counters } from './counters.ts';
 import { laterHandler, type Endpoint, type MessageHandler } from './endpoint.ts';
 import type { Fate } from './fate.ts';
+import { FateDecider } from './fate-decider.ts';
 import { Message, type Flight } from './flight.ts';
 import type { InTransit } from './in-transit.ts';
 import { Lane, Link } from './link.ts';
 import { LinkRules, type LinkRule } from './link-rules.ts';
-import {
-  forceFate,
-  Overrides,
-  toOverride,
-  undoesFaults,
-  type Interceptor,
-  type MessageOverride,
-} from './override.ts';
+import { Overrides, type Interceptor, type MessageOverride } from './override.ts';
 import { isUnchanged, pack, recorded, weighted, type Payload } from './payload.ts';
 import { profileByName, type NetworkProfile } from './profile.ts';
 import type { Rewriter, Wiretap } from './wiretap.ts';
@@ -59,18 +53,7 @@ export class Network {
   private readonly rules = new LinkRules();
   private readonly endpoints = new Map<string, Endpoint>();
   private readonly links = new Map<string, Map<string, Link>>();
-  /**
-   * The latency, loss and duplication of the message being sent. One object is reused for all
-   * messages, which is safe because one send never starts inside another.
-   */
-  private readonly fate: Fate = {
-    isLost: false,
-    delayUs: 0,
-    copies: 1,
-    isDamaged: false,
-    copyLaterUs: 0,
-    departure: undefined,
-  };
+  private readonly decider = new FateDecider(this);
   /**
    * The time between two messages that a clog releases. It is positive if simultaneous events run
    * in random order, and undefined for a stored plan whose clogs do not keep their order.
@@ -217,9 +200,8 @@ export class Network {
   }
 
   /**
-   * Decides whether a message is delayed, lost or duplicated, and records that it was sent. The
-   * outcome is first drawn from the network profile, and faults and plan overrides may then change
-   * it. The returned object is only valid until the next message.
+   * Starts every send: gets the message's fate from the {@link FateDecider}, and reports the send.
+   * The caller must then {@link post} or {@link lose} the message. The next send reuses the result.
    * @param replyTo the event in which a reply's request arrived, or undefined for other messages
    * @param sender the incarnation whose network card sends the message, or undefined if no process
    * does
@@ -232,48 +214,15 @@ export class Network {
     replyTo: number | undefined,
     sender: Incarnation | undefined,
   ): Fate {
-    const { label, fateSource } = lane;
-    const { profile, kernel, fate } = this;
-    const isReply = replyTo !== undefined;
-    if (isReply) this.counters.sentWithReplies++;
-    resetFate(fate);
-    fateSource.next();
-    if (isReply) fateSource.reply(profile, fate);
-    else fateSource.request(profile, fate);
-    if (profile.regionUs !== undefined) fate.delayUs += this.betweenRegions(link, profile.regionUs);
-    const { delayUs: drawnUs, isLost: wasLost, copies } = fate;
-    link.shape(fate, lane, payload.bytes);
-    // Even a message that is lost in transit occupies the sender's network card.
-    fate.departure = sender?.hardware === undefined ? undefined : depart(sender, link, payload);
-    const override = lane.overrides?.get(n);
-    if (override !== undefined || (this.interceptor !== undefined && !fate.isLost)) {
-      const shaped = { ...fate };
-      if (override === undefined) this.intercept(link, lane, n, isReply);
-      else this.applyOverride(override);
-      const isSooner = fate.delayUs < shaped.delayUs;
-      const minUs = isSooner ? this.minLatencyUs(link, isReply) : 0;
-      if (fate.delayUs < minUs) this.overrides.hasOutrunNetwork = true;
-      if (undoesFaults(fate, shaped, drawnUs - minUs))
-        for (const id of link.shapingFaults(lane)) this.overrides.undoneFaults.add(id);
-    }
-    const { from } = link;
-    const hash = payload.hash ^ link.hash ^ n;
-    // This runs for every message, so only allocate the details when tracing.
-    const detail = kernel.trace && this.detailOf(link, n, payload, replyTo);
-    kernel.note('send', from, undefined, label, hash, detail);
-    kernel.meter?.weighed(payload.bytes);
-    if (this.taps.length > 0) this.tellTaps(link, lane, payload);
+    const fate = this.decider.decide(link, lane, n, payload.bytes, replyTo !== undefined, sender);
+    this.reportSend(link, lane, n, payload, replyTo);
     if (fate.copies === 2) this.mark('duplicated', link, lane, n);
     if (fate.isDamaged) {
       this.mark('corrupted', link, lane, n);
       // A corrupted message fails its checksum and is dropped, unless the receiver has opted in.
       fate.isLost ||= this.endpointOf(link)?.up?.takesDamaged !== true;
     }
-    if (this.fates === undefined) return fate;
-    const isChanged = fate.delayUs !== drawnUs || fate.isLost !== wasLost || fate.copies !== copies;
-    const isFault = override === undefined ? isChanged : override.untilHeal === true;
-    const until = isFault && !this.overrides.isHealed && { untilHeal: true };
-    this.fates.push({ link: link.name, type: lane.type, n, fate: toOverride(fate), ...until });
+    this.fates?.push(this.decider.lastAsOverride(link, lane, n));
     return fate;
   }
 
@@ -302,41 +251,24 @@ export class Network {
     this.lose(link, lane, n);
   }
 
-  private intercept({ name, from, to }: Link, { type }: Lane, n: number, isReply: boolean): void {
-    const { fate } = this;
-    const forced = this.interceptor!({
-      link: name,
-      from,
-      to,
-      type,
-      n,
-      isReply,
-      delayUs: fate.delayUs,
-    });
-    if (forced === undefined) return;
-    forceFate(forced, fate);
-    this.noteForcedFate();
-  }
-
-  private applyOverride(override: MessageOverride): void {
-    this.overrides.apply(override, this.fate);
-    if (override.untilHeal === true && !this.overrides.isHealed) this.noteForcedFate();
-  }
-
-  private noteForcedFate(): void {
-    this.forcedUntilUs = Math.max(this.forcedUntilUs, this.kernel.now + this.fate.delayUs);
+  /** Reports a message to the counters, the digest, the trace, the metrics and the taps. */
+  private reportSend(link: Link, lane: Lane, n: number, payload: Payload, replyTo?: number): void {
+    const { kernel } = this;
+    if (replyTo !== undefined) this.counters.sentWithReplies++;
+    // This runs for every message, so only allocate the details when tracing.
+    const detail = kernel.trace && this.detailOf(link, n, payload, replyTo);
+    kernel.note('send', link.from, undefined, lane.label, payload.hash ^ link.hash ^ n, detail);
+    kernel.meter?.weighed(payload.bytes);
+    if (this.taps.length === 0) return;
+    const { from, to } = link;
+    const value = this.keepingTaps.size > 0 ? recorded(payload) : payload.value;
+    const message = { from, to, type: lane.type, value, bytes: payload.bytes, timeUs: kernel.now };
+    for (const listener of this.taps) kernel.asCheck(listener)(message);
   }
 
   private detailOf({ from, to }: Link, n: number, payload: Payload, replyTo?: number): EventDetail {
     const isWanted = this.kernel.trace?.ignoresContent !== true;
     return { from, to, n, replyTo, payload: isWanted ? recorded(payload) : undefined };
-  }
-
-  private tellTaps({ from, to }: Link, { type }: Lane, payload: Payload): void {
-    const { bytes } = payload;
-    const value = this.keepingTaps.size > 0 ? recorded(payload) : payload.value;
-    const message = { from, to, type, value, bytes, timeUs: this.kernel.now };
-    for (const listener of this.taps) this.kernel.asCheck(listener)(message);
   }
 
   private launch(flight: Flight, delayUs: number): void {
@@ -451,39 +383,11 @@ export class Network {
     const detail = this.kernel.trace === undefined ? undefined : { from, to, n };
     this.kernel.note(kind, from, undefined, label, hash ^ n, detail);
   }
-
-  /**
-   * Returns the shortest time that a message can take on a link. A steady profile's default latency
-   * is no minimum, because its overrides repeat the jitter of the profile that it has replaced.
-   */
-  private minLatencyUs(link: Link, isReply: boolean): number {
-    const { latencyUs, requestDelayMs, regionUs = {}, steady } = this.profile;
-    const baseUs = latencyUs === profileByName(steady).latencyUs ? 1 : latencyUs[0];
-    return baseUs + (isReply ? 0 : 1000 * requestDelayMs[0]) + this.betweenRegions(link, regionUs);
-  }
-
-  private betweenRegions(link: Link, regionUs: Readonly<Record<string, number>>): number {
-    const regionOf = (id: string): string => this.endpoints.get(id)?.labels['region'] ?? 'us';
-    const [a, b] = [regionOf(link.from), regionOf(link.to)];
-    return regionUs[a < b ? `${a}>${b}` : `${b}>${a}`] ?? 0;
-  }
-}
-
-/** Queues a message on the sender's network card. Messages to self bypass the card. */
-function depart(sender: Incarnation, { from, to }: Link, { bytes }: Payload): Fate['departure'] {
-  return from === to ? undefined : sender.depart(bytes);
 }
 
 /** Returns how long a message waits before it leaves its sender, in µs. */
 export function waitUs({ departure }: Fate, nowUs: number): number {
   return departure === undefined ? 0 : departure.atUs - nowUs;
-}
-
-/** Resets the rarely used fields of the shared fate object. */
-function resetFate(fate: Fate): void {
-  fate.copies = 1;
-  fate.copyLaterUs = 0;
-  fate.isDamaged = false;
 }
 
 function callHandler({ handler, payload, link }: Message): unknown {
