@@ -1,5 +1,6 @@
 import type { Meter } from '../metrics/meter.ts';
 import type { EventKindName, TraceRecord, TraceSink } from '../trace/record.ts';
+import { buildFailure } from './build-failure.ts';
 import { Digest } from './digest.ts';
 import { EventQueue } from './event-queue.ts';
 import {
@@ -10,9 +11,8 @@ import {
   type Owner,
   type Work,
 } from './event.ts';
-import { InvariantViolation, kindOfError, LeakError, type Failure } from './failure.ts';
-import { describeThrown, isA, stackFromCause } from './thrown.ts';
-import { unwrittenSubject } from './not-implemented.ts';
+import { InvariantViolation, LeakError, type Failure } from './failure.ts';
+import { isA } from './thrown.ts';
 
 /**
  * Returns a random 32-bit number that orders an event among simultaneous events. `place` is the
@@ -426,22 +426,7 @@ export class Kernel {
     if (this.failure !== undefined) return;
     this.trace?.failed?.();
     this.failureCause = reason;
-    const errorKind = kindOfError(reason);
-    const uncaughtKind = errorKind === undefined ? undefined : messageOf(rule, reason, errorKind);
-    this.failure = {
-      kind,
-      rule,
-      message: messageOf(rule, reason),
-      problemKind: isA(reason, InvariantViolation) ? reason.kind : uncaughtKind,
-      ...(isA(reason, InvariantViolation) && reason.subject && { subject: reason.subject }),
-      ...(isA(reason, LeakError) && reason.global && { subject: { global: reason.global } }),
-      ...unwrittenSubject(reason),
-      node: owner?.id,
-      incarnation: owner?.incarnation,
-      timeUs: this.now,
-      event: this.event,
-      stack: stackFromCause(reason),
-    };
+    this.failure = buildFailure(kind, rule, reason, owner, this);
   }
 
   private discarded(events: number): void {
@@ -472,17 +457,4 @@ export class Kernel {
       text: undefined,
     });
   }
-}
-
-/**
- * Builds a failure message from a thrown value, prefixed with the error name if it is specific.
- * @param text the text to use instead of the error's own message
- */
-function messageOf(rule: string, thrown: unknown, text?: string): string {
-  const { name, message: ownMessage } = describeThrown(thrown);
-  const message = text ?? ownMessage;
-  const isFromUserCode = rule === 'uncaught error' || rule === 'stray rejection';
-  if (isFromUserCode && !isA(thrown, Error)) return `${message} (not an Error: it has no line)`;
-  if (rule !== 'uncaught error' || name === 'Error' || name === '') return message;
-  return `${name}: ${message}`;
 }

@@ -16,7 +16,7 @@ export class NotImplemented extends Error {
 }
 
 /** Names the part of the stub that has thrown. The labs wrap the errors of a state machine. */
-export function unwrittenSubject(thrown: unknown): { subject?: { unwrittenPart: string } } {
+export function notImplementedSubject(thrown: unknown): { subject?: { unwrittenPart: string } } {
   const cause: unknown =
     isA(thrown, Error) && Object.getOwnPropertyDescriptor(thrown, 'cause')?.value;
   const stub = [thrown, cause].find((one) => isA(one, NotImplemented));
