@@ -43,13 +43,13 @@ const NO_DETAIL: EventDetail = {};
  * Marks a queue entry that is not a real event. When the entry is due, a node that was busy or
  * paused runs the first of its waiting events.
  */
-const TURN = (): void => {};
+const RUN_PARKED = (): void => {};
 
 /**
  * Cancelled events and events of crashed nodes are purged from the queue once there are at least
  * this many and they make up half of the queue.
  */
-const SWEEP_MINIMUM = 1024;
+const PURGE_MINIMUM = 1024;
 
 /**
  * The core of the simulation: the virtual clock, event queue, digest and trace. It knows about
@@ -68,7 +68,7 @@ export class Kernel {
    * The node incarnation whose `afterwards` callback must be called once the current event's
    * microtasks have run.
    */
-  private observed: Owner | undefined = undefined;
+  private awaitingAfterwards: Owner | undefined = undefined;
   /** The node incarnation whose code ran most recently. */
   lastEntered: Owner | undefined = undefined;
   /** True from the start of an event until its microtasks have run. */
@@ -94,7 +94,7 @@ export class Kernel {
   readonly meter: Meter | undefined;
   private readonly tieBreak: TieBreak | undefined;
   readonly monitor: Monitor | undefined;
-  private garbage = 0;
+  private deadEntries = 0;
 
   constructor(options: KernelOptions = {}) {
     this.trace = options.trace;
@@ -168,7 +168,7 @@ export class Kernel {
     if (owner?.alive === false) return;
     if (owner !== undefined) owner.queued--;
     if (owner?.parked.includes(event) === true) owner.parked.splice(owner.parked.indexOf(event), 1);
-    else this.discarded(1);
+    else this.addDeadEntries(1);
   }
 
   /**
@@ -178,7 +178,7 @@ export class Kernel {
   bury(owner: Owner): void {
     owner.alive = false;
     owner.diedIn = this.event;
-    this.discarded(owner.queued - owner.parked.length);
+    this.addDeadEntries(owner.queued - owner.parked.length);
     owner.parked.length = 0;
     owner.queued = 0;
   }
@@ -239,7 +239,7 @@ export class Kernel {
     try {
       const result = run(subject);
       if (result !== undefined) owner.watch(result);
-      if (owner.afterwards !== undefined) this.notifyObserver(owner);
+      if (owner.afterwards !== undefined) this.requestAfterwards(owner);
     } catch (error) {
       this.thrown(owner, error);
     }
@@ -255,11 +255,11 @@ export class Kernel {
    * Calls the `afterwards` callback of the node that ran last, now that its microtasks have run.
    */
   drained(): void {
-    const owner = this.observed;
-    this.observed = undefined;
+    const owner = this.awaitingAfterwards;
+    this.awaitingAfterwards = undefined;
     if (owner === undefined || !owner.alive) return;
     try {
-      this.observe(owner);
+      this.callAfterwards(owner);
     } catch (error) {
       this.thrown(owner, error);
     }
@@ -269,9 +269,9 @@ export class Kernel {
    * Calls a synchronous node's `afterwards` callback now. For an asynchronous node, `drained` calls
    * it later, once the node's microtasks have run.
    */
-  private notifyObserver(owner: Owner): void {
-    if (!owner.synchronous) this.observed = owner;
-    else if (owner.alive) this.observe(owner);
+  private requestAfterwards(owner: Owner): void {
+    if (!owner.synchronous) this.awaitingAfterwards = owner;
+    else if (owner.alive) this.callAfterwards(owner);
   }
 
   /**
@@ -293,7 +293,7 @@ export class Kernel {
     return (...args) => this.inspect(() => check(...args), true);
   }
 
-  private observe(owner: Owner): void {
+  private callAfterwards(owner: Owner): void {
     this.trace?.observing?.(true);
     owner.afterwards?.();
     this.trace?.observing?.(false);
@@ -306,7 +306,7 @@ export class Kernel {
   takeTurn(event: SimEvent, at: number): SimEvent | undefined {
     this.now = at;
     const owner = event.owner as Owner;
-    if (event.run === TURN) {
+    if (event.run === RUN_PARKED) {
       owner.queued--;
       owner.hasTurnQueued = false;
     } else if (owner.passes(event)) {
@@ -325,7 +325,16 @@ export class Kernel {
     owner.hasTurnQueued = true;
     owner.queued++;
     const at = Math.max(this.now, owner.readyAt);
-    const call = new SimEvent('wake', owner, this.event, NO_LABEL, 0, undefined, TURN, undefined);
+    const call = new SimEvent(
+      'wake',
+      owner,
+      this.event,
+      NO_LABEL,
+      0,
+      undefined,
+      RUN_PARKED,
+      undefined,
+    );
     this.queue.push(at, undefined, call);
   }
 
@@ -354,7 +363,7 @@ export class Kernel {
 
   /** Records that a dead or cancelled event was removed from the queue. */
   dropped(): void {
-    this.garbage--;
+    this.deadEntries--;
   }
 
   /** Records something that happened within the current event, in both the digest and the trace. */
@@ -429,9 +438,9 @@ export class Kernel {
     this.failure = buildFailure(kind, rule, reason, owner, this);
   }
 
-  private discarded(events: number): void {
-    this.garbage += events;
-    if (this.garbage < SWEEP_MINIMUM || this.garbage * 2 < this.queue.size) return;
+  private addDeadEntries(events: number): void {
+    this.deadEntries += events;
+    if (this.deadEntries < PURGE_MINIMUM || this.deadEntries * 2 < this.queue.size) return;
     this.queue.compact((event) => {
       if (this.isLive(event)) return true;
       this.dropped();

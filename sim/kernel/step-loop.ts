@@ -50,13 +50,13 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
       else reject(isA(error, Error) ? error : new Error(describeThrown(error).message));
     };
 
-    const enterTurn = (): void => {
+    const resumeFromHost = (): void => {
       watch.enter();
-      turn();
+      runBatch();
     };
 
     /** Runs events until the loop needs the host. The previous event's microtasks have all run. */
-    const turn = (): void => {
+    const runBatch = (): void => {
       try {
         kernel.drained();
         for (;;) {
@@ -65,7 +65,7 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
           if (sinceYield >= limits.yieldEvery) {
             sinceYield = 0;
             watch.leave();
-            return host.yield(enterTurn);
+            return host.yield(resumeFromHost);
           }
           const at = kernel.queue.nextTime;
           if (at > limits.untilUs) {
@@ -96,7 +96,7 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
             kernel.fail('violation', 'time stands still', standsStill(entered?.id));
           }
           if (entered === undefined) continue;
-          if (!entered.synchronous) return host.drain(turn);
+          if (!entered.synchronous) return host.drain(runBatch);
           watch.afterSynchronous?.(entered);
         }
       } catch (error) {
@@ -104,7 +104,7 @@ export function runSteps(kernel: Kernel, host: Host, watch: Watch, limits: Limit
       }
     };
 
-    host.yield(enterTurn);
+    host.yield(resumeFromHost);
   });
 }
 

@@ -94,7 +94,7 @@ export class Request extends Flight {
     return new Request(this.call, repacked(this.payload), fate, this.landing);
   }
 
-  land(): void {
+  deliver(): void {
     this.landing.requestLanded(this);
   }
 
@@ -132,7 +132,7 @@ export class Reply extends Answer {
     return new Reply(call, link, lane, n, repacked(payload), fate, landing);
   }
 
-  land(): void {
+  deliver(): void {
     this.landing.replyLanded(this.call, this.payload);
   }
 
@@ -148,7 +148,7 @@ export class Refusal extends Answer {
     return new Refusal(call, link, lane, n, payload, fate, landing);
   }
 
-  land(): void {
+  deliver(): void {
     this.landing.refused(this.call);
   }
 }

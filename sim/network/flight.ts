@@ -35,7 +35,7 @@ export abstract class Flight {
 
   /** Returns a duplicate of the message with its own copy of the payload. */
   abstract copy(fate: Fate): Flight;
-  abstract land(): void;
+  abstract deliver(): void;
   /** Called when the message is lost in transit. */
   lost(): void {}
 }
@@ -45,7 +45,7 @@ export class Message extends Flight {
   readonly receiver: undefined = undefined;
   /** The receiver's handler. Set on arrival. */
   handler: MessageHandler | undefined = undefined;
-  private readonly landed: (message: Message) => void;
+  private readonly onDelivery: (message: Message) => void;
 
   constructor(
     link: Link,
@@ -53,18 +53,18 @@ export class Message extends Flight {
     n: number,
     payload: Payload,
     fate: Fate,
-    landed: (message: Message) => void,
+    onDelivery: (message: Message) => void,
   ) {
     super(link, lane, n, payload, fate);
-    this.landed = landed;
+    this.onDelivery = onDelivery;
   }
 
   copy(fate: Fate): Message {
-    const { link, lane, n, payload, landed } = this;
-    return new Message(link, lane, n, repacked(payload), fate, landed);
+    const { link, lane, n, payload, onDelivery } = this;
+    return new Message(link, lane, n, repacked(payload), fate, onDelivery);
   }
 
-  land(): void {
-    this.landed(this);
+  deliver(): void {
+    this.onDelivery(this);
   }
 }

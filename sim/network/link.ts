@@ -8,9 +8,9 @@ import type { LinkEffect, LinkRule, LinkRules, UnderWay } from './link-rules.ts'
 import type { MessageOverride } from './override.ts';
 
 /** The route of a reply. */
-export interface WayBack {
+export interface ReplyRoute {
   /** The link from the caller to the replying node. `link` is the reverse link. */
-  readonly there: Link;
+  readonly requestLink: Link;
   readonly link: Link;
   readonly lane: Lane;
 }
@@ -24,7 +24,7 @@ export class Lane {
   /** Sequence number of the next message. */
   n = 0;
   /** Cached route for the replies to requests of this type on this link. Set by the first reply. */
-  wayBack: WayBack | undefined = undefined;
+  replyRoute: ReplyRoute | undefined = undefined;
   /**
    * The traffic counter for this message type, cached when the first message is sent. Stays
    * undefined for reply types, because replies are not counted separately.
@@ -104,7 +104,7 @@ export class Link {
   }
 
   /** Notifies the faults that track in-flight messages that one was sent or has arrived. */
-  tell(what: 'sent' | 'arrived', type: string, message: UnderWay): void {
+  notifyFaults(what: 'sent' | 'arrived', type: string, message: UnderWay): void {
     if (this.isQuiet()) return;
     for (const effect of this.effects.values()) {
       if (effect[what] !== undefined && concerns(effect, type)) effect[what](message);

@@ -190,7 +190,7 @@ export class Network {
     const n = lane.n++;
     const fate = this.decideFate(link, lane, n, packed, undefined, from);
     if (fate.isLost || link.isCut(type)) return this.lose(link, lane, n);
-    this.post(new Message(link, lane, n, packed, fate, this.land), fate, from, payload);
+    this.post(new Message(link, lane, n, packed, fate, this.deliverOneWay), fate, from, payload);
   }
 
   /** Counts a call or a one-way message. */
@@ -216,9 +216,9 @@ export class Network {
   ): Fate {
     const fate = this.decider.decide(link, lane, n, payload.bytes, replyTo !== undefined, sender);
     this.reportSend(link, lane, n, payload, replyTo);
-    if (fate.copies === 2) this.mark('duplicated', link, lane, n);
+    if (fate.copies === 2) this.reportOutcome('duplicated', link, lane, n);
     if (fate.isDamaged) {
-      this.mark('corrupted', link, lane, n);
+      this.reportOutcome('corrupted', link, lane, n);
       // A corrupted message fails its checksum and is dropped, unless the receiver has opted in.
       fate.isLost ||= this.endpointOf(link)?.up?.takesDamaged !== true;
     }
@@ -230,17 +230,17 @@ export class Network {
   post(flight: Flight, fate: Fate, sender?: Incarnation, value?: unknown): void {
     if (this.isStrict && sender !== undefined && !fate.isDamaged) flight.origin = { sender, value };
     const delayUs = waitUs(fate, this.kernel.now) + fate.delayUs;
-    this.launch(flight, delayUs);
+    this.enterLink(flight, delayUs);
     if (fate.copies === 1) return;
     // If the message was corrupted, the duplicate copies the corrupted payload. Do not corrupt it
     // again.
     fate.isDamaged = false;
-    this.launch(flight.copy(fate), delayUs + fate.copyLaterUs);
+    this.enterLink(flight.copy(fate), delayUs + fate.copyLaterUs);
   }
 
   /** Records that a message was lost, at random or because of a fault. */
   lose(link: Link, lane: Lane, n: number): void {
-    this.mark('lost', link, lane, n);
+    this.reportOutcome('lost', link, lane, n);
   }
 
   /** Records and drops a message for which the receiver has no handler. */
@@ -271,12 +271,8 @@ export class Network {
     return { from, to, n, replyTo, payload: isWanted ? recorded(payload) : undefined };
   }
 
-  private launch(flight: Flight, delayUs: number): void {
-    flight.link.tell('sent', flight.lane.type, flight);
-    this.schedule(flight, delayUs);
-  }
-
-  private schedule(flight: Flight, delayUs: number): void {
+  private enterLink(flight: Flight, delayUs: number): void {
+    flight.link.notifyFaults('sent', flight.lane.type, flight);
     this.scheduleArrival(flight, this.kernel.now + delayUs, this.arrive);
   }
 
@@ -292,31 +288,17 @@ export class Network {
     this.inTransit?.add(event, at);
   }
 
-  /** Delivers a one-way message, or drops it if the node is down or has no handler. */
-  private readonly land = (message: Message): void => {
-    const { link, lane, n } = message;
-    const endpoint = this.endpointOf(link);
-    if (endpoint?.orphans !== undefined)
-      for (const take of endpoint.orphans) if (take(message.payload.value, link.from)) return;
-    const up = endpoint?.up;
-    if (up === undefined) return this.lose(link, lane, n);
-    const handler = endpoint?.messages.get(lane.type);
-    if (handler === undefined && !up.awaitsHandlers) return this.unknown(link, lane, n);
-    message.handler =
-      handler ?? laterHandler(endpoint!, 'messages', lane.type, () => this.unknown(link, lane, n));
-    this.kernel.enter(up, lane.label, callHandler, message);
-  };
-
   /** Handles a message at the end of its link. It must not overtake those that a clog has held. */
   private readonly arrive = (flight: Flight): void => {
     if (this.kernel.now > flight.link.drainedUs) return this.leaveLink(flight);
-    this.mark('held', flight.link, flight.lane, flight.n);
+    this.reportOutcome('held', flight.link, flight.lane, flight.n);
     this.release(flight);
   };
 
   /** Lets a held message arrive after all those that were released before it. */
   private release(flight: Flight): void {
-    if (this.releaseGapUs === undefined) return this.schedule(flight, 1);
+    if (this.releaseGapUs === undefined)
+      return this.scheduleArrival(flight, this.kernel.now + 1, this.arrive);
     this.lastReleaseUs = Math.max(this.kernel.now + 1, this.lastReleaseUs + this.releaseGapUs);
     flight.link.drainedUs = this.lastReleaseUs;
     this.scheduleArrival(flight, this.lastReleaseUs, this.leaveLink);
@@ -327,11 +309,11 @@ export class Network {
     const { link, lane, n } = flight;
     const hold = link.holder(lane.type);
     if (hold !== undefined) {
-      this.mark('held', link, lane, n);
+      this.reportOutcome('held', link, lane, n);
       return hold(() => this.release(flight));
     }
-    if (flight.origin !== undefined) this.checkOrigin(flight, flight.origin);
-    link.tell('arrived', lane.type, flight);
+    if (flight.origin !== undefined) this.checkUnchanged(flight, flight.origin);
+    link.notifyFaults('arrived', lane.type, flight);
     const isCut = this.profile.style === 'datagram' && link.isCut(lane.type);
     if (flight.isEvicted || isCut || flight.departure?.isLost === true) {
       this.lose(link, lane, n);
@@ -346,10 +328,10 @@ export class Network {
     const { kernel } = this;
     const { link, payload, departure } = flight;
     const receiver = flight.receiver ?? this.endpointOf(link)?.up;
-    if (receiver?.hardware === undefined || link.from === link.to) return flight.land();
+    if (receiver?.hardware === undefined || link.from === link.to) return flight.deliver();
     const { bytes } = payload;
     const at = receiver.hardware.receive(kernel.now, bytes, departure?.sendingUs ?? 0);
-    if (at <= kernel.now) return flight.land();
+    if (at <= kernel.now) return flight.deliver();
     kernel.meter?.postponed();
     this.scheduleArrival(flight, at, () => this.deliverFromNic(flight, receiver));
   }
@@ -357,13 +339,28 @@ export class Network {
   /** Delivers a message that waited at a network card, unless the receiver has since crashed. */
   private deliverFromNic(flight: Flight, receiver: Incarnation): void {
     const { link, lane, n } = flight;
-    if (receiver.alive) return flight.land();
+    if (receiver.alive) return flight.deliver();
     this.lose(link, lane, n);
     flight.lost();
   }
 
+  /** Delivers a one-way message, or drops it if the node is down or has no handler. */
+  private readonly deliverOneWay = (message: Message): void => {
+    const { link, lane, n } = message;
+    const endpoint = this.endpointOf(link);
+    if (endpoint?.orphans !== undefined)
+      for (const take of endpoint.orphans) if (take(message.payload.value, link.from)) return;
+    const up = endpoint?.up;
+    if (up === undefined) return this.lose(link, lane, n);
+    const handler = endpoint?.messages.get(lane.type);
+    if (handler === undefined && !up.awaitsHandlers) return this.unknown(link, lane, n);
+    message.handler =
+      handler ?? laterHandler(endpoint!, 'messages', lane.type, () => this.unknown(link, lane, n));
+    this.kernel.enter(up, lane.label, callHandler, message);
+  };
+
   /** Fails the run if the sender mutated the message after sending it (strict mode only). */
-  private checkOrigin({ link, lane, n, payload }: Flight, origin: Flight['origin'] & {}): void {
+  private checkUnchanged({ link, lane, n, payload }: Flight, origin: Flight['origin'] & {}): void {
     if (isUnchanged(origin.value, payload)) return;
     const { id, incarnation } = origin.sender;
     const sentMessage = `${lane.type} #${n} to ${link.to}`;
@@ -373,7 +370,7 @@ export class Network {
     this.kernel.fail('crash', 'leak', message, origin.sender);
   }
 
-  private mark(
+  private reportOutcome(
     kind: 'lost' | 'held' | 'duplicated' | 'corrupted',
     { from, to, hash }: Link,
     { label }: Lane,

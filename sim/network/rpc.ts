@@ -13,7 +13,7 @@ import {
   type ReplyToken,
 } from './endpoint.ts';
 import { LaterReply } from './later-reply.ts';
-import type { WayBack } from './link.ts';
+import type { ReplyRoute } from './link.ts';
 import { waitUs, type Network } from './network.ts';
 import { pack, weighted, type Payload } from './payload.ts';
 
@@ -134,7 +134,7 @@ export class Rpc implements Landing {
     const passed = this.passedOn.get(request);
     if (passed !== undefined) {
       this.stopServing(passed.call);
-      this.send(passed, server, answer, this.wayBack(passed.call, server.id));
+      this.send(passed, server, answer, this.replyRoute(passed.call, server.id));
     } else if (!(request < this.tokens)) {
       throw new Error('answer: the first argument must be a token that passOn() returned');
     }
@@ -354,7 +354,12 @@ export class Rpc implements Landing {
       return this.unhandled(call);
     }
     const point = server.enter('reply');
-    this.send(request, server, answer, (call.lane.wayBack ??= this.wayBack(call, call.link.to)));
+    this.send(
+      request,
+      server,
+      answer,
+      (call.lane.replyRoute ??= this.replyRoute(call, call.link.to)),
+    );
     server.exit(point);
   }
 
@@ -362,7 +367,7 @@ export class Rpc implements Landing {
     { call, arrival }: Request,
     server: Incarnation,
     answer: unknown,
-    { there, link: back, lane }: WayBack,
+    { requestLink, link: back, lane }: ReplyRoute,
   ): void {
     const { network } = this;
     const isBulk = answer instanceof BulkReply;
@@ -372,7 +377,7 @@ export class Rpc implements Landing {
     const fate = network.decideFate(back, lane, n, payload, arrival, server);
     // On a labrpc network, a reply is blocked if the request's link (caller to server) is cut. On a
     // datagram network, it is blocked if the link from the server to the caller is cut.
-    const isCut = this.isLabrpc ? there.isCut(call.method) : back.isCut(lane.type);
+    const isCut = this.isLabrpc ? requestLink.isCut(call.method) : back.isCut(lane.type);
     if (fate.isLost || isCut) {
       network.lose(back, lane, n);
       this.replyLost(call);
@@ -384,10 +389,10 @@ export class Rpc implements Landing {
   }
 
   /** Finds the route for replies from `server`. The result is cached per method and link. */
-  private wayBack({ link: { from }, method }: Call, server: string): WayBack {
-    const there = this.network.link(from, server);
+  private replyRoute({ link: { from }, method }: Call, server: string): ReplyRoute {
+    const requestLink = this.network.link(from, server);
     const link = this.network.link(server, from);
-    return { there, link, lane: this.network.lane(link, `${method}.reply`) };
+    return { requestLink, link, lane: this.network.lane(link, `${method}.reply`) };
   }
 
   /** Sends a "connection refused" message for a call to a machine whose process is down. */
