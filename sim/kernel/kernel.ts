@@ -52,8 +52,8 @@ const RUN_PARKED = (): void => {};
 const PURGE_MINIMUM = 1024;
 
 /**
- * The core of the simulation: the virtual clock, event queue, digest and trace. It knows about
- * event owners, but not about networks, disks or protocols.
+ * The core of the simulation: the virtual clock, event queue, digest and trace. It knows each
+ * event's owner, the node incarnation whose code it runs, but no networks, disks or protocols.
  */
 export class Kernel {
   /** Virtual time, in µs. */
@@ -64,10 +64,7 @@ export class Kernel {
   event = 0;
   /** The node incarnation whose code the current event is running. */
   current: Owner | undefined = undefined;
-  /**
-   * The node incarnation whose `afterwards` callback must be called once the current event's
-   * microtasks have run.
-   */
+  /** The incarnation whose state its `afterwards` hook will check once the microtasks have run. */
   private awaitingAfterwards: Owner | undefined = undefined;
   /** The node incarnation whose code ran most recently. */
   lastEntered: Owner | undefined = undefined;
@@ -82,11 +79,11 @@ export class Kernel {
    * If true, mutexes record the stack of each caller. This is slow, and does not change the run.
    */
   recordsLockStacks = false;
-  /** True while a function computes a log line. Only a traced run calls it, so it cannot fail. */
+  /** True while a log line is computed. Failures are ignored, so that tracing changes no run. */
   isLogging = false;
 
   readonly digest: Digest = new Digest();
-  /** If set, hashes every write in full. `digest` leaves out long saves that nothing reads. */
+  /** If set, hashes all disk writes to compare runs. `digest` may skip data that is never read. */
   writesDigest: Digest | undefined = undefined;
   readonly queue: EventQueue<SimEvent> = new EventQueue();
   trace: TraceSink | undefined;
@@ -105,7 +102,7 @@ export class Kernel {
 
   /**
    * Schedules an event at the absolute virtual time `at`, in µs. The event is dropped if its owner
-   * is dead.
+   * is dead. Otherwise it calls `run(subject)`, which saves the caller a closure.
    * @throws RangeError if `at` is in the past or is not a finite number
    */
   schedule<S = undefined>(
@@ -143,7 +140,7 @@ export class Kernel {
     return this.now + this.spentUs;
   }
 
-  /** Queues an existing event. Its owner must be alive. */
+  /** Queues an event of a live owner. `horizonUs` bounds the search in {@link retime}. */
   enqueue(event: SimEvent, at: number): void {
     const { owner } = event;
     if (owner !== undefined && at > (owner.horizonUs ?? 0)) owner.horizonUs = at;
@@ -251,9 +248,7 @@ export class Kernel {
     this.current = undefined;
   }
 
-  /**
-   * Calls the `afterwards` callback of the node that ran last, now that its microtasks have run.
-   */
+  /** Called once the event's microtasks have run. Runs the pending `afterwards` hook, if any. */
   drained(): void {
     const owner = this.awaitingAfterwards;
     this.awaitingAfterwards = undefined;
@@ -265,18 +260,16 @@ export class Kernel {
     }
   }
 
-  /**
-   * Calls a synchronous node's `afterwards` callback now. For an asynchronous node, `drained` calls
-   * it later, once the node's microtasks have run.
-   */
+  /** Calls `afterwards` now, or leaves it to {@link drained} if the node may have microtasks. */
   private requestAfterwards(owner: Owner): void {
     if (!owner.synchronous) this.awaitingAfterwards = owner;
     else if (owner.alive) this.callAfterwards(owner);
   }
 
   /**
-   * Runs a check's own call of node code, which a recording must not count as the node's work.
-   * @param isAboutCall true if a failure of the check is about the call that the node is making
+   * Runs a check that may call node code, such as a getter. The trace is notified, so that a
+   * recording of executed statements does not attribute that code to the node.
+   * @param isAboutCall true if the check examines the env call in progress, such as a send
    */
   inspect<T>(look: () => T, isAboutCall: boolean = false): T {
     this.trace?.observing?.(true, isAboutCall);
@@ -310,6 +303,7 @@ export class Kernel {
       owner.queued--;
       owner.hasTurnQueued = false;
     } else if (owner.passes(event)) {
+      // Finished CPU work still holds its core, so it overtakes the waiting events.
       return event;
     } else {
       owner.park(event);
@@ -366,7 +360,7 @@ export class Kernel {
     this.deadEntries--;
   }
 
-  /** Records something that happened within the current event, in both the digest and the trace. */
+  /** Adds an action of the current event, such as a send, to both the digest and the trace. */
   note(
     kind: TraceRecord['kind'],
     node: string | undefined,
@@ -386,7 +380,7 @@ export class Kernel {
     return this.trace !== undefined;
   }
 
-  /** Adds a record to the trace without affecting the digest. */
+  /** Adds a record, such as a log line, to the trace only. {@link note} also changes the digest. */
   tell(record: Omit<TraceRecord, 'event' | 'cause' | 'timeUs'>): void {
     if (this.trace === undefined) return;
     const { event, now } = this;

@@ -19,9 +19,7 @@ export interface Interval {
   readonly latest: number;
 }
 
-/**
- * A node's code. It is called once per incarnation, with the node's interface to the simulation.
- */
+/** A node's code. It is called at each start and restart, which begins a new incarnation. */
 export type Program = (env: Env) => void | Promise<void>;
 
 /** A handle for sending RPCs to another node, like the labs' ClientEnd. */
@@ -74,7 +72,7 @@ export interface TypedPeer<Served> {
  * A node program's only interface to the outside. A node that uses the host's clocks, timers or
  * randomness instead fails with a {@link LeakError}.
  *
- * After this incarnation has crashed, every method throws the crash signal and has no effect.
+ * After this incarnation has crashed, every method only throws, to unwind the node's code.
  */
 export interface Env {
   /** The node's name. `incarnation` is 1 at first and increases with every restart. */
@@ -142,8 +140,8 @@ export interface Env {
   serve(handlers: Readonly<Record<string, CallHandler>>): void;
   /**
    * Delegates the reply to the current request to another node. Call it in a {@link serve} handler
-   * before the first `await`. The handler's return value is then ignored. On a lab network, the
-   * call still fails if this node crashes before the reply is sent.
+   * before the first `await`. The handler's return value is then ignored. With a network profile
+   * of style `labrpc`, the call still fails if this node crashes before the reply is sent.
    * @returns a token that the other node passes to {@link answer}
    * @throws Error if no request is being handled
    */
@@ -205,7 +203,7 @@ export interface Env {
   show(fields: object): void;
   /**
    * Marks a named place at which a `crash-point` fault can crash this node. Such a fault can also
-   * crash the node at any env call, which it identifies by number.
+   * crash the node at an incarnation's n-th call of any env method.
    */
   point(name: string): void;
   /**

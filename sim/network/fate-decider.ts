@@ -67,6 +67,7 @@ export class FateDecider {
     const override = lane.overrides?.get(n);
     const isChanged = fate.delayUs !== delayUs || fate.isLost !== isLost || fate.copies !== copies;
     const isFault = override === undefined ? isChanged : override.untilHeal === true;
+    // An override that stands for a fault must end when the world heals, as the fault would.
     const until = isFault && !this.network.overrides.isHealed && { untilHeal: true };
     return { link: link.name, type: lane.type, n, fate: toOverride(fate), ...until };
   }
@@ -105,7 +106,7 @@ export class FateDecider {
     network.forcedUntilUs = Math.max(network.forcedUntilUs, network.kernel.now + fate.delayUs);
   }
 
-  /** Records whether a forced fate is faster than the network allows, or undoes a fault. */
+  /** Records if a forced fate outruns the network or undoes a fault, which a test may rely on. */
   private recordConflicts(link: Link, lane: Lane, isReply: boolean, unforced: Fate): void {
     const { fate, network } = this;
     const minUs = fate.delayUs < unforced.delayUs ? this.minLatencyUs(link, isReply) : 0;
@@ -115,8 +116,8 @@ export class FateDecider {
   }
 
   /**
-   * Returns the shortest time that a message can take on a link. A steady profile's default latency
-   * is no minimum, because its overrides repeat the jitter of the profile that it has replaced.
+   * Returns the shortest time that a message can take on a link. A constant-latency profile sets no
+   * minimum, because shrinking substitutes it for a random one and keeps the drawn latencies.
    */
   private minLatencyUs(link: Link, isReply: boolean): number {
     const { latencyUs, requestDelayMs, regionUs = {}, steady } = this.network.profile;

@@ -19,16 +19,19 @@ import type { Rewriter, Wiretap } from './wiretap.ts';
 
 const PROFILE = eventLabel('profile');
 
-/** The simulated network: links between nodes, and one-way messages. {@link Rpc} builds on it. */
+/**
+ * The simulated network: links between nodes, and one-way messages. {@link Rpc} builds on it.
+ *
+ * `send` decides a message's fate (its latency, loss or duplication) and posts it as a `Flight`,
+ * which passes through `enterLink`, `arrive`, `leaveLink`, `receiveOnNic` and `deliverOneWay`.
+ */
 export class Network {
   readonly kernel: Kernel;
   readonly counters: Counters = new Counters();
   readonly overrides: Overrides;
   /** If true, detects senders that mutate a message after sending it. */
   isStrict = false;
-  /**
-   * Called when a network fault starts, so that the RPC layer can fail calls on links that it cuts.
-   */
+  /** Called when a network fault (a rule) starts, so that RPCs can fail on links that it cuts. */
   whenRuled: (rule: LinkRule) => void = () => {};
   /** Called after a network fault has started or ended. */
   readonly ruleListeners: Set<() => void> = new Set();
@@ -42,7 +45,7 @@ export class Network {
   rewriter: Rewriter | undefined = undefined;
   /** If set, may change the fate of each message that is not lost and has no override. */
   interceptor: Interceptor | undefined = undefined;
-  /** Set if the plan has `flushOnHeal`. */
+  /** The pending arrivals, which healing brings forward. Set if the plan has `flushOnHeal`. */
   inTransit: InTransit | undefined = undefined;
   /** The time in µs by which all messages whose fate was forced have arrived or been lost. */
   forcedUntilUs = 0;
@@ -55,8 +58,8 @@ export class Network {
   private readonly links = new Map<string, Map<string, Link>>();
   private readonly decider = new FateDecider(this);
   /**
-   * The time between two messages that a clog releases. It is positive if simultaneous events run
-   * in random order, and undefined for a stored plan whose clogs do not keep their order.
+   * The time between the held messages that a `clog` fault releases when it ends. It is positive if
+   * simultaneous events run in random order, and undefined if a stored plan keeps no such order.
    */
   releaseGapUs: number | undefined = undefined;
   private lastReleaseUs = 0;
@@ -134,6 +137,7 @@ export class Network {
     return (link.endpoint ??= this.endpoints.get(link.to));
   }
 
+  /** Returns the state of one message type on a link, such as the next sequence number `n`. */
   lane(link: Link, type: string): Lane {
     let lane = link.lanes.get(type);
     if (lane === undefined) {
@@ -180,7 +184,7 @@ export class Network {
     return rewriter === undefined ? value : rewriter({ sender, to, type, isOneWay, value });
   }
 
-  /** Sends a one-way message. */
+  /** Sends a one-way message. `bytes` adds simulated bytes to the size of its content. */
   send(from: Incarnation, to: string, type: string, value: unknown, bytes?: number): void {
     const payload = this.content(from, to, type, value, true);
     const link = this.link(from.id, to);
@@ -232,8 +236,7 @@ export class Network {
     const delayUs = waitUs(fate, this.kernel.now) + fate.delayUs;
     this.enterLink(flight, delayUs);
     if (fate.copies === 1) return;
-    // If the message was corrupted, the duplicate copies the corrupted payload. Do not corrupt it
-    // again.
+    // The duplicate copies the payload, which must not be corrupted a second time.
     fate.isDamaged = false;
     this.enterLink(flight.copy(fate), delayUs + fate.copyLaterUs);
   }
@@ -304,7 +307,7 @@ export class Network {
     this.scheduleArrival(flight, this.lastReleaseUs, this.leaveLink);
   }
 
-  /** Holds, loses or delivers a message that has arrived. */
+  /** Holds a message in a clog, drops it if the link is cut or overflowed, or passes it on. */
   private readonly leaveLink = (flight: Flight): void => {
     const { link, lane, n } = flight;
     const hold = link.holder(lane.type);
@@ -344,16 +347,18 @@ export class Network {
     flight.lost();
   }
 
-  /** Delivers a one-way message, or drops it if the node is down or has no handler. */
+  /** Runs the receiver's handler. The message is dropped if no handler can take it. */
   private readonly deliverOneWay = (message: Message): void => {
     const { link, lane, n } = message;
     const endpoint = this.endpointOf(link);
+    // A socket that has outlived its process may take the message.
     if (endpoint?.orphans !== undefined)
       for (const take of endpoint.orphans) if (take(message.payload.value, link.from)) return;
     const up = endpoint?.up;
     if (up === undefined) return this.lose(link, lane, n);
     const handler = endpoint?.messages.get(lane.type);
     if (handler === undefined && !up.awaitsHandlers) return this.unknown(link, lane, n);
+    // A node that was paused before it started may still register the handler.
     message.handler =
       handler ?? laterHandler(endpoint!, 'messages', lane.type, () => this.unknown(link, lane, n));
     this.kernel.enter(up, lane.label, callHandler, message);
