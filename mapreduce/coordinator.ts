@@ -18,8 +18,8 @@ import { coordinatorRules, type CoordinatorRules } from './rules.ts';
  * Builds the master of §3.2, which assigns tasks to workers that ask and tracks their completion.
  * It never sends requests. A worker that does not complete its task in time is presumed dead
  * (§3.3).
- * @param firstNumber returns the number from which the coordinator counts. After a restart, it runs
- *   the job again, and must not reuse the attempts and versions that workers still remember
+ * @param firstNumber returns the base for numbering attempts, and versions of the list of map
+ *   outputs. A restarted coordinator runs the job again, and must not reuse earlier numbers
  */
 export function coordinatorOf(
   rules: CoordinatorRules,
@@ -58,11 +58,13 @@ export function coordinatorOf(
           show();
           return {};
         },
+        // A worker's "last gasp" names the records on which the application has thrown (§4.6).
         gasp(args: GaspArgs): object {
           bad.report(args);
           table.fail(args);
           return {};
         },
+        // A node that stores map outputs asks which of them have become valid or invalid.
         changes: (args: ChangesArgs): ChangesReply => table.changes(args),
         status: () => ({ maps: table.progressOf('map'), reduces: table.progressOf('reduce') }),
       },

@@ -60,7 +60,7 @@ export class HeldOutputs {
     const args: ChangesArgs = { holder: this.holder, known: this.changes.length };
     const reply = (await this.coordinator.call('changes', args)) as ChangesReply | undefined;
     if (reply?.since !== undefined && reply.since !== this.since) {
-      // The coordinator has restarted, so `known` has counted the changes of another list.
+      // The coordinator has restarted, and has begun a new list. Fetch that from its start.
       [this.since, this.changes] = [reply.since, []];
       return await this.ask();
     }

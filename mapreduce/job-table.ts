@@ -74,7 +74,7 @@ export class JobTable {
   private readonly since: number;
   private readonly count = { attempts: 0, reexecutions: 0, backups: 0, refused: 0, lost: 0 };
 
-  /** @param since the number above which attempts and versions of the locations are counted */
+  /** @param since the base for numbering attempts, and versions of the list of map outputs */
   constructor(job: Job, rules: CoordinatorRules, since: number = 0) {
     this.since = since;
     this.locations = new Locations(since);
@@ -169,7 +169,7 @@ export class JobTable {
    */
   lose({ holder, gone }: Loss, asOf: number): void {
     for (const { map, attempt } of outputsAsOf(this.locations.changesOf(holder, 0), asOf)) {
-      if (gone?.includes(attempt) !== false) this.loseOne(map, attempt);
+      if (gone === undefined || gone.includes(attempt)) this.loseOne(map, attempt);
     }
   }
 

@@ -3,7 +3,7 @@ import { CrashSignal } from '../sim/index.ts';
 import type { Application } from './contract.ts';
 import { bucketsOf } from './pairs.ts';
 import { badLines } from './records.ts';
-import { afterMap, copyable, mapOf, RecordError, reduceOf } from './user-code.ts';
+import { withSplitInErrors, copyable, mapOf, RecordError, reduceOf } from './user-code.ts';
 
 /** Builds an application that ignores the types, as plain JavaScript can. */
 function untyped(map: unknown, reduce?: unknown): Application {
@@ -43,9 +43,9 @@ describe("an application's result", () => {
     const app = { ...untyped([]), ...parts } as unknown as Application;
     const place = (): unknown => bucketsOf([{ key: 'k', value: 'v' }], app, 2);
 
-    expect(() => afterMap(split, place)).toThrow(RecordError);
-    expect(() => afterMap(split, place)).toThrow(why);
-    expect(() => afterMap(split, place)).toThrow(
+    expect(() => withSplitInErrors(split, place)).toThrow(RecordError);
+    expect(() => withSplitInErrors(split, place)).toThrow(why);
+    expect(() => withSplitInErrors(split, place)).toThrow(
       expect.objectContaining({ split, stack: expect.not.stringContaining('    at ') }),
     );
   });
@@ -59,7 +59,7 @@ describe("an application's result", () => {
     await expect(mapOf(app, split, 'a line')).rejects.toBe(CrashSignal.instance);
     await expect(reduceOf(app, 'k', ['v'])).rejects.toBe(CrashSignal.instance);
     await expect(badLines(app, 'notes.txt', 'a line')).rejects.toBe(CrashSignal.instance);
-    const sorted = Promise.resolve().then(() => afterMap(split, crash));
+    const sorted = Promise.resolve().then(() => withSplitInErrors(split, crash));
     await expect(sorted).rejects.toBe(CrashSignal.instance);
   });
 

@@ -50,7 +50,7 @@ export async function mapOf(
  * Calls `work`, which combines or partitions the map output of a split, and returns its result.
  * @throws RecordError that names the split, if the application throws
  */
-export function afterMap<T>(split: Split, work: () => T): T {
+export function withSplitInErrors<T>(split: Split, work: () => T): T {
   try {
     return work();
   } catch (error) {

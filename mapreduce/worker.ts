@@ -13,7 +13,7 @@ import { heldFor, HeldOutputs, type FetchArgs, type FetchReply } from './held-ou
 import { intermediateName, outputName, temporaryName } from './names.ts';
 import { bucketsOf, decodeInto, outputLine, sortedKeys, type Groups } from './pairs.ts';
 import { badLines, withoutLines } from './records.ts';
-import { afterMap, atLine, mapOf, RecordError, reduceOf } from './user-code.ts';
+import { withSplitInErrors, atLine, mapOf, RecordError, reduceOf } from './user-code.ts';
 import { workerPorts, type WorkerPorts } from './worker-ports.ts';
 
 type MapTask = AssignReply & { readonly kind: 'map' };
@@ -37,6 +37,7 @@ class Worker {
 
   async work(): Promise<void> {
     const { env, host, ports } = this;
+    // The holder serves the map outputs on this disk. It is another node if the disk is shared.
     if (host.holder === env.id) env.serve({ fetch: (args: FetchArgs) => this.heldHere(args) });
     for (;;) {
       const task = (await host.coordinator.call('assign', { worker: env.id })) as
@@ -55,11 +56,12 @@ class Worker {
     const lines = (skip ?? []).filter((record) => typeof record === 'number');
     try {
       const pairs = await mapOf(app, split, withoutLines(content, lines));
-      const buckets = afterMap(split, () => bucketsOf(pairs, app, reduces));
+      const buckets = withSplitInErrors(split, () => bucketsOf(pairs, app, reduces));
       await ports.keep(env, { task, attempt, reduces }, buckets);
     } catch (error) {
       if (!(error instanceof RecordError)) throw error;
       const records = await badLines(app, split.file, content, lines);
+      // A task has `skip` only if the job skips bad records. A "last gasp" reports them (§4.6).
       if (records.length === 0 || skip === undefined) throw atLine(error, records[0]);
       await host.coordinator.call('gasp', { kind: 'map', task, attempt, records });
       return;
@@ -87,7 +89,10 @@ class Worker {
     await this.complete({ kind: 'reduce', task, attempt });
   }
 
-  /** Fetches all input of a reduce task. Returns undefined if some is unavailable. */
+  /**
+   * Fetches the input of a reduce task, which is version `asOf` of the coordinator's list of map
+   * outputs. Returns undefined if some is unavailable.
+   */
   private async gather({ task, attempt, asOf, holders }: ReduceTask): Promise<Groups | undefined> {
     const { env, host, ports } = this;
     const groups: Groups = new Map();
@@ -99,8 +104,8 @@ class Worker {
       const peer = host.peer(holder);
       const isHere = peer === undefined;
       const found = isHere ? await this.heldHere(args) : await ports.fetch(env, peer, args);
-      // The coordinator did not reply, so it is unknown which outputs are missing. Let the task
-      // expire.
+      // A local read first asks the coordinator which outputs are valid. Without a reply, it is
+      // unknown which are missing, so let the task expire.
       if (isHere && found?.contents === undefined && found?.gone === undefined) return undefined;
       if (found?.contents === undefined) losses.push({ holder, gone: found?.gone });
       // Once a map output is lost, this reduce attempt cannot finish, so skip the decoding. Still

@@ -11,6 +11,7 @@ export interface ApplierOptions {
 
 interface Queued {
   readonly message: ApplyMessage;
+  /** Called once the service has handled the message. */
   readonly taken: () => void;
   next?: Queued;
 }

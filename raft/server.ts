@@ -39,7 +39,7 @@ export class Server {
   private readonly outbox = new Outbox();
   /** When the election timer last restarted, which it does for each request of the leader. */
   private heardAtMs = 0;
-  /** For how many heartbeat intervals requests kept arriving during the last request's save. */
+  /** The duration of the last request's save in heartbeat intervals, as timed by `heardAtMs`. */
   private diskBeats = 0;
 
   constructor(env: Env, { peers, me, apply, storage, rules, ports, flow }: ServerOptions) {
@@ -83,19 +83,26 @@ export class Server {
       if (!isRecord(args)) return UNKNOWN;
       let later: LaterReply | undefined;
       let isReleased = false;
-      const { reply, persist } = this.step({ type, args } as Input, (effects) => {
+      // The callback runs inside `step`, unless the reply must wait for the disk.
+      const { reply } = this.step({ type, args } as Input, (effects) => {
         isReleased = true;
-        if (later === undefined) return;
-        if (persist !== undefined) {
-          this.diskBeats = Math.floor((this.heardAtMs - arrivedAtMs) / this.ports.heartbeatMs);
-        }
-        const { diskBeats } = this;
-        const isSlow = type === 'AppendEntries' && diskBeats > 0;
-        later.answer(isSlow ? { ...effects.reply, diskBeats } : effects.reply);
+        later?.answer(this.delayedReply(type, effects, arrivedAtMs));
       });
       const arrivedAtMs = this.heardAtMs;
       return isReleased ? reply : (later = new LaterReply());
     };
+  }
+
+  /**
+   * Returns a reply that has waited for the disk. It reports a long save to the leader, which would
+   * otherwise mistake the delay for a slow link, and keep its batches small.
+   */
+  private delayedReply(type: Method, { reply, persist }: Effects, arrivedAtMs: number): unknown {
+    if (persist !== undefined) {
+      this.diskBeats = Math.floor((this.heardAtMs - arrivedAtMs) / this.ports.heartbeatMs);
+    }
+    const { diskBeats } = this;
+    return type === 'AppendEntries' && diskBeats > 0 ? { ...reply, diskBeats } : reply;
   }
 
   /**
@@ -115,11 +122,11 @@ export class Server {
     if (persist === undefined) {
       this.outbox.add(release);
     } else {
-      const durable = this.outbox.addUnwritten(release);
+      const markWritten = this.outbox.addUnwritten(release);
       const { lastIndex, term } = persist;
-      const whole = (): Durable => state.durable();
-      this.ports.persist(this.env, this.storage, persist, whole, () => {
-        durable();
+      const wholeState = (): Durable => state.durable();
+      this.ports.persist(this.env, this.storage, persist, wholeState, () => {
+        markWritten();
         this.step({ type: 'Persisted', lastIndex, term });
       });
     }
@@ -151,8 +158,9 @@ export class Server {
   private watchElectionTimer(): void {
     const { env, ports } = this;
     const { state } = this.core;
-    const left = state.electionDeadline - ports.elapsedMs(env);
-    env.setTimer(ports.napMs(left), () => {
+    // `napMs` rounds the remaining time up, so that the clock always advances.
+    const sleepMs = ports.napMs(state.electionDeadline - ports.elapsedMs(env));
+    env.setTimer(sleepMs, () => {
       if (ports.elapsedMs(env) >= state.electionDeadline) this.step({ type: 'ElectionTimeout' });
       this.watchElectionTimer();
     });

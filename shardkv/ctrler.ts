@@ -134,6 +134,7 @@ class Controller implements ShardCtrler {
       const both = await this.readBoth();
       this.checkSuccessor(both.current.config, config);
       const claim = this.rules.claim(config, both, isMaybe);
+      // The claim is an error, or says if `config` is already current (in force) or next (posted).
       if (typeof claim === 'object') return claim;
       if (claim === 'in force') return { err: 'OK' };
       if (claim === 'posted') {
@@ -153,6 +154,7 @@ class Controller implements ShardCtrler {
     }
   }
 
+  /** Completes a change that a controller has left unfinished. Returns false if there is none. */
   async initController(): Promise<boolean> {
     const both = await this.readBoth();
     const config = this.rules.unfinished(both);

@@ -32,6 +32,7 @@ export interface InitialShards {
  * arrives would be unsafe, because the shard could be frozen before the request commits.
  */
 export class GroupMachine implements StateMachine, GroupView {
+  /** Counts the changes of a shard's status or number, so that observers need not compare all. */
   changes = 0;
   shards: Shard[];
   private readonly rules: GroupRules;
@@ -101,6 +102,7 @@ export class GroupMachine implements StateMachine, GroupView {
     const err = rules.judgeInstall(shard, num, shards);
     if (err === 'ErrOldConfig') return { err, num: shard.num };
     if (err === 'ErrWrongGroup') return { err };
+    // A repeated install is `done`, and succeeds without a change.
     if (err === 'OK') {
       const pieces = piecesWith(shard, args);
       const isWhole = pieces.length === (args.part?.of ?? 1);

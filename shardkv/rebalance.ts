@@ -37,13 +37,13 @@ function mostLoaded(owned: ReadonlyMap<Gid, number[]>): number[] {
 
 /** Returns the next configuration, with groups added or moved to new addresses. */
 export function joined(config: ShardConfig, groups: ShardConfig['groups']): ShardConfig {
-  return among(config, { ...config.groups, ...groups });
+  return rebalancedConfig(config, { ...config.groups, ...groups });
 }
 
 /** Returns the next configuration, without the given groups. At least one group must remain. */
 export function left(config: ShardConfig, gids: readonly Gid[]): ShardConfig {
   const staying = Object.entries(config.groups).filter(([gid]) => !gids.includes(Number(gid)));
-  return among(config, Object.fromEntries(staying));
+  return rebalancedConfig(config, Object.fromEntries(staying));
 }
 
 /** Returns the next configuration, with one shard assigned to `gid` and all others unchanged. */
@@ -51,7 +51,10 @@ export function moved(config: ShardConfig, shard: number, gid: Gid): ShardConfig
   return { ...config, num: config.num + 1, shards: config.shards.with(shard, gid) };
 }
 
-function among({ num, shards }: ShardConfig, groups: ShardConfig['groups']): ShardConfig {
+function rebalancedConfig(
+  { num, shards }: ShardConfig,
+  groups: ShardConfig['groups'],
+): ShardConfig {
   return { num: num + 1, shards: rebalance(shards, gidsOf({ groups })), groups };
 }
 

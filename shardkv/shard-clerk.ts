@@ -58,17 +58,17 @@ export const shardClerkPorts: ShardClerkPorts = {
  * outcome of a put is unknown.
  */
 export function shardClerk(rules: ShardClerkRules, ports: ShardClerkPorts): MakeShardClerk {
-  return (env, directory, groups, options = {}) => {
+  return (env, configs, groups, options = {}) => {
     let config: ShardConfig | undefined = undefined;
-    const known = knownGroups(groups);
+    const clerkOf = knownGroups(groups);
 
     /**
      * Returns the groups that may serve a key: its current owner, and its next owner during a move.
      */
     const findOwners = async (key: string, rounds: number): Promise<GroupAddress[]> => {
       if (config !== undefined && rounds === 0) return [findOwner(config, key)];
-      config = await directory.query();
-      const next = rounds === 0 ? undefined : await directory.queryNext?.();
+      config = await configs.query();
+      const next = rounds === 0 ? undefined : await configs.queryNext?.();
       const now = findOwner(config, key);
       const then = next === undefined ? now : findOwner(next, key);
       // During a move, try both the key's current owner and its next owner. The current owner may
@@ -85,9 +85,10 @@ export function shardClerk(rules: ShardClerkRules, ports: ShardClerkPorts): Make
       for (let rounds = 0; ; rounds++) {
         if (rounds > 0) await ports.pause(env, rounds);
         for (const place of await findOwners(key, rounds)) {
-          const most = ROUNDS * place.servers.length;
-          const givesUp = (asked: number): boolean => asked >= most || env.monotonic() >= deadline;
-          const tried = await tryAt(known(place.gid, place.servers), givesUp);
+          const maxAttempts = ROUNDS * place.servers.length;
+          const givesUp = (asked: number): boolean =>
+            asked >= maxAttempts || env.monotonic() >= deadline;
+          const tried = await tryAt(clerkOf(place.gid, place.servers), givesUp);
           sent += tried.sent;
           failed = rules.carriedOver(failed, tried.failed);
           const { reply } = tried;

@@ -45,6 +45,7 @@ export function kvMachine(rules: KvMachineRules): StateMachine {
     },
     snapshot: () => rules.snapshotOf(entries),
     restore: (snapshot) => void (entries = rules.entriesOf(snapshot)),
+    // The reference server never calls this. It serves designs that read without the log.
     read: (key) => rules.answerGet(entries.get(key as string)),
   };
 }

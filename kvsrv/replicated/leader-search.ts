@@ -3,11 +3,11 @@ import { CommandTooLarge } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 import type { TooLarge, WrongLeader } from './contract.ts';
 
-/** How often one request may return to a silent server in the middle of a round. */
-const MAX_RETURNS = 3;
+/** How often one request may revisit a server that did not reply, in the middle of a round. */
+const MAX_REVISITS = 3;
 
-/** The pause before such a return, in ms. It limits the request rate on a lossy network. */
-const RETURN_PAUSE_MS = 5;
+/** The pause before such a revisit, in ms. It limits the request rate on a lossy network. */
+const REVISIT_PAUSE_MS = 5;
 
 /** A call that fails within this many ms is cheaper to repeat than a round with its pause. */
 const QUICK_FAILURE_MS = 50;
@@ -53,7 +53,7 @@ export type LeaderSearch = (
 
 /**
  * Tries all servers in rounds, with a pause after each round. A server that did not reply may be a
- * live leader whose message was lost, so the search returns to it if others still name it.
+ * live leader whose message was lost, so the search revisits it if others still name it.
  */
 export const leaderSearch: LeaderSearch = (env, servers, rules, pause) => {
   /** Index of the server to try first: the last known or most likely leader. */
@@ -66,7 +66,7 @@ export const leaderSearch: LeaderSearch = (env, servers, rules, pause) => {
     // Concurrent requests each keep their own position in the list of servers.
     let asked = leader;
     let round: Round | undefined;
-    let [failed, returns] = [0, 0];
+    let [failed, revisits] = [0, 0];
     for (let sent = 1; ; sent++) {
       const sentMs = env.monotonic();
       const reply = await call(asked);
@@ -76,16 +76,19 @@ export const leaderSearch: LeaderSearch = (env, servers, rules, pause) => {
       }
       if (rules.mayHaveHappened(reply)) failed++;
       round ??= new Round(servers);
-      const alive = round.addFailure(asked, reply, env.monotonic() - sentMs);
-      const isReturn = alive !== undefined && returns < MAX_RETURNS;
-      const rounds = (sent - returns) / servers;
-      const isRoundOver = !isReturn && Number.isInteger(rounds);
+      const likelyLeader = round.addFailure(asked, reply, env.monotonic() - sentMs);
+      const isRevisit = likelyLeader !== undefined && revisits < MAX_REVISITS;
+      // Apart from its revisits, a round has one attempt per server.
+      const rounds = (sent - revisits) / servers;
+      const isRoundOver = !isRevisit && Number.isInteger(rounds);
       if (isRoundOver) round = new Round(servers);
-      if (isReturn) returns++;
+      if (isRevisit) revisits++;
       // Move on before giving up, so that the next request does not start at a dead server.
-      leader = asked = isReturn ? alive : rules.nextServer(asked, servers, reply, round.tried);
+      leader = asked = isRevisit
+        ? likelyLeader
+        : rules.nextServer(asked, servers, reply, round.tried);
       if (givesUp(sent)) return { reply: undefined, sent, failed };
-      if (isReturn) await env.sleep(RETURN_PAUSE_MS);
+      if (isRevisit) await env.sleep(REVISIT_PAUSE_MS);
       if (isRoundOver) await pause(rounds);
     }
   };

@@ -26,6 +26,7 @@ export const replicatedServerPorts: ReplicatedServerPorts = {
 
 /** Submits a request to the log, and replies with its result once it has been applied. */
 export function throughTheLog(rsm: Rsm, request: unknown): unknown {
+  // `propose` is the optional callback version of `submit`, which avoids the cost of a promise.
   if (rsm.propose === undefined) return rsm.submit(request).then(replyOf, tooLarge);
   const reply = new LaterReply();
   try {

@@ -52,6 +52,7 @@ export function voteAnswered(
     if (state.role !== 'candidate' || args.term !== state.currentTerm) return;
     const failures = (state.failedVoteRequests.get(from) ?? 0) + 1;
     state.failedVoteRequests.set(from, failures);
+    // Rules that set no limit repeat the request until the election ends.
     if (rules.repeatsVoteRequest?.(state, failures) !== false) askForVote(step, from);
     return;
   }

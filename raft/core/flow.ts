@@ -36,10 +36,11 @@ export const FIRST_FLOW: Omit<Progress, 'nextIndex' | 'matchIndex'> = {
 export const flowControl: FlowControl = {
   heartbeat(step, to) {
     const follower = step.state.progress[to]!;
+    // A heartbeat counts as missed until the follower replies.
     countMiss(follower);
-    if (follower.flow === 'sending') doubtTransfer(follower);
+    if (follower.flow === 'sending') retryOrProbe(follower);
     if (follower.flow === 'snapshot' && ++follower.snapshotBeats! > SNAPSHOT_BEATS) {
-      doubtTransfer(follower);
+      retryOrProbe(follower);
     }
     if (!this.sendMore(step, to)) this.sendEmpty(step, to);
   },
@@ -63,8 +64,8 @@ export const flowControl: FlowControl = {
   accepted(step, to, args, diskBeats = 0) {
     const follower = step.state.progress[to]!;
     if (concernsTransfer(follower, args)) {
-      // A batch that has held up no heartbeat shows that the link has room for a larger one.
-      // A slow disk holds up only the replies, and a larger batch is the remedy for it.
+      // If at most one heartbeat has passed without a reply, the link has room for a larger batch.
+      // Heartbeats during the follower's save do not count, since larger batches help a slow disk.
       if (follower.misses - diskBeats <= 1) {
         follower.maxBatchBytes = Math.max(follower.maxBatchBytes, 2 * follower.batchBytes);
       }
@@ -76,8 +77,8 @@ export const flowControl: FlowControl = {
   rejected(step, to, args, nextIndex = Infinity) {
     const follower = step.state.progress[to]!;
     const isLost = follower.flow === 'probing' && concernsTransfer(follower, args);
-    const isUseless = follower.flow !== 'snapshot' && nextIndex < follower.nextIndex;
-    if (isLost || isUseless) enter(follower, 'idle');
+    const startsTooLate = follower.flow !== 'snapshot' && nextIndex < follower.nextIndex;
+    if (isLost || startsTooLate) enter(follower, 'idle');
     follower.nextIndex = Math.min(follower.nextIndex, nextIndex);
     follower.misses = 0;
     this.sendMore(step, to);
@@ -87,7 +88,7 @@ export const flowControl: FlowControl = {
     const follower = step.state.progress[to]!;
     countMiss(follower);
     if (lastIndexOf(args) !== follower.sendingTo || follower.misses >= MAX_MISSES) return;
-    doubtTransfer(follower);
+    retryOrProbe(follower);
     if (follower.flow === 'probing') this.sendEmpty(step, to);
   },
 };
@@ -112,7 +113,7 @@ function startSnapshot(step: Step, to: number): void {
 }
 
 /** Handles a transfer that may be lost. Only a small batch is repeated without asking first. */
-function doubtTransfer(follower: Progress): void {
+function retryOrProbe(follower: Progress): void {
   const isSmall = follower.flow === 'sending' && follower.batchBytes <= SMALL_BYTES;
   enter(follower, isSmall ? 'idle' : 'probing');
 }

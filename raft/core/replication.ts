@@ -1,7 +1,7 @@
 import type { Command } from '../contract.ts';
 import type { AppendEntriesArgs, AppendEntriesReply } from './messages.ts';
 import type { Step } from './step.ts';
-import { adoptTerm, progressAfter, restartTimerOn, stepDown } from './terms.ts';
+import { adoptTerm, handleReplyTerm, restartTimerOn, stepDown } from './terms.ts';
 
 /** Log replication (§5.3). */
 
@@ -58,7 +58,7 @@ export function entriesAnswered(
   reply: AppendEntriesReply | undefined,
 ): void {
   const { state, rules, flow } = step;
-  const progress = progressAfter(step, from, args, reply);
+  const progress = handleReplyTerm(step, from, args, reply);
   if (progress === undefined) return;
   if (reply === undefined) return flow.failed(step, from, args);
   const { matchIndex } = progress;
@@ -71,7 +71,7 @@ export function entriesAnswered(
   flow.accepted(step, from, args, reply.diskBeats);
   progress.matchIndex = Math.max(progress.matchIndex, rules.matchIndexAfter(state, args));
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
-  // A follower that replies after a majority has missed the announcement of that commit.
+  // If a majority has replied first, this follower has missed the announcement of the commit.
   if (matchIndex < state.commitIndex && args.leaderCommit < state.commitIndex) {
     announceCommit(step, from);
   }

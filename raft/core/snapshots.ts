@@ -1,6 +1,6 @@
 import type { InstallSnapshotArgs, InstallSnapshotReply } from './messages.ts';
 import type { Step } from './step.ts';
-import { adoptTerm, progressAfter, restartTimerOn, stepDown } from './terms.ts';
+import { adoptTerm, handleReplyTerm, restartTimerOn, stepDown } from './terms.ts';
 
 /** Log compaction (§7). */
 
@@ -40,7 +40,7 @@ export function snapshotAnswered(
   reply: InstallSnapshotReply | undefined,
 ): void {
   const { state, rules, flow } = step;
-  const progress = progressAfter(step, from, args, reply);
+  const progress = handleReplyTerm(step, from, args, reply);
   if (progress === undefined) return;
   if (reply === undefined) return flow.failed(step, from, args);
   flow.accepted(step, from, args);

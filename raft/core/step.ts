@@ -14,7 +14,7 @@ export interface FlowControl {
   sendMore(step: Step, to: number): boolean;
   /** Sends an AppendEntries without entries. */
   sendEmpty(step: Step, to: number): void;
-  /** Handles a request that the follower has accepted. `diskBeats` is the field of its reply. */
+  /** Handles an accepted request, whose save has taken `diskBeats` heartbeat intervals. */
   accepted(step: Step, to: number, args: LeaderArgs, diskBeats?: number): void;
   /** Backs up to `nextIndex` and retries (§5.3). The index is undefined for a stale rejection. */
   rejected(step: Step, to: number, args: LeaderArgs, nextIndex?: number): void;

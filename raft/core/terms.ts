@@ -30,7 +30,7 @@ export function restartTimerOn(step: Step, cause: TimerCause): void {
  * Handles the term in a follower's reply, and returns that follower's progress. Returns undefined
  * if the request was sent in an earlier term or this server is no longer the leader.
  */
-export function progressAfter(
+export function handleReplyTerm(
   step: Step,
   from: number,
   args: { readonly term: number },

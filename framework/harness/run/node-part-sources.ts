@@ -67,6 +67,8 @@ export const REFERENCE_HASHES: string = `
 2123a94b 0eea0769 c18a1bbd 9f51e5fc c3cb7431 9315c524 7b31c158 85ecdb39 3f0a00ec 5d8474e4
 311530ef eaeff008 5e37a263 aa6987da
 672a2193
+cc1d39df
+b6d44409
 `;
 
 /** Returns a part's code in a file without comments and spacing. Empty if the file lacks it. */
