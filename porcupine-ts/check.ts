@@ -1,12 +1,18 @@
 import { type CheckOptions, interruptionOf } from './check-options.ts';
-import type { CheckResult } from './check-result.ts';
-import { checkInTurns } from './check-in-turns.ts';
+import { type CheckResult, withWarnings } from './check-result.ts';
+import { checkInTurns, type Turns } from './check-in-turns.ts';
+import { SWAP_WARNING, withoutSwaps } from './history/client-ties.ts';
+import type { Operation } from './history/operation.ts';
 import { operationsOf, type AnyHistory } from './history/recorded.ts';
 import { nextTurn, now } from './host.ts';
-import type { Model } from './model/model.ts';
+import type { AnyModel, Model } from './model/model.ts';
+import { MALFORMED } from './reading/unchecked.ts';
 
 /** How long an asynchronous check runs before it yields, in milliseconds (half a display frame). */
 const THREAD_MS = 8;
+
+/** Limits the further checks, which only decide whether to add advice or a warning. */
+const ADVICE_STEPS = 100_000;
 
 /**
  * Checks whether a history is linearizable: whether every operation can take effect at one instant
@@ -31,7 +37,7 @@ export function checkOperations<S, I, O>(
   options: CheckOptions = {},
 ): CheckResult<I, O> {
   const interruption = interruptionOf(options);
-  const check = checkInTurns(model, operationsOf(history, model.name), options);
+  const check = checkWithAdvice(model, operationsOf(history, model.name), options);
   let turn = check.next();
   while (turn.done !== true) turn = check.next(interruption(turn.value));
   return turn.value;
@@ -49,7 +55,7 @@ export async function checkOperationsAsync<S, I, O>(
   options: CheckOptions = {},
 ): Promise<CheckResult<I, O>> {
   const interruption = interruptionOf(options);
-  const check = checkInTurns(model, operationsOf(history, model.name), options);
+  const check = checkWithAdvice(model, operationsOf(history, model.name), options);
   let since = now();
   let turn = check.next();
   while (turn.done !== true) {
@@ -61,4 +67,42 @@ export async function checkOperationsAsync<S, I, O>(
     turn = check.next(interruption(turn.value));
   }
   return turn.value;
+}
+
+/** Checks a history, and adds warnings and the model's advice. Neither changes the verdict. */
+function* checkWithAdvice<S, I, O>(
+  model: Model<S, I, O>,
+  recorded: readonly Operation<I, O>[],
+  options: CheckOptions,
+): Turns<CheckResult<I, O>> {
+  const { result: plain, reading, probe } = yield* checkInTurns(model, recorded, options);
+  const { operations: history, unchecked, warnings } = reading;
+  const modelWarnings = probe?.warnings(unchecked !== undefined) ?? [];
+  const result = withWarnings(plain, [...warnings, ...modelWarnings]);
+  if (yield* dependsOnSwap(model, history, result)) return withWarnings(result, [SWAP_WARNING]);
+  const { violation } = result;
+  if (violation === undefined || violation.kind === MALFORMED || !model.advise) return result;
+  const key = model.partitionKey?.(violation.operation.input);
+  const partition = history.filter(({ input }) => model.partitionKey?.(input) === key);
+  const advice = model.advise(partition, options.closedMaybe ?? false);
+  if (advice === undefined) return result;
+  const other = yield* checkInTurns(model as AnyModel, advice.history, { maxSteps: ADVICE_STEPS });
+  if (other.result.verdict === 'illegal') return result;
+  return { ...result, violation: { ...violation, reason: `${violation.reason}. ${advice.text}` } };
+}
+
+/** True if a history passes only because equal timestamps let a client's operations swap. */
+function* dependsOnSwap(
+  model: AnyModel,
+  history: readonly Operation<unknown, unknown>[],
+  { linearization = [], steps }: CheckResult<unknown, unknown>,
+): Turns<boolean> {
+  let maxSteps = ADVICE_STEPS + 2 * steps;
+  for (const stricter of withoutSwaps(model, history, linearization)) {
+    const { result } = yield* checkInTurns(model, stricter, { maxSteps });
+    if (result.verdict !== 'ok') return result.verdict === 'illegal';
+    maxSteps -= result.steps + stricter.length;
+    if (maxSteps <= 0) break;
+  }
+  return false;
 }

@@ -33,7 +33,7 @@ export {
 } from './linearization-info.ts';
 export { HistoryError, type HistoryErrorPlace } from './history/history-error.ts';
 export { effectOfFailed } from './failed-effect.ts';
-export { ILLEGAL, type AnyModel, type DeadStates, type Model } from './model/model.ts';
+export { ILLEGAL, type Advice, type AnyModel, type DeadStates, type Model } from './model/model.ts';
 export { toModel, type NondeterministicModel } from './nondeterministic-model.ts';
 export { ModelError } from './model/model-error.ts';
 export { isPending, type Operation } from './history/operation.ts';

@@ -26,6 +26,9 @@ interface InputMap<I> {
  */
 export type SimplerInput<I> = InputMap<I>['map'];
 
+/** `text` is added to a violation's reason, unless a short check finds `history` illegal too. */
+export type Advice = Readonly<{ text: string; history: readonly Operation<unknown, unknown>[] }>;
+
 /**
  * The sequential specification that a history is checked against. It defines what a single-threaded
  * object would return.
@@ -147,6 +150,9 @@ export interface Model<S, I, O> {
    * `output` is undefined if it is unknown.
    */
   validate?(input: unknown, output: unknown): string | undefined;
+
+  /** Suggests how to reinterpret an illegal partition. `closedMaybe` is the check's option. */
+  advise?(operations: readonly Operation<I, O>[], closedMaybe: boolean): Advice | undefined;
 
   /** Formats an operation on one line. Default: its input and output as JSON. */
   describeOperation?(input: I, output: O | undefined): string;

@@ -1,5 +1,6 @@
 import type { VersionedKvOperation } from '../exact/versioned-kv/operation.ts';
 import { assertList } from '../history/history-error.ts';
+import type { Advice } from '../model/model.ts';
 
 /**
  * Returns the history with every put that returned ErrMaybe turned into a pending operation.
@@ -16,4 +17,15 @@ export function openMaybe(history: readonly VersionedKvOperation[]): VersionedKv
     const { output: _output, return: _return, ...pending } = operation;
     return pending;
   });
+}
+
+/** Suggests {@link openMaybe} for an illegal partition in which a put returned ErrMaybe. */
+export function adviseOpenMaybe(
+  operations: readonly VersionedKvOperation[],
+  closedMaybe: boolean,
+): Advice | undefined {
+  const history = openMaybe(operations);
+  if (closedMaybe || history.every((one, i) => one === operations[i])) return undefined;
+  const assumption = 'This assumes that a put cannot take effect after it has returned ErrMaybe';
+  return { history, text: `${assumption}. If it can, check openMaybe(history) instead` };
 }

@@ -15,6 +15,7 @@ import {
 } from '../exact/versioned-kv/operation.ts';
 import { declareBuiltIn } from '../model/built-in.ts';
 import { isSameValue } from '../model/same-value.ts';
+import { adviseOpenMaybe } from './open-maybe.ts';
 
 /**
  * Models the versioned key/value store as the official 6.5840 tests (2025, 2026) check it. This is
@@ -45,6 +46,7 @@ export const versionedKvLabModel: Model<VersionedKvState, VersionedKvInput, Vers
   decide: (part) => decideVersionedKv(part, 'lab'),
   stateKey: versionedKvStateKey,
   validate: versionedKvProblem,
+  advise: adviseOpenMaybe,
   describeOperation: describeVersionedKv,
   describeState: describeVersionedKvState,
 };

@@ -3,6 +3,7 @@ import { checkOperations } from '../check.ts';
 import { describeOperation } from '../explain/describe.ts';
 import { ILLEGAL } from '../model/model.ts';
 import { done } from '../testing/build-history.ts';
+import { byKey } from './by-key.ts';
 import { openMaybe } from './open-maybe.ts';
 import { versionedKvLabModel } from './versioned-kv-lab.ts';
 import {
@@ -110,6 +111,18 @@ describe('ErrMaybe', () => {
     expect(checkOperations(versionedKvModel, openMaybe(never)).verdict).toBe('ok');
     const undone = [...late, done(1, 6, 7, get, absent)];
     expect(checkOperations(versionedKvModel, openMaybe(undone)).verdict).toBe('illegal');
+  });
+
+  test('gets the advice of the model, if following it would remove the violation', () => {
+    const late = [maybe(1), done(1, 2, 3, get, absent), done(1, 4, 5, get, seen)];
+    const reasonOf = (model = versionedKvModel, history = late, closedMaybe = false) =>
+      checkOperations(model, history, { closedMaybe }).violation!.reason;
+    const copy = byKey({ ...versionedKvModel, init: () => ABSENT }, 'mine');
+    for (const model of [versionedKvLabModel, copy]) expect(reasonOf(model)).toMatch('openMaybe');
+    expect(reasonOf(copy, late, true)).not.toMatch('openMaybe');
+    expect(reasonOf(copy, [...late, done(1, 6, 7, get, absent)])).not.toMatch('openMaybe');
+    const own = { ...copy, advise: () => ({ history: [], text: 'Own advice' }) };
+    expect(reasonOf(own)).toBe(`${reasonOf(copy, late, true)}. Own advice`);
   });
 
   test('openMaybe leaves everything else unchanged', () => {

@@ -20,6 +20,7 @@ import {
 } from '../exact/versioned-kv/operation.ts';
 import { declareBuiltIn } from '../model/built-in.ts';
 import { isSameValue } from '../model/same-value.ts';
+import { adviseOpenMaybe } from './open-maybe.ts';
 
 /**
  * Models the versioned key/value store exactly as 6.5840 lab 2 specifies it.
@@ -45,6 +46,7 @@ export const versionedKvModel: Model<VersionedKvState, VersionedKvInput, Version
   deadStates: () => isPast,
   stateKey: versionedKvStateKey,
   validate: versionedKvProblem,
+  advise: adviseOpenMaybe,
   describeOperation: describeVersionedKv,
   describeState: describeVersionedKvState,
 };
