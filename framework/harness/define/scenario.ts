@@ -53,8 +53,8 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown>
   readonly layers: L;
   /**
    * Draws the profiles, faults and clients of a plan.
-   * @param turn 0 for seed 1, 1 for seed 2, and so on. `cases[turn % cases.length]` gives every
-   *   case a turn in a sweep, where a random choice could miss some. Default: 0
+   * @param turn 0 for seed 1, 1 for seed 2, and so on. Use it to cycle through a list of
+   *   variants in a sweep, where a random choice could miss some. Default: 0
    */
   plan(stream: DrawStream, params: P, turn?: number): Decisions;
   /**
@@ -74,12 +74,12 @@ export interface Scenario<P = unknown, L extends Layers = Layers, C = unknown>
   /** Situations that nodes report with `env.probe`. A sweep that misses one is `vacuous`. */
   readonly probes: readonly Probe<C>[];
   /**
-   * For each activity counter, the minimum that a typical run must reach, as in `{ lost: 10 }`. A
+   * The minimum that a typical run must reach for counters of `activity`, as in `{ lost: 10 }`. A
    * sweep of 20 or more seeds with the default settings is `vacuous` if clearly fewer than a third
    * of its runs reach it, because too little happened for a pass to mean anything.
    */
   readonly atLeast?: Readonly<Record<string, number>> | undefined;
-  /** Limits the faults that the search of `testProperty` and `--faults auto` adds. */
+  /** Limits the faults that `testProperty` and `--faults auto` add in search of a failure. */
   readonly autoFaults?: AutoFaults | undefined;
   /** Roles that a fault can target with `{select: name}`. Resolved when the fault starts. */
   readonly selectors?: Readonly<Record<string, Selector<C>>> | undefined;
@@ -146,33 +146,36 @@ export function defineScenario<S extends ParamsSchema, L extends Layers, C = unk
   // validated by the schema, layers are merged over the scenario's own, and the cluster comes from
   // this scenario's `setup`.
   const scenario: TypedScenario<S, L, C> = Object.freeze({
-    // The course gives each official test 120 s.
+    // `test` names the course's test that a scenario reproduces. The course gives each 120 s.
     maxSimMs: definition.test === undefined ? DEFAULT_LIMIT_MS : 120_000,
     expect: 'pass',
     checks: [],
     probes: [],
     run: (t: Tester<z.output<S>, L>) => t.clientsDone(),
     ...definition,
+    // A scenario that extends a built-in one is the user's own.
     ...(definition.isBuiltIn === true && { isBuiltIn: false }),
     params: withDefaults(params, defaults),
+    // A stored plan gets these values for the parameters that were added after it was saved.
     formerDefaults: { ...formerParams({ ...definition, params }), ...definition.formerDefaults },
     // If the definition has no layers, `L` is inferred as an empty type, so the cast is safe.
     layers: definition.layers ?? ({} as L),
-    plan(stream: DrawStream, drawn: z.output<S>, turn: number = 0): Decisions {
-      const decisions: Partial<Decisions> = plan(stream, drawn, turn);
+    plan(stream: DrawStream, values: z.output<S>, turn: number = 0): Decisions {
+      const decisions: Partial<Decisions> = plan(stream, values, turn);
       if (typeof decisions !== 'object' || decisions === null || 'then' in decisions) {
         throw new TypeError('plan() must return an object synchronously; it cannot be async');
       }
       if (Array.isArray(decisions) && decisions.length > 0)
         throw new TypeError('plan() must return an object such as { faults }');
       rejectMisspelled('plan()', decisions, DECISIONS);
-      const drawnClients = decisions.clients ?? clients(stream, drawn);
+      const drawnClients = decisions.clients ?? clients(stream, values);
       const all = { ...NO_DECISIONS, ...world, ...decisions, clients: drawnClients };
-      const isDrawn = decisions.disk !== undefined && !hasDefaultDisk(decisions);
-      if (!isDrawn && world.disk === undefined) withDefaultDisk.add(all);
+      const choosesDisk = decisions.disk !== undefined && !hasDefaultDisk(decisions);
+      if (!choosesDisk && world.disk === undefined) withDefaultDisk.add(all);
       return all;
     },
   });
+  // This lets a failing test name the file that defines its scenario.
   recordOrigin(scenario.plan);
   return scenario;
 }
@@ -211,7 +214,7 @@ const DECISIONS = [
   'ties',
 ];
 
-/** Rejects fields that would be ignored, so that the scenario tests less than it seems to. */
+/** Rejects fields that would be ignored, because the scenario would test less than it seems to. */
 function checkFields(definition: Pick<Scenario, 'name' | 'test'>, world: object): void {
   const { name, test } = definition;
   rejectMisspelled(name, definition, OPTIONAL_FIELDS);

@@ -48,7 +48,7 @@ import { readingOf, type RunReading } from '../judge/run-reading.ts';
 
 /** Options of {@link runPlan}. */
 export interface RunOptions extends LimitOptions {
-  /** @deprecated Has no effect, because an import of assertions does not show that one ran. */
+  /** @deprecated Has no effect. Only assertions that have run count as checks. */
   readonly mayAssert?: boolean | undefined;
   readonly host: Host & Partial<Pick<HostPorts, 'retainedBytes'> & { findPart: FindPart }>;
   readonly trace?: TraceSink | undefined;
@@ -63,9 +63,9 @@ export interface RunOptions extends LimitOptions {
   readonly isStrict?: boolean | undefined;
   /** Whether to record the delay or loss of every message, as shrinking needs. Default: false. */
   readonly recordFates?: boolean | undefined;
-  /** Whether to record the {@link Picture} for the viewer. Default: false. */
+  /** Whether to record the extra data that the viewer draws. Default: false. */
   readonly isPictured?: boolean | undefined;
-  /** Whether a run that passes gets an {@link Overview}. Default: false. */
+  /** Whether a run that passes gets a summary, its {@link Overview}. Default: false. */
   readonly hasOverview?: boolean | undefined;
   /**
    * The key or signature of a failure at which the run may end early. Shrinking only needs to know
@@ -74,7 +74,7 @@ export interface RunOptions extends LimitOptions {
   readonly stopsAt?: string | undefined;
   /**
    * The number of events after which the run ends as unfinished. Shrinking uses this, because it
-   * has no use for a longer run. Default: the limit for a run that never ends.
+   * has no use for a longer run. Default: the limit that stops an endless run.
    */
   readonly maxEvents?: number | undefined;
   /** Like `maxEvents`, in ms of virtual time. Default: the scenario's limit. */
@@ -86,7 +86,7 @@ export interface RunOptions extends LimitOptions {
    * called again if the run has to be repeated, and must then act in the same way.
    */
   readonly attach?: ((world: World) => void) | undefined;
-  /** Called when the checks start. If it has parameters, it is also called around each check. */
+  /** Called when the checks start. A {@link Judging} is also called around each check. */
   readonly judging?: Judging | (() => void) | undefined;
 }
 
@@ -98,7 +98,7 @@ export interface Run {
   /** The value that the code threw, if that has failed the run. */
   readonly thrown?: unknown;
   readonly history: readonly HistoryLine[];
-  /** How the run has read its history. Set only if `hasOverview` was set. */
+  /** The settings with which the history was checked. Set only if `hasOverview` was set. */
   readonly reading?: RunReading | undefined;
   /**
    * Number of the plan's message overrides (drops, delays, duplicates) whose message was never
@@ -107,7 +107,7 @@ export interface Run {
   readonly unmatchedOverrides: number;
   /** The names in {@link Plan.skipped} that the run has not reached. */
   readonly unmatchedSkips?: readonly string[] | undefined;
-  /** IDs of the faults that never started or had no effect. */
+  /** IDs of the faults that never started, or that met no message or node. */
   readonly idleFaults: readonly string[];
   /** The subset of `idleFaults` that did start, but matched no node or reached no crash point. */
   readonly unmatchedTargets: readonly string[];
@@ -128,7 +128,7 @@ export interface Run {
   readonly outputs: readonly (readonly [string, string])[];
   /** The timeline of the run. */
   readonly spans: readonly Span[];
-  /** The fields that the checks have read. Empty unless the run is traced. */
+  /** The nodes' state, as the checks have read it. Empty unless the run is traced. */
   readonly checkedFields?: readonly Revealed[] | undefined;
   /** The extra data that the viewer needs. Set only if `isPictured` was set. */
   readonly picture: Picture | undefined;
@@ -142,7 +142,7 @@ export interface Run {
   readonly healedMs: number | undefined;
   /** True if no operation ran, so that a pass proves nothing. */
   readonly isIdle: boolean;
-  /** Set only if the run has passed. */
+  /** Whether the faults met none of the work, or blocked all of it. Set only for a pass. */
   readonly impact?: Impact | undefined;
   /** Set only if the run has passed and `hasOverview` was set. */
   readonly overview?: Overview | undefined;
@@ -170,11 +170,12 @@ export async function runPlan(scenario: Scenario, drawn: Plan, options: RunOptio
     // The rejection counts even if it does not repeat.
     if (again.world.hasStrayRejection || again.world.failure !== undefined) tester = again;
   }
+  // The scenario may have rejected the user's input with `t.refuse`.
   if (tester.refusal !== undefined) throw tester.refusal;
   const { history, world } = tester;
-  const hit = underFaults(history.lines, world.faultTimes);
-  if (hit.length > 0) tester.count('under faults', hit.length);
-  if (options.metrics !== undefined) measureOperations(options.metrics, history.lines, hit);
+  const faulted = underFaults(history.lines, world.faultTimes);
+  if (faulted.length > 0) tester.count('under faults', faulted.length);
+  if (options.metrics !== undefined) measureOperations(options.metrics, history.lines, faulted);
   options.judging?.();
   const judge = (): Finding | undefined => verdictOf(scenario, tester, options.judging);
   const hasOwnChecks = scenario.isBuiltIn !== true && scenario.checks.length > 0;
@@ -230,17 +231,18 @@ async function explainStuckMutexes(
   { world, plan, hasFinished }: ScenarioTester,
   options: RunOptions,
 ): Promise<Finding> {
-  const isIdle = !hasFinished && world.failure === undefined && world.kernel.queue.size === 0;
-  if (stuckMutexes(world, isIdle).length === 0) return finding;
+  const isStuck = !hasFinished && world.failure === undefined && world.kernel.queue.size === 0;
+  if (stuckMutexes(world, isStuck).length === 0) return finding;
   const unobserved = { ...options, trace: undefined, metrics: undefined, recordCalls: undefined };
   const again = await execute(scenario, plan, unobserved, YIELD_EVERY, true);
-  return withMutexWaits(finding, stuckMutexes(again.world, isIdle));
+  return withMutexWaits(finding, stuckMutexes(again.world, isStuck));
 }
 
 /**
  * Returns the plan with each fault's selector replaced by the nodes that it actually targeted. A
- * premise keeps its selector, which may pick other nodes in a derived run or after a fix. Outside a
- * search, a built-in scenario stores the nodes, which lets its plan shrink further.
+ * fault that the scenario's author has fixed (a premise) keeps its selector, which may pick other
+ * nodes after shrinking or after a fix. Outside a search, a built-in scenario stores the nodes of
+ * premises too, which lets its plan shrink further.
  */
 function asStarted(
   { isBuiltIn }: Scenario,
@@ -263,7 +265,7 @@ async function execute(
 ): Promise<ScenarioTester> {
   const { host, trace, metrics, monitor, recordFates, recordCalls, isStrict } = options;
   const { implementation = ours, heapBytes = unknownHeap, readInput = noInput } = options;
-  // The selectors need the tester, and those of the plan also need the cluster, so both come later.
+  // The world needs the selectors, which need the world's tester, so this object is filled below.
   const selectors = {};
   const code: RunCode = {
     implementation,
@@ -296,6 +298,7 @@ async function execute(
     maxMs: options.maxMs ?? Infinity,
   });
   Object.assign(selectors, tester.selectors.ofScenario());
+  // Collect the names of assertions only for the reports that list them.
   if (options.hasOverview === true || tester.isTimed) tester.checks.asserted = new Set();
   if (trace instanceof WindowedTrace) tester.windowedTrace = trace;
   if (options.stopsAt !== undefined) stopAt(options.stopsAt, scenario, tester);

@@ -38,7 +38,7 @@ import { plainJson } from '../../../sim/network/canonical-json.ts';
 /** Default of {@link ShrinkLimits.maxRuns}. */
 export const MAX_RUNS = 1000;
 
-/** Delta debugging does not start if the budget pays for fewer whole runs. */
+/** Delta debugging starts only if the budget of events allows this many complete runs. */
 export const MIN_TRIALS = 12;
 
 /** Limits and progress callbacks for shrinking. */
@@ -56,7 +56,7 @@ export interface ShrinkLimits {
   readonly isStopped?: (() => boolean) | undefined;
   /** Like `isStopped`, but the smallest plan is still confirmed in a complete run. */
   readonly isExhausted?: (() => boolean) | undefined;
-  /** Called after each run. */
+  /** Reports the progress after each run. */
   readonly seen?: ((progress: ShrinkProgress) => void) | undefined;
 }
 
@@ -93,14 +93,14 @@ export interface FailingPlan {
   readonly sizes: readonly string[];
   /** Changes of parameters that may save events. Default: none. */
   readonly lighterParams?: readonly JsonObject[] | undefined;
-  /** Called right after the run of a candidate that shows another bug of the code. */
+  /** Called right after the run of a candidate that fails because of a different bug. */
   readonly metOther?: (() => void) | undefined;
 }
 
 /**
- * Shrinks a plan while it fails in the same way, and stays within what the protocol tolerates. The
- * result has at most as many events, unless it has lost outages, faults of a search, or all faults.
- * IDs in the plan never change.
+ * Shrinks a plan while it fails in the same way, and stays within what the protocol tolerates. IDs
+ * in the plan never change. The result can have more events than the original only if outages,
+ * faults that a search has added, or all faults were removed, which lets the nodes do more.
  */
 export async function shrinkPlan(
   { plan, failed, run, sizes, lighterParams = [], metOther }: FailingPlan,
@@ -115,7 +115,7 @@ export async function shrinkPlan(
     metOther,
     original: plan,
     originalRun: failed,
-    // Removing a search's losses and crashes lets the nodes do more, so those runs may grow.
+    // Aimed entries are the losses and crashes that a search added. A run may grow without them.
     maxEvents: aimedEntries(plan).length > 0 ? 4 * events : events,
     // Reserve two runs: the original failure and the final confirmation.
     maxRuns: maxRuns - 2,
@@ -127,8 +127,8 @@ export async function shrinkPlan(
       seen({ runs: runs + 1, maxRuns, size });
     },
   });
-  // Lighter parameters come late, because a simple plan depends less on the order of simultaneous
-  // events, and because background activity can take the place of clients that are then removed.
+  // Remove things before `fewerEvents` reduces the background activity. A simple plan is less
+  // sensitive to that change, and the activity may preserve the failure while clients are removed.
   const passes = [...fewerThings(sizes), fewerEvents(lighterParams), ...smallerNumbers];
   // A budget may end long before those passes do, so the steps that save the most events go first.
   const { eventBudget = Infinity } = limits;
@@ -138,8 +138,9 @@ export async function shrinkPlan(
   for (const pass of first) smallest = await pass(smallest, trials);
   if (trials.runOf(smallest).events * MIN_TRIALS > eventBudget) trials.hasGivenUp = true;
   smallest = await repeat(smallest, trials, passes);
+  // Trials end early to save time. If a complete run disagrees, start again with complete runs.
   if (!(await trials.confirm(smallest))) smallest = await repeat(plan, trials, passes);
-  // Late faults alone are not worth a second plan, because no report shows them.
+  // Remove the faults that start after the failure, unless that would be the only change.
   if (plainJson(smallest) !== plainJson(plan)) smallest = await noLateFaults(smallest, trials);
   const last = trials.runOf(smallest);
   return {
@@ -166,6 +167,7 @@ function fewerThings(sizes: readonly string[]): readonly Pass[] {
     fewerTargets,
     openCrashPoints,
     fewerClients,
+    // An intent is a client's planned operation.
     fewerIntents(minimiseCoarsely),
     thinOut,
     fewerIntents(minimise),
