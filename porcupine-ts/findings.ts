@@ -71,7 +71,7 @@ export class Findings<S, I, O> {
    * Records that a model-specific algorithm proved the partition with index `number` not
    * linearizable.
    */
-  proven(number: number, evidence: Evidence): void {
+  provenIllegal(number: number, evidence: Evidence): void {
     this.illegal(number, provenViolation(this.parts[number]!, evidence), []);
     this.proved.push(number);
   }
@@ -101,7 +101,7 @@ export class Findings<S, I, O> {
    * Searches for the longest legal orders in the partitions that a model-specific algorithm proved
    * not linearizable, so that a verbose result can show those orders.
    */
-  *explore(): Generator<undefined, void, UnknownReason | undefined> {
+  *findLongestLegalOrders(): Generator<undefined, void, UnknownReason | undefined> {
     for (const number of this.proved) {
       if ((yield) !== undefined) return;
       const part = this.parts[number]!;
