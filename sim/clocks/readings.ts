@@ -3,7 +3,6 @@
  * shorter than was asked. In floating point, 4.1 - 0.1 is less than 4, and timers round to µs.
  */
 export class Readings {
-  /** The program's latest reading. */
   lastMs: number = -Infinity;
   private minMs = -Infinity;
   private readonly maxErrorMs: number;

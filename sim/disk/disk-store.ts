@@ -245,7 +245,6 @@ export class DiskStore implements CrashListener {
     this.change(new Operation('replace', file, content, file, ++this.version, writer));
   }
 
-  /** Makes all operations durable. */
   syncAll(): void {
     this.sync([...this.unsynced]);
   }

@@ -3,7 +3,6 @@ import { blocksOf, type Content, type Range } from './content.ts';
 /** The payload of a trace record with the label `lost bytes`: what a crash did to one file. */
 export interface LostBytes {
   readonly file: string;
-  /** The ranges that now hold zeros. */
   readonly zeroed: readonly Range[];
   /** The ranges that hold earlier data again. */
   readonly reverted: readonly Range[];

@@ -1,6 +1,5 @@
 import type { Random } from '../random/random.ts';
 
-/** An active `buggify` fault. */
 interface ActiveFault {
   readonly id: string;
   /** The buggify points that the fault enables. Undefined enables all points. */

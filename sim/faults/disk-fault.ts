@@ -5,7 +5,6 @@ import { derive, scale } from '../random/bits.ts';
 import type { FaultBase, FaultSite, Lift } from './fault-kind.ts';
 import { nodesOf, type NodeTarget } from './target.ts';
 
-/** Fields shared by all disk faults. */
 export interface DiskFault extends FaultBase {
   readonly node: NodeTarget;
 }
@@ -56,7 +55,6 @@ function observed(effect: DiskEffect, changes: () => void): DiskEffect {
   };
 }
 
-/** Decides which writes a disk fault damages. */
 export interface DamageDecisions {
   /**
    * Returns undefined if this version of the file is intact. Otherwise returns a 32-bit number that

@@ -39,7 +39,6 @@ export interface FaultSite {
   targets(): readonly string[];
   /** Returns true if faults must not affect this node. */
   isImmune(id: string): boolean;
-  /** Returns the node's disk. */
   disk(id: string): DiskStore;
   /**
    * Crashes the node, and keeps it down until {@link letUp}.
@@ -126,13 +125,11 @@ export function namesProblem(
   };
 }
 
-/** Validates an optional boolean. */
 export function flagProblem(field: string, flag: boolean | undefined): Problem | undefined {
   if (flag === undefined || typeof flag === 'boolean') return undefined;
   return { field, why: `expected true or false, got ${formatValue(flag)}` };
 }
 
-/** Formats any value for an error message. */
 export function formatValue(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(formatValue).join(', ')}]`;
   if (typeof value === 'object' || typeof value === 'string') return JSON.stringify(value);

@@ -158,7 +158,6 @@ export class Faults {
     return Array.from(this.active.values(), ({ action }) => action);
   }
 
-  /** Number of faults that are currently active. */
   get inForce(): number {
     return this.active.size;
   }
@@ -244,7 +243,6 @@ export class Faults {
     }
   }
 
-  /** Ends one fault if it is active. */
   lift(id: string): void {
     const lift = this.active.get(id)?.lift;
     if (lift === undefined) return;

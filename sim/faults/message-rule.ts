@@ -5,7 +5,6 @@ import type { LinkEffect, LinkRule, MessageType } from '../network/link-rules.ts
 import { percentText, type FaultBase, type FaultSite, type Lift } from './fault-kind.ts';
 import { describeTarget, isConcrete, nodesOf, type Messages, type NodeTarget } from './target.ts';
 
-/** Creates a fault's effect on one link. */
 type EffectOn = (...args: Parameters<LinkRule['effectOn']>) => Omit<LinkEffect, 'types' | 'meets'>;
 
 /**

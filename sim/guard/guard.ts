@@ -92,7 +92,6 @@ const GUARDED: readonly Guarded[] = [
 /** Console methods that node code may call. They may use host clocks and timers internally. */
 const PRINTING = ['log', 'info', 'warn', 'error', 'debug', 'trace', 'dir', 'table'];
 
-/** Creates the error for a use of a guarded global. */
 type LeakErrorFactory = (touched: string, instead: string) => Error;
 
 /** The stack of active guards, innermost last. */

@@ -1,4 +1,3 @@
-/** The incarnation that sends a message. */
 interface Sender {
   /** Time at which the sender crashed, in µs, or Infinity while the sender is alive. */
   readonly diedUs: number;

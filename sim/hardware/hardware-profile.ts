@@ -5,7 +5,6 @@ import { PlanError } from '../plan/plan-error.ts';
 export interface HardwareProfile {
   readonly name: string;
   readonly description: string;
-  /** Number of CPU cores. */
   readonly cores: number;
   /** CPU time of each step of the node's code, in µs. */
   readonly stepUs: number;

@@ -45,7 +45,6 @@ export class EventQueue<T> {
   /** The values due at `last`, ordered by tie-break. Undefined until a tie-break is first used. */
   private ties: TieHeap | undefined = undefined;
 
-  /** Number of queued values. */
   get size(): number {
     return this.count;
   }
@@ -130,7 +129,6 @@ export class EventQueue<T> {
     return bucket === 0 || (Math.floor(this.last / width) + 1) * width <= time;
   }
 
-  /** Appends a slot to the bucket for its time. */
   private addToBucket(slot: number, time: number): void {
     let bucket: number;
     if (time < this.wordEnd) {

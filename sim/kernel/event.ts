@@ -80,7 +80,6 @@ export interface Owner {
    * they will run.
    */
   readonly parked: SimEvent[];
-  /** Appends a due event to `parked`. */
   park(event: SimEvent): void;
   /** Returns true if the event may run immediately, ahead of the parked events. */
   passes(event: SimEvent): boolean;

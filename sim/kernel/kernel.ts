@@ -73,7 +73,6 @@ export class Kernel {
   /** True once the run has failed or was asked to stop. */
   stopped = false;
   failure: Failure | undefined = undefined;
-  /** The value that was thrown to cause {@link failure}. */
   failureCause: unknown = undefined;
   /**
    * If true, mutexes record the stack of each caller. This is slow, and does not change the run.
@@ -375,7 +374,6 @@ export class Kernel {
     this.tell({ kind, node, incarnation, label: name.label, from, to, n, replyTo, payload, text });
   }
 
-  /** True if trace records are being collected. */
   get isTraced(): boolean {
     return this.trace !== undefined;
   }

@@ -19,7 +19,6 @@ export class TieHeap {
     return this.slots.length;
   }
 
-  /** Sets the tie-break of a slot. */
   setTieBreak(slot: number, tie: number): void {
     this.orders[slot] = tie * SEQUENCES + (this.sequence++ % SEQUENCES);
   }

@@ -68,7 +68,6 @@ export class Histogram {
     this.sum += value * times;
   }
 
-  /** Adds all values of another histogram to this one. */
   merge(other: Histogram): void {
     if (other.count === 0) return;
     if (other.counts.length > this.counts.length) this.grow(other.counts.length);
@@ -109,14 +108,12 @@ export class Histogram {
   }
 }
 
-/** Returns the index of the bucket for a value. */
 export function bucketOf(value: number): number {
   if (value < EXACT) return value;
   const shift = bitsOf(value) - 8;
   return shift * PER_OCTAVE + Math.floor(value / (POWERS[shift] as number));
 }
 
-/** Returns the largest value that falls into a bucket. */
 export function highestIn(bucket: number): number {
   if (bucket < EXACT) return bucket;
   const shift = Math.floor(bucket / PER_OCTAVE) - 1;

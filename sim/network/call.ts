@@ -125,7 +125,6 @@ abstract class Answer extends Flight {
   }
 }
 
-/** A reply in flight. */
 export class Reply extends Answer {
   copy(fate: Fate): Reply {
     const { call, link, lane, n, payload, landing } = this;

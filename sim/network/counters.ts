@@ -22,7 +22,6 @@ export class Counters {
   duplicated = 0;
   /** Messages that a fault held up. */
   held = 0;
-  /** Messages that were corrupted in transit. */
   corrupted = 0;
   /** Messages that had no handler, or whose handler returned {@link UNKNOWN}. */
   unknown = 0;

@@ -10,7 +10,6 @@ export interface Fate {
   /** One-way latency in µs. For a lost message, the time until it is lost. */
   delayUs: number;
   copies: 1 | 2;
-  /** True if the message is corrupted in transit. */
   isDamaged: boolean;
   /** For a duplicated message, the delay between the first and second copy, in µs. */
   copyLaterUs: number;
@@ -38,17 +37,12 @@ export class FateSource {
     this.random = streams.stream(`net/${link}/${type}`);
   }
 
-  /**
-   * Draws the random number for the next message. The other methods derive their decisions from it.
-   */
+  /** Draws the one random number from which the next message's fate is derived. */
   next(): void {
     this.drawn = this.random.uint32();
   }
 
-  /**
-   * Decides the latency, loss and duplication of a request or one-way message, and stores them in
-   * `fate`.
-   */
+  /** Fills in the fate of a request or one-way message. */
   request(profile: NetworkProfile, fate: Fate): void {
     const wait = this.range(2, profile.requestDelayMs) * 1000;
     fate.isLost = this.isLost(profile, profile.requestLossPpm);

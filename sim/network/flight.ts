@@ -12,10 +12,7 @@ export abstract class Flight {
   readonly lane: Lane;
   readonly n: number;
   readonly payload: Payload;
-  /**
-   * The node incarnation that will receive the message, or undefined if that is only known on
-   * arrival.
-   */
+  /** Undefined if the receiving incarnation is only known on arrival. */
   abstract readonly receiver: Incarnation | undefined;
   /** When the message leaves the sender's network card. Undefined if it left immediately. */
   readonly departure: Departure | undefined;

@@ -14,7 +14,6 @@ export class InTransit {
     this.kernel = kernel;
   }
 
-  /** Tracks an event that is scheduled for `atUs`. */
   add(event: SimEvent, atUs: number): void {
     this.arrivals.push({ event, atUs });
     if (++this.added % PRUNE_EVERY === 0) this.keepAfter(this.kernel.now);

@@ -7,7 +7,6 @@ import { FateSource, type Fate } from './fate.ts';
 import type { LinkEffect, LinkRule, LinkRules, UnderWay } from './link-rules.ts';
 import type { MessageOverride } from './override.ts';
 
-/** The route of a reply. */
 export interface ReplyRoute {
   /** The link from the caller to the replying node. `link` is the reverse link. */
   readonly requestLink: Link;

@@ -70,9 +70,7 @@ export class Overrides {
     return this.lanes.get(`${link} ${type}`);
   }
 
-  /**
-   * Applies an override's latency, loss or duplication to `fate`, and marks the override as used.
-   */
+  /** Changes `fate`, and marks the override as used. */
   apply({ link, type, n, untilHeal, fate: forced }: MessageOverride, fate: Fate): void {
     if (untilHeal === true && this.isHealed) return;
     this.used.add(`${link} ${type} ${n}`);

@@ -407,7 +407,6 @@ export class Rpc implements Landing {
     network.post(new Refusal(call, back, lane, n, nothing, fate, this), fate);
   }
 
-  /** Fails the call after `delayUs`. */
   private failIn(call: Call, delayUs: number): void {
     const { kernel, inTransit } = this.network;
     const { caller, lane } = call;

@@ -1,4 +1,3 @@
-/** A task's call of `Mutex.lock`. */
 export interface LockCall {
   /** The time at which the task started to wait or, for the holder, got the lock, in µs. */
   readonly sinceUs: number;

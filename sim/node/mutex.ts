@@ -41,7 +41,6 @@ export class Mutex {
     this.owner.exit(call);
   }
 
-  /** True while some task holds the lock. */
   get isLocked(): boolean {
     return this.holder !== undefined;
   }

@@ -39,7 +39,6 @@ export class Trace implements TraceSink, Iterable<TraceRecord> {
     return new Trace(columns.level, columns);
   }
 
-  /** Number of records. */
   get length(): number {
     return this.count;
   }
