@@ -10,7 +10,9 @@ const root = path.resolve(import.meta.dirname, '../..');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readme-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test.each(['README.md', 'docs/experiments.md', 'docs/debugging.md', 'docs/node.md'])(
+const labs = ['raft', 'mapreduce', 'kvsrv', 'shardkv'].map((name) => `${name}/README.md`);
+
+test.each(['README.md', ...labs, 'docs/experiments.md', 'docs/debugging.md', 'docs/node.md'])(
   'the commands print the lines that %s shows',
   async (page) => {
     let text = readFileSync(path.join(root, page), 'utf8');
@@ -42,8 +44,7 @@ test('every command and option in the README and the docs exists', async () => {
     (name) => name.endsWith('.md'),
   );
   const docs = pages.map((name) => `docs/${name}`);
-  const folders = ['raft', 'mapreduce', 'kvsrv', 'shardkv'].map((name) => `${name}/README.md`);
-  const text = [...docs, ...folders, 'README.md', 'CONTRIBUTING.md']
+  const text = [...docs, ...labs, 'README.md', 'CONTRIBUTING.md']
     .map((name) => readFileSync(path.join(root, name), 'utf8'))
     .join('\n');
   const lines = [
