@@ -1,8 +1,6 @@
 import type { PutErr, PutOutcome } from './contract.ts';
 
-/** Counts the attempts of one put. */
 export interface PutAttempts {
-  /** Number of requests sent. */
   readonly sent: number;
   /** Number of requests that got no reply, because either the request or the reply was lost. */
   readonly failed: number;

@@ -2,7 +2,6 @@ import type { GetReply, PutOutcome } from './contract.ts';
 
 /** The lock's protocol decisions. */
 export interface LockRules {
-  /** Returns the key that stores the lock with this name. */
   keyOf(name: string): string;
   /**
    * Returns the id that a client writes to the lock's key to acquire the lock. No two clients may

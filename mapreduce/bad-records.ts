@@ -28,7 +28,6 @@ export class BadRecords {
     );
   }
 
-  /** Total number of skipped records. */
   get skipped(): number {
     const all = [...this.failed.values()].flatMap((records) => [...records.values()]);
     return all.filter(({ size }) => size >= FAILURES_BEFORE_SKIP).length;

@@ -81,7 +81,6 @@ export function decodeInto(groups: Groups, content: string): void {
   }
 }
 
-/** Formats one line of an output file. */
 export function outputLine(key: string, value: string): string {
   return `${key} ${value}\n`;
 }

@@ -1,6 +1,5 @@
 import type { Attempt, Job, TaskKind } from './contract.ts';
 
-/** An attempt that is in progress. */
 export interface Running extends Attempt {
   readonly worker: string;
   /** When the attempt was assigned, in ms on the coordinator's clock. */
@@ -11,7 +10,6 @@ export interface Running extends Attempt {
 export interface Task {
   readonly kind: TaskKind;
   readonly number: number;
-  /** Number of attempts that are currently running. */
   readonly running: number;
   /** The attempt whose output is used, and its worker. Undefined until the task completes. */
   readonly completed: { readonly attempt: number; readonly worker: string } | undefined;
@@ -20,7 +18,6 @@ export interface Task {
 /** The progress of the map phase or the reduce phase. */
 export interface Progress {
   readonly total: number;
-  /** Number of completed tasks. */
   readonly completed: number;
   /** Number of tasks that are waiting to be assigned. */
   readonly idle: number;

@@ -44,7 +44,6 @@ export interface Ports {
  */
 export const ELECTION_TIMEOUT_MS = [400, 800] as const;
 
-/** Returns a port that draws timeouts from a range. */
 export function timeoutsBetween(rangeMs: readonly [number, number]): Ports['electionTimeoutMs'] {
   return withTimes(({ random }: Env) => random.between(...rangeMs), { rangeMs });
 }

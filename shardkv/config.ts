@@ -23,7 +23,6 @@ export const FIRST_NUM: ConfigNum = 1;
 /** The default number of shards, as in the lab. */
 export const SHARDS = 12;
 
-/** Thrown for a malformed configuration. */
 export class InvalidConfig extends RangeError {
   override readonly name = 'InvalidConfig';
 }

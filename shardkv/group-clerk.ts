@@ -10,7 +10,6 @@ import { rebuildable } from '../raft/factory.ts';
 import type { Env, Peer } from '../sim/index.ts';
 import type { GivesUp, GroupClerk, MakeGroupClerk, Tried } from './contract.ts';
 
-/** The RPC methods of a group. */
 type Method = keyof GroupClerk;
 
 /** The functions that a group's clerk uses to send requests and to wait between retries. */

@@ -33,14 +33,11 @@ export interface GroupRules extends ServerRules {
    */
   judgeInstall(shard: Shard, num: ConfigNum, all: Shards): InstallReply['err'] | 'done';
   judgeDelete(shard: Shard, num: ConfigNum, all: Shards): DeleteReply['err'];
-  /** Returns the shard's state after it is frozen for a move. */
   frozen(shard: Shard, num: ConfigNum): Shard;
-  /** Returns the shard's state after it is deleted. */
   deleted(shard: Shard, num: ConfigNum): Shard;
   /** Serialises a shard's entries for transfer to another group. */
   stateOf(shard: Shard): string;
   entriesOf(state: string): Map<string, Entry>;
-  /** Serialises all shards of the group for a snapshot. */
   snapshotOf(all: Shards): string;
   /** Restores the shards from a snapshot. `born` is the group's initial state. */
   shardsOf(snapshot: string, born: Shards): Shard[];

@@ -58,7 +58,6 @@ function rebalancedConfig(
   return { num: num + 1, shards: rebalance(shards, gidsOf({ groups })), groups };
 }
 
-/** The move of one shard from one group to another. */
 export interface Move {
   readonly shard: number;
   readonly from: Gid;

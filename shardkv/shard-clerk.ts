@@ -18,7 +18,6 @@ const ROUNDS = 2;
  */
 const PAUSE_MS = 30;
 
-/** The shard clerk's protocol decisions. */
 export interface ShardClerkRules extends ClerkRules {
   /**
    * Returns how many attempts of the current put may have been executed by any group so far. Called
@@ -124,7 +123,6 @@ export function shardClerk(rules: ShardClerkRules, ports: ShardClerkPorts): Make
 /** Creates the reference clerk that sends each request to the group that owns the key. */
 export const makeShardClerk: MakeShardClerk = shardClerk(shardClerkRules, shardClerkPorts);
 
-/** A group id and the group's servers. */
 interface GroupAddress {
   readonly gid: Gid;
   readonly servers: readonly string[];

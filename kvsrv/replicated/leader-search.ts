@@ -12,7 +12,6 @@ const REVISIT_PAUSE_MS = 5;
 /** A call that fails within this many ms is cheaper to repeat than a round with its pause. */
 const QUICK_FAILURE_MS = 50;
 
-/** The decisions of a search for the leader. */
 export interface LeaderSearchRules {
   /** Returns true if a failed attempt may have been executed, or may still be executed later. */
   mayHaveHappened(reply: WrongLeader | undefined): boolean;

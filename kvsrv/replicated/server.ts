@@ -11,7 +11,6 @@ import { kvMachine, type KvRequest, kvMachineRules } from './kv-machine.ts';
 
 /** The functions with which the server creates its state machine and submits requests to Raft. */
 export interface ReplicatedServerPorts {
-  /** Creates the service's state machine. */
   machine(): StateMachine;
   /** Executes a request. Returns the reply, or a promise or LaterReply for it. */
   submit(rsm: Rsm, request: KvRequest): unknown;

@@ -64,7 +64,6 @@ export interface InstallSnapshotReply {
   readonly term: number;
 }
 
-/** The arguments of a leader's request. */
 export type LeaderArgs = AppendEntriesArgs | InstallSnapshotArgs;
 
 /** Returns the index up to which a follower has the leader's log if it accepts a request. */
@@ -72,7 +71,6 @@ export function lastIndexOf(args: LeaderArgs): number {
   return 'snapshot' in args ? args.lastIncludedIndex : args.prevLogIndex + args.entries.length;
 }
 
-/** The RPCs of Raft, with their arguments and replies. */
 export interface Rpcs {
   readonly RequestVote: { readonly args: RequestVoteArgs; readonly reply: RequestVoteReply };
   readonly AppendEntries: { readonly args: AppendEntriesArgs; readonly reply: AppendEntriesReply };

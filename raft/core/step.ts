@@ -12,7 +12,6 @@ export interface FlowControl {
   heartbeat(step: Step, to: number): void;
   /** Sends an idle follower the next part of what it lacks. Returns true if it sent a request. */
   sendMore(step: Step, to: number): boolean;
-  /** Sends an AppendEntries without entries. */
   sendEmpty(step: Step, to: number): void;
   /** Handles an accepted request, whose save has taken `diskBeats` heartbeat intervals. */
   accepted(step: Step, to: number, args: LeaderArgs, diskBeats?: number): void;

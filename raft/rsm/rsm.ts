@@ -10,7 +10,6 @@ import { PendingRequests } from './pending-requests.ts';
 /** How often a server with pending requests checks whether it still leads, in ms. */
 const CHECK_MS = 50;
 
-/** An entry of the log: a request with a unique id. */
 interface Entry {
   readonly id: string;
   readonly request: unknown;
@@ -153,7 +152,6 @@ class ReplicatedMachine {
   }
 }
 
-/** Builds a replicated state machine from its rules and ports. */
 export function rsmOf(parts: RsmParts): MakeRsm {
   const make: MakeRsm = (env, host, machine): Rsm => {
     const rsm = new ReplicatedMachine(env, host, machine, parts);

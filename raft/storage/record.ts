@@ -18,7 +18,6 @@ export interface StateRecord {
 /** Thrown when a state file is corrupt or incomplete. The server must not start from it. */
 export class DamagedState extends Error {
   override readonly name = 'DamagedState';
-  /** Name of the damaged file. */
   readonly file: string;
 
   /** Also recognizes the errors of another checkout's lab, which has its own copy of this class. */

@@ -20,7 +20,6 @@ export interface Storage {
   persist(changes: Changes, whole: () => Durable, done: () => void): void;
 }
 
-/** Converts a step's changes to a record. */
 export function recordOf({ vote, log }: Changes): StateRecord {
   // JSON.stringify omits the fields that are undefined.
   return {
@@ -29,7 +28,6 @@ export function recordOf({ vote, log }: Changes): StateRecord {
   };
 }
 
-/** Converts the whole state to a single record. */
 export function wholeRecord(durable: Durable): StateRecord {
   const { currentTerm, votedFor, snapshotIndex, snapshotTerm, entries } = durable;
   return {

@@ -1,6 +1,5 @@
 import type { Persister } from '../contract.ts';
 
-/** An in-memory implementation of the labs' persister. */
 export class MemoryPersister implements Persister {
   state = '';
   snapshot: string | undefined = undefined;

@@ -31,7 +31,6 @@ export interface RunOptions {
 export interface RandomRun {
   readonly violation: SafetyViolation | undefined;
   readonly cores: Cores;
-  /** Returns a readable transcript of the run. */
   readonly transcript: () => string;
 }
 

@@ -3,7 +3,6 @@ import type { LogEntry, Request } from '../core/messages.ts';
 import type { State } from '../core/state.ts';
 import type { ObservedEvent, Reply } from './cores.ts';
 
-/** Formats an observable action of a server as a transcript line. */
 export function formatEvent(observed: ObservedEvent): string {
   switch (observed.type) {
     case 'restarts timer':

@@ -14,5 +14,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: 'a0fc36023ac6',
+  hash: '7875a11a9f27',
 };
