@@ -180,5 +180,5 @@ function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-// This export lets `--impl raft/server.ts` find the Raft.
+/** @public because `--impl raft/server.ts` looks for the factory in this file */
 export { makeRaft, raftOf } from './make-raft.ts';

@@ -69,6 +69,10 @@ test('the edited Raft passes its sweep', () => {
   expect(faultlab(sweep)).toEqual(PASSED);
 });
 
+test("the server's file is enough to name a checkout's Raft", () => {
+  expect(faultlab('run raft/basic-agree --impl ../before/raft/server.ts')).toEqual(PASSED);
+});
+
 test('the comparison runs the Raft of each checkout', () => {
   const { code, text } = faultlab(`${comparison} --set heartbeatMs=100`);
   const rows = text.matchAll(/^ +\S+ +pass .* {2}([\d.]+)/gm);

@@ -14,5 +14,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '7875a11a9f27',
+  hash: '8ab083a7b630',
 };
