@@ -232,6 +232,19 @@ describe('a broken assumption', () => {
   });
 
   const CLERK = "three round trips fit into the clerk's timeout";
+  const HEARTBEAT = 'a heartbeat and its reply fit into an election timeout';
+
+  test.for([
+    [{ latency: 'leader=300ms' }, [HEARTBEAT, CLERK]],
+    [{ latency: 'c0=300ms' }, [CLERK]],
+    [{ latency: '300ms', servers: 1 }, [CLERK]],
+    [{ latency: ['s0=60ms', 's1=60ms', 's2=60ms'] }, undefined],
+  ] as const)('about timeouts depends on the links that %j delays', async ([options, broken]) => {
+    const { result } = await runExperiment('kvraft', { ...options, time: '2s', rate: 10 });
+
+    expect(result.brokenAssumptions).toEqual(broken);
+  });
+
   /** A factory that does the same as ours, but hides its parts as a user's does. */
   const opaque =
     <Make extends (...args: never[]) => unknown>(make: Make) =>

@@ -6,7 +6,7 @@ import type { Plan } from '../../framework/harness/define/plan.ts';
 import { AIMED } from '../../framework/harness/define/searched-faults.ts';
 import type { RunState } from '../../framework/harness/define/tester.ts';
 import { timesOf } from '../../raft/factory.ts';
-import { profileByName, type FaultAction, type World } from '../../sim/index.ts';
+import { linksOf, profileByName, type FaultAction, type World } from '../../sim/index.ts';
 import { CALL_TIMEOUT_MS } from '../../kvsrv/replicated/clerk.ts';
 import { raftPorts, type raftOf, type MakeRaft } from '../../raft/index.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
@@ -78,8 +78,11 @@ export function noteReferenceTimeouts({ world }: Pick<RunState, 'world'>, part: 
   timedParts.set(world, (timedParts.get(world) ?? new Set<TimedPart>()).add(part));
 }
 
-/** Records that a run's servers use the Raft of this factory. */
-export function noteRaft(t: Pick<RunState, 'world'>, make: MakeRaft): void {
+const raftGroups = new WeakMap<World, Set<readonly string[]>>();
+
+/** Records that a group of a run's servers uses the Raft of this factory. */
+export function noteRaft(t: Pick<RunState, 'world'>, make: MakeRaft, ids: readonly string[]): void {
+  raftGroups.set(t.world, (raftGroups.get(t.world) ?? new Set<typeof ids>()).add(ids));
   if (hasReferenceTimers(make)) noteReferenceTimeouts(t, 'raft');
 }
 
@@ -133,6 +136,25 @@ function chosenFaults({ faults, checksProgress, profile }: Plan): FaultAction[] 
   );
 }
 
+/** Returns the longest delay on a link that a part uses. Raft's links are those within a group. */
+function partDelayMs(faults: Plan['faults'], part: TimedPart, world?: World): number {
+  const groups = world && raftGroups.get(world);
+  if (world === undefined || groups === undefined) return peakDelayMs(faults);
+  // A fault that has started names the nodes that its selectors have picked.
+  const delays = world.faultsStarted
+    .filter((fault) => fault.kind === 'delay')
+    .filter(({ id }) => faults.some((fault) => fault.id === id))
+    .map((fault) => ({ fault, covers: linksOf(fault) }));
+  if (delays.length === 0) return 0;
+  const delayMs = (from: string, to: string): number =>
+    peakDelayMs(delays.filter(({ covers }) => covers(from, to)).map(({ fault }) => fault));
+  let maxMs = 0;
+  for (const group of groups)
+    for (const a of part === 'raft' ? group : world.nodeIds())
+      for (const b of group) if (a !== b) maxMs = Math.max(maxMs, delayMs(a, b), delayMs(b, a));
+  return maxMs;
+}
+
 /** Returns the requirements on timing (Raft §5.2, §5.6) that the reference's timeouts miss. */
 export function brokenTiming(plan: Plan, run?: RunState): BrokenAssumption[] {
   const timing: TimingParams = plan.params;
@@ -141,7 +163,8 @@ export function brokenTiming(plan: Plan, run?: RunState): BrokenAssumption[] {
   return timingAssumptions(timing).flatMap(({ part, message, holds }) => {
     const isSet = settings[part] !== undefined;
     // The reliable network takes up to 1 ms per message.
-    const survives = (faults: Plan['faults']): boolean => holds(1 + peakDelayMs(faults));
+    const survives = (faults: Plan['faults']): boolean =>
+      holds(1 + partDelayMs(faults, part, run?.world));
     const isUsed = run === undefined ? isSet : usesReferenceTimeouts(run, part);
     if (!isUsed || survives(isSet ? plan.faults : chosen)) return [];
     // A default suits the healed network, so it excuses a stall only while the delay lasts.
