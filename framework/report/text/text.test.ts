@@ -5,7 +5,7 @@ import { VERSION } from '../../harness/define/version.ts';
 import { runFolder } from '../store/node-output-folder.ts';
 import { reproLine } from '../repro.ts';
 import { summarise } from '../../harness/sweep/tally.ts';
-import { adviceLines, failureBlock, runLine, seconds, wrap } from './run.ts';
+import { activityText, adviceLines, failureBlock, runLine, seconds, wrap } from './run.ts';
 import { sweepBlock } from './sweep.ts';
 
 describe('the rerun command', () => {
@@ -184,6 +184,10 @@ describe('the printed result of a run', () => {
       /About 2,200 runs .* Not tried as single faults: torn writes/,
     );
     expect(sweepBlock(summary, undefined, undefined, true)).toContain('without an effect: 2');
+  });
+
+  test('a fractional counter shows no rounding error', () => {
+    expect(activityText([['ms', 0.1 + 0.2]])).toBe('0.3 ms');
   });
 
   test('a sweep omits a rare counter whose median is 0', () => {
