@@ -88,6 +88,7 @@ export class Server {
         isReleased = true;
         later?.answer(this.delayedReply(type, effects, arrivedAtMs));
       });
+      // A request of the leader has just restarted the election timer.
       const arrivedAtMs = this.heardAtMs;
       return isReleased ? reply : (later = new LaterReply());
     };

@@ -102,7 +102,7 @@ export class GroupMachine implements StateMachine, GroupView {
     const err = rules.judgeInstall(shard, num, shards);
     if (err === 'ErrOldConfig') return { err, num: shard.num };
     if (err === 'ErrWrongGroup') return { err };
-    // A repeated install is `done`, and succeeds without a change.
+    // If the shard is already installed, the request succeeds without a change.
     if (err === 'OK') {
       const pieces = piecesWith(shard, args);
       const isWhole = pieces.length === (args.part?.of ?? 1);

@@ -14,5 +14,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '8ab083a7b630',
+  hash: '5395aefba29d',
 };

@@ -205,7 +205,7 @@ export class Network {
 
   /**
    * Starts every send: gets the message's fate from the {@link FateDecider}, and reports the send.
-   * The caller must then {@link post} or {@link lose} the message. The next send reuses the result.
+   * The caller must then {@link post} or {@link lose} the message. Each send overwrites the fate.
    * @param replyTo the event in which a reply's request arrived, or undefined for other messages
    * @param sender the incarnation whose network card sends the message, or undefined if no process
    * does
