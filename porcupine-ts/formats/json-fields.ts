@@ -30,7 +30,7 @@ export class JsonLine {
    * The line's fields, with every decimal fraction that a double would round kept as a string.
    * Undefined if the line has no such fraction.
    */
-  private readonly fractions: Readonly<Record<string, unknown>> | undefined;
+  readonly fractions: Readonly<Record<string, unknown>> | undefined;
 
   /** @throws HistoryError if the text is not a JSON object */
   constructor(line: NumberedLine) {
@@ -56,13 +56,6 @@ export class JsonLine {
     if (literal === undefined) return this.finiteNumber(name);
     (this.exact ??= {})[side] = literal;
     return Number(time ? `${time.digits}e${time.exponent}` : literal);
-  }
-
-  /** Returns the fields, with each time that a double would round as a string of its digits. */
-  withExactTimes(isTime: (name: string) => boolean): Readonly<Record<string, unknown>> {
-    if (this.fractions === undefined) return this.fields;
-    const times = Object.entries(this.fractions).filter(([name]) => isTime(name));
-    return { ...this.fields, ...Object.fromEntries(times) };
   }
 
   /** Reads a field that must be a finite number, or throws a HistoryError. */

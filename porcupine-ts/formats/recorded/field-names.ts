@@ -58,11 +58,6 @@ export function candidatesFor(role: Role, fields: readonly string[]): string[] {
   return lists.find((found) => found.length > 0) ?? [];
 }
 
-/** Returns true if a field with this name could be the time of a call or of a return. */
-export function isTimeName(name: string): boolean {
-  return (['call', 'return'] as const).some((role) => candidatesFor(role, [name]).length > 0);
-}
-
 const UNITS = [/ns$|nanos?$/, /us$|micros?$/, /ms$|millis?$/, /secs?$|[^a-z]s$/];
 
 /** Returns true if the names of two times end with different units. */

@@ -393,6 +393,16 @@ test("a user's model receives its operations and arguments unchanged", () => {
   expect(notesOf(parseAnnotatedHistory(text, 'jsonl', own))).toMatch(/^1: .* "outcome" as an arg/);
 });
 
+const ownModel: AnyModel = { name: 'own', init: () => 0, step: (state) => state };
+
+test('a long fraction changes neither the times nor the type of an argument', () => {
+  const times = '"call":1700000000000000001,"return":1700000000000000002';
+  const text = `{"proc":1,${times},"op":"book","start":0.10000000000000001,"output":{}}`;
+  expect(parseHistory(text, 'jsonl', ownModel)).toMatchObject([
+    { call: 0, return: 1, input: { start: 0.1 } },
+  ]);
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));

@@ -18,7 +18,6 @@ import { isHeader } from '../jsonl.ts';
 import { isNestedDeeper, MAX_DEPTH } from '../limits.ts';
 import { type Lines, numberedLines, startingWith } from '../lines.ts';
 import { tableAsLines } from './csv.ts';
-import { isTimeName } from './field-names.ts';
 import { LineRewriter } from './rewrite-lines.ts';
 import { STORE_OPERATIONS } from './store-operations.ts';
 import type { Row } from './survey.ts';
@@ -203,11 +202,10 @@ function rewritten(
     // `JSON.stringify` would overflow the stack, so the reader gets such a line as it is.
     if (numbered.text.length > 2 * MAX_DEPTH && isNestedDeeper(line.fields, 10 * MAX_DEPTH))
       continue;
-    const exact = line.withExactTimes(isTimeName);
-    const { input, ...outer } = exact;
+    const { input, ...outer } = line.fields;
     const nested = isRecord(input) ? input : undefined;
-    const fields = nested ? { ...(isBuiltIn && nested), ...outer } : exact;
-    rows.push({ line: line.number, fields, input: nested });
+    const fields = nested ? { ...(isBuiltIn && nested), ...outer } : line.fields;
+    rows.push({ line: line.number, fields, input: nested, fractions: line.fractions });
     const twice = Object.keys((isBuiltIn && nested) || {}).find(
       (name) => !/^(id|client)/i.test(name) && shown(fields[name]) !== shown(nested![name]),
     );

@@ -120,7 +120,10 @@ export class LineRewriter implements RecordedFile {
       if (name !== undefined && role !== 'outcome') line[role] = fields[name];
     }
     if (this.mapping.client === undefined) line['client'] = number;
-    for (const role of ['call', 'return']) line[role] = timeOf(line[role]);
+    for (const role of ['call', 'return'] as const) {
+      const exact = row.fractions?.[this.mapping[role] ?? role];
+      line[role] = timeOf(typeof exact === 'string' ? exact : line[role]);
+    }
     if (this.store === undefined) return this.forOwnModel(row, line);
     const isLoose = this.isForeign || (this.mapping.output ?? 'output') !== 'output';
     const isInlineSafe = !this.warnOfUnread(row, line['output'], isLoose);
@@ -225,7 +228,8 @@ export class LineRewriter implements RecordedFile {
           `failure of the operation. ${FILE_ADVICE}`,
       );
     }
-    if (!this.isForeign) return nested ? { ...nested, ...fields, input: nested } : { ...fields };
+    if (!this.isForeign)
+      return { ...nested, ...fields, ...(nested && { input: nested }), call, return: end };
     // Only a general operation passes on an argument with a name such as `id` or `client`.
     const input = { op, ...Object.fromEntries(own), ...nested };
     const start = { id: number, client, invoked: call, input };

@@ -18,6 +18,8 @@ export interface Row {
   readonly fields: Fields;
   /** The file's own object with the arguments, if it has one. */
   readonly input: Fields | undefined;
+  /** Has a string for each decimal fraction that `fields` has rounded. */
+  readonly fractions: Fields | undefined;
 }
 
 /** The roles that are part of an operation's input, which a user's model receives unchanged. */
