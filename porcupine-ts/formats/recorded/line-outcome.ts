@@ -55,7 +55,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   const { outcome: outcomeName } = survey.mapping;
   const found = new Set<Outcome>();
   const note = (text: string, outcome: Outcome | undefined): void => {
-    if (outcome === undefined) return;
+    if (outcome === undefined || (outcome === 'absent' && !store)) return;
     found.add(outcome);
     if (outcome !== 'ok') readings.add(`${text} as ${MEANINGS[outcome]}`);
   };

@@ -403,6 +403,21 @@ test('a long fraction changes neither the times nor the type of an argument', ()
   ]);
 });
 
+test.each([
+  [foreign({ op: 'drop', id: 5, out: 1 }), { op: 'drop', id: 5 }, 1],
+  [foreign({ op: 'lock', result: true }), { op: 'lock' }, true],
+  [foreign({ op: 'find', result: 'missing' }), { op: 'find' }, 'missing'],
+  [
+    flat({ op: 'run', input: { key: 1 }, output: {} }),
+    { op: 'run', input: { key: 1 } },
+    { err: 'OK' },
+  ],
+])("a user's model receives exactly the input and result of %s", (text, ...expected) => {
+  const read = parseAnnotatedHistory(text, 'jsonl', ownModel);
+  expect(read.history.flatMap(({ input, output }) => [input, output])).toEqual(expected);
+  expect(notesOf(read)).not.toContain('absent key');
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));

@@ -210,11 +210,13 @@ export class LineRewriter implements RecordedFile {
   /** Returns a line for a user's model, for which every field without a role is an argument. */
   private forOwnModel(row: Row, line: Line): Line {
     const { fields, input: nested, line: number } = row;
-    const { client, call, return: end, op, output } = line;
+    const { client, call, return: end, op } = line;
+    // Only the model knows whether a word such as "found" is the result.
+    const output = fields[this.mapping.output ?? this.mapping.outcome ?? 'output'];
     const framing = ROLES.filter((role) => !INPUT_ROLES.includes(role))
       .filter((role) => this.isForeign || role !== 'outcome')
       .map((role) => this.mapping[role]);
-    const own = Object.entries(fields).filter(([name]) => !framing.includes(name) && name !== 'id');
+    const own = Object.entries(fields).filter(([name]) => !framing.includes(name));
     const outcome = this.isForeign ? outcomeOf(this, row, line, false) : 'ok';
     if (outcome === 'failed') this.failedLines.add(number);
     const isPending = end == null || outcome === 'failed' || outcome === 'pending';
@@ -229,7 +231,13 @@ export class LineRewriter implements RecordedFile {
       );
     }
     if (!this.isForeign)
-      return { ...nested, ...fields, ...(nested && { input: nested }), call, return: end };
+      return {
+        ...(op === undefined && nested),
+        ...fields,
+        ...(nested && { input: nested }),
+        call,
+        return: end,
+      };
     // Only a general operation passes on an argument with a name such as `id` or `client`.
     const input = { op, ...Object.fromEntries(own), ...nested };
     const start = { id: number, client, invoked: call, input };
