@@ -23,14 +23,10 @@ const NEVER = new Set([2 ** 63, 2 ** 64]);
 /** The return times that a recorder leaves in an operation that never returned. */
 const UNSET = new Set<unknown>([0, -1, '0001-01-01T00:00:00Z']);
 
-const TIMEOUT = /timed?.?out|deadline/i;
+/** Matches an error after which a request may still take effect. */
+const NO_REPLY = /timed?.?out|deadline|maybe|cancel|reset|broken pipe|\bEOF/i;
 
-const MEANINGS: Readonly<Record<Outcome, string>> = {
-  ok: 'success',
-  failed: 'no effect',
-  pending: 'pending',
-  absent: 'an absent key',
-};
+const MEANINGS = { failed: 'no effect', pending: 'pending', absent: 'an absent key' };
 
 /** The facts about a whole file on which the outcomes of its lines depend. */
 export interface RecordedFile {
@@ -53,17 +49,21 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   const { survey, store, isForeign, flags, readings } = file;
   const { fields } = row;
   const { outcome: outcomeName } = survey.mapping;
-  const found = new Set<Outcome>();
+  const found = new Map<Outcome, string>();
   const note = (text: string, outcome: Outcome | undefined): void => {
     if (outcome === undefined || (outcome === 'absent' && !store)) return;
-    found.add(outcome);
-    if (outcome !== 'ok') readings.add(`${text} as ${MEANINGS[outcome]}`);
+    found.set(outcome, found.get(outcome) ?? text);
+  };
+  const report = (outcome: Exclude<Outcome, 'ok'>): Outcome => {
+    readings.add(`${found.get(outcome)} as ${MEANINGS[outcome]}`);
+    return outcome;
   };
   const { output, call, return: end } = line;
   const nested = isRecord(output) && store !== undefined ? output : {};
   const outer = [...flags, ...ERROR_FIELDS].map((name): Entry => [name, fields[name]]);
   const entries = [...outer, ...Object.entries(nested)];
   const isPut = store?.isPut(row) === true;
+  const returnsFlag = store?.returnsFlag(line) === true;
   const meaningOf = isPut && store.isPlain ? outcomeOfPut : outcomeOfWord;
 
   const words = [
@@ -76,23 +76,24 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     ([name, error]) => ERROR_FIELDS.includes(name) && failureIn({ error }, {}) !== undefined,
   );
   for (const [name, error] of errors) {
-    // Many recorders call every error a failure, although a request may outlive its timeout.
-    if (found.has('failed')) {
-      if (TIMEOUT.test(String(error))) note(`a timeout in ${shown(name)}`, 'pending');
-    } else if (isForeign && store?.isPlain === true) {
-      if (meaningOf(error) === 'absent') note(shown(error), 'absent');
-      // A store without versions has no result for an error, which may follow the effect.
-      else if (!found.has('absent')) note(`an error in ${shown(name)}`, 'pending');
+    const isFailed = found.has('failed');
+    const isInterpreted = store?.isPlain === true && (isFailed ? !returnsFlag : isForeign);
+    if (isInterpreted && meaningOf(error) === 'absent') {
+      found.delete('failed');
+      note(shown(error), 'absent');
+    } else if (isFailed ? NO_REPLY.test(String(error)) : isInterpreted && !found.has('absent')) {
+      // An error may follow the effect, even if the recorder calls every error a failure.
+      note(`an error in ${shown(name)}`, 'pending');
     }
   }
+  if (found.has('failed') && end == null) note('a failure without a return time', 'pending');
   const isUnset = isForeign && UNSET.has(end) && !(Number(call) <= Number(end));
   if (isUnset || NEVER.has(Number(end))) note(`the return time ${String(end)}`, 'pending');
-  if (found.has('pending')) return 'pending';
-  if (found.has('failed') && store?.hasRejection(line, isForeign) !== true) return 'failed';
+  if (found.has('pending')) return report('pending');
+  if (found.has('failed') && store?.hasRejection(line, isForeign) !== true) return report('failed');
 
   const unclear = words.filter((word) => meaningOf(word) === undefined).map(shown);
   // For a `cas` without another result, false means that the comparison has failed.
-  const returnsFlag = store?.returnsFlag(line) === true;
   const isExplained =
     end == null || found.has('absent') || !store || (returnsFlag && (output ?? '') === '');
   for (const [name, value] of isExplained ? [] : isLoose && !returnsFlag ? entries : outer) {
@@ -112,7 +113,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     for (const flag of [...flagsFor('absent', entries), ...omittedFound(file, fields)])
       note(flag, 'absent');
   }
-  return found.has('absent') ? 'absent' : 'ok';
+  return found.has('absent') ? report('absent') : 'ok';
 }
 
 /** A put in a plain store may return nothing, but it cannot miss its key. */

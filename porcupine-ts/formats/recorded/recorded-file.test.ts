@@ -418,6 +418,22 @@ test.each([
   expect(notesOf(read)).not.toContain('absent key');
 });
 
+test.each([
+  [[put('a', { outcome: 'failed', return: null }), get('a', { client: 2 })], 'ok'],
+  [[put('a', { outcome: 'failed', error: 'connection reset' }), get('a')], 'ok'],
+  [
+    [
+      put('a', { version: 0, outcome: 'fail', output: { error: 'ErrMaybe' } }),
+      get({ value: 'a', version: 1 }),
+    ],
+    'ok',
+  ],
+  [[put('a', { version: 0, outcome: 'fail', error: 'ErrVersion', output: {} })], 'illegal'],
+  [[put('a'), get({ value: null }, { outcome: 'fail', error: 'not found' })], 'illegal'],
+])('the failed operation in %j is not discarded', (lines, verdict) => {
+  expect(check(flat(...lines)).verdict).toBe(verdict);
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));

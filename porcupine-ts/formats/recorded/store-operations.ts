@@ -154,11 +154,13 @@ export class StoreOperations {
   }
 
   /** Returns true if a failed operation has a result that the model checks, such as ErrVersion. */
-  hasRejection({ op, output }: Fields, isForeign: boolean): boolean {
+  hasRejection(line: Fields, isForeign: boolean): boolean {
+    const { op, output } = line;
     const fields = isRecord(output) ? output : { ok: output };
     // Other recorders also write false for a `cas` that never reached the server.
     if (this.returnsFlag({ op })) return !isForeign && fields['ok'] === false;
-    return ERROR_FIELDS.some((name) => /^Err(Version|NoKey)$/.test(String(fields[name])));
+    const errors = this.isVersioned ? ERROR_FIELDS.map((name) => fields[name] || line[name]) : [];
+    return errors.some((error) => error === 'ErrVersion' || error === 'ErrNoKey');
   }
 
   /** Puts the result of a completed operation into `output`, in the form that the model expects. */
