@@ -71,7 +71,16 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     ...(isLoose ? [nested[outcomeIn(nested)], store?.statusIn(line)] : []),
   ].filter((word) => (word ?? '') !== '');
   for (const word of words) note(shown(word), meaningOf(word));
-  for (const flag of flagsFor('pending', entries)) note(flag, 'pending');
+  const noteFlags = (outcome: Outcome): void => {
+    for (const [name, value] of entries) {
+      const flag = flagNamed(name);
+      if (flag?.outcome !== outcome || flagOf(value) !== flag.value) continue;
+      const text = `${shown(name)}: ${shown(value)}`;
+      if (store?.hasReadWritten(line) === true) readings.add(`a value as a result despite ${text}`);
+      else note(text, outcome);
+    }
+  };
+  noteFlags('pending');
   const errors = entries.filter(
     ([name, error]) => ERROR_FIELDS.includes(name) && failureIn({ error }, {}) !== undefined,
   );
@@ -110,8 +119,8 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     entries.some(isFalseSuccess) ||
     errors.some(([, error]) => meaningOf(error) !== 'absent');
   if (!isPut && !hasFailed && end != null) {
-    for (const flag of [...flagsFor('absent', entries), ...omittedFound(file, fields)])
-      note(flag, 'absent');
+    noteFlags('absent');
+    for (const flag of omittedFound(file, fields)) note(flag, 'absent');
   }
   return found.has('absent') ? report('absent') : 'ok';
 }
@@ -121,15 +130,6 @@ function outcomeOfPut(word: unknown): Outcome | undefined {
   const outcome = outcomeOfWord(word);
   if (outcome !== 'absent') return outcome;
   return isNothing(word) ? 'ok' : undefined;
-}
-
-/** Returns the flags that report an outcome, each in the form `"found": false`. */
-function flagsFor(outcome: Outcome, entries: readonly Entry[]): string[] {
-  return entries.flatMap(([name, value]) => {
-    const flag = flagNamed(name);
-    const isSet = flag?.outcome === outcome && flagOf(value) === flag.value;
-    return isSet ? `${shown(name)}: ${shown(value)}` : [];
-  });
 }
 
 function unclearProblem(text: string, outcomeName: string = 'outcome'): string {

@@ -434,6 +434,17 @@ test.each([
   expect(check(flat(...lines)).verdict).toBe(verdict);
 });
 
+test.each([{ found: false }, { pending: 1 }, { timed_out: true }])(
+  'a read of a written value counts despite %j',
+  (flag) => {
+    const [fresh, stale] = ['b', 'a'].map((value) =>
+      check(flat(put('a'), put('b'), get({ value }, flag))),
+    );
+    expect([fresh!.verdict, stale!.verdict]).toEqual(['ok', 'illegal']);
+    expect(stale!.notes).toContain('as a result despite');
+  },
+);
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));

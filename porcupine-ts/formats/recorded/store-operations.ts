@@ -141,6 +141,12 @@ export class StoreOperations {
     return [...PUTS, 'append'].includes(plainName(fields[this.op]));
   }
 
+  /** Returns true if a read has returned a written value, other than a default such as 0. */
+  hasReadWritten({ op, output, return: end }: Fields): boolean {
+    const read = READS.includes(String(op)) && end != null && valueIn(output);
+    return Boolean(read) && this.written.has(read);
+  }
+
   /** Returns a line's result if that is a word for an outcome, and not a value of the store. */
   statusIn(line: Line): unknown {
     const result = valueIn(line['output']);
