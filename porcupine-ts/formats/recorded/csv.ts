@@ -6,6 +6,7 @@ import { candidatesFor, ROLES } from './field-names.ts';
 import loadPapaparse from './load-papaparse.cjs';
 
 const DELIMITERS = [',', ';', '\t'];
+const VALUE_ROLES = ['value', 'from', 'to', 'output'] as const;
 
 /** The header must be among this many rows at the start of a file. */
 const MAX_TITLE_ROWS = 30;
@@ -28,6 +29,11 @@ export function tableAsLines(content: string): string | undefined {
   const header = data[headerIndex]!.map((name) => name.trim());
   const isBlank = (row: readonly string[]): boolean => row.every((cell) => cell.trim() === '');
   const damaged = errors.find(({ row = 0 }) => row >= headerIndex)?.row;
+  // Spaces are part of a value, unless they also surround the header's names or the times.
+  const call = header.indexOf(candidatesFor('call', header)[0]!);
+  const times = data.slice(headerIndex).map((row) => row[call] ?? '');
+  const isPadded = [...data[headerIndex]!, ...times].some((cell) => /^\s+\S|\S\s+$/.test(cell));
+  const exact = isPadded ? [] : VALUE_ROLES.flatMap((role) => candidatesFor(role, header));
   let line = 1;
   const lines = data.map((row, index) => {
     const place = { line };
@@ -42,7 +48,8 @@ export function tableAsLines(content: string): string | undefined {
       const problem = `column ${unnamed + 1} has the value ${shown(row[unnamed])} but no name`;
       throw new HistoryError(`${problem}. Name it in the header row, or remove it`, place);
     }
-    const cells = header.flatMap((name, column) => (name ? [[name, valueOf(row[column])]] : []));
+    const texts = row.map((cell, column) => (exact.includes(header[column]!) ? cell : cell.trim()));
+    const cells = header.flatMap((name, column) => (name ? [[name, valueOf(texts[column])]] : []));
     return JSON.stringify(Object.fromEntries(cells)) + ends;
   });
   return lines.join('');
@@ -83,8 +90,7 @@ function assertDistinct(header: readonly string[], line: number): void {
 }
 
 /** Makes a cell a number only if that number is printed as the same text, so `007` is not `7`. */
-function valueOf(cell: string = ''): string | number | null {
-  const text = cell.trim();
+function valueOf(text: string = ''): string | number | null {
   if (text === '') return null;
   const number = Number(text);
   return Math.abs(number) <= Number.MAX_SAFE_INTEGER && String(number) === text ? number : text;

@@ -445,6 +445,14 @@ test.each([{ found: false }, { pending: 1 }, { timed_out: true }])(
   },
 );
 
+test.each([
+  ['1,0,1,append,k,a ,\n1,2,3,append,k,b,\n1,4,5,get,k,,a b', 'ok'],
+  ['1,0,1,put,k,"a ",\n1,2,3,get,k,,a', 'illegal'],
+  ['1, 0, 1, put, k, a  ,\n1, 2, 3, get, k,    , a', 'ok'],
+])('spaces in %j count unless they pad the table', (rows, verdict) => {
+  expect(check(`${HEADER}\n${rows}`).verdict).toBe(verdict);
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));
