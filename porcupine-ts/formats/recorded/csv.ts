@@ -43,6 +43,11 @@ export function tableAsLines(content: string): string | undefined {
       throw new HistoryError('a quoted cell is not closed. Write a quote in it as ""', place);
     if (index === headerIndex) assertDistinct(header, place.line);
     if (index <= headerIndex || isBlank(row)) return ends;
+    if (index === data.length - 1 && header.slice(row.length).some(Boolean))
+      throw new HistoryError(
+        'the last row lacks cells and a newline, so it may be truncated',
+        place,
+      );
     const unnamed = row.findIndex((cell, column) => !header[column] && cell.trim() !== '');
     if (unnamed !== -1) {
       const problem = `column ${unnamed + 1} has the value ${shown(row[unnamed])} but no name`;

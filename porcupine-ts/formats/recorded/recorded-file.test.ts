@@ -453,6 +453,10 @@ test.each([
   expect(check(`${HEADER}\n${rows}`).verdict).toBe(verdict);
 });
 
+test('a truncated table is refused', () => {
+  expect(() => check(`${HEADER}\n1,0,1,put,k,a,\n1,2,3,get,k`)).toThrow(/line 3: .* truncated/);
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));
