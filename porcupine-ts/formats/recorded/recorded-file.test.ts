@@ -457,6 +457,15 @@ test('a truncated table is refused', () => {
   expect(() => check(`${HEADER}\n1,0,1,put,k,a,\n1,2,3,get,k`)).toThrow(/line 3: .* truncated/);
 });
 
+test('"null" in an unused column is not a written value', () => {
+  const rows = [
+    '0,1,read,null,null,null,null',
+    '2,3,write,1,null,null,ok',
+    '4,5,cas,null,1,2,true',
+  ];
+  expect(check(['call,return,op,value,from,to,output', ...rows].join('\n')).verdict).toBe('ok');
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));

@@ -95,7 +95,8 @@ export class StoreOperations {
     }
     this.hasOtherNames = [...this.operations].some(([spelling, own]) => spelling !== own);
     for (const row of writes) {
-      if (!DELETES.includes(nameOf(row))) this.written.add(row.fields[value]).add(row.fields[to]);
+      const stored = nameOf(row) === 'cas' && to in row.fields ? to : value;
+      if (!DELETES.includes(nameOf(row))) this.written.add(row.fields[stored]);
     }
     const isAcknowledged = ({ fields }: Row): boolean =>
       this.isStatus(fields[output]) && outcomeOfWord(fields[output]) === 'ok';
