@@ -466,6 +466,11 @@ test('"null" in an unused column is not a written value', () => {
   expect(check(['call,return,op,value,from,to,output', ...rows].join('\n')).verdict).toBe('ok');
 });
 
+test('a dequeue that has found nothing returns null', () => {
+  const text = foreign({ op: 'dequeue', out: 0, found: false });
+  expect(parseHistory(text, 'jsonl', models['queue']!)[0]!.output).toEqual({ value: null });
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));

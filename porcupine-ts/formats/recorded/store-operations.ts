@@ -186,6 +186,8 @@ export class StoreOperations {
       if (context.isLoose && !isRecord(output)) line['output'] = versionedOutput(line, context);
     } else if (READS.includes(String(op)) && (this.isPlain || this.readsValue(op))) {
       this.readValue(line, context);
+    } else if (op === 'dequeue' && context.isAbsent && !valueIn(output)) {
+      line['output'] = { value: null };
     } else if (this.isPlain && context.isAbsent) {
       // A delete of an absent key has succeeded.
       line['output'] = undefined;
