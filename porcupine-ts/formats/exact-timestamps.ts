@@ -4,7 +4,7 @@ import type { Operation } from '../history/operation.ts';
 import type { QuotedOperation } from '../history/validate-history.ts';
 import type { HistoryWarning } from './annotated-history.ts';
 import type { HistoryLineMetadata } from './history-line.ts';
-import { parseIsoTime } from './iso-time.ts';
+import { type Decimal, parseIsoTime } from './iso-time.ts';
 import type { ExactInterval } from './json-fields.ts';
 
 type AnyOperation = Operation<unknown, unknown>;
@@ -118,13 +118,6 @@ function toOffsets(
     offsets: values.map((value) => rankOf.get(value)!),
     message: `${intro} their ranks in time order`,
   };
-}
-
-/** An integer times a power of ten. `hasZone` is set only for an ISO time. */
-interface Decimal {
-  readonly digits: bigint;
-  readonly exponent: number;
-  readonly hasZone?: boolean;
 }
 
 /** Parses a literal such as `-1.25e3`, or an ISO time as seconds. */

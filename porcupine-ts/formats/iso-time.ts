@@ -5,21 +5,16 @@ const TIME = /([01]\d|2[0-3]):([0-5]\d):([0-5]\d)(?:[.,](\d{1,30}))?/;
 const ZONE = /(Z|([+-])(\d\d):?(\d\d)?)/;
 const ISO_TIME = new RegExp(`^${DATE.source}[T ]${TIME.source} ?${ZONE.source}?$`, 'i');
 
-/** A time since 1970, which is `digits * 10^exponent` seconds. */
-export interface IsoTime {
+/** The number `digits * 10^exponent`. An ISO time is in seconds since 1970, and sets `hasZone`. */
+export interface Decimal {
   readonly digits: bigint;
   readonly exponent: number;
-  readonly hasZone: boolean;
-}
-
-/** Returns true for a string such as `2024-05-01T12:00:00.123456789Z`. */
-export function isIsoTime(value: unknown): value is string {
-  return typeof value === 'string' && parseIsoTime(value) !== undefined;
+  readonly hasZone?: boolean;
 }
 
 /** Returns undefined unless the text is a valid date and time. One without a zone counts as UTC. */
-export function parseIsoTime(text: string): IsoTime | undefined {
-  const found = ISO_TIME.exec(text);
+export function parseIsoTime(text: unknown): Decimal | undefined {
+  const found = typeof text === 'string' ? ISO_TIME.exec(text) : null;
   if (found === null) return undefined;
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = found
     .slice(1, 7)

@@ -51,7 +51,7 @@ export class JsonLine {
    */
   timestamp(name: string, side: keyof ExactInterval): number {
     const value = this.fields[name];
-    const time = typeof value === 'string' ? parseIsoTime(value) : undefined;
+    const time = parseIsoTime(value);
     const literal = time ? String(value) : [value, this.fractions?.[name]].find(isLongTimestamp);
     if (literal === undefined) return this.finiteNumber(name);
     (this.exact ??= {})[side] = literal;

@@ -66,10 +66,7 @@ export interface ListedLines {
  * @param chunks - all chunks of the file, which are read only if it is rewritten
  * @throws HistoryError with the line number
  */
-export function listAsLines(
-  start: string,
-  chunks: Iterable<string> = [start],
-): ListedLines | undefined {
+export function listAsLines(start: string, chunks: Iterable<string>): ListedLines | undefined {
   if (!LIST_START.test(start) && !mayEncloseList(start)) return undefined;
   const whole = withLineFeeds([...chunks].join(''));
   assertWithinLimits(whole);
@@ -82,11 +79,8 @@ export function listAsLines(
     gaps.push(line - previous);
     previous = line;
   }
-  if (!gaps.includes(0))
-    return {
-      text: sources.map((source, i) => `${'\n'.repeat(gaps[i]! - 1)}${source}\n`).join(''),
-      warnings,
-    };
+  const placed = (source: string, i: number): string => `${'\n'.repeat(gaps[i]! - 1)}${source}\n`;
+  if (!gaps.includes(0)) return { text: sources.map(placed).join(''), warnings };
   const message = 'several operations share a line of the file, so "line N" means the Nth one';
   return { text: `${sources.join('\n')}\n`, warnings: [...warnings, { message }] };
 }

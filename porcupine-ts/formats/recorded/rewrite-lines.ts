@@ -6,7 +6,7 @@ import { isRecord, type Shapes } from '../../model/shape.ts';
 import { failureIn, FILE_ADVICE } from '../../reading/reported-failure.ts';
 import type { HistoryWarning } from '../annotated-history.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
-import { isIsoTime } from '../iso-time.ts';
+import { parseIsoTime } from '../iso-time.ts';
 import { type Mapping, type Role, ROLES } from './field-names.ts';
 import { outcomeOf, type RecordedFile } from './line-outcome.ts';
 import {
@@ -71,7 +71,7 @@ export class LineRewriter implements RecordedFile {
     this.isForeign =
       isTable ||
       needed.some((role) => mapping[role] !== role) ||
-      rows.some(({ fields }) => fields['status'] != null || isIsoTime(fields['call'])) ||
+      rows.some(({ fields }) => fields['status'] != null || parseIsoTime(fields['call'])) ||
       (this.store?.hasOtherNames ??
         (isRenamed('return') || isRenamed('output') || rows.some(hasBareOutput))) ||
       (isBuiltIn && rows.some(({ input }) => input?.['op'] !== undefined));

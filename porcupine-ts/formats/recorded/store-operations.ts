@@ -255,11 +255,7 @@ function plainName(op: unknown): string {
 }
 
 function valueIn(output: unknown): unknown {
-  return isRecord(output)
-    ? output['value'] === undefined
-      ? output['Value']
-      : output['value']
-    : output;
+  return isRecord(output) ? output['value' in output ? 'value' : 'Value'] : output;
 }
 
 function withOwnNames(output: Fields): Fields {
