@@ -471,6 +471,18 @@ test('a dequeue that has found nothing returns null', () => {
   expect(parseHistory(text, 'jsonl', models['queue']!)[0]!.output).toEqual({ value: null });
 });
 
+test.each([{ response: 200 }, { read: 'quorum' }])('%j on each line is not the result', (more) => {
+  const checked = (value: string) =>
+    check(flat(put('a', more), put('b', more), get(undefined, { value, ...more })));
+  expect([checked('b').verdict, checked('a').verdict]).toEqual(['ok', 'illegal']);
+  expect(checked('b').notes).toContain('was not read');
+});
+
+test('a log level is not an outcome', () => {
+  const more = { type: 'info', output: { value: null } };
+  expect(check(flat(put('a', more), get(null, more))).verdict).toBe('illegal');
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));

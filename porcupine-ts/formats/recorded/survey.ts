@@ -113,6 +113,17 @@ export class Survey {
     }
   }
 
+  /** Returns true if flat reads have a `value`, and `values` are unrelated, like HTTP codes. */
+  private isBesideResults(values: readonly unknown[]): boolean {
+    if (this.mapping.call !== 'call' || this.mapping.value !== 'value') return false;
+    const stored = new Set(this.valuesOf('value'));
+    return (
+      values.length > 0 &&
+      !values.some((one) => stored.has(one) || isRecord(one) || outcomeOfWord(one)) &&
+      this.rows.some(({ fields }) => fields['op'] === 'get' && Boolean(fields['value']))
+    );
+  }
+
   /** Returns false if the values of a field show that it cannot have a role. */
   private fits(role: Role, name: string): boolean {
     if (name === role && role !== 'outcome') return true;
@@ -126,7 +137,9 @@ export class Survey {
     // A field such as `Version` must not change the model of a file that has our other names.
     if (role === 'version') return this.mapping.op !== 'op' || this.mapping.call !== 'call';
     if (role === 'value') return !values.some(isRecord);
+    if (role === 'output') return /^(out|got|obs)/i.test(name) || !this.isBesideResults(values);
     if (role !== 'outcome') return true;
+    if (name === 'type' && this.rows.every(({ fields }) => fields[name] === 'info')) return false;
     if (this.isBuiltIn && /^(outcome|status)$/i.test(name)) return true;
     // A store may hold words such as "pending", which its reads then return.
     const stored = new Set(this.valuesOf(this.mapping.value));
