@@ -483,6 +483,16 @@ test('a log level is not an outcome', () => {
   expect(check(flat(put('a', more), get(null, more))).verdict).toBe('illegal');
 });
 
+test.each([
+  [0, flat({ op: 'read', output: { value: 0, found: false } })],
+  ['none', foreign(get('none'))],
+  ['pending', foreign(get('pending'))],
+])('a read may return the initial value %j', (value, text) => {
+  const file = { ...openRecorded(text), initialValues: [value] };
+  const { history } = readRecorded(file, register, (lines) => parseAnnotatedJsonl(lines, register));
+  expect(history).toMatchObject([{ output: { value } }]);
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));

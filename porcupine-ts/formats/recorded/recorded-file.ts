@@ -20,7 +20,7 @@ import { type Lines, numberedLines, startingWith } from '../lines.ts';
 import { tableAsLines } from './csv.ts';
 import { LineRewriter } from './rewrite-lines.ts';
 import { STORE_OPERATIONS } from './store-operations.ts';
-import type { Row } from './survey.ts';
+import type { Row, ValueContext } from './survey.ts';
 
 type History = AnnotatedHistory<unknown, unknown>;
 
@@ -32,14 +32,13 @@ const OWN_FIELDS = 'id client call return op key value version from to output er
 const BARE_OUTPUT = /"output"\s*:\s*[^\s{]/;
 
 /** A history with one JSON object per line. */
-export interface OpenedFile {
+export interface OpenedFile extends ValueContext {
   /** The first chunk of the text. */
   readonly start: string;
   /** The whole text in chunks of complete lines. It can be iterated only once. */
   readonly chunks: IterableIterator<string>;
   /** The warnings about the container, such as how its lines are numbered. */
   readonly warnings: readonly HistoryWarning[];
-  readonly isTable?: boolean;
 }
 
 /**
@@ -88,7 +87,7 @@ export function readRecorded<T extends History>(
 }
 
 function readMapped<T extends History>(
-  { chunks, isTable = false }: OpenedFile,
+  { chunks, isTable = false, initialValues = [] }: OpenedFile,
   model: AnyModel | undefined,
   read: LinesReader<T>,
 ): T {
@@ -100,7 +99,7 @@ function readMapped<T extends History>(
   const hasOwnNames = ['client', 'call', 'op'].every((name) => first.has(name));
   if (hasOwnNames && !isTable && !seen.some(foreignTextOf(model))) return read(drained(seen), true);
 
-  const { text, rewriter } = rewritten(seen, model, isTable);
+  const { text, rewriter } = rewritten(seen, model, { isTable, initialValues });
   const doubts = rewriter.doubts.list();
   const [doubt] = doubts;
   const asItIs = (refusal: unknown): T => {
@@ -188,7 +187,7 @@ function lineIn(chunks: readonly string[], number: number): JsonLine | undefined
 function rewritten(
   chunks: readonly string[],
   model: AnyModel | undefined,
-  isTable: boolean,
+  context: Required<ValueContext>,
 ): { text: string; rewriter: LineRewriter } {
   const isBuiltIn = model === undefined || builtInOf(model) !== undefined;
   const lines: string[] = [];
@@ -198,7 +197,7 @@ function rewritten(
     const line = new JsonLine(numbered);
     lines[line.number - 1] = numbered.text;
     if (isAnnotationLine(line) || (rows.length === 0 && isHeader(line))) continue;
-    if (isGeneral(line) && !isTable) continue;
+    if (isGeneral(line) && !context.isTable) continue;
     // `JSON.stringify` would overflow the stack, so the reader gets such a line as it is.
     if (numbered.text.length > 2 * MAX_DEPTH && isNestedDeeper(line.fields, 10 * MAX_DEPTH))
       continue;
@@ -211,7 +210,7 @@ function rewritten(
     );
     if (twice !== undefined) conflicts.push([line.number, twice]);
   }
-  const rewriter = new LineRewriter(rows, model, isTable);
+  const rewriter = new LineRewriter(rows, model, context);
   for (const [line, name] of conflicts) {
     const problem = `the line and its "input" have different values for ${shown(name)}`;
     rewriter.doubts.add(line, `${problem}. If one of them is the result, name it "output"`);

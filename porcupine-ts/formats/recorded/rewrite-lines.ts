@@ -27,6 +27,7 @@ import {
   Remarks,
   type Row,
   Survey,
+  type ValueContext,
 } from './survey.ts';
 
 /** Rewrites the operations of one file, and records every interpretation that it has made. */
@@ -56,20 +57,19 @@ export class LineRewriter implements RecordedFile {
 
   /**
    * @param model - undefined if a built-in model will be chosen for the rewritten lines
-   * @param isTable - true if the rows come from CSV, in which values have no types
    * @throws HistoryError if no field has a necessary role
    */
-  constructor(rows: readonly Row[], model: AnyModel | undefined, isTable: boolean) {
+  constructor(rows: readonly Row[], model: AnyModel | undefined, context: Required<ValueContext>) {
     this.shapes = model && builtInOf(model)?.shapes;
     const isBuiltIn = model === undefined || this.shapes !== undefined;
     const survey = (this.survey = new Survey(rows, isBuiltIn));
     const mapping = (this.mapping = survey.mapping);
     this.doubts = survey.doubts;
-    if (isBuiltIn) this.store = new StoreOperations(rows, mapping, model, isTable, this.readings);
+    if (isBuiltIn) this.store = new StoreOperations(rows, mapping, model, context, this.readings);
     const needed: Role[] = isBuiltIn ? ['client', 'call', 'op'] : ['client', 'call'];
     const isRenamed = (role: Role): boolean => (mapping[role] ?? role) !== role;
     this.isForeign =
-      isTable ||
+      context.isTable ||
       needed.some((role) => mapping[role] !== role) ||
       rows.some(({ fields }) => fields['status'] != null || parseIsoTime(fields['call'])) ||
       (this.store?.hasOtherNames ??

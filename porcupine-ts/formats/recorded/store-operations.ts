@@ -7,7 +7,14 @@ import { failureIn } from '../../reading/reported-failure.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
 import type { Mapping } from './field-names.ts';
 import { flagOf, outcomeOfWord } from './outcomes.ts';
-import { type Fields, isNumeric, type Line, type Remarks, type Row } from './survey.ts';
+import {
+  type Fields,
+  isNumeric,
+  type Line,
+  type Remarks,
+  type Row,
+  type ValueContext,
+} from './survey.ts';
 
 const READS = ['get', 'read'];
 const DELETES = ['delete', 'del', 'remove'];
@@ -50,7 +57,8 @@ export class StoreOperations {
   private readonly readings: Set<string>;
   /** The model's name for each operation of the file. */
   private readonly operations = new Map<unknown, string>();
-  private readonly written = new Set<unknown>();
+  private readonly initial: ReadonlySet<unknown>;
+  private readonly written: Set<unknown>;
   /** True if the reads have their results in `value`, and only a placeholder in `output`. */
   private readonly readsInline: boolean;
 
@@ -59,10 +67,12 @@ export class StoreOperations {
     rows: readonly Row[],
     { op = 'op', value = 'value', version = 'version', to = 'to', output = 'output' }: Mapping,
     model: AnyModel | undefined,
-    isTable: boolean,
+    { isTable, initialValues }: Required<ValueContext>,
     readings: Set<string>,
   ) {
     this.op = op;
+    this.initial = new Set(initialValues);
+    this.written = new Set(initialValues);
     this.isTable = isTable;
     this.readings = readings;
     const builtIn = model && builtInOf(model);
@@ -199,7 +209,8 @@ export class StoreOperations {
     const { value, output } = line;
     const result = valueIn(output);
     const isBare = output !== undefined && !isRecord(output);
-    const hasFailed = [line, output].some((one) => failureIn(one, { value }) !== undefined);
+    const reports = isLoose && this.written.has(output) ? [line] : [line, output];
+    const hasFailed = reports.some((one) => failureIn(one, { value }) !== undefined);
     if (hasFailed && !isAbsent) return;
     const hasOnlyStatus = isLoose && this.isStatus(result);
     const isInline =
@@ -219,7 +230,7 @@ export class StoreOperations {
     const isEmpty = read === '' && isLoose && this.isPlain && !this.written.has('');
     const isWord = isLoose && this.isStatus(read) && outcomeOfWord(read) === 'absent';
     if (isEmpty || isWord) this.readings.add(`${shown(read)} as an absent key`);
-    if (isAbsent || isEmpty || isWord) read = null;
+    if ((isAbsent && !this.initial.has(read)) || isEmpty || isWord) read = null;
     else if (read === undefined || (!isInline && !isLoose)) return;
     const absent = this.hasStrings && isLoose ? '' : null;
     line['output'] = hasOnlyStatus && !isInline && read !== null ? {} : { value: read ?? absent };

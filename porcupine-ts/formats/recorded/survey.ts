@@ -22,6 +22,14 @@ export interface Row {
   readonly fractions: Fields | undefined;
 }
 
+/** The facts about a file's values that its lines do not show. */
+export interface ValueContext {
+  /** True if the rows come from CSV, in which values have no types. */
+  readonly isTable?: boolean;
+  /** The values with which the store starts, if the user has given them. */
+  readonly initialValues?: readonly unknown[];
+}
+
 /** The roles that are part of an operation's input, which a user's model receives unchanged. */
 export const INPUT_ROLES: readonly Role[] = ['op', 'key', 'value', 'version', 'from', 'to'];
 
