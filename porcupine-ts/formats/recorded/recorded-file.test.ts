@@ -493,6 +493,11 @@ test.each([
   expect(history).toMatchObject([{ output: { value } }]);
 });
 
+test("a status is not a result for a user's model", () => {
+  const [only] = parseHistory(foreign({ op: 'read', status: 'ok' }), 'jsonl', ownModel);
+  expect(only!.output).toBeUndefined();
+});
+
 test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));

@@ -212,7 +212,8 @@ export class LineRewriter implements RecordedFile {
     const { fields, input: nested, line: number } = row;
     const { client, call, return: end, op } = line;
     // Only the model knows whether a word such as "found" is the result.
-    const output = fields[this.mapping.output ?? this.mapping.outcome ?? 'output'];
+    const result = this.mapping.outcome?.match(/^result$/i)?.[0];
+    const output = fields[this.mapping.output ?? result ?? 'output'];
     const framing = ROLES.filter((role) => !INPUT_ROLES.includes(role))
       .filter((role) => this.isForeign || role !== 'outcome')
       .map((role) => this.mapping[role]);
@@ -243,10 +244,10 @@ export class LineRewriter implements RecordedFile {
     const start = { id: number, client, invoked: call, input };
     if (isPending) return { ...start, status: 'pending' };
     if (output === undefined) this.remarks.add(number, 'the operation has no result to check');
-    const result = isRecord(output)
+    const checked = isRecord(output)
       ? { ...output, err: output['error'] || output['err'] || 'OK' }
       : output;
-    return { ...start, status: 'ok', completed: end, output: result };
+    return { ...start, status: 'ok', completed: end, output: checked };
   }
 }
 
