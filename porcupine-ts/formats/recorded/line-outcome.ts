@@ -71,16 +71,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     ...(isLoose ? [nested[outcomeIn(nested)], store?.statusIn(line)] : []),
   ].filter((word) => (word ?? '') !== '');
   for (const word of words) note(shown(word), meaningOf(word));
-  const noteFlags = (outcome: Outcome): void => {
-    for (const [name, value] of entries) {
-      const flag = flagNamed(name);
-      if (flag?.outcome !== outcome || flagOf(value) !== flag.value) continue;
-      const text = `${shown(name)}: ${shown(value)}`;
-      if (store?.hasReadWritten(line) === true) readings.add(`a value as a result despite ${text}`);
-      else note(text, outcome);
-    }
-  };
-  noteFlags('pending');
+  for (const flag of flagsFor('pending', entries, file, line)) note(flag, 'pending');
   const errors = entries.filter(
     ([name, error]) => ERROR_FIELDS.includes(name) && failureIn({ error }, {}) !== undefined,
   );
@@ -119,7 +110,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     entries.some(isFalseSuccess) ||
     errors.some(([, error]) => meaningOf(error) !== 'absent');
   if (!isPut && !hasFailed && end != null) {
-    noteFlags('absent');
+    for (const flag of flagsFor('absent', entries, file, line)) note(flag, 'absent');
     for (const flag of omittedFound(file, fields)) note(flag, 'absent');
   }
   return found.has('absent') ? report('absent') : 'ok';
@@ -130,6 +121,18 @@ function outcomeOfPut(word: unknown): Outcome | undefined {
   const outcome = outcomeOfWord(word);
   if (outcome !== 'absent') return outcome;
   return isNothing(word) ? 'ok' : undefined;
+}
+
+/** Returns the flags that report an outcome, as in `"found": false`, unless a result refutes it. */
+function flagsFor(outcome: Outcome, entries: Entry[], file: RecordedFile, line: Line): string[] {
+  const flags = entries.flatMap(([name, value]) => {
+    const flag = flagNamed(name);
+    const isSet = flag?.outcome === outcome && flagOf(value) === flag.value;
+    return isSet ? `${shown(name)}: ${shown(value)}` : [];
+  });
+  if (file.store?.hasReadWritten(line) !== true) return flags;
+  for (const flag of flags) file.readings.add(`a value as a result despite ${flag}`);
+  return [];
 }
 
 function unclearProblem(text: string, outcomeName: string = 'outcome'): string {
