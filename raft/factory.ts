@@ -1,6 +1,6 @@
 /**
- * The properties that labs 3 to 5 attach to their factories, such as `makeRaft`, and to their
- * ports. Scenarios read them to decide how to run a layer. A solution needs none of them.
+ * The properties that the reference attaches to its factories and ports in labs 3 to 5, which tell
+ * a scenario how to run them. Each `contract.ts` lists the properties that a solution may set.
  */
 
 /**

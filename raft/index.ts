@@ -31,7 +31,7 @@ export { rules as raftRules, type Rules as RaftRules, type TimerCause } from './
 export { applier, type ApplierOptions } from './applier.ts';
 export { logView } from './checking/log-view.ts';
 export { ports as raftPorts, type Ports as RaftPorts } from './ports.ts';
-export { makeRaft, raftOf } from './make-raft.ts';
+export { makeRaft, raftOf } from './server.ts';
 export { diskPersister } from './storage/disk-persister.ts';
 export { diskStorage, type StateDisk } from './storage/disk-storage.ts';
 export { DamagedState, seal } from './storage/record.ts';

@@ -5,7 +5,7 @@ import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { type Env, type FaultAction, World } from '../sim/index.ts';
 import type { ApplyMessage, Raft } from './contract.ts';
 import type { Durable } from './core/state.ts';
-import { makeRaft } from './make-raft.ts';
+import { makeRaft } from './server.ts';
 import { diskPersister } from './storage/disk-persister.ts';
 import { diskStorage, type StateDisk } from './storage/disk-storage.ts';
 

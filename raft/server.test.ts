@@ -3,7 +3,7 @@ import { UNKNOWN, type Env, type LaterReply, type Peer } from '../sim/index.ts';
 import { type ApplyMessage, CommandTooLarge, type Raft } from './contract.ts';
 import { rules } from './core/rules.ts';
 import { ports } from './ports.ts';
-import { raftOf } from './make-raft.ts';
+import { raftOf } from './server.ts';
 import { DamagedState } from './storage/record.ts';
 import { MemoryPersister } from './testing/memory-persister.ts';
 

@@ -1,12 +1,11 @@
 import { type Env, LaterReply, pack, type Peer, UNKNOWN } from '../sim/index.ts';
-import { type Apply, CommandTooLarge, type Raft } from './contract.ts';
+import { type Apply, CommandTooLarge, type MakeRaft, type Raft } from './contract.ts';
 import { Core } from './core/core.ts';
 import type { Effects } from './core/effects.ts';
 import type { Input } from './core/input.ts';
 import type { Method, Request, Rpcs } from './core/messages.ts';
-import type { Rules } from './core/rules.ts';
 import type { Durable } from './core/state.ts';
-import type { FlowControl } from './core/step.ts';
+import { buildRaft, type Parts, referenceParts, type ServerOptions } from './make-raft.ts';
 import { Outbox } from './outbox.ts';
 import type { Ports } from './ports.ts';
 import type { Storage } from './storage/storage.ts';
@@ -14,22 +13,11 @@ import type { Storage } from './storage/storage.ts';
 /** Maximum size of a command for {@link Raft.start}, in bytes of the message encoding. */
 const MAX_COMMAND_BYTES = 1 << 20;
 
-interface ServerOptions {
-  /** All servers of the cluster. This server is `peers[me]`. */
-  readonly peers: readonly Peer[];
-  readonly me: number;
-  readonly apply: Apply;
-  readonly storage: Storage;
-  readonly rules: Rules;
-  readonly ports: Ports;
-  readonly flow: FlowControl | undefined;
-}
-
 /**
  * A Raft server, which connects the Raft core (a pure state machine) to a clock, a network, a disk
  * and a service. It holds back outgoing messages until all earlier state changes are durable.
  */
-export class Server {
+class Server {
   private readonly env: Env;
   private readonly peers: readonly Peer[];
   private readonly apply: Apply;
@@ -181,5 +169,12 @@ function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** @public because `--impl raft/server.ts` looks for the factory in this file */
-export { makeRaft, raftOf } from './make-raft.ts';
+/**
+ * Builds a Raft from protocol decisions (`rules`) and I/O functions (`ports`). The result stores
+ * its state through a `Persister`. Its `onDisk` variant writes to the node's disk directly.
+ */
+export function raftOf(parts: Parts): MakeRaft & Parts {
+  return buildRaft(Server, parts);
+}
+
+export const makeRaft: MakeRaft & Parts = raftOf(referenceParts);

@@ -69,8 +69,13 @@ test('the edited Raft passes its sweep', () => {
   expect(faultlab(sweep)).toEqual(PASSED);
 });
 
-test("the server's file is enough to name a checkout's Raft", () => {
-  expect(faultlab('run raft/basic-agree --impl ../before/raft/server.ts')).toEqual(PASSED);
+test("--impl runs an edited copy of Raft's server", () => {
+  const copy = '../before/raft/my-server.ts';
+  fs.copyFileSync(join(root, 'raft/server.ts'), join(root, copy));
+  edit(copy, 'this.env = env;', "throw new Error('my edit');");
+  const { text } = faultlab(`run raft --set heartbeatMs=80 --no-shrink --impl ${copy}`);
+
+  expect(text).toMatch(/CRASH[^]*my edit/);
 });
 
 test('the comparison runs the Raft of each checkout', () => {

@@ -110,15 +110,13 @@ const folders: Readonly<Record<string, Folder>> = {
   examples: { imports: [] },
 };
 
-/** The imports against the order of the folders, or of a lab's parts. */
+/** The imports against the order of the folders. */
 const UPWARD_IMPORTS = new Set([
   // A worker explains a failure where it recorded it, because the recording is too large to send.
   // The import is dynamic, so sweeps never load it.
   'framework/harness/load/target.ts -> framework/explain/code/explain.ts',
   // A stored plan keeps its Raft, even if a user's code starts the server.
   'framework/harness/run/scenario-world.ts -> systems/parts/earlier-raft.ts',
-  // The server only re-exports its factory, so that `--impl raft/server.ts` works.
-  'raft/server.ts -> raft/make-raft.ts',
 ]);
 
 /** The layers of the harness. A folder imports only from its own layer and the earlier ones. */
@@ -252,7 +250,6 @@ function findCycle(texts: ReadonlyMap<string, string>): string | undefined {
     if (isForTests(file) || !isCore(file)) continue;
     for (const specifier of importsOf(file, text).filter((name) => name.startsWith('.'))) {
       const target = path.posix.join(path.posix.dirname(file), specifier);
-      if (UPWARD_IMPORTS.has(`${file} -> ${target}`)) continue;
       if (partOf(file) !== partOf(target)) connect(graph, partOf(file), partOf(target));
     }
   }
