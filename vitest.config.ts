@@ -8,7 +8,6 @@ import { configDefaults, defineConfig } from 'vitest/config';
 import { folders } from './cli/folders.mjs';
 import {
   addedTests,
-  findTestFiles,
   isInSources,
   quickProperties,
   quickUnits,
@@ -23,14 +22,11 @@ const named = (ending: string): string[] => [
 ];
 /** Returns a pattern that matches only this path. */
 const literal = (path: string): string => path.replaceAll(/[!()*+?@[\]{|}]/g, String.raw`\$&`);
-const found = findTestFiles(root);
 /** The tests that a user has added and no quick suite matches. Only `npm test` runs them. */
-const added = addedTests(root, found);
+const added = addedTests(root);
 /** Returns true if a test can import the sources around it, unlike an example. */
 const needsSources = (file: string): boolean => isInSources(file) && !file.startsWith('examples/');
 const notOurs = added.map(literal);
-/** The folders that `npm test` leaves out. */
-const skipped = found.skipped.map((folder) => `${literal(folder)}/**`);
 /** The suites that have their own commands. */
 const special = '**/*.{deep,browser}.test.ts';
 /** The suites that compile Go code. `npm run test:slow` runs them too. */
@@ -50,7 +46,14 @@ const slow = [
   '{scenarios/lesson-style,tools/test-support/docs}.test.ts',
 ];
 /** The files that are not unit tests. Skeletons fail until a user completes them. */
-const notUnits = [special, ...slow, ...go, 'examples/*/**/*', ...skipped, ...notOurs];
+const notUnits = [
+  special,
+  ...slow,
+  ...go,
+  'examples/*/**/*',
+  ...configDefaults.exclude,
+  ...notOurs,
+];
 /** The suites that run in every CI run, and with more cases or larger sizes as deep tests. */
 const scaled = [
   ...named('.prop.test.ts'),
@@ -150,7 +153,6 @@ export default defineConfig({
             'tools/test-support/user-regressions.ts',
             ...added.filter((file) => !needsSources(file)).map(literal),
           ],
-          exclude: skipped,
           setupFiles: [currentBuild],
           server: { deps: { external: [/\/dist\//] } },
           execArgv: root.includes('%') ? execArgv : [],
@@ -181,16 +183,7 @@ export default defineConfig({
           ...common,
         },
       },
-      {
-        extends: true,
-        test: {
-          name: 'properties',
-          include: quickProperties,
-          exclude: skipped,
-          isolate,
-          ...common,
-        },
-      },
+      { extends: true, test: { name: 'properties', include: quickProperties, isolate, ...common } },
       {
         extends: true,
         test: {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { addedTests, findTestFiles, SLOWER_TESTS, slowerTestsText } from './test-files.ts';
+import { addedTests, SLOWER_TESTS, slowerTestsText } from './test-files.ts';
 
 // In a user's clone, the list rightly lacks the user's tests.
 test.runIf(process.env['CI'])('the list of slower tests is current', () => {
@@ -21,8 +21,9 @@ test('a test is an added one unless it is listed, quick, generated or of another
     'raft/a.slow.test.ts',
     'raft/a.spec.ts',
     'scenarios/a.test.ts',
+    'tests/dist-lock/a.test.ts',
   ];
-  const folders = ['dist', 'dist-1', '.faultlab', 'b/node_modules', 'c', 'examples/skeletons/d'];
+  const folders = ['dist', 'dist-1', '.history', 'b/node_modules', 'c', 'examples/skeletons/d'];
   const others = [
     ...['package.json', 'c/package.json', SLOWER_TESTS, 'scenarios/listed.test.ts', 'a.ts'],
     ...['raft/a.test.ts', 'raft/a.prop.test.ts', 'tools/test-support/project/a.test.js'],
@@ -32,6 +33,7 @@ test('a test is an added one unless it is listed, quick, generated or of another
     mkdirSync(dirname(join(root, file)), { recursive: true });
     writeFileSync(join(root, file), 'scenarios/listed.test.ts\r\n');
   }
+  writeFileSync(join(root, 'other.test.mjs'), "import test from 'node:test';");
 
-  expect(addedTests(root, findTestFiles(root))).toEqual(added);
+  expect(addedTests(root)).toEqual(added);
 });

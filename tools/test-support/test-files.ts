@@ -1,5 +1,5 @@
 /** Finds the test files of a clone, and tells Faultlab's slower tests from those of its user. */
-import { readdirSync, readFileSync, type Dirent } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, type Dirent } from 'node:fs';
 import picomatch from 'picomatch';
 import { folders } from '../../cli/folders.mjs';
 
@@ -28,18 +28,12 @@ const isQuick = (file: string): boolean =>
 
 /** Matches the names that Vitest takes for tests by default. */
 const TEST_FILE = /\.(test|spec)\.[cm]?[jt]sx?$/;
-/** Matches the folders that tools generate. */
-const GENERATED = /^(node_modules|dist(-.*)?|\.faultlab|\.git)$/;
+/** Matches the paths of the folders that tools generate, which include all hidden ones. */
+const GENERATED = /^dist-|(^|\/)(node_modules|dist|\.[^/]+)$/;
+/** Matches an import of Node's own test runner, whose tests Vitest cannot run. */
+const NODE_TEST = /(from |require\()['"]node:test['"]/;
 /** The folders whose tests run in another project, into which they are copied. */
 const TEMPLATES = ['examples/skeletons', 'tools/test-support/project'];
-
-/** The test files of a clone, by their paths from its root. */
-export interface TestFiles {
-  /** The tests that the patterns of the quick suites do not match. */
-  readonly others: string[];
-  /** The folders that are not part of the clone's tests, such as nested packages. */
-  readonly skipped: string[];
-}
 
 function entriesOf(folder: string): Dirent[] {
   try {
@@ -51,23 +45,16 @@ function entriesOf(folder: string): Dirent[] {
   }
 }
 
-export function findTestFiles(root: string): TestFiles {
-  const found: TestFiles = { others: [], skipped: [] };
-  const visit = (prefix: string): void => {
-    const entries = entriesOf(`${root}/${prefix}`);
-    if (prefix !== '' && entries.some(({ name }) => name === 'package.json'))
-      return void found.skipped.push(prefix.slice(0, -1));
-    for (const entry of entries) {
-      const path = prefix + entry.name;
-      if (!entry.isDirectory()) {
-        if (TEST_FILE.test(path) && !isQuick(path)) found.others.push(path);
-      } else if (GENERATED.test(entry.name) || TEMPLATES.includes(path)) found.skipped.push(path);
-      else visit(`${path}/`);
-    }
-  };
-  visit('');
-  found.others.sort();
-  return found;
+/** Returns the tests that the quick suites do not match, except those of nested packages. */
+function otherTests(root: string, prefix: string = ''): string[] {
+  const entries = entriesOf(`${root}/${prefix}`);
+  if (prefix !== '' && entries.some(({ name }) => name === 'package.json')) return [];
+  const files = entries.flatMap((entry) => {
+    const path = prefix + entry.name;
+    if (!entry.isDirectory()) return TEST_FILE.test(path) && !isQuick(path) ? path : [];
+    return GENERATED.test(path) || TEMPLATES.includes(path) ? [] : otherTests(root, `${path}/`);
+  });
+  return files.sort();
 }
 
 /** Returns true if a file is in one of Faultlab's folders, and not in one that a user has added. */
@@ -77,12 +64,14 @@ export const isInSources: (file: string) => boolean = picomatch(
 
 /** Returns the text that {@link SLOWER_TESTS} should have if the clone has no tests of a user. */
 export function slowerTestsText(root: string): string {
-  const files = findTestFiles(root).others.filter((file) => isInSources(file));
+  const files = otherTests(root).filter((file) => isInSources(file));
   return files.map((file) => `${file}\n`).join('');
 }
 
-/** Returns those of {@link TestFiles.others} that the list of slower tests lacks. */
-export function addedTests(root: string, { others }: TestFiles): string[] {
+/** Returns the user's tests that the quick suites do not match. */
+export function addedTests(root: string): string[] {
   const listed = new Set(readFileSync(`${root}/${SLOWER_TESTS}`, 'utf8').split(/\r?\n/));
-  return others.filter((file) => !listed.has(file));
+  return otherTests(root)
+    .filter((file) => !listed.has(file) && existsSync(`${root}/${file}`))
+    .filter((file) => !NODE_TEST.test(readFileSync(`${root}/${file}`, 'utf8')));
 }
