@@ -14,8 +14,6 @@ export class Clock {
   slowPpm = 0;
   /** The number of readings of the wall clock, which alone shows an offset. */
   wallReads = 0;
-  /** The number of monotonic readings and of timers that were set, which follow the rate. */
-  rateUses = 0;
   private readonly profile: ClockProfile;
   private readonly random: Random | undefined;
   /** Offset added by faults, in µs. Synchronisation does not correct it. */
@@ -58,7 +56,6 @@ export class Clock {
 
   /** Returns the monotonic reading in µs, which follows the clock's rate but ignores jumps. */
   elapsed(trueUs: number): number {
-    this.rateUses++;
     return this.elapsedUs + this.current.toOwnUs(trueUs - this.elapsedSinceUs);
   }
 
@@ -75,7 +72,6 @@ export class Clock {
   }
 
   rate(): Rate {
-    this.rateUses++;
     return this.current;
   }
 

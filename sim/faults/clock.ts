@@ -1,6 +1,5 @@
 import { MAX_DRIFT_PPM } from '../clocks/rate.ts';
 import { msToUs } from '../kernel/time.ts';
-import type { Machine } from '../machine/machine.ts';
 import { fastForward } from './fast-forward.ts';
 import {
   flagProblem,
@@ -87,20 +86,16 @@ export const clock: FaultKind<ClockFault> = {
       change(1);
       return () => change(-1);
     });
-    // A skip outlasts the fault, so a later reading can still show it.
-    if (skipMs === 0)
-      for (const machine of machines) site.changesIf(id, usesClock(machine, driftPpm));
+    // The error of a skip or a drift outlasts the fault, so a later reading can still show it.
+    if (skipMs === 0 && driftPpm === 0) {
+      for (const { clock: own } of machines) {
+        const { wallReads } = own;
+        site.changesIf(id, () => own.wallReads > wallReads);
+      }
+    }
     return () => {
       for (const stop of stops) stop();
       restore();
     };
   },
 };
-
-/** Returns a test of whether a node has noticed, from now on, an offset or the given drift. */
-function usesClock({ clock: own, life }: Machine, driftPpm: number): () => boolean {
-  const uses = (): number => own.wallReads + (driftPpm === 0 ? 0 : own.rateUses);
-  const before = uses();
-  const mayHaveTimers = driftPpm !== 0 && life !== undefined && life.queued > 0;
-  return () => mayHaveTimers || uses() > before;
-}

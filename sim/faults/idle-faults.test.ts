@@ -80,7 +80,11 @@ test.each(Object.keys(KINDS))('a fault is reported as idle without %s', async (w
 test.for<[object, object]>([
   [{ kind: 'loss', ppm: 500_000 }, { ppm: 1 }],
   [{ kind: 'duplicate', ppm: 500_000 }, { ppm: 1 }],
-  [{ kind: 'clock', node: 'a', driftPpm: 1000 }, { node: 'b' }],
+  // The error of a drift remains, even if the node reads no clock while the fault lasts.
+  [
+    { kind: 'clock', node: 'b', driftPpm: 1000 },
+    { driftPpm: 0, offsetMs: 5 },
+  ],
   [
     { kind: 'pause', node: 'b' },
     { atMs: 150, untilMs: 160 },

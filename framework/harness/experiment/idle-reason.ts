@@ -31,18 +31,16 @@ export function idleReason(
 
 /** Says why a fault that has met a message or a node has changed nothing. */
 export function unchangedReason(action: FaultAction): string | undefined {
-  if (action.kind !== 'clock') return UNCHANGED[action.kind];
-  return (action.driftPpm ?? 0) === 0
-    ? 'its nodes did not read the wall clock, and timers ignore an offset; try a drift'
-    : 'its nodes used no timer or clock while it lasted';
+  return UNCHANGED[action.kind];
 }
 
 const UNCHANGED: Partial<Record<FaultAction['kind'], string>> = {
-  loss: 'by chance, it lost no message that would have arrived',
-  delay: 'by chance, it delayed no message',
-  duplicate: 'by chance, it duplicated no message',
-  reorder: 'by chance, it held no message',
-  corrupt: 'by chance, it corrupted no message',
+  loss: 'it lost no message that would have arrived',
+  delay: 'it delayed no message',
+  duplicate: 'it duplicated no message',
+  reorder: 'it held no message',
+  corrupt: 'it corrupted no message',
+  clock: 'its nodes did not read the wall clock, and timers ignore an offset; try a drift',
   capacity: 'no link was full',
   pause: 'its nodes had nothing to do while it lasted',
   slow: 'its nodes had nothing to do while it lasted',
