@@ -31,7 +31,11 @@ export const pause: FaultKind<Pause> = {
 
 /** Returns a test of whether a pause that starts now has held up any of a node's work. */
 function hasWorkWaiting(machine: Machine): () => boolean {
-  const { life, hardware } = machine;
+  const { life, hardware, timesAvoided } = machine;
   // A crash discards the waiting events, and work on a CPU is not among them.
-  return () => machine.life !== life || hardware !== undefined || (life?.parked.length ?? 0) > 0;
+  return () =>
+    machine.life !== life ||
+    hardware !== undefined ||
+    (life?.parked.length ?? 0) > 0 ||
+    machine.timesAvoided > timesAvoided;
 }

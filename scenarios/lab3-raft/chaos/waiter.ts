@@ -69,7 +69,7 @@ export class Waiter {
 
   /** Returns true if server `i` is up, and the user has not paused it. */
   isRunning(i: number): boolean {
-    return this.cluster.server(i) !== undefined && !this.isPaused(i);
+    return this.cluster.server(i) !== undefined && !this.avoidIfPaused(i);
   }
 
   /** Calls server `i`, but gives up if the user pauses it, because the call would wait. */
@@ -81,16 +81,18 @@ export class Waiter {
     i: number,
     call: () => Promise<T | undefined>,
   ): Promise<T | undefined> {
-    if (this.isPaused(i)) return undefined;
+    if (this.avoidIfPaused(i)) return undefined;
     const result = call();
     while (!(await this.cluster.t.inTime(PAUSE_POLL_MS, result)))
-      if (this.isPaused(i)) return undefined;
+      if (this.avoidIfPaused(i)) return undefined;
     return await result;
   }
 
-  private isPaused(i: number): boolean {
+  private avoidIfPaused(i: number): boolean {
     const { t, ids } = this.cluster;
-    return t.world.machine(ids[i]!).hasChosenPause;
+    const machine = t.world.machine(ids[i]!);
+    if (machine.hasChosenPause) machine.timesAvoided++;
+    return machine.hasChosenPause;
   }
 
   /** Calls server `i`, and records whether it is the leader. Returns undefined if it is down. */
