@@ -32,6 +32,18 @@ describe('a server that may wait for the index of its request', () => {
     async (name) => expect(await resultOf(name, WAITS_FOR_INDEX)).toBe('pass'),
   );
 
+  test('fails if a request of a leader never reaches Raft', async () => {
+    const submit = 'async submit(request: unknown): Promise<SubmitResult> {';
+    const hang = 'while (this.stuck && this.raft.getState().isLeader) await this.env.sleep(50);';
+    const changes: Change[] = [
+      WAITS_FOR_INDEX.at(-1)!,
+      [submit, submit + hang],
+      ["if (typeof end === 'string') {", "if (typeof end === 'string') { this.stuck = true;"],
+    ];
+
+    expect(await resultOf('rsm/any-raft', changes)).toBe('a request is applied within 10 s');
+  });
+
   test('fails if it still waits after another entry has taken that index', async () => {
     const neverGone: Change = ["index === index ? 'gone'", "index < 0 ? 'gone'"];
 

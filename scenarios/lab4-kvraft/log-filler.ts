@@ -9,7 +9,7 @@ import { TESTER } from '../../framework/harness/run/scenario-tester.ts';
 
 /** The pause before each added entry, in ms. A server that polls its term replies within it. */
 const PAUSE_MS = 300;
-/** The maximum number of entries added for one request. No script has more requests in flight. */
+/** The maximum number of entries added for one request. */
 const MAX_ENTRIES = 20;
 
 interface HeldRequest {

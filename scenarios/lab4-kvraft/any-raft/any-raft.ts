@@ -171,14 +171,14 @@ class Driver {
     this.t.count('leaders');
   }
 
-  private submit({ id: node, isLeader, log }: Server): Promise<void> {
+  private submit({ id: node, isLeader, term, log }: Server): Promise<void> {
     const { t, observer } = this;
     const number = ++this.requests;
     const request = this.random.chance(1, 2) ? { number } : {};
     return t.enter(node, () => {
       const { env, rsm } = this.hosts.get(node)!;
       const [event, logLength] = [t.world.events, log.length];
-      const call: Call = { node, request, event, wasLeader: isLeader, logLength };
+      const call: Call = { node, request, event, wasLeader: isLeader, term, logLength };
       observer.pending.add(call);
       const result = t.record(env, { op: 'submit', ...request }, () => rsm.submit({ ...request }));
       env.spawn('caller', async () => observer.returned(call, await result));
@@ -198,8 +198,9 @@ class Driver {
     }
     const { mayWaitForIndex = false } = t.declaredLayers().makeRsm;
     // A leader may have a call from an earlier term, whose index its log has not reached again.
-    const isDue = ({ node, logLength }: Call): boolean =>
-      !mayWaitForIndex || (node === leader.id && logLength < leader.log.length);
+    const isDue = ({ node, term, logLength }: Call): boolean =>
+      !mayWaitForIndex ||
+      (node === leader.id && (term === leader.term || logLength < leader.log.length));
     const call = [...observer.pending].find(isDue);
     t.expectInTime('a request is applied within 10 s', call === undefined, () => ({
       kind: 'submit is pending although Raft has delivered its whole log',

@@ -16,6 +16,7 @@ export interface Call {
   readonly request: Request;
   readonly event: number;
   readonly wasLeader: boolean;
+  readonly term: number;
   /** The length of the server's log when the call started. Its entry gets a higher index. */
   readonly logLength: number;
   /** When the server was first seen not to lead during the call, in ms. Reset if it leads again. */
