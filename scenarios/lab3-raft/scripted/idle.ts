@@ -47,9 +47,7 @@ async function loseFollower(official: Official): Promise<void> {
     t.expect('a leader keeps its term while a follower is unreachable', isLeading, () => ({
       kind: 'the leader is deposed',
       subject: { node: ids.toSpliced(follower, 1), term: term + 1 },
-      message:
-        `${ids[leader]} stopped leading term ${term}, although it could reach every server ` +
-        `except ${ids[follower]}`,
+      message: `${ids[leader]} stopped leading term ${term} while ${ids[follower]} was cut off`,
     }));
   }
 }
