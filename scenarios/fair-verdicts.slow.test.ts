@@ -285,6 +285,14 @@ describe('a broken assumption', () => {
     expect(result.excusingAssumptions !== undefined).toBe(excuses);
   });
 
+  test('about a timeout does not excuse an answer from a minority', async () => {
+    const faults = [{ id: 'far', kind: 'delay', atMs: 0, extraMs: [170, 170] } as const];
+    const { result } = await runExperiment('TestOnePartition4B', { bug: 'K11', faults });
+
+    expect(result.reason).toContain('minority');
+    expect(result.excusingAssumptions).toBeUndefined();
+  });
+
   test('of a healed profile does not excuse a clerk that hangs', async () => {
     const hang = (): Promise<never> => new Promise(() => {});
     const layers = { makeKvClerk: () => ({ get: hang, put: hang }) };

@@ -177,6 +177,15 @@ export function brokenTiming(plan: Plan, run?: RunState): BrokenAssumption[] {
   });
 }
 
+/** The scripts' checks of safety that expect a stable leader, or a request that ends in time. */
+const TIMED_CHECKS = [
+  'the leader and the term do not change while nothing fails',
+  'a leader keeps its term while a follower is unreachable',
+  'servers agree on the term',
+  'the version counts the puts',
+  'the joining group is in the current configuration',
+];
+
 /** Like {@link brokenTiming}, for a scenario whose waits and limits do not follow the timeouts. */
 export function brokenFixedTiming(plan: Plan, run?: RunState): BrokenAssumption[] {
   const broken = brokenTiming(plan, run);
@@ -189,6 +198,6 @@ export function brokenFixedTiming(plan: Plan, run?: RunState): BrokenAssumption[
       "Raft's timeouts are the usual ones, for which this scenario's limits were chosen";
     broken.push({ id: message, message, protects: { progress: true } });
   }
-  // A script may expect that a leader stays, whereas the paper's invariants hold with any timing.
-  return broken.map((one) => ({ ...one, protectsScript: one.protects?.progress === true }));
+  const protects = { progress: true, safety: TIMED_CHECKS } as const;
+  return broken.map((one) => (one.protects?.progress === true ? { ...one, protects } : one));
 }

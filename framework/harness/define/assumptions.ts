@@ -31,8 +31,6 @@ export interface BrokenAssumption {
   readonly endsWithFaults?: boolean;
   /** The checks that depend on the assumption. Default: all. */
   readonly protects?: AssumptionScope | undefined;
-  /** True if every assertion that the scenario's own script makes depends on it too. */
-  readonly protectsScript?: boolean;
 }
 
 /** Returns true if a fault makes a node lose its memory. */

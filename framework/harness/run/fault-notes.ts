@@ -8,7 +8,7 @@ import type { RunResult } from '../judge/result.ts';
 import type { Finding } from '../judge/verdict.ts';
 import { excusing } from '../experiment/ineffective.ts';
 import { isOpenScenario, makePlan } from './make-plan.ts';
-import { TESTER, type ScenarioTester } from './scenario-tester.ts';
+import type { ScenarioTester } from './scenario-tester.ts';
 
 /** Adds notes on the faults of its run to a failure. */
 export function withFaultNotes(
@@ -82,9 +82,8 @@ function brokenAssumptions(
 }
 
 /** Returns true if breaking an assumption can cause a failure. */
-function canCause({ protects, protectsScript }: BrokenAssumption, finding: Finding): boolean {
+function canCause({ protects }: BrokenAssumption, finding: Finding): boolean {
   if (protects === undefined) return true;
-  if (protectsScript === true && finding.place?.node === TESTER) return true;
   const checks = (finding.class ?? 'safety') === 'safety' ? protects.safety : protects.progress;
   return checks === true || checks?.includes(finding.check) === true;
 }
