@@ -1,3 +1,4 @@
+import { synchronous } from '../../raft/factory.ts';
 import type { Command, MakeRaft, Raft, ServerState, StartResult } from '../../raft/index.ts';
 import { LaterReply, UNKNOWN, type Peer, type World } from '../../sim/index.ts';
 import type { ObservedMessage } from './invariants/observed-message.ts';
@@ -96,7 +97,7 @@ export function watchedRaft(
       view: view && (() => kernel.inspect(() => refreshed(view))),
     });
   };
-  return Object.assign(watched, { isSynchronous: make.isSynchronous === true });
+  return synchronous(watched, make.isSynchronous === true);
 }
 
 const NO_VIEW: ViewProblem = { affects: 'everything', reason: 'the servers expose no view' };

@@ -1,3 +1,4 @@
+import { synchronous } from '../../raft/factory.ts';
 import type { Apply, ApplyMessage, Command, MakeRaft, Raft } from '../../raft/index.ts';
 import { traceLayerCall } from '../../framework/harness/record/layer-call.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
@@ -62,7 +63,7 @@ export class RaftJudge {
       });
       return this.t.hasReplacedLayers ? this.traced(env.id, life.raft) : life.raft;
     };
-    return Object.assign(judged, { isSynchronous: make.isSynchronous === true });
+    return synchronous(judged, make.isSynchronous === true);
   }
 
   /** Wraps a Raft, so that a trace has the results that `start` returns to the service. */

@@ -1,4 +1,5 @@
 import { subjectOfRecords } from '../../framework/harness/judge/subject.ts';
+import { synchronous } from '../../raft/factory.ts';
 import {
   carryOut,
   type MakeRsm,
@@ -89,7 +90,7 @@ export class StateMachineJudge {
       life.isUp = true;
       return this.judgedRsm(env.id, rsm);
     };
-    return Object.assign(judged, { isSynchronous: make.isSynchronous === true });
+    return synchronous(judged, make.isSynchronous === true);
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { Version } from '../../kvsrv/index.ts';
+import { synchronous } from '../../raft/factory.ts';
 import type { MakeRsm, StateMachine } from '../../raft/index.ts';
 import type { Gid, GroupView, ShardView } from '../../shardkv/index.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
@@ -68,7 +69,7 @@ export class Ownership {
   judged(gid: Gid, make: MakeRsm, view: () => GroupView | undefined): MakeRsm {
     const judged: MakeRsm = (env, host, machine) =>
       make(env, host, this.watched(gid, env.id, machine, view));
-    return Object.assign(judged, { isSynchronous: make.isSynchronous === true });
+    return synchronous(judged, make.isSynchronous === true);
   }
 
   /** True if no group exposes the state of its shards, so that ownership cannot be checked. */

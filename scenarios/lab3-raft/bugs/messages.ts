@@ -1,3 +1,4 @@
+import { synchronous } from '../../../raft/factory.ts';
 import {
   type MakeRaft,
   raftOf,
@@ -38,7 +39,7 @@ export const messages: readonly Entry[] = [
       'An RPC to a dead server takes seconds to fail. A leader that waits for it before ' +
       'making the next call sends no heartbeats in the meantime and is deposed.',
     scenarios: ['raft/fail-agree', 'raft/chaos-5'],
-    layers: { makeRaft: Object.assign(serially, { isSynchronous: true }) },
+    layers: { makeRaft: synchronous(serially) },
   },
   {
     id: 'R45',

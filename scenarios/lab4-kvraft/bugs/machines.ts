@@ -9,6 +9,7 @@ import {
   type KvRequest,
   type MakeReplicatedKvServer,
 } from '../../../kvsrv/index.ts';
+import { synchronous } from '../../../raft/factory.ts';
 import type { Rsm, StateMachine } from '../../../raft/index.ts';
 import type { Env } from '../../../sim/index.ts';
 import { withRsmPort, withRsmRule, withServerPort } from './parts.ts';
@@ -156,7 +157,7 @@ export const machines: readonly Bug[] = [
       'iteration order differ between servers. If an operation needs the time, put a ' +
       'timestamp in the request.',
     scenarios: ['kvraft/one-partition', 'kvraft/chaos-3'],
-    layers: { makeReplicatedKvServer: Object.assign(withClock, { isSynchronous: true }) },
+    layers: { makeReplicatedKvServer: synchronous(withClock) },
   },
   {
     id: 'K43',
