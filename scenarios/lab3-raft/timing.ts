@@ -182,6 +182,12 @@ const TIMED_CHECKS = [
   'the leader and the term do not change while nothing fails',
   'a leader keeps its term while a follower is unreachable',
   'servers agree on the term',
+  'a leader accepts commands',
+  'a leader accepts every command',
+  'every command that the leader accepts is committed',
+  'commands get consecutive indices',
+  'concurrent commands get consecutive indices',
+  'a command submitted after the partition heals gets index 2 or 3',
   'the version counts the puts',
   'the joining group is in the current configuration',
 ];
