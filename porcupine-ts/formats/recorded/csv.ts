@@ -30,8 +30,10 @@ export function tableAsLines(content: string): string | undefined {
   const isBlank = (row: readonly string[]): boolean => row.every((cell) => cell.trim() === '');
   const damaged = errors.find(({ row = 0 }) => row >= headerIndex)?.row;
   // Spaces are part of a value, unless they also surround the header's names or the times.
-  const call = header.indexOf(candidatesFor('call', header)[0]!);
-  const times = data.slice(headerIndex).map((row) => row[call] ?? '');
+  const timeNames = [...candidatesFor('call', header), ...candidatesFor('return', header)];
+  const times = data
+    .slice(headerIndex)
+    .flatMap((row) => row.filter((_, i) => timeNames.includes(header[i]!)));
   const isPadded = [...data[headerIndex]!, ...times].some((cell) => /^\s+\S|\S\s+$/.test(cell));
   const exact = isPadded ? [] : VALUE_ROLES.flatMap((role) => candidatesFor(role, header));
   let line = 1;
