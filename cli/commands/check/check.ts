@@ -21,7 +21,7 @@ import { visible } from '../../../framework/report/text/fold.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { print, printJson } from '../../terminal/output.ts';
 import { nameOfInput, openHistory } from './history-input.ts';
-import { initialValuesIn, withInitialState, modelNamed, modelOfFile } from './model.ts';
+import { withInitialState, modelNamed, modelOfFile, parseState } from './model.ts';
 import { outcomeJson, outcomeText } from './outcome.ts';
 import { SearchLimits } from './search-limits.ts';
 import { EVENTUAL_WORKLOADS, workloadNotes } from './workload-notes.ts';
@@ -65,8 +65,8 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
   const limits = new SearchLimits(options.maxSteps, options.timeout);
   const named = options.model === undefined ? undefined : await modelNamed(options.model);
   const page = options.html === undefined ? undefined : await pageFor(options.html, file);
-  const initialValues = initialValuesIn(options.initial);
-  const input = { ...(await openAs(file, options.format)), initialValues };
+  const initial = options.initial === undefined ? undefined : parseState(options.initial);
+  const input = { ...(await openAs(file, options.format)), initial };
   const { format, start } = input;
   if (format === 'textbook' && options.initial !== undefined) {
     throw new UsageError(

@@ -112,14 +112,8 @@ function registerValues(model: AnyModel, state: unknown): HistoryRequest['initia
   return (key) => (byKey ? (stateOfKey(state, key) ?? null) : state) as string | number | null;
 }
 
-/** Returns the values in `--initial`, which is one value for all keys or an object by key. */
-export function initialValuesIn(text: string | undefined): unknown[] {
-  const state = text === undefined ? {} : parseState(text);
-  return typeof state === 'object' && state !== null ? Object.values(state) : [state];
-}
-
 /** Parses a value as JSON, or returns it as a string if it is not JSON. */
-function parseState(text: string): unknown {
+export function parseState(text: string): unknown {
   try {
     return parseJsonExactly(text);
   } catch {

@@ -77,7 +77,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   );
   for (const [name, error] of errors) {
     const isFailed = found.has('failed');
-    const isInterpreted = store?.isPlain === true && (isFailed ? !returnsFlag : isForeign);
+    const isInterpreted = store?.isPlain === true && (isFailed ? store.isRead(row) : isForeign);
     if (isInterpreted && meaningOf(error) === 'absent') {
       found.delete('failed');
       note(shown(error), 'absent');
@@ -130,7 +130,8 @@ function flagsFor(outcome: Outcome, entries: Entry[], file: RecordedFile, line: 
     const isSet = flag?.outcome === outcome && flagOf(value) === flag.value;
     return isSet ? `${shown(name)}: ${shown(value)}` : [];
   });
-  if (file.store?.hasReadWritten(line) !== true) return flags;
+  // In Faultlab's format, `output` is the result. Another recorder may leave an old value there.
+  if (file.isForeign || file.store?.hasReadWritten(line) !== true) return flags;
   for (const flag of flags) file.readings.add(`a value as a result despite ${flag}`);
   return [];
 }

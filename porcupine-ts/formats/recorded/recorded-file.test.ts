@@ -488,7 +488,7 @@ test.each([
   ['none', foreign(get('none'))],
   ['pending', foreign(get('pending'))],
 ])('a read may return the initial value %j', (value, text) => {
-  const file = { ...openRecorded(text), initialValues: [value] };
+  const file = { ...openRecorded(text), initial: value };
   const { history } = readRecorded(file, register, (lines) => parseAnnotatedJsonl(lines, register));
   expect(history).toMatchObject([{ output: { value } }]);
 });
@@ -502,4 +502,28 @@ test('ISO times agree with Date', () => {
   for (let time = -4e12; time < 5e12; time += 77_777_777_777)
     expect(parseIsoTime(new Date(time).toISOString())?.digits).toBe(BigInt(time));
   expect(parseIsoTime('2023-02-29T00:00:00Z')).toBeUndefined();
+});
+
+test.each([
+  [0, [{ op: 'delete', key: 'k' }]],
+  [{ other: 0 }, []],
+])('with the initial state %j, a key can be absent after %j', (initial, before) => {
+  const file = { ...openRecorded(foreign(...before, get(0, { found: false }))), initial };
+  const { history } = readRecorded(file, register, (lines) => parseAnnotatedJsonl(lines, register));
+  expect(history.at(-1)).toMatchObject({ output: { value: null } });
+});
+
+test('a failed delete does not explain a lost write', () => {
+  const failed = { op: 'delete', key: 'k', status: 'fail', error: 'not found' };
+  expect(check(foreign(put('a'), failed, get(null))).verdict).toBe('illegal');
+});
+
+test.each([{ timeout: true }, { key: 'other', found: false }])(
+  'another recorder may leave an old result next to %j',
+  (flag) => expect(check(foreign(put('a'), put('b'), get('a', flag))).verdict).toBe('ok'),
+);
+
+test('a padded table may start with the call time', () => {
+  const rows = '1, 2, 1, put, x, 1,\n3, 4, 2, get, y, , \n';
+  expect(check(`call,return,client,op,key,value,output\n${rows}`).verdict).toBe('ok');
 });

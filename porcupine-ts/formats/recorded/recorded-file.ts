@@ -87,7 +87,7 @@ export function readRecorded<T extends History>(
 }
 
 function readMapped<T extends History>(
-  { chunks, isTable = false, initialValues = [] }: OpenedFile,
+  { chunks, isTable = false, initial }: OpenedFile,
   model: AnyModel | undefined,
   read: LinesReader<T>,
 ): T {
@@ -99,7 +99,7 @@ function readMapped<T extends History>(
   const hasOwnNames = ['client', 'call', 'op'].every((name) => first.has(name));
   if (hasOwnNames && !isTable && !seen.some(foreignTextOf(model))) return read(drained(seen), true);
 
-  const { text, rewriter } = rewritten(seen, model, { isTable, initialValues });
+  const { text, rewriter } = rewritten(seen, model, { isTable, initial });
   const doubts = rewriter.doubts.list();
   const [doubt] = doubts;
   const asItIs = (refusal: unknown): T => {

@@ -3,6 +3,7 @@ import { builtInOf } from '../../model/built-in.ts';
 import { shown } from '../../model/excerpt.ts';
 import type { AnyModel } from '../../model/model.ts';
 import { isRecord, type Shapes } from '../../model/shape.ts';
+import { stateOfKey } from '../../models/initial-state.ts';
 import { failureIn } from '../../reading/reported-failure.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
 import type { Mapping } from './field-names.ts';
@@ -57,7 +58,8 @@ export class StoreOperations {
   private readonly readings: Set<string>;
   /** The model's name for each operation of the file. */
   private readonly operations = new Map<unknown, string>();
-  private readonly initial: ReadonlySet<unknown>;
+  private readonly initial: unknown;
+  private readonly deletedKeys = new Set<string>();
   private readonly written: Set<unknown>;
   /** True if the reads have their results in `value`, and only a placeholder in `output`. */
   private readonly readsInline: boolean;
@@ -65,14 +67,21 @@ export class StoreOperations {
   /** @param readings - receives a phrase for each interpretation, such as `"set" as put` */
   constructor(
     rows: readonly Row[],
-    { op = 'op', value = 'value', version = 'version', to = 'to', output = 'output' }: Mapping,
+    {
+      op = 'op',
+      key = 'key',
+      value = 'value',
+      version = 'version',
+      to = 'to',
+      output = 'output',
+    }: Mapping,
     model: AnyModel | undefined,
-    { isTable, initialValues }: Required<ValueContext>,
+    { isTable, initial = {} }: Required<ValueContext>,
     readings: Set<string>,
   ) {
     this.op = op;
-    this.initial = new Set(initialValues);
-    this.written = new Set(initialValues);
+    this.initial = initial;
+    this.written = new Set(isRecord(initial) ? Object.values(initial) : [initial].flat());
     this.isTable = isTable;
     this.readings = readings;
     const builtIn = model && builtInOf(model);
@@ -106,7 +115,8 @@ export class StoreOperations {
     this.hasOtherNames = [...this.operations].some(([spelling, own]) => spelling !== own);
     for (const row of writes) {
       const stored = nameOf(row) === 'cas' && to in row.fields ? to : value;
-      if (!DELETES.includes(nameOf(row))) this.written.add(row.fields[stored]);
+      if (DELETES.includes(nameOf(row))) this.deletedKeys.add(String(row.fields[key]));
+      else this.written.add(row.fields[stored]);
     }
     const isAcknowledged = ({ fields }: Row): boolean =>
       this.isStatus(fields[output]) && outcomeOfWord(fields[output]) === 'ok';
@@ -150,6 +160,10 @@ export class StoreOperations {
   /** Returns true if a row's operation stores a value, unlike a read, a `cas` or a delete. */
   isPut({ fields }: Row): boolean {
     return [...PUTS, 'append'].includes(plainName(fields[this.op]));
+  }
+
+  isRead({ fields }: Row): boolean {
+    return READS.includes(plainName(fields[this.op]));
   }
 
   /** Returns true if a read has returned a written value, other than a default such as 0. */
@@ -230,11 +244,17 @@ export class StoreOperations {
     const isEmpty = read === '' && isLoose && this.isPlain && !this.written.has('');
     const isWord = isLoose && this.isStatus(read) && outcomeOfWord(read) === 'absent';
     if (isEmpty || isWord) this.readings.add(`${shown(read)} as an absent key`);
-    if ((isAbsent && !this.initial.has(read)) || isEmpty || isWord) read = null;
+    if ((isAbsent && !this.isDefault(line['key'], read)) || isEmpty || isWord) read = null;
     else if (read === undefined || (!isInline && !isLoose)) return;
     const absent = this.hasStrings && isLoose ? '' : null;
     line['output'] = hasOnlyStatus && !isInline && read !== null ? {} : { value: read ?? absent };
     if (isAbsent) for (const name of ERROR_FIELDS) line[name] = undefined;
+  }
+
+  /** Returns true if an absent key must be in its initial state, and `read` is that state. */
+  private isDefault(key: unknown, read: unknown): boolean {
+    const state = isRecord(this.initial) ? stateOfKey(this.initial, key) : this.initial;
+    return state !== undefined && read === state && !this.deletedKeys.has(String(key));
   }
 
   private readsValue(op: unknown): boolean {

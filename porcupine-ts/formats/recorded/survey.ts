@@ -26,8 +26,8 @@ export interface Row {
 export interface ValueContext {
   /** True if the rows come from CSV, in which values have no types. */
   readonly isTable?: boolean;
-  /** The values with which the store starts, if the user has given them. */
-  readonly initialValues?: readonly unknown[];
+  /** The store's initial state, if the user has given one: a value, or an object by key. */
+  readonly initial?: unknown;
 }
 
 /** The roles that are part of an operation's input, which a user's model receives unchanged. */
