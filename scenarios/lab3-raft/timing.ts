@@ -188,6 +188,7 @@ const TIMED_CHECKS = [
   'commands get consecutive indices',
   'concurrent commands get consecutive indices',
   'a command submitted after the partition heals gets index 2 or 3',
+  "an inc request returns the counter's new value",
   'the version counts the puts',
   'the joining group is in the current configuration',
 ];
