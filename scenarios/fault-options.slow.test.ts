@@ -175,18 +175,21 @@ test('the outage of a fault is not attributed to one that has just ended', async
 });
 
 test.for([
-  ['kvraft', { servers: 3, crash: 'random', latency: 'c0=1ms@2s..3s', time: '6s', seed: 2 }],
-  ['kv', { clients: 1, loss: '5%', latency: '1ms@0s..3s', time: '4s' }],
-] as const)("a random outage of %s is not attributed to a fault's end", async ([name, options]) => {
-  const { result } = await runExperiment(name, options);
+  ['kvraft', { servers: 3, crash: 'random', latency: 'c0=1ms@2s..3s', time: '6s' }, 2],
+  ['kv', { clients: 1, loss: '5%', latency: '1ms@0s..3s', time: '4s' }, 1],
+] as const)(
+  "a random outage of %s is not attributed to a fault's end",
+  async ([name, options, seed]) => {
+    const { result } = await runExperiment(name, options, seed);
 
-  expect(result.measured!.recoveries.map((one) => one.outageAtEndMs)).toEqual([undefined]);
-});
+    expect(result.measured!.recoveries.map((one) => one.outageAtEndMs)).toEqual([undefined]);
+  },
+);
 
 test('a pause that holds up only the tester has an effect', async () => {
-  const options = { rate: 20, time: '3s', seed: 3, pause: 'leader@2020ms..2060ms' };
+  const options = { rate: 20, time: '3s', pause: 'leader@2020ms..2060ms' };
 
-  expect(passText(await runExperiment('raft', options), 200)).toMatch(/^ +faults +pause s\d/m);
+  expect(passText(await runExperiment('raft', options, 3), 200)).toMatch(/^ +faults +pause s\d/m);
 });
 
 test('a cut does not hide a random loss from the report', async () => {
