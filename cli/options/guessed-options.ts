@@ -12,12 +12,12 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   nemesis: '--partition random, --crash random or --pause random',
   delay: '--latency 20ms',
   drop: '--loss 10%',
-  kill: '--crash s0@2s..4s',
-  freeze: '--pause s0@2s..4s',
-  drift: '--clock s0=+5%',
-  skew: '--clock s0=-500ms',
-  'clock-drift': '--clock s0=+5%',
-  'clock-skew': '--clock s0=-500ms',
+  kill: '--crash minority@2s..4s',
+  freeze: '--pause minority@2s..4s',
+  drift: '--clock minority=+5%',
+  skew: '--clock minority=-500ms',
+  'clock-drift': '--clock minority=+5%',
+  'clock-skew': '--clock minority=-500ms',
 };
 
 type KindWithOption =
@@ -60,7 +60,8 @@ const EXAMPLES: Readonly<Record<Exclude<FaultAction['kind'], KindWithOption>, ob
 export function guessedOptions(): Record<string, string> {
   const files = Object.entries(EXAMPLES).map(([kind, fields]) => {
     const line = JSON.stringify([{ kind, atMs: 1000, untilMs: 3000, ...fields }]);
-    const advice = `--time 5s --faults FILE, with this line in the file (see docs/faults.md):`;
+    const options = `--time 5s${kind === 'limp' ? ' --hardware cluster-2004' : ''} --faults FILE`;
+    const advice = `${options}, with this line in the file (see docs/faults.md):`;
     return [kind, `${advice}\n${line}`] as const;
   });
   return { ...OTHER_NAMES, ...Object.fromEntries(files) };
