@@ -71,6 +71,7 @@ export function slowerTestsText(root: string): string {
 /** Returns the user's tests that the quick suites do not match. */
 export function addedTests(root: string): string[] {
   const listed = new Set(readFileSync(`${root}/${SLOWER_TESTS}`, 'utf8').split(/\r?\n/));
+  // An editor's lock file, such as `.#a.test.ts`, is a link to a file that does not exist.
   return otherTests(root)
     .filter((file) => !listed.has(file) && existsSync(`${root}/${file}`))
     .filter((file) => !NODE_TEST.test(readFileSync(`${root}/${file}`, 'utf8')));

@@ -88,6 +88,7 @@ export class Waiter {
     return await result;
   }
 
+  /** Returns true if the user has paused server `i`, and records that the pause had an effect. */
   private avoidIfPaused(i: number): boolean {
     const { t, ids } = this.cluster;
     const machine = t.world.machine(ids[i]!);
