@@ -127,7 +127,7 @@ function startAgain() {
 function sourcesBelow(folder) {
   return fs.readdirSync(path.join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const file = `${folder}/${entry.name}`;
-    if (/^(\.|node_modules$|dist-)/.test(entry.name)) return [];
+    if (/\/(\.|node_modules$)|^tools\/site\/render\/dist-/.test(file)) return [];
     if (entry.isDirectory()) return sourcesBelow(file);
     return entry.isSymbolicLink() || /(?<!\.test)\.(tsx?|[cm]js|css|html)$/.test(file)
       ? [file]
