@@ -1,9 +1,9 @@
 /** Tests the roles, sizes and delay limits that the systems declare. */
 import { expect, test } from 'vitest';
 import { parseExperiment, type Settings } from '../framework/harness/experiment/settings.ts';
-import { makePlan } from '../framework/harness/run/make-plan.ts';
+import { makePlan, type PlanOverrides } from '../framework/harness/run/make-plan.ts';
 import { registry, runExperiment } from '../scenarios/testing/run-experiment.ts';
-import type { Env } from '../sim/index.ts';
+import type { Env, NodeTarget } from '../sim/index.ts';
 import { runScenario } from '../tools/testing/index.ts';
 import { type StorageConfig, StorageNode } from './aurora/storage.ts';
 import { servedSince, systemNames } from './testing/experiments.ts';
@@ -46,6 +46,48 @@ test.for([
   expect(long.result.brokenAssumptions?.join() ?? '').not.toContain(param);
   expect(servedSince(5000, long)).toBeGreaterThan(0);
 });
+
+const clockFault = (node: NodeTarget, error: object): PlanOverrides => ({
+  faults: [{ id: 'clock', kind: 'clock', node, atMs: 1000, untilMs: 1500, ...error }],
+});
+
+test.for([
+  ['dynamodb', clockFault('co0', { offsetMs: 600_000 }), 'timestamps'],
+  ['spanner', clockFault('c0', { offsetMs: 600_000 }), 'bound'],
+] as const)('a wrong clock that stalls %s names its assumption', async ([name, fault, word]) => {
+  const options = { ...fault, time: '2s', rate: 20, params: { convergeMs: 5000 } };
+  const { result } = await runExperiment(name, options);
+
+  expect([result.verdict, result.class]).toEqual(['violation', 'liveness']);
+  expect(result.excusingAssumptions).toEqual([expect.stringContaining(word)]);
+});
+
+test.for([
+  ['aurora', clockFault('w0', { driftPpm: 100_000 }), undefined],
+  ['aurora', clockFault('w0', { driftPpm: -300_000 }), 'drift'],
+  ['dynamodb', clockFault('co0', { offsetMs: 1000 }), undefined],
+  ['sundr', clockFault('u1', { offsetMs: 1000 }), undefined],
+  ['sundr', { ...clockFault('u1', { offsetMs: 100 }), params: { boxMs: 500 } }, undefined],
+  ['sundr', { ...clockFault('u1', { driftPpm: 300_000 }), params: { boxMs: 500 } }, 'boxMs'],
+] as const)('%s declares whether it allows %j', async ([name, fault, word]) => {
+  const { result } = await runExperiment(name, { ...fault, time: '2s', rate: 20 });
+
+  expect(result.brokenAssumptions).toEqual(word && [expect.stringContaining(word)]);
+});
+
+test.for([
+  ['h0', [expect.stringContaining('the only copy')]],
+  ['h2', undefined],
+] as const)(
+  'VMware FT names a crash of %s during a partition only if it loses the guest',
+  async ([host, broken]) => {
+    const faults = { partition: 'primary@2s', crash: `${host}@2500ms` };
+    const options = { ...faults, time: '4s', rate: 3, params: { convergeMs: 2000 } };
+    const { result } = await runExperiment('vm-ft', options);
+
+    expect([result.verdict, result.brokenAssumptions]).toEqual(['pass', broken]);
+  },
+);
 
 test.for(['certificate-transparency', 'lambda', 'memcache', 'paxos'])(
   'the retries of %s back off until they succeed',

@@ -10,7 +10,7 @@ import {
   refuseLong,
   settableMs,
 } from '../../framework/harness/index.ts';
-import { maxRenewalMs } from '../parts/lease.ts';
+import { boundedDrift, maxRenewalMs } from '../parts/lease.ts';
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { plannedConfig } from './earlier.ts';
@@ -147,6 +147,7 @@ export const aurora: Pack = defineSystem({
       { nodes: WRITERS, count: 1 },
       { nodes: REPLICAS, count: REPLICAS.length },
     ],
+    assumes: boundedDrift,
     delayLimits: ({ leaseMs }) => ({ leaseMs: maxRenewalMs(leaseMs) }),
   },
   timeouts: ({ leaseMs }) => ({ lease: leaseMs, retransmit: RETRY_MS }),

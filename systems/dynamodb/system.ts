@@ -24,6 +24,13 @@ import { scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { tableWorkload } from './workload.ts';
 
+/**
+ * After a coordinator with a fast clock has written an item, the item rejects the transactions of
+ * the others until their clocks catch up. Safety does not depend on clocks.
+ */
+const MAX_CLOCK_ERROR_MS = 10_000;
+const CLOCKS_AGREE = `timestamps are wrong by at most ${MAX_CLOCK_ERROR_MS / 1000} s`;
+
 export const dynamodb: Pack = defineSystem({
   name: 'dynamodb',
   file: 'systems/dynamodb/system.ts',
@@ -113,6 +120,8 @@ export const dynamodb: Pack = defineSystem({
         ...[ledger, ...partitions].map(minorityOf),
       ];
     },
+    assumes: (_, { errorMs }) => ({ [CLOCKS_AGREE]: errorMs <= MAX_CLOCK_ERROR_MS }),
+    protects: { [CLOCKS_AGREE]: { progress: true } },
     delayLimits: ({ replicas }) => raftDelayLimit(replicas),
   },
   experiment: { counters: ['commits', 'cancels'] },

@@ -11,6 +11,7 @@ import {
 } from '../../framework/harness/index.ts';
 import { maxRenewalMs } from '../parts/lease.ts';
 import { clockProfile, type NodeOptions } from '../../sim/index.ts';
+import { trustsClockBound } from '../parts/clock-bound.ts';
 import { bugs } from './bugs.ts';
 import { serveConfiguration } from './configuration.ts';
 import { crashPoints } from './contract.ts';
@@ -107,9 +108,7 @@ export const grove: Pack = defineSystem({
   client: (env, { params, layers }) => makeClient(env, params, layers),
   clientsRestart: true,
   cluster: {
-    assumes: (_, { isDisturbed }) => ({
-      "a clock's bound covers every source of its error": !isDisturbed,
-    }),
+    ...trustsClockBound,
     size: 'servers',
     servers: serversOf,
     roles: {

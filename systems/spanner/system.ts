@@ -13,6 +13,7 @@ import {
   roles,
   settableMs,
 } from '../../framework/harness/index.ts';
+import { trustsClockBound } from '../parts/clock-bound.ts';
 import { raftDelayLimit } from '../parts/service.ts';
 import { figure5Reads, zoneFailure } from './availability.ts';
 import { bugs } from './bugs.ts';
@@ -72,9 +73,7 @@ export const spanner: Pack = defineSystem({
   client: (env, { t, observer }) => connect(env, t, observer),
   clientsRestart: true,
   cluster: {
-    assumes: (_, { isDisturbed }) => ({
-      "a clock's bound covers every source of its error": !isDisturbed,
-    }),
+    ...trustsClockBound,
     size: 'replicas',
     groups: (params) => universeOf(params).groups,
     roles: {

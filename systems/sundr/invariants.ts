@@ -110,7 +110,7 @@ const onlyOwnChanges: SundrInvariant = {
   },
 };
 
-const seesFreshStamp: SundrInvariant = {
+export const seesFreshStamp: SundrInvariant = {
   name: 'an operation completes only with a fresh time stamp',
   needs: [],
   isObserved: true,

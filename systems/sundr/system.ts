@@ -10,7 +10,7 @@ import {
 import { bugs } from './bugs.ts';
 import { crashPoints, type SundrClientConfig } from './contract.ts';
 import { box, detection } from './figure.ts';
-import { invariants, linearizableIfHonest } from './invariants.ts';
+import { invariants, linearizableIfHonest, seesFreshStamp } from './invariants.ts';
 import { forkForever } from './lesson.ts';
 import { LyingServer } from './lying-server.ts';
 import { SundrObserver } from './observer.ts';
@@ -20,6 +20,9 @@ import { boxFor, runBox } from './time-stamp-box.ts';
 import { serveUser } from './user-machine.ts';
 import { views } from './view.ts';
 import { fileWorkload, makeApplication } from './workload.ts';
+
+/** A client compares the box's time stamp with its own clock, and waits while it seems too old. */
+const CLOCKS_AGREE = 'clocks are wrong by at most a quarter of boxMs';
 
 export const sundr: Pack = defineSystem({
   name: 'sundr',
@@ -87,6 +90,8 @@ export const sundr: Pack = defineSystem({
   clientsRestart: true,
   cluster: {
     resize: (servers) => (servers === 1 ? {} : 'one server'),
+    assumes: ({ boxMs }, { errorMs }) => ({ [CLOCKS_AGREE]: boxMs === 0 || errorMs <= boxMs / 4 }),
+    protects: { [CLOCKS_AGREE]: { safety: [seesFreshStamp.name], progress: true } },
     // An operation needs up to four round trips while it holds the lock.
     delayLimits: ({ lockMs, boxMs }) => ({
       lockMs: lockMs / 4,

@@ -1,6 +1,6 @@
 import type { EventInvariant } from '../../framework/harness/index.ts';
 import type { Env, World } from '../../sim/index.ts';
-import type { FtHost, HostEvent, HostRole } from './contract.ts';
+import type { FtHost, HostEvent, HostRole, HostStatus } from './contract.ts';
 
 /** Tracks the hosts of one run, so that faults can avoid destroying the last copy of the guest. */
 export class HostObserver {
@@ -21,15 +21,25 @@ export class HostObserver {
    * host would destroy the last copy of the guest.
    */
   expendable(role: HostRole): string | undefined {
-    const paired = [...this.hosts.values()]
-      // Skip hosts that have crashed since they registered. A host that restarts during a pause has
-      // lost its guest, but does not register its new incarnation until the pause ends.
-      .filter(({ env }) => this.world.machine(env.id).life?.incarnation === env.incarnation)
-      .map(({ env, host }) => ({ id: env.id, ...host.status() }))
-      .filter(({ isPaired }) => isPaired);
+    const paired = this.running().filter(({ isPaired }) => isPaired);
     const newest = Math.max(0, ...paired.map(({ generation }) => generation));
     const pair = paired.filter(({ generation }) => generation === newest);
     return pair.length === 2 ? pair.find((host) => host.role === role)?.id : undefined;
+  }
+
+  /** Returns true if no host has a copy of the guest. */
+  hasLostGuest(): boolean {
+    return this.running().every(({ role }) => role === 'spare');
+  }
+
+  /**
+   * Skips the hosts that have crashed since they registered. A host that restarts during a pause
+   * has lost its guest, but does not register its new incarnation until the pause ends.
+   */
+  private running(): (HostStatus & { readonly id: string })[] {
+    return [...this.hosts.values()]
+      .filter(({ env }) => this.world.machine(env.id).life?.incarnation === env.incarnation)
+      .map(({ env, host }) => ({ id: env.id, ...host.status() }));
   }
 }
 

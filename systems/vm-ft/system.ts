@@ -68,6 +68,7 @@ export const vmFt: Pack = defineSystem({
   cluster: {
     size: 'hosts',
     canLose: (_, { observer }) => observer.expendable('backup') !== undefined,
+    hasLostState: ({ observer }) => observer.hasLostGuest(),
     // A new primary expects to hear from its backup within this time.
     delayLimits: ({ timeoutMs }) => ({ timeoutMs: (3 * timeoutMs) / 4 }),
   },

@@ -72,3 +72,37 @@ export function assumptionsBrokenBy(
     ...(restarted.length > 0 ? [{ id: 'clients', message: 'a client does not restart' }] : []),
   ];
 }
+
+/**
+ * Returns the assumption that these faults break if a fragile node crashes during another fault, or
+ * before the system has recovered from it. Such a fault need not harm the system, so ask this only
+ * about a run that has lost its state.
+ */
+export function brokenBySecondFailure(
+  faults: readonly FaultAction[],
+  { fragile, recoveryMs }: Pick<CrashLimits, 'fragile' | 'recoveryMs'>,
+): BrokenAssumption[] {
+  const crashes = faults
+    .filter(isCrash)
+    .filter(({ node }) =>
+      [node].flat().some((id) => typeof id !== 'string' || fragile.includes(id)),
+    );
+  const isSecond = (crash: FaultAction): boolean => {
+    const latestMs = crash.kind === 'crash-point' ? (crash.untilMs ?? Infinity) : crash.atMs;
+    return faults.some(
+      (first) =>
+        first !== crash &&
+        canCauseTimeout(first) &&
+        first.atMs <= latestMs &&
+        crash.atMs < (first.untilMs ?? Infinity) + recoveryMs,
+    );
+  };
+  const message =
+    'no server crashes while an earlier failure has left it with the only copy of the state';
+  return crashes.some(isSecond) ? [{ id: 'last copy', message }] : [];
+}
+
+function canCauseTimeout(fault: FaultAction): boolean {
+  if (fault.kind === 'clock') return Boolean(fault.driftPpm) || Boolean(fault.skipMs);
+  return fault.kind !== 'duplicate';
+}

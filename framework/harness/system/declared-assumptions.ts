@@ -28,7 +28,7 @@ export function brokenDeclarations(
       const message = `a round trip takes at most ${limit}`;
       return { id: `delay of ${name}`, message, protects: scopeOf(name, { progress: true }) };
     });
-  const others = Object.entries(cluster.assumes?.(params, clockErrors(faults)) ?? {})
+  const others = Object.entries(cluster.assumes?.(params, clockErrors(faults, params)) ?? {})
     .filter(([, holds]) => !holds)
     .map(([message]) => ({ id: message, message, protects: scopeOf(message, { safety: true }) }));
   return [...delays, ...others].map((broken) => ({ ...broken, endsWithFaults: true }));
@@ -40,8 +40,17 @@ function chosenFaults({ faults, checksProgress, hasChosenEnvironment }: Plan): P
   return hasChosenEnvironment === true ? faults.filter(({ isOptional }) => !isOptional) : [];
 }
 
-function clockErrors(faults: Plan['faults']): ClockErrors {
+function clockErrors(faults: Plan['faults'], { warmUpMs, chaosMs }: Phases): ClockErrors {
   const all = faults.filter((fault) => fault.kind === 'clock');
+  const faultsOn = (id: unknown): typeof all =>
+    all.filter(({ node }) => [node].flat().some((one) => one === id));
+  // The error of a drift or a skip outlasts its fault, but an offset does not.
+  const errorMsAt = (id: unknown, nowMs: number): number =>
+    sum(faultsOn(id), ({ atMs, untilMs, offsetMs = 0, driftPpm = 0, skipMs = 0 }) => {
+      const lastsMs = Math.max(0, (untilMs ?? warmUpMs + chaosMs) - atMs);
+      const isInForce = atMs <= nowMs && nowMs < (untilMs ?? Infinity);
+      return (isInForce ? Math.abs(offsetMs) : 0) + skipMs + (Math.abs(driftPpm) * lastsMs) / 1e6;
+    });
   // The drifts that a node has at the same time add up.
   const driftWith = (first: (typeof all)[number]): number =>
     sum(all, ({ node, atMs, untilMs = Infinity, driftPpm = 0, skipMs = 0 }) => {
@@ -52,5 +61,9 @@ function clockErrors(faults: Plan['faults']): ClockErrors {
   return {
     isDisturbed: all.some(({ offsetMs, driftPpm, skipMs }) => offsetMs || driftPpm || skipMs),
     driftPpm: Math.max(0, ...all.map((fault) => Math.abs(driftWith(fault)))),
+    errorMs: Math.max(
+      0,
+      ...all.flatMap(({ node, atMs }) => [node].flat().map((id) => errorMsAt(id, atMs))),
+    ),
   };
 }

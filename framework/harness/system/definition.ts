@@ -179,6 +179,8 @@ export interface ClockErrors {
   readonly isDisturbed: boolean;
   /** The drift that faults add, in parts per million. It is infinite for a clock that skips. */
   readonly driftPpm: number;
+  /** The largest error that faults can give a wall clock by offsets, skips and drift, in ms. */
+  readonly errorMs: number;
 }
 
 /** The facts about a system's cluster that experiments need. */
@@ -218,6 +220,12 @@ export interface SystemTopology<P, O> extends Partial<
    * all checks. In a built-in system, `delayLimits` protect progress, and `assumes` safety.
    */
   readonly protects?: Readonly<Record<string, AssumptionScope>> | undefined;
+  /**
+   * Returns true if no node has the state of the `one-at-a-time` roles any more. That breaks an
+   * assumption if one of them crashed before the system had recovered from another fault.
+   * Unlike `unrecoverable`, it excuses nothing by itself. Default: false.
+   */
+  hasLostState?(cluster: Cluster<O>): boolean;
   /**
    * The disks on which the protocol relies. The result of an experiment that wipes or damages one
    * of them says so. Default: all disks of a built-in system, and none of another.

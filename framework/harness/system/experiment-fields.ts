@@ -1,14 +1,18 @@
 /** Prepares a system's scenarios for options such as `--time`, `--latency` and `--crash`. */
 import { Streams, type Random } from '../../../sim/index.ts';
+import { brokenBySecondFailure } from '../define/assumptions.ts';
 import type { ExperimentSupport } from '../define/experiment-support.ts';
 import type { Phases } from '../define/phases.ts';
 import type { ClientPlan } from '../define/plan.ts';
 import type { Layers, Scenario } from '../define/scenario.ts';
+import type { RunState } from '../define/tester.ts';
+import type { ClusterRun } from '../experiment/topology.ts';
 import type { ClientLoad } from '../workload/workload.ts';
 import type { ResolvedSystem } from './cluster.ts';
 import { declaredCluster } from './declared-cluster.ts';
-import type { SystemScenario } from './definition.ts';
+import type { Cluster, SystemScenario } from './definition.ts';
 import { brokenDeclarations } from './declared-assumptions.ts';
+import { crashLimitsOf } from './standard-scenarios.ts';
 
 type Spec = SystemScenario<Phases, Layers, unknown>;
 
@@ -29,8 +33,21 @@ export function experimentFieldsOf(
   return {
     experiment: experimentSupportOf(system, spec),
     cluster: declaredCluster(system, fields),
-    brokenAssumptions: (plan) => brokenDeclarations(plan, system.cluster, system.isBuiltIn),
+    brokenAssumptions: (plan, run) => [
+      ...brokenDeclarations(plan, system.cluster, system.isBuiltIn),
+      ...(hasLostState(system, run)
+        ? brokenBySecondFailure(
+            plan.faults,
+            crashLimitsOf(system, plan.params as unknown as Phases),
+          )
+        : []),
+    ],
   };
+}
+
+function hasLostState(system: ResolvedSystem, run: RunState | undefined): boolean {
+  const cluster = (run as ClusterRun | undefined)?.cluster as Cluster | undefined;
+  return cluster !== undefined && system.cluster?.hasLostState?.(cluster) === true;
 }
 
 /** Of a built-in system's scenarios, only those of random faults accept an experiment's faults. */
