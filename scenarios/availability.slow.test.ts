@@ -213,7 +213,7 @@ test('a pass that counts work after a fault says when the fault ended', async ()
 test('a pass that claims a recovery includes it in the time of the run', async () => {
   const text = passText(await runExperiment('kv', { crash: 'server@500ms', time: '1s' }), 100);
 
-  expect(text).toMatch(/clients for 1\.\d+ s;[^]*recovered/);
+  expect(text).toMatch(/recovered[^]*clients for 1\.\d+ s;/);
 });
 
 test('a job calls its servers workers', async () => {

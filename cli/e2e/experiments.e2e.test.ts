@@ -4,6 +4,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -30,6 +31,22 @@ test('a passing experiment saves a trace only on request', async () => {
   expect(hasTrace()).toBe(false);
   await faultlab('run kv --time 1s --trace full');
   expect(hasTrace()).toBe(true);
+});
+
+test('a headline with a file of faults has all options, and its path from any folder', async () => {
+  writeFileSync(join(cwd, 'loss.json'), '[{"kind": "loss", "ppm": 100000, "atMs": 0}]');
+  const options = 'kv/chaos --set keys=1 --profile lan --faults';
+  const { out } = await faultlab(`run ${options} loss.json`);
+  const again = await run('run 1/plan.json', { cwd: join(cwd, '.faultlab/kv/chaos') });
+
+  expect(out).toContain(`pass  ${options} loss.json  seed 1`);
+  expect(again.out).toContain(`pass  ${options} ${realpathSync(join(cwd, 'loss.json'))}  seed 1`);
+});
+
+test('a sweep that is short of space still says what it has checked, before the rest', async () => {
+  const { out } = await faultlab('sweep kv --time 3s --loss 20% --crash random --count 2 --jobs 1');
+
+  expect(out).toMatch(/^pass .*\n {2}checked: the history is linearizable.*\n {2}progress/);
 });
 
 test('a file of faults needs no IDs, and adds to the named faults', async () => {

@@ -18,7 +18,12 @@ import { unpackSentFailure } from './sent-failure.ts';
 import type { TargetOptions } from './target-options.ts';
 import { readText } from '../../framework/harness/files/node-read-text.ts';
 import type { CodeRuntime } from '../../framework/harness/define/code-runtime.ts';
-import { codeOfPlan } from '../../framework/harness/regression/node-code-paths.ts';
+import {
+  codeOfPlan,
+  fromHere,
+  savedPath,
+  withFaultsPath,
+} from '../../framework/harness/regression/node-code-paths.ts';
 import { optionName } from '../../framework/harness/experiment/fault-options.ts';
 import { settingNames } from '../../framework/harness/experiment/settings.ts';
 
@@ -102,6 +107,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const { plan, expected } = parsePlanOrRegression(text, file);
   const resultFile = join(dirname(file), 'result.json');
   const warn = (note: string): void => void process.stderr.write(`warning: ${note}\n`);
+  const locate = (path: string): string => fromHere(savedPath(path, file));
   const { scenarioFile, packs, impl, specimen: bug } = codeOfPlan(plan, file, isOtherCode, warn);
   return {
     scenario: scenarioFile ?? plan.scenario,
@@ -117,7 +123,7 @@ export function subject(what: string, options: SubjectOptions): Subject {
       scenarioName: plan.scenario,
     },
     isOtherCode,
-    job: { from: { plan, file }, isTraced: true },
+    job: { from: { plan: withFaultsPath(plan, locate), file }, isTraced: true },
     file,
     // A regression holds its own expected failure, so ignore any result.json next to it.
     recorded:

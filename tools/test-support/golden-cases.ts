@@ -257,7 +257,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
   },
   'pass-sweep': {
     command: 'sweep kv/chaos --impl kv-async.ts --count 5 --jobs 1',
-    shows: /5 seeds.*median per run/,
+    shows: /5 seeds.*checked: the history is linearizable.*median per run/,
   },
   'pass-experiment': {
     command: 'run kv --time 3s --crash server@1s..2s',

@@ -117,7 +117,7 @@ export interface RunResult {
   readonly settings?: Readonly<Record<string, string | number>> | undefined;
   /** The sizes, time and profiles of a passing experiment, by the names of their options. */
   readonly setup?: Readonly<Record<string, string | number>> | undefined;
-  /** The main checks of a passing experiment, and the number of all its checks and invariants. */
+  /** The main checks of a passing run, and the number of all its checks and invariants. */
   readonly checked?: { readonly main: readonly string[]; readonly count: number } | undefined;
   /** How the service fared during its faults. Set only for a pass that has checked that. */
   readonly availability?: Availability | undefined;

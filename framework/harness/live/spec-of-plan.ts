@@ -28,7 +28,7 @@ export interface Repeatable {
  * cannot repeat the run, for example because the run needs a user's code or a compiler.
  */
 export function specOfPlan(registry: Registry, plan: Plan): Repeatable | undefined {
-  const { code = {}, faultsFile: _, ...rest } = plan;
+  const { code = {}, faultsFile: _file, otherOptions: _options, ...rest } = plan;
   const scenario = registry.scenarios.find(({ name }) => name === plan.scenario);
   const isOther = [code.scenarioFile, code.impl, code.packs].some((part) => part !== undefined);
   if (scenario === undefined || scenario.once === true || isOther) return undefined;

@@ -95,6 +95,12 @@ export function portableCode(code: PlanCode, file: string): PlanCode {
   return mapPaths(code, (path) => portablePath(path, file));
 }
 
+/** Converts the path of a plan's `--faults` file, which is stored like the paths of its code. */
+export function withFaultsPath(plan: Plan, convert: (path: string) => string): Plan {
+  const { faultsFile = 'none' } = plan;
+  return faultsFile === 'none' ? plan : { ...plan, faultsFile: convert(faultsFile) };
+}
+
 /** Converts a path to the form in which the saved plan `file` stores it. */
 export function portablePath(path: string, file: string): string {
   const base = baseOf(file);

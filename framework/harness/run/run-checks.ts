@@ -31,8 +31,8 @@ export class RunChecks {
   failedClass: ViolationClass | undefined = undefined;
   /** The advice that the code has ignored so far, by the name of its check. */
   readonly advice: Map<string, IgnoredAdvice> = new Map();
-  /** If set, collects the names of the assertions that the run makes. */
-  asserted: Set<string> | undefined = undefined;
+  /** The names of the assertions that the run has made so far. */
+  readonly asserted: Set<string> = new Set();
   readonly isKnownBug: boolean;
   private readonly isBuiltIn: boolean;
   private readonly isSafetyOnly: boolean;
@@ -105,7 +105,7 @@ export class RunChecks {
   assert(kind: ViolationClass, check: string, holds: boolean, why?: Description): void {
     this.output.evidence.hasAsserted = true;
     // With `safetyOnly`, a scenario asserts its recovery without waiting for it.
-    if (kind !== 'liveness' || !this.isSafetyOnly) this.asserted?.add(check);
+    if (kind !== 'liveness' || !this.isSafetyOnly) this.asserted.add(check);
     if (typeof holds !== 'boolean') this.checking(() => checkCondition(check, holds, why));
     if (holds && this.essential === undefined) return;
     if (!this.isCounted(check, kind) || holds) return;

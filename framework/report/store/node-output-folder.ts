@@ -12,7 +12,7 @@ import {
   statSync,
   symlinkSync,
 } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { copyPath } from '../../harness/files/node-copy.ts';
 import { writeExport, writePieces } from './node-export-file.ts';
@@ -27,6 +27,7 @@ import { quoted } from '../shell-word.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import type { Plan } from '../../harness/define/plan.ts';
 import { planText, withTags } from '../../harness/define/stored-values.ts';
+import { withFaultsPath } from '../../harness/regression/node-code-paths.ts';
 
 /** The folder for results, relative to the working directory. */
 export const OUTPUT = '.faultlab';
@@ -82,7 +83,7 @@ export function writeRun(
   const { plan } = report;
   if (plan === undefined) return undefined;
   const folder = ownFolder(target, plan);
-  if (!fillRunFolder(folder, () => writeRunFiles(folder, plan, report, maxTraceMb), root))
+  if (!fillRunFolder(folder, () => writeRunFiles(folder, located(plan), report, maxTraceMb), root))
     return undefined;
   copyToSharedFolder(folder, ['result.json', 'plan.json', 'history.jsonl', TRACE, METRICS, SHRUNK]);
   pointTo(folder, root);
@@ -130,6 +131,11 @@ export function fillRunFolder(folder: string, write: () => void, root: string = 
   });
   if (!isSaved) trySaving(root, () => removeLatest(join(root, 'latest')));
   return isSaved;
+}
+
+/** Makes the path of a plan's `--faults` file absolute, as the paths of its code are. */
+function located(plan: Plan): Plan {
+  return withFaultsPath(plan, (path) => resolve(path));
 }
 
 function writeRunFiles(folder: string, plan: Plan, report: JobReport, maxTraceMb: number): void {
@@ -194,7 +200,7 @@ function writeOtherPlan(folder: string, name: string, plan: Plan): string | unde
   const file = `${folder}/${name}`;
   const isSaved = trySaving(folder, () => {
     prepareFolder(folder);
-    writeExport(file, [planText(plan)]);
+    writeExport(file, [planText(located(plan))]);
   });
   if (isSaved) copyToSharedFolder(folder, [name]);
   return isSaved ? file : undefined;

@@ -7,7 +7,11 @@ import { parseRegression, type Regression } from '../../harness/files/regression
 import { packageFile } from '../../harness/files/node-package-file.ts';
 import { readText } from '../../harness/files/node-read-text.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
-import { portableCode } from '../../harness/regression/node-code-paths.ts';
+import {
+  portableCode,
+  portablePath,
+  withFaultsPath,
+} from '../../harness/regression/node-code-paths.ts';
 import { withTags, withUnstored } from '../../harness/define/stored-values.ts';
 
 /** The folder in which a clone saves the plans of known bugs, which must continue to fail. */
@@ -24,7 +28,7 @@ export function regressionFile(name: string, { code }: Plan): string {
  * @throws FileError if the file cannot be written
  */
 export function writeRegression(file: string, regression: Regression): void {
-  const plan = withUnstored(regression.plan);
+  const plan = withFaultsPath(withUnstored(regression.plan), (path) => portablePath(path, file));
   const { code } = plan;
   const stored = { ...regression, plan: { ...plan, code: code && portableCode(code, file) } };
   orFileError(file, () => {

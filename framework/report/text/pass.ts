@@ -1,4 +1,4 @@
-/** The report of a pass: what ran, which faults hit, what was checked and how the service fared. */
+/** The report of a pass: the verdict, the faults, what was checked, progress and measurements. */
 import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { TOLERANCE } from '../../harness/measure/measurements.ts';
@@ -57,14 +57,14 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
   const isExact = (hasHealed && hasRecovered(result)) || backlogOf(result, overview) > 0;
   const endMs = isExact ? result.simMs : ranMs(result, overview);
   const rows = [
-    ...row('ran', ranText(result, overview, endMs), / /),
-    ...row('settings', settingsRow(result, overview), AFTER_COMMA),
     ...row('faults', faultsText(result, overview, endMs), BETWEEN_ITEMS),
     ...row('checked', checkedText(result, overview), BEFORE_OPTION),
     ...row('progress', progressTexts(result, hasHealed, overview.unit === 'task').join('\n'), / /),
     ...row('service', serviceText(result, overview), BETWEEN_CLAUSES),
     ...row('outage', measured ? outageText(measured, hasFaults, hasWaited) : '', BETWEEN_ITEMS),
     ...row('counted', countedText(result, overview), AFTER_COMMA),
+    ...row('ran', ranText(result, overview, endMs), / /),
+    ...row('settings', settingsRow(result, overview), AFTER_COMMA),
   ];
   return [runLine(result, width, rows), ...view].join('\n');
 }

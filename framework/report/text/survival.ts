@@ -149,10 +149,11 @@ function sentence(outcome: PeriodOutcome, who: string, when: string): string {
 
 /** Returns the paragraphs in which a sweep says what its passing runs have shown. */
 export function sweepSurvivalTexts(summary: SweepSummary): string[] {
-  const rows = { settings: settingsText(summary.survival ?? {}), checked: checkedOfSweep(summary) };
+  const row = (label: string, text: string): string[] => (text === '' ? [] : [`${label}: ${text}`]);
   return [
-    ...Object.entries(rows).flatMap(([label, text]) => (text === '' ? [] : `${label}: ${text}`)),
+    ...row('checked', checkedOfSweep(summary)),
     ...progressOfSweep(summary, periodOutcomes),
+    ...row('settings', settingsText(summary.survival ?? {})),
     ...sweepAssumptionTexts(summary),
   ];
 }

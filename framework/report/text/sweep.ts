@@ -32,21 +32,17 @@ import {
 } from './survival.ts';
 import { counted, verdictText, WIDTH, wrap } from './words.ts';
 
-/** A passing sweep is longer than this only if its settings and caveats alone are. */
+/** A passing sweep is longer than this only if its checks, progress and caveats alone are. */
 const MAX_PASS_LINES = 6;
 
 /** Rare activity counters, which a sweep prints only if their median is above zero. */
 const RARE_COUNTERS: ReadonlySet<string> = new Set(['unknown', ANSWERED_LATE]);
 
 /** The measurements of an experiment that are printed without `--metrics`. */
-const MAIN_QUANTITIES: ReadonlySet<string> = new Set([
-  'throughput',
-  'callP50Ms',
-  'latencyP99Ms',
-  'outageMs',
-  'durationMs',
-  'taskP50Ms',
-]);
+const MAIN_QUANTITIES = ['throughput', 'outageMs', 'durationMs'];
+
+/** The measurements that follow the main ones if there is room. */
+const LATENCIES = ['callP50Ms', 'latencyP99Ms', 'taskP50Ms'];
 
 /** Announces the first failure of a sweep that continues. */
 export function firstFailureText(result: RunResult, width: number): string {
@@ -68,14 +64,17 @@ export function sweepBlock(
   width: number = WIDTH,
   hasMetrics: boolean = false,
 ): string {
+  const isPass = summary.verdict === 'pass';
+  const outcomes = periodOutcomes.filter((one) => isPass || hasMetrics || one !== 'served');
   const head = [
     heading(summary),
     ...bugLines(summary.bug, '  '),
-    ...row('settings', settingsText(summary.survival ?? {}), width),
     ...extentLines(summary, width),
+    ...(isPass || hasMetrics ? row(checkedLabel(summary), checkedOfSweep(summary), width) : []),
+    ...progressOfSweep(summary, outcomes).flatMap((text) => wrap(text, '  ', width)),
   ];
   const caveats = caveatLines(summary, width);
-  const room = summary.verdict === 'pass' ? MAX_PASS_LINES - head.length - caveats.length : 0;
+  const room = isPass ? MAX_PASS_LINES - head.length - caveats.length : 0;
   const details = hasMetrics ? metricsLines(summary, width) : briefLines(summary, width, room);
   const failures = summary.groups.flatMap((group) => {
     const notes = groupShare(group, summary.seeds);
@@ -124,16 +123,29 @@ function row(label: string, text: string, width: number, breaks?: RegExp): strin
   return text === '' ? [] : wrap(`${label}: ${text}`, '  ', width, breaks);
 }
 
-/** Says what the runs have shown, with as many of the main facts as fit into `room` lines. */
+/** Returns the measurements that fit into `room` lines. Settings give way first, then latencies. */
 function briefLines(summary: SweepSummary, width: number, room: number): string[] {
   const { measured } = summary;
-  const spreads = measured?.spreads.filter(({ key }) => MAIN_QUANTITIES.has(key)) ?? [];
-  return [
-    serviceLines({ ...summary, measured: measured && { ...measured, spreads } }, width),
-    row('checked', checkedOfSweep(summary), width),
-    row(medianLabel(summary), mainCounters(summary), width, AFTER_COMMA),
-    progressLines(summary, width),
-  ].reduce((all, next) => (all.length + next.length <= room ? [...all, ...next] : all), []);
+  const service = (keys: readonly string[]): string[] => {
+    const spreads = measured?.spreads.filter(({ key }) => keys.includes(key)) ?? [];
+    return serviceLines({ ...summary, measured: measured && { ...measured, spreads } }, width);
+  };
+  const [main, whole] = [service(MAIN_QUANTITIES), service([...MAIN_QUANTITIES, ...LATENCIES])];
+  const counters = row(medianLabel(summary), mainCounters(summary), width, AFTER_COMMA);
+  const choices = [
+    [...whole, ...counters, ...settingsLines(summary, width)],
+    [...whole, ...counters],
+    [...main, ...counters],
+    whole,
+    main,
+    counters,
+  ];
+  return choices.find(({ length }) => length > 0 && length <= room) ?? [];
+}
+
+/** The other tests of a lab have checks of their own, which a sweep does not list. */
+function checkedLabel({ otherTests, scenario }: SweepSummary): string {
+  return otherTests === undefined ? 'checked' : `checked in ${scenario}`;
 }
 
 function medianLabel({ search, otherTests, scenario }: SweepSummary): string {
@@ -164,15 +176,14 @@ function metricsLines(summary: SweepSummary, width: number): string[] {
     ),
     ...row(medianLabel(summary), activityText(mediansOf(summary)), width, AFTER_COMMA),
     ...(measured ? serviceLines(summary, width) : latencyLines(latency, 'median call', width)),
-    ...row('checked', checkedOfSweep(summary), width),
-    ...progressLines(summary, width),
+    ...settingsLines(summary, width),
     ...row('coverage probes', probesText(summary), width),
     `  digest ${digest}`,
   ];
 }
 
-function progressLines(summary: SweepSummary, width: number): string[] {
-  return progressOfSweep(summary, ['served']).flatMap((text) => wrap(text, '  ', width));
+function settingsLines({ survival }: SweepSummary, width: number): string[] {
+  return row('settings', settingsText(survival ?? {}), width);
 }
 
 function serviceLines({ measured, failures }: SweepSummary, width: number): string[] {
@@ -190,15 +201,10 @@ function probesText({ probes }: SweepSummary): string {
 /** Lists everything that limits the verdict. */
 function caveatLines(summary: SweepSummary, width: number): string[] {
   const { failures, activity } = summary;
-  const unshown = progressOfSweep(
-    summary,
-    periodOutcomes.filter((one) => one !== 'served'),
-  );
   const wrapped = (texts: readonly string[]): string[] =>
     texts.flatMap((text) => wrap(text, '  ', width));
   return [
     ...wrapped(omittedTestsTexts(summary.otherTests, summary.failures > 0)),
-    ...wrapped(unshown),
     ...wrapped(sweepAssumptionTexts(summary)),
     ...uncheckedLines(summary.unchecked),
     ...(failures === 0
