@@ -90,8 +90,10 @@ test("a known bug's report shows a lab's code only on request", async () => {
   // The event's number is that of the shrunk run.
   const [, event] = /#(\d+) +\* s\d +get/.exec(out)!;
   expect((await faultlab(`replay --event ${event}`)).out).toContain('readLocally');
-  const original = await faultlab('replay .faultlab/latest --field commitIndex');
+  const [, folder] = /faultlab view (\S+)/.exec(out)!;
+  const original = await faultlab(`replay ${folder} --field commitIndex`);
   expect(original.err).toMatch(/^Note: this is the original run/);
+  expect(original.err).toContain(`npx faultlab replay ${folder}/shrunk.json`);
   expect(original.out).toMatch(SOURCE_LINE);
 });
 

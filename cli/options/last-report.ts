@@ -1,7 +1,8 @@
 /** Finds the run that the last report has shown. */
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
+import { quoted } from '../../framework/report/shell-word.ts';
 import { OUTPUT, SHRUNK } from '../../framework/report/store/node-output-folder.ts';
 
 const LATEST = `${OUTPUT}/latest`;
@@ -24,11 +25,13 @@ export function namedOrLastRun(named: string | undefined): string {
   return LATEST_SHRUNK;
 }
 
-/** Prints a note if `run` is the last run, but its report has shown a shrunk version. */
+/** Prints a note if `run` is a saved run whose report has shown a shrunk version. */
 export function noteShrunkReport(run: string): void {
-  if (resolve(run) !== resolve(LATEST) || !existsSync(LATEST_SHRUNK)) return;
+  const folder = basename(run) === 'plan.json' ? dirname(run) : run.replace(/[/\\]+$/, '');
+  const shrunk = `${folder}/${SHRUNK}`;
+  if (!existsSync(shrunk)) return;
   process.stderr.write(
-    'Note: this is the original run. The report showed a shrunk run with other event numbers, ' +
-      'which "faultlab replay" opens without an argument.\n',
+    'Note: this is the original run. The report showed a shrunk run with other event numbers:\n' +
+      `  npx faultlab replay ${quoted(shrunk)}\n`,
   );
 }
