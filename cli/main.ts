@@ -10,6 +10,7 @@ import { addGrade, addSuite, addTest } from './definitions/grading.ts';
 import { addFigure, addReport } from './definitions/reporting.ts';
 import { addDemo, addExplore, addList, addRun, addSweep } from './definitions/running.ts';
 import { addCompletion, addDoctor, addInit } from './definitions/setup.ts';
+import { UnknownOptionError } from './options/experiment-options.ts';
 import { projectVersionNote } from './options/project-version.ts';
 import type { PackOptions } from './options/target-options.ts';
 import { formatHelp, formatShortHelp, HELP_ALL } from './short-help.ts';
@@ -141,6 +142,14 @@ async function printError(error: unknown): Promise<number> {
   // Commander has already printed its message. Help and version requests are not errors.
   if (error instanceof CommanderError) {
     return error.exitCode === 0 || error.code === 'commander.help' ? 0 : ExitCode.usage;
+  }
+  if (error instanceof UnknownOptionError) {
+    const { unknownOptionText } = await import('./options/unknown-option.ts');
+    const usage = await unknownOptionText(error).then(
+      (text) => new UsageError(text),
+      (loadError: unknown) => loadError,
+    );
+    return printError(usage);
   }
   // The command was interrupted before it produced a result.
   if (error instanceof Error && error.name === 'WorkersClosed') return ExitCode.interrupted;

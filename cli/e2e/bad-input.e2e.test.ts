@@ -42,7 +42,7 @@ describe('unknown names and options', () => {
     ['replay kv/chos', /Similar names: kv\/chaos/],
     ['specimens show KV99', /unknown bug "KV99". Similar names: KV9/],
     ['run', /missing required argument 'scenario'/],
-    ['run kv/chaos --sedd 3', /unknown option '--sedd'[^]*Did you mean --seed\?/],
+    ['run kv/chaos --sedd 3', /unknown option '--sedd'[^]*Did you mean --seed 3\?/],
     ['sweeep kv/chaos', /unknown command 'sweeep'[^]*Did you mean sweep\?/],
     ['run kv/chaos --seed', /argument missing/],
     ['run kv/chaos lock/chaos', /too many arguments/],

@@ -85,22 +85,19 @@ test.for([
 });
 
 test.for([
-  ['--nodes 3', '--servers'],
-  ['--nemesis partition', '--partition random'],
-  ['--duration 60s', '--time'],
-])('run %s names the right option', async ([words, ours]) => {
-  const { code, err } = await faultlab(`run raft ${words}`);
+  ['run shardkv --groups 2', 'use --set groups=2'],
+  ['sweep --max-raft-state=500 kvraft', 'use --set maxRaftState=500'],
+  ['run kv --keyz 7', 'Did you mean --set keys=7?'],
+  ['run raft --server 3', 'Did you mean --servers 3?'],
+  ['run raft --delay 35ms', 'use --latency 35ms'],
+  ['run raft --duplicate 10%', 'a file for --faults'],
+  ['run raft --nodes 3', 'Options of an experiment: --servers, --clients'],
+  ['run my.scenario.ts --accounts 4', 'use --set accounts=4'],
+  ['run raft --bug stale-snapshot', 'such as:\n  R12   Stale snapshots are installed\n'],
+  ['run kvraft --bug nonsense', 'such as:\n  K1 '],
+] as const)('%s names what is valid', async ([line, advice]) => {
+  const { code, err } = await faultlab(line);
 
   expect(code).toBe(64);
-  expect(err).toContain(`use ${ours}`);
-});
-
-test('a guessed option prints a file of faults, which the headline then names', async () => {
-  const { code, err } = await faultlab('run raft --duplicate 10%');
-  writeFileSync(join(cwd, 'guess.json'), err.trim().split('\n').at(-1)!);
-  const { out } = await faultlab('run raft --time 3s --rate 5 --faults guess.json');
-
-  expect(code).toBe(64);
-  expect(out).toMatch(/^pass {2}raft --time 3s --rate 5 --faults guess.json {2}seed 1/);
-  expect(out).toMatch(/faults +duplicate/);
+  expect(err).toContain(advice);
 });

@@ -6,6 +6,9 @@ import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
 import type { View } from './view.ts';
 
+/** The error for an unknown bug lists at most this many with their titles. */
+const MAX_LISTED_BUGS = 12;
+
 /** Thrown for an unknown scenario or bug. `nearest` holds the most similar known names. */
 export class UnknownNameError extends Error {
   readonly nearest: readonly string[];
@@ -85,15 +88,14 @@ export class Registry {
 
   /**
    * Finds a known bug by its ID, ignoring case.
+   * @param scenario the name of the scenario whose bugs an error suggests. Default: any
    * @throws UnknownNameError
    */
-  bug(id: string): KnownBug {
+  bug(id: string, scenario?: string): KnownBug {
     const found = this.bugs.find((bug) => bug.id === id.toUpperCase());
-    if (found === undefined) {
-      const ids = this.bugs.map((bug) => bug.id);
-      throw new UnknownNameError('bug', id, nearest(id, ids));
-    }
-    return found;
+    if (found !== undefined) return found;
+    const pack = scenario === undefined ? undefined : this.packOfScenario(scenario);
+    throw unknownBug(id, this.bugs, pack === undefined ? [] : bugsOf(pack));
   }
 
   /** @deprecated Use `bugs`. */
@@ -105,6 +107,24 @@ export class Registry {
   specimen(id: string): KnownBug {
     return this.bug(id);
   }
+}
+
+/**
+ * Suggests similar IDs for a mistyped one. For words such as `stale-read`, suggests the bugs whose
+ * title has them, or else the scenario's own bugs.
+ */
+function unknownBug(id: string, all: readonly KnownBug[], own: readonly KnownBug[]): Error {
+  const words = id.toLowerCase().split(/[^a-z]+/);
+  const hasWords = ({ title }: KnownBug): boolean =>
+    words.every((word) => title.toLowerCase().includes(word));
+  const choices = /\d/.test(id) ? [] : [own.filter(hasWords), all.filter(hasWords), own];
+  const listed = choices.find(({ length }) => length > 0)?.slice(0, MAX_LISTED_BUGS);
+  const ids = (listed ?? all).map((bug) => bug.id);
+  const error = new UnknownNameError('bug', id, listed === undefined ? nearest(id, ids) : ids);
+  if (listed === undefined) return error;
+  const rows = listed.map((bug) => `\n  ${bug.id.padEnd(5)} ${bug.title}`).join('');
+  error.message = `unknown bug "${id}". Use an ID that "faultlab bugs" lists, such as:${rows}`;
+  return error;
 }
 
 /** Returns a pack's scenarios, including those that run by name but are not listed. */

@@ -1,0 +1,67 @@
+/** Answers an unknown option of a run with the options and parameters that exist. */
+import type { Command } from 'commander';
+import { intendedName } from '../../framework/harness/define/misspelled.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import {
+  faultOptions,
+  faultSettings,
+  optionName,
+} from '../../framework/harness/experiment/fault-options.ts';
+import { settingNames } from '../../framework/harness/experiment/settings.ts';
+import { quoted } from '../../framework/report/shell-word.ts';
+import { textWidth } from '../../framework/report/text/node-width.ts';
+import { wrap } from '../../framework/report/text/words.ts';
+import { faultKinds } from '../../sim/faults/kinds.ts';
+import { loadPacks } from '../load-packs.ts';
+import { scenarioNamed } from '../scenario-help.ts';
+import type { UnknownOptionError } from './experiment-options.ts';
+import type { PackOptions } from './target-options.ts';
+
+/** Returns the whole message for an unknown option. */
+export async function unknownOptionText(error: UnknownOptionError): Promise<string> {
+  const { command, operands, words } = error;
+  const [, flag = '', attached] = /^([^=]*)(?:=(.*))?$/s.exec(words[0]!)!;
+  await loadPacks(command.opts<PackOptions>().pack ?? []);
+  const target = [...operands, ...words].find((word) => scenarioNamed(word) !== undefined);
+  const scenario = target === undefined ? undefined : scenarioNamed(target);
+  const next = words[1] === target || /^-\D/.test(words[1] ?? '') ? undefined : words[1];
+  const [name, value] = [flag.replace(/^-+/, ''), attached ?? next];
+  const [first = '', ...rest] = adviceOf(command, scenario, name, value);
+  const lines = rest.flatMap((text) => wrap(text, '  ', textWidth()));
+  return [`unknown option '${flag}'. ${first}`, ...lines].join('\n');
+}
+
+/** Returns a sentence about what to write instead, and any lists of valid names. */
+function adviceOf(
+  command: Command,
+  scenario: Scenario | undefined,
+  name: string,
+  value: string | undefined,
+): string[] {
+  const params = Object.keys(scenario?.params.shape ?? {});
+  const asOption = (option: string): string =>
+    value === undefined ? `--${option}` : `--${option} ${quoted(value)}`;
+  const asParam = (param: string): string =>
+    `--set ${value === undefined ? `${param}=VALUE` : quoted(`${param}=${value}`)}`;
+  const param = params.find((one) => one === name || optionName(one) === name);
+  if (param !== undefined) return [`It is a parameter of ${scenario!.name}: use ${asParam(param)}`];
+  if (faultKinds.some((kind) => kind === name)) {
+    const setting = faultSettings.find((one) => faultOptions[one].action?.({})['kind'] === name);
+    return [
+      setting === undefined
+        ? 'That kind of fault goes into a file for --faults; see docs/faults.md'
+        : `For that kind of fault, use ${asOption(optionName(setting))}`,
+    ];
+  }
+  const options = command.options.flatMap(({ long, hidden }) => (hidden ? [] : long!.slice(2)));
+  const option = intendedName(name, options);
+  if (option !== undefined) return [`Did you mean ${asOption(option)}?`];
+  const similar = intendedName(name, params);
+  if (similar !== undefined) return [`Did you mean ${asParam(similar)}?`];
+  return [
+    `"faultlab ${command.name()} --help" describes all options.`,
+    `Options of an experiment: ${settingNames.map((one) => `--${optionName(one)}`).join(', ')}`,
+    ...(scenario === undefined ? [`For a parameter of a scenario, use ${asParam(name)}`] : []),
+    ...(params.length === 0 ? [] : [`Parameters for --set: ${params.join(', ')}`]),
+  ];
+}
