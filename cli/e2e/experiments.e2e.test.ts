@@ -46,7 +46,9 @@ test('a headline with a file of faults has all options, and its path from any fo
 test('a sweep that is short of space still says what it has checked, before the rest', async () => {
   const { out } = await faultlab('sweep kv --time 3s --loss 20% --crash random --count 2 --jobs 1');
 
-  expect(out).toMatch(/^pass .*\n {2}checked: the history is linearizable.*\n {2}progress/);
+  expect(out).toMatch(
+    /^pass .*\n {2}checked: the history is linearizable.*\n {2}progress[^]*service/,
+  );
 });
 
 test('a file of faults needs no IDs, and adds to the named faults', async () => {

@@ -32,7 +32,7 @@ import {
 } from './survival.ts';
 import { counted, verdictText, WIDTH, wrap } from './words.ts';
 
-/** A passing sweep is longer than this only if its checks, progress and caveats alone are. */
+/** A passing sweep is longer than this only if its checks, main results and caveats alone are. */
 const MAX_PASS_LINES = 6;
 
 /** Rare activity counters, which a sweep prints only if their median is above zero. */
@@ -74,8 +74,9 @@ export function sweepBlock(
     ...progressOfSweep(summary, outcomes).flatMap((text) => wrap(text, '  ', width)),
   ];
   const caveats = caveatLines(summary, width);
-  const room = isPass ? MAX_PASS_LINES - head.length - caveats.length : 0;
-  const details = hasMetrics ? metricsLines(summary, width) : briefLines(summary, width, room);
+  const room = MAX_PASS_LINES - head.length - caveats.length;
+  const brief = isPass ? briefLines(summary, width, room) : [];
+  const details = hasMetrics ? metricsLines(summary, width) : brief;
   const failures = summary.groups.flatMap((group) => {
     const notes = groupShare(group, summary.seeds);
     return ['', failureBlock(namedRun(group), folders.get(groupKey(group)), width, notes)];
@@ -123,7 +124,7 @@ function row(label: string, text: string, width: number, breaks?: RegExp): strin
   return text === '' ? [] : wrap(`${label}: ${text}`, '  ', width, breaks);
 }
 
-/** Returns the measurements that fit into `room` lines. Settings give way first, then latencies. */
+/** Returns the measurements. To fit into `room` lines, settings give way first, then latencies. */
 function briefLines(summary: SweepSummary, width: number, room: number): string[] {
   const { measured } = summary;
   const service = (keys: readonly string[]): string[] => {
@@ -137,10 +138,8 @@ function briefLines(summary: SweepSummary, width: number, room: number): string[
     [...whole, ...counters],
     [...main, ...counters],
     whole,
-    main,
-    counters,
   ];
-  return choices.find(({ length }) => length > 0 && length <= room) ?? [];
+  return choices.find(({ length }) => length <= room) ?? main;
 }
 
 /** The other tests of a lab have checks of their own, which a sweep does not list. */
