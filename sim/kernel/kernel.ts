@@ -91,12 +91,26 @@ export class Kernel {
   private readonly tieBreak: TieBreak | undefined;
   readonly monitor: Monitor | undefined;
   private deadEntries = 0;
+  private pausedNodes = 0;
+  /** The time at which a paused node has last resumed, in µs. */
+  private resumedUs = -1;
 
   constructor(options: KernelOptions = {}) {
     this.trace = options.trace;
     this.meter = options.meter;
     this.tieBreak = options.tieBreak;
     this.monitor = options.monitor;
+  }
+
+  /** Records that a node has paused or resumed, for {@link hasPausedSince}. */
+  countPause(kind: 'pause' | 'resume'): void {
+    this.pausedNodes += kind === 'pause' ? 1 : -1;
+    if (kind === 'resume') this.resumedUs = this.now;
+  }
+
+  /** Returns true if any node has been paused at some time after `us`. */
+  hasPausedSince(us: number): boolean {
+    return this.pausedNodes > 0 || this.resumedUs > us;
   }
 
   /**

@@ -17,6 +17,8 @@ export class Call {
   readonly n: number;
   /** Delivers the outcome. Cleared once it was called or the caller died, to free memory. */
   resolve: ((reply: unknown) => void) | undefined = undefined;
+  /** The time at which the request was sent, in µs. */
+  sentUs = 0;
   timeOut: SimEvent | undefined = undefined;
   /** False if the caller waits for as long as the server is up and reachable. */
   canTimeOut = false;

@@ -16,7 +16,7 @@ export class Counters {
   lost = 0;
   /** Requests that were, or may have been, executed after their caller had given up. */
   late = 0;
-  /** Calls whose reply arrived after the network profile's default timeout. */
+  /** Calls whose reply arrived after the network profile's default timeout, without any pause. */
   answeredLate = 0;
   /** Messages that were duplicated, whether or not both copies arrived. */
   duplicated = 0;

@@ -102,3 +102,20 @@ test("replies that arrive after the profile's default timeout are counted", asyn
   expect(await late(50)).toBe(0);
   expect(await late(500)).toBe(0);
 });
+
+test('a reply that a pause has delayed is not counted as late', async () => {
+  const faults = [{ id: 'pause', kind: 'pause', node: 'server', atMs: 10, untilMs: 400 }] as const;
+  const world = new World('late', { host: nodeHost(), plan: { profile: 'steady', faults } });
+  world.addNode('server', (env) => {
+    env.serve({ work: (ms: number) => env.sleep(ms) });
+  });
+  world.addNode('client', async (env) => {
+    await env.sleep(20);
+    await env.call('server', 'work', 1);
+    await env.sleep(500);
+    await env.call('server', 'work', 100);
+  });
+  await world.run();
+
+  expect(world.network.counters.answeredLate).toBe(1);
+});

@@ -36,8 +36,6 @@ export class Rpc implements Landing {
   /** Requests that were passed on to another node and still await a reply, by token number. */
   private readonly passedOn = new Map<number, Request>();
   private tokens = 0;
-  /** The send time of each call in µs. Only recorded while metrics are on. */
-  private readonly sentUs = new WeakMap<Call, number>();
   /** If false, `CallOptions.backsOff` has no effect, as in the plans of earlier versions. */
   adaptsTimeouts = true;
   /** The time by which all calls with the default timeout have ended, in µs. */
@@ -86,7 +84,7 @@ export class Rpc implements Landing {
     counters.calls++;
     network.count(lane, packed.bytes);
     const call = new Call(caller, method, link, lane, lane.n++, network.endpointOf(link)?.up);
-    if (kernel.meter !== undefined) this.sentUs.set(call, kernel.now);
+    call.sentUs = kernel.now;
     call.resolve = resolve;
     const fate = network.decideFate(link, lane, call.n, packed, undefined, caller);
     if (timeoutUs !== undefined) {
@@ -195,9 +193,8 @@ export class Rpc implements Landing {
   /** Records the round-trip time of a call, if the caller is still waiting for it. */
   private measure(call: Call): void {
     const { meter, now } = this.network.kernel;
-    const sentUs = this.sentUs.get(call);
-    if (call.resolve === undefined || sentUs === undefined) return;
-    meter?.measure('world', 'rpc', call.caller.id, call.method, now - sentUs);
+    if (call.resolve === undefined) return;
+    meter?.measure('world', 'rpc', call.caller.id, call.method, now - call.sentUs);
   }
 
   requestLost(call: Call): void {
@@ -208,7 +205,8 @@ export class Rpc implements Landing {
     const { counters } = this.network;
     counters.bytes += reply.bytes;
     if (call.hasTimedOut) {
-      counters.answeredLate++;
+      // A pause also delays the replies of the nodes that wait for the paused one.
+      if (!this.network.kernel.hasPausedSince(call.sentUs)) counters.answeredLate++;
       call.hasTimedOut = false;
     }
     call.timed?.backoff.onReply(call.timed, this.network.kernel.now);
