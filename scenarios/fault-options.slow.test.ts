@@ -39,7 +39,8 @@ test.for<[string, Settings, string]>([
   ['raft', { clock: '-500ms' }, '--clocks chooses a profile'],
   ['raft', { clock: 's0=+51%' }, 'a drift of up to 50%'],
   ['raft', { diskError: '5%' }, '--disk-error: expected nodes and a share'],
-  ['mapreduce', { diskError: 'all=5%' }, 'w0 shares its disk'],
+  ['mapreduce', { diskError: 'all=5%' }, 'with the parameter intermediate=local'],
+  ['vm-ft', { diskError: 'all=5%' }, 'would restart them too; crash it instead'],
 ])('%s refuses %j', async ([name, settings, message]) => {
   await expect(runExperiment(name, settings)).rejects.toThrow(message);
 });

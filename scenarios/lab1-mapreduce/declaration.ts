@@ -24,6 +24,7 @@ export function jobCluster<Size extends string, P extends Readonly<Record<Size, 
     size,
     servers,
     isClient: () => false,
+    ownDisksParam: 'intermediate=local',
     mayOmitTimeouts: () => true,
     tolerance: (params) => toleranceOf(limitMs(params), [servers(params)], (all) => all - 1),
   };

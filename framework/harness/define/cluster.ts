@@ -37,6 +37,8 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
   tolerance?(params: P): ToleratedFaults;
   /** Like {@link Scenario.trustedDisks}, but only for faults that a user has chosen. */
   readonly trustedDisks?: TrustedDisks | undefined;
+  /** The parameter that gives each server its own disk, as in `name=value`. Default: none. */
+  readonly ownDisksParam?: string | undefined;
   /** Returns false if these nodes now hold the last copy of some data. Default: always true. */
   canLose?(t: RunState, cluster: C, nodes: readonly string[]): boolean;
   /**

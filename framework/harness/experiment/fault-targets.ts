@@ -41,9 +41,12 @@ export function targetFields(
   const nodes = allFixedNodes(target, topology) ?? topology.servers;
   const sharing = nodes.find((id) => topology.sharingDisks.includes(id));
   if (kind === 'diskError' && sharing !== undefined) {
+    const { ownDisksParam } = topology;
     reject(
       `${sharing} shares its disk with other nodes, and an error would restart them too; ` +
-        'give each node its own disk, as the parameter intermediate=local does in mapreduce',
+        (ownDisksParam === undefined
+          ? 'crash it instead'
+          : `give each node its own disk with the parameter ${ownDisksParam}`),
     );
   }
   return { node: targetOf(target, topology) };

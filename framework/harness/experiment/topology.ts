@@ -28,6 +28,8 @@ export interface Topology {
   readonly fragile: readonly string[];
   /** The nodes whose disk is also that of another node. */
   readonly sharingDisks: readonly string[];
+  /** The parameter that gives each of them its own disk, if there is one. */
+  readonly ownDisksParam?: string | undefined;
   /** The time that must separate two crashes, in ms. Undefined if no node is fragile. */
   readonly recoveryMs?: number | undefined;
   /** The servers that may be away only briefly, and the limit in ms. */
@@ -93,6 +95,7 @@ export function topologyOf(
     ],
     fragile: limits?.fragile ?? [],
     sharingDisks: idsOf(({ id }) => byDisk.get(world.machine(id).disk)!.length > 1),
+    ownDisksParam: cluster?.ownDisksParam,
     recoveryMs: recoveryMsOf(scenario, plan),
     briefLosses: cluster?.briefLosses?.(params),
     tolerance: cluster?.tolerance?.(params),
