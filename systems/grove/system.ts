@@ -108,7 +108,7 @@ export const grove: Pack = defineSystem({
   client: (env, { params, layers }) => makeClient(env, params, layers),
   clientsRestart: true,
   cluster: {
-    ...trustsClockBound,
+    ...trustsClockBound('--set clockMs'),
     size: 'servers',
     servers: serversOf,
     roles: {

@@ -73,7 +73,7 @@ export const spanner: Pack = defineSystem({
   client: (env, { t, observer }) => connect(env, t, observer),
   clientsRestart: true,
   cluster: {
-    ...trustsClockBound,
+    ...trustsClockBound('--clocks'),
     size: 'replicas',
     groups: (params) => universeOf(params).groups,
     roles: {
