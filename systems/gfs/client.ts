@@ -113,7 +113,8 @@ export class GfsClient {
       const index = Math.floor((offset + blocks.length) / chunkBlocks);
       const start = (offset + blocks.length) % chunkBlocks;
       const wanted = Math.min(size - blocks.length, chunkBlocks - start);
-      const { chunk, version, replicas, chunks, error } = await this.locateToRead(path, index);
+      const { location, isCached } = await this.locateToRead(path, index);
+      const { chunk, version, replicas, chunks, error } = location;
       if (error !== undefined) return { error };
       const server = replicas[choice % replicas.length];
       const request = { chunk, version, offset: start, size: wanted };
@@ -125,8 +126,13 @@ export class GfsClient {
         continue;
       }
       const found = reply.blocks ?? [];
-      if (index + 1 >= chunks) return { blocks: [...blocks, ...found] };
-      blocks.push(...Array.from({ length: wanted }, (_, i) => found[i] ?? ''));
+      if (index + 1 < chunks) {
+        blocks.push(...Array.from({ length: wanted }, (_, i) => found[i] ?? ''));
+        continue;
+      }
+      const mayContinue = isCached && blocks.length + found.length < size;
+      if (!mayContinue || (await this.confirmEnd(path, location)))
+        return { blocks: [...blocks, ...found] };
     }
     return { blocks };
   }
@@ -183,13 +189,30 @@ export class GfsClient {
    * Returns a chunk's location from the cache if possible, which keeps the master off the path of
    * most reads (§2.4). A cached location may name a replica that has since become stale (§2.7.1).
    */
-  private async locateToRead(path: string, index: number): Promise<Location> {
+  private async locateToRead(
+    path: string,
+    index: number,
+  ): Promise<{ location: Location; isCached: boolean }> {
     const askedAt = this.env.monotonic();
     const entry = this.readLocations.get(`${index} ${path}`);
-    if (entry !== undefined && this.isFresh(askedAt - entry.askedAt)) return entry.location;
+    if (entry !== undefined && this.isFresh(askedAt - entry.askedAt))
+      return { location: entry.location, isCached: true };
     const location = await this.locate({ path, index });
     if (location.version > 0) this.readLocations.set(`${index} ${path}`, { location, askedAt });
-    return location;
+    return { location, isCached: false };
+  }
+
+  /**
+   * Returns true if the master confirms that a file still ends with a cached chunk. Otherwise
+   * corrects the cache entry's number of chunks, or removes it if the file has been renamed.
+   */
+  private async confirmEnd(path: string, location: Location): Promise<boolean> {
+    const chunks = await this.askMaster<number>('count', { path, chunk: location.chunk });
+    if (chunks === location.chunks) return true;
+    const key = `${location.index} ${path}`;
+    if (chunks === 0) this.readLocations.delete(key);
+    else this.readLocations.get(key)!.location = { ...location, chunks };
+    return false;
   }
 
   protected isFresh(ageMs: number): boolean {

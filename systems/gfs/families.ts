@@ -34,7 +34,9 @@ function withCachedLocations(check: Check): Check {
   };
 }
 
-const [namesCheck, ...contentChecks] = fileWorkload().checks;
+const namesCheck = fileWorkload().checks[0]!;
+/** The checks of what reads return. */
+export const contentChecks: readonly Check[] = fileWorkload().checks.slice(1);
 
 const cachedLocations: GfsScenario = {
   name: 'gfs/cached-locations',
@@ -43,7 +45,7 @@ const cachedLocations: GfsScenario = {
     'its cached location',
   defaults: { locationCacheMs: 400, operations: 25, thinkMs: 150, chaosMs: 3000 },
   clientSide: appendsOnly,
-  checks: [namesCheck!, ...contentChecks.map(withCachedLocations)],
+  checks: [namesCheck, ...contentChecks.map(withCachedLocations)],
   plan(stream, { chunkservers }, turn = 0) {
     const servers = fleet('s', chunkservers);
     const node = servers[turn % chunkservers]!;

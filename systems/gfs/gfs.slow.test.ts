@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { defineScenario } from '../../framework/harness/index.ts';
+import { runExperiment } from '../../scenarios/testing/run-experiment.ts';
 import type { Env } from '../../sim/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { checkpointCrashPoints } from '../parts/write-ahead-log.ts';
@@ -25,6 +26,13 @@ test('a new master does not place a chunk on the only chunkserver that has repor
   const bitRot = gfs.scenarios.find(({ name }) => name === 'gfs/bit-rot')!;
 
   expect((await runScenario(bitRot, 109)).result.verdict).toBe('pass');
+});
+
+test('a cached location does not hide the chunks that a file has gained', async () => {
+  const { result } = await runExperiment('gfs', { loss: 0, params: { locationCacheMs: 500 } });
+
+  expect(result.verdict).toBe('pass');
+  expect(result.brokenAssumptions).toEqual([expect.stringContaining('cached location')]);
 });
 
 test('regions are classified as in Table 1', () => {

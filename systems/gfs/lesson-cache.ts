@@ -29,7 +29,7 @@ const cacheTime: Slider = {
 export const cacheSteps: readonly LessonStep[] = [
   {
     name: 'cached',
-    act: 'Read without asking the master',
+    act: 'Read from a cached location',
     change: { scenario: 'gfs/stale-read', edits: {} },
     setup:
       'To spare the master, clients cache its replies. Bob remembers that s2 has version 1 of ' +
@@ -84,9 +84,9 @@ export const cacheSteps: readonly LessonStep[] = [
     slider: cacheTime,
     highlight: [{ message: 'read.reply', to: 'c1' }],
     say:
-      'Without a cache no read is stale, but every read costs a request to the one master. The ' +
-      'longer Bob keeps a location, the less he asks the master, and the longer he can miss new ' +
-      'records.',
+      'Without a cache no read is stale, but each costs a request to the one master. With a ' +
+      'cache, only a read that reaches the end of the file does. The longer Bob keeps a ' +
+      'location, the longer he can miss new records.',
     violation: "Bob read from s2, and missed Ann's order of jam.",
   },
 ];

@@ -119,6 +119,7 @@ export class Master {
     env.serve({
       name: (request: NameRequest) => enqueue(() => this.onName(request)),
       locate: (request: LocateRequest, from) => this.onLocate(request, from),
+      count: ({ path, chunk }: { path: string; chunk: string }) => this.onCount(path, chunk),
       lease: (request: ChunkVersion, from) => this.onLease(request, from),
       release: ({ chunk, version }: ChunkVersion) => {
         if (this.chunkOf(chunk).version === version) this.chunkOf(chunk).lease = undefined;
@@ -204,6 +205,14 @@ export class Master {
         ? await this.replicasToMutate(chunk, request.writer ?? from)
         : this.currentReplicas(chunk);
     return replicas && { chunk: chunk.handle, version: chunk.version, index, chunks, replicas };
+  }
+
+  /** Returns the number of a file's chunks, or 0 if `chunk` does not belong to that path. */
+  private onCount(path: string, chunk: string): number {
+    const file = this.files.get(path);
+    return file !== undefined && chunk.startsWith(`${file}.`)
+      ? (this.chunkCounts.get(file) ?? 0)
+      : 0;
   }
 
   /**

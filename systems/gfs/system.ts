@@ -14,7 +14,7 @@ import {
 import { bugs } from './bugs.ts';
 import { crashPoints } from './contract.ts';
 import { plannedSettings } from './earlier.ts';
-import { families, REQUESTS_CHECK, rivalWrites } from './families.ts';
+import { contentChecks, families, REQUESTS_CHECK, rivalWrites } from './families.ts';
 import { figure3, measurements } from './figure.ts';
 import { oneWriter } from './hdfs/lesson.ts';
 import { hdfsHint, hdfsScenarios, hdfsVariant } from './hdfs/scenarios.ts';
@@ -26,6 +26,9 @@ import { ATTEMPTS } from './rpc.ts';
 import { RESUME_CHECK, scenarios } from './scenarios.ts';
 import { views } from './view.ts';
 import { boundedDrift } from '../parts/lease.ts';
+
+/** A cached location may name a stale replica, or a file that has been renamed (§2.7.1). */
+const READS_LOCATE = 'a read that must be up to date uses no cached location';
 
 export const gfs: Pack = defineSystem({
   name: 'gfs',
@@ -72,7 +75,7 @@ export const gfs: Pack = defineSystem({
         observer.masters.push(layers.makeGfsMaster(env, settings));
       },
       crashPoints: ['master:before-log', 'master:after-version'],
-      restricts: notFrom(['chunkserver'], ['name', 'locate', 'close']),
+      restricts: notFrom(['chunkserver'], ['name', 'locate', 'count', 'close']),
     },
     chunkserver: {
       nodes: ({ chunkservers }) => fleet('s', chunkservers),
@@ -85,7 +88,11 @@ export const gfs: Pack = defineSystem({
   variants: { 'hdfs/': hdfsVariant },
   clientsRestart: true,
   cluster: {
-    assumes: boundedDrift,
+    assumes: (params, clocks) => ({
+      ...boundedDrift(params, clocks),
+      [READS_LOCATE]: params.locationCacheMs === 0,
+    }),
+    protects: { [READS_LOCATE]: { safety: contentChecks.map(({ name }) => name) } },
     trustedDisks: { expendable: /^s\d/, checksummed: /^s\d/ },
     size: 'chunkservers',
     servers: ({ chunkservers }) => fleet('s', chunkservers),

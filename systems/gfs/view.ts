@@ -180,6 +180,8 @@ const labels: MessagesView = {
     name: ({ path, to }: { path: string; to?: string }) =>
       `${to === undefined ? 'create' : 'rename'} ${path}`,
     'name.reply': (reply?: { error?: string }) => reply?.error ?? 'ok',
+    count: () => 'more chunks?',
+    'count.reply': (chunks?: number) => `chunks: ${chunks}`,
     locate: () => 'where is it?',
     'locate.reply': (reply?: Partial<Location>) =>
       reply?.error ?? (reply?.replicas ? `on ${reply.replicas.join(', ')}` : 'try again'),
