@@ -57,7 +57,12 @@ export const chainReplication: Pack = defineSystem({
   hasAdverseLoad: true,
   workload: stringWorkload(),
   observer({ world, params: { masters, servers, leaseMs } }) {
-    const group = { masters: fleet('m', masters), leaseMs, repeatMs: RETRANSMIT_MS };
+    const group = {
+      masters: fleet('m', masters),
+      leaseMs,
+      repeatMs: RETRANSMIT_MS,
+      checksQuorum: true,
+    };
     return new ChainObserver(world, group, fleet('s', servers), { addsMasters: false });
   },
   invariants,

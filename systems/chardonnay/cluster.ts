@@ -11,7 +11,7 @@ import {
   type Transact,
 } from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { serveMachine } from '../parts/service.ts';
+import { serveWithCheckQuorum } from '../parts/service.ts';
 import { partOf } from '../parts/transaction.ts';
 import type { ChardonnayEvent, Layout } from './contract.ts';
 import { withoutLateEpochs } from './earlier.ts';
@@ -76,7 +76,7 @@ export function replicasOf(params: ClusterParams): string[] {
 
 export function startStore(env: Env, { observer }: Pick<Context, 'observer'>): void {
   observer.store = new TransactionStore();
-  serveMachine(env, observer.layout.stores, observer.store);
+  serveWithCheckQuorum(env, observer.layout.stores, observer.store);
 }
 
 export function startReplica(env: Env, { layers, observer, report }: Context): void {

@@ -6,7 +6,7 @@ import { type Env, LaterReply } from '../../sim/index.ts';
 import { LeaderLease, type LoggedLease } from '../parts/leader-lease.ts';
 import { LockTable } from '../parts/locks.ts';
 import { retryUntilReply } from '../parts/retry.ts';
-import { serveMachine, type ServiceReplica } from '../parts/service.ts';
+import { serveWithCheckQuorum, type ServiceReplica } from '../parts/service.ts';
 import type { DecideRequest, Decision, RangeReplica, RangeServerConfig } from './contract.ts';
 import type { LockReply, LockRequest, PrepareRequest, SnapshotRequest } from './messages.ts';
 import { Range, type RangeRecord } from './range.ts';
@@ -43,7 +43,7 @@ export class RangeServer implements RangeReplica {
     this.lease = new LeaderLease(env, { logged: () => this.loggedLease(), onResign: onChange });
     this.range = new Range(config, rules);
     this.range.onChange = onChange;
-    this.service = serveMachine(env, config.replicas, this.range);
+    this.service = serveWithCheckQuorum(env, config.replicas, this.range);
     this.onChange();
     // A replica without the lease replies with undefined, which makes the client try the next
     // replica.

@@ -1,7 +1,7 @@
 /** The epoch service and the transaction store. Each is a small state machine. */
 import type { Env } from '../../sim/index.ts';
 import { JsonMachine } from '../parts/json-machine.ts';
-import { serveMachine } from '../parts/service.ts';
+import { serveWithCheckQuorum } from '../parts/service.ts';
 import type { DecideRequest, Decision } from './contract.ts';
 
 export interface EpochRequest {
@@ -25,7 +25,7 @@ export function serveEpochs(
   epochMs: number,
   onEpoch: (epoch: number) => void = () => {},
 ): void {
-  const replica = serveMachine(env, nodes, new EpochCounter(1), (_, epoch) =>
+  const replica = serveWithCheckQuorum(env, nodes, new EpochCounter(1), (_, epoch) =>
     onEpoch(Number(epoch)),
   );
   const tick = (): void => {

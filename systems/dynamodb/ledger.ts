@@ -1,6 +1,6 @@
 import type { StateMachine } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { serveMachine, type ServiceReplica } from '../parts/service.ts';
+import { serveWithCheckQuorum, type ServiceReplica } from '../parts/service.ts';
 import type { Entry, LedgerRequest, Outcome } from './messages.ts';
 
 /**
@@ -87,7 +87,7 @@ export function serveLedger(
     env.show({ transaction: id, state });
     report({ type: 'decided', id, state });
   };
-  const replica = serveMachine(env, nodes, ledger, (request, reply) => {
+  const replica = serveWithCheckQuorum(env, nodes, ledger, (request, reply) => {
     const { op } = request as LedgerRequest;
     if (op === 'decide' && reply !== null) reportDecision(reply as Entry);
     if (op === 'open' && (reply as Entry[]).length > 0) env.probe(TAKEN_ON);

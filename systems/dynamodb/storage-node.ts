@@ -1,6 +1,6 @@
 /** A storage node: it replicates a partition, serves its RPCs and notices stalled transactions. */
 import { type Env, LaterReply } from '../../sim/index.ts';
-import { serveMachine, type ServiceReplica } from '../parts/service.ts';
+import { serveWithCheckQuorum, type ServiceReplica } from '../parts/service.ts';
 import { type DynamoPartition, type PartitionSummary, STALLED_MS } from './contract.ts';
 import type { PartitionRequest, PrepareRequest, WriteRequest } from './messages.ts';
 
@@ -38,7 +38,7 @@ export function servePartition(
     env.show({ transaction: id, state: type });
     report({ type, id });
   };
-  const replica = serveMachine(env, nodes, partition, (executed, reply) => {
+  const replica = serveWithCheckQuorum(env, nodes, partition, (executed, reply) => {
     const request = executed as PartitionRequest;
     if (reply === undefined) throw new TypeError(`doOp() returned nothing for "${request.op}"`);
     if (request.op === 'get') return;

@@ -76,7 +76,7 @@ export function startManager(env: Env, { observer }: Pick<Context, 'observer'>):
   const { layout } = observer;
   const classes = classesOf(layout);
   const makeManager = (membership: Membership): Manager => new classes.Manager(layout, membership);
-  const group = { masters: layout.managers, ...layout };
+  const group = { masters: layout.managers, checksQuorum: true, ...layout };
   const byRegion = layout.rejoins ? canTakeOver.bind(undefined, layout) : undefined;
   observer.membership = serveMembership(env, group, layout.machines, makeManager, byRegion);
 }

@@ -2,7 +2,7 @@ import type { StateMachine } from '../../raft/index.ts';
 import { type Env, runPredates } from '../../sim/index.ts';
 import { JsonMachine } from './json-machine.ts';
 import { isOver, type Lease } from './lease.ts';
-import { serveMachine, type ServiceClient } from './service.ts';
+import { serveMachine, serveWithCheckQuorum, type ServiceClient } from './service.ts';
 
 /** The settings of a group whose membership changes. */
 export interface Group {
@@ -15,6 +15,8 @@ export interface Group {
   readonly leaseMs: number;
   /** The time after which a member retransmits an unacknowledged message, in ms. */
   readonly repeatMs: number;
+  /** True if several masters replace a leader that hears no majority of them. Default: false. */
+  readonly checksQuorum?: boolean | undefined;
 }
 
 /** The members of a group. Every change starts a new epoch. */
@@ -292,7 +294,7 @@ export function firstMembership(nodes: readonly string[], now: () => number): Me
  */
 export function serveMembership(
   env: Env,
-  { masters, leaseMs }: Group,
+  { masters, leaseMs, checksQuorum = false }: Group,
   first: readonly string[],
   machineOf: (membership: Membership) => StateMachine = (membership) => membership,
   canTakeOver?: CanTakeOver,
@@ -300,7 +302,8 @@ export function serveMembership(
   const membership = firstMembership(first, () => env.monotonic());
   membership.countsRenewals =
     masters.length > 1 || runPredates(env, 'systems survive bursts', 'renewal of leases');
-  const replica = serveMachine(env, masters, machineOf(membership));
+  const serve = checksQuorum ? serveWithCheckQuorum : serveMachine;
+  const replica = serve(env, masters, machineOf(membership));
   const watch = (): void => {
     if (replica.isLeader()) {
       for (const request of membership.silent(leaseMs, canTakeOver))

@@ -1,14 +1,17 @@
 import {
   diskPersister,
   makeRsm,
+  type MakeRaft,
   raftOf,
   raftPorts,
   raftRules,
   type RaftRules,
   type StateMachine,
 } from '../../raft/index.ts';
+import type { Parts } from '../../raft/make-raft.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { type CallOptions, type Env, LaterReply } from '../../sim/index.ts';
+import { checkingQuorum } from './check-quorum.ts';
 import { plannedSystemRules } from './earlier-raft.ts';
 
 /** The heartbeat interval of a service's Raft, on which the systems' figures and lessons rely. */
@@ -47,10 +50,33 @@ export function serveMachine(
   onApplied: (request: unknown, result: unknown) => void = () => {},
   rules: RaftRules = plannedSystemRules(env, raftRules),
 ): ServiceReplica {
+  return serve(raftOf, env, nodes, machine, onApplied, rules);
+}
+
+/** Like {@link serveMachine}, but the service also replaces a leader that hears no majority. */
+export function serveWithCheckQuorum(
+  env: Env,
+  nodes: readonly string[],
+  machine: StateMachine,
+  onApplied: (request: unknown, result: unknown) => void = () => {},
+  rules: RaftRules = plannedSystemRules(env, raftRules),
+): ServiceReplica {
+  return serve(checkingQuorum, env, nodes, machine, onApplied, rules);
+}
+
+function serve(
+  build: (parts: Parts) => MakeRaft,
+  env: Env,
+  nodes: readonly string[],
+  machine: StateMachine,
+  onApplied: (request: unknown, result: unknown) => void,
+  rules: RaftRules,
+): ServiceReplica {
+  const ports = { ...raftPorts, heartbeatMs: HEARTBEAT_MS };
   const replica =
     nodes.length === 1
       ? serveAlone(env, machine, onApplied)
-      : serveOnRaft(env, nodes, machine, onApplied, rules);
+      : serveOnRaft(env, nodes, machine, onApplied, build({ rules, ports }));
   env.serve({
     ask(request: unknown) {
       const reply = new LaterReply();
@@ -87,7 +113,7 @@ function serveOnRaft(
   nodes: readonly string[],
   machine: StateMachine,
   onApplied: (request: unknown, result: unknown) => void,
-  rules: RaftRules,
+  makeRaft: MakeRaft,
 ): ServiceReplica {
   const observed: StateMachine = {
     doOp(request, index) {
@@ -103,7 +129,7 @@ function serveOnRaft(
     me: nodes.indexOf(env.id),
     persister: diskPersister(env),
     maxRaftState: MAX_RAFT_STATE,
-    makeRaft: raftOf({ rules, ports: { ...raftPorts, heartbeatMs: HEARTBEAT_MS } }),
+    makeRaft,
   };
   const rsm = makeRsm(env, host, observed);
   env.serve(rsm.handlers);

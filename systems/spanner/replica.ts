@@ -3,7 +3,7 @@
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { LeaderLease } from '../parts/leader-lease.ts';
-import { serveMachine, type ServiceReplica } from '../parts/service.ts';
+import { serveWithCheckQuorum, type ServiceReplica } from '../parts/service.ts';
 import type {
   CommitRequest,
   ReadRequest,
@@ -46,7 +46,7 @@ export class Replica implements SpannerReplica, ReplicaParts {
     const logged = (): LeaseInterval => this.tablet.state.lease;
     this.lease = new LeaderLease(env, { logged, onResign: () => this.onChange() });
     const nodes = config.groups[config.group]!;
-    this.service = serveMachine(env, nodes, this.tablet, undefined, config.raftRules);
+    this.service = serveWithCheckQuorum(env, nodes, this.tablet, undefined, config.raftRules);
     this.tablet.onChange = (isRestored) => this.onChange(isRestored);
     env.serve({
       snapshot: (request: SnapshotRequest) => this.onSnapshot(request),

@@ -5,7 +5,7 @@
  */
 import { type CallHandler, type Env, LaterReply } from '../../sim/index.ts';
 import { retryUntilReply } from '../parts/retry.ts';
-import { serveMachine, type ServiceReplica } from '../parts/service.ts';
+import { serveWithCheckQuorum, type ServiceReplica } from '../parts/service.ts';
 import type { Age } from '../parts/transaction.ts';
 import type { CommitCoordinatorConfig, Outcome, TransactionRequest } from './contract.ts';
 import type { DoRequest, StepResult } from './messages.ts';
@@ -80,7 +80,7 @@ export class Coordinator {
     this.config = config;
     this.rules = rules;
     this.outcomes = outcomes;
-    this.replica = serveMachine(env, config.group, outcomes);
+    this.replica = serveWithCheckQuorum(env, config.group, outcomes);
     env.serve(this.handlers());
     this.watchLeadership();
   }

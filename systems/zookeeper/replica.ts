@@ -5,7 +5,11 @@
 import type { RaftRules, StateMachine } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
 import { type Connection, Connections, type Receiver } from '../parts/connection.ts';
-import { announcingRaftRules, serveMachine, type ServiceReplica } from '../parts/service.ts';
+import {
+  announcingRaftRules,
+  serveWithCheckQuorum,
+  type ServiceReplica,
+} from '../parts/service.ts';
 import type { ClientConnection, ZooKeeperConfig, ZooKeeperServer } from './contract.ts';
 import { MajorityContact } from './majority-contact.ts';
 import type { Request } from './messages.ts';
@@ -59,7 +63,7 @@ export class Replica implements StateMachine {
     this.sessions = new SessionTracker(env, sessionMs);
     this.contact = new MajorityContact(env, config.servers.length, sessionMs / 3);
     this.connections = new Connections(env, sessionMs / 20, (link) => this.accept(link));
-    this.log = serveMachine(env, config.servers, this, undefined, raftRules);
+    this.log = serveWithCheckQuorum(env, config.servers, this, undefined, raftRules);
     this.tick();
   }
 

@@ -69,6 +69,8 @@ export const REFERENCE_HASHES: string = `
 672a2193
 cc1d39df
 b6d44409
+bf7a1c00
+b3aecc62
 `;
 
 /** Returns a part's code in a file without comments and spacing. Empty if the file lacks it. */
