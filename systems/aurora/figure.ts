@@ -6,6 +6,7 @@ import {
   type Tester,
 } from '../../framework/harness/index.ts';
 import type { AuroraEvent } from './contract.ts';
+import { answerPings } from './contact.ts';
 import { CONTROL, serveControlPlane, serveInstance } from './instance.ts';
 import { type AuroraLayers, auroraLayers, peersOf, volumeOf, zoneOf } from './reference.ts';
 
@@ -97,14 +98,15 @@ export const quorums: Scenario = defineScenario({
     t.addNode(CONTROL, (env) => serveControlPlane(env, LEASE_MS), options);
     t.addNodes(
       volume.groups[0]!,
-      (env) =>
-        void t
-          .layers(env)
-          .makeStorageNode(env, { ...volume, peers: peersOf(env.id, volume), isNew: true, report }),
+      (env) => {
+        const peers = peersOf(env.id, volume);
+        answerPings(env);
+        t.layers(env).makeStorageNode(env, { ...volume, peers, isNew: true, report });
+      },
       options,
     );
     t.addNode('w0', (env) =>
-      serveInstance(env, LEASE_MS, (config) =>
+      serveInstance(env, LEASE_MS, volume, (config) =>
         t.layers(env).makeAuroraWriter(env, { ...volume, ...config, report }),
       ),
     );

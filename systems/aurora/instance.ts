@@ -4,6 +4,7 @@
  */
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { isOver, Lease } from '../parts/lease.ts';
+import { answerPings, Contact } from './contact.ts';
 import type { AuroraRequest, AuroraWriter, AuroraWriterConfig } from './contract.ts';
 
 export const CONTROL = 'control';
@@ -34,6 +35,7 @@ export function serveControlPlane(
     grant = { epoch: grant.epoch + 1, holder };
     env.disk.save('grant', JSON.stringify(grant));
   };
+  answerPings(env);
   env.serve({
     new_epoch({ repair }: { repair: string }): Grant {
       if (!repairs.has(repair)) startEpoch(grant.holder);
@@ -51,10 +53,15 @@ export function serveControlPlane(
   });
 }
 
-/** Runs a database instance, which is a standby until the control plane makes it the writer. */
+/**
+ * Runs a database instance, which is a standby until the control plane makes it the writer. It asks
+ * for the lease only while it can work, so that it does not keep the lease from the other instance.
+ * @param volume its storage nodes must call {@link answerPings}
+ */
 export function serveInstance(
   env: Env,
   leaseMs: number,
+  volume: Pick<AuroraWriterConfig, 'groups' | 'readQuorum'>,
   makeWriter: (
     config: Pick<AuroraWriterConfig, 'epoch' | 'isLeaseHeld' | 'isDeposed'>,
   ) => AuroraWriter,
@@ -73,19 +80,31 @@ export function serveInstance(
     }
     if (epoch === latest) current?.lease.granted(sentAt);
   };
+  const control = new Contact(env, leaseMs, [[CONTROL]], 1);
+  const storage = new Contact(env, leaseMs, volume.groups, volume.readQuorum);
   const renew = (): void => {
     const sentAt = env.monotonic();
     const onReply = (grant: unknown): void => {
-      if (grant !== undefined) onGrant(grant as Grant, sentAt);
+      if (grant === undefined) return;
+      control.succeeded();
+      onGrant(grant as Grant, sentAt);
     };
-    env.request(CONTROL, 'lease', { holder }, onReply, { timeoutMs: leaseMs });
+    const canWork = [control, storage].map((contact) => contact.check()).every(Boolean);
+    if (canWork) {
+      control.started();
+      env.request(CONTROL, 'lease', { holder }, onReply, { timeoutMs: leaseMs });
+    }
     env.setTimer(leaseMs / 4, renew);
   };
   env.serve({
     transact(request: AuroraRequest) {
       if (current === undefined) return undefined;
       const reply = new LaterReply();
-      current.writer.transact(request, (values) => reply.answer(values));
+      storage.started();
+      current.writer.transact(request, (values) => {
+        storage.succeeded();
+        reply.answer(values);
+      });
       return reply;
     },
     log: ({ after }: { after: number }) => current?.writer.logAfter?.(after),

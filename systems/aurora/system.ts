@@ -17,6 +17,7 @@ import { plannedConfig } from './earlier.ts';
 import { quorumFigure, quorums } from './figure.ts';
 import { replicaLag, replicaLagHint } from './replica-lag.ts';
 import { table1, writeOnly } from './table-1.ts';
+import { answerPings } from './contact.ts';
 import { CONTROL, serveControlPlane, serveInstance } from './instance.ts';
 import {
   AuroraObserver,
@@ -101,6 +102,7 @@ export const aurora: Pack = defineSystem({
         const volume = volumeOf(params.groups);
         const peers = peersOf(env.id, volume);
         const config = { ...volume, peers, isNew, checkpointBytes: 100_000, report };
+        answerPings(env);
         layers.makeStorageNode(env, plannedConfig(t, config));
         observer.started.add(env.id);
       },
@@ -111,7 +113,7 @@ export const aurora: Pack = defineSystem({
     writer: {
       nodes: () => WRITERS,
       start: (env, { layers, params, report }) =>
-        serveInstance(env, params.leaseMs, (config) =>
+        serveInstance(env, params.leaseMs, volumeOf(params.groups), (config) =>
           layers.makeAuroraWriter(env, { ...volumeOf(params.groups), ...config, report }),
         ),
       crashPoints,
