@@ -93,7 +93,8 @@ export class SpannerObserver {
 
   /** Returns the true time, in µs. */
   nowUs(): number {
-    return this.t.world.kernel.now;
+    // A clock that a step reads after its work has advanced with that work.
+    return this.t.world.kernel.stepNow;
   }
 
   /** Returns the replica that has, or last had, the newest lease of a group. */
