@@ -1,5 +1,11 @@
 /** Treats the loss, delay and duplication of a network profile like faults that do the same. */
-import type { FaultAction, NetworkProfile, World } from '../../../sim/index.ts';
+import {
+  hardwareByName,
+  type FaultAction,
+  type NetworkProfile,
+  type World,
+} from '../../../sim/index.ts';
+import type { Plan } from './plan.ts';
 
 /** For each style of network, the profile on which messages arrive in time. */
 const HEALTHY_PROFILES = { labrpc: 'lab-reliable', datagram: 'lan' } as const;
@@ -32,4 +38,9 @@ export function profileFaults(profile: NetworkProfile): FaultAction[] {
 /** Switches to a fast and reliable network that reports failures as the present one does. */
 export function healProfile({ network }: World): void {
   network.setProfile(HEALTHY_PROFILES[network.profile.style]);
+}
+
+/** Returns the whole ms that a save takes on the hardware that a user has chosen. */
+export function chosenSaveMs({ hasChosenEnvironment, hardware }: Plan): number {
+  return hasChosenEnvironment ? Math.floor(hardwareByName(hardware).diskAccessUs / 1000) : 0;
 }

@@ -5,7 +5,7 @@ import type { Plan } from '../define/plan.ts';
 import { peakDelayMs } from '../experiment/regions.ts';
 import { sum } from '../sum.ts';
 import type { ClockErrors, SystemTopology } from './definition.ts';
-import { hardwareByName } from '../../../sim/index.ts';
+import { chosenSaveMs } from '../define/environment.ts';
 
 /** Returns the declared assumptions that a plan breaks. None of them excuses a failed recovery. */
 export function brokenDeclarations(
@@ -18,8 +18,7 @@ export function brokenDeclarations(
   const params = plan.params as unknown as Phases;
   const faults = chosenFaults(plan);
   // A server usually saves a request before it replies.
-  const saveUs = plan.hasChosenEnvironment ? hardwareByName(plan.hardware).diskAccessUs : 0;
-  const roundTripMs = 2 * peakDelayMs(faults) + Math.floor(saveUs / 1000);
+  const roundTripMs = 2 * peakDelayMs(faults) + chosenSaveMs(plan);
   const delays = Object.entries(cluster.delayLimits?.(params) ?? {})
     .filter(([, limitMs]) => roundTripMs > limitMs)
     .map(([name, limitMs]) => {
