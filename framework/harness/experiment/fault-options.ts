@@ -115,7 +115,7 @@ export const faultOptions: Readonly<Record<FaultSetting, FaultOption>> = {
     form: '[WHO=]AMOUNT',
     value: 'time',
     help: 'delay each message: 20ms, 5ms..50ms, or follower=200ms for one node',
-    expected: 'a time or a rising range in whole ms, such as 20ms or 5ms..50ms',
+    expected: 'a time or a rising range in whole ms of up to 1h, such as 20ms or 5ms..50ms',
     amount: RANGE,
     action: ({ rangeMs }) => ({ kind: 'delay', extraMs: rangeMs }),
   },
@@ -152,7 +152,8 @@ export const faultOptions: Readonly<Record<FaultSetting, FaultOption>> = {
     value: 'who=error',
     help: 'set wall clocks, as in leader=-500ms, or let clocks and timers drift, as in s0=+5%',
     expected:
-      'nodes with an offset in whole ms or a drift of up to 50%, such as leader=-500ms or s0=+5%',
+      'nodes with an offset in whole ms of up to 1h or a drift of up to 50%, such as ' +
+      'leader=-500ms or s0=+5%',
     amount: CLOCK_ERROR,
     action: ({ offsetMs, driftPpm }) =>
       offsetMs === undefined ? { kind: 'clock', driftPpm } : { kind: 'clock', offsetMs },
