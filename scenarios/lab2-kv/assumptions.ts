@@ -19,3 +19,8 @@ export function duplicatedPuts({ faults, clients }: Plan): BrokenAssumption[] {
   const protects = { safety: [kvIsLinearizable.name] };
   return faults.some(copiesPuts) ? [{ id: 'duplicates', message, protects }] : [];
 }
+
+/** Like {@link duplicatedPuts}. A client that believes such an ErrVersion never frees its lock. */
+export function duplicatedLockPuts(plan: Plan): BrokenAssumption[] {
+  return duplicatedPuts(plan).map((broken) => ({ ...broken, protects: { progress: true } }));
+}

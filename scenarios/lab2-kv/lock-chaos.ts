@@ -15,6 +15,7 @@ import { holder } from './recorded-lock.ts';
 import { labWorld, MAX_CLIENTS } from '../../framework/harness/define/experiment-support.ts';
 import { kvCluster } from './declaration.ts';
 import { withLocks } from '../clusters.ts';
+import { duplicatedLockPuts } from './assumptions.ts';
 
 const params = z.object({
   clients: z.int().min(1).max(MAX_CLIENTS).default(6).describe('number of clients'),
@@ -37,6 +38,7 @@ function lockScenario({ draw, ...own }: Own): Scenario {
     params,
     layers: kvLayers,
     budget: ({ safetyOnly }) => (safetyOnly ? undefined : BUDGET),
+    brokenAssumptions: duplicatedLockPuts,
     cluster: {
       ...withLocks(kvCluster),
       cannotRestart: draw === drawWithoutCrashes ? [SERVER] : [],

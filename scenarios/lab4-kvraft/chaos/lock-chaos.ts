@@ -34,6 +34,7 @@ import {
 import { kvRaftCluster } from '../declaration.ts';
 import { brokenTiming } from '../../lab3-raft/timing.ts';
 import { withLocks } from '../../clusters.ts';
+import { duplicatedLockPuts } from '../../lab2-kv/assumptions.ts';
 
 /** Runs the locks of lab 2 on the replicated service, with leader changes while locks are held. */
 export const replicatedLockChaos: Scenario = defineScenario({
@@ -58,7 +59,7 @@ export const replicatedLockChaos: Scenario = defineScenario({
     convergeMs: settableMs(1, 60_000, 'time allowed to finish after the faults end'),
   }),
   layers: replicatedKvLayers,
-  brokenAssumptions: brokenTiming,
+  brokenAssumptions: (plan, run) => [...duplicatedLockPuts(plan), ...brokenTiming(plan, run)],
   checks: [lockIsExclusive],
   atLeast: { operations: 80, 'under faults': 40, crashes: 2, leaders: 3, acquired: 40 },
   probes: [
