@@ -31,6 +31,8 @@ export function toleranceOf(
     maxLossPpm: requestLossPpm,
     maxRoundTripMs: requestDelayMs[1],
     slowNetwork: SLOW_NETWORK,
+    // Without check-quorum and pre-vote, a correct Raft can stall under a one-way cut.
+    covers: () => ['mild faults', 'clocks', 'disk errors'],
     coversPauses: true,
     excused({ down, cutOff }) {
       const lost = [...down, ...cutOff];

@@ -20,14 +20,13 @@ test.for<[string, string, Settings]>([
   expect((await runExperiment(name, settings)).result.verdict).toBe('pass');
 });
 
-test('a cut stalls a leader that does not step down, and the report names the cut', async () => {
+test('a cut fails a leader that does not step down, and the report names the cut', async () => {
   const settings = { cut: 'all:leader@1s', time: '5s', rate: 10 };
   const bug = await runExperiment('raft-beyond', { ...settings, bug: 'RB7' });
   const reference = await runExperiment('raft-beyond', settings);
 
-  expect(bug.result.measured!.outageMs).toBeGreaterThan(2000);
   expect(reference.result.measured!.outageMs).toBeLessThan(1000);
-  expect(passText(bug, 200)).toMatch(/while all messages from (s\d )+to s\d were lost/);
+  expect(bug.result.reason).toMatch(/no progress .* while s\d was cut off in one direction/);
 });
 
 test.for<[string, Settings, string]>([
@@ -107,13 +106,13 @@ describe('a pause that the user has asked for', () => {
       params: { intermediate: 'local', files: 6 },
     });
 
-    expect(passText(run, 200)).toContain('while w0 was paused, because the job may wait');
+    expect(passText(run, 200)).toContain('while w0 was paused, because a call need not have');
   });
 
-  test('demands no progress of a system', async () => {
+  test('demands progress of a built-in system', async () => {
     const { result } = await runExperiment('paxos', { pause: 's0', time: '1s', rate: 10 });
 
-    expect(result.availability!.periods).toMatchObject([{ outcome: 'excused' }]);
+    expect(result.availability!.periods).toMatchObject([{ outcome: 'served' }]);
   });
 });
 
@@ -152,8 +151,8 @@ describe('a fault that changes nothing', () => {
         })
       ).result.reason;
 
-    expect(await run('s1=-500ms')).toContain('no progress for 11 s while s0 was down');
-    expect(await run('s1=+5%')).toBeUndefined();
+    expect(await run('s1=-500ms')).toContain('no progress for 10 s while s0 was down');
+    expect(await run('s1=+50%')).toBeUndefined();
   });
 });
 
@@ -161,7 +160,7 @@ test('an outage that starts when a fault ends is attributed to that end', async 
   const run = await runExperiment('kvraft', { partition: 'follower@2s..5s', time: '7s', rate: 30 });
 
   expect(passText(run, 200)).toMatch(
-    /follower@2s..5s: no answer for [\d.]+ ms, and for \d{3} ms after it ended$/m,
+    /follower@2s..5s: no answer for [\d.]+ ms, and an outage of \d{3} ms began soon after its end$/m,
   );
 });
 

@@ -132,13 +132,16 @@ const declaration: ClusterDeclaration<Params, Running> = {
   ...jobCluster('workers', ({ expiryMs, mapMs, splitKB, cpuMsPerMB, reduceMs }: Params) =>
     Math.max(expiryMs, mapMs + Math.ceil((splitKB * cpuMsPerMB) / 1000), SLOW_KEYS * reduceMs),
   ),
-  jobProgress: ({ cluster }) =>
-    cluster.doneMs === undefined
-      ? cluster.progress() +
-        cluster.placements.size +
-        cluster.outputs().filter((text) => text !== undefined).length
+  jobProgress: (running) =>
+    running.cluster.doneMs === undefined
+      ? newJobProgress(running) + running.cluster.placements.size
       : undefined,
+  newJobProgress,
 };
+
+function newJobProgress({ cluster }: Running): number {
+  return cluster.progress() + cluster.outputs().filter((text) => text !== undefined).length;
+}
 
 /** The paper aborts a job if its coordinator fails (§3.3), and relies on its file system. */
 function crashedCoordinator({ faults }: Plan): BrokenAssumption[] {

@@ -108,7 +108,7 @@ export class Request extends Flight {
 /** A message from a server back to the caller. It is dropped if the caller crashes first. */
 abstract class Answer extends Flight {
   readonly receiver: Incarnation;
-  protected readonly call: Call;
+  readonly call: Call;
   protected readonly landing: Landing;
 
   constructor(

@@ -63,6 +63,8 @@ export class Network {
    */
   releaseGapUs: number | undefined = undefined;
   private lastReleaseUs = 0;
+  /** The messages that a clog is holding. */
+  readonly held: Set<Flight> = new Set();
 
   constructor(
     kernel: Kernel,
@@ -300,6 +302,7 @@ export class Network {
 
   /** Lets a held message arrive after all those that were released before it. */
   private release(flight: Flight): void {
+    this.held.delete(flight);
     if (this.releaseGapUs === undefined)
       return this.scheduleArrival(flight, this.kernel.now + 1, this.arrive);
     this.lastReleaseUs = Math.max(this.kernel.now + 1, this.lastReleaseUs + this.releaseGapUs);
@@ -313,6 +316,7 @@ export class Network {
     const hold = link.holder(lane.type);
     if (hold !== undefined) {
       this.reportOutcome('held', link, lane, n);
+      this.held.add(flight);
       return hold(() => this.release(flight));
     }
     if (flight.origin !== undefined) this.checkUnchanged(flight, flight.origin);

@@ -22,6 +22,9 @@ const POLL_US = 100_000;
 
 const TIME_OUT = eventLabel('time-out');
 
+/** A call that can neither return nor fail before a fault ends. */
+export type BlockedCall = Call;
+
 /**
  * Implements RPC on top of the network. With a `labrpc` profile, calls behave as in the course's
  * `labrpc` package: the network always tells the caller the outcome. With a `datagram` profile,
@@ -138,11 +141,24 @@ export class Rpc implements Landing {
     }
   }
 
-  /** Returns the nodes that wait, without a timeout, for the reply of a call to a node. */
+  /** Returns the calls without a timeout that wait for one of these paused nodes, or in a clog. */
+  blockedCalls(paused: readonly string[]): BlockedCall[] {
+    const held = [...this.network.held].flatMap((flight) =>
+      flight instanceof Request || flight instanceof Reply ? flight.call : [],
+    );
+    return [...this.serving.filter(({ link }) => paused.includes(link.to)), ...held].filter(
+      (call) => call.resolve !== undefined && !call.canTimeOut,
+    );
+  }
+
+  /** @deprecated Use {@link blockedCalls}. */
   blockedCallers(node: string): string[] {
-    return this.serving
-      .filter((call) => call.link.to === node && call.resolve !== undefined && !call.canTimeOut)
-      .map(({ caller }) => caller.id);
+    return this.blockedCalls([node]).map(({ caller }) => caller.id);
+  }
+
+  /** Lets calls fail now, as if they had timed out. */
+  failCalls(calls: readonly BlockedCall[]): void {
+    for (const call of calls) this.failIn(call, 0);
   }
 
   /**

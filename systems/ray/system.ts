@@ -76,6 +76,8 @@ export const ray: Pack = defineSystem({
   clientsRestart: true,
   cluster: {
     assumes: ({ program }) => ({ 'tasks are deterministic': program !== 'nondeterministic' }),
+    // The driver keeps a worker whose heartbeats arrive, even if that worker hears nothing.
+    covers: ['mild faults', 'clocks', 'pauses', 'disk errors'],
     size: 'workers',
     servers: ({ workers }) => fleet('w', workers),
     delayLimits: ({ timeoutMs }) => ({ timeoutMs }),

@@ -161,6 +161,8 @@ export const spark: Pack = defineSystem({
   cluster: {
     assumes: ({ program }) => ({ 'tasks are deterministic': program !== 'nondeterministic' }),
     trustedDisks: { expendable: /^w\d/ },
+    // The driver keeps a worker whose heartbeats arrive, even if that worker hears nothing.
+    covers: ['mild faults', 'clocks', 'pauses', 'disk errors'],
     size: 'workers',
     servers: ({ workers }) => fleet('w', workers),
     // A worker also gives up a fetch from another worker after this time.

@@ -54,8 +54,8 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
   /** Returns true if a client may wait for as long as its server is cut off. Default: false. */
   mayWaitForServer?(t: Tester<P, object>): boolean;
   /**
-   * Returns true if a node need not give its calls a timeout. The service may then stall while such
-   * a call waits for a paused node. Default: false.
+   * Returns true if a node need not give its calls a timeout. If the service stalls while such a
+   * call waits for a paused node, the run fails the call before it judges the stall. Default: false.
    */
   mayOmitTimeouts?(node: string): boolean;
   /** Returns the group that has served a client's latest operation. Default: it is unknown. */
@@ -65,6 +65,8 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
    * undefined once it is done.
    */
   jobProgress?(cluster: C): number | undefined;
+  /** Like {@link jobProgress}, but without the work that is repeated. Default: the same number. */
+  newJobProgress?(cluster: C): number;
   /** The name of the assertion that a pass lists first, if the run has made it. */
   readonly mainCheck?: string;
 }
@@ -77,6 +79,24 @@ export interface NodeLoss {
   /** The time at which the first of the faults started, in ms. */
   readonly sinceMs: number;
 }
+
+/**
+ * The further faults under which a service may promise progress:
+ * - `mild faults`: duplicates, resets, and whatever is no worse than a delay, a crash or a partition;
+ * - `clocks`: any offset, and a total drift of up to 10%;
+ * - `pauses` and `one-way cuts`: the node counts as cut off;
+ * - `disk errors` with a restart, on a node's own disk: the node counts as down.
+ */
+export const faultFamilies = [
+  'mild faults',
+  'clocks',
+  'pauses',
+  'disk errors',
+  'one-way cuts',
+] as const;
+
+/** One of {@link faultFamilies}. */
+export type FaultFamily = (typeof faultFamilies)[number];
 
 /** The faults during which a service must keep working. */
 export interface ToleratedFaults {
@@ -96,7 +116,9 @@ export interface ToleratedFaults {
     | undefined;
   /** The time for which a node still counts as lost after its fault, in ms. Default: 0. */
   readonly recoveryMs?: number | undefined;
-  /** True if a node that the user has paused counts as cut off. Default: no progress is due. */
+  /** Returns the further faults under which a run's code must work. Default: none. */
+  covers?(t: Tester<unknown, object>): readonly FaultFamily[];
+  /** True to cover `pauses`, also in the plans of 0.17.0, which ignore `covers`. Default: false. */
   readonly coversPauses?: boolean | undefined;
   /** True if a client may wait beyond the limit while others are served. Default: false. */
   readonly mayStarve?: boolean | undefined;

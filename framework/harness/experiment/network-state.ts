@@ -26,13 +26,13 @@ export function networkStateOf(
   active: readonly FaultAction[],
   profile: NetworkProfile,
   latencyMs: number,
-  tolerance: ToleratedFaults,
+  tolerance: Pick<ToleratedFaults, 'maxLossPpm' | 'maxRoundTripMs' | 'slowNetwork'>,
 ): NetworkState {
   const faults = active.filter(isNetworkFault);
   const losses = faults.filter((fault) => fault.kind === 'loss');
   const lossPpm = combinedPpm(losses, profile);
   const delayMs = profile.requestDelayMs[1] + 2 * (latencyMs + longestDelayMs(faults));
-  const isWithin = (limits: ToleratedFaults | ToleratedFaults['slowNetwork']): boolean =>
+  const isWithin = (limits: typeof tolerance | undefined): boolean =>
     limits !== undefined &&
     lossPpm <= limits.maxLossPpm &&
     delayMs <= limits.maxRoundTripMs &&

@@ -9,6 +9,8 @@ const REPLY_US = 100_000;
 export interface Waiters {
   /** Forgets the service so far, because the faults have changed, and perhaps the waiting too. */
   reset(keepsWaits: boolean): void;
+  /** Counts the waits from now on. */
+  restartWaits(): void;
   /** The longest wait that an answer has ended since the reset, in ms. */
   readonly longestWaitMs: number;
   /** Returns how long each party that is waiting now has been without an answer, in ms. */
@@ -97,7 +99,7 @@ export class WaitingClients implements Waiters, HistoryWatcher {
     return (this.answeredUs.get(client) ?? -1) < 1000 * endMs;
   }
 
-  private restartWaits(): void {
+  restartWaits(): void {
     this.countsFromUs = this.world.kernel.now;
     this.wastedUs.clear();
   }
@@ -114,6 +116,17 @@ export class WaitingClients implements Waiters, HistoryWatcher {
 
 const JOB = 'the job';
 
+interface Reading {
+  readonly value: number | undefined;
+  readonly atMs: number;
+}
+
+/** The measures of a job's work; see the members of `ClusterDeclaration` with these names. */
+export interface JobMeasures {
+  jobProgress(): number | undefined;
+  newJobProgress(): number | undefined;
+}
+
 /** A batch job, which waits from its start until it is done. */
 export class WaitingJob implements Waiters {
   readonly asking: Set<string> = new Set();
@@ -121,31 +134,52 @@ export class WaitingJob implements Waiters {
   /** A job is polled too rarely to measure its waits. */
   readonly longestWaitMs = 0;
   private readonly world: World;
-  private readonly progress: () => number | undefined;
-  /** The latest value of `progress`, and the time at which it was first seen. */
-  private latest: { readonly value: number | undefined; readonly atMs: number };
+  private readonly measures: JobMeasures;
+  /** The latest value of `jobProgress`, and the time from which the job has waited. */
+  private latest: Reading = { value: 0, atMs: 0 };
+  /** The latest value of `newJobProgress`, and the time at which it was first seen. */
+  private latestNew: Reading = { value: 0, atMs: 0 };
+  /** The number of crashes that the job has seen. Undefined if they do not end its wait. */
+  private crashes: number | undefined;
 
-  /** @param progress see `ClusterDeclaration.jobProgress` */
-  constructor(world: World, progress: () => number | undefined) {
+  /** @param countsCrashes true if a crash restarts the wait, because it may have ended a task */
+  constructor(world: World, measures: JobMeasures, countsCrashes: boolean) {
     this.world = world;
-    this.progress = progress;
-    this.latest = { value: 0, atMs: 0 };
+    this.measures = measures;
+    this.crashes = countsCrashes ? 0 : undefined;
   }
 
   reset(keepsWaits: boolean): void {
-    if (!keepsWaits) this.latest = { value: this.progress(), atMs: this.world.now() };
+    if (!keepsWaits) this.restartWaits();
     this.served.clear();
     if (this.latest.value === undefined) this.asking.clear();
     else this.asking.add(JOB);
   }
 
+  restartWaits(): void {
+    const atMs = this.world.now();
+    this.latest = { value: this.measures.jobProgress(), atMs };
+    this.latestNew = { ...this.latestNew, atMs };
+  }
+
   waits(): Map<string, number> {
-    const [value, atMs] = [this.progress(), this.world.now()];
-    if (value !== this.latest.value) {
+    const [value, atMs] = [this.measures.jobProgress(), this.world.now()];
+    const crashes = this.crashes === undefined ? undefined : this.world.crashes;
+    if (value !== this.latest.value) this.served.add(JOB);
+    if (value !== this.latest.value || crashes !== this.crashes) {
+      const newValue = this.measures.newJobProgress();
+      if (newValue !== this.latestNew.value) this.latestNew = { value: newValue, atMs };
       this.latest = { value, atMs };
-      this.served.add(JOB);
     }
+    this.crashes = crashes;
     return new Map(value === undefined ? [] : [[JOB, atMs - this.latest.atMs]]);
+  }
+
+  /** Returns true if the job has been active for `limitMs` without coming any further. */
+  isLosingWork(limitMs: number): boolean {
+    const isLosing = this.waits().size > 0 && this.latest.atMs - this.latestNew.atMs >= limitMs;
+    if (isLosing) this.served.clear();
+    return isLosing;
   }
 
   isOwed(): boolean {

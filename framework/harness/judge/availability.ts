@@ -16,10 +16,14 @@ export interface FaultPeriod {
   readonly outcome: PeriodOutcome;
   /** The number of periods with this outcome. */
   readonly count: number;
+  /** The total length of the periods with this outcome, in ms. */
+  readonly totalMs?: number | undefined;
   readonly fromMs: number;
   readonly untilMs: number;
   /** Says what was wrong, as in `s4 was down`. */
   readonly condition: string;
+  /** Says why the period was not checked, usually by naming a promise that the service lacks. */
+  readonly reason?: string | undefined;
   /** The number of nodes that were down, cut off or paused. */
   readonly lostNodes: number;
   /** The longest wait of a client that was then answered, in ms. */
@@ -34,7 +38,7 @@ export interface FaultPeriod {
 export interface Availability {
   /** The time within which a waiting client had to be served on a good network, in ms. */
   readonly limitMs: number;
-  /** One entry per outcome. Periods without a fault, or in which no client asked, have none. */
+  /** One entry per outcome. Periods without a fault have none. */
   readonly periods: readonly FaultPeriod[];
   /** The time in ms for which outages filled most of a long fault, despite enough servers. */
   readonly stalledMs?: number | undefined;

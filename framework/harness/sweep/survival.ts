@@ -9,6 +9,10 @@ export interface Occurrence {
   readonly text: string;
   /** True if the text is the same for all of these seeds. */
   readonly isUniform: boolean;
+  /** For periods in which progress was not checked, their length in all of these seeds, in ms. */
+  readonly totalMs?: number | undefined;
+  /** For such periods, why the first seed's was not checked. */
+  readonly reason?: string | undefined;
 }
 
 /** The counterparts of a result's fields, over the runs that passed. */
@@ -42,7 +46,12 @@ export function addSurvival(before: Survival | undefined, result: RunResult): Su
   };
   const periods = periodOutcomes.map((outcome) => {
     const period = availability?.periods.find((one) => one.outcome === outcome);
-    return [outcome, add(before?.periods[outcome], period?.condition)] as const;
+    const known = before?.periods[outcome];
+    const found = add(known, period?.condition);
+    if (period === undefined || (outcome !== 'excused' && outcome !== 'waived'))
+      return [outcome, found] as const;
+    const totalMs = (known?.totalMs ?? 0) + (period.totalMs ?? period.untilMs - period.fromMs);
+    return [outcome, { ...found!, totalMs, reason: (known ?? period).reason }] as const;
   });
   // The run with the fewest checks speaks for the sweep, so that it claims none too many.
   const hasFewer = (checked?.count ?? Infinity) < (before?.checked?.count ?? Infinity);

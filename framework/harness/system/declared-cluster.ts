@@ -8,6 +8,8 @@ import type { Cluster } from './definition.ts';
 import { excusedBy, type Outage } from './outages.ts';
 import { outageGapMs } from './standard-scenarios.ts';
 import { areSpare } from './spares.ts';
+import { coveredFamilies } from './covered-faults.ts';
+import { predates } from '../define/upgrade.ts';
 import { guessedSize } from '../experiment/sizes.ts';
 
 /** @param fields the schemas of the scenario's parameters, by name */
@@ -29,7 +31,9 @@ export function declaredCluster(
     ),
     tolerance: (params) => toleranceOf(system, params),
     // In a declared outage, the lost servers are also cut off from the clients.
-    mayWaitForServer: () => true,
+    mayWaitForServer: (t) =>
+      predates(t.plan, 'faults declare their effects') ||
+      !coveredFamilies(system, t).some((one) => one === 'pauses' || one === 'one-way cuts'),
   };
 }
 
@@ -43,6 +47,7 @@ function toleranceOf(system: ResolvedSystem, params: Phases): ToleratedFaults {
   let outages: readonly Outage[] | undefined;
   return {
     limitMs: params.convergeMs,
+    covers: (t) => coveredFamilies(system, t),
     maxLossPpm: 0,
     // The scenario `slow-network` demands progress at an eighth of the shortest timeout.
     maxRoundTripMs: 2 * Math.floor(Math.min(...Object.values(system.timeouts(params))) / 8),

@@ -15,7 +15,7 @@ import type { Restrictions } from './restrictions.ts';
 import type { EventInvariant, Report, SystemEvent } from './events.ts';
 import type { ExperimentSupport } from '../define/experiment-support.ts';
 import type { Spares } from './spares.ts';
-import type { ClusterDeclaration } from '../define/cluster.ts';
+import type { ClusterDeclaration, FaultFamily } from '../define/cluster.ts';
 import type { AssumptionScope } from '../define/assumptions.ts';
 import type { TrustedDisks } from '../define/trusted-disks.ts';
 
@@ -203,6 +203,13 @@ export interface SystemTopology<P, O> extends Partial<
    * each shard. Default: only the outages of `tolerates` are tolerated.
    */
   spares?(params: P): readonly Spares[];
+  /**
+   * The further faults under which an experiment demands progress. `clocks` leaves out those that
+   * break one of `assumes`. With `pauses` or `one-way cuts`, a client must also leave a server that
+   * is cut off. A solution adds to the list with a property `covers` of one of its exports.
+   * Default: none. In a built-in system, the default is all, but only for the reference.
+   */
+  readonly covers?: readonly FaultFamily[] | undefined;
   /**
    * Returns the longest round trip that each of the protocol's timeouts allows, in ms. A key is the
    * timeout's parameter, or a phrase if it has none. The result of an experiment names the limits

@@ -112,7 +112,8 @@ export function hasRecovered({ availability, unrecovered }: RunResult): boolean 
 
 function periodText(period: FaultPeriod, isJob: boolean): string {
   const { outcome, count, fromMs, untilMs, condition, waiting, servedBy, lostNodes } = period;
-  const length = `${count > 1 ? 'up to ' : ''}${duration(untilMs - fromMs)}`;
+  const { totalMs = untilMs - fromMs } = period;
+  const length = `${duration(totalMs)}${count > 1 ? ' in total, e.g.' : ''}`;
   const named =
     waiting.length > MAX_NAMED_CLIENTS ? `${waiting.length} clients` : waiting.join(', ');
   const who = isJob ? JOB : named;
@@ -123,9 +124,7 @@ function periodText(period: FaultPeriod, isJob: boolean): string {
   }
   if (outcome === 'unserved') return sentence(outcome, who, `while ${condition}`);
   const groups = outcome === 'excused' && servedBy !== undefined ? groupsText(servedBy) : '';
-  // Unlike lost servers, a bad network does not explain by itself why nothing was required.
-  const why = outcome === 'excused' && lostNodes === 0 ? ', when a stall is allowed' : '';
-  return sentence(outcome, who, `for ${length} while ${condition}${groups || why}`);
+  return sentence(outcome, who, `for ${length} while ${condition}${groups}`, period.reason);
 }
 
 function servedText(who: string): string {
@@ -137,12 +136,12 @@ function groupsText(servedBy: Readonly<Record<string, number>>): string {
   return counts.length > 1 ? ` (operations served meanwhile: ${counts.join(', ')})` : '';
 }
 
-function sentence(outcome: PeriodOutcome, who: string, when: string): string {
+function sentence(outcome: PeriodOutcome, who: string, when: string, reason?: string): string {
   const sentences: Record<PeriodOutcome, string> = {
     served: `${servedText(who)} ${when}`,
     unserved: `${who} waited ${when}, but too briefly to check progress`,
-    waived: `not checked ${when}, because ${who} may wait for a node that does not answer`,
-    excused: `not checked ${when}`,
+    waived: `not checked ${when}, because ${reason ?? `${who} may wait for a node that does not answer`}`,
+    excused: `not checked ${when}${reason === undefined ? '' : `, because ${reason}`}`,
   };
   return sentences[outcome];
 }
@@ -196,13 +195,14 @@ export function progressOfSweep(
   return outcomes.flatMap((outcome) => {
     const found = summary.survival?.periods[outcome];
     const who = isOfJob(summary) ? JOB : 'a client';
-    return found ? `progress: ${sentence(outcome, who, occurrenceText(found))}` : [];
+    return found ? `progress: ${sentence(outcome, who, occurrenceText(found), found.reason)}` : [];
   });
 }
 
-function occurrenceText({ seeds, seed, text, isUniform }: Occurrence): string {
+function occurrenceText({ seeds, seed, text, isUniform, totalMs }: Occurrence): string {
   const when = isUniform ? ` while ${text}` : `, for example while ${text} in seed ${seed}`;
-  return `in ${seedsText(seeds)}${when}`;
+  const length = totalMs === undefined ? '' : `for a total of ${duration(totalMs)} `;
+  return `${length}in ${seedsText(seeds)}${when}`;
 }
 
 function seedsText(count: number): string {

@@ -1,0 +1,163 @@
+/** The further faults under which progress is due, and the promises that nobody has made. */
+import { describe, expect, test } from 'vitest';
+import { nodeHost } from '../framework/harness/run/node-host.ts';
+import { runPlan, type Run } from '../framework/harness/run/run-plan.ts';
+import { summarise } from '../framework/harness/sweep/tally.ts';
+import { passText } from '../framework/report/text/pass.ts';
+import { sweepSurvivalTexts } from '../framework/report/text/survival.ts';
+import { makeWorker, workerOf, workerPorts } from '../mapreduce/index.ts';
+import { makeRaft, raftOf, raftPorts } from '../raft/index.ts';
+import type { FaultAction } from '../sim/index.ts';
+import { registry, runExperiment } from './testing/run-experiment.ts';
+
+const STALL = 'the service keeps working while tolerated faults last';
+const SMALL = { clients: 2, rate: 4, time: '3s' };
+
+const fixedLeader = {
+  makeRaft: raftOf({
+    rules: makeRaft.rules,
+    ports: { ...raftPorts, electionTimeoutMs: ({ id }) => (id === 's0' ? 400 : 1e7) },
+  }),
+};
+
+const outcomesOf = ({ result }: Run): string[] =>
+  result.availability!.periods.map(({ outcome }) => outcome);
+
+describe.for<FaultAction>([
+  { id: 'ends late', kind: 'delay', atMs: 0, untilMs: 3500, extraMs: [0, 2] },
+  { id: 'starts late', kind: 'duplicate', atMs: 3500, ppm: 100_000 },
+  {
+    id: 'has ended',
+    kind: 'disk-error',
+    atMs: 0,
+    untilMs: 1500,
+    node: 's4',
+    ppm: 1e6,
+    restartMs: 9,
+  },
+  { id: 'has no effect', kind: 'corrupt', atMs: 0, ppm: 1 },
+])('a $kind that $id', (fault) => {
+  const options = { ...SMALL, crash: 's0@2s', faults: [fault], layers: fixedLeader };
+
+  test('excuses a stall only in a plan of 0.17.0', async () => {
+    const { result, plan } = await runExperiment('raft', options);
+    const stored = await runPlan(
+      registry.scenario('raft'),
+      { ...plan, faultlab: '0.17.0' },
+      { host: nodeHost(), implementation: { name: 'fixed', evaluate: () => fixedLeader } },
+    );
+
+    expect([result.checkTitle, stored.result.verdict]).toEqual([STALL, 'pass']);
+  });
+});
+
+test('a node whose drifts add up to more than 10% is not covered', async () => {
+  const run = (clock: string[]) =>
+    runExperiment('raft', { ...SMALL, crash: 's0@2s', clock, layers: fixedLeader });
+
+  expect((await run(['s1=+6%', 's2=+5%'])).result.checkTitle).toBe(STALL);
+  expect(outcomesOf(await run(['s1=+6%', 's1=+5%']))).toEqual(['excused']);
+});
+
+describe.for<[string, FaultAction]>([
+  ['paused', { id: 'f', kind: 'pause', atMs: 700, node: 'w0' }],
+  ['clogged', { id: 'f', kind: 'clog', atMs: 700, between: ['w0'] }],
+])('a call to a %s worker', ([, fault]) => {
+  const options = { servers: 3, time: '2s', faults: [fault], params: { intermediate: 'local' } };
+
+  test('excuses the stall behind it', async () => {
+    const run = await runExperiment('mapreduce', options);
+
+    expect(run.result.verdict).toBe('pass');
+    expect(passText(run, 300)).toContain('because a call need not have a timeout');
+  });
+
+  test('excuses no stall that outlasts it', async () => {
+    // This worker leaves its call behind, and then waits forever.
+    const fetch: typeof workerPorts.fetch = async (env, holder, args) =>
+      (await Promise.race([workerPorts.fetch(env, holder, args), env.sleep(500)])) ??
+      new Promise(() => {});
+    const layers = { makeWorker: workerOf({ ...workerPorts, fetch }) };
+    const { result } = await runExperiment('mapreduce', { ...options, layers });
+
+    expect(result.reason).toMatch(/no progress .* even after all blocked calls had been failed/);
+  });
+});
+
+test('a job that keeps losing its work is not judged, and gets its end', async () => {
+  // The healthy worker starts late, so that the other one gets every task.
+  const lateWorker: typeof makeWorker = async (env, ...others) => {
+    if (env.id === 'w1') await env.sleep(130_000);
+    return makeWorker(env, ...others);
+  };
+  const run = await runExperiment('mapreduce', {
+    servers: 2,
+    time: '1s',
+    diskError: 'w0=100%',
+    params: { intermediate: 'local', files: 4 },
+    layers: { makeWorker: lateWorker },
+  });
+
+  expect(run.result.verdict).toBe('pass');
+  expect(passText(run, 300)).toMatch(/not checked .* because the job kept losing its work/);
+});
+
+describe('a deaf leader', () => {
+  const deaf = { ...SMALL, cut: 'all:leader@1500ms' };
+
+  test.for([
+    ['zookeeper', 'all:leader'],
+    ['zookeeper', 'all:follower'],
+    ['spanner', 'all:leader'],
+    ['chardonnay', 'all:leader'],
+    ['aurora', 'all:writer'],
+  ])('does not stop %s under --cut %s', async ([name, cut]) => {
+    const run = await runExperiment(name!, { ...SMALL, cut: `${cut}@1500ms`, time: '6s' });
+
+    expect([run.result.verdict, ...outcomesOf(run)]).toEqual(['pass', 'served']);
+    expect(run.result.measured!.outageMs).toBeLessThan(3000);
+  });
+
+  test("gives up Aurora's lease if it hears only the control plane", async () => {
+    const run = await runExperiment('aurora', { ...SMALL, cut: 'g0,g1:writer@1s', time: '6s' });
+
+    expect(run.result.measured!.outageMs).toBeLessThan(3000);
+  });
+
+  test('is not blamed in a lab, and the report names the missing promise', async () => {
+    const run = await runExperiment('raft', { ...deaf, cut: ['all:s0@0s..1s', 'all:s1@1500ms'] });
+    const sweep = sweepSurvivalTexts(summarise('raft', [run.result, run.result], [], false));
+    const promise = 'because the service does not promise progress under a one-way cut';
+
+    expect(passText(run, 300)).toMatch(RegExp(`not checked for 2.5 s in total, .* ${promise}`));
+    expect(sweep.join()).toMatch(RegExp(`for a total of 5 s in 2 seeds .* ${promise}`));
+  });
+
+  test("fails a system's solution only if that declares the family", async () => {
+    const [[name, make]] = Object.entries(registry.bug('RB7').layers!) as [[string, () => void]];
+    const run = (declared: object) => {
+      const copy = Object.assign((...args: []) => make(...args), make, declared);
+      return runExperiment('raft-beyond', { ...deaf, layers: { [name]: copy } });
+    };
+
+    expect(outcomesOf(await run({}))).toEqual(['excused']);
+    expect((await run({ covers: ['one-way cuts'] })).result.checkTitle).toBe(STALL);
+    await expect(run({ covers: ['cuts'] })).rejects.toThrow(/covers: expected .*'one-way cuts'/);
+  });
+});
+
+test('a clock is covered only while the assumptions of a system hold', async () => {
+  const run = async (name: string) =>
+    outcomesOf(await runExperiment(name, { ...SMALL, clock: 's0=+1%' }));
+
+  expect([await run('chain'), await run('grove')]).toEqual([['served'], ['excused']]);
+});
+
+test("the time without an answer after a fault's end lasts until the first answer", async () => {
+  const run = await runExperiment('kvraft', { crash: 'all@2s..3s', time: '5s', rate: 40 });
+  const firstUs = Math.min(...run.history.map(({ completedUs: us = 0 }) => (us > 3e6 ? us : 1e9)));
+
+  expect(passText(run, 300)).toContain(
+    `none for ${Math.round(firstUs / 1000 - 3000)} ms after it ended`,
+  );
+});
