@@ -63,6 +63,25 @@ test.for(subjects.labs)('%s does real work, and passes, under named faults', asy
   }
 });
 
+test.for<Trial>([
+  { name: 'kvraft', seed: 1, time: 300, loss: 0, params: { clerkTimeoutMs: 10 } },
+  {
+    name: 'spanner',
+    seed: 487,
+    servers: 1,
+    clients: 8,
+    time: '3s',
+    rate: 30,
+    loss: '1%',
+    latency: ['1ms@0ms..2421ms', '1ms'],
+    pause: 'g0@121ms..2135ms',
+    partition: 'random',
+    clocks: 'perfect',
+  },
+])('$name gets a fair verdict if its steps and saves take time', async (trial) => {
+  await expectFair([{ ...trial, hardware: 'cluster-2004' }]);
+});
+
 test('a failure without a broken assumption breaks the law', async () => {
   const trial = { name: 'raft', seed: 1, time: 1, params: { convergeMs: 1 } };
 

@@ -43,6 +43,8 @@ export interface TrialResult {
   readonly outcome: (typeof outcomes)[number];
   /** The refusal, the broken assumptions, or the unfair failure. */
   readonly text?: string | undefined;
+  /** True for a pass that has had to make progress during a fault. */
+  readonly hasCheckedProgress?: boolean | undefined;
 }
 
 /** An experiment of a few seconds that needs more events than this counts as hanging. */
@@ -63,8 +65,11 @@ export async function runTrial(trial: Trial): Promise<TrialResult> {
     const options = { host: nodeHost(), maxEvents: MAX_EVENTS, hasOverview: true };
     const { result } = await runPlan(registry.scenario(trial.name), planOf(trial), options);
     const { verdict, check, reason, events, brokenAssumptions, unrecovered } = result;
+    const hasCheckedProgress = result.availability?.periods.some(
+      ({ outcome }) => outcome === 'served' || outcome === 'unserved',
+    );
     if (verdict === 'pass' && (unrecovered === undefined || brokenAssumptions === undefined))
-      return { outcome: 'passed' };
+      return { outcome: 'passed', hasCheckedProgress };
     const excuses = verdict === 'pass' ? brokenAssumptions : result.excusingAssumptions;
     if (excuses !== undefined && check !== INTERNAL_ERROR && events < MAX_EVENTS)
       return { outcome: 'named an assumption', text: excuses.join('; ') };

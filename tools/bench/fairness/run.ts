@@ -20,7 +20,9 @@ export async function run(
       console.error(`# ${result.text}\n${commandOf(trial)}`);
       process.exitCode = 1;
     }
-    rows.push([group, ...outcomes.map((is) => results.filter((one) => one.outcome === is).length)]);
+    const counts = outcomes.map((is) => results.filter((one) => one.outcome === is).length);
+    rows.push([group, ...counts, results.filter((one) => one.hasCheckedProgress).length]);
   }
-  return [{ title: `Random experiments of seed ${seed}`, columns: ['on', ...outcomes], rows }];
+  const columns = ['on', ...outcomes, 'passed with progress checked'];
+  return [{ title: `Random experiments of seed ${seed}`, columns, rows }];
 }
