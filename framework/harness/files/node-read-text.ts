@@ -77,7 +77,14 @@ function isPlain(bytes: Buffer): boolean {
 /** Removes a byte order mark and converts Windows line endings. */
 function plainText(text: string): string {
   const start = text.startsWith('\uFEFF') ? text.slice(1) : text;
-  return start.includes('\r') ? start.replaceAll('\r\n', '\n') : start;
+  if (!start.includes('\r')) return start;
+  // The result of `replaceAll` takes over 30 bytes per line, so split and join small pieces.
+  const pieces: string[] = [];
+  for (let from = 0, to = 0; from < start.length; from = to) {
+    to = start.indexOf('\n', from + PIECE_BYTES) + 1 || start.length;
+    pieces.push(start.slice(from, to).split('\r\n').join('\n'));
+  }
+  return pieces.join('');
 }
 
 /** Collects chunks of input, and rejects it as soon as it becomes too large. */
