@@ -2,7 +2,7 @@
 declare function loadPapaparse(): {
   parse(
     text: string,
-    config: { delimiter: string; newline: string; preview?: number },
-  ): { data: string[][]; errors: { row?: number }[] };
+    config: { delimiter: string; newline: string; preview?: number; fastMode?: boolean },
+  ): { data: string[][]; errors: { code: string; message: string; row?: number }[] };
 };
 export = loadPapaparse;
