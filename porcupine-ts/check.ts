@@ -6,7 +6,9 @@ import type { Operation } from './history/operation.ts';
 import { operationsOf, type AnyHistory } from './history/recorded.ts';
 import { nextTurn, now } from './host.ts';
 import type { AnyModel, Model } from './model/model.ts';
+import { misspellingWarnings } from './reading/misspelled-values.ts';
 import { MALFORMED } from './reading/unchecked.ts';
+import { ambiguityOf, secondReadings, unconfirmedWarnings } from './reading/weak-guess.ts';
 
 /** How long an asynchronous check runs before it yields, in milliseconds (half a display frame). */
 const THREAD_MS = 8;
@@ -37,7 +39,7 @@ export function checkOperations<S, I, O>(
   options: CheckOptions = {},
 ): CheckResult<I, O> {
   const interruption = interruptionOf(options);
-  const check = checkWithAdvice(model, operationsOf(history, model.name), options);
+  const check = checkEveryReading(model, operationsOf(history, model.name), options);
   let turn = check.next();
   while (turn.done !== true) turn = check.next(interruption(turn.value));
   return turn.value;
@@ -55,7 +57,7 @@ export async function checkOperationsAsync<S, I, O>(
   options: CheckOptions = {},
 ): Promise<CheckResult<I, O>> {
   const interruption = interruptionOf(options);
-  const check = checkWithAdvice(model, operationsOf(history, model.name), options);
+  const check = checkEveryReading(model, operationsOf(history, model.name), options);
   let since = now();
   let turn = check.next();
   while (turn.done !== true) {
@@ -69,6 +71,34 @@ export async function checkOperationsAsync<S, I, O>(
   return turn.value;
 }
 
+/** Checks a history, and confirms a pass without the weak guesses of its file's parser. */
+function* checkEveryReading<S, I, O>(
+  model: Model<S, I, O>,
+  history: readonly Operation<I, O>[],
+  options: CheckOptions,
+): Turns<CheckResult<I, O>> {
+  let result = yield* checkWithAdvice(model, history, options);
+  if (result.verdict !== 'ok') return result;
+  for (const reading of secondReadings(model, history)) {
+    if (reading.history === undefined) {
+      result = withWarnings(result, unconfirmedWarnings(reading));
+      continue;
+    }
+    const maxSteps = Math.max(0, (options.maxSteps ?? Infinity) - result.steps);
+    const limited = { ...options, maxSteps, verbose: false };
+    const { result: second } = yield* checkInTurns(model, reading.history, limited);
+    result = { ...result, steps: result.steps + second.steps };
+    if (second.verdict === 'ok') continue;
+    const { linearization: _linearization, ...rest } = result;
+    if (second.violation === undefined)
+      return { ...rest, verdict: 'unknown', reason: second.reason! };
+    const { index, operations } = second.violation;
+    const ambiguity = ambiguityOf(reading, [index, ...operations]);
+    return { ...rest, verdict: 'unknown', reason: 'ambiguous', ambiguity };
+  }
+  return result;
+}
+
 /** Checks a history, and adds warnings and the model's advice. Neither changes the verdict. */
 function* checkWithAdvice<S, I, O>(
   model: Model<S, I, O>,
@@ -78,7 +108,8 @@ function* checkWithAdvice<S, I, O>(
   const { result: plain, reading, probe } = yield* checkInTurns(model, recorded, options);
   const { operations: history, unchecked, warnings } = reading;
   const modelWarnings = probe?.warnings(unchecked !== undefined) ?? [];
-  const result = withWarnings(plain, [...warnings, ...modelWarnings]);
+  const misspellings = misspellingWarnings(history, plain.violation?.operations ?? []);
+  const result = withWarnings(plain, [...warnings, ...modelWarnings, ...misspellings]);
   if (yield* dependsOnSwap(model, history, result)) return withWarnings(result, [SWAP_WARNING]);
   const { violation } = result;
   if (violation === undefined || violation.kind === MALFORMED || !model.advise) return result;

@@ -2,6 +2,7 @@ import { checkOperations } from './check.ts';
 import type { Operation } from './history/operation.ts';
 import type { Model } from './model/model.ts';
 import type { MinimalHistory } from './explain/minimise.ts';
+import { withoutGuesses } from './reading/weak-guess.ts';
 
 /**
  * The maximum number of search steps for testing whether an illegal history becomes linearizable if
@@ -44,7 +45,7 @@ function neededOperations<S, I, O>(
 ): Operation<I, O>[] {
   if (failed.length === 0) return [];
   const pending = failed.map(({ clientId, input, call }) => ({ clientId, input, call }));
-  const all = [...history, ...pending];
+  const all = [...withoutGuesses(history), ...pending];
   const { linearization = [] } = checkOperations(model, all, { maxSteps: MAX_STEPS });
   return linearization
     .flat()

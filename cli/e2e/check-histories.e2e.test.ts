@@ -135,7 +135,7 @@ test('a table is read with its own names, and the report says how', async () => 
   ];
   const { code, out } = await check('run.csv', rows.join('\n'));
   expect(out).toMatch(/^ +\|-\| +4 +2 +\[10, 12\] +read\("k"\) -> "a"/m);
-  expect(out).toContain('the check read "proc" as client');
+  expect(out).toContain('The check read "proc" as client');
   expect(code).toBe(1);
 });
 

@@ -11,6 +11,11 @@ export interface HistoryWarning {
   /** The number of the last line that the warning is about. Default: the same as `line`. */
   readonly lastLine?: number;
   readonly message: string;
+  /**
+   * True if the entry only describes how the file was read, such as a renamed field. Any other
+   * entry means that the verdict may be wrong.
+   */
+  readonly isDescription?: boolean;
 }
 
 /** A history together with the annotations from its file. */

@@ -79,7 +79,7 @@ export class ExactTimestamps {
         const end = annotation.end === undefined ? {} : { end: offsets[at + 1]! };
         return { ...annotation, start: offsets[at]!, ...end };
       }),
-      warning: { message },
+      warning: { message, isDescription: true },
     };
   }
 }

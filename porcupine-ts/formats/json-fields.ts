@@ -97,6 +97,10 @@ export class JsonLine {
   }
 }
 
+/** The last sentence of an error about a layout that cannot be read. */
+export const LAYOUT_ADVICE =
+  'To convert another layout, use a pipe: jq -c ... FILE | faultlab check -';
+
 /** Returns a sentence that lists the fields of a line, for the end of an error message. */
 export function fieldsNote(line: JsonLine | undefined): string {
   const names = Object.keys(line?.fields ?? {});

@@ -5,7 +5,7 @@ import { isRecord } from '../model/shape.ts';
 import type { HistoryWarning } from './annotated-history.ts';
 import { EdnReader } from './edn.ts';
 import { findTrailingComma, parseJsonExactly } from './exact-numbers.ts';
-import { trailingCommaError } from './json-fields.ts';
+import { LAYOUT_ADVICE, trailingCommaError } from './json-fields.ts';
 import { assertWithinLimits, withLineFeeds } from './lines.ts';
 
 /** One object of a file. `line` is the line on which its text `source` starts. */
@@ -82,7 +82,10 @@ export function listAsLines(start: string, chunks: Iterable<string>): ListedLine
   const placed = (source: string, i: number): string => `${'\n'.repeat(gaps[i]! - 1)}${source}\n`;
   if (!gaps.includes(0)) return { text: sources.map(placed).join(''), warnings };
   const message = 'several operations share a line of the file, so "line N" means the Nth one';
-  return { text: `${sources.join('\n')}\n`, warnings: [...warnings, { message }] };
+  return {
+    text: `${sources.join('\n')}\n`,
+    warnings: [...warnings, { message, isDescription: true }],
+  };
 }
 
 /** Returns true if a file starts with an object that has a list, and not with a line of many. */
@@ -104,7 +107,7 @@ function innerList(text: string): ListedLines | undefined {
   const filled = arrays.filter((name) => isRecord((fields[name] as unknown[])[0]));
   if (filled.length > 1) {
     const problem = `the lists ${shownNames(filled)} could each hold the operations`;
-    throw new HistoryError(`${problem}. Keep only the right one`, { line });
+    throw new HistoryError(`${problem}. Keep only the right one. ${LAYOUT_ADVICE}`, { line });
   }
   const [name = arrays.find((one) => (fields[one] as unknown[]).length === 0)] = filled;
   if (name === undefined) return undefined;
@@ -120,7 +123,7 @@ function innerList(text: string): ListedLines | undefined {
   const message = `the check read the list ${shown(name)}, and ignored ${shownNames(others)}`;
   return {
     text: text.slice(0, from).replaceAll(/[^\n]/g, '') + text.slice(from, to),
-    warnings: others.length === 0 ? [] : [{ message }],
+    warnings: others.length === 0 ? [] : [{ message, isDescription: true }],
   };
 }
 

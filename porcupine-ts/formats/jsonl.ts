@@ -13,10 +13,11 @@ import {
 import { isAnnotationLine, readAnnotationLine } from './annotation-line.ts';
 import { NIL_READ, zeroNilRead } from './counter-nil.ts';
 import { ExactTimestamps } from './exact-timestamps.ts';
+import { KEY_ADVICE, possibleKeyWarnings } from './file-warnings.ts';
 import { FlatLines } from './flat-kv-line.ts';
-import type { AnnotatedHistory } from './annotated-history.ts';
+import type { AnnotatedHistory, HistoryWarning } from './annotated-history.ts';
 import { type HistoryLineMetadata, type ReadOperation, readHistoryLine } from './history-line.ts';
-import { fieldsNote, JsonLine } from './json-fields.ts';
+import { fieldsNote, JsonLine, LAYOUT_ADVICE } from './json-fields.ts';
 import { isNestedDeeper, MAX_DEPTH } from './limits.ts';
 import { LineOrder } from './line-order.ts';
 import { type Lines, type NumberedLine, numberedLines } from './lines.ts';
@@ -82,6 +83,8 @@ export class LineReader {
   private readonly adapt: LineAdapter | undefined;
   private readonly shapes: Shapes | undefined;
   private isFirst = true;
+  /** True if the header names the model, whose inputs then have their keys in the right field. */
+  private isOfRun = false;
   /** True if the first operation is a general one, in which case no line has been rewritten. */
   private startsGeneral: boolean | undefined;
   private firstNilLine: number | undefined;
@@ -101,8 +104,10 @@ export class LineReader {
     const line = new JsonLine(numbered);
     const { isFirst } = this;
     this.isFirst = false;
-    if (isFirst && isHeader(line)) checkHeader(line);
-    else if (isAnnotationLine(line)) {
+    if (isFirst && isHeader(line)) {
+      checkHeader(line);
+      this.isOfRun = line.has('model') || line.has('scenario');
+    } else if (isAnnotationLine(line)) {
       const index = this.annotations.push(readAnnotationLine(line)) - 1;
       if (line.exact !== undefined) this.timestamps.ofAnnotation.set(index, line.exact);
     } else {
@@ -169,6 +174,7 @@ export class LineReader {
       ...this.flatLines.finish(),
       ...(this.firstNilLine === undefined ? [] : [{ line: this.firstNilLine, message: NIL_READ }]),
       ...timeWarnings(operations),
+      ...(this.startsGeneral && !this.isOfRun ? keyWarnings(operations, this.shapes) : []),
     ];
     return {
       history: failed.length === 0 ? operations : operations.filter((each) => !isFailed(each)),
@@ -177,6 +183,25 @@ export class LineReader {
       ...(warnings.length > 0 && { warnings }),
     };
   }
+}
+
+/** Warns of the ignored arguments that could be the key of general operations without one. */
+function keyWarnings(
+  operations: readonly Operation<unknown, unknown>[],
+  shapes: Shapes = {},
+): HistoryWarning[] {
+  const used = Object.values(shapes).flatMap(({ input }) => Object.keys(input));
+  if (!used.includes('key') || operations.some((one) => 'key' in inputOf(one))) return [];
+  const names = Object.keys(operations[0] === undefined ? {} : inputOf(operations[0]));
+  return possibleKeyWarnings(
+    operations,
+    names.filter((name) => name !== 'op' && !used.includes(name)),
+    (one, name) => ({ line: lineOf(one), value: inputOf(one)[name] }),
+  );
+}
+
+function inputOf({ input }: Operation<unknown, unknown>): Readonly<Record<string, unknown>> {
+  return isRecord(input) ? input : {};
 }
 
 /** Returns true if a line has the form of a file's header. */
@@ -205,7 +230,7 @@ function isFlat(line: JsonLine): boolean {
   throw line.error(
     'expected a history line {id, client, invoked, completed, status, input, output} or a flat ' +
       'key/value line {client, call, return, op, key, value, version, output}' +
-      fieldsNote(line),
+      `${fieldsNote(line)}. ${LAYOUT_ADVICE}`,
   );
 }
 
@@ -232,12 +257,13 @@ function checkOperation(
 
 function checkIdentities(operations: readonly Operation<unknown, unknown>[]): void {
   const lines = new Map<unknown, number>();
-  for (const { metadata } of operations) {
-    const { id, line } = metadata as HistoryLineMetadata;
+  for (const operation of operations) {
+    const { id, line } = operation.metadata as HistoryLineMetadata;
     if (id === undefined) continue;
     const earlierLine = lines.get(id);
     if (earlierLine !== undefined) {
-      throw new HistoryError(`${shown(id)} is also the id of line ${earlierLine}`, {
+      const hint = inputOf(operation)['key'] === undefined ? `. ${KEY_ADVICE}` : '';
+      throw new HistoryError(`${shown(id)} is also the id of line ${earlierLine}${hint}`, {
         line,
         field: 'id',
       });

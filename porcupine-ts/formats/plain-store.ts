@@ -10,8 +10,9 @@ import { casRegisterModel } from '../models/cas-register.ts';
 import { registerModel } from '../models/register.ts';
 import { startingFrom } from '../models/initial-state.ts';
 import { STATUS_FIELD } from '../reading/acknowledgement.ts';
-import { failureIn } from '../reading/reported-failure.ts';
+import { codeOf, failureIn } from '../reading/reported-failure.ts';
 import type { AnnotatedHistory, HistoryWarning } from './annotated-history.ts';
+import { SetAsideReads } from './file-warnings.ts';
 import { unknownField } from './flat-kv-line.ts';
 import type { HistoryLineMetadata } from './history-line.ts';
 import { type LineAdapter, parseAnnotatedJsonl } from './jsonl.ts';
@@ -24,9 +25,10 @@ export interface PlainStore {
   readonly model: AnyModel;
   /**
    * @param hasInitial - true if the user has given the initial state
+   * @param mayFail - true to return a history even if an unknown field may make it fail
    * @throws HistoryError with the number of the first invalid line
    */
-  parse(hasInitial?: boolean): AnnotatedHistory<unknown, unknown>;
+  parse(hasInitial?: boolean, mayFail?: boolean): AnnotatedHistory<unknown, unknown>;
 }
 
 const GET = /"op"\s*:\s*"get"/;
@@ -72,8 +74,10 @@ export function plainStoreOf(
   return {
     model,
     parse() {
-      const parsed = parseAnnotatedJsonl(seen, model, adapterFor(model, putsEmpty));
-      return { ...parsed, warnings: [{ message }, ...(parsed.warnings ?? [])] };
+      const setAside = new SetAsideReads();
+      const parsed = parseAnnotatedJsonl(seen, model, adapterFor(model, putsEmpty, setAside));
+      const warnings = [...(parsed.warnings ?? []), ...setAside.warnings()];
+      return { ...parsed, warnings: [{ message, isDescription: true }, ...warnings] };
     },
   };
 }
@@ -82,12 +86,14 @@ export function plainStoreOf(
 function registersOf(chunks: readonly string[], model: AnyModel): PlainStore {
   return {
     model,
-    parse(hasInitial = false) {
+    parse(hasInitial = false, mayFail = false) {
       const warnings: HistoryWarning[] = [
         {
           message: `the file has reads and writes, so it was checked with the model ${model.name}`,
+          isDescription: true,
         },
       ];
+      const setAside = new SetAsideReads();
       let ignored: { line: number; name: string } | undefined;
       const parsed = parseAnnotatedJsonl(chunks, model, (line, read) => {
         const fields: Fields = line.fields;
@@ -97,10 +103,12 @@ function registersOf(chunks: readonly string[], model: AnyModel): PlainStore {
         const name = line.has('key') ? undefined : unknownField(fields);
         if (name !== undefined && !STATUS_FIELD.test(name)) ignored ??= { line: line.number, name };
         if (reportedFailure === undefined) return { operation, counts: true };
+        if (fields['op'] === 'read') setAside.add(line.number, errorIn(reportedFailure));
         const message = 'an operation that reports a failure may or may not have taken effect';
         if (warnings.length === 1) warnings.push({ line: line.number, message });
         return { operation: { ...operation, output: undefined, return: undefined }, counts: true };
       });
+      warnings.push(...setAside.warnings());
       const initial = hasInitial ? undefined : initialRead(parsed.history as RegisterOperation[]);
       const history = startingFrom(model, parsed.history, initial?.value)!;
       if (initial !== undefined) {
@@ -108,7 +116,7 @@ function registersOf(chunks: readonly string[], model: AnyModel): PlainStore {
         const message = `${shown(value)} has no earlier write, so it counts as the initial value`;
         warnings.push({ line, message });
       }
-      if (ignored !== undefined) {
+      if (ignored !== undefined && !mayFail) {
         const { line, name } = ignored;
         const message = `the field "${name}" is unknown. If it names the register, call it "key"`;
         // Operations on different registers would contradict each other.
@@ -146,7 +154,12 @@ function initialRead(
   return undefined;
 }
 
-function adapterFor(model: AnyModel, putsEmpty: boolean): LineAdapter {
+/** Returns the text of a reported failure, or all of it if it is a flag or a number. */
+function errorIn(failure: unknown): unknown {
+  return typeof codeOf(failure) === 'string' ? codeOf(failure) : failure;
+}
+
+function adapterFor(model: AnyModel, putsEmpty: boolean, setAside: SetAsideReads): LineAdapter {
   return (line, read) => {
     const fields: Fields = line.fields;
     const input: Fields = isRecord(fields['input']) ? fields['input'] : fields;
@@ -168,8 +181,9 @@ function adapterFor(model: AnyModel, putsEmpty: boolean): LineAdapter {
     fields['output'] = isAbsent ? { ...result, value: model.init() } : result;
     const { operation, counts } = read();
     // The empty value of a get that has failed says nothing about the key.
-    const hasFailed = !value && failureIn(result, { value }) !== undefined;
-    const isUnknown = hasFailed || (!isAbsent && value === undefined);
+    const failure = value ? undefined : failureIn(result, { value });
+    if (failure !== undefined) setAside.add(line.number, errorIn(failure));
+    const isUnknown = failure !== undefined || (!isAbsent && value === undefined);
     return { operation: isUnknown ? { ...operation, output: undefined } : operation, counts };
   };
 }

@@ -97,7 +97,7 @@ function timeWarning([first]: readonly Placed[]): HistoryWarning[] {
     ? 'each operation runs from its left "|" to its right "|"'
     : 'each operation lasts as long as its text is wide, so it precedes those that start to the ' +
       'right of its end. If the positions do not mean time, check sequential consistency instead';
-  return [{ message: `times are column numbers: ${how}` }];
+  return [{ message: `times are column numbers: ${how}`, isDescription: true }];
 }
 
 /** Reports the first operation that starts in the column in which another one ends. */

@@ -3,6 +3,7 @@ import type { CheckVerdict, UnknownReason } from '../check-result.ts';
 import { StepBudget } from '../order/budget.ts';
 import { Edge } from '../order/graph.ts';
 import { isUnreadable, type UncheckedResults } from '../reading/unchecked.ts';
+import type { Ambiguity } from '../reading/weak-guess.ts';
 
 /** One reason why an operation must come before another. Both are indices into the history. */
 export interface Dependency {
@@ -83,6 +84,8 @@ export interface LevelResult<Level extends string = string> {
    * level depends on real time, but the history does not say when its transactions were called.
    */
   readonly reason?: UnknownReason | 'duplicates' | 'untimed' | undefined;
+  /** The line of the history's file on whose meaning a level depends, if there is one. */
+  readonly ambiguity?: Ambiguity;
   /** The results that the verdicts do not cover. Absent if every needed result was checked. */
   readonly unchecked?: UncheckedResults;
   /** Doubts about the model or the history that the reader should see. Absent if there are none. */

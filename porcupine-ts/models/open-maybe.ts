@@ -1,6 +1,7 @@
 import type { VersionedKvOperation } from '../exact/versioned-kv/operation.ts';
 import { assertList } from '../history/history-error.ts';
 import type { Advice } from '../model/model.ts';
+import { inEveryReading } from '../reading/weak-guess.ts';
 
 /**
  * Returns the history with every put that returned ErrMaybe turned into a pending operation.
@@ -12,11 +13,13 @@ import type { Advice } from '../model/model.ts';
  */
 export function openMaybe(history: readonly VersionedKvOperation[]): VersionedKvOperation[] {
   assertList(history);
-  return history.map((operation) => {
-    if ((operation.output?.err ?? operation.output) !== 'ErrMaybe') return operation;
-    const { output: _output, return: _return, ...pending } = operation;
-    return pending;
-  });
+  return inEveryReading(history, (reading) => reading.map(openedIfMaybe));
+}
+
+function openedIfMaybe(operation: VersionedKvOperation): VersionedKvOperation {
+  if ((operation.output?.err ?? operation.output) !== 'ErrMaybe') return operation;
+  const { output: _output, return: _return, ...pending } = operation;
+  return pending;
 }
 
 /** Suggests {@link openMaybe} for an illegal partition in which a put returned ErrMaybe. */
@@ -24,7 +27,7 @@ export function adviseOpenMaybe(
   operations: readonly VersionedKvOperation[],
   closedMaybe: boolean,
 ): Advice | undefined {
-  const history = openMaybe(operations);
+  const history = operations.map(openedIfMaybe);
   if (closedMaybe || history.every((one, i) => one === operations[i])) return undefined;
   const assumption = 'This assumes that a put cannot take effect after it has returned ErrMaybe';
   return { history, text: `${assumption}. If it can, check openMaybe(history) instead` };

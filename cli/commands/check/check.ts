@@ -7,10 +7,16 @@ import {
   transactionModels,
   type AnyModel,
   type HistoryFormat,
+  type HistoryWarning,
   type Operation,
 } from '../../../porcupine-ts/index.ts';
 import { FileError } from '../../../framework/harness/files/file-error.ts';
-import { checkHistory, levelsOf } from '../../../framework/harness/judge/check-history.ts';
+import {
+  checkHistory,
+  type HistoryOutcome,
+  levelsOf,
+  lineOf,
+} from '../../../framework/harness/judge/check-history.ts';
 import {
   duplicateWarnings,
   checkerWarnings,
@@ -111,25 +117,36 @@ export async function checkCommand(file: string, options: CheckCommandOptions): 
     limits: () => limits.remaining(),
   });
   limits.clearProgress();
-  const isJepsenViolation = format === 'jepsen' && outcome.verdict === 'violation';
-  const mayLackInitial =
-    outcome.verdict === 'violation' && options.initial === undefined && format !== 'textbook';
+  const closedNote = `--closed-maybe has no effect on the model ${asked.name}`;
   const ignoresClosed = options.closedMaybe === true && !isClosedFor(asked);
   const notes = [
-    ...(ignoresClosed
-      ? [{ message: `--closed-maybe has no effect on the model ${asked.name}` }]
-      : []),
+    ...(ignoresClosed ? [{ message: closedNote, isDescription: true }] : []),
     ...checkerWarnings(outcome, ofRun?.warning),
     ...(read.warnings ?? []),
-    ...(format === 'jsonl' && outcome.verdict === 'violation' ? clockNotes(read.history) : []),
-    ...(mayLackInitial ? initialNotes(outcome) : []),
-    ...(isJepsenViolation ? workloadNotes(file, asked) : []),
+    ...violationNotes(outcome, read.history, { file, ...input }),
   ];
   const warnings = [...notes, ...duplicateWarnings(outcome)];
   if (options.json === true) printJson(outcomeJson(file, outcome, warnings));
   else print(outcomeText(outcome, notes));
   page?.({ ...outcome, file, annotations, warnings, algorithm });
   return outcome.verdict === 'pass' ? ExitCode.asExpected : exitCodeOfVerdict(outcome.verdict);
+}
+
+/** Returns the warnings about what, other than the system, could have caused a violation. */
+function violationNotes(
+  outcome: HistoryOutcome,
+  history: History,
+  { file, format, initial }: { file: string; format: HistoryFormat; initial: unknown },
+): HistoryWarning[] {
+  if (outcome.verdict !== 'violation') return [];
+  const { violation } = outcome.result;
+  const culprit = violation && { line: lineOf(violation.operation) };
+  const ofWorkload = format === 'jepsen' ? workloadNotes(file, outcome.model) : [];
+  return [
+    ...(format === 'jsonl' ? clockNotes(history) : []),
+    ...(initial === undefined && format !== 'textbook' ? initialNotes(outcome) : []),
+    ...ofWorkload.map((note) => ({ ...culprit, ...note })),
+  ];
 }
 
 /** Opens a history, and takes its operations out of a list or table. */

@@ -8,6 +8,7 @@ import {
   rwRegisterModel,
   type HistoryWarning,
 } from '../../../porcupine-ts/index.ts';
+import { withoutGuesses } from '../../../porcupine-ts/reading/weak-guess.ts';
 
 /** Suggests `--initial` if a store that was not empty at the start could explain a violation. */
 export function initialNotes({ model, history, result, levels }: HistoryOutcome): HistoryWarning[] {
@@ -21,7 +22,9 @@ export function initialNotes({ model, history, result, levels }: HistoryOutcome)
   }
   const { violation } = result;
   if (violation === undefined) return [];
-  const own = history.filter(({ input }) => model.partitionKey?.(input) === violation.partition);
+  const own = withoutGuesses(history).filter(
+    ({ input }) => model.partitionKey?.(input) === violation.partition,
+  );
   // A failed compare-and-set neither changes the state nor reveals it.
   const [first] = own
     .filter(({ output }) => output !== undefined && Reflect.get(Object(output), 'ok') !== false)

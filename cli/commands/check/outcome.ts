@@ -13,10 +13,13 @@ import {
   lineOf,
 } from '../../../framework/harness/judge/check-history.ts';
 import {
+  describeAmbiguity,
   describeBottleneck,
+  describeReading,
   describeStrongestLevel,
   describeUnknown,
   describeWarning,
+  doubtsIn,
   duplicateWarnings,
 } from '../../../framework/harness/judge/history-messages.ts';
 import { visible } from '../../../framework/report/text/fold.ts';
@@ -36,17 +39,23 @@ const MAX_CORE = 100;
 /** @param warnings - the parser's warnings */
 export function outcomeText(outcome: HistoryOutcome, warnings: readonly HistoryWarning[]): string {
   const unknown = describeUnknown(outcome);
+  const ambiguity = describeAmbiguity(outcome);
   const sections = [
     [
       headline(outcome),
       ...paragraph(unknown && `${unknown}; this is not a pass`),
       ...paragraph(describeBottleneck(outcome)),
+      ...paragraph(unknown && ambiguity),
       ...contradictionLines(outcome),
     ],
-    paragraph(describeStrongestLevel(outcome)),
-    ...(outcome.levels?.anomalies ?? []).map((anomaly) => anomalyLines(outcome, anomaly)),
     [
-      ...warningLines(warnings, MAX_WARNINGS),
+      ...paragraph(describeStrongestLevel(outcome)),
+      ...paragraph(unknown === undefined ? ambiguity : undefined),
+    ],
+    ...(outcome.levels?.anomalies ?? []).map((anomaly) => anomalyLines(outcome, anomaly)),
+    paragraph(describeReading(warnings)),
+    [
+      ...warningLines(doubtsIn(warnings), MAX_WARNINGS),
       ...warningLines(duplicateWarnings(outcome), MAX_DUPLICATES),
     ],
   ];
@@ -154,7 +163,7 @@ export function outcomeJson(
     steps: result.steps,
     undecided: verdict === 'unknown' ? (levels?.reason ?? result.reason) : undefined,
     kind: cause?.kind,
-    reason: cause?.reason,
+    reason: verdict === 'unknown' ? describeAmbiguity(outcome) : cause?.reason,
     partition: violation?.partition,
     culprit: violation && described(violation.index),
     involved: violation?.operations.map(described),
@@ -177,6 +186,9 @@ export function outcomeJson(
         to: lineAt(each.to),
       })),
     })),
-    warnings: warnings.length === 0 ? undefined : warnings,
+    warnings:
+      warnings.length === 0
+        ? undefined
+        : warnings.map(({ line, lastLine, message }) => ({ line, lastLine, message })),
   };
 }

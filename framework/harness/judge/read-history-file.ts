@@ -34,11 +34,15 @@ export function readHistoryFile(
 ): History & { readonly model: AnyModel } {
   if (format !== 'jsonl') return { ...parseAnnotatedHistory(file.chunks, format, model), model };
   const mayBePlain = !isChosen && mayBePlainStore(file.start, model);
-  return readRecorded(file, mayBePlain ? undefined : model, (chunks, maySift) => {
+  return readRecorded(file, mayBePlain ? undefined : model, (chunks, pass) => {
     const seen: string[] = [];
     const plain = mayBePlain ? plainStoreOf(chunks, seen) : undefined;
-    if (plain !== undefined) return { ...plain.parse(hasInitial), model: plain.model };
+    if (plain !== undefined)
+      return { ...plain.parse(hasInitial, pass === 'second'), model: plain.model };
     const lines = startingWith(seen, chunks);
-    return { ...(maySift && sift ? sift(lines) : parseAnnotatedJsonl(lines, model)), model };
+    return {
+      ...(pass === 'only' && sift ? sift(lines) : parseAnnotatedJsonl(lines, model)),
+      model,
+    };
   });
 }

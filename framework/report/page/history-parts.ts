@@ -14,7 +14,7 @@ export interface HistoryAbout {
   readonly undecided?: string;
   /** Describes the results that the verdict does not cover, if there are any. */
   readonly unchecked?: string;
-  /** True if `remarks` has a warning of the checker. */
+  /** True if `remarks` has a warning. */
   readonly hasWarnings?: boolean | undefined;
   /** Number of steps of the general search, or 0 if an exact algorithm decided everything. */
   readonly steps: number;

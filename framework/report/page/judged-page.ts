@@ -8,11 +8,15 @@ import {
   type HistoryWarning,
   type Operation,
 } from '../../../porcupine-ts/index.ts';
+import { withoutGuesses } from '../../../porcupine-ts/reading/weak-guess.ts';
 import { type HistoryOutcome, isTransactional, lineOf } from '../../harness/judge/check-history.ts';
 import {
+  describeAmbiguity,
+  describeReading,
   describeStrongestLevel,
   describeUnknown,
   describeWarning,
+  doubtsIn,
   uncheckedWarnings,
 } from '../../harness/judge/history-messages.ts';
 import type { HistoryLevelsAbout } from './history-parts.ts';
@@ -58,7 +62,7 @@ export function judgedPage(judged: PicturedHistory, file: string): (textMax: num
     verdict,
     ...(undecided === undefined ? {} : { undecided }),
     ...(unchecked && { unchecked: unchecked.message }),
-    hasWarnings: (result.warnings ?? judged.levels?.warnings) !== undefined,
+    hasWarnings: doubtsIn(judged.warnings).length > 0,
     steps: result.steps,
     remarks: remarksOf(judged, pictured),
     levels: levelsAbout(judged),
@@ -96,14 +100,21 @@ function verbose({
     return { ...result, parts: [{ ...part, ...(violation && { violation }) }] };
   }
   const maxSteps = { ok: undefined, illegal: steps + MORE_STEPS, unknown: steps }[verdict];
-  return checkOperations(model, history, { algorithm, verbose: true, maxSteps });
+  // The page draws the first reading of the file.
+  return checkOperations(model, withoutGuesses(history), { algorithm, verbose: true, maxSteps });
 }
 
 function remarksOf(
-  { verdict, requested, model, warnings }: PicturedHistory,
+  judged: PicturedHistory,
   { parts = [] }: CheckResult<unknown, unknown>,
 ): string[] {
-  const remarks = warnings.slice(0, MAX_WARNINGS).map(describeWarning);
+  const { verdict, requested, model } = judged;
+  const warnings = doubtsIn(judged.warnings);
+  const remarks = [
+    describeAmbiguity(judged),
+    describeReading(judged.warnings),
+    ...warnings.slice(0, MAX_WARNINGS).map((one) => `warning: ${describeWarning(one)}`),
+  ].filter((text) => text !== undefined);
   if (warnings.length > MAX_WARNINGS)
     remarks.push(`There are ${warnings.length - MAX_WARNINGS} more warnings.`);
   if (requested !== 'linearizable' && !isTransactional(model)) {

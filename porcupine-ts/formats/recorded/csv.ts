@@ -88,7 +88,7 @@ function countLineFeeds(text: string): number {
   return count;
 }
 
-/** Turns each run of empty lines into one quoted cell, because Papa Parse makes an array per row. */
+/** Turns each run of empty lines into one quoted cell, since Papa Parse makes an array per row. */
 function withBlankRowsJoined(text: string, delimiter: string): string {
   if (!/\n *\n/.test(text)) return text;
   const pattern = new RegExp(`(?<![^${delimiter}\\n])${QUOTED}|\\n([ \\n]+)(?=\\n)`, 'g');

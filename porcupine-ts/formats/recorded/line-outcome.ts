@@ -2,7 +2,9 @@
 import { shown } from '../../model/excerpt.ts';
 import { isRecord } from '../../model/shape.ts';
 import { failureIn } from '../../reading/reported-failure.ts';
+import { NO_REPLY, type SetAsideReads } from '../file-warnings.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
+import { type Entry, type GuessedFile, signsOf } from './outcome-signs.ts';
 import {
   flagNamed,
   flagOf,
@@ -12,32 +14,19 @@ import {
   outcomeOfWord,
   SUCCESS_FLAG,
 } from './outcomes.ts';
-import type { StoreOperations } from './store-operations.ts';
-import type { Fields, Line, Row, Survey } from './survey.ts';
-
-type Entry = readonly [name: string, value: unknown];
-
-/** The largest 64-bit integers, which are the usual return time of an operation that timed out. */
-const NEVER = new Set([2 ** 63, 2 ** 64]);
+import type { Fields, Line, Row } from './survey.ts';
 
 /** The return times that a recorder leaves in an operation that never returned. */
 const UNSET = new Set<unknown>([0, -1, '0001-01-01T00:00:00Z']);
 
-/** Matches an error after which a request may still take effect. */
-const NO_REPLY = /timed?.?out|deadline|maybe|cancel|reset|broken pipe|\bEOF/i;
-
 const MEANINGS = { failed: 'no effect', pending: 'pending', absent: 'an absent key' };
 
 /** The facts about a whole file on which the outcomes of its lines depend. */
-export interface RecordedFile {
-  readonly survey: Survey;
-  /** Undefined for a user's model. */
-  readonly store: StoreOperations | undefined;
+export interface RecordedFile extends GuessedFile {
   readonly isForeign: boolean;
-  /** The fields that are flags, such as `found` or `ok`. */
-  readonly flags: readonly string[];
   /** Receives a phrase for each interpretation, such as `"info" as pending`. */
   readonly readings: Set<string>;
+  readonly setAside: SetAsideReads;
 }
 
 /**
@@ -46,7 +35,7 @@ export interface RecordedFile {
  * @param isLoose - true if the result may follow the conventions of other recorders
  */
 export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boolean): Outcome {
-  const { survey, store, isForeign, flags, readings } = file;
+  const { survey, store, isForeign, readings } = file;
   const { fields } = row;
   const { outcome: outcomeName } = survey.mapping;
   const found = new Map<Outcome, string>();
@@ -56,25 +45,26 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   };
   const report = (outcome: Exclude<Outcome, 'ok'>): Outcome => {
     readings.add(`${found.get(outcome)} as ${MEANINGS[outcome]}`);
+    const isSetAside = outcome !== 'absent' && store?.isRead(row) === true;
+    if (isSetAside && errors[0]) file.setAside.add(row.line, errors[0][1]);
     return outcome;
   };
   const { output, call, return: end } = line;
   const nested = isRecord(output) && store !== undefined ? output : {};
-  const outer = [...flags, ...ERROR_FIELDS].map((name): Entry => [name, fields[name]]);
+  const outer = [...file.flags, ...ERROR_FIELDS].map((name): Entry => [name, fields[name]]);
   const entries = [...outer, ...Object.entries(nested)];
   const isPut = store?.isPut(row) === true;
   const returnsFlag = store?.returnsFlag(line) === true;
   const meaningOf = isPut && store.isPlain ? outcomeOfPut : outcomeOfWord;
 
+  const errors = entries.filter(isError);
+  const { hasOutcome, flags: certain, isNever } = signsOf(file, row, line, entries);
   const words = [
-    ...(outcomeName === undefined ? [] : [fields[outcomeName]]),
+    ...(hasOutcome ? [fields[outcomeName!]] : []),
     ...(isLoose ? [nested[outcomeIn(nested)], store?.statusIn(line)] : []),
   ].filter((word) => (word ?? '') !== '');
   for (const word of words) note(shown(word), meaningOf(word));
-  for (const flag of flagsFor('pending', entries, file, line)) note(flag, 'pending');
-  const errors = entries.filter(
-    ([name, error]) => ERROR_FIELDS.includes(name) && failureIn({ error }, {}) !== undefined,
-  );
+  for (const flag of flagsFor('pending', certain, file, line)) note(flag, 'pending');
   for (const [name, error] of errors) {
     const isFailed = found.has('failed');
     const isInterpreted = store?.isPlain === true && (isFailed ? store.isRead(row) : isForeign);
@@ -88,7 +78,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   }
   if (found.has('failed') && end == null) note('a failure without a return time', 'pending');
   const isUnset = isForeign && UNSET.has(end) && !(Number(call) <= Number(end));
-  if (isUnset || NEVER.has(Number(end))) note(`the return time ${String(end)}`, 'pending');
+  if (isUnset || isNever) note(`the return time ${String(end)}`, 'pending');
   if (found.has('pending')) return report('pending');
   if (found.has('failed') && store?.hasRejection(line, isForeign) !== true) return report('failed');
 
@@ -109,10 +99,9 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     unclear.length > 0 ||
     entries.some(isFalseSuccess) ||
     errors.some(([, error]) => meaningOf(error) !== 'absent');
-  if (!isPut && !hasFailed && end != null) {
-    for (const flag of flagsFor('absent', entries, file, line)) note(flag, 'absent');
-    for (const flag of omittedFound(file, fields)) note(flag, 'absent');
-  }
+  if (!isPut && !hasFailed && end != null)
+    for (const flag of [...flagsFor('absent', entries, file, line), ...omittedFound(file, fields)])
+      note(flag, 'absent');
   return found.has('absent') ? report('absent') : 'ok';
 }
 
@@ -131,7 +120,7 @@ function flagsFor(outcome: Outcome, entries: Entry[], file: RecordedFile, line: 
     return isSet ? `${shown(name)}: ${shown(value)}` : [];
   });
   // In Faultlab's format, `output` is the result. Another recorder may leave an old value there.
-  if (file.isForeign || file.store?.hasReadWritten(line) !== true) return flags;
+  if ((file.isForeign && !file.isOwn) || file.store?.hasReadWritten(line) !== true) return flags;
   for (const flag of flags) file.readings.add(`a value as a result despite ${flag}`);
   return [];
 }
@@ -142,6 +131,10 @@ function unclearProblem(text: string, outcomeName: string = 'outcome'): string {
     `Write ${shown(outcomeName)}: "ok" if it did, "fail" if it did not, ` +
     'or "unknown" if it may have'
   );
+}
+
+function isError([name, error]: Entry): boolean {
+  return ERROR_FIELDS.includes(name) && failureIn({ error }, {}) !== undefined;
 }
 
 function isFalseSuccess([name, value]: Entry): boolean {

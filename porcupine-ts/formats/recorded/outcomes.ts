@@ -1,4 +1,5 @@
 /** The words and flags with which recorders say how an operation has ended. */
+import { shown } from '../../model/excerpt.ts';
 import { failureIn } from '../../reading/reported-failure.ts';
 import { simplified } from './field-names.ts';
 
@@ -63,11 +64,27 @@ export function flagNamed(name: string): { value: boolean; outcome: Outcome } | 
 
 /** Returns true if the name or the value of a field suggests a result or an outcome. */
 export function mayBeResult(name: string, value: unknown): boolean {
-  if ((value ?? '') === '') return false;
+  return (value ?? '') !== '' && (isResultName(name) || mayBeOutcome(value));
+}
+
+/** Returns true if the name of a field suggests a result or an outcome. */
+export function isResultName(name: string): boolean {
+  return RESULT_NAME.test(simplified(name));
+}
+
+/** Returns true for a flag, and for a word or an object that may report a failure. */
+export function mayBeOutcome(value: unknown): boolean {
   return (
-    RESULT_NAME.test(simplified(name)) ||
     typeof value === 'boolean' ||
     (outcomeOfWord(value) ?? 'ok') !== 'ok' ||
     failureIn(value, {}) !== undefined
+  );
+}
+
+/** Returns the warning about an unread field for which {@link mayBeResult} is true. */
+export function unreadResultProblem(name: string): string {
+  return (
+    `the field ${shown(name)} was not read. If it holds the result, name it "output". If it ` +
+    'holds the outcome, name it "outcome", with the values "ok", "fail" and "unknown"'
   );
 }

@@ -353,6 +353,8 @@ test.each([
   [`${HEADER}\n1,0,5,put,k,a,,x\n`, 'line 2: column 8 has the value "x" but no name'],
   [`${HEADER},op\n`, 'line 1: two columns have the name "op"'],
   [`${HEADER}\n1,0,5,put,k,"a,\n`, 'line 2: a quoted cell is not closed'],
+  [`${HEADER}\n\n\n1,0,5,put,k,"a"b",\n`, 'line 4: a quoted cell has text after its closing quote'],
+  [jsonl([{ proc: 1, t0: 1, op: 'get' }]), 'use a pipe: jq'],
 ])('an unclear file is refused: %#', (text, message) => {
   expect(() => check(text)).toThrow(message);
 });
@@ -373,6 +375,15 @@ describe('a table', () => {
   test('keeps its lines after a cell with a line break', () => {
     const history = parseHistory(table('x').replace('007', '"a\nb"'), 'jsonl', register);
     expect(history).toMatchObject([{ input: { value: 'a\nb' } }, { metadata: { line: 4 } }]);
+  });
+
+  test('keeps its lines after blank ones, which count towards the limit', () => {
+    const text = `title\n\n${table('x').replace('007,\n', '"a\n\n\nb",\n\n \n\n')}\n\n`;
+    expect(parseHistory(text, 'jsonl', register)).toMatchObject([
+      { input: { value: 'a\n\n\nb' }, metadata: { line: 4 } },
+      { metadata: { line: 11 } },
+    ]);
+    expect(() => check(HEADER + '\n'.repeat(2_000_001))).toThrow('more than 2000000 lines');
   });
 
   test('may have versions', () => {
@@ -449,6 +460,9 @@ test.each([
   ['1,0,1,append,k,a ,\n1,2,3,append,k,b,\n1,4,5,get,k,,a b', 'ok'],
   ['1,0,1,put,k,"a ",\n1,2,3,get,k,,a', 'illegal'],
   ['1, 0, 1, put, k, a  ,\n1, 2, 3, get, k,    , a', 'ok'],
+  ['1, 0, 1, "put", k, "a, ""b""" ,\n1,2,3,get,"k",,"a, ""b"""', 'ok'],
+  ['1, 0, 1, put, k, "a ",\n1, 2, 3, get, k, , a', 'illegal'],
+  ['1, 0, 1, put, k, "a" b,\n1, 2, 3, get, k, , "a" b', 'ok'],
 ])('spaces in %j count unless they pad the table', (rows, verdict) => {
   expect(check(`${HEADER}\n${rows}`).verdict).toBe(verdict);
 });
@@ -476,6 +490,19 @@ test.each([{ response: 200 }, { read: 'quorum' }])('%j on each line is not the r
     check(flat(put('a', more), put('b', more), get(undefined, { value, ...more })));
   expect([checked('b').verdict, checked('a').verdict]).toEqual(['ok', 'illegal']);
   expect(checked('b').notes).toContain('was not read');
+});
+
+test.each([
+  [{ node: 's0', latency: 3 }, 'only'],
+  [{ node: 'timeout' }, 'first'],
+  [{ got: 1 }, 'first'],
+])('a flat file with the extra fields %j is read in the %s pass', (more, expected) => {
+  const passes: string[] = [];
+  readRecorded(openRecorded(flat(put('a', more))), undefined, (_lines, pass) => {
+    passes.push(pass);
+    return { history: [], annotations: [] };
+  });
+  expect(passes).toEqual([expected]);
 });
 
 test('a log level is not an outcome', () => {

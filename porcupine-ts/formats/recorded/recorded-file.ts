@@ -9,27 +9,33 @@ import { builtInOf } from '../../model/built-in.ts';
 import { shown } from '../../model/excerpt.ts';
 import type { AnyModel } from '../../model/model.ts';
 import { isRecord } from '../../model/shape.ts';
+import { fileLineOf, withGuesses } from '../../reading/weak-guess.ts';
 import type { AnnotatedHistory, HistoryWarning } from '../annotated-history.ts';
 import { isAnnotationLine } from '../annotation-line.ts';
-import type { HistoryLineMetadata } from '../history-line.ts';
-import { fieldsNote, JsonLine } from '../json-fields.ts';
+import { fieldsNote, JsonLine, LAYOUT_ADVICE } from '../json-fields.ts';
 import { listAsLines } from '../json-list.ts';
 import { isHeader } from '../jsonl.ts';
 import { isNestedDeeper, MAX_DEPTH } from '../limits.ts';
 import { type Lines, numberedLines, startingWith } from '../lines.ts';
 import { tableAsLines } from './csv.ts';
+import { Guesses } from './guesses.ts';
+import { extraFieldWarnings, formOf, hasOwnNames } from './own-form.ts';
 import { LineRewriter } from './rewrite-lines.ts';
-import { STORE_OPERATIONS } from './store-operations.ts';
 import type { Row, ValueContext } from './survey.ts';
 
 type History = AnnotatedHistory<unknown, unknown>;
 
-/** Parses lines with Faultlab's names. If `maySift` is false, it must return every operation. */
-type LinesReader<T> = (lines: IterableIterator<string>, maySift: boolean) => T;
+/**
+ * Parses lines with Faultlab's names. It may leave out linearizable keys only in the `only` pass
+ * over a file, and must not refuse the `second` reading of a file for failing the check.
+ */
+type LinesReader<T> = (lines: IterableIterator<string>, pass: 'only' | 'first' | 'second') => T;
 
-/** The fields of a flat operation, and of its output, that the default models read. */
-const OWN_FIELDS = 'id client call return op key value version from to output error err'.split(' ');
-const BARE_OUTPUT = /"output"\s*:\s*[^\s{]/;
+/** The lines of a file under Faultlab's names, and the record of how they were read. */
+interface Rewritten {
+  readonly text: string;
+  readonly rewriter: LineRewriter;
+}
 
 /** A history with one JSON object per line. */
 export interface OpenedFile extends ValueContext {
@@ -48,9 +54,12 @@ export interface OpenedFile extends ValueContext {
 export function openRecorded(text: Lines): OpenedFile {
   const rest = (typeof text === 'string' ? [text] : text)[Symbol.iterator]();
   let start = '';
+  let filled = '';
   for (let next = rest.next(); next.done !== true; next = rest.next()) {
     start += next.value;
-    if (start.trim().includes('\n')) break;
+    // One newline stands for a run of blank lines, which would otherwise be scanned per chunk.
+    filled += next.value.trim() === '' ? '\n' : next.value;
+    if (filled.trim().includes('\n')) break;
   }
   const chunks = startingWith([start], { [Symbol.iterator]: () => rest });
   const whole = (lines: string, warnings: readonly HistoryWarning[] = []): OpenedFile => ({
@@ -94,36 +103,65 @@ function readMapped<T extends History>(
   const seen: string[] = [];
   const first = firstOperation(chunks, seen);
   if (first === undefined || (isGeneral(first) && !isTable))
-    return read(startingWith(seen, chunks), true);
+    return read(startingWith(seen, chunks), 'only');
   for (const chunk of chunks) seen.push(chunk);
-  const hasOwnNames = ['client', 'call', 'op'].every((name) => first.has(name));
-  if (hasOwnNames && !isTable && !seen.some(foreignTextOf(model))) return read(drained(seen), true);
+  const form = isTable ? 'other' : formOf(first, seen, model);
+  if (form === 'own') return read(drained(seen), 'only');
+  try {
+    if (form === 'extended')
+      return withWarnings(read(seen.values(), 'only'), extraFieldWarnings(first, model));
+  } catch (error) {
+    // Rewriting also accepts a few loose forms, such as a number as a key.
+    if (!(error instanceof HistoryError)) throw error;
+  }
+  try {
+    return readRewritten(seen, model, { isTable, initial }, read);
+  } catch (error) {
+    const isLayout = error instanceof HistoryError && !isTable && !hasOwnNames(first);
+    if (isLayout && !error.message.endsWith(LAYOUT_ADVICE)) error.message += `. ${LAYOUT_ADVICE}`;
+    throw error;
+  }
+}
 
-  const { text, rewriter } = rewritten(seen, model, { isTable, initial });
+function readRewritten<T extends History>(
+  chunks: readonly string[],
+  model: AnyModel | undefined,
+  context: Required<ValueContext>,
+  read: LinesReader<T>,
+): T {
+  const readPass = ({ text, rewriter }: Rewritten, pass: 'first' | 'second'): T =>
+    withoutResults(
+      withFailed(read([text].values(), pass), rewriter.failedLines),
+      rewriter.omittedLines,
+    );
+  const guesses = new Guesses(false);
+  const { text, rewriter } = rewritten(chunks, model, context, guesses);
   const doubts = rewriter.doubts.list();
   const [doubt] = doubts;
   const asItIs = (refusal: unknown): T => {
     if (rewriter.isForeign) throw refusal;
     try {
-      return read(seen.values(), false);
+      return read(chunks.values(), 'first');
     } catch (error) {
       throw error instanceof HistoryError ? refusal : error;
     }
   };
   const unmapped = doubt && asItIs(new HistoryError(doubt.message, { line: doubt.line }));
   try {
-    const result = withFailed(read([text].values(), false), rewriter.failedLines);
-    return withWarnings(result, [...rewriter.warnings(), ...doubts]);
+    const result = readPass({ text, rewriter }, 'first');
+    const readAgain = (): History['history'] =>
+      readPass(rewritten(chunks, model, context, new Guesses(true)), 'second').history;
+    const history = withGuesses(result.history, guesses.list(rewriter.failedLines, readAgain));
+    return withWarnings({ ...result, history }, [...rewriter.warnings(), ...doubts]);
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const message = `the check renamed no field, because that gives an error (${error.message})`;
     const [summary] = rewriter.warnings();
-    const { line = first.number } = error;
+    const { line = firstOperation(chunks.values(), [])!.number } = error;
     // The reader has seen the rewritten line, whose fields the user would not recognize.
     const problem = error.message.replace(fieldsNote(lineIn([text], line)), '');
-    const reading =
-      summary === undefined || summary.line !== undefined ? '' : ` (${summary.message})`;
-    error.message = problem + fieldsNote(lineIn(seen, line)) + reading;
+    const reading = summary?.isDescription === true ? ` (${summary.message})` : '';
+    error.message = problem + fieldsNote(lineIn(chunks, line)) + reading;
     return withWarnings(unmapped ?? asItIs(error), [{ line, message }, ...doubts]);
   }
 }
@@ -153,32 +191,6 @@ function* drained(chunks: string[]): Generator<string, void> {
   while (chunks.length > 0) yield chunks.pop()!;
 }
 
-/**
- * Returns a quick test for text that may need rewriting: a field or operation that the model does
- * not have, the largest 64-bit integer, or a read with both a value and a bare output.
- */
-function foreignTextOf(model: AnyModel | undefined): (chunk: string) => boolean {
-  const shapes = model && builtInOf(model)?.shapes;
-  const fields = Object.values(shapes ?? {}).flatMap(({ input, output }) =>
-    Object.keys({ ...input, ...output }).filter((name) => name !== 'ok'),
-  );
-  const names = [...OWN_FIELDS, ...fields].join('|');
-  const operations = (shapes ? Object.keys(shapes) : STORE_OPERATIONS).join('|');
-  const foreign = new RegExp(
-    String.raw`[{,]\s*"(?!(?:${names})"|(?<="output":\s?\{")ok")[^"]*"\s*:` +
-      String.raw`|"op"\s*:(?!\s*"(?:${operations})")` +
-      String.raw`|"return"\s*:\s*"?(?:9\.?22337203685477|1\.?84467440737095)`,
-  );
-  const isAmbiguousRead = (line: string): boolean =>
-    /"(?:read|get)"/.test(line) && /"value"\s*:(?!\s*null)/.test(line) && BARE_OUTPUT.test(line);
-  const hasCasInStore = (chunk: string): boolean =>
-    chunk.includes('"cas"') && /"op"\s*:\s*"(?:get|put)"/.test(chunk);
-  return (chunk) =>
-    foreign.test(chunk) ||
-    hasCasInStore(chunk) ||
-    (BARE_OUTPUT.test(chunk) && chunk.split(/[\r\n]/).some(isAmbiguousRead));
-}
-
 function lineIn(chunks: readonly string[], number: number): JsonLine | undefined {
   for (const line of numberedLines(chunks)) if (line.number === number) return new JsonLine(line);
   return undefined;
@@ -188,7 +200,8 @@ function rewritten(
   chunks: readonly string[],
   model: AnyModel | undefined,
   context: Required<ValueContext>,
-): { text: string; rewriter: LineRewriter } {
+  guesses: Guesses,
+): Rewritten {
   const isBuiltIn = model === undefined || builtInOf(model) !== undefined;
   const lines: string[] = [];
   const rows: Row[] = [];
@@ -210,7 +223,7 @@ function rewritten(
     );
     if (twice !== undefined) conflicts.push([line.number, twice]);
   }
-  const rewriter = new LineRewriter(rows, model, context);
+  const rewriter = new LineRewriter(rows, model, context, guesses);
   for (const [line, name] of conflicts) {
     const problem = `the line and its "input" have different values for ${shown(name)}`;
     rewriter.doubts.add(line, `${problem}. If one of them is the result, name it "output"`);
@@ -228,12 +241,20 @@ function withWarnings<T extends History>(result: T, first: readonly HistoryWarni
 /** Moves the operations on some lines from the history to its failed operations. */
 function withFailed<T extends History>(result: T, lines: ReadonlySet<number>): T {
   if (lines.size === 0) return result;
-  const hasFailed = ({ metadata }: Operation<unknown, unknown>): boolean =>
-    lines.has((metadata as HistoryLineMetadata | undefined)?.line ?? 0);
+  const hasFailed = (one: Operation<unknown, unknown>): boolean => lines.has(fileLineOf(one)!);
   const { history, failed = [] } = result;
   return {
     ...result,
     history: history.filter((one) => !hasFailed(one)),
     failed: [...failed, ...history.filter(hasFailed)],
   };
+}
+
+/** Removes the results of the operations on some lines. */
+function withoutResults<T extends History>(result: T, lines: ReadonlySet<number>): T {
+  if (lines.size === 0) return result;
+  const history = result.history.map((one) =>
+    lines.has(fileLineOf(one)!) ? { ...one, output: undefined } : one,
+  );
+  return { ...result, history };
 }

@@ -5,9 +5,11 @@ import type { AnyModel } from '../../model/model.ts';
 import { isRecord, type Shapes } from '../../model/shape.ts';
 import { failureIn, FILE_ADVICE } from '../../reading/reported-failure.ts';
 import type { HistoryWarning } from '../annotated-history.ts';
-import { ERROR_FIELDS } from '../flat-kv-line.ts';
+import { possibleKeyWarnings, SetAsideReads } from '../file-warnings.ts';
+import { ERROR_FIELDS, unknownField } from '../flat-kv-line.ts';
 import { parseIsoTime } from '../iso-time.ts';
 import { type Mapping, type Role, ROLES } from './field-names.ts';
+import type { Guesses, ResultGuess } from './guesses.ts';
 import { outcomeOf, type RecordedFile } from './line-outcome.ts';
 import {
   flagNamed,
@@ -17,6 +19,7 @@ import {
   outcomeIn,
   outcomeOfWord,
   SUCCESS_FLAG,
+  unreadResultProblem,
 } from './outcomes.ts';
 import { isResultField, StoreOperations } from './store-operations.ts';
 import {
@@ -34,12 +37,19 @@ import {
 export class LineRewriter implements RecordedFile {
   /** The lines of the operations that had no effect. They are rewritten as pending operations. */
   readonly failedLines: Set<number> = new Set();
+  /** The lines of the reads without a value. They get a placeholder as their result. */
+  readonly omittedLines: Set<number> = new Set();
   readonly doubts: Remarks;
   /**
    * True if the file cannot be read as flat operations. Conventions that would change the meaning
    * of a flat operation, such as `NotFound` for an absent key, apply only to such a file.
    */
   readonly isForeign: boolean;
+  /**
+   * True if the file has Faultlab's names. Unlike `isForeign`, this does not depend on whether the
+   * model calls a put a write.
+   */
+  readonly isOwn: boolean;
   readonly survey: Survey;
   private readonly mapping: Mapping;
   private readonly shapes: Shapes | undefined;
@@ -48,18 +58,28 @@ export class LineRewriter implements RecordedFile {
   /** The fields that are passed on under their own names. */
   private readonly kept: readonly string[];
   private readonly unread: readonly string[];
-  /** An unread field that may hold the key, in a file without keys. */
-  private readonly possibleKey: string | undefined;
+  /** The warnings about unread fields that may hold the key, in a file without keys. */
+  private readonly possibleKeys: readonly HistoryWarning[] = [];
+  /** True if the key is a field `k` with numbers, in a file that could do without a key. */
+  private readonly isKeyGuessed: boolean = false;
   readonly flags: readonly string[];
   /** The interpretations of values, such as `"set" as put`. */
   readonly readings: Set<string> = new Set();
-  private readonly remarks = new Remarks();
+  readonly remarks: Remarks = new Remarks();
+  readonly guesses: Guesses;
+  readonly setAside: SetAsideReads = new SetAsideReads();
 
   /**
    * @param model - undefined if a built-in model will be chosen for the rewritten lines
    * @throws HistoryError if no field has a necessary role
    */
-  constructor(rows: readonly Row[], model: AnyModel | undefined, context: Required<ValueContext>) {
+  constructor(
+    rows: readonly Row[],
+    model: AnyModel | undefined,
+    context: Required<ValueContext>,
+    guesses: Guesses,
+  ) {
+    this.guesses = guesses;
     this.shapes = model && builtInOf(model)?.shapes;
     const isBuiltIn = model === undefined || this.shapes !== undefined;
     const survey = (this.survey = new Survey(rows, isBuiltIn));
@@ -68,13 +88,17 @@ export class LineRewriter implements RecordedFile {
     if (isBuiltIn) this.store = new StoreOperations(rows, mapping, model, context, this.readings);
     const needed: Role[] = isBuiltIn ? ['client', 'call', 'op'] : ['client', 'call'];
     const isRenamed = (role: Role): boolean => (mapping[role] ?? role) !== role;
-    this.isForeign =
+    const hasOtherFields =
       context.isTable ||
       needed.some((role) => mapping[role] !== role) ||
       rows.some(({ fields }) => fields['status'] != null || parseIsoTime(fields['call'])) ||
-      (this.store?.hasOtherNames ??
-        (isRenamed('return') || isRenamed('output') || rows.some(hasBareOutput))) ||
       (isBuiltIn && rows.some(({ input }) => input?.['op'] !== undefined));
+    this.isForeign =
+      hasOtherFields ||
+      (this.store?.hasOtherNames ??
+        (isRenamed('return') || isRenamed('output') || rows.some(hasBareOutput)));
+    const hasOwnOperations = !this.isForeign || this.store?.hasUsualNames === true;
+    this.isOwn = !hasOtherFields && !isRenamed('return') && hasOwnOperations;
     if (this.doubts.list().length === 0) {
       if (mapping.call === undefined) throw survey.missing('call', 'the time of the call');
       if (mapping.return === undefined && this.isForeign)
@@ -105,7 +129,9 @@ export class LineRewriter implements RecordedFile {
     if (this.store === undefined) return;
     if (this.isForeign && this.store.isVersioned && mapping.version !== undefined)
       this.readings.add(`the ${shown(mapping.version)} of a put as the version that it expects`);
-    this.possibleKey = mapping.key === undefined ? this.unread.find(mayBeKey) : undefined;
+    if (mapping.key === undefined) this.possibleKeys = this.keyWarnings(rows, model);
+    else if (this.isOwn && !this.store.hasStrings && /^k$/i.test(mapping.key))
+      this.isKeyGuessed = survey.valuesOf(mapping.key).every((key) => typeof key === 'number');
     for (const name of this.flags) if (SUCCESS_FLAG.test(name)) this.warnOfOmitted(name, rows);
   }
 
@@ -128,10 +154,7 @@ export class LineRewriter implements RecordedFile {
     const isLoose = this.isForeign || (this.mapping.output ?? 'output') !== 'output';
     const isInlineSafe = !this.warnOfUnread(row, line['output'], isLoose);
     this.store.readInput(line, number, this.doubts);
-    if (this.possibleKey !== undefined && line['op'] === 'put') {
-      const problem = `the field ${shown(this.possibleKey)} was not read`;
-      this.remarks.add(number, `${problem}. If it holds the key, name it "key"`);
-    }
+    if (this.isKeyGuessed) this.guesses.add('numberedKey', number, this.mapping.key!);
     const outcome = outcomeOf(this, row, line, isLoose);
     if (outcome === 'failed') this.failedLines.add(number);
     if (outcome === 'failed' || outcome === 'pending')
@@ -145,6 +168,7 @@ export class LineRewriter implements RecordedFile {
       isInlineSafe,
       success: flag === undefined ? isConfirmed || undefined : flagOf(fields[flag]),
       warn: (message) => this.remarks.add(number, message),
+      guess: (kind) => this.guessResult(kind, row),
     });
     return line;
   }
@@ -162,8 +186,41 @@ export class LineRewriter implements RecordedFile {
       ...(this.mapping.client === undefined ? ['counted each line as its own client'] : []),
       ...(this.isForeign && this.unread.length > 0 ? [`ignored ${shownNames(this.unread)}`] : []),
     ];
-    const summary = sentences.length > 0 ? [{ message: `the check ${sentences.join('; ')}` }] : [];
-    return [...summary, ...this.remarks.list()];
+    const summary = { message: `the check ${sentences.join('; ')}`, isDescription: true };
+    return [
+      ...(sentences.length > 0 ? [summary] : []),
+      ...this.possibleKeys,
+      ...this.remarks.list(),
+      ...this.setAside.warnings(),
+    ];
+  }
+
+  /** Records a guess if it is weak in this file. Returns true to take the second reading. */
+  private guessResult(kind: ResultGuess, { line, fields }: Row): boolean {
+    const { value = 'value', output } = this.mapping;
+    const isRenamed = (output ?? 'output') !== 'output';
+    if (kind === 'expectedValue') return this.guesses.add(kind, line, value);
+    if (kind === 'otherResult')
+      return this.isOwn && isRenamed && value === 'value' && this.guesses.add(kind, line, output!);
+    // In Faultlab's own format, a missing output means that the result is not checked.
+    if (this.isOwn && !isRenamed && value === 'value') return false;
+    if (failureIn(fields, {}) !== undefined) return false;
+    this.guesses.add(kind, line, output ?? value);
+    this.omittedLines.add(line);
+    return true;
+  }
+
+  /** Returns the warnings about unread fields that could be the key. */
+  private keyWarnings(rows: readonly Row[], model: AnyModel | undefined): HistoryWarning[] {
+    if (this.shapes && !Object.values(this.shapes).some(({ input }) => 'key' in input)) return [];
+    // The reader that chooses a model for reads and writes has its own warning for one field.
+    const isChosen = model === undefined && !this.store!.isStore;
+    const named = isChosen && unknownField(Object.fromEntries(this.kept.map((one) => [one, 0])));
+    return possibleKeyWarnings(
+      rows,
+      this.unread.filter((name) => name !== named),
+      ({ line, fields, input }, name) => ({ line, value: input?.[name] ?? fields[name] }),
+    );
   }
 
   /** Warns if a flag such as `ok` is true or missing, because Go can omit a false flag. */
@@ -197,20 +254,14 @@ export class LineRewriter implements RecordedFile {
       ...this.unread.filter((name) => mayBeResult(name, fields[name])),
       ...inner.filter((one) => mayBeResult(...one)).map(([name]) => `output.${name}`),
     ];
-    for (const name of names) {
-      this.remarks.add(
-        number,
-        `the field ${shown(name)} was not read. If it holds the result, name it "output". If it ` +
-          'holds the outcome, name it "outcome", with the values "ok", "fail" and "unknown"',
-      );
-    }
+    for (const name of names) this.remarks.add(number, unreadResultProblem(name));
     return names.length > 0;
   }
 
   /** Returns a line for a user's model, for which every field without a role is an argument. */
   private forOwnModel(row: Row, line: Line): Line {
     const { fields, input: nested, line: number } = row;
-    const { client, call, return: end, op } = line;
+    const { call, return: end, op } = line;
     // Only the model knows whether a word such as "found" is the result.
     const result = this.mapping.outcome?.match(/^result$/i)?.[0];
     const output = fields[this.mapping.output ?? result ?? 'output'];
@@ -241,7 +292,7 @@ export class LineRewriter implements RecordedFile {
       };
     // Only a general operation passes on an argument with a name such as `id` or `client`.
     const input = { op, ...Object.fromEntries(own), ...nested };
-    const start = { id: number, client, invoked: call, input };
+    const start = { id: number, client: line['client'], invoked: call, input };
     if (isPending) return { ...start, status: 'pending' };
     if (output === undefined) this.remarks.add(number, 'the operation has no result to check');
     const checked = isRecord(output)

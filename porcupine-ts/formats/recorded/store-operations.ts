@@ -7,6 +7,7 @@ import { stateOfKey } from '../../models/initial-state.ts';
 import { failureIn } from '../../reading/reported-failure.ts';
 import { ERROR_FIELDS } from '../flat-kv-line.ts';
 import type { Mapping } from './field-names.ts';
+import type { ResultGuess } from './guesses.ts';
 import { flagOf, outcomeOfWord } from './outcomes.ts';
 import {
   type Fields,
@@ -41,16 +42,23 @@ interface ResultContext {
   /** The value of a flag such as `ok`, or true if the line's outcome is a success. */
   readonly success: boolean | undefined;
   readonly warn: (message: string) => void;
+  /** Records a weak guess about the line. Returns true if the line gets the second reading. */
+  readonly guess: (kind: ResultGuess) => boolean;
 }
 
 /** Changes the lines of one file in place, after their fields have been renamed. */
 export class StoreOperations {
   /** True if the file has an operation under another name than the model's. */
   readonly hasOtherNames: boolean;
+  /** True if every operation has a name from {@link STORE_OPERATIONS}. */
+  readonly hasUsualNames: boolean;
   /** True for a key/value store or register without versions. */
   readonly isPlain: boolean;
   readonly isVersioned: boolean;
-  private readonly hasStrings: boolean;
+  /** True if the file has puts and gets, and false if it has the operations of registers. */
+  readonly isStore: boolean;
+  /** True if the model's keys and values must be strings. */
+  readonly hasStrings: boolean;
   /** The field that holds the operation. */
   private readonly op: string;
   private readonly shapes: Shapes | undefined;
@@ -63,6 +71,12 @@ export class StoreOperations {
   private readonly written: Set<unknown>;
   /** True if the reads have their results in `value`, and only a placeholder in `output`. */
   private readonly readsInline: boolean;
+  /** The results of the writes, which show the placeholder if a recorder writes every field. */
+  private readonly writeResults: ReadonlySet<unknown>;
+  /** True if some read has a `value` that is not empty. */
+  private readonly readsHaveValues: boolean;
+  /** True if some read has a value in either field. */
+  private readonly readsHaveResults: boolean;
 
   /** @param readings - receives a phrase for each interpretation, such as `"set" as put` */
   constructor(
@@ -97,7 +111,7 @@ export class StoreOperations {
       ((has('put') || has('set')) && writes.some(({ fields }) => fields[version] != null));
     this.isPlain = name === undefined ? !this.isVersioned : PLAIN_MODELS.includes(name);
     this.hasStrings = this.isVersioned || (name === undefined ? has('append') : name === 'append');
-    const isStore = !has('cas') && ['get', 'put', 'set', 'append'].some(has);
+    const isStore = (this.isStore = !has('cas') && ['get', 'put', 'set', 'append'].some(has));
     const known = this.shapes
       ? Object.keys(this.shapes)
       : isStore
@@ -113,6 +127,9 @@ export class StoreOperations {
       if (own !== undefined) this.operations.set(spelling, own);
     }
     this.hasOtherNames = [...this.operations].some(([spelling, own]) => spelling !== own);
+    this.hasUsualNames = [...spellings.keys()].every((one) =>
+      STORE_OPERATIONS.includes(String(one)),
+    );
     for (const row of writes) {
       const stored = nameOf(row) === 'cas' && to in row.fields ? to : value;
       if (DELETES.includes(nameOf(row))) this.deletedKeys.add(String(row.fields[key]));
@@ -125,6 +142,11 @@ export class StoreOperations {
       reads.some(
         (row) => Boolean(row.fields[value]) || (row.fields[value] === 0 && isAcknowledged(row)),
       );
+    this.writeResults = new Set(writes.map(({ fields }) => valueIn(fields[output])));
+    this.readsHaveValues = reads.some(({ fields }) => Boolean(fields[value]));
+    this.readsHaveResults =
+      this.readsHaveValues ||
+      reads.some(({ fields }) => !this.isPlaceholder(valueIn(fields[output])));
   }
 
   /** Gives a line the model's name for its operation, and the model's types for its arguments. */
@@ -194,6 +216,26 @@ export class StoreOperations {
     return errors.some((error) => error === 'ErrVersion' || error === 'ErrNoKey');
   }
 
+  /** Returns true if a line's `output` has an error that says what the store has done. */
+  hasOwnError(row: Row, { output }: Fields): boolean {
+    const error = isRecord(output) && ERROR_FIELDS.map((name) => output[name]).find(Boolean);
+    if (this.isVersioned) return /^(OK|ErrVersion|ErrNoKey|ErrMaybe)$/.test(String(error));
+    return this.isPlain && (error === 'OK' || (error === 'ErrNoKey' && this.isRead(row)));
+  }
+
+  /** Returns true if writes have this result too, so that it is probably a placeholder. */
+  isDefaultResult(output: unknown): boolean {
+    return this.writeResults.has(valueIn(output));
+  }
+
+  /** Returns true if a line could not be that of a completed operation, for lack of a result. */
+  lacksResult(row: Row, line: Fields): boolean {
+    if (line['output'] !== undefined) return false;
+    if (this.isVersioned || this.returnsFlag(line)) return true;
+    if (this.isRead(row)) return line['value'] === undefined;
+    return this.shapes?.[String(line['op'])]?.result !== undefined;
+  }
+
   /** Puts the result of a completed operation into `output`, in the form that the model expects. */
   readResult(line: Line, context: ResultContext): void {
     const { op, output } = line;
@@ -219,7 +261,8 @@ export class StoreOperations {
     }
   }
 
-  private readValue(line: Line, { isAbsent, isLoose, isInlineSafe, warn }: ResultContext): void {
+  private readValue(line: Line, context: ResultContext): void {
+    const { isAbsent, isLoose, isInlineSafe, warn, guess } = context;
     const { value, output } = line;
     const result = valueIn(output);
     const isBare = output !== undefined && !isRecord(output);
@@ -233,19 +276,36 @@ export class StoreOperations {
         ? isInlineSafe
         : hasOnlyStatus || (this.readsInline && (isBare || isLoose)));
     const hasBoth = isBare && value !== result && (isInline || Boolean(value));
-    // Other recorders commonly put the value of a read next to a status or an empty cell.
-    if (hasBoth && !(isInline && (hasOnlyStatus || this.isTable))) {
+    const hasEmptyResult = isInline && Boolean(value) && (result === null || result === '');
+    // Other recorders commonly put the value of a read next to a status.
+    if (hasEmptyResult || (hasBoth && !(isInline && (hasOnlyStatus || this.isTable)))) {
       warn(
         `the read has different values as its argument and its result, and the check took the ` +
           `${isInline ? 'argument' : 'result'} as the value that was read`,
       );
     }
+    const isWeak = hasEmptyResult && !this.isTable && !this.isDefaultResult(output);
+    const isExpected = isWeak && guess('expectedValue');
+    const hasTwo = !isInline && output !== undefined && value !== undefined && value !== result;
+    if (isExpected || (hasTwo && this.readsHaveValues && guess('otherResult'))) {
+      const second = isExpected ? result : value;
+      const isNone = second === null || (second === '' && !this.written.has(''));
+      line['output'] = { value: isNone ? (this.hasStrings ? '' : null) : second };
+      return;
+    }
     let read = isInline ? value : result;
     const isEmpty = read === '' && isLoose && this.isPlain && !this.written.has('');
     const isWord = isLoose && this.isStatus(read) && outcomeOfWord(read) === 'absent';
     if (isEmpty || isWord) this.readings.add(`${shown(read)} as an absent key`);
+    const lacksValue =
+      (output === undefined ? value === undefined : !value) &&
+      (hasOnlyStatus ? !isInline : read === undefined);
     if ((isAbsent && !this.isDefault(line['key'], read)) || isEmpty || isWord) read = null;
-    else if (read === undefined || (!isInline && !isLoose)) return;
+    else if (lacksValue && this.readsHaveResults && this.isPlain && guess('omittedValue')) {
+      // A model may demand a value, so the placeholder is removed only after the line is parsed.
+      line['output'] = { value: '?' };
+      return;
+    } else if (read === undefined || (!isInline && !isLoose)) return;
     const absent = this.hasStrings && isLoose ? '' : null;
     line['output'] = hasOnlyStatus && !isInline && read !== null ? {} : { value: read ?? absent };
     if (isAbsent) for (const name of ERROR_FIELDS) line[name] = undefined;

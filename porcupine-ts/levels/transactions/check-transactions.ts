@@ -41,6 +41,7 @@ import { TransactionHistory } from './key-accesses.ts';
 import { checkReadUncommitted } from './read-uncommitted.ts';
 import { inferVersions, type KeyVersions, type Version, withTotalOrder } from './version-order.ts';
 import { readHistory } from '../../reading/read-history.ts';
+import { underBothReadings } from '../both-readings.ts';
 import { withSureOrder } from '../unsure-order.ts';
 import { withWarnings } from '../../check-result.ts';
 import { isPending } from '../../history/operation.ts';
@@ -99,7 +100,10 @@ export function checkTransactions<Level extends AnyIsolationLevel = IsolationLev
 ): LevelResult<IsolationLevel | Level | BaseOf<Level>> {
   const check = (all: readonly TransactionOperation[]) => checkIsolation(model, all, options);
   const hasSessions = String(options.level).startsWith('strong-session-');
-  return hasSessions ? withSureOrder(history, check) : check(history);
+  assertList(history);
+  return underBothReadings(model, history, (reading) =>
+    hasSessions ? withSureOrder(reading, check) : check(reading),
+  );
 }
 
 function checkIsolation<Level extends AnyIsolationLevel>(
@@ -112,7 +116,6 @@ function checkIsolation<Level extends AnyIsolationLevel>(
   if (model !== listAppendModel && model !== rwRegisterModel) {
     throw new RangeError(`model must be list-append or rw-register, not "${model.name}"`);
   }
-  assertList(recorded);
   for (const [operation, { input, output }] of [...recorded, ...failed].entries()) {
     const problem = model.validate!(input, output);
     if (problem !== undefined) throw new HistoryError(problem, { operation });

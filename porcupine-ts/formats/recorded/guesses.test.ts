@@ -1,0 +1,256 @@
+import { describe, expect, test } from 'vitest';
+import {
+  type AnyModel,
+  checkConsistency,
+  checkOperations,
+  checkOperationsAsync,
+  checkTransactions,
+  ILLEGAL,
+  models,
+  openMaybe,
+  parseAnnotatedHistory,
+  parseHistory,
+  rwRegisterModel,
+  startingFrom,
+  versionedKvModel,
+} from '../../index.ts';
+import { plainStoreOf } from '../plain-store.ts';
+import { openRecorded, readRecorded } from './recorded-file.ts';
+
+const register = models['register']!;
+const NEVER = 2 ** 63;
+
+const jsonl = (lines: readonly object[]): string =>
+  lines.map((one) => `${JSON.stringify(one)}\n`).join('');
+const flat = (...lines: object[]): string =>
+  jsonl(lines.map((one, i) => ({ client: 1, call: 10 * i, return: 10 * i + 5, ...one })));
+const foreign = (...lines: object[]): string =>
+  jsonl(lines.map((one, i) => ({ proc: 1, start: 10 * i, end: 10 * i + 5, ...one })));
+const put = (value: unknown, more?: object): object => ({ op: 'put', key: 'k', value, ...more });
+const get = (output: unknown, more?: object): object => ({ op: 'get', key: 'k', output, ...more });
+const numbered = (k: number): object => ({ key: undefined, k });
+
+const parsed = (text: string, model = register) => parseHistory(text, 'jsonl', model);
+const check = (text: string, model = register) => checkOperations(model, parsed(text, model));
+const warningsOf = (text: string): string[] =>
+  (parseAnnotatedHistory(text, 'jsonl', models['cas-register']!).warnings ?? [])
+    .filter(({ isDescription }) => !isDescription)
+    .map(({ line, message }) => `${line}: ${message}`);
+
+describe.each<[string, (read: string) => string, number, string]>([
+  [
+    'an omitted value',
+    (read) => foreign(put('a'), get('a'), get(undefined, { key: read === 'a' ? 'k' : 'other' })),
+    3,
+    'the read has no value',
+  ],
+  [
+    'a number in k',
+    (read) =>
+      flat(put('a', numbered(1)), put('b', numbered(read === 'a' ? 2 : 1)), get(read, numbered(1))),
+    3,
+    '"k" may be the key',
+  ],
+  [
+    'a result next to a value',
+    (value) => flat(put('a'), put('b'), get(undefined, { value, out: 'b' })),
+    3,
+    '"out" may be the result',
+  ],
+  [
+    'a counter',
+    (read) => flat(put('a', { pending: 0 }), put('b', { pending: 1 }), get(read)),
+    2,
+    '"pending" may say',
+  ],
+  [
+    'a timeout next to a result',
+    (read) => flat(put('a'), put('b', { timeout: true, output: { ok: true } }), get(read)),
+    2,
+    '"timeout" may say',
+  ],
+  [
+    'a value next to a null output',
+    (read) =>
+      flat(put('b'), get(null, { value: 'b', ...(read === 'b' && { call: 1, client: 2 }) })),
+    2,
+    'only the expected value',
+  ],
+  [
+    'a result at the largest integer',
+    (read) => flat(put('a'), put('b'), get(read, { return: NEVER }), put('c')),
+    3,
+    'the largest integer in "return"',
+  ],
+])('a file with %s', (_, file, line, text) => {
+  test('passes if both readings do', () => expect(check(file('b')).verdict).toBe('ok'));
+
+  test('is unknown if only the first reading passes', async () => {
+    const history = parsed(file('a'));
+    const ambiguity = { line, message: expect.stringContaining(text) };
+    const expected = { verdict: 'unknown', reason: 'ambiguous', ambiguity };
+    expect(checkOperations(register, history)).toMatchObject(expected);
+    expect(checkOperations(register, history).linearization).toBeUndefined();
+    expect(await checkOperationsAsync(register, [...history])).toMatchObject(expected);
+    expect(checkConsistency(register, history)).toMatchObject(expected);
+  });
+});
+
+test('an outcome next to an error holds only if the error would pass too', () => {
+  const stored = { value: 'a', version: 1 };
+  const file = (outcome: string, error: string, ...reads: object[]): string =>
+    flat(put('a', { version: 0, outcome, output: { error } }), ...reads.map((one) => get(one)));
+  const absent = { value: '', version: 0, error: 'ErrNoKey' };
+  const late = parseHistory(file('maybe', 'ErrMaybe', absent, stored), 'jsonl', versionedKvModel);
+  expect(checkOperations(versionedKvModel, late).reason).toBe('ambiguous');
+  expect(checkOperations(versionedKvModel, openMaybe(late)).verdict).toBe('ok');
+  expect(check(file('fail', 'OK', absent), models['versioned-kv']).reason).toBe('ambiguous');
+  expect(check(file('unknown', 'timeout', absent), models['versioned-kv']).verdict).toBe('ok');
+});
+
+test.each([
+  ['a known outcome', foreign(put('a'), put('b', { status: 'timeout' }), get('a'))],
+  ['a true flag', flat(put('a'), put('b', { pending: true }), get('a'))],
+  ['a number next to an error', flat(put('a'), put('b', { pending: 1, err: 'EOF' }), get('a'))],
+  ['a missing output under our names', flat(put('a'), get('a'), get({}))],
+  ['an omitted 0', foreign(put(1), get(1), put(0), get(undefined))],
+  [
+    'a placeholder at the largest integer',
+    flat(put('a', { output: '' }), get('', { return: NEVER })),
+  ],
+  ['an empty value next to a result', flat(put('a'), get(undefined, { value: '', out: 'a' }))],
+])('%s is no weak guess', (_, text) => {
+  expect(check(text, models['cas-register']).verdict).toBe('ok');
+  expect(warningsOf(text)).toEqual([]);
+});
+
+test.each([
+  [flat(put('a'), get({ value: null }, { return: NEVER })), /^2: the empty result/],
+  [flat(put('a', { output: null }), get(null, { value: 'a' })), /^2: the read has different/],
+  ['call,return,op,value,output\n0,1,put,a,\n2,3,get,a,\n', /^3: the read has different/],
+])('a guess that ordinary files need only warns: %#', (text, warning) => {
+  expect(check(text).verdict).toBe('ok');
+  expect(warningsOf(text)).toEqual([expect.stringMatching(warning)]);
+});
+
+test('an empty value next to an unread field is not an omitted one', () => {
+  const lost = get(undefined, { value: '', retries: 1 });
+  const { history } = readRecorded(
+    openRecorded(foreign(put('a'), get('a'), lost)),
+    undefined,
+    (lines) => plainStoreOf(lines)!.parse(),
+  );
+  expect(checkOperations(register, history).verdict).toBe('illegal');
+});
+
+test('a history can fail only under two second readings together', () => {
+  const never = get('a', { return: NEVER, pending: 0 });
+  const { ambiguity } = check(flat(put('a', { pending: 0 }), put('b', { pending: 1 }), never));
+  expect(ambiguity?.message).toMatch(/"pending" may say .* in line 3, the largest integer/);
+});
+
+test('a second reading that is malformed gives a warning', () => {
+  const { verdict, warnings } = check(
+    flat(put('a', { pending: 1, return: 99 }), put('b', { pending: 0 })),
+  );
+  expect([verdict, warnings]).toEqual([
+    'ok',
+    [expect.stringMatching(/^line 1: .* Only the first/)],
+  ]);
+});
+
+test('the second reading keeps the order of long timestamps', () => {
+  const long = (text: string): string =>
+    text.replaceAll(/(?<="(?:call|return)":)\d\d?\b/g, (time) => `17${time.padStart(17, '0')}`);
+  const verdictOf = (read: string): string =>
+    check(long(flat(put('a'), put('b'), get(read, { return: NEVER }), put('c')))).verdict;
+  expect(['a', 'b', 'c'].map(verdictOf)).toEqual(['unknown', 'ok', 'ok']);
+});
+
+test('an omitted value may be the initial state', () => {
+  const history = parsed(foreign(get(undefined), put(1), get(1)));
+  const verdictFrom = (state: number): string =>
+    checkOperations(register, startingFrom(register, history, state)!).verdict;
+  expect([0, 7].map(verdictFrom)).toEqual(['ok', 'unknown']);
+  expect(checkOperations({ ...register, init: () => 0 }, history).verdict).toBe('ok');
+});
+
+test('a guess applies only to the operations of its file that the history still has', () => {
+  const late = parsed(flat(put('a'), get('b', { return: NEVER })));
+  const other = parsed(foreign(put('c', { proc: 2, key: 'j' }), get('c', { proc: 2, key: 'j' })));
+  expect(checkOperations(register, [...other, ...late]).ambiguity?.line).toBe(2);
+  expect(checkOperations(register, [...other, late[0]!]).verdict).toBe('ok');
+  expect(structuredClone(late)).toHaveLength(2);
+});
+
+test('a weaker level holds if it does under both readings', () => {
+  const text = flat(put('a', { pending: 0 }), put('b', { pending: 1 }), get('a', { client: 2 }));
+  expect(checkConsistency(register, parsed(text), { level: 'sequential' }).verdict).toBe('ok');
+  expect(checkConsistency(register, parsed(text))).toMatchObject({ level: 'sequential' });
+});
+
+test("a result at the largest integer counts for transactions and for a user's model", () => {
+  const txn = (read: unknown): string =>
+    flat(
+      { op: 'txn', value: [['w', 'x', 1]], output: { value: [['w', 'x', 1]] } },
+      {
+        op: 'txn',
+        value: [['r', 'x', null]],
+        output: { value: [['r', 'x', read]] },
+        return: NEVER,
+      },
+    );
+  const verdictOf = (read: unknown): string =>
+    checkTransactions(rwRegisterModel, parseHistory(txn(read), 'jsonl', rwRegisterModel)).verdict;
+  expect([1, 2, null].map(verdictOf)).toEqual(['ok', 'unknown', 'ok']);
+  const own: AnyModel = {
+    name: 'own',
+    init: () => 0,
+    step: (state, _input, output) => (output === 'wrong' ? ILLEGAL : state),
+  };
+  expect(check(foreign({ op: 'ask', out: 'wrong', end: NEVER }), own).reason).toBe('ambiguous');
+});
+
+test('each error of unknown meaning is quoted with its count', () => {
+  const errors = [
+    'i/o timeout',
+    'redis: nil',
+    'dial s1: refused',
+    'redis: nil',
+    'dial s2: refused',
+  ];
+  expect(warningsOf(foreign(put('a'), ...errors.map((error) => get('', { error }))))).toEqual([
+    expect.stringMatching(/^3: 2 reads with the error "redis: nil" were not checked/),
+    expect.stringMatching(/^4: 2 reads with the error "dial s1: refused"/),
+  ]);
+});
+
+test('every ignored field that could be the key is named', () => {
+  const inputs = ['x', 'y', 'x'].map((name) => ({ op: 'write', value: 1, name }));
+  const general = inputs.map((input, id) => ({
+    id,
+    client: id,
+    invoked: 0,
+    status: 'pending',
+    input,
+  }));
+  const advice = (name: string): string =>
+    `1: the field "${name}" was not read. If it holds the key, name it "key"`;
+  expect(warningsOf(jsonl(general))).toEqual([advice('name')]);
+  const lines = inputs.map((one, seq) => ({ ...one, seq, id: one.name }));
+  expect(warningsOf(foreign(...lines))).toEqual([advice('name'), advice('id')]);
+  expect(() => parsed(flat(...lines))).toThrow('If it holds the key');
+});
+
+test.each([
+  ['a', 'a ', 'in spaces or quotes'],
+  [1, '1.0', 'as the spelling of a number'],
+  ['007', 7, 'as the spelling of a number'],
+  ['9007199254740993', '9007199254740992', undefined],
+  ['a', 'b', undefined],
+])('a violation says how the written %j differs from %j', (written, read, difference) => {
+  const history = parsed(flat(put(written), get(read)));
+  const expected = difference && [expect.stringMatching(`^line 2: .*${difference} .* line 1`)];
+  expect(checkOperations(register, history).warnings).toEqual(expected);
+  expect(checkConsistency(register, history, { level: 'causal' }).warnings).toEqual(expected);
+});
