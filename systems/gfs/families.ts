@@ -46,7 +46,8 @@ const cachedLocations: GfsScenario = {
   defaults: { locationCacheMs: 400, operations: 25, thinkMs: 150, chaosMs: 3000 },
   clientSide: appendsOnly,
   checks: [namesCheck, ...contentChecks.map(withCachedLocations)],
-  plan(stream, { chunkservers }, turn = 0) {
+  plan(stream, params, turn = 0) {
+    const { chunkservers } = params;
     const servers = fleet('s', chunkservers);
     const node = servers[turn % chunkservers]!;
     const between = [node, ['master', ...servers.filter((id) => id !== node)]] as const;
@@ -56,7 +57,9 @@ const cachedLocations: GfsScenario = {
       between,
       atMs: stream('time').between(100, 600),
     };
-    return { profile: 'steady', faults: chunkservers > 1 ? [cut] : [] };
+    // A client that only reads has usually cached the last chunk when its replica is cut off.
+    const clients = appendsOnly.workload.drawClients(stream, params, { hasReader: true });
+    return { profile: 'steady', clients, faults: chunkservers > 1 ? [cut] : [] };
   },
   run: (_, cluster) => cluster.healAndFinish(),
 };
