@@ -1,5 +1,5 @@
-import type { StateMachine } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
+import { GrowingMachine } from '../parts/durable-machine.ts';
 import { serveWithCheckQuorum, type ServiceReplica } from '../parts/service.ts';
 import type { Entry, LedgerRequest, Outcome } from './messages.ts';
 
@@ -18,15 +18,9 @@ export interface LedgerEvent {
  */
 export const TAKEN_ON = 'a coordinator went on with what was open for long';
 
-/**
- * The ledger (§3.5), which stores every write transaction and its progress. It does not extend
- * `JsonMachine`, which serializes the whole state after each request. For a large ledger, that
- * would take most of the simulation's CPU time.
- */
-export class Ledger implements StateMachine {
+/** The ledger (§3.5), which stores every write transaction and its progress. */
+export class Ledger extends GrowingMachine<Entry> {
   private readonly entries = new Map<string, Entry>();
-  /** The JSON of each entry, so that a snapshot serializes only what has changed. */
-  private readonly texts = new Map<string, string>();
 
   /** Executes a request. Only the first decision to commit or cancel a transaction is recorded. */
   doOp(request: LedgerRequest): Entry | readonly Entry[] | null {
@@ -43,7 +37,8 @@ export class Ledger implements StateMachine {
     }
     const entry = entries.get(request.id);
     if (entry === undefined) return null;
-    if (request.op === 'complete') return this.put({ ...entry, isCompleted: true });
+    if (request.op === 'complete')
+      return entry.isCompleted ? entry : this.put({ ...entry, isCompleted: true });
     if (request.op === 'look' || entry.state !== 'PREPARING') return entry;
     const { state, refusal } = request;
     return this.put({ ...entry, state, refusal });
@@ -59,19 +54,21 @@ export class Ledger implements StateMachine {
   }
 
   private put(entry: Entry): Entry {
-    this.entries.set(entry.id, entry);
-    this.texts.set(entry.id, JSON.stringify(entry));
+    this.change(entry);
     return entry;
   }
 
+  apply(entry: Entry): void {
+    this.entries.set(entry.id, entry);
+  }
+
   snapshot(): string {
-    return `[${[...this.texts.values()].join(',')}]`;
+    return JSON.stringify([...this.entries.values()]);
   }
 
   restore(snapshot: string): void {
     this.entries.clear();
-    this.texts.clear();
-    for (const entry of JSON.parse(snapshot) as Entry[]) this.put(entry);
+    for (const entry of JSON.parse(snapshot) as Entry[]) this.apply(entry);
   }
 }
 

@@ -12,6 +12,7 @@ import type { Parts } from '../../raft/make-raft.ts';
 import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { type CallOptions, type Env, LaterReply } from '../../sim/index.ts';
 import { checkingQuorum } from './check-quorum.ts';
+import { makeDurable } from './durable-machine.ts';
 import { plannedSystemRules } from './earlier-raft.ts';
 
 /** The heartbeat interval of a service's Raft, on which the systems' figures and lessons rely. */
@@ -19,7 +20,6 @@ const HEARTBEAT_MS = 100;
 
 /** Raft takes a snapshot when its log reaches this many bytes. */
 const MAX_RAFT_STATE = 20_000;
-const STATE = 'state';
 
 /** Raft's rules for a service whose followers reply to clients, and so wait for commits. */
 export const announcingRaftRules: RaftRules = { ...raftRules, announcesCommit: () => true };
@@ -92,16 +92,12 @@ function serveAlone(
   machine: StateMachine,
   onApplied: (request: unknown, result: unknown) => void,
 ): ServiceReplica {
-  const { disk } = env;
-  let saved = disk.read(STATE);
-  if (saved !== undefined) machine.restore(String(saved));
+  const execute = makeDurable(env, machine);
   return {
     isLeader: () => true,
     leader: () => env.id,
     submit(request, done) {
-      const result = machine.doOp(request);
-      const state = machine.snapshot();
-      if (state !== saved) disk.save(STATE, (saved = state));
+      const result = execute(request);
       onApplied(request, result);
       done(result);
     },
