@@ -1,4 +1,4 @@
-/** Compares a lone client's call times in each system on Raft with the steps of its protocol. */
+/** Compares a lone client's call times in the replicated systems with their protocols' steps. */
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../framework/harness/define/plan.ts';
 import { runExperiment } from '../scenarios/testing/run-experiment.ts';
@@ -50,6 +50,8 @@ const rows: readonly Row[] = [
     params: { replicas: 3 },
     calls: { transfer: [5, 5, 2 * FSYNC_MS] },
   },
+  // The client's request, and phase 2 (§3). Without a leader, phase 1 comes first.
+  { system: 'paxos', params: { stableLeader: true }, calls: { get: [2, 2], append: [2, 2] } },
   // The replicated master is not on the path of a call. An update takes 4 messages in a row.
   {
     system: 'chain-replication',

@@ -1,6 +1,7 @@
 import type { Bug } from '../../framework/harness/index.ts';
 import { LaterReply } from '../../sim/index.ts';
 import { type AcceptorState, Instance, type InstanceHost, type Round } from './consensus.ts';
+import { NO_OP } from './leader.ts';
 import { Paxos } from './paxos.ts';
 import type { PaxosLayers } from './reference.ts';
 import { type Command, type Reply, Store } from './store.ts';
@@ -117,5 +118,15 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
     scenarios: ['paxos/rivals'],
     seam: 'contract',
     layers: { makePaxosPeer: (...args) => new PrepareSkippingPeer(...args) },
+  },
+  {
+    id: 'PX8',
+    title: 'A new leader ignores an accepted value, and fills its instance with a no-op',
+    guarantee: 'a new leader proposes the highest-numbered reported value in every instance',
+    lesson:
+      'A value may be chosen although no running server knows that. A new leader may therefore ' +
+      'propose a no-op only in an instance for which no promise reports an accepted proposal.',
+    scenarios: ['paxos/new-leaders'],
+    layers: { rules: { inherit: () => NO_OP } },
   },
 ];

@@ -13,18 +13,26 @@ export interface StoreClient {
   append(key: string, text: string): Promise<string>;
 }
 
-/** Creates a client that sends each command to random servers until one replies. */
+/**
+ * Creates a client that sends each command to random servers until one replies. If the last reply
+ * has named a leader, the client tries that server first.
+ */
 export function connectToStore(env: Env, servers: readonly string[]): StoreClient {
   let number = firstRequestNumber(env);
+  let leader: string | undefined;
   const ask = async (key: string, text?: string): Promise<string> => {
     const command: Command = { client: env.id, number: number++, key, text };
-    for (;;) {
-      const server = env.peer<StoreService>(env.random.pick(servers));
-      const reply = await server.call('ask', command, {
+    const others = servers.filter((server) => server !== leader);
+    for (let attempt = 0; ; attempt++) {
+      const candidates = attempt === 1 && others.length > 0 ? others : servers;
+      const id = attempt === 0 && leader !== undefined ? leader : env.random.pick(candidates);
+      const reply = await env.peer<StoreService>(id).call('ask', command, {
         timeoutMs: CLIENT_TIMEOUT_MS,
         backsOff: true,
       });
-      if (reply !== undefined) return reply.value;
+      if (reply === undefined) continue;
+      leader = servers.find((server) => server === reply.leader);
+      return reply.value;
     }
   };
   return { get: (key) => ask(key), append: ask };

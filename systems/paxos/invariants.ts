@@ -12,11 +12,12 @@ import {
   type Proposal,
   type ProposalNumber,
 } from './contract.ts';
+import type { MultiPaxos, PromisedAllEvent } from './multi-paxos.ts';
 import type { StoreEvent } from './store.ts';
 import { isSameJson, plainJson } from '../../sim/network/canonical-json.ts';
 
 /** An event of a peer, or of the store that runs on it. */
-export type ServerEvent = PaxosEvent | StoreEvent;
+export type ServerEvent = PaxosEvent | PromisedAllEvent | StoreEvent;
 
 type Invariant = EventInvariant<ServerEvent, PaxosObserver>;
 
@@ -28,6 +29,8 @@ export class PaxosObserver {
   readonly servers: readonly string[];
   /** Each server's Paxos object, by node name. A restart replaces the object. */
   readonly peers: Map<string, PaxosPeer> = new Map();
+  /** Replaces `peers` in a run with a stable leader. */
+  readonly multiPeers: Map<string, MultiPaxos> = new Map();
   /** The JSON of the first value that a majority accepted, by instance. */
   readonly chosen: Map<number, string> = new Map();
   /** The number of commands that each server's store has executed and saved. */
@@ -37,6 +40,14 @@ export class PaxosObserver {
   constructor(t: Pick<Tester<unknown, unknown>, 'reveal'>, servers: readonly string[]) {
     this.t = t;
     this.servers = servers;
+  }
+
+  /** Returns the servers that believe that they are the leader, with the highest number first. */
+  leaders(): string[] {
+    return [...this.multiPeers]
+      .flatMap(([id, { leader }]) => (leader?.id === id ? leader : []))
+      .toSorted((a, b) => compare(b.n, a.n))
+      .map(({ id }) => id);
   }
 
   /** Validates an acceptor's or proposer's event, and records it for display in the viewer. */
@@ -71,7 +82,7 @@ const keyOf = (seq: number, n: ProposalNumber): string => `${seq} ${n.join('.')}
 const safeProposals: Invariant = {
   name: 'every proposed value is allowed by the promises of a majority',
   needs: ['promised', 'proposed'],
-  // A stable leader runs no phase 1 per instance, so the handout lets it omit `proposed`.
+  // A solution's stable leader runs no phase 1 per instance, so it may omit `proposed`.
   isOptional: true,
   start({ servers }) {
     /**
@@ -79,9 +90,17 @@ const safeProposals: Invariant = {
      * proposal that it had accepted when it made the promise.
      */
     const promises = new Map<string, Map<string, Proposal | undefined>>();
+    /** The first instance of each promise that covers all later ones, by acceptor and number. */
+    const coveredFrom = new Map<string, number>();
     return (event, { node }) => {
       if (event.type !== 'promised' && event.type !== 'proposed') return undefined;
       const { seq, n } = event;
+      const firstCovered = (id: string): number =>
+        coveredFrom.get(`${id} ${n.join('.')}`) ?? Infinity;
+      if ('coversLater' in event) {
+        coveredFrom.set(`${node} ${n.join('.')}`, Math.min(seq, firstCovered(node)));
+        return undefined;
+      }
       const key = keyOf(seq, n);
       const responses = promises.get(key) ?? new Map<string, Proposal | undefined>();
       if (event.type === 'promised') {
@@ -89,7 +108,9 @@ const safeProposals: Invariant = {
         return undefined;
       }
       const value = plainJson(event.value);
-      if (isAllowed(value, [...responses.values()], servers.length)) return undefined;
+      const promisers = servers.filter((id) => responses.has(id) || firstCovered(id) <= seq);
+      const reported = promisers.map((id) => responses.get(id));
+      if (isAllowed(value, reported, servers.length)) return undefined;
       const number = n.join('.');
       return {
         message:
@@ -187,13 +208,19 @@ function checkPromisesAreKept(name: string, type: 'promised' | 'accepted'): Inva
     needs: [type],
     start() {
       const highest = new Map<string, ProposalNumber>();
+      /** Each acceptor's last promise that covers all later instances. */
+      const covering = new Map<string, PromisedAllEvent>();
       return (event, { node }) => {
         if (event.type !== 'promised' && event.type !== 'accepted') return undefined;
         const { seq, n } = event;
         const key = `${node} ${seq}`;
-        const promised = highest.get(key) ?? n;
-        if (compare(n, promised) >= 0) highest.set(key, n);
-        else if (event.type === type) {
+        const [own = n, all] = [highest.get(key), covering.get(node)];
+        const isCovered = all !== undefined && all.seq <= seq && compare(all.n, own) > 0;
+        const promised = isCovered ? all.n : own;
+        if (compare(n, promised) >= 0) {
+          highest.set(key, n);
+          if ('coversLater' in event) covering.set(node, event);
+        } else if (event.type === type) {
           const [higher, lower] = [promised.join('.'), n.join('.')];
           return {
             message:

@@ -13,9 +13,10 @@ import {
   type MessageType,
 } from './consensus.ts';
 import type { PaxosConfig, PaxosPeer, Status } from './contract.ts';
+import { type LeaderRules, leaderRules } from './leader.ts';
 import { RoundTrip } from './round-trip.ts';
 
-export interface PaxosRules extends ConsensusRules {
+export interface PaxosRules extends ConsensusRules, LeaderRules {
   /**
    * Returns the lowest instance number that some server may still need.
    * @param done for each server, the highest instance that it no longer needs, or undefined if
@@ -25,6 +26,7 @@ export interface PaxosRules extends ConsensusRules {
 }
 export const paxosRules: PaxosRules = {
   ...consensusRules,
+  ...leaderRules,
   min: (done) => 1 + Math.min(...done.map((seq = -1) => seq)),
 };
 
@@ -38,9 +40,10 @@ interface Envelope {
   readonly content: never;
 }
 
-const MIN_FILE = 'min';
-const fileOf = (seq: number): string => `instance ${seq}`;
-const seqOf = (file: string): number => Number(file.split(' ')[1]);
+export const MIN_FILE = 'min';
+export const fileOf = (seq: number): string => `instance ${seq}`;
+/** Returns the instance of a file, or NaN for any other file. */
+export const seqOf = (file: string): number => Number(file.split(' ')[1]);
 const TYPES = [
   'prepare',
   'promise',

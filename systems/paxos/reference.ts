@@ -22,3 +22,17 @@ export const paxosLayers: PaxosLayers = {
   makeStore: (env, config) => new Store(env, config),
   service: 'store',
 };
+
+/** Returns the reason why a run with these layers cannot have a stable leader, if there is one. */
+export function stableLeaderProblem({ makePaxosPeer, service }: PaxosLayers): string | undefined {
+  if (makePaxosPeer !== paxosLayers.makePaxosPeer) {
+    return (
+      'only the reference implementation has a stable leader, but this run replaces its ' +
+      'makePaxosPeer; leave out stableLeader'
+    );
+  }
+  return service === 'store'
+    ? undefined
+    : 'the leader orders the commands of the store, but this scenario agrees on single values; ' +
+        'use paxos/chaos';
+}

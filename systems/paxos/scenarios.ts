@@ -16,13 +16,19 @@ import {
   promiseInvariants,
   type ServerEvent,
 } from './invariants.ts';
-import type { PaxosLayers } from './reference.ts';
+import { FILLED_GAP } from './leader.ts';
+import { type PaxosLayers, paxosLayers } from './reference.ts';
 import { BEFORE_DONE } from './store.ts';
 import { connectProposer, proposalWorkload, propose, readAtEveryServer } from './workload.ts';
 import { drawAttempts, runAttempts } from './handovers.ts';
 
 type PaxosParams = SystemParams<
-  { readonly servers: number; readonly waitMs: number; readonly adaptsRetries: boolean },
+  {
+    readonly servers: number;
+    readonly waitMs: number;
+    readonly adaptsRetries: boolean;
+    readonly stableLeader: boolean;
+  },
   ClientLoad
 >;
 type PaxosScenario = SystemScenario<PaxosParams, PaxosLayers, PaxosObserver, ServerEvent>;
@@ -135,6 +141,27 @@ export const scenarios: readonly PaxosScenario[] = [
     run: healToLan,
   },
   {
+    name: 'paxos/new-leaders',
+    description: 'stable leaders crash with several commands in progress, some of which got lost',
+    defaults: { stableLeader: true, clients: 6 },
+    // The contract has no leader, so a sweep of a solution skips this scenario.
+    layers: { makePaxosPeer: paxosLayers.makePaxosPeer },
+    atLeast: { crashes: 1 },
+    probes: [{ name: FILLED_GAP, within: 20 }],
+    plan(stream, params) {
+      const point = 'proposer:before-decided';
+      const crashes = [0, 1000, 2000].map((atMs): FaultAction => {
+        const nth = stream(`crash ${atMs}`).between(2, 20);
+        const node = fleet('s', params.servers);
+        return { id: `leader ${atMs}`, kind: 'crash-point', node, point, nth, atMs, downMs: 900 };
+      });
+      const loss = { id: 'loss', kind: 'loss', types: ['acceptOne'], ppm: 400_000 } as const;
+      const clients = drawTextClients(stream, { ...params, thinkMs: 10 });
+      return { profile: 'lan', clients, faults: [{ ...loss, atMs: 0 }, ...crashes] };
+    },
+    run: healToLan,
+  },
+  {
     name: 'paxos/forgetting',
     description: 'peers must discard an instance once every server has called done() for it',
     defaults: { operations: 5 },
@@ -144,7 +171,8 @@ export const scenarios: readonly PaxosScenario[] = [
       // messages. Read at every server again, so that each one sends such messages.
       await readAtEveryServer(t, cluster.observer, 'second reader');
       await t.sleep(FORGET_MS);
-      for (const [id, peer] of cluster.observer.peers) {
+      const { peers, multiPeers } = cluster.observer;
+      for (const [id, peer] of [...peers, ...multiPeers]) {
         const status = await t.enter(id, () => peer.status(0).is);
         t.expectInTime(
           'old instances are forgotten',

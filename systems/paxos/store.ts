@@ -5,6 +5,8 @@
 import { type Env, LaterReply } from '../../sim/index.ts';
 import { JsonMachine } from '../parts/json-machine.ts';
 import type { PaxosPeer } from './contract.ts';
+import { NO_OP } from './leader.ts';
+import { MultiPaxos } from './multi-paxos.ts';
 
 /** A client's request. A retry has the same `number`, so that servers can detect duplicates. */
 export interface Command {
@@ -19,6 +21,8 @@ export interface Command {
 export interface Reply {
   readonly number: number;
   readonly value: string;
+  /** The server to which the client should send its next command, if there is a stable leader. */
+  readonly leader?: string | undefined;
 }
 
 /** The RPC that a server offers to clients. */
@@ -37,7 +41,7 @@ export type StoreEvent =
   | { readonly type: 'done'; readonly seq: number };
 
 export interface StoreConfig {
-  readonly createPeer: (onLearned: () => void) => PaxosPeer;
+  readonly createPeer: (onLearned: () => void, onLeader: () => void) => PaxosPeer | MultiPaxos;
   readonly report: (event: StoreEvent) => void;
 }
 
@@ -62,7 +66,6 @@ interface State {
 class KeyValueMachine extends JsonMachine<State> {
   doOp({ client, number, key, text }: Command): Reply {
     const { values, replies } = this.state;
-    this.state.next++;
     const last = replies[client];
     if (last !== undefined && number <= last.number) return last;
     const value = values.get(key) ?? '';
@@ -76,7 +79,7 @@ export class Store implements StoreService {
   protected readonly machine: JsonMachine<State> & { doOp(command: Command): Reply };
   private readonly env: Env;
   private readonly config: StoreConfig;
-  private readonly peer: PaxosPeer;
+  private readonly peer: PaxosPeer | MultiPaxos;
   /** The pending request of each client that is waiting for this server. */
   private readonly waiting = new Map<string, { command: Command; reply: LaterReply<Reply> }>();
 
@@ -86,10 +89,13 @@ export class Store implements StoreService {
     this.machine = new KeyValueMachine({ next: 0, values: new Map(), replies: {} });
     const saved = env.disk.read(STATE_FILE);
     if (saved !== undefined) this.machine.restore(String(saved));
-    this.peer = config.createPeer(() => {
+    const onLearned = (): void => {
       // This callback can run before `createPeer` has returned. Skip it in that case, because no
       // client can be waiting yet.
       if (this.peer !== undefined) this.advance();
+    };
+    this.peer = config.createPeer(onLearned, () => {
+      for (const { command } of [...this.waiting.values()]) this.submit(command);
     });
     this.releaseExecuted();
     env.serve({ ask: (command: Command) => this.ask(command) });
@@ -100,37 +106,55 @@ export class Store implements StoreService {
     const reply = new LaterReply<Reply>();
     this.waiting.set(command.client, { command, reply });
     this.advance();
+    this.submit(command);
     return reply;
   }
 
-  /** Executes the decided commands, and proposes a waiting command for the next instance. */
+  /** Passes a command to the stable leader, if there is one, which chooses its instance. */
+  private submit(command: Command): void {
+    if (this.peer instanceof MultiPaxos) this.peer.submit(command);
+  }
+
+  /**
+   * Executes the decided commands. Without a stable leader, it then proposes a waiting command for
+   * the next instance.
+   */
   private advance(): void {
     this.executeDecided();
+    if (this.peer instanceof MultiPaxos) return;
     const [first] = this.waiting.values();
     if (first !== undefined) this.peer.start(this.machine.state.next, first.command);
   }
 
   private executeDecided(): void {
-    const { env, machine, waiting } = this;
+    const { env, machine } = this;
     let state: string | undefined;
     for (;;) {
       const status = this.peer.status(machine.state.next);
       if (status.is !== 'decided') break;
-      const command = status.value as Command;
-      const reply = machine.doOp(command);
+      const command = status.value === NO_OP ? undefined : (status.value as Command);
+      const reply = command === undefined ? undefined : machine.doOp(command);
+      machine.state.next++;
       state = machine.snapshot();
       env.show({ executed: machine.state.next });
       this.config.report({ type: 'executed', count: machine.state.next, state });
-      const request = waiting.get(command.client);
-      if (request?.command.number !== command.number) continue;
-      waiting.delete(command.client);
-      request.reply.answer(reply);
+      if (command !== undefined) this.answer(command, reply!);
     }
     if (state === undefined) return;
     // After `done`, all peers may forget these commands, so their effects must be on disk first.
     env.disk.save(STATE_FILE, state);
     env.point(BEFORE_DONE);
     this.releaseExecuted();
+  }
+
+  /** Replies to the client of a command, if it is waiting for this server. */
+  private answer({ client, number }: Command, reply: Reply): void {
+    const { peer, waiting } = this;
+    const request = waiting.get(client);
+    if (request?.command.number !== number) return;
+    waiting.delete(client);
+    const leader = peer instanceof MultiPaxos ? peer.leader?.id : undefined;
+    request.reply.answer(leader === undefined ? reply : { ...reply, leader });
   }
 
   private releaseExecuted(): void {

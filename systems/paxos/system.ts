@@ -7,6 +7,7 @@ import {
   stringWorkload,
   textsAreLinearizable,
 } from '../../framework/harness/index.ts';
+import { ELECTION_TIMEOUT_MS } from '../../raft/ports.ts';
 import { bugs } from './bugs.ts';
 import { CLIENT_TIMEOUT_MS, connectToStore, servePeer } from './clients.ts';
 import type { PaxosPeer } from './contract.ts';
@@ -20,8 +21,10 @@ import {
   storeInvariants,
 } from './invariants.ts';
 import { chosenValue } from './lesson.ts';
-import { paxosLayers } from './reference.ts';
+import { HEARTBEAT_MS, MultiPaxos } from './multi-paxos.ts';
+import { paxosLayers, stableLeaderProblem } from './reference.ts';
 import { scenarios, serverCrashPoints } from './scenarios.ts';
+import type { StoreConfig } from './store.ts';
 import { views } from './view.ts';
 import { readAtEveryServer } from './workload.ts';
 import { handoverHint } from './handovers.ts';
@@ -53,6 +56,12 @@ export const paxos: Pack = defineSystem({
       .describe(
         'let a proposer keep its number until it is preempted, and wait longer on a slow network',
       ),
+    stableLeader: z
+      .boolean()
+      .default(false)
+      .describe(
+        'elect a leader that runs phase 1 once for all instances; this adds the role leader',
+      ),
   },
   defaults: { operations: 30 },
   sizes: ['servers'],
@@ -61,12 +70,16 @@ export const paxos: Pack = defineSystem({
   loadFollowsFaults: true,
   hasAdverseLoad: true,
   workload: stringWorkload(),
-  observer: (t) => new PaxosObserver(t, fleet('s', t.params.servers)),
+  observer(t) {
+    const problem = t.params.stableLeader ? stableLeaderProblem(t.declaredLayers()) : undefined;
+    if (problem !== undefined) t.refuse(`stableLeader: ${problem}`);
+    return new PaxosObserver(t, fleet('s', t.params.servers));
+  },
   invariants: [...choiceInvariants, ...promiseInvariants, ...storeInvariants],
   roles: {
     server: {
       nodes: ({ servers }) => fleet('s', servers),
-      start(env, { observer: { servers, peers }, params, layers, report, t }) {
+      start(env, { observer: { servers, peers, multiPeers }, params, layers, report, t }) {
         const { waitMs, adaptsRetries } = params;
         // Only a store has a backlog. Single values, as in the lesson, keep the paper's phase 1.
         const rules = { ...layers.rules, sharesDecision: layers.service === 'store' };
@@ -76,8 +89,16 @@ export const paxos: Pack = defineSystem({
           peers.set(env.id, peer);
           return peer;
         };
-        if (layers.service === 'store') layers.makeStore(env, { createPeer, report });
-        else servePeer(env, createPeer());
+        const createLeaderPeer: StoreConfig['createPeer'] = (onLearned, onLeader) => {
+          const peer = new MultiPaxos(env, { servers, onLearned, onLeader, report }, rules);
+          multiPeers.set(env.id, peer);
+          return peer;
+        };
+        if (layers.service === 'values') return servePeer(env, createPeer());
+        layers.makeStore(env, {
+          createPeer: params.stableLeader ? createLeaderPeer : createPeer,
+          report,
+        });
       },
       crashPoints: serverCrashPoints,
       isSynchronous: true,
@@ -87,8 +108,24 @@ export const paxos: Pack = defineSystem({
   clientsRestart: true,
   cluster: {
     size: 'servers',
+    roles: {
+      leader: ({ world }, { observer }) =>
+        observer.leaders().find((id) => world.machine(id).life !== undefined),
+    },
+    absentRoles: ({ stableLeader }) =>
+      stableLeader
+        ? {}
+        : { leader: 'Paxos has a leader only with the parameter stableLeader=true' },
+    // An acceptor must get the first heartbeat before it starts an election of its own.
+    delayLimits: ({ stableLeader, servers }) =>
+      stableLeader && servers > 1 ? { 'the election timeout': ELECTION_TIMEOUT_MS[0] } : {},
   },
-  timeouts: ({ waitMs }) => ({ round: waitMs, client: CLIENT_TIMEOUT_MS }),
+  timeouts: ({ waitMs, stableLeader }) => ({
+    ...(stableLeader
+      ? { heartbeat: HEARTBEAT_MS, election: ELECTION_TIMEOUT_MS[1] }
+      : { round: waitMs }),
+    client: CLIENT_TIMEOUT_MS,
+  }),
   tolerates: ({ servers }) => anyMinority(fleet('s', servers)),
   afterHealing: (t, { observer }) => readAtEveryServer(t, observer),
   scenarios,

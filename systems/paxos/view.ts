@@ -15,11 +15,12 @@ import {
   type PaxosEvent,
   type ProposalNumber,
 } from './contract.ts';
+import type { MultiPaxosMessages } from './multi-paxos.ts';
 import type { Command } from './store.ts';
 
 /** The fields that a server publishes for the viewer. */
 interface ShownServer {
-  readonly proposer: 'idle' | 'phase 1' | 'phase 2';
+  readonly proposer: 'idle' | 'phase 1' | 'phase 2' | 'leader';
   readonly learned: number;
 }
 
@@ -30,6 +31,7 @@ const TONES: Readonly<Record<ShownServer['proposer'], Tone>> = {
   idle: 'quiet',
   'phase 1': 'warn',
   'phase 2': 'strong',
+  leader: 'strong',
 };
 
 /**
@@ -65,7 +67,7 @@ function eventsOf(server: NodeState<ShownServer>, instance: number): NumberedEve
 
 const peers: ClusterView = clusterView<ShownServer>({
   layout: 'ring',
-  background: ['status', 'started'],
+  background: ['status', 'started', 'heartbeat', 'alive'],
   isHidden: (id) => id === 'auditor' || id.includes('reader of'),
   node({ id, isClient, fields: { proposer = 'idle', learned } }, { operations }) {
     if (isClient) {
@@ -74,8 +76,9 @@ const peers: ClusterView = clusterView<ShownServer>({
       const isProposing = seq !== undefined && last?.untilMs === undefined;
       return isProposing ? { role: `wants ${value}` } : {};
     }
+    const role = proposer === 'leader' ? proposer : `proposer, ${proposer}`;
     return {
-      role: proposer === 'idle' ? 'acceptor' : `proposer, ${proposer}`,
+      role: proposer === 'idle' ? 'acceptor' : role,
       tone: TONES[proposer],
       detail: learned === undefined ? undefined : 'learned',
     };
@@ -83,6 +86,8 @@ const peers: ClusterView = clusterView<ShownServer>({
   narrate({ id, fields: { proposer, learned } }, before) {
     if (learned !== before.learned) return `${id} learns which value was chosen.`;
     if (proposer === before.proposer) return undefined;
+    if (proposer === 'idle') return before.proposer && `${id} stops proposing.`;
+    if (proposer === 'leader') return `${id} has promises for all later instances, and leads.`;
     if (proposer === 'phase 1') return `${id} starts phase 1, and asks all acceptors for promises.`;
     return `${id} has promises from a majority, and asks all acceptors to accept its proposal.`;
   },
@@ -202,6 +207,21 @@ const messageLabels: MessagesView = {
       return { short: `no, promised ${promised}`, told };
     },
     decided: ({ content }: Envelope<'decided'>) => `chosen: ${formatValue(content.value)}`,
+    prepareAll: ({ seq, n }: MultiPaxosMessages['prepareAll']) =>
+      `prepare ${formatNumber(n)} from ${seq} on`,
+    promiseAll: ({ accepted }: MultiPaxosMessages['promiseAll']) =>
+      accepted.length === 0 ? 'promise' : `promise, had ${accepted.length} proposals`,
+    acceptOne: ({ seq, n, value }: MultiPaxosMessages['acceptOne']) =>
+      `accept ${formatNumber(n)} in ${seq}: ${formatValue(value)}`,
+    acceptedOne: ({ seq, n }: MultiPaxosMessages['acceptedOne']) =>
+      `accepted ${formatNumber(n)} in ${seq}`,
+    preempted: ({ promised }: MultiPaxosMessages['preempted']) =>
+      `no, promised ${formatNumber(promised)}`,
+    chosen: ({ values }: MultiPaxosMessages['chosen']) =>
+      values.length === 1
+        ? `chosen: ${formatValue(values[0]![1])}`
+        : `${values.length} chosen values`,
+    forward: ({ command }: MultiPaxosMessages['forward']) => `propose ${formatValue(command)}`,
     start: ({ value }: { readonly value: string }) => `propose ${value}`,
     'start.reply': () => 'started',
     status: () => 'chosen yet?',

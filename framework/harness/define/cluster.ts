@@ -33,6 +33,11 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
    * groups. The role `leader` also defines `follower`. Default: none.
    */
   readonly roles?: Readonly<Record<string, Selector<C>>> | undefined;
+  /**
+   * Returns those of `roles` that do not exist with these parameters, each with the reason that a
+   * fault on it is refused with. Default: none.
+   */
+  absentRoles?(params: P): Readonly<Record<string, string>>;
   /** Returns the faults during which clients must be served. Default: they never have to be. */
   tolerance?(params: P): ToleratedFaults;
   /** Like {@link Scenario.trustedDisks}, but only for faults that a user has chosen. */

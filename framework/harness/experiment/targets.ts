@@ -84,7 +84,8 @@ export function unknownTargetProblem(
 ): string | undefined {
   const unknown = names.find((name) => !isKnown(name, topology));
   if (unknown === undefined) return undefined;
-  return `unknown node "${unknown}"; choose from ${targetChoices(topology)}`;
+  const reason = topology.absentRoles?.get(isFollower(unknown) ? 'leader' : unknown);
+  return `${reason ?? `unknown node "${unknown}"`}; choose from ${targetChoices(topology)}`;
 }
 
 /** Returns the roles that a user can name. */

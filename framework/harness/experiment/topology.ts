@@ -20,6 +20,8 @@ export interface Topology {
   readonly regions: ReadonlyMap<string, string>;
   /** The names of the roles that move, such as `leader`. */
   readonly roles: readonly string[];
+  /** The roles that exist only with other parameters, each with the reason. */
+  readonly absentRoles?: ReadonlyMap<string, string> | undefined;
   /** The nodes that the protocol assumes not to crash. */
   readonly neverCrash: readonly string[];
   /** The nodes whose programs cannot be restarted, such as the clients of most workloads. */
@@ -76,6 +78,7 @@ export function topologyOf(
   );
   const regionOf = (id: string): string | undefined => world.machine(id).labels['region'];
   const byDisk = groupBy(nodes, ({ id }) => world.machine(id).disk);
+  const absentRoles = new Map(Object.entries(cluster?.absentRoles?.(params) ?? {}));
   const limits = scenario.crashLimits?.(params);
   const clientsRestart = limits?.clientsRestart ?? !isBuiltIn;
   return {
@@ -87,7 +90,10 @@ export function topologyOf(
     regions: new Map(
       idsOf(({ id }) => regionOf(id) !== undefined).map((id) => [id, regionOf(id)!]),
     ),
-    roles: Object.keys({ ...cluster?.roles, ...selectors }),
+    roles: Object.keys({ ...cluster?.roles, ...selectors }).filter(
+      (role) => !absentRoles.has(role),
+    ),
+    absentRoles,
     neverCrash: limits?.never ?? [],
     cannotRestart: [
       ...(former.cannotRestart ?? cluster?.cannotRestart ?? []),

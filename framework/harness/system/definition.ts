@@ -193,6 +193,7 @@ export interface SystemTopology<P, O> extends Partial<
     | 'groups'
     | 'fixedRoles'
     | 'roles'
+    | 'absentRoles'
     | 'canLose'
     | 'briefLosses'
     | 'neededServers'
