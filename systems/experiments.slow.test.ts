@@ -7,6 +7,7 @@ import type { Env, NodeTarget } from '../sim/index.ts';
 import { runScenario } from '../tools/testing/index.ts';
 import { type StorageConfig, StorageNode } from './aurora/storage.ts';
 import { servedSince, systemNames } from './testing/experiments.ts';
+import { FENCED } from './zookeeper/lock-workload.ts';
 
 test('all 25 systems declare their size', () => {
   const clusters = systemNames.map((name) => registry.scenario(name).cluster!);
@@ -88,6 +89,26 @@ test.for([
     expect([result.verdict, result.brokenAssumptions]).toEqual(['pass', broken]);
   },
 );
+
+test('a pause finds the holder of a mostly free ZooKeeper lock, and ends its session', async () => {
+  const settings = { pause: 'holder@2s..4s', time: '5s', rate: 4 };
+  const locked = await runExperiment('zookeeper', { ...settings, params: { locks: true } });
+  const plain = await runExperiment('zookeeper', settings);
+
+  expect([locked.result.verdict, locked.result.warnings]).toEqual(['pass', undefined]);
+  expect(locked.result.activity).toMatchObject({ 'expired sessions': 1, [FENCED]: 1 });
+  expect(plain.result.warnings).toEqual([expect.stringMatching(/locks=true.*paused-holder/)]);
+});
+
+test('DynamoDB saves as many bytes per transaction in a long run as in a short one', async () => {
+  const bytesPerTransaction = async (time: string): Promise<number> => {
+    const { result } = await runExperiment('dynamodb', { crash: 'ledger@1s..2s', time, rate: 20 });
+    expect(result.verdict).toBe('pass');
+    return result.bytesSaved! / (result.activity['commits']! + result.activity['cancels']!);
+  };
+
+  expect(await bytesPerTransaction('20s')).toBeLessThan(1.5 * (await bytesPerTransaction('4s')));
+});
 
 test.for(['certificate-transparency', 'lambda', 'memcache', 'paxos'])(
   'the retries of %s back off until they succeed',

@@ -75,6 +75,13 @@ export class ZooKeeperObserver {
     return childrenIn(this.nodesAt(this.states.size), path);
   }
 
+  /** Returns the data of the sequential child of a znode that has the lowest number, if any. */
+  firstChildData(path: string): string | undefined {
+    const numberOf = (child: string): number => Number(child.slice(-10));
+    const [first] = this.newestChildren(path).toSorted((a, b) => numberOf(a) - numberOf(b));
+    return first && this.nodesAt(this.states.size)[first]!.data;
+  }
+
   /** Returns true if a log entry with a zxid in the range (`after`, `upTo`] triggers the watch. */
   hasChanged(watch: string, after: number, upTo: number): boolean {
     return this.changes.get(watch)?.some((zxid) => zxid > after && zxid <= upTo) ?? false;

@@ -1,6 +1,7 @@
 /** Clients that update an external store under a ZooKeeper lock (§2.4). */
-import type { TextClerk } from '../../framework/harness/index.ts';
-import type { Env } from '../../sim/index.ts';
+import type { Intent, TextClerk } from '../../framework/harness/index.ts';
+import { targetsOf } from '../../sim/faults/target.ts';
+import type { Env, FaultAction } from '../../sim/index.ts';
 import { MarkedAppend, withoutMarks } from './marked-text.ts';
 import type { ZooKeeper } from './client.ts';
 import { ensureNode, leaderOf, type Lock, lock, unlock } from './recipes.ts';
@@ -18,6 +19,15 @@ export const LOSER = 'loser';
 /** The time between a client's read and its write, in ms. */
 const WORK_MS = 5;
 
+/** The name of the counter of the requests that the store rejects for their fencing tokens. */
+export const FENCED = 'requests with an old token';
+
+/** An append that starts this many ms before a fault has usually acquired the lock by then. */
+const ACQUIRE_MS = 20;
+
+const NO_LOCKS =
+  'no client takes a lock here; use zookeeper --set locks=true, or zookeeper/paused-holder';
+
 interface Access {
   readonly token: number;
   readonly key: string;
@@ -34,14 +44,15 @@ interface StoreService {
 }
 
 function serveStore(env: Env, isFenced: boolean): void {
-  const texts = new Map<string, string>();
-  let highestToken = 0;
+  const { disk } = env;
+  const texts = new Map(disk.load<[string, string][]>('texts', []));
+  let highestToken = disk.load('token', 0);
   env.serve({
     access({ token, key, text }: Access): string | false {
       if (isFenced && token < highestToken) return false;
-      highestToken = Math.max(highestToken, token);
+      if (token > highestToken) disk.save('token', JSON.stringify((highestToken = token)));
       const before = texts.get(key) ?? '';
-      if (text !== undefined) texts.set(key, text);
+      if (text !== undefined) disk.save('texts', JSON.stringify([...texts.set(key, text)]));
       return before;
     },
   });
@@ -52,10 +63,13 @@ export function addLockNodes(
   context: ClientContext,
   { lockedStore, hasLostHolder }: ZooKeeperLayers,
 ): void {
-  if (lockedStore === 'none') return;
   const { t, observer } = context;
-  t.addNode('store', (env) => serveStore(env, lockedStore === 'fenced'));
-  if (!hasLostHolder) return;
+  if (lockedStore === 'none' && t.params.locks !== true) {
+    if (t.plan.faults.some(isOnHolder)) t.warn?.(NO_LOCKS);
+    return;
+  }
+  t.addNode('store', (env) => serveStore(env, lockedStore !== 'unfenced'));
+  if (lockedStore === 'none' || !hasLostHolder) return;
   t.addNode(LOSER, async (env) => {
     if (env.incarnation > 1) return;
     await env.sleep(1400);
@@ -147,16 +161,44 @@ export class LockingClient implements TextClerk {
     const before = append.valueBefore(stored);
     if (before !== undefined) return before;
     observer.holder = this.env.id;
-    await this.env.sleep(WORK_MS);
+    await this.env.sleep(WORK_MS + this.msUntilFault());
     observer.holder = undefined;
     const reply = await this.access({ token, key, text: stored + append.suffix });
     return reply === false ? false : withoutMarks(stored);
   }
 
+  /**
+   * Returns how much longer this holder must work to meet a fault on the role `holder`, in ms. The
+   * lock is often free, so the last append that is planned before such a fault keeps it until then.
+   */
+  private msUntilFault(): number {
+    const { params, plan, world } = this.context.t;
+    if (params.locks !== true) return 0;
+    const nowMs = world.now();
+    const faults = plan.faults.filter((fault) => fault.atMs > nowMs && isOnHolder(fault));
+    if (faults.length === 0) return 0;
+    const faultMs = Math.min(...faults.map(({ atMs }) => atMs));
+    const isLater = ({ op, atMs }: Intent): boolean =>
+      op === 'append' &&
+      (typeof atMs !== 'number' || (nowMs < atMs && atMs <= faultMs - ACQUIRE_MS));
+    return plan.clients.some(({ intents }) => intents.some(isLater)) ? 0 : faultMs - nowMs;
+  }
+
   private async access(request: Access): Promise<string | false> {
+    const { t } = this.context;
     for (;;) {
       const reply = await this.env.peer<StoreService>('store').call('access', request);
+      if (reply === false && t.params.locks === true) t.count(FENCED);
       if (reply !== undefined) return reply;
     }
   }
+}
+
+function isOnHolder(fault: FaultAction): boolean {
+  return targetsOf(fault).some(
+    ({ target }) =>
+      typeof target === 'object' &&
+      'select' in target &&
+      target.select.split(',').includes('holder'),
+  );
 }

@@ -1,4 +1,5 @@
 /** ZooKeeper's own scenarios, which add to those that `defineSystem` generates for every system. */
+import { z } from 'zod';
 import {
   type ChaosPlan,
   type ClientLoad,
@@ -71,6 +72,9 @@ function planChaosWith(
   return planChaos(stream, params, { ...chaosSettings, clients, servers, faults });
 }
 
+/** Removes the parameter `locks` from a scenario that replaces the clients of `zookeeper/chaos`. */
+const withOwnClients = { params: {} };
+
 const readsWithoutSync: ZooKeeperScenario['clientSide'] = {
   workload: stringWorkload(),
   client: (env, context) => textClient(env, connect(env, context), false),
@@ -95,6 +99,7 @@ const idleUntilMs = ({ sessionMs }: Params): number => 2000 + 3 * sessionMs;
 const trees: ZooKeeperScenario = {
   name: 'zookeeper/trees',
   basedOn: 'zookeeper/chaos',
+  ...withOwnClients,
   description: 'clients create, watch and delete random znodes, while leaders are deposed',
   defaults: { operations: 60 },
   clientSide: { workload: treeWorkload, client: connect },
@@ -134,6 +139,7 @@ const expiredSession: ZooKeeperScenario = {
 const locks: ZooKeeperScenario = {
   name: 'zookeeper/locks',
   basedOn: 'zookeeper/chaos',
+  ...withOwnClients,
   description: 'clients update an external store under a lock, with a fencing token',
   defaults: { operations: 10 },
   layers: { lockedStore: 'fenced' },
@@ -317,7 +323,19 @@ const pausedHolder: ZooKeeperScenario = {
 };
 
 export const scenarios: readonly ZooKeeperScenario[] = [
-  { name: 'zookeeper/chaos', atLeast: { 'under faults': 2 } },
+  {
+    name: 'zookeeper/chaos',
+    atLeast: { 'under faults': 2 },
+    params: {
+      locks: z
+        .boolean()
+        .default(false)
+        .describe(
+          'let the clients use an external store under a lock, with a fencing token; faults can ' +
+            'then name the role holder',
+        ),
+    },
+  },
   quiet,
   trees,
   expiredSession,
@@ -333,11 +351,13 @@ export const scenarios: readonly ZooKeeperScenario[] = [
 /** The recipes of §2.3 and §2.4, by the start of their standard scenarios' names. */
 export const variants: Readonly<Record<string, Omit<ZooKeeperScenario, 'name'>>> = {
   'zookeeper/locks-': {
+    ...withOwnClients,
     layers: { lockedStore: 'fenced', hasLostHolder: false },
     clientSide: lockingClients,
     defaults: { operations: 6 },
   },
   'zookeeper/configuration-': {
+    ...withOwnClients,
     clientSide: { workload: configurationWorkload, client: connect },
     // The writer also pauses within its operations, so its pauses alone can outlast the faults.
     defaults: { operations: 6, convergeMs: 120_000 },

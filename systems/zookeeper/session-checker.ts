@@ -19,6 +19,8 @@ export interface EnsembleParams {
   readonly servers: number;
   readonly sessionMs: number;
   readonly dropsIsolated: boolean;
+  /** True if the clients of an experiment use a lock. Only `zookeeper/chaos` has this parameter. */
+  readonly locks?: boolean;
 }
 
 /** The objects that a client's checks need: the running test, and the recorded tree states. */

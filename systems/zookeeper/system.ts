@@ -17,11 +17,11 @@ import { figure5, throughput } from './figure.ts';
 import { hints } from './hints.ts';
 import { invariants, ZooKeeperObserver } from './invariants.ts';
 import { neverBack } from './lesson.ts';
-import { addLockNodes } from './lock-workload.ts';
+import { addLockNodes, FENCED, LOCK, LockingClient } from './lock-workload.ts';
 import { zooKeeperLayers } from './reference.ts';
 import { Replica } from './replica.ts';
 import { chaosSettings, laggingFollowers, scenarios, variants } from './scenarios.ts';
-import { connect } from './session-checker.ts';
+import { connect, type EnsembleParams } from './session-checker.ts';
 import { Tree } from './tree.ts';
 import { views } from './view.ts';
 import { textClient } from './workloads.ts';
@@ -89,7 +89,9 @@ export const zookeeper: Pack = defineSystem({
     },
   },
   client: (env, context) =>
-    textClient(env, connect(env, context), context.params.syncsReads || env.id === 'auditor'),
+    (context.params as EnsembleParams).locks === true
+      ? new LockingClient(env, context)
+      : textClient(env, connect(env, context), context.params.syncsReads || env.id === 'auditor'),
   clientsRestart: true,
   cluster: {
     assumes: ({ syncsReads }) => ({ [READS_SYNC]: syncsReads }),
@@ -102,6 +104,7 @@ export const zookeeper: Pack = defineSystem({
       ...raftDelayLimit(servers),
     }),
   },
+  experiment: { counters: ['expired sessions', FENCED] },
   timeouts: ({ sessionMs }) => ({
     session: sessionMs,
     write: sessionMs / 3,
@@ -112,7 +115,8 @@ export const zookeeper: Pack = defineSystem({
       [...replicas.keys()].find(
         (id) => replicas.get(id)!.isLeader && world.machine(id).life !== undefined,
       ),
-    holder: (_, { observer }) => observer.holder,
+    holder: ({ plan }, { observer }) =>
+      plan.params['locks'] === true ? observer.firstChildData(LOCK) : observer.holder,
   },
   chaos: (stream, params) => ({
     ...chaosSettings,
