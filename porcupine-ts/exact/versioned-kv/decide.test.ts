@@ -134,6 +134,15 @@ describe('gets', () => {
     },
   );
 
+  test('names a rejected put of its value, whichever version that put has expected', () => {
+    const refused = put([2, 6, 7], 5, 'ErrVersion', 'bad');
+    const named = "client 2's put of that value at version 5 returned ErrVersion";
+    const other = put([3, 6, 7], 1, 'ErrVersion');
+
+    expect(strict(...versions(1), refused, other, get([1, 8, 9], 2, 'bad'))).toContain(named);
+    expect(strict(...versions(1), refused, get([1, 8, 9], 1, 'bad'))).toContain(named);
+  });
+
   test('names a rejected put that would have created an earlier version', () => {
     expect(strict(put([2, 0, 1], 0, 'ErrVersion'), put([1, 6, 7], 1))).toContain(
       "no put at version 0 returned OK or ErrMaybe: client 2's returned ErrVersion",

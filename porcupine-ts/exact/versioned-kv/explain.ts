@@ -36,7 +36,9 @@ export function explainContradiction(
   // If a get and a put disagree about a version's value, report the get as the culprit.
   const isRead = first.claim === SAW && second.claim === WROTE;
   const [culprit, other] = isRead ? [earlier, later] : [later, earlier];
-  return evidence(contradictionReason(first, second), culprit, other);
+  const found = evidence(contradictionReason(first, second), culprit, other);
+  const isUnwritten = claims.claim[culprit] === SAW && !isWritten(part, claims, culprit);
+  return isUnwritten ? withUnexpectedWrite(part, claims, found, undefined) : found;
 }
 
 /**
@@ -109,10 +111,23 @@ function withUnexpectedWrite(
     version === undefined ? puts : puts.filter((put) => claims.version[put] === version - 1);
   const isValueRead = (put: number): boolean =>
     dependent.claim === SAW && claims.value[put] === claims.value[found.culprit];
-  const put = creators.find(isValueRead) ?? (version === undefined ? undefined : creators[0]);
+  // A server that ignores a put's version may also have stored the value under another one.
+  const put =
+    creators.find(isValueRead) ??
+    (isWritten(part, claims, found.culprit) ? undefined : puts.find(isValueRead)) ??
+    (version === undefined ? undefined : creators[0]);
   if (put === undefined) return found;
   const reason = unexpectedWriteReason(dependent, claimOf(part, claims, put), isValueRead(put));
   return evidence({ kind: found.kind, reason }, found.culprit, put);
+}
+
+/** Returns true if a put that was not rejected has the value that a get has read. */
+function isWritten(part: VersionedKvPart, claims: Claims, get: number): boolean {
+  return [...claims.claim.keys()].some((index) => {
+    const put = claimOf(part, claims, index);
+    const isPut = put.operation.input.op === 'put';
+    return isPut && !isRejected(put) && claims.value[index] === claims.value[get];
+  });
 }
 
 function operationRequiring({ claims, reader, writer }: VersionTable, version: number): number {
