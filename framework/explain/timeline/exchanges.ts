@@ -51,13 +51,19 @@ export class Exchanges {
   private readonly concurrent = new Set<Exchange | undefined>();
   /** The event of each node's last crash. */
   private readonly crashes = new Map<string | undefined, number>();
+  /** The requests that have arrived at a paused node. */
+  private readonly queued = new Set<TraceRecord>();
 
   constructor(past: Past) {
     this.past = past;
     this.messages = new Messages(past.records);
     const segments = tcpMessages(past.records, (one) => this.messages.isDelivered(one));
+    const paused = new Set<string | undefined>();
     for (const [i, record] of past.records.entries()) {
       const { kind, label, replyTo = -1 } = record;
+      if (kind === 'pause') paused.add(record.node);
+      else if (kind === 'resume') paused.delete(record.node);
+      else if (kind === 'message' && paused.has(record.to)) this.queued.add(record);
       if (kind === 'crash') this.crashes.set(record.node, record.event);
       if (past.isHidden(label)) continue;
       if (isUnpairedReply(record)) this.unpaired.add(`${record.to} ${record.from} ${label}`);
@@ -101,6 +107,11 @@ export class Exchanges {
   /** See {@link Messages.isOfKilled}. */
   isOfKilled({ sent }: Exchange): boolean {
     return sent.kind === 'send' && this.messages.isOfKilled(sent);
+  }
+
+  /** Returns true if a request has had to wait for the end of its receiver's pause. */
+  isQueued({ request }: Exchange): boolean {
+    return this.queued.has(request);
   }
 
   isReplyLost({ reply }: Exchange): boolean {

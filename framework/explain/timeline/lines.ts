@@ -149,7 +149,8 @@ function lineOf(fact: Fact, room: number): TimelineLine {
 
 /** Adds the time of a request's reply to its cause, if the next line precedes that reply. */
 function withReplyTime(fact: Fact, next: Fact | undefined): Fact {
-  const { repliedUs = 0, timeUs } = fact;
+  const { repliedUs = 0, timeUs, isQueued } = fact;
+  if (isQueued === true) return fact;
   if (next === undefined || next.timeUs >= repliedUs || repliedUs - timeUs < 1000) return fact;
   return { ...fact, cause: (room) => `${fact.cause?.(room)}, replied at ${timeText(repliedUs)}` };
 }

@@ -3,7 +3,7 @@ import type { TraceRecord } from '../../../sim/index.ts';
 import { isSegment } from '../trace/tcp-messages.ts';
 import { isEqual } from './differences.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
-import { callTerms, fitting, type Fact, type Past, type Repeats } from './fact.ts';
+import { callTerms, fitting, timeText, type Fact, type Past, type Repeats } from './fact.ts';
 import { mentionsIn } from './mentions.ts';
 import type { Operations } from './operations.ts';
 
@@ -57,6 +57,9 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
     // Equal responses over TCP are no repetition if another line shows a request between them.
     const askedAt = isSegment(sent) && shownAt.get(`${to} ${from}`);
     const ending = fate === '' && exchanges.isUnanswered(exchange) ? ' (unfinished)' : fate;
+    const isQueued = exchanges.isQueued(exchange);
+    const replied = reply === undefined ? '' : `, replied at ${timeText(reply.timeUs)}`;
+    const wait = isQueued ? `, waits while ${to} is paused${replied}` : '';
     // A long run has so many requests that a spread in this literal would take seconds.
     const fact: Fact = {
       type: 'request',
@@ -72,15 +75,16 @@ export function requestFacts(past: Past, exchanges: Exchanges, roles: RequestRol
       isAboutSubject,
       isCited: cited.has(exchange),
       repliedUs: reply?.timeUs,
+      isQueued,
       // The subject's numbers count for a request if it names either end, but the line is for one.
       isWeakMatch:
         !isWanted && !isOfClient && past.mentions([own.content, reply?.payload], [to]) === 0,
       isAboutOtherKey: mentionsIn(past.otherKeys, own.content).length > 0,
       causeValues: [from, remarks],
       isQuiet: isRoutine && stateful.has(to),
-      repeats: repeatsOf(own, `${link} ${shownAt.get(link)} ${askedAt}`, requestOfFact),
+      repeats: repeatsOf(own, `${link} ${shownAt.get(link)} ${askedAt} ${isQueued}`, requestOfFact),
       text: (room) => fitting(room, (left) => exchangeText(past, exchange, left) + ending),
-      cause: () => `${from}${remarks}`,
+      cause: () => `${from}${remarks}${wait}`,
       terms: () => [from ?? '', ...callTerms(past, own.name, own.content, reply?.payload)],
     };
     requestOfFact.set(fact, own);

@@ -610,3 +610,13 @@ test('shows a reply that was held where it arrives', async () => {
 
   expect(lines.at(-1)).toMatch(/^c gets a reply after 49 ms: put \{key:k\} returns ok <- s$/);
 });
+
+test('a paused server does not seem to answer during its pause', async () => {
+  const faults: FaultAction[] = [{ id: 'p', kind: 'pause', node: 's', atMs: 5, untilMs: 40 }];
+  const lines = await timelineOf(() => 'ok', [1, 1], { faults });
+
+  expect(lines.filter((line) => line.includes('returns ok'))).toEqual([
+    's put 1 returns ok <- c, waits while s is paused, replied at 0.040',
+    's put 1 returns ok <- c',
+  ]);
+});
