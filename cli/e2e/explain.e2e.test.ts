@@ -252,6 +252,68 @@ test.each([
   expect((await run(`run raft/${scenario} --impl ${impl}`, { cwd })).out).toMatch(expected);
 });
 
+test('an error keeps its message, and marks a statement that threw before its step', async () => {
+  const statement = `const join = (names) => {
+    return [...names].join();
+  };
+  try { join(state.names); } catch (error) { throw error; }`;
+  const file = scenarioWith('spread.ts', statement);
+  const { out } = await run(['run', file, '--seed', '1'], { cwd });
+  const [, question = ''] = /faultlab (replay \S+ --event \d+)/.exec(out) ?? [];
+
+  expect(out).toMatch(/\^ names = undefined\n +> +7 \| +return \[\.\.\.names\]/);
+  expect((await run(question, { cwd })).out).toMatch(/throw error;.*"names is not iterable"/);
+});
+
+test('a check that fails on a reply reaches the handler that has left it in a field', async () => {
+  writeFileSync(
+    path.join(cwd, 'vote.ts'),
+    `import { defineScenario } from 'faultlab/scenarios';
+function decide(out, age) {
+  const isAdult = age >= 8;
+  out.reply = { isAdult };
+}
+export default defineScenario({ name: 'vote', description: 'a wrong reply', setup(t) {
+  t.addNode('office', (env) => env.serve({ ask: function wrapper(age) {
+    const out = {};
+    decide(out, age);
+    return out.reply;
+  } }));
+  t.addClient('booth', async (env) => {
+    const booth = { votes: 0 };
+    if ((await env.call('office', 'ask', 9)).isAdult) booth.votes++;
+    env.show(booth);
+    const subject = { node: 'booth', field: 'votes' };
+    t.expect('no child votes', booth.votes === 0, () => ({ message: 'one has', subject }));
+  });
+} });`,
+  );
+  const { out } = await run('run vote.ts --seed 1', { cwd });
+  const [, question = ''] = /faultlab (replay \S+ --event \d+)/.exec(out) ?? [];
+
+  expect(out).toMatch(/vote\.ts:4 in decide, on office .*: produces the reply/);
+  expect((await run(question, { cwd })).out).toMatch(/decided it:[^]*age >= 8/);
+});
+
+test('a question about a long livelock repeats only its start, unless code has changed', async () => {
+  const text = `import { defineScenario } from 'faultlab/scenarios';
+export default defineScenario({ name: 'spin', description: 'a livelock', maxSimMs: 30000,
+  world: { profile: 'lan' }, setup(t) {
+  t.addNode('server', (env) => env.serve({ get: function get() { return 'busy'; } }));
+  t.addClient('client', async (env) => { while ((await env.call('server', 'get', 1)) !== 'ok'); });
+} });`;
+  writeFileSync(path.join(cwd, 'spin.ts'), text);
+  const { out } = await run('run spin.ts --seed 1', { cwd });
+  const [, question = ''] = /faultlab (replay \S+ --event \d{1,2}) /.exec(out) ?? [];
+  const answer = await run(question, { cwd });
+  writeFileSync(path.join(cwd, 'spin.ts'), text.replace("!== 'ok'", "!== 'busy'"));
+  const fixed = await run(question.replace(/\d+$/, '1'), { cwd });
+
+  expect(answer).toMatchObject({ code: 1, err: expect.stringContaining('only the first') });
+  expect(answer.out).toContain("return 'busy'");
+  expect(fixed.code).toBe(0);
+});
+
 test('a TypeError that quotes the code is explained', async () => {
   const file = scenarioWith('quotes.ts', 'const { size } = new Map().get(n);');
   const { out } = await run(['run', file, '--seed', '1'], { cwd });

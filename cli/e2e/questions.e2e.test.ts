@@ -142,11 +142,10 @@ export default defineScenario({ name: 'gate', description: 'a rejected key', set
 
 const faultlab = (line: string) => run(line.split(' '), { cwd });
 
-test('a stall names its old value, and says how to list its changes', async () => {
+test('a stall says how to list the changes of a field', async () => {
   const { out } = await faultlab('run desk.ts --no-shrink');
   const [, question] = /Show an event: npx faultlab (.*) --event \d+/.exec(out) ?? [];
 
-  expect(out).toMatch(/desk\.ts:6 +desk +seat\.isBusy = true +\(set at \S+ by desk\.ts:8\)/);
   expect(out).not.toContain('tick was called');
   expect((await faultlab(`${question} --field isBusy`)).out).toMatch(
     /desk\.ts:8 .*\n.* desk +#seats\[0\]\.isBusy: false -> true +<- book .*client.*\n$/,
@@ -261,7 +260,7 @@ test.each([
   ['desk.ts --until 1s', /#seats = \[\{isBusy:true\}\] +\(\S+ s, desk\.ts:8\)/],
   ['desk.ts --field #seats.length', /1 change of #seats\.length[^]*#seats\.length = 1/],
   ['desk.ts --field seats[row]?.isBusy', /isBusy: false -> true[^]*is about all of seats/],
-  ['desk.ts --more --until 0', /^(?![^]*ErrBusy\} +<-)[^]*old values/],
+  ['desk.ts --more --until 0', /^(?![^]*ErrBusy\} +<-)[^]*depends on this code/],
   ['desk.ts --event 1 --node client', /None of these events involves client/],
   ['desk.ts --field isBuzy', /no node sets a field "isBuzy" in this run; similar names: isBusy/],
   ['desk.ts --field seats --from 1s', /has no change\. The whole run has 4 changes, .* on desk/],

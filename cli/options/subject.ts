@@ -53,7 +53,7 @@ type StoredResult = RunResult & RunOrigin & { readonly planHash: string };
 export interface Recording {
   /** Empty if the run hung, or if only the result of the run before shrinking was saved. */
   readonly digest: string;
-  readonly outcome: FailureIdentity;
+  readonly outcome: FailureIdentity & Partial<RunResult>;
   readonly build: RunOrigin['build'];
   readonly faultlab: string;
   readonly codeHash: string | undefined;

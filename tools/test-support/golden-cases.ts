@@ -146,7 +146,7 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
 
   'stall-lost-task': {
     ...planted('never reassigns a task', 'The task of a crashed worker stays assigned to it.'),
-    shows: /task:0 .*<- w2.*crash w2.*state = running \(set at 0\.001/,
+    shows: /task:0 .*<- w2.*crash w2.*all steps below repeat.*kind:wait/,
   },
   'stall-held-lock': {
     ...planted('does not unlock after a get', 'The handler of get returns with the mutex locked.'),

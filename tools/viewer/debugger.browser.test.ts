@@ -38,7 +38,6 @@ describePages('the page of a stall', (pages) => {
     const text = (selector: string) => expect.poll(() => page.locator(selector).innerText());
 
     await text('.moments > .is-current').toContain('book {id:59} returns OK');
-    await text('.old-values').toContain('seat.holder = 59');
     await text('.from-end').not.toContain('{id:30}');
     await page.locator('.moment[aria-expanded]').click();
     await text('.from-end').toMatch(/\{id:30\}[^]*\{id:59\}[^]*all steps below repeat/);

@@ -28,6 +28,7 @@ import { onInterrupt } from '../../terminal/interrupt.ts';
 import { print, printJson, warn } from '../../terminal/output.ts';
 import { pageWidth, textWidth } from '../../../framework/report/text/node-width.ts';
 import { printMetrics } from '../../terminal/metrics-view.ts';
+import { runUntil } from './early-events.ts';
 import { hasPage, prepareExports, writeExports, type ExportOptions } from './exports.ts';
 import { NOT_FOR_GO, printCalls } from './function-calls.ts';
 import { hasQuestion, printAnswer, type QuestionOptions } from './questions.ts';
@@ -55,6 +56,7 @@ import { changeText, driftOf } from '../../running/drift.ts';
 import {
   hasLayerEvent,
   recordingOfEvents,
+  traceAround,
 } from '../../../framework/report/trace/message-origins.ts';
 import type { TimelineOptions } from '../../../framework/report/text/failure-timeline.ts';
 
@@ -158,7 +160,9 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
     const isMetered = options.metrics === true;
     if (!isTraced) rejectExports(runs.info.name, options);
     const order = { ...job, isTraced, isMetered, tracesConsole: isTraced };
-    const report = await runs.run(order).catch(blaming(file));
+    const last = isOtherCode || !needsOnlyEvents(options) ? undefined : view.events?.[1];
+    const part = last && (await runUntil(runs, order, last, recorded).catch(blaming(file)));
+    const report = part || (await runs.run(order).catch(blaming(file)));
     if (report === undefined) return runs.reportInterruptedJob(job);
     const { result } = report;
     if (!isTraced) print(`${runs.info.name} is a single measurement, so it runs without a trace`);
@@ -180,6 +184,12 @@ export async function replayCommand(what: string, options: ReplayOptions): Promi
   } finally {
     await runs.close();
   }
+}
+
+/** Returns true if nothing but the events that `--event` names is printed or written. */
+function needsOnlyEvents(options: ReplayOptions): boolean {
+  const others = ['state', 'log', 'explain', 'package', 'metrics', 'perfetto', 'shiviz'] as const;
+  return others.every((name) => options[name] === undefined);
 }
 
 const TRACE_HINT = '   trace    add --from 0 to this command, or pipe it into a pager such as less';
@@ -275,14 +285,19 @@ async function printRun(
   const recordsState = view.hasState
     ? { until: stateEventOf(Trace.from(report.trace), view) }
     : undefined;
+  const { events, hasState } = view;
+  const isNarrow = events !== undefined && !hasState && needsOnlyEvents(options);
+  const near = isNarrow
+    ? { ...report, trace: traceAround(Trace.from(report.trace), events).toColumns() }
+    : report;
   const recorded = hasCode
-    ? await recordEvents(runs, report, view, recordsState)
+    ? await recordEvents(runs, near, view, recordsState)
     : {
         recording:
           recordsState && (await recordState(runs, report, recordsState, isAboutNodeState(view))),
       };
   await printReplay(
-    typeof recorded === 'object' ? { ...report, recording: recorded.recording } : report,
+    typeof recorded === 'object' ? { ...near, recording: recorded.recording } : near,
     view,
     options,
     () => (isWhole(options) ? printExplainedOutcome(runs, report) : print(briefOutcome(report))),

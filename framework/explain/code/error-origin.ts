@@ -1,18 +1,17 @@
 /** Finds the statement at which an error started, before any code caught or wrapped it. */
 import type { RunResult } from '../../harness/judge/result.ts';
+import { UNWINDING_EVENTS } from '../../harness/record/javascript/error-messages.ts';
 import { isNormalReturn, isThrow } from '../../harness/record/recording.ts';
 import { isInFile, stackPlaces } from '../../harness/record/stack-places.ts';
+import type { CitedStep } from './excerpts.ts';
 import type { DependencyGraph, GraphStep } from './graph.ts';
 import { HANDOVER_EVENTS } from './judged-result.ts';
 
-/** An error may pass through this many events, such as those of a cleanup, before it ends a run. */
-const UNWINDING_EVENTS = 20;
-
-/** Returns the last step before a run's error, or undefined if none was recorded. */
+/** Returns the last step before a run's error, and its line if that is a later one. */
 export function errorOrigin(
   graph: DependencyGraph,
   { event = -1, stack }: RunResult,
-): GraphStep | undefined {
+): Pick<CitedStep, 'step' | 'line'> | undefined {
   const { files, sites } = graph.recording;
   const last = graph.index.at(event);
   // The callers that an exception passes through resume after the step that threw it.
@@ -34,10 +33,12 @@ export function errorOrigin(
         onLine.some(({ within }) => within === one.site.within) &&
         !hasReturned(graph, one),
     );
-    if (step !== undefined) return step;
+    if (step === undefined) continue;
+    return step.site.line === place.line ? { step } : { step, line: place.line };
   }
   // The harness may rethrow an error in a later event, in which none of the user's code runs.
-  return stepsIn(1).at(-1) ?? stepsIn(HANDOVER_EVENTS).findLast(({ site }) => isThrow(site));
+  const step = stepsIn(1).at(-1) ?? stepsIn(HANDOVER_EVENTS).findLast(({ site }) => isThrow(site));
+  return step && { step };
 }
 
 /** Returns true if a step's call has ended normally, as one that only creates an error does. */

@@ -54,7 +54,6 @@ test('a line of a caller has its function, and the values of the call that is sh
   const rest = {
     findings: [],
     stacks: [],
-    oldValues: [],
     trail: [],
     missing: [],
     limits: [],

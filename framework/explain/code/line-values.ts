@@ -37,6 +37,7 @@ export class LineValues {
 
   /** Returns the values of a step's line: its writes, its reads, and its last condition. */
   of(step: GraphStep): NamedValue[] {
+    if (step.site.kind === 'function') return step.writes.filter(({ kind }) => kind !== 'opaque');
     const steps = this.executionOf(step);
     const ids = new Set<number | undefined>(
       steps.filter(({ site }) => site.kind !== 'resume').map(({ id }) => id),

@@ -16,7 +16,7 @@ const NODES_MAX = 5;
 const CLIENTS_MAX = 20;
 
 /** A call that is younger than this share of the run may still have returned in time. */
-const AGE_MIN = 0.1;
+export const AGE_MIN = 0.1;
 
 /**
  * Returns the oldest pending calls that wait in different places. A call that the check has named

@@ -1,10 +1,10 @@
 /** Finds the event up to which the code of a stall must be recorded. */
+import { AGE_MIN } from '../code/pending-calls.ts';
 import type { Past } from '../timeline/fact.ts';
 import { FAULT_KINDS } from '../timeline/faults.ts';
-import { LAST_SHARE } from './old-values.ts';
 import type { Repetition, Stall } from './repetitions.ts';
 
-/** The last part of a recording, in which old values are sought, has this many rounds. */
+/** A recording ends this many rounds after the last step that was new. */
 const ROUNDS = 3;
 
 /** That part is also at least this long, in µs, for the timers that a timeline does not show. */
@@ -31,7 +31,7 @@ export function settledEvent(
     ...loop.map(({ facts }) => facts[0]!).filter(({ timeUs }) => timeUs > knownUs + lastPartUs),
   ];
   const newUs = news.reduce((last, one) => Math.max(last, one?.timeUs ?? 0), startUs);
-  const endUs = Math.max((newUs + lastPartUs) / (1 - LAST_SHARE), lastPartUs / LAST_SHARE);
+  const endUs = Math.max(newUs + lastPartUs, newUs / (1 - AGE_MIN));
   return records.find(({ timeUs }) => timeUs > endUs)?.event;
 }
 

@@ -18,6 +18,7 @@ import {
   type TraceRecord,
 } from '../../../sim/index.ts';
 import { isNodeStart } from '../code/run-index.ts';
+import { earlyTurn } from '../stall/early-turn.ts';
 import { loopRows } from '../stall/loop-rows.ts';
 import { stallOf, type Stall } from '../stall/repetitions.ts';
 import { settledEvent } from '../stall/settled-event.ts';
@@ -162,9 +163,12 @@ export function failureTimeline(failure: TracedFailure, size: TimelineSize = {})
   const lines = size.hiddenLines
     ? openableLinesOf(rows, room, size.hiddenLines, named)
     : linesOf(rows, room, named);
+  const event = suggestedEventOf(lines, past, clients);
+  // The loop of a long stall is shown from its recent turns, which take long to reach.
+  const isLate = event !== undefined && past.isStall && recentUs !== undefined;
   return {
     lines,
-    suggestedEvent: suggestedEventOf(lines, past, clients),
+    suggestedEvent: isLate ? earlyTurn(Trace.from(failure.trace), event) : event,
     omissions,
     lossCause: lossCauseOf(failure, past),
     endUs: past.records.at(-1)?.timeUs ?? 0,

@@ -6,13 +6,13 @@ import {
 } from '../../nodejs/load/bundle-body.ts';
 import { describeThrown, type TraceRecord } from '../../../sim/index.ts';
 import { CallLog } from './call-log.ts';
-import { instrument, RECORDER } from './javascript/instrument.ts';
+import { RECORDER } from './javascript/error-messages.ts';
+import { instrument } from './javascript/instrument.ts';
 import { Frame } from './javascript/frame.ts';
 import { StateRecorder } from './javascript/state-recorder.ts';
 import { StepRecorder } from './javascript/step-recorder.ts';
 import type {
   LowerLayer,
-  Origin,
   Recording,
   RecordRequest,
   SendingStep,
@@ -63,9 +63,9 @@ export class CodeRecorder {
     this.sources = sources;
     this.log = new StepLog(undefined, job.recordsFrom);
     this.recorder = new StepRecorder(this.log, job.recordsSteps);
+    this.recorder.original = job.original?.result;
     this.recordedPackages = job.recordsPackages ?? [];
     this.log.isBrief = job.isBrief === true;
-    this.log.skipsTo = job.skipsTo ?? 0;
     this.log.preferred = job.recordsEvents;
     this.log.writtenName = job.recordsState?.name;
     this.log.onRestart = () => {
@@ -142,25 +142,8 @@ export class CodeRecorder {
       findings: kept.map(({ text }) => text),
       related: kept.map(({ event }) => event),
       ...steps,
-      ...(!isGo && { origins: this.missingOrigins(steps), state: this.recorder.state?.finish() }),
+      ...(!isGo && { state: this.recorder.state?.finish() }),
     };
-  }
-
-  private missingOrigins({
-    events,
-    droppedUntil,
-  }: ReturnType<StepLog['finish']>): Recording['origins'] {
-    if (droppedUntil === undefined) return undefined;
-    const { origins } = this.recorder;
-    const missing: Record<number, Origin> = {};
-    for (const { dependencies = [] } of events) {
-      for (const { from } of dependencies.flatMap(({ reads }) => reads)) {
-        if (from === undefined || from >= dependencies[0]!.id) continue;
-        const event = origins.eventOf(from);
-        if (event <= droppedUntil) missing[from] ??= { site: origins.siteOf(from), event };
-      }
-    }
-    return missing;
   }
 
   private rewrite(whole: BundleText): RewrittenCode | undefined {

@@ -3,10 +3,13 @@
  * every language.
  */
 import type { TraceRecord } from '../../../sim/index.ts';
+import type { RunResult } from '../judge/result.ts';
 import type { StateLog, StateRequest } from './state-log.ts';
 
 /** Selects the parts of a replay to record. */
 export interface RecordRequest {
+  /** The run that this one repeats, whose error has the true message. Default: unknown. */
+  readonly original?: { readonly result: RunResult };
   /** The first event whose code is recorded. Default: the run's first. */
   readonly recordsFrom?: number | undefined;
   /**
@@ -14,8 +17,6 @@ export interface RecordRequest {
    * first runs of each statement.
    */
   readonly isBrief?: boolean | undefined;
-  /** A recording that would exceed its limit on memory skips to this event. Default: none. */
-  readonly skipsTo?: number | undefined;
   /** The first and the last of some earlier events to record too. Default: none. */
   readonly recordsEvents?: readonly [number, number] | undefined;
   /** The calls to record instead of whole events. Only for JavaScript. Default: none. */
@@ -188,13 +189,6 @@ export interface Start {
   readonly remark?: string | undefined;
 }
 
-/** The place and the time of a step. */
-export interface Origin {
-  /** Index into {@link Recording.sites}. */
-  readonly site: number;
-  readonly event: number;
-}
-
 /** Selects the calls of the functions that have one name. */
 export interface CallRequest {
   readonly name: string;
@@ -233,8 +227,6 @@ export interface Recording {
   readonly events: readonly RecordedEvent[];
   /** If set, the steps of many events up to this one were dropped to limit memory. */
   readonly droppedUntil?: number | undefined;
-  /** By their IDs, the steps that may have been dropped, although a kept step reads their value. */
-  readonly origins?: Readonly<Record<number, Origin>> | undefined;
   /** The nodes' objects. Set only on request, and only for TypeScript and JavaScript. */
   readonly state?: StateLog | undefined;
   /** The answer to a {@link CallRequest}. `events` is then empty. */

@@ -12,9 +12,6 @@ const KEPT = 3;
 /** When there are more steps than this, half of them are dropped. */
 const STEPS_MAX = 300_000;
 
-/** The number of steps per event is estimated once this share of the limit has been collected. */
-const SAMPLE_SHARE = 0.1;
-
 export class StepLog {
   /** Steps are ignored while this is false. */
   isOpen = false;
@@ -43,13 +40,10 @@ export class StepLog {
   writtenName: string | undefined = undefined;
   /** A range of events that are collected even before the first one, and are dropped late. */
   preferred: readonly [first: number, last: number] | undefined = undefined;
-  /** If the steps before this event would exceed the limit, the rest of them are not collected. */
-  skipsTo = 0;
   /** See {@link RecordRequest.isBrief}. */
   isBrief = false;
   /** The time at which a node has last started, in µs. */
   private startUs = 0;
-  private isSkipping = false;
   private events: RecordedEvent[] = [];
   private droppedUntil: number | undefined = undefined;
   private readonly kept = new Set<number>();
@@ -115,8 +109,7 @@ export class StepLog {
     this.node = node;
     if (this.observers.length > 0) this.observers = [];
     this.isPaused = false;
-    this.isOpen =
-      event >= (this.isSkipping ? this.skipsTo : this.firstEvent) || this.isPreferred(event);
+    this.isOpen = event >= this.firstEvent || this.isPreferred(event);
     if (!this.isOpen) this.droppedUntil = event;
   }
 
@@ -144,7 +137,6 @@ export class StepLog {
     this.flush();
     this.events = [];
     this.total = 0;
-    this.isSkipping = false;
     this.droppedUntil = undefined;
     this.pause();
     this.event = 0;
@@ -207,16 +199,7 @@ export class StepLog {
     this.steps = [];
     this.omitted = 0;
     this.total += steps.length;
-    this.isSkipping ||= this.wouldOverflow();
     if (this.total > this.stepsMax) this.thin();
-  }
-
-  /** Returns true if the steps would exceed the limit before `skipsTo`, at their rate so far. */
-  private wouldOverflow(): boolean {
-    const { event, skipsTo, total, stepsMax } = this;
-    const first = Math.max(0, this.firstEvent);
-    if (event <= first || event >= skipsTo || total < SAMPLE_SHARE * stepsMax) return false;
-    return (total * (skipsTo - first)) / (event - first) > stepsMax;
   }
 
   /** Drops older events until half of the room is free: first those that repeat, then any. */

@@ -1,11 +1,6 @@
 /** Converts the timeline and the explanation of a failure to the form that a page stores. */
 import { explain } from '../../explain/code/explain.ts';
-import type {
-  CallStack,
-  Excerpt,
-  Explanation,
-  OldValue,
-} from '../../harness/record/explanation.ts';
+import type { CallStack, Excerpt, Explanation } from '../../harness/record/explanation.ts';
 import type { JobReport } from '../../harness/job/job.ts';
 import { describeThrown, Trace } from '../../../sim/index.ts';
 import {
@@ -36,7 +31,6 @@ export interface PageMoment extends TimelineLine {
 export interface PageExplanation {
   readonly findings: readonly string[];
   readonly stacks: readonly CallStack[];
-  readonly oldValues: readonly OldValue[];
   /** See {@link stallEventOf}. */
   readonly stallEvent?: number | undefined;
   /** The timeline and the excerpts, in the order of time. The loop of a stall follows its stem. */
@@ -49,7 +43,6 @@ export interface PageExplanation {
 const NONE: PageExplanation = {
   findings: [],
   stacks: [],
-  oldValues: [],
   moments: [],
   states: [],
   trail: [],
@@ -75,7 +68,7 @@ export function pageExplanation(report: JobReport): PageExplanation {
   if (report.picture?.window) return NONE;
   try {
     const { lines, states } = failureTimeline(report, { hiddenLines: HIDDEN_LINES });
-    const { findings, stacks, oldValues, excerpts, trail } = explainCode(report);
+    const { findings, stacks, excerpts, trail } = explainCode(report);
     const hasLoop = lines.some(({ startsLoop }) => startsLoop);
     const stallEvent = hasLoop ? stallEventOf(report) : undefined;
     const statements = excerpts.map(excerptMoment);
@@ -87,7 +80,6 @@ export function pageExplanation(report: JobReport): PageExplanation {
     return {
       findings,
       stacks,
-      oldValues,
       stallEvent,
       moments,
       states,
@@ -102,9 +94,9 @@ export function pageExplanation(report: JobReport): PageExplanation {
 /** The playground's worker records no code, so its build drops the call of `explain`. */
 function explainCode(
   report: JobReport,
-): Pick<Explanation, 'findings' | 'stacks' | 'oldValues' | 'excerpts' | 'trail'> {
+): Pick<Explanation, 'findings' | 'stacks' | 'excerpts' | 'trail'> {
   if (report.recording) return explain({ ...report, trace: Trace.from(report.trace) });
-  return { findings: [], stacks: [], oldValues: [], excerpts: [], trail: [] };
+  return { findings: [], stacks: [], excerpts: [], trail: [] };
 }
 
 function excerptMoment({ event, step, remark, path, line, within, lines }: Excerpt): PageMoment {

@@ -62,9 +62,7 @@ export function runPage(
   const cluster = clusterData({ ...report, history }, views);
   const labelled = views.flatMap((view) => (view.kind === 'messages' ? [view.words] : []));
   const explanation = pageExplanation(report);
-  const story = [...explanation.moments, ...explanation.trail, ...explanation.oldValues].map(
-    ({ event }) => event,
-  );
+  const story = [...explanation.moments, ...explanation.trail].map(({ event }) => event);
   const { stallEvent } = explanation;
   let recording = NO_RECORDING;
   if (report.recording) recording = pageRecording(report.recording, new Set(story), stallEvent);

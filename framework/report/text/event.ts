@@ -4,6 +4,7 @@ import { unfoldedSteps } from '../../explain/code/fold-calls.ts';
 import { errorOrigin } from '../../explain/code/error-origin.ts';
 import { DependencyGraph } from '../../explain/code/graph.ts';
 import type { JobReport } from '../../harness/job/job.ts';
+import { partsOfSubject } from '../../harness/judge/subject.ts';
 import { isNodeStart } from '../../explain/code/run-index.ts';
 import { layerCallOf } from '../../harness/record/layer-call.ts';
 import {
@@ -14,7 +15,12 @@ import {
 import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
 import { toJson } from '../export/json.ts';
 import { Messages } from '../../explain/trace/messages.ts';
-import { earlierWork, laterWork, messageOrigins } from '../trace/message-origins.ts';
+import {
+  earlierWork,
+  laterWork,
+  messageOrigins,
+  type MessageOrigin,
+} from '../trace/message-origins.ts';
 import { codeText, fittedExcerpt } from './explanation.ts';
 import { fold } from './fold.ts';
 import { LineForm } from './lines.ts';
@@ -53,7 +59,12 @@ export function eventLines(
   const origins =
     first === last ? messageOrigins(trace, recording, first, focus?.lowerLayerNames) : [];
   const form = new LineForm(records, width, new Messages(trace));
-  const numbers = new Set([...records.map(({ event }) => event), ...earlier]);
+  // A check that fails on a reply may have found a bug of its sender, so all of that code is shown.
+  const handled = origins.find(
+    ({ isHandledReply }) => isHandledReply && hasFailedIn(result, first),
+  );
+  const deciding = handled?.excerpt!.event.event;
+  const numbers = new Set([...records.map(({ event }) => event), ...earlier, deciding]);
   const whole = recording.events.filter(({ event }) => numbers.has(event));
   const ending = endingSteps(trace, recording, result);
   const events = whole.map((one) => {
@@ -80,13 +91,28 @@ export function eventLines(
       ...code(shown, event, width),
     ]),
     ...(later.length === 0 ? [] : ['', ...fold(continuationText(later), width)]),
-    ...origins.flatMap(({ text, excerpt }) => [
-      '',
-      ...fold(text, width),
-      ...(excerpt === undefined ? [] : fittedExcerpt(excerpt, width, ORIGIN_LINES)),
-    ]),
+    ...origins.flatMap((one) =>
+      one === handled
+        ? [
+            '',
+            ...fold(`${one.text} This code of event ${deciding} decided it:`, width),
+            ...code(shown, deciding!, width),
+          ]
+        : originLines(one, width),
+    ),
     ...(folded.length === 0 ? [] : ['', pc.dim(`--more adds ${folded.join(', and ')}.`)]),
   ];
+}
+
+function originLines({ text, excerpt }: MessageOrigin, width: number): string[] {
+  const lines = excerpt === undefined ? [] : fittedExcerpt(excerpt, width, ORIGIN_LINES);
+  return ['', ...fold(text, width), ...lines];
+}
+
+/** Returns true if a check has failed in an event, or is about it. */
+function hasFailedIn(result: EventOptions['result'], event: number): boolean {
+  if (result?.verdict !== 'violation' || result.class === 'liveness') return false;
+  return [result.event, ...partsOfSubject(result.subject, new Set()).events].includes(event);
 }
 
 /** Says in which events the tasks run that an event has started or woken. */
@@ -102,7 +128,7 @@ function endingSteps(trace: Trace, recording: Recording, result: EventOptions['r
     result?.verdict === 'crash'
       ? errorOrigin(new DependencyGraph(trace, recording, result.event), result)
       : undefined;
-  return [origin?.id, recording.failedStep, recording.rejectedStep].filter(
+  return [origin?.step.id, recording.failedStep, recording.rejectedStep].filter(
     (id) => id !== undefined,
   );
 }

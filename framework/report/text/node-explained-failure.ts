@@ -5,7 +5,6 @@ import {
   briefWindow,
   excerptWindow,
   mayHaveExcerpt,
-  stallEnding,
   tryToExplain,
 } from '../../explain/code/explain.ts';
 import type { Explanation } from '../../harness/record/explanation.ts';
@@ -219,13 +218,11 @@ async function explainCode(
   const hasLowerLayer = isTraced(run) && run.focus?.lowerLayerNames !== undefined;
   const part = { ...run.result, events: lastEvent ?? run.result.events };
   const window = isRequested || hasTrail ? undefined : excerptWindow(part, hasLowerLayer);
-  const skipsTo = isTraced(run) && !hasTrail ? stallEnding(part, run.trace) : undefined;
   const attempt = async (request: RecordRequest): Promise<Explanation | string | undefined> => {
     const recorded = await recordRun(runs, run, {
       isExplained: true,
       foldsLowerLayer: !hasTrail,
       lastEvent,
-      skipsTo,
       recordsPackages,
       ...request,
     });

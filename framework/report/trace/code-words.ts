@@ -1,6 +1,5 @@
 /** Describes the values that a line of code saw. */
-import type { CodeLine, NamedValue, OldValue, Result } from '../../harness/record/explanation.ts';
-import { timeText } from '../../explain/timeline/fact.ts';
+import type { CodeLine, NamedValue, Result } from '../../harness/record/explanation.ts';
 import { capturedText, shortenedText } from '../../harness/value-text.ts';
 
 /** Describes a line's values, such as `false (3, 4); 7 -> 8`. Returns '' if they say nothing. */
@@ -101,16 +100,4 @@ function namedValueText(named: NamedValue, max: number): string {
   let same = 0;
   while (old[same] === value[same]) same++;
   return `${label}: ${shortenedText(old, max, same)} -> ${shortenedText(value, max, same)}`;
-}
-
-export const OLD_VALUES_TITLE = 'Near the end, the conditions kept reading these old values';
-
-/** A report lists this many old values, unless all are asked for. */
-export const OLD_VALUES_MAX = 8;
-
-/** Says when and where an old value was set, as in `set at 1.240 by raft.ts:259`. */
-export function originText({ nodes, timeUs, writer, gapEndUs }: OldValue): string {
-  const origin = `set at ${timeText(timeUs)} by ${writer.path}:${writer.line}`;
-  if (gapEndUs !== undefined) return `${origin}, or unrecorded before ${timeText(gapEndUs)}`;
-  return nodes.length > 1 ? `last ${origin}` : origin;
 }

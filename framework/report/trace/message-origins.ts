@@ -5,25 +5,32 @@ import { originIn } from '../../explain/code/judged-result.ts';
 import { isNodeStart } from '../../explain/code/run-index.ts';
 import { wholePast } from '../../explain/questions/whole-past.ts';
 import { Exchanges } from '../../explain/timeline/exchanges.ts';
+import { FAULT_KINDS } from '../../explain/timeline/faults.ts';
 import { messageName } from '../../explain/trace/event-words.ts';
 import { isArrival, Messages, REPLY } from '../../explain/trace/messages.ts';
 import type { Excerpt } from '../../harness/record/explanation.ts';
 import type { Recording } from '../../harness/record/recording.ts';
 import type { Job } from '../../harness/job/job.ts';
 import { captureValue } from '../../harness/value-text.ts';
-import type { Trace, TraceRecord } from '../../../sim/index.ts';
+import { Trace, type TraceRecord } from '../../../sim/index.ts';
 
-interface MessageOrigin {
+export interface MessageOrigin {
   /** A sentence that names the event in which the message was sent. */
   readonly text: string;
   /** Undefined if no recorded statement is known to have built the message. */
   readonly excerpt: Excerpt | undefined;
+  /** True for the reply that the event handles. */
+  readonly isHandledReply?: boolean;
 }
 
 /** A message may have been built this many events before it was sent. */
 const LEAD_EVENTS = 500;
 
 const EARLIER_MAX = 2;
+
+/** In a long run, an event's message and its later reply are sought within this many events. */
+const NEARBY_EVENTS = 10_000;
+const LONG_RECORDS = 200_000;
 
 /** Returns what a replay must record to show some events, with the origins of their messages. */
 export function recordingOfEvents(
@@ -33,6 +40,19 @@ export function recordingOfEvents(
   const events = [first, last, ...sendsAround(trace, first).map(({ event }) => event)];
   const recordsFrom = Math.min(...events) - LEAD_EVENTS;
   return { recordsFrom, recordsEvents: [recordsFrom, Math.max(...events)], recordsSends: true };
+}
+
+/** Returns the part of a trace that the view of some events reads, if the trace is much longer. */
+export function traceAround(trace: Trace, [first, last]: readonly [number, number]): Trace {
+  if (trace.length < LONG_RECORDS) return trace;
+  const part = new Trace(trace.level);
+  for (const record of trace) {
+    if (record.event > last + NEARBY_EVENTS) break;
+    // Faults and the starts of nodes are rare, and explain what happens to later messages.
+    const isNearby = record.event >= first - NEARBY_EVENTS;
+    if (isNearby || isNodeStart(record) || FAULT_KINDS.has(record.kind)) part.record(record);
+  }
+  return part;
 }
 
 /** Returns true if some events have a message or a timer of the layer that has these names. */
@@ -78,7 +98,8 @@ export function messageOrigins(
       (send.event < event
         ? (fieldWriter(graph, send, event) ?? lastBefore(graph, send))
         : undefined);
-    return { text, excerpt: cited && excerpts.of(cited) };
+    const isHandledReply = isReply && builder !== undefined && send.event < event;
+    return { text, excerpt: cited && excerpts.of(cited), isHandledReply };
   });
 }
 

@@ -5,19 +5,10 @@ import { failureTitle } from '../../../framework/report/failed-check.ts';
 import type { PageMoment } from '../../../framework/report/page/page-explanation.ts';
 import { timeText } from '../../../framework/explain/timeline/fact.ts';
 import { withLines } from '../../../framework/explain/timeline/lines.ts';
-import {
-  namedValuesText,
-  OLD_VALUES_MAX,
-  OLD_VALUES_TITLE,
-  originText,
-} from '../../../framework/report/trace/code-words.ts';
 import { useStore } from '../app/hooks.ts';
 import { placedLine, type PlacedMoment } from '../model/moments.ts';
 import { FailedState } from './failed-state.tsx';
 import type { RunApp } from './run-app.ts';
-
-/** The maximum length of an old value with its name, in characters. */
-const VALUE_ROOM = 60;
 
 /** The violation, its timeline and its excerpt, as the terminal shows them. */
 export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
@@ -44,7 +35,6 @@ export function ViolationCard({ app }: { readonly app: RunApp }): VNode | null {
           <code>{frames.map(({ path, line }) => `${path}:${line}`).join(', called from ')}</code>
         </p>
       ))}
-      <OldValues app={app} />
       <FailedState app={app} />
       <Moments app={app} />
       {explanation.states.length > 0 && (
@@ -92,30 +82,6 @@ function OtherVersion({ about: { version, result } }: { readonly about: RunAbout
       This is the {version} run, with {result.events} events.{' '}
       <a href={isShrunk ? `?${ORIGINAL}` : '?'}>Show the {isShrunk ? 'original' : 'shrunk'} run</a>
     </p>
-  );
-}
-
-/** The values that hold a stall. Each leads to the statement that has set it. */
-function OldValues({ app }: { readonly app: RunApp }): VNode | null {
-  const { data, code } = app.model;
-  const { oldValues } = data.about.explanation;
-  if (oldValues.length === 0) return null;
-  return (
-    <details class="old-values" open={oldValues.length <= OLD_VALUES_MAX}>
-      <summary>{OLD_VALUES_TITLE}</summary>
-      {oldValues.map((one, i) => (
-        <button
-          key={i}
-          type="button"
-          class="link"
-          title={originText(one)}
-          onClick={() => app.showCode({ ...one, place: code.placeOf(one.writer) })}
-        >
-          <b>{app.named(one.nodes.join(' '))}</b>{' '}
-          <code>{namedValuesText([one.value], VALUE_ROOM)}</code>
-        </button>
-      ))}
-    </details>
   );
 }
 

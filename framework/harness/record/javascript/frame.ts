@@ -12,6 +12,7 @@ import { captureValue } from '../../value-text.ts';
 import type { CodeSite, Write } from '../recording.ts';
 import { prepareChange } from './collection-change.ts';
 import { accessOf, entryOf, visitedElement, type Access } from './collections.ts';
+import { restoreMessage } from './error-messages.ts';
 import { Call, COMPARE, targetOf } from './operands.ts';
 import type { Binding, Named, Operand, PrivateReader, Slot, Target } from './operands.ts';
 import { Scope, type Variable } from './scope.ts';
@@ -79,6 +80,7 @@ export class Frame {
     const element = keys && call && visitedElement(call.receiver, call.method, call.entries++);
     for (let i = 0; i < ids.length; i++) {
       const value = values[i];
+      this.caught(value);
       const from = isObject(element) && recorder.writers.writerOf(element, keys![i], value);
       frame.store(frame.scope, ids[i]!, {
         name: names[i]!,
@@ -119,6 +121,12 @@ export class Frame {
     return object;
   }
 
+  /** Sees an error before the code does. A parameter may be one too, as in a promise's `catch`. */
+  caught(value: unknown): void {
+    const { log, original } = this.recorder;
+    if (isObject(value)) restoreMessage(value, log.event, original);
+  }
+
   /** Declares a variable that has no initializer. */
   reset(owner: Scope, id: string, name: string): void {
     this.store(owner, id, { name, step: undefined, writer: undefined, value: undefined });
@@ -144,6 +152,8 @@ export class Frame {
   }
 
   member(name: string, isElement: boolean, mark: number, slot: Slot, value: unknown): unknown {
+    // `Promise.allSettled` passes an error on in this field.
+    if (slot.key === 'reason') this.caught(value);
     const container = this.takeOperand(mark, slot.object)?.from;
     const from =
       this.gotten ?? this.recorder.writers.sourceOf(slot.object, slot.key, value, container);

@@ -1,7 +1,8 @@
 import { runInNewContext } from 'node:vm';
 import { transformSync } from 'esbuild';
 import { describe, expect, test } from 'vitest';
-import { instrument, RECORDER } from './instrument.ts';
+import { RECORDER } from './error-messages.ts';
+import { instrument } from './instrument.ts';
 import { Frame } from './frame.ts';
 import { StepRecorder } from './step-recorder.ts';
 import type { CodeSite, Write } from '../recording.ts';
@@ -58,6 +59,13 @@ test("the bundler's call that keeps a function's name is no step", async () => {
 
   expect(results).toEqual(['[1,"read"]', '[1,"read"]']);
   expect(steps.filter((step) => step.startsWith('1  read:'))).toEqual([]);
+});
+
+test('a caught error does not quote the instrumented code', async () => {
+  const { results } = await record(`var result; const f = (list) => [...list];
+    try { f(); } catch (error) { result = error.message; }`);
+
+  expect(results).toEqual(['"list is not iterable"', '"… is not iterable"']);
 });
 
 test('a function that the bundler has renamed keeps its name', async () => {
@@ -276,22 +284,6 @@ test('a long run drops repeated events before a rare one', () => {
 
   expect(kept).toEqual(expect.arrayContaining([20, 1000]));
   expect(kept.length).toBeLessThanOrEqual(100);
-});
-
-test.each([
-  [1000, false],
-  [100_000, true],
-])('with a limit of %i steps, keeping the events before skipsTo is %s', (limit, isKept) => {
-  const log = new StepLog(limit);
-  log.skipsTo = 9000;
-  let opened = 0;
-  for (let event = 1; event <= 10_000; event++) {
-    log.begin(event, 'n');
-    opened += Number(log.isOpen);
-    log.add([0], { id: event, reads: [], writes: [] });
-  }
-
-  expect(opened).toBe(isKept ? 10_000 : 1101);
 });
 
 test('a long run keeps its last events, and both ends of a long event', () => {

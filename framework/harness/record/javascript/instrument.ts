@@ -7,12 +7,10 @@ import { parse } from 'acorn';
 import type * as Js from 'acorn';
 import type { SiteKind } from '../recording.ts';
 import { Declarations } from './declarations.ts';
+import { RECORDER } from './error-messages.ts';
 import { COMPARE } from './operands.ts';
 import type { SiteTable } from './site-table.ts';
 import * as syntax from './syntax.ts';
-
-/** The name under which the new code expects a `Frame`. */
-export const RECORDER = '__faultlabSteps';
 
 /** Matches the names that the bundler adds. */
 const BUNDLER_NAME = /^(__|import_|require_|init_|\w+_exports\b|module\.exports = __)/;
@@ -169,6 +167,10 @@ class Rewriter {
         return `{${step};${this.source(node)}}`;
       }
       return this.replaced(node, argument, ` ${this.step('return', 'return', node, argument)}`);
+    }
+    if (node.type === 'CatchClause' && node.param?.type === 'Identifier') {
+      const body = `{${this.scope.frame}.caught(${node.param.name});${this.emit(node.body)}}`;
+      return this.replaced(node, node.body, body);
     }
     if (node.type !== 'SwitchStatement') return this.loop(node);
     const { discriminant: value } = node;

@@ -1,5 +1,6 @@
 /** The state that all instrumented JavaScript of one replay shares; see instrument.ts. */
 import { isKnownToBePending, isPlainPromise, types, UNREADABLE } from '../../introspection.ts';
+import type { RunResult } from '../../judge/result.ts';
 import { captureValue } from '../../value-text.ts';
 import type { Location, Read, CodeSite, Write, RecordedValue, ValueKind } from '../recording.ts';
 import type { CallLog } from '../call-log.ts';
@@ -42,6 +43,8 @@ export class StepRecorder<Frame> {
   call: Call<Frame> | undefined = undefined;
   /** The frame that is accessing a property, which may have a getter. */
   accessor: Frame | undefined = undefined;
+  /** The result of the run that is being repeated, if it is known. */
+  original: RunResult | undefined = undefined;
   readonly log: StepLog;
   private readonly results: (readonly [step: number, promise: object])[] = [];
   /** The ID of the latest step in the log. */

@@ -1,12 +1,6 @@
 /** Shows one run. For a failure, that is the broken rule, the code and the timeline. */
 import type { ComponentChildren, VNode } from 'preact';
 import { timeText } from '../../../../framework/explain/timeline/fact.ts';
-import {
-  namedValuesText,
-  OLD_VALUES_MAX,
-  OLD_VALUES_TITLE,
-  originText,
-} from '../../../../framework/report/trace/code-words.ts';
 import type { Files } from '../../page-data.ts';
 import type { CodeFrame, Moment, Place } from '../reports.ts';
 import type { Ide } from './ide.ts';
@@ -14,9 +8,6 @@ import { focusPane } from './keyboard.ts';
 import { Notation } from './notation.tsx';
 import { sectionOf, shownRunOf, visitsOf, type ShownRun } from './state.ts';
 import { sendFailure } from './transfer.ts';
-
-/** The maximum length of an old value with its name, in characters. */
-const VALUE_ROOM = 60;
 
 interface Props {
   readonly ide: Ide;
@@ -147,13 +138,7 @@ function Actions({ ide, run }: Props): VNode {
 }
 
 function Code({ ide, run }: Props): VNode {
-  const {
-    findings = [],
-    stacks = [],
-    oldValues = [],
-    frames = [],
-    notes = [],
-  } = run.report.details!;
+  const { findings = [], stacks = [], frames = [], notes = [] } = run.report.details!;
   const visits = visitsOf(ide.state);
   return (
     <>
@@ -169,20 +154,6 @@ function Code({ ide, run }: Props): VNode {
       ))}
       {frames.length > 0 && <h3>In your code</h3>}
       <Frames ide={ide} frames={frames} />
-      {oldValues.length > 0 && <h3>{OLD_VALUES_TITLE}</h3>}
-      {oldValues.slice(0, OLD_VALUES_MAX).map((one, i) => (
-        <button
-          key={i}
-          type="button"
-          class="frame"
-          onClick={() => void ide.runs.showMoment({ step: one.step }, one.timeUs / 1000)}
-        >
-          <span class="mono">{namedValuesText([one.value], VALUE_ROOM)}</span>
-          <span class="dim">
-            on {one.nodes.join(' ')}, {originText(one)}
-          </span>
-        </button>
-      ))}
       {visits.length > 1 && <h3>Your questions</h3>}
       {visits.slice(1).map(({ frame, question }, i) => (
         <FrameButton
