@@ -295,7 +295,7 @@ export default defineScenario({ name: 'vote', description: 'a wrong reply', setu
   expect((await run(question, { cwd })).out).toMatch(/decided it:[^]*age >= 8/);
 });
 
-test('a question about a long livelock repeats only its start, unless code has changed', async () => {
+test('a question about a long livelock repeats only the start of unchanged code', async () => {
   const text = `import { defineScenario } from 'faultlab/scenarios';
 export default defineScenario({ name: 'spin', description: 'a livelock', maxSimMs: 30000,
   world: { profile: 'lan' }, setup(t) {
