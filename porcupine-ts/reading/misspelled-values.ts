@@ -18,15 +18,15 @@ export function misspellingWarnings(
   history: readonly AnyOperation[],
   involved: readonly number[],
 ): string[] {
+  let writers: ReturnType<typeof writersBySpelling> | undefined;
   for (const reader of involved.map((index) => history[index]!)) {
     const line = fileLineOf(reader);
     const read = valueRead(reader);
     if (line === undefined || !isScalar(read)) continue;
-    const key = fieldOf(reader.input, 'key');
-    const writers = history.filter(({ input }) => fieldOf(input, 'key') === key);
-    if (writers.some((one) => valueWritten(one) === read)) continue;
+    writers ??= writersBySpelling(history);
     const plain = plainSpelling(read);
-    const writer = writers.find((one) => plainSpelling(valueWritten(one)) === plain);
+    const alike = writers.get(JSON.stringify([fieldOf(reader.input, 'key'), plain]));
+    const [writer] = alike === undefined || alike.has(read) ? [] : alike.values();
     if (writer === undefined) continue;
     const written = valueWritten(writer);
     const difference = NUMBER.test(plain) ? 'as the spelling of a number' : 'in spaces or quotes';
@@ -38,6 +38,21 @@ export function misspellingWarnings(
     ];
   }
   return [];
+}
+
+/** Returns the first writer of each value, grouped by its key and its plain spelling. */
+function writersBySpelling(
+  history: readonly AnyOperation[],
+): Map<string, Map<unknown, AnyOperation>> {
+  const groups = new Map<string, Map<unknown, AnyOperation>>();
+  for (const operation of history) {
+    const value = valueWritten(operation);
+    if (!isScalar(value)) continue;
+    const name = JSON.stringify([fieldOf(operation.input, 'key'), plainSpelling(value)]);
+    const group = groups.get(name) ?? new Map<unknown, AnyOperation>();
+    if (!group.has(value)) groups.set(name, group.set(value, operation));
+  }
+  return groups;
 }
 
 function valueRead({ input, output }: AnyOperation): unknown {
@@ -58,10 +73,7 @@ function isScalar(value: unknown): value is string | number {
 }
 
 /** Removes spaces and quotes, and spells a number as digits and an exponent without rounding it. */
-function plainSpelling(value: string | number): string;
-function plainSpelling(value: unknown): string | undefined;
-function plainSpelling(value: unknown): string | undefined {
-  if (!isScalar(value)) return undefined;
+function plainSpelling(value: string | number): string {
   const text = String(value).replaceAll(/[\s"]/g, '');
   const [, sign, whole, fraction = '', power = '0'] = NUMBER.exec(text) ?? [];
   if (whole === undefined) return text;

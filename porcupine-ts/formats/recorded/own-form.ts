@@ -20,6 +20,9 @@ const NEEDED = ['client', 'call', 'op'];
 const BARE_OUTPUT = /"output"\s*:\s*[^\s{]/;
 const TIME_AS_TEXT = /"(?:call|return)"\s*:\s*"/;
 
+/** The maximum number of strings for which the scan remembers that they report no outcome. */
+const MAX_REMEMBERED = 1000;
+
 /** Returns true if a line has Faultlab's names for the fields that every flat operation needs. */
 export function hasOwnNames(line: JsonLine): boolean {
   return NEEDED.every((name) => line.has(name));
@@ -51,10 +54,14 @@ export function formOf(
   // In a file without a key, any field could be the key. A user's model receives every field.
   const mayExtend = first.has('key') && (model === undefined || shapes !== undefined);
   const ignored = new Set<string>();
+  const harmless = new Set<string>();
   for (const chunk of chunks) {
     for (const [, name, text, number] of chunk.matchAll(extra)) {
-      if (!mayExtend || (text === undefined ? number === undefined : mayBeOutcome(text)))
-        return 'other';
+      if (!mayExtend || (text ?? number) === undefined) return 'other';
+      if (text !== undefined && !harmless.has(text)) {
+        if (mayBeOutcome(text)) return 'other';
+        if (harmless.size < MAX_REMEMBERED) harmless.add(text);
+      }
       if (!ignored.has(name!) && mayHaveMeaning(name!, first)) return 'other';
       ignored.add(name!);
     }
