@@ -21,6 +21,7 @@ import type { CodeRuntime } from '../../framework/harness/define/code-runtime.ts
 import {
   codeOfPlan,
   fromHere,
+  rejectPlanOfCopy,
   savedPath,
   withFaultsPath,
 } from '../../framework/harness/regression/node-code-paths.ts';
@@ -108,11 +109,14 @@ export function subject(what: string, options: SubjectOptions): Subject {
   const resultFile = join(dirname(file), 'result.json');
   const warn = (note: string): void => void process.stderr.write(`warning: ${note}\n`);
   const locate = (path: string): string => fromHere(savedPath(path, file));
-  const { scenarioFile, packs, impl, specimen: bug } = codeOfPlan(plan, file, isOtherCode, warn);
+  rejectPlanOfCopy(plan, file);
+  const code = codeOfPlan(plan, file, isOtherCode, warn);
+  const { scenarioFile, packs, invariants, impl, specimen: bug } = code;
   return {
     scenario: scenarioFile ?? plan.scenario,
     choices: {
       pack: packs,
+      invariants,
       ...options,
       ...((options.impl ?? options.bug) === undefined && {
         impl,

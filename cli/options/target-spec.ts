@@ -35,6 +35,7 @@ export function targetSpec(scenario: string, options: TargetOptions & EachSeedOp
     // Only an experiment's plan is slow to draw.
     firstSeed: experiment && options.seed,
     packs: options.pack,
+    ...(options.invariants && { invariants: options.invariants }),
     impl,
     reference,
     bug,
@@ -66,7 +67,7 @@ export function checkReference(
 
 /** Returns the description of the code that is saved in a plan. */
 export function planCode(
-  { scenario, packs, impl, reference, bug }: TargetSpec,
+  { scenario, packs, invariants, impl, reference, bug }: TargetSpec,
   hash?: string,
 ): PlanCode {
   const scenarioFile = /\.[cm]?[jt]s$/i.test(scenario) ? userFile(scenario) : undefined;
@@ -74,6 +75,7 @@ export function planCode(
   return {
     scenarioFile,
     ...own,
+    ...(invariants && { invariants: invariants.map(userFile) }),
     impl: impl === undefined ? undefined : userFile(impl),
     ...(reference && { reference }),
     specimen: bug,

@@ -85,6 +85,7 @@ function codeOf(header: SweepHeader): string {
     ...[target].filter(isPath),
     ...valuesOf(header, '--pack'),
     ...valuesOf(header, '--impl'),
+    ...valuesOf(header, '--invariants'),
   ];
   return JSON.stringify([
     files.map((file) => relative('.', file)),

@@ -37,8 +37,8 @@ export class CodeRunner {
 
   /** The path of the main file or folder. */
   get name(): string {
-    const { impl, scenarioFile, packs = [] } = this.code;
-    return impl ?? scenarioFile ?? packs[0] ?? '';
+    const { impl, scenarioFile, packs = [], invariants = [] } = this.code;
+    return impl ?? scenarioFile ?? packs[0] ?? invariants[0] ?? '';
   }
 
   /**
@@ -47,9 +47,11 @@ export class CodeRunner {
    * @throws WorkerError if the code cannot be loaded, or does not fit the system
    */
   async start(wanted: string | undefined): Promise<Survey> {
-    const { impl, scenarioFile, packs = [] } = this.code;
+    const { impl, scenarioFile, packs = [], invariants = [] } = this.code;
     // Watch first, so that an edit during a slow build is not missed.
-    void this.watch(new FileWatch(watchedPaths([impl, scenarioFile, ...packs]), this.interrupted));
+    void this.watch(
+      new FileWatch(watchedPaths([impl, scenarioFile, ...packs, ...invariants]), this.interrupted),
+    );
     return (await this.call({ kind: 'survey', code: this.code, wanted })) as Survey;
   }
 

@@ -1,11 +1,11 @@
 /** Lets a page change a finished run of a user's code. */
-import type { Plan } from '../../framework/harness/define/plan.ts';
+import { namesFiles, type Plan } from '../../framework/harness/define/plan.ts';
 import type { PlayedCode } from './played-code.ts';
 import type { CodePage } from './serve-code.ts';
 
 /** Returns true if a plan runs code that a browser does not have. */
-export function hasUserCode({ code = {} }: Plan): boolean {
-  return (code.impl ?? code.packs ?? code.scenarioFile) !== undefined;
+export function hasUserCode({ code }: Plan): boolean {
+  return namesFiles(code);
 }
 
 /** Describes the page that starts with a plan's run, and runs the same code for each change. */
@@ -13,11 +13,11 @@ export function forkable(
   { code = {}, ...plan }: Plan,
   settings: Pick<PlayedCode, 'isStrict' | 'hidesSource'>,
 ): Pick<CodePage, 'code' | 'wanted' | 'opening'> {
-  const { impl, reference, packs, scenarioFile, specimen: bug } = code;
+  const { impl, reference, packs, invariants, scenarioFile, specimen: bug } = code;
   const { scenario, seed, params, faults, experiment } = plan;
   const choices = experiment === undefined ? { params } : { experiment };
   return {
-    code: { ...settings, impl, reference, packs, scenarioFile, scenarioName: scenario },
+    code: { ...settings, impl, reference, packs, invariants, scenarioFile, scenarioName: scenario },
     wanted: scenario,
     opening: () => ({ recorded: { wish: { scenario, seed, bug, ...choices, plan }, faults } }),
   };

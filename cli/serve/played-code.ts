@@ -11,7 +11,7 @@ import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 /** The user's files that a page runs. */
 export interface PlayedCode extends Pick<
   TargetSpec,
-  'impl' | 'reference' | 'packs' | 'scenarioName' | 'isStrict'
+  'impl' | 'reference' | 'packs' | 'invariants' | 'scenarioName' | 'isStrict'
 > {
   readonly scenarioFile?: string | undefined;
   /** True to leave the source code and its recorded values out of the page. */

@@ -11,6 +11,7 @@ export interface Choices extends WorldChoices, Settings {
   readonly faults?: string | undefined;
   readonly timeout?: string | undefined;
   readonly pack?: readonly string[] | undefined;
+  readonly invariants?: readonly string[] | undefined;
   readonly impl?: string | undefined;
   readonly reference?: readonly string[] | undefined;
   readonly bug?: string | undefined;
@@ -19,7 +20,7 @@ export interface Choices extends WorldChoices, Settings {
 }
 
 /** The options that select the code under test and how strictly it is checked. */
-type CodeChoices = Pick<Choices, 'pack' | 'impl' | 'reference' | 'bug' | 'strict'>;
+type CodeChoices = Pick<Choices, 'pack' | 'invariants' | 'impl' | 'reference' | 'bug' | 'strict'>;
 
 /**
  * Returns the shell command that reproduces a run, with all of its options. The version and the
@@ -69,12 +70,14 @@ export function replayLine(file: string, code: CodeChoices, codeHash: string | u
   return line(['replay', file, ...codeOptions(code).flat()], VERSION, codeHash);
 }
 
-function codeOptions({ pack = [], impl, reference, bug, strict }: CodeChoices): string[][] {
+function codeOptions(choices: CodeChoices): string[][] {
+  const { pack = [], invariants = [], impl, reference, bug, strict } = choices;
   return [
     ...pack.map((name) => ['--pack', name]),
     ...(impl === undefined ? [] : [['--impl', impl]]),
     ...(reference === undefined ? [] : [['--reference', reference.join(',')]]),
     ...(bug === undefined ? [] : [['--bug', bug]]),
+    ...invariants.map((file) => ['--invariants', file]),
     ...(strict === true ? [['--strict']] : []),
   ];
 }

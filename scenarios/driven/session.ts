@@ -82,6 +82,8 @@ export class Session {
   readonly needNoEffect: Set<string> = new Set();
   /** The methods of the clerks that are no declared operations, and that clients therefore lack. */
   readonly undeclared: Set<string> = new Set();
+  /** The names that the test has looked up in its cluster in vain, each with the valid methods. */
+  readonly unknownMembers: Map<string, () => string> = new Map();
   /** The index of the call that has returned last, or -1. */
   after = -1;
   /** The time up to which the test is known to make progress, in ms. */

@@ -21,6 +21,7 @@ import { phaseFields, settableMs } from '../../framework/harness/define/phases.t
 import { withDefaults, type ParamsSchema } from '../../framework/harness/define/params.ts';
 import { defineScenario, type Scenario } from '../../framework/harness/define/scenario.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
+import { checkApplication } from './check-application.ts';
 import { drawJobChaos } from './chaos-plan.ts';
 import { outputsAreWrittenOnce } from './checks.ts';
 import { Cluster, COORDINATOR, FILES, mapReduceLayers } from './cluster.ts';
@@ -196,16 +197,6 @@ function jobScenario<S extends JobSchema>(job: OwnJob<S>): Scenario {
       if (outputs !== undefined) judge?.(t, outputs);
     },
   });
-}
-
-/** @throws PlanError if a function of the application is missing or is not a function */
-function checkApplication(application: Partial<Application> | null): void {
-  for (const part of ['map', 'reduce', 'combine', 'partition'] as const) {
-    const found = typeof application?.[part];
-    const isNeeded = part === 'map' || part === 'reduce' || found !== 'undefined';
-    if (!isNeeded || found === 'function') continue;
-    throw new PlanError(`the application's "${part}" must be a function, but it is ${found}`);
-  }
 }
 
 /**

@@ -89,6 +89,8 @@ export interface Owner {
   cancel(event: SimEvent): void;
   /** Optional callback that runs after each of this incarnation's events and its microtasks. */
   afterwards: (() => void) | undefined;
+  /** Called before `afterwards`, which must be set too. Replacing that hook leaves this one. */
+  inspector?: (() => void) | undefined;
   /** True if the event queue already has an entry that will run the next event in `parked`. */
   hasTurnQueued: boolean;
   /** If `result` is a promise, reports its rejection as an error of this incarnation. */

@@ -301,6 +301,7 @@ export class Kernel {
 
   private callAfterwards(owner: Owner): void {
     this.trace?.observing?.(true);
+    owner.inspector?.();
     owner.afterwards?.();
     this.trace?.observing?.(false);
   }

@@ -51,11 +51,11 @@ export const GOLDEN_CASES: Readonly<Record<string, GoldenCase>> = {
       'never returns ErrMaybe',
       'The clerk returns ErrVersion for a retry whose first attempt was applied.',
     ),
-    shows: /> 115 \| return err;.*\{err:OK\} \(reply lost\)/,
+    shows: /> 120 \| return err;.*\{err:OK\} \(reply lost\)/,
   },
   'lab2-unsaved-put': {
     ...planted('does not save a put', 'The server replies to a put without saving it.'),
-    shows: /62 \| this\.table\.set.*> 64 \| return \{ err: 'OK' \}/,
+    shows: /67 \| this\.table\.set.*> 69 \| return \{ err: 'OK' \}/,
   },
   'lab2-shared-ticket': {
     ...planted('shares the ticket of a lock', 'All clients write the same value to the lock.'),

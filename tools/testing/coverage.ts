@@ -4,7 +4,7 @@ import { addExtents, type SearchExtent } from '../../framework/harness/define/se
 import { settingsFor } from '../../framework/harness/define/searched-faults.ts';
 import { SweepTally } from '../../framework/harness/sweep/tally.ts';
 import { realTimeMs } from '../../framework/harness/workers/node-thread-time.ts';
-import { counted, seconds } from '../../framework/report/text/run.ts';
+import { counted, heldTexts, seconds } from '../../framework/report/text/run.ts';
 import {
   extentText,
   FEW_RUNS,
@@ -145,7 +145,8 @@ export class Coverage {
 
   report(seed: string, replayed: RegressionReport, ending?: string): PropertyReport {
     const { runs, faults, probes, scenario, extent: search } = this;
-    const { activity, simMs, unchecked = [], uncheckedResults = 0 } = this.tally.summary(false);
+    const summary = this.tally.summary(false);
+    const { activity, simMs, unchecked = [], uncheckedResults = 0 } = summary;
     const totalOf = (counter: string): number =>
       activity.find(({ name }) => name === counter)?.total ?? 0;
     const [operations, messages] = [totalOf('operations'), totalOf('messages')];
@@ -174,6 +175,7 @@ export class Coverage {
       operations > 0 && `recorded operations: ${operations}`,
       Object.keys(probes).length > 0 && `runs that reached a probe: ${listed(probes)}`,
       ...unreached.map(({ name }) => `probe not reached: ${name}`),
+      ...heldTexts(summary),
       uncheckedResults > 0 && `not checked: ${counted(uncheckedResults, 'result')}`,
       ...unchecked.map((name) => `not checked: ${name}`),
       `regressions: ${regressions}, and ${counted(nearbyPlans, 'variation')} of their plans`,

@@ -59,3 +59,17 @@ test.each([['docs/defining-systems.md', 'examples/quorum-store.ts']])(
     expect(excerpts.filter((code) => !source.includes(code.replaceAll(/\s/g, '')))).toEqual([]);
   },
 );
+
+test('docs/properties.md quotes an invariant, and lists every field of the states', () => {
+  const section = read('docs/properties.md').split('## State your own invariants')[1]!;
+  const [, sample = ''] = /```ts\n.*\n\n([^]*?)```/.exec(section)!;
+  const files = ['raft/checking', 'kvsrv', 'shardkv', 'mapreduce'].map((f) => `${f}/invariant.ts`);
+  const types = [...files, 'sim/machine/lab-invariant.ts'].flatMap((file) =>
+    read(file).match(/^export interface (\w+State|Step)\b[^]*?^\}/gm)!,
+  );
+  const fields = types.join('').match(/(?<=^ {2}readonly )\w+/gm)!;
+
+  expect(read('examples/lab-invariants.ts')).toContain(sample);
+  expect(fields.length).toBeGreaterThan(20);
+  expect(fields.filter((field) => !new RegExp(`\`${field}\\b`).test(section))).toEqual([]);
+});

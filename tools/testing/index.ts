@@ -16,7 +16,7 @@ export {
   type MatcherResult,
 } from './faultlab-matchers.ts';
 export { readPlan } from './node-kept-plan.ts';
-export { loadImplementation, loadScenario } from './node-loader.ts';
+export { loadImplementation, loadScenario, withInvariants } from './node-loader.ts';
 export {
   /** @deprecated Import it from `faultlab/nodejs`, which a scenario file may import. */
   nodeGlobals,

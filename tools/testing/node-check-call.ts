@@ -134,6 +134,7 @@ export function codeProblem({
   const {
     scenarioFile: _file,
     packs: _packs,
+    invariants: _invariants,
     hash: _hash,
     runtime: _runtime,
     ...rest

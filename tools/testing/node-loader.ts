@@ -3,6 +3,8 @@ import { ours, type Implementation } from '../../framework/harness/define/implem
 import type { PlanCode } from '../../framework/harness/define/plan.ts';
 import { Registry } from '../../framework/harness/pack/registry.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { addInvariants } from '../../framework/harness/define/add-invariants.ts';
+import type { LabInvariant } from '../../sim/index.ts';
 import { builtins } from '../../framework/harness/user-code/builtins.ts';
 import { scenarioOf } from '../../framework/harness/user-code/exported-scenario.ts';
 import { loadUserFolder } from '../../framework/harness/user-code/node-user-folder.ts';
@@ -31,6 +33,23 @@ const bundles = new WeakMap<object, readonly UserCode[]>();
 /** Returns the file of a value that `loadImplementation` or `loadScenario` has returned. */
 export function loadedFileOf(loaded: object): UserCode | undefined {
   return files.get(loaded);
+}
+
+/**
+ * Returns a lab's scenario with your own invariants, for `testProperty`, `overSeeds` or
+ * `runScenario`.
+ * @throws UsageError if one is not an invariant, or if two have the same name
+ * @example
+ * await testProperty(withInvariants(await labScenario('raft/chaos-3'), [commitGrows]));
+ */
+export function withInvariants<S extends Pick<Scenario, 'labInvariants'>>(
+  scenario: S,
+  invariants: readonly LabInvariant[],
+): S {
+  const checked = addInvariants(scenario, invariants);
+  const file = files.get(scenario);
+  if (file !== undefined) files.set(checked, file);
+  return checked;
 }
 
 /** Warns if a scenario of `loadScenario` appears to pass state from one run to the next. */
@@ -113,12 +132,13 @@ export async function loadScenario(file: string | URL, name?: string): Promise<S
 /** Returns what to load for a plan with this scenario and code. */
 export function specOf(
   scenarioName: string,
-  { scenarioFile, packs, impl, reference, specimen }: PlanCode,
+  { scenarioFile, packs, invariants, impl, reference, specimen }: PlanCode,
 ): LoadSpec {
   return {
     scenario: scenarioFile ?? scenarioName,
     scenarioName,
     packs,
+    invariants,
     impl,
     reference,
     bug: specimen,

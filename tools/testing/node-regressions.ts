@@ -15,6 +15,7 @@ import { misfitTexts } from '../../framework/harness/regression/misfits.ts';
 import {
   codeOfPlan,
   movedScenarioFile,
+  rejectPlanOfCopy,
   savedPath,
 } from '../../framework/harness/regression/node-code-paths.ts';
 import { conflictingSetting, isRuledOut } from '../../framework/harness/regression/ownership.ts';
@@ -107,6 +108,7 @@ export async function replayOwn(
     const owner = await otherOwner(scenario, file, saved);
     const conflict =
       (owner && `scenario of ${owner}`) ??
+      missingCheck(saved.plan, scenario) ??
       conflictingSetting(saved, scenario, options) ??
       (await conflictingFaults(saved.plan, scenario, options));
     if (conflict === undefined) files.push(file);
@@ -114,6 +116,12 @@ export async function replayOwn(
   }
   const report = await replayAll(files, { ...options, scenarios: [scenario] }, true);
   return skipped.length === 0 ? report : { ...report, skipped };
+}
+
+/** Names the invariant that a plan has violated, if it is that of another test of the scenario. */
+function missingCheck({ invariant }: Plan, { labInvariants = [] }: Scenario): string | undefined {
+  const isMissing = invariant !== undefined && labInvariants.every((one) => one.name !== invariant);
+  return isMissing ? `invariant "${invariant}"` : undefined;
 }
 
 async function conflictingFaults(
@@ -178,10 +186,12 @@ async function replay(
   const alike = options.scenarios?.filter(({ name }) => name === plan.scenario) ?? [];
   const given = alike.find((one) => namesFileOf(one, file, { plan, test })) ?? alike[0];
   const named = given && isCodeGiven ? {} : codeOfPlan(plan, file, isCodeGiven, warnOnce);
+  if (given === undefined) rejectPlanOfCopy(plan, file);
   const spec = specOf(plan.scenario, named);
   const { scenario, implementation } = await loadCode({
     ...spec,
     scenario: given ?? spec.scenario,
+    ...(given?.labInvariants && { invariants: undefined }),
   });
   const code = isCodeGiven
     ? { ...options, code: options.code ?? (given === undefined ? named : undefined) }

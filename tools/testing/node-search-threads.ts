@@ -93,6 +93,7 @@ function whyAlone({ scenario, options }: Search): string | undefined {
   if (loadedFileOf(scenario) === undefined) return 'the scenario does not come from loadScenario';
   if (implementation === undefined ? layers !== undefined : !loadedFileOf(implementation))
     return 'the code under test does not come from loadImplementation';
+  if (scenario.labInvariants !== undefined) return 'the test has added invariants';
   if (plans !== undefined) return 'the test generates the plans';
   if (repeat === false) return '"repeat: false" declares that runs have side effects';
   if (coverageProvider() === 'v8') return "Vitest measures only the coverage of the test's thread";

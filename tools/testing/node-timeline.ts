@@ -2,6 +2,7 @@
 import type { TracedFailure } from '../../framework/explain/timeline/timeline.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { identityOf } from '../../framework/harness/judge/result.ts';
+import type { RunOptions } from '../../framework/harness/run/run-plan.ts';
 import { failureTimelineLines } from '../../framework/report/text/failure-timeline.ts';
 import { Trace } from '../../sim/index.ts';
 import { isAbandoned } from './node-repeat.ts';
@@ -15,10 +16,11 @@ export async function tracedRunOf(
   scenario: Scenario,
   { plan, result }: ScenarioRun,
   options: RunScenarioOptions,
+  attach?: RunOptions['attach'],
 ): Promise<TracedFailure | undefined> {
   if (scenario.once === true || result.verdict === 'pass' || isAbandoned(result)) return undefined;
   const trace = new Trace();
-  const again = await runInTest(scenario, plan, options, { trace });
+  const again = await runInTest(scenario, plan, options, { trace, attach });
   if (identityOf(again.result) !== identityOf(result)) return undefined;
   return { ...again, trace: trace.toColumns() };
 }

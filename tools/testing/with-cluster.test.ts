@@ -209,3 +209,9 @@ test('a paused leader is replaced', () =>
     await cluster.client().put('k', 'v', 0);
     expect(await cluster.leader()).not.toBe(first);
   }));
+
+test("a job runs the implementation's application by default", async () => {
+  const application = { map: (key: string) => [{ key, value: '' }], reduce: () => 'mine' };
+  const output = withCluster('mapreduce', { layers: { application } }, (c) => c.run({ a: 'b' }));
+  expect(await output).toEqual({ a: 'mine' });
+});

@@ -49,13 +49,13 @@ export async function sweepCommand(
       `--seeds ${seeds} is one seed. To run ${seeds} seeds, use --count ${seeds}.`,
     ]);
   if (options.watch !== true) return await sweepOnce(words, options, interrupted);
-  const { impl, faults, pack = [] } = options;
+  const { impl, faults, pack = [], invariants = [] } = options;
   const impls = parseVariables(options.vary ?? [], options).find(({ name }) => name === 'impl');
   const varied = impls?.values.filter((value) => value !== 'reference') ?? [];
-  const files = watchedPaths([...words, ...pack, ...varied, impl, faults]);
+  const files = watchedPaths([...words, ...pack, ...invariants, ...varied, impl, faults]);
   if (files.length === 0 && cloneBuild() === undefined) {
     throw new UsageError(
-      '--watch needs a file to watch: name a scenario file, or give --impl or --pack',
+      '--watch needs a file to watch: name a scenario file, or give --impl, --invariants or --pack',
     );
   }
   return await watchRounds(files, interrupted, (outdated) => sweepOnce(words, options, outdated));

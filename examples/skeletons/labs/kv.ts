@@ -4,6 +4,7 @@ import type {
   GetReply,
   KvClerk,
   KvServer,
+  KvView,
   Lock,
   MakeKvClerk,
   MakeKvServer,
@@ -25,6 +26,11 @@ class MyServer implements KvServer {
 
   constructor(env: Env) {
     this.env = env;
+  }
+
+  /** Optional. To check your own invariants, return `{ entries }` with the Map of your keys. */
+  view(): KvView | undefined {
+    return undefined;
   }
 
   /** Returns the value and version of a key, or ErrNoKey with '' and 0 if it does not exist. */

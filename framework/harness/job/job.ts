@@ -42,6 +42,8 @@ export interface TargetSpec {
   readonly scenarioName?: string | undefined;
   /** Files or packages that define the user's own packs. */
   readonly packs?: readonly string[] | undefined;
+  /** Files that export the user's own invariants of the labs. */
+  readonly invariants?: readonly string[] | undefined;
   /** Path of the implementation under test. */
   readonly impl?: string | undefined;
   /** The lab components in which the reference runs instead of `impl`. Default: none. */
@@ -79,6 +81,8 @@ export interface TargetInfo {
   readonly layers?: readonly string[];
   /** Hash of all user code in the target. Undefined if there is none. */
   readonly codeHash?: string | undefined;
+  /** True if the user's files only export invariants, so that the reference implementation runs. */
+  readonly hasOnlyInvariants?: boolean | undefined;
   /** True if a recorded job records the reference implementation, from a clone's sources. */
   readonly hasReferenceSource?: boolean | undefined;
   /** True if the code under test is one of Faultlab's solutions, edited by a known bug. */

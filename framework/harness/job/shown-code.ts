@@ -17,7 +17,7 @@ export const BODY_CHECKS = {
  */
 export function showsCode(info: TargetInfo, result: RunResult, isAsked: boolean = false): boolean {
   if (info.isEditedSolution === true) return isAsked;
-  if (info.codeHash !== undefined) return true;
+  if (info.codeHash !== undefined && info.hasOnlyInvariants !== true) return true;
   const hasFailed =
     Object.values(BODY_CHECKS).every((check) => check !== result.check) &&
     !isAsExpected(result) &&

@@ -137,6 +137,8 @@ export interface RunResult {
   readonly isUnreadable?: boolean | undefined;
   /** The checks and layers that a passing run did not use, each with its reason. */
   readonly unchecked?: readonly string[] | undefined;
+  /** The user's own invariants that were evaluated in a passing run. Unset if there are none. */
+  readonly heldInvariants?: readonly string[] | undefined;
   /** The faults that a search has left out. Set only for a seed that has passed a search. */
   readonly untried?: UntriedFaults | undefined;
   /** How far the search of this seed got. Set only with `--faults auto`. */
@@ -152,10 +154,11 @@ export function isAsExpected(result: RunResult): boolean {
 
 /**
  * Returns the result of a run that the user has asked for alone, which is `vacuous` if its results
- * were unreadable. Among many runs, one such run passes, because all its calls may have failed.
+ * were unreadable, or if none of the user's invariants was evaluated. Among many runs, one such run
+ * passes, because all its calls may have failed.
  */
 export function asSingleRun(result: RunResult): RunResult {
-  if (result.isUnreadable !== true) return result;
+  if (result.isUnreadable !== true && result.heldInvariants?.length !== 0) return result;
   return { ...result, verdict: 'vacuous', reason: result.vacuity };
 }
 

@@ -1,7 +1,7 @@
 import { isConcrete, targetsOf } from '../../../sim/faults/target.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 import { parseParams } from '../define/params.ts';
-import type { JsonObject, Plan } from '../define/plan.ts';
+import { namesFiles, type JsonObject, type Plan } from '../define/plan.ts';
 import type { Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { WorldChoices } from '../define/world-choices.ts';
@@ -30,7 +30,7 @@ export interface Repeatable {
 export function specOfPlan(registry: Registry, plan: Plan): Repeatable | undefined {
   const { code = {}, faultsFile: _file, otherOptions: _options, ...rest } = plan;
   const scenario = registry.scenarios.find(({ name }) => name === plan.scenario);
-  const isOther = [code.scenarioFile, code.impl, code.packs].some((part) => part !== undefined);
+  const isOther = namesFiles(code);
   if (scenario === undefined || scenario.once === true || isOther) return undefined;
   const { specimen: bug } = code;
   if (bug !== undefined && !isSwitch(registry.bug(bug))) return undefined;

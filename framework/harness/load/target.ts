@@ -103,6 +103,7 @@ export class ScenarioTarget {
     const runtime = code.find((item) => item.runtime !== undefined)?.runtime;
     const identity = {
       codeHash,
+      hasOnlyInvariants: loaded.hasOnlyInvariants,
       hasReferenceSource: loaded.loadReferenceSource !== undefined,
       bug: loaded.bug,
       stateWarning: loaded.stateWarning,

@@ -5,6 +5,7 @@ import type { Plan, PlanCode } from '../define/plan.ts';
 import { FileError } from '../files/file-error.ts';
 import { parseJson } from '../files/json-file.ts';
 import { readText } from '../files/node-read-text.ts';
+import { UserCodeError } from '../judge/user-code-error.ts';
 import { userFile } from '../user-code/node-user-code.ts';
 import { filesDefining, isTestFile } from './node-moved-scenario.ts';
 
@@ -28,11 +29,21 @@ export function codeOfPlan(
         'test, or give the code with --impl, "layers" or "implementation".',
     );
   }
-  const wanted = isReplaced ? { scenarioFile: code.scenarioFile, packs: code.packs } : code;
+  const { scenarioFile, packs, invariants } = code;
+  const wanted = isReplaced ? { scenarioFile, packs, invariants } : code;
   const found = mapPaths(wanted, (path) => copiedPath(path, file) ?? savedPath(path, file));
   const { scenarioFile: path } = found;
   if (path === undefined || existsSync(userFile(path))) return found;
   return { ...found, scenarioFile: movedScenarioFile(scenario, path, file, { warn }) ?? path };
+}
+
+/** @throws UserCodeError if only a test has the scenario with which a saved plan has failed */
+export function rejectPlanOfCopy({ scenario, code }: Plan, file: string): void {
+  if (code?.checkOfCopy === undefined) return;
+  throw new UserCodeError(
+    `${file}: the check "${code.checkOfCopy}" has failed in a test's own copy of ${scenario}, ` +
+      'and that copy cannot be loaded from a file. Run that test.',
+  );
 }
 
 /** If a run's project was copied after the run was saved, returns the copy of a file, if any. */
@@ -144,14 +155,17 @@ function locate(path: string, base: string): string {
 }
 
 function mapPaths(code: PlanCode, map: (path: string) => string): PlanCode {
-  const { scenarioFile, packs, impl, reference, specimen, isInline } = code;
+  const { scenarioFile, packs, invariants, impl, reference, specimen, isInline, checkOfCopy } =
+    code;
   return {
     scenarioFile: scenarioFile && map(scenarioFile),
     packs: packs?.map(map),
+    ...(invariants && { invariants: invariants.map(map) }),
     impl: impl && map(impl),
     ...(reference && { reference }),
     specimen,
     isInline,
+    ...(checkOfCopy !== undefined && { checkOfCopy }),
   };
 }
 

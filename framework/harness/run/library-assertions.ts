@@ -10,6 +10,17 @@ export const libraryAssertions: {
   onAsync?: ((promise: Promise<unknown>) => Promise<unknown>) | undefined;
 } = { count: 0 };
 
+/**
+ * Returns true for the value that a matcher of `expect` returns if it passes.
+ * @param countBefore `libraryAssertions.count` before the code that has produced the value
+ */
+export function isPassedAssertion(value: unknown, countBefore: number): boolean {
+  if (typeof value !== 'object' || value === null || !('__flags' in value)) return false;
+  // A bare `expect(x)` is such an object too. Vitest's custom matchers only leave their name in it.
+  const { _name: matcher } = Reflect.get(value, '__flags') as Record<string, unknown>;
+  return libraryAssertions.count > countBefore || matcher !== undefined;
+}
+
 /** Ends a run without a verdict, because it uses a feature of a test runner that cannot work. */
 export class RunnerFeatureError extends UserCodeError {}
 

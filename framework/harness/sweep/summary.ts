@@ -73,6 +73,8 @@ export interface SweepSummary {
   readonly survival?: Survival | undefined;
   /** The invariants that no seed checked, because the code did not report their events. */
   readonly unchecked?: readonly string[];
+  /** The user's own invariants that any passing run has evaluated. Unset if there are none. */
+  readonly heldInvariants?: readonly string[];
   /** The number of operations in all passing runs whose result was not checked, if any. */
   readonly uncheckedResults?: number;
   /** The faults that the search has left out. Set only with `--faults auto`. */

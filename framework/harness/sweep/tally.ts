@@ -72,6 +72,7 @@ export class SweepTally {
   private idleFaults: readonly string[] | undefined = undefined;
   /** The invariants that no passing run has checked so far. Undefined until a run has passed. */
   private unchecked: readonly string[] | undefined = undefined;
+  private readonly heldInvariants = new Set<string>();
   private uncheckedResults = 0;
   private untried: RunResult['untried'] = undefined;
   private search: RunResult['search'] = undefined;
@@ -124,7 +125,8 @@ export class SweepTally {
       this.idleFaults = this.idleFaults?.filter((id) => idle.includes(id)) ?? idle;
     }
     if (result.verdict === 'pass') {
-      const { unchecked = [] } = result;
+      const { unchecked = [], heldInvariants = [] } = result;
+      for (const name of heldInvariants) this.heldInvariants.add(name);
       this.unchecked = this.unchecked?.filter((name) => unchecked.includes(name)) ?? unchecked;
     }
     this.demands.probes.forEach(({ name }, i) => {
@@ -174,6 +176,7 @@ export class SweepTally {
       ...(this.unserved > 0 && { unserved: this.unserved }),
       ...(this.survival && { survival: this.survival }),
       ...(unchecked.length > 0 && { unchecked }),
+      ...(this.heldInvariants.size > 0 && { heldInvariants: [...this.heldInvariants] }),
       ...(this.uncheckedResults > 0 && { uncheckedResults: this.uncheckedResults }),
       ...(this.untried && { untried: this.untried }),
       ...(this.search && { search: this.search }),

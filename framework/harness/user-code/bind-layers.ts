@@ -1,5 +1,6 @@
 /** Matches the user's exports with a scenario's layers, for the commands and the library alike. */
 import type { Implementation } from '../define/implementation.ts';
+import { invariantsAdvice } from '../define/add-invariants.ts';
 import type { Registry } from '../pack/registry.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { completing, isClass, withOurRules } from './complete-layers.ts';
@@ -89,7 +90,7 @@ export function matchLayers(
   if (given.length === 0) {
     throw new UserCodeError(
       `${source}: expected at least one export of ${known.join(', ')} for ${scenario.name}; ` +
-        `found ${Object.keys(exported).join(', ') || 'none'}`,
+        `found ${Object.keys(exported).join(', ') || 'none'}${invariantsAdvice(source, exported)}`,
     );
   }
   const mistyped = given.find(

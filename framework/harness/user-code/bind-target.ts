@@ -17,8 +17,10 @@ export interface LoadedTarget {
   readonly underTest: UserCode | undefined;
   /** The layers for which the code under test was loaded. */
   readonly layers: readonly string[];
-  /** All bundles: the packs, the scenario file and the code under test. */
+  /** All bundles: the packs, the scenario file, the code under test and the invariants. */
   readonly code: readonly UserCode[];
+  /** See {@link TargetInfo.hasOnlyInvariants}. */
+  readonly hasOnlyInvariants?: boolean | undefined;
   /** Notes about the code under test, to print for the user. */
   readonly remarks: readonly string[];
   /** The warning about module-level state in the scenario's file, which a sweep prints. */

@@ -1,6 +1,7 @@
 import { partProblem } from '../define/needed.ts';
 import type { Pack } from '../pack/pack.ts';
 import type { Scenario } from '../define/scenario.ts';
+import { invariantsAdvice } from '../define/add-invariants.ts';
 import type { UserCode } from './user-code.ts';
 import { UserCodeError } from '../judge/user-code-error.ts';
 
@@ -31,7 +32,8 @@ export function scenarioOf(code: UserCode, wanted?: string): Scenario {
   if (scenario === undefined) {
     const what = wanted === undefined ? '' : `the scenario "${wanted}" does not exist; `;
     throw new UserCodeError(
-      `${path}: ${what}expected a default export made by defineScenario({...})`,
+      `${path}: ${what}expected a default export made by defineScenario({...})` +
+        invariantsAdvice(path, exported),
     );
   }
   const problem = partProblem(scenario);

@@ -432,13 +432,18 @@ function undefinedIfClosed(error: unknown): undefined {
 }
 
 /** Returns the user's file that most likely caused a hang. */
-function suspectFileOf({ impl, packs = [] }: TargetSpec): string | undefined {
-  return impl ?? packs[0];
+function suspectFileOf({ impl, packs = [], invariants = [] }: TargetSpec): string | undefined {
+  return impl ?? packs[0] ?? invariants[0];
 }
 
 /** Returns all user files that a target consists of. */
-function filesOf({ scenario, impl, packs = [] }: TargetSpec): readonly string[] {
-  return [...packs, ...(isPath(scenario) ? [scenario] : []), ...(impl === undefined ? [] : [impl])];
+function filesOf({ scenario, impl, packs = [], invariants = [] }: TargetSpec): readonly string[] {
+  return [
+    ...packs,
+    ...invariants,
+    ...(isPath(scenario) ? [scenario] : []),
+    ...(impl === undefined ? [] : [impl]),
+  ];
 }
 
 /** Creates an error handler that returns `fallback` after an interrupt, and rethrows otherwise. */

@@ -13,7 +13,10 @@ export function followEvents(
   let observer: (() => void) | undefined;
   const afterEvent = (): void => {
     after();
-    if (life.alive) observer?.();
+    if (!life.alive) return;
+    // The callbacks of the process may have changed its state since the kernel's own call.
+    life.inspector?.();
+    observer?.();
   };
   // The scenario may install its own observer at any time, which replaces this one.
   const observe = (): void => {

@@ -1,4 +1,4 @@
-import type { Plan } from '../../harness/define/plan.ts';
+import { namesFiles, type Plan } from '../../harness/define/plan.ts';
 import { runningBuild } from '../../harness/files/node-clone.ts';
 
 /** The fields of a saved `result.json` that tell a replay whether its code has moved or changed. */
@@ -9,7 +9,6 @@ export interface RunOrigin {
   readonly savedIn?: string | undefined;
 }
 
-export function runOrigin({ code = {} }: Plan): RunOrigin {
-  const hasFiles = (code.impl ?? code.scenarioFile ?? code.packs) !== undefined;
-  return { build: runningBuild(), savedIn: hasFiles ? process.cwd() : undefined };
+export function runOrigin({ code }: Plan): RunOrigin {
+  return { build: runningBuild(), savedIn: namesFiles(code) ? process.cwd() : undefined };
 }

@@ -6,7 +6,16 @@ import type { Overview } from '../../harness/run/overview.ts';
 import type { DescribedFault } from '../../../sim/faults/faults.ts';
 import { diskProfileByName, profileByName, type FaultAction } from '../../../sim/index.ts';
 import { quoted } from '../shell-word.ts';
-import { activityText, AFTER_COMMA, counted, detailLines, runLine, seconds, wrap } from './run.ts';
+import {
+  activityText,
+  AFTER_COMMA,
+  counted,
+  detailLines,
+  heldTexts,
+  runLine,
+  seconds,
+  wrap,
+} from './run.ts';
 import { isCrash } from '../../harness/define/assumptions.ts';
 import { duration, measuredText, outageText, rounded } from './measurements.ts';
 import { checksText, hasRecovered, progressTexts, settingsText } from './survival.ts';
@@ -59,6 +68,7 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
   const rows = [
     ...row('faults', faultsText(result, overview, endMs), BETWEEN_ITEMS),
     ...row('checked', checkedText(result, overview), BEFORE_OPTION),
+    ...heldTexts(result).flatMap((text) => row('', text, / /)),
     ...row('progress', progressTexts(result, hasHealed, overview.unit === 'task').join('\n'), / /),
     ...row('service', serviceText(result, overview), BETWEEN_CLAUSES),
     ...row('outage', measured ? outageText(measured, hasFaults, hasWaited) : '', BETWEEN_ITEMS),
@@ -72,7 +82,7 @@ export function passText({ result, overview }: Outcome, width?: number, folder?:
 /** Lists the profiles, counters and checks that {@link passText} leaves to `--metrics`. */
 export function passDetails({ result, overview }: Outcome, width: number = 80): string[] {
   if (overview === undefined) return [];
-  const checks = [...overview.checks, ...overview.invariants];
+  const checks = [...overview.checks, ...overview.invariants, ...(result.heldInvariants ?? [])];
   const { profile, disk, clocks, hardware, measured, unit, slowPpm, network } = overview;
   const rates = slowPpm === undefined ? '' : ` but up to ${slowPpm / 10_000}% slow`;
   const each = measured?.messagesPerOperation;

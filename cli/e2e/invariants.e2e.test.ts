@@ -1,0 +1,92 @@
+/** Tests `--invariants`, and the replay of the failures that a test's own checks have found. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { run, type Outcome } from '../testing/built-command.ts';
+
+const root = resolve(import.meta.dirname, '../..');
+const cwd = mkdtempSync(join(tmpdir(), 'faultlab-invariants-'));
+const write = (name: string, text: string): void => writeFileSync(join(cwd, name), text);
+const faultlab = (line: string): Promise<Outcome> => run(line, { cwd });
+
+const OWN = `import { raftInvariant } from 'faultlab/raft';
+export const noEntry = raftInvariant('no entry', ({ node }) => node.lastIndex === 0);
+export const noLeader = raftInvariant('no leader', ({ node }) => node.role !== 'leader');
+`;
+
+/** Runs a script that uses the library, and returns the message of the error that it throws. */
+function errorOf(code: string): string {
+  write(
+    'script.mjs',
+    `import { raftInvariant } from 'faultlab/raft';
+    import { labScenario, overSeeds, withCluster } from 'faultlab/testing/labs';
+    import { noEntry } from './own.mjs';
+    try { ${code} } catch (error) { console.log(error.message); }`,
+  );
+  return execFileSync(process.execPath, ['script.mjs'], { cwd, encoding: 'utf8', stdio: 'pipe' });
+}
+
+beforeAll(() => {
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(root, join(cwd, 'node_modules/faultlab'));
+  write('own.mjs', OWN);
+  write('none.ts', 'export const limit = 3;\n');
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  write('readme.ts', /```ts\n(import \{ raftInvariant[^]*?)```/.exec(readme)![1]!);
+});
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+test.each([
+  ['run kvraft --time 1s --invariants readme.ts', 0, /\n +1 of your invariants held\n/],
+  ['sweep raft/chaos-3 --count 1 --invariants readme.ts', 0, /\n +1 of your invariants held\n/],
+  ['run kv --invariants readme.ts', 2, /^vacuous[^]*not checked: your invariant "commitIndex/],
+  ['sweep kv/chaos --count 1 --invariants readme.ts', 2, /^vacuous[^]*no Raft server has run/],
+  ['run raft --invariants none.ts', 64, /none\.ts exports no invariant; found limit/],
+  ['run raft --impl readme.ts', 64, /use --invariants readme\.ts/],
+])('%s exits with %i', async (line, code, text) => {
+  const outcome = await faultlab(line);
+  expect(outcome.out + outcome.err).toMatch(text);
+  expect(outcome.code).toBe(code);
+});
+
+test('a saved regression finds its invariant, and never passes without it', async () => {
+  write('saved.ts', OWN);
+  expect((await faultlab('run raft/chaos-3 --bug R2 --invariants saved.ts')).code).toBe(1);
+  const { out } = await faultlab('shrink .faultlab/latest --save --max-runs 10');
+  const replay = `replay ${/regressions\/\S+\.json/.exec(out)![0]}`;
+  expect(await faultlab(replay)).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('no leader') as string,
+  });
+
+  write('saved.ts', OWN.replace('no leader', 'renamed'));
+  const { code, err } = await faultlab(replay);
+  expect(err).toContain('your invariant "no leader", which is not loaded');
+  expect(code).toBe(64);
+});
+
+test("the replay of a test checks only those of a file's invariants that it has used", async () => {
+  const report = errorOf(
+    `await withCluster('raft', { invariants: [noEntry] }, (c) => c.submit(1))`,
+  );
+  const { code, out } = await faultlab(/rerun +npx faultlab (replay \S+)/.exec(report)![1]!);
+  expect(out).toContain('failed check: "no entry"');
+  expect(code).toBe(1);
+});
+
+test.each([
+  `const invariants = [raftInvariant('inline', ({ node }) => node.term < 1)];
+  await withCluster('raft', { invariants }, (cluster) => cluster.leader());`,
+  `const invariants = [{ name: 'inline', check: (_, c) => c.fields.term ? 'no' : undefined }];
+  await overSeeds({ ...(await labScenario('raft/chaos-3')), invariants }, { seeds: 1 });`,
+])('a check that only a test has gets a timeline, and a replay says so (%#)', async (script) => {
+  const report = errorOf(script);
+  expect(report).toContain('Timeline');
+  expect(report).not.toContain('npx faultlab');
+
+  const { code, err } = await faultlab('replay');
+  expect(err).toMatch(/"inline".*un that test/);
+  expect(code).toBe(64);
+});

@@ -1,0 +1,152 @@
+/**
+ * Copies the keys of servers for a user's invariants.
+ *
+ * An invariant can compare a server's keys with those before the event, so they must be copied
+ * before anyone knows whether they will be read. Doing that at every event would make a run with
+ * many keys slow. So only the first events of a run copy all keys. Later ones copy what the
+ * invariants have read so far: the number of keys, some keys by name, or all of them. If an
+ * invariant then reads more than was copied, the run is repeated with whole copies.
+ */
+import { UsageError } from '../judge/usage-error.ts';
+import { MissingField } from './lazy-field.ts';
+import { STRICT_MAP, strictRecordWith } from './strict-values.ts';
+
+/** The keys of a server, or a copy of them. */
+export type Entries = ReadonlyMap<string, { readonly version: number; readonly value?: string }>;
+
+/** The number of keys that a run copies or compares although no invariant has asked for them. */
+const SPARE_KEYS = 5000;
+
+const NO_FIELD = new MissingField("the view's entries are not of the form { value, version }");
+
+/** What a copy knows beyond the entries that it contains. */
+interface Extent {
+  readonly copier: KeyCopier;
+  /** The number of the server's keys. */
+  readonly size: number;
+  /** The keys that were looked up. Undefined if all keys were copied. */
+  readonly known: ReadonlySet<string> | undefined;
+}
+
+const EXTENT = Symbol('extent');
+
+function extentOf(copy: Entries): Extent {
+  return (copy as Entries & { readonly [EXTENT]: Extent })[EXTENT];
+}
+
+/** Copies keys for the invariants of one run. */
+export class KeyCopier {
+  /** True once a copy has left out keys, so that it may not show a change. */
+  isPartial = false;
+  /** True once an invariant has read a key that was left out. */
+  hasMissed = false;
+  private copiesAll: boolean;
+  private spareKeys = SPARE_KEYS;
+  /** The keys that invariants have read by name. Copies share it, so a new key replaces it. */
+  private named: ReadonlySet<string> = new Set();
+
+  constructor(copiesAll: boolean) {
+    this.copiesAll = copiesAll;
+  }
+
+  /** Returns a copy of `live`, which is `old` if that shows the same. */
+  copy(live: Entries, old: Entries | undefined): Entries {
+    if (!this.copiesAll) this.spareKeys -= live.size + 1;
+    const known = this.copiesAll || this.spareKeys >= 0 ? undefined : this.named;
+    this.isPartial ||= known !== undefined;
+    const extent = old && extentOf(old);
+    if (extent?.size === live.size && extent.known === known && isSame(old!, live, known))
+      return old!;
+    const copy = new Map<string, unknown>();
+    for (const key of known ?? live.keys()) {
+      const [entry, was] = [live.get(key), old && lookUp(old, key)];
+      if (entry !== undefined) copy.set(key, isSameEntry(was, entry) ? was : copyOfEntry(entry));
+    }
+    Object.defineProperty(copy, EXTENT, { value: { copier: this, size: live.size, known } });
+    return Object.freeze(Object.setPrototypeOf(copy, COPY) as Entries);
+  }
+
+  /**
+   * Notes that a key is read, or all keys if it is undefined.
+   * @throws Error if the copy lacks it
+   */
+  noteRead({ known }: Extent, key: string | undefined): void {
+    if (key === undefined) this.copiesAll = true;
+    else if (!this.copiesAll && !this.named.has(key)) this.named = new Set(this.named).add(key);
+    if (known === undefined || (key !== undefined && known.has(key))) return;
+    this.hasMissed = true;
+    throw new Error('this key was not copied');
+  }
+}
+
+/** Returns the entries of two copies, without the keys about which one of them knows nothing. */
+export function comparableEntries(...copies: readonly Entries[]): Map<string, unknown>[] {
+  const isKnown = ([key]: readonly [string, unknown]): boolean =>
+    copies.every((copy) => extentOf(copy).known?.has(key) !== false);
+  const all = (copy: Entries): [string, unknown][] => [...Map.prototype.entries.call(copy)];
+  return copies.map((copy) => new Map(all(copy).filter(isKnown)));
+}
+
+type Entry = ReturnType<Entries['get']>;
+
+/** Reads an entry of a copy without counting that as an invariant's read. */
+function lookUp(copy: Entries, key: string): Entry {
+  return Map.prototype.get.call(copy, key) as Entry;
+}
+
+function isSame(copy: Entries, live: Entries, known: Extent['known']): boolean {
+  if (known?.size === 0) return true;
+  for (const key of known ?? live.keys())
+    if (!isSameEntry(lookUp(copy, key), live.get(key))) return false;
+  return true;
+}
+
+function isSameEntry(copy: Entry, live: Entry): boolean {
+  if (copy === undefined || live === undefined) return copy === live;
+  // A field that the view lacks cannot be read from the copy.
+  return (
+    (live.version === undefined || copy.version === live.version) &&
+    (live.value === undefined || copy.value === live.value)
+  );
+}
+
+function copyOfEntry({ value, version }: NonNullable<Entry>): unknown {
+  return strictRecordWith({}, { value: value ?? NO_FIELD, version: version ?? NO_FIELD });
+}
+
+/** Returns a method of a copy that reports what it reads. */
+function reading(name: keyof Entries, isOfOneKey: boolean): PropertyDescriptor {
+  const method = Reflect.get(Map.prototype, name) as (...args: unknown[]) => unknown;
+  return {
+    value(this: Entries, ...args: unknown[]): unknown {
+      const extent = extentOf(this);
+      extent.copier.noteRead(extent, isOfOneKey ? String(args[0]) : undefined);
+      return method.apply(this, args);
+    },
+  };
+}
+
+const READ_ONLY: PropertyDescriptor = {
+  value(): never {
+    throw new UsageError('entries cannot be changed; copy them with new Map(entries)');
+  },
+};
+
+/** The prototype of all copies. */
+const COPY = Object.create(STRICT_MAP, {
+  size: {
+    get(this: Entries): number {
+      return extentOf(this).size;
+    },
+  },
+  get: reading('get', true),
+  has: reading('has', true),
+  keys: reading('keys', false),
+  values: reading('values', false),
+  entries: reading('entries', false),
+  forEach: reading('forEach', false),
+  [Symbol.iterator]: reading(Symbol.iterator, false),
+  set: READ_ONLY,
+  delete: READ_ONLY,
+  clear: READ_ONLY,
+}) as object;

@@ -1,0 +1,213 @@
+/** Tests a user's own invariants of the labs, and `cluster.inspect`. */
+import { describe, expect, test } from 'vitest';
+import { loadUserInvariants } from '../framework/harness/user-code/node-user-invariants.ts';
+import { kvInvariant, makeKvServer, type MakeKvServer } from '../kvsrv/index.ts';
+import { workerInvariant } from '../mapreduce/index.ts';
+import { raftInvariant, type RaftState } from '../raft/index.ts';
+import { shardInvariant } from '../shardkv/index.ts';
+import type { LabInvariant, StepCheck } from '../sim/index.ts';
+import {
+  ClusterFailed,
+  labScenario,
+  loadImplementation,
+  withCluster,
+} from '../tools/testing/labs.ts';
+import { withInvariants, type KvService } from '../tools/testing/labs.ts';
+import { runScenario } from '../tools/testing/run-scenario.ts';
+import { userModules } from './node-user-modules.ts';
+
+const { invariants: all } = await loadUserInvariants('examples/lab-invariants.ts', userModules);
+
+async function failureOf(run: Promise<unknown>): Promise<ClusterFailed> {
+  const error = await run.catch((thrown: unknown) => thrown);
+  if (error instanceof ClusterFailed) return error;
+  throw new Error('the run did not fail', { cause: error });
+}
+
+function submitWith(check: StepCheck<RaftState>): Promise<unknown> {
+  return withCluster('raft', { invariants: [raftInvariant('mine', check)] }, (c) => c.submit('x'));
+}
+
+async function putKeys(cluster: KvService, count: number): Promise<void> {
+  const client = cluster.client();
+  for (let i = 0; i < count; i++) await client.put(`k${i}`, 'v', 0);
+}
+
+test.each([
+  ['mapreduce/chaos', undefined, 1],
+  ['kv/chaos', undefined, 1],
+  ['kv/chaos', 'kv-async.ts', 1],
+  ['raft/chaos-3', 'raft-async.ts', 5],
+  ['kvraft/chaos-3', 'kvraft-async.ts', 6],
+  ['shardkv/chaos-3', undefined, 7],
+])('the examples hold in %s with %s, and change no digest', async (name, file, count) => {
+  const scenario = await labScenario(name);
+  const code = file ? { implementation: await loadImplementation(`examples/${file}`) } : {};
+  const { result: plain } = await runScenario(scenario, 1, code);
+  const { result } = await runScenario(withInvariants(scenario, all), 1, code);
+
+  expect(result).toMatchObject({ verdict: 'pass', digest: plain.digest });
+  expect(result.heldInvariants).toHaveLength(count);
+  expect(result.unchecked?.filter((text) => text.startsWith('your'))).toHaveLength(8 - count);
+});
+
+describe('the result of an invariant', () => {
+  test.each<[StepCheck<RaftState>, RegExp]>([
+    [({ node }) => node.term < 1, /^s\d now has role follower -> candidate, term 0 -> 1/],
+    [({ node }) => node.lastIndex === 0 || 'an entry', /^an entry; .*lastIndex 0 -> 1/],
+    [({ node }) => expect(node.term).toBe(0), /^expected 1 to be \+?0/],
+  ])('%s is a violation', async (check, reason) => {
+    const failure = await failureOf(submitWith(check));
+    expect(failure.check).toBe('mine');
+    expect(failure.reason).toMatch(reason);
+  });
+
+  test.each<StepCheck<RaftState>>([
+    ({ node }) => expect(node.term).toBeOneOf([0, 1]),
+    ({ node }) => expect(node.log).toHaveLength(node.lastIndex),
+    ({ node }) => expect(node.log).toStrictEqual(node.log.map((entry) => ({ ...entry }))),
+    ({ node, nodes }) => expect(nodes).toContainEqual(node),
+    ({ node }) => expect(node).toMatchObject({ matchIndex: { s0: expect.any(Number) as number } }),
+  ])('%s holds', async (check) => {
+    await expect(submitWith(check)).resolves.toBe(1);
+  });
+
+  test.each<[StepCheck<RaftState>, RegExp]>([
+    [() => {}, /returned nothing; return true/],
+    // oxlint-disable-next-line vitest/valid-expect -- The missing matcher is the subject.
+    [({ node }) => expect(node.term < 0) as never, /an expect without a matcher/],
+    [() => Promise.resolve(true) as never, /a promise/],
+    [({ before }) => before!.term >= 0, /Cannot read properties of undefined/],
+    [() => Math.random() < 1, /Math\.random/],
+    // @ts-expect-error The field is misspelt.
+    [({ node }) => node.commitIdx > 0, /no field "commitIdx"; use one of: .*commitIndex/],
+    // @ts-expect-error The nested field is misspelt.
+    [({ node }) => node.log.every((one) => one.trem > 0), /use one of: index, term, command/],
+    // @ts-expect-error An array has no size.
+    [({ nodes }) => nodes.size > 0, /no field "size"/],
+    [({ node }) => node.matchIndex[0]! >= 0, /no field "0"; use one of: s0, s1, s2/],
+    // @ts-expect-error The argument has no such field.
+    [({ state }) => state === undefined, /use one of: node, before/],
+  ])("%s is the invariant's own error, with its line", async (check, message) => {
+    const error = (await submitWith(check).catch((thrown: unknown) => thrown)) as Error;
+    expect(error).not.toBeInstanceOf(ClusterFailed);
+    expect(error.message).toMatch(message);
+    expect(error.message).toMatch(/^your invariant "mine" .*\n.*invariants\.slow\.test\.ts:\d+/);
+  });
+});
+
+test('an invariant sees a restart and the nodes that are down, and may keep a state', async () => {
+  const seen: unknown[] = [];
+  const spy = raftInvariant('spy', ({ node, before, beforeCrash, nodes, memory }) => {
+    if (!memory.has(node.id)) memory.set(node.id, node);
+    const { log } = memory.get(node.id) as RaftState;
+    if (beforeCrash)
+      seen.push(
+        before,
+        beforeCrash.log.length,
+        log.length,
+        nodes.map(({ isUp }) => isUp).filter(Boolean).length,
+      );
+    return true;
+  });
+  await withCluster('raft', { invariants: [spy] }, async (cluster) => {
+    await cluster.submit('x');
+    await cluster.sleep(500);
+    cluster.crash('s0,s1');
+    cluster.restart('s0');
+    await cluster.sleep(10);
+  });
+  expect(seen).toEqual([undefined, 1, 0, 2]);
+});
+
+test('invariants of shards and workers can fail, and say what has changed', async () => {
+  const stays = shardInvariant('stays', ({ node }) =>
+    node.shards.every((s) => s.status !== 'frozen'),
+  );
+  const moved = withCluster('shardkv', { invariants: [stays] }, (cluster) => cluster.join(2));
+  expect((await failureOf(moved)).reason).toMatch(/shards\[\d+\]\.status serving -> frozen/);
+
+  const maps = workerInvariant('only maps', ({ node }) => node.phase !== 'reduce');
+  const job = withCluster('mapreduce', { invariants: [maps], reduces: 1 }, async (cluster) => {
+    await cluster.run(['a']);
+  });
+  expect((await failureOf(job)).check).toBe('only maps');
+});
+
+test('a test in which no invariant is evaluated is vacuous, and gives the remedy', async () => {
+  const closed: MakeKvServer = (env) => ({ handlers: makeKvServer(env).handlers });
+  const options = { layers: { makeKvServer: closed }, invariants: all };
+  await expect(withCluster('kv', options, (kv) => putKeys(kv, 1))).rejects.toThrow(
+    /vacuous[^]*not checked: your invariant "no version falls" \(.*add a method view\(\)/,
+  );
+});
+
+describe('with many keys', () => {
+  /** Returns the number of times that a run with 400 keys looks up a key in the server's view. */
+  async function lookUps(invariants: readonly LabInvariant[]): Promise<number> {
+    let count = 0;
+    const counting: MakeKvServer = (env) => {
+      const server = makeKvServer(env);
+      const live = server.view!()!.entries;
+      const get: typeof live.get = (key) => (count++, live.get(key));
+      const view = () => ({ entries: { size: live.size, keys: () => live.keys(), get } as never });
+      return { ...server, view };
+    };
+    const options = { layers: { makeKvServer: counting }, invariants, repeat: false };
+    await withCluster('kv', options, (kv) => putKeys(kv, 400));
+    return count;
+  }
+
+  test('an event copies only the keys that an invariant reads', async () => {
+    const oneKey = kvInvariant('one key', ({ node, before }) => {
+      const [now, old] = [node, before].map((state) => state?.entries.get('k0')?.version ?? 0);
+      return now! >= old! && node.entries.size <= 400;
+    });
+    expect(await lookUps([])).toBe(0);
+    expect(await lookUps([oneKey])).toBeLessThan(10_000);
+    expect(await lookUps(all)).toBeGreaterThan(80_000);
+  });
+
+  test('an invariant that first reads the past late in the run still sees it', async () => {
+    let bodies = 0;
+    const late = kvInvariant('late', ({ node, before }) => {
+      if (node.entries.size < 300) return true;
+      return [...before!.entries].every(
+        ([key, { value }]) => node.entries.get(key)!.value === value,
+      );
+    });
+    const run = withCluster('kv', { invariants: [late] }, async (kv) => {
+      bodies++;
+      await putKeys(kv, 300);
+      await kv.client().put('k7', 'w', 1);
+    });
+    expect((await failureOf(run)).reason).toContain('entries["k7"].value v -> w');
+    expect(bodies).toBe(1);
+  });
+});
+
+test('inspect returns a frozen copy of all layers of a running server', async () => {
+  await withCluster('kvraft', {}, async (cluster) => {
+    const client = cluster.client();
+    await client.put('k', 'v', 0);
+    const leader = await cluster.leader();
+    const state = cluster.inspect(leader)!;
+    await client.put('k', 'w', 1);
+    cluster.crash(leader);
+
+    expect(state).toMatchObject({ role: 'leader', commitIndex: 1, log: [{ index: 1 }] });
+    expect(state.entries).toEqual(new Map([['k', { value: 'v', version: 1 }]]));
+    expect(() => Object.assign(state, { term: 9 })).toThrow(TypeError);
+    expect(cluster.inspect(leader)).toBeUndefined();
+    expect(() => cluster.inspect('s9')).toThrow('use one of: s0, s1, s2');
+  });
+});
+
+test("a cluster's unknown method lists the valid ones, and is undefined", async () => {
+  const run = withCluster('raft', {}, async (given) => {
+    const cluster = await Promise.resolve(given as typeof given & { getState?(): void });
+    expect(typeof cluster.getState).toBe('undefined');
+    cluster.getState!();
+  });
+  await expect(run).rejects.toThrow(/no method "getState"; use one of: applied, crash.* inspect/);
+});

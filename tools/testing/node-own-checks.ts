@@ -1,0 +1,66 @@
+/** Finds the checks that a test has added to a scenario, without which a replay would pass. */
+import type { Plan } from '../../framework/harness/define/plan.ts';
+import type { Scenario } from '../../framework/harness/define/scenario.ts';
+import { identityOf } from '../../framework/harness/judge/result.ts';
+import { fromHere } from '../../framework/harness/regression/node-code-paths.ts';
+import { isTestFile } from '../../framework/harness/regression/node-moved-scenario.ts';
+import type { Run } from '../../framework/harness/run/run-plan.ts';
+import { loadUserInvariants } from '../../framework/harness/user-code/node-user-invariants.ts';
+import type { LabInvariant } from '../../sim/index.ts';
+import type { CodeUnderTest } from './node-code-under-test.ts';
+import { loadCode } from './node-loader.ts';
+import { fileOfFunction, isLoadable } from './node-locate-code.ts';
+import { isAbandoned } from './node-repeat.ts';
+import { runInTest } from './node-run-plan.ts';
+
+/** The file that exports an invariant, and the names of all its invariants. */
+type Exporter = { readonly file: string; readonly names: readonly string[] } | undefined;
+
+const exporters = new WeakMap<LabInvariant, Promise<Exporter>>();
+
+/**
+ * Returns the file that exports the invariant which a plan has violated, and the invariants of that
+ * file which the scenario lacks. Returns undefined if the command cannot load that invariant.
+ */
+export async function locateInvariant(
+  { labInvariants = [] }: Scenario,
+  plan: Plan,
+): Promise<{ readonly file: string; readonly unused: readonly string[] } | undefined> {
+  const invariant = labInvariants.find(({ name }) => name === plan.invariant);
+  if (invariant === undefined) return undefined;
+  if (!exporters.has(invariant)) exporters.set(invariant, exporterOf(invariant));
+  const found = await exporters.get(invariant);
+  const isUnused = (name: string): boolean => !labInvariants.some((one) => one.name === name);
+  return found && { file: found.file, unused: found.names.filter(isUnused) };
+}
+
+async function exporterOf({ name, check }: LabInvariant): Promise<Exporter> {
+  const file = fileOfFunction(check);
+  if (!isLoadable(file) || isTestFile(file)) return undefined;
+  const { userModules } = await import('../../scenarios/node-user-modules.ts');
+  const loaded = await loadUserInvariants(file, userModules).catch(() => undefined);
+  const names = loaded?.invariants.map((one) => one.name) ?? [];
+  return names.includes(name) ? { file: fromHere(file), names } : undefined;
+}
+
+/**
+ * Returns true if a test has changed a lab's scenario, and the lab's own scenario does not fail in
+ * the same way with this plan.
+ */
+export async function failsOnlyInCopy(
+  scenario: Scenario,
+  { plan, result }: Run,
+  code: CodeUnderTest,
+): Promise<boolean> {
+  const loaded = await loadCode({ scenario: scenario.name }).catch(() => undefined);
+  if (loaded === undefined) return true;
+  const { labInvariants, ...fields } = scenario;
+  const original = { ...loaded.scenario, labInvariants };
+  const isChanged = (name: string): boolean =>
+    Reflect.get(original, name) !== Reflect.get(scenario, name);
+  if (!Object.keys({ ...original, ...fields }).some(isChanged)) return false;
+  // A run that had to be ended cannot be repeated in this thread.
+  if (isAbandoned(result)) return false;
+  const again = await runInTest(original, plan, { ...code, repeat: false }).catch(() => undefined);
+  return again === undefined || identityOf(again.result) !== identityOf(result);
+}
