@@ -2,6 +2,7 @@
 import { BODY_CHECKS } from '../../framework/harness/job/shown-code.ts';
 import { describeFault, type FaultAction } from '../../sim/index.ts';
 import { describeCall, isTimer, LINGER, type Call, type Session } from './session.ts';
+import { stallExcuse } from './stall-excuse.ts';
 
 /** A test's limits of virtual time, in ms. They count from the plan's last change of faults. */
 export interface Deadlines {
@@ -51,7 +52,9 @@ export async function enforceDeadlines(
           `after ${timeoutMs / 1000} s of virtual time (timeoutMs), the test is still at ${calls}`,
         ];
   if (session.difference !== undefined) return session.fail(problem);
-  const message = `${problem}. Faults in force: ${faultsInForce(session).join('; ') || 'none'}`;
+  const excuse = check === BODY_CHECKS.returns ? stallExcuse(t, named) : undefined;
+  const faults = `Faults in force: ${faultsInForce(session).join('; ') || 'none'}`;
+  const message = [problem, excuse, faults].filter(Boolean).join('. ');
   t.expectInTime(check, false, () => ({ kind: check, message }));
 }
 

@@ -117,7 +117,10 @@ export function drivenScenario<S extends ParamsSchema, L extends Layers>(
     layers,
     world: labWorld(),
     brokenAssumptions: (plan, run) => [
-      ...(definition.brokenAssumptions?.(plan, run) ?? []).map(protectingBody),
+      // The test has chosen all faults, like the user of an experiment.
+      ...(definition.brokenAssumptions?.({ ...plan, checksProgress: true }, run) ?? []).map(
+        protectingBody,
+      ),
       ...endlessLoss(plan),
     ],
     // The deadlines end a run earlier, and with a better message.

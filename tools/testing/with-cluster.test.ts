@@ -2,7 +2,8 @@ import { setTimeout as realSleep } from 'node:timers/promises';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { checkOperations, versionedKvModel } from '../../porcupine-ts/index.ts';
-import { ClusterFailed, loadImplementation, withCluster, type KvRaftCluster } from './labs.ts';
+import { ClusterFailed, loadImplementation, withCluster } from './labs.ts';
+import type { ClusterOptions, KvRaftCluster } from './labs.ts';
 
 /** Returns the error of a failure. Reading its message would save the run. */
 async function failureOf(run: Promise<unknown>): Promise<ClusterFailed> {
@@ -214,4 +215,21 @@ test("a job runs the implementation's application by default", async () => {
   const application = { map: (key: string) => [{ key, value: '' }], reduce: () => 'mine' };
   const output = withCluster('mapreduce', { layers: { application } }, (c) => c.run({ a: 'b' }));
   expect(await output).toEqual({ a: 'mine' });
+});
+
+test('a stall names a broken assumption, and only a fault that is not tolerated', async () => {
+  const stall = (options: ClusterOptions, down: string): Promise<ClusterFailed> =>
+    failureOf(
+      withCluster('kvraft', { ...options, callTimeoutMs: 100 }, (cluster) => {
+        cluster.crash(down);
+        return cluster.client().get('k');
+      }),
+    );
+  expect((await stall({}, 's0')).reason).not.toContain('promise');
+  expect((await stall({}, 's0,s1')).reason).toContain(
+    '2 of 3 servers were down; the service does not promise progress without that many servers',
+  );
+  expect((await stall({ latency: '300ms' }, 's0')).message.replaceAll(/\s+/g, ' ')).toContain(
+    "three round trips fit into the clerk's timeout. A correct implementation may fail it too",
+  );
 });
