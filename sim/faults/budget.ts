@@ -1,3 +1,4 @@
+import { hasTrait } from './facts.ts';
 import { PlanError } from '../plan/plan-error.ts';
 import type { FaultAction } from './kinds.ts';
 import { isConcrete, nodesOf } from './target.ts';
@@ -121,7 +122,7 @@ class Ledger {
 
   /** Returns the budget's nodes that the action takes down or whose disks it damages. */
   private harmed(action: FaultAction): string[] {
-    if (!isHarmful(action.kind) || !('node' in action)) return [];
+    if (!hasTrait(action.kind, 'impairs') || !('node' in action)) return [];
     const { nodes } = this.budget;
     const { node } = action;
     if (isConcrete(node)) {
@@ -136,13 +137,9 @@ class Ledger {
   }
 }
 
-function isHarmful(kind: string): boolean {
-  return /^(crash|crash-point|terminate|pause|disk-.*)$/.test(kind) || damagesDisks(kind);
-}
-
 /** Returns true if this kind of fault makes reads return something other than what was written. */
 export function damagesDisks(kind: string): boolean {
-  return ['bit-rot', 'misdirected-write', 'stale-read'].includes(kind);
+  return hasTrait(kind, 'damages disks');
 }
 
 function damagedBy({ kind }: FaultAction, hit: readonly string[]): readonly string[] {

@@ -1,3 +1,4 @@
+import { hasTrait } from './facts.ts';
 import type { FaultSite } from './fault-kind.ts';
 import type { FaultAction } from './kinds.ts';
 import { nodesOf } from './target.ts';
@@ -12,8 +13,7 @@ export function confined(
   faulty: ReadonlySet<string>,
   site: FaultSite,
 ): FaultAction | undefined {
-  // These faults affect all nodes alike.
-  if (action.kind === 'late-wakes' || action.kind === 'buggify') return undefined;
+  if (hasTrait(action.kind, 'untargeted')) return undefined;
   if (!('node' in action)) return { ...action };
   const all = nodesOf(action.node);
   const node = all.filter((id) => faulty.has(id));

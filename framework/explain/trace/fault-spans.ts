@@ -1,3 +1,4 @@
+import { hasTrait } from '../../../sim/faults/facts.ts';
 import { isConcrete, nodesOf, targetsOf } from '../../../sim/faults/target.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import { actionOfText } from './fault-of-text.ts';
@@ -14,9 +15,6 @@ export interface FaultSpan {
   /** The nodes that the fault targets. */
   readonly nodes: ReadonlySet<string>;
 }
-
-/** The kinds of fault that have no targets. */
-const UNTARGETED: ReadonlySet<string> = new Set(['buggify', 'late-wakes']);
 
 /** Returns the faults of a trace that targeted at least one node, ordered by start time. */
 export function faultSpans(trace: Iterable<TraceRecord>): FaultSpan[] {
@@ -48,6 +46,6 @@ function isStartedAction(payload: unknown): payload is StartedAction {
 
 /** Returns true if an action affects messages from or to any node. */
 function reachesAll({ kind, node, groups, between, from, to }: StartedAction): boolean {
-  if (UNTARGETED.has(kind) || (node ?? groups ?? between) !== undefined) return false;
+  if (hasTrait(kind, 'untargeted') || (node ?? groups ?? between) !== undefined) return false;
   return from === undefined || to === undefined;
 }

@@ -1,4 +1,5 @@
 /** Describes a system's assumptions, and compares a plan's crashes with those that it tolerates. */
+import { hasTrait } from '../../../sim/faults/facts.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 
 /** The crashes that a system is not designed to survive. */
@@ -37,7 +38,7 @@ export interface BrokenAssumption {
 export function isCrash(
   fault: FaultAction,
 ): fault is Extract<FaultAction, { kind: 'crash' | 'crash-point' | 'terminate' }> {
-  return fault.kind === 'crash' || fault.kind === 'crash-point' || fault.kind === 'terminate';
+  return hasTrait(fault.kind, 'crashes');
 }
 
 /**

@@ -3,6 +3,7 @@
  * quick succession are a single longer outage. The results are upper bounds: they ignore the types
  * of messages, and assume the worst where a plan does not say when something happens.
  */
+import { factsOf, hasTrait } from '../../../sim/faults/facts.ts';
 import {
   linksOf,
   type FaultAction,
@@ -14,12 +15,6 @@ import { sum } from '../sum.ts';
 
 /** The name of an effect on one node or link, and its largest possible length in ms. */
 export type Effect = readonly [name: string, ms: number];
-
-/** The kinds of fault during which one node may not hear from another at all. */
-const OUTAGES = new Set([
-  ...['crash', 'crash-point', 'terminate', 'pause', 'partition', 'cut', 'loss', 'corrupt'],
-  ...['slow', 'disk-slow', 'late-wakes', 'disk-error', 'disk-full'],
-]);
 
 /**
  * Returns the longest outage between each two nodes, and the longest delay on each link. The
@@ -61,9 +56,7 @@ export function delayMs(one: FaultAction | MessageOverride): number {
     return typeof one.fate === 'string'
       ? 0
       : (one.fate.delayUs + (one.fate.copyLaterUs ?? 0)) / 1000;
-  if (one.kind === 'delay') return one.extraMs[1];
-  if (one.kind === 'duplicate') return one.laterMs?.[1] ?? 0;
-  return one.kind === 'priorities' ? one.windowMs : 0;
+  return factsOf(one.kind).delayMs?.(one) ?? 0;
 }
 
 /** Returns the largest error of each node's clock. */
@@ -92,9 +85,7 @@ export function clockErrorMs(fault: FaultAction): number {
 /** Returns the time at which a fault has ended, and so has the last step that it slowed down. */
 export function endMs(fault: FaultAction): number {
   const { untilMs = Infinity } = fault;
-  if (fault.kind === 'slow') return untilMs + fault.stepMs[1];
-  if (fault.kind === 'late-wakes') return untilMs + fault.lateMs[1];
-  return fault.kind === 'disk-slow' ? untilMs + fault.extraMs[1] : untilMs;
+  return untilMs + (factsOf(fault.kind).overhangMs?.(fault) ?? 0);
 }
 
 function totalDelayMs(
@@ -121,7 +112,7 @@ function outageMs(
     overrides.some(({ fate }) => (typeof fate === 'string' ? fate : fate.and) === 'drop') ||
     faults.some(({ kind, untilMs }) => kind === 'crash-point' && untilMs === undefined);
   if (isUntimed) return faults.length + overrides.length > 1 ? Infinity : 0;
-  if (!faults.some(({ kind }) => OUTAGES.has(kind))) return 0;
+  if (!faults.some(({ kind }) => hasTrait(kind, 'silences'))) return 0;
   // A single late message has no known time either, so assume one at each end of each outage.
   const marginMs = 2 * Math.max(0, ...overrides.map(delayMs));
   return longestChainMs(faults, calmMs + marginMs) + marginMs;

@@ -1,3 +1,4 @@
+import { factsOf } from '../../../sim/faults/facts.ts';
 import { isConcrete, targetsOf } from '../../../sim/faults/target.ts';
 import type { FaultAction } from '../../../sim/index.ts';
 
@@ -26,41 +27,12 @@ export function idleReason(
   if (action.kind === 'cut' && (action.from ?? action.to) !== undefined)
     return "it lost no message; on the labs' networks, this kind lets replies pass, unlike --cut";
   // Without these facts, the fault may have been cancelled or may have picked no node.
-  return healedMs !== undefined && targets.every(isConcrete) ? UNMET[action.kind] : undefined;
+  return healedMs !== undefined && targets.every(isConcrete)
+    ? factsOf(action.kind).whyUnmet
+    : undefined;
 }
 
 /** Says why a fault that has met a message or a node has changed nothing. */
 export function unchangedReason(action: FaultAction): string | undefined {
-  return UNCHANGED[action.kind];
+  return factsOf(action.kind).whyUnchanged;
 }
-
-const UNCHANGED: Partial<Record<FaultAction['kind'], string>> = {
-  loss: 'it lost no message that would have arrived',
-  delay: 'it delayed no message',
-  duplicate: 'it duplicated no message',
-  reorder: 'it held no message',
-  corrupt: 'it corrupted no message',
-  clock: 'its nodes did not read the wall clock, and timers ignore an offset; try a drift',
-  capacity: 'no link was full',
-  pause: 'its nodes had nothing to do while it lasted',
-  slow: 'its nodes had nothing to do while it lasted',
-  buggify: 'no call of env.buggify returned true',
-};
-
-const NO_MESSAGE = 'no message was sent on its links while it lasted';
-
-/** The reasons why a fault that has started on some nodes has met nothing. */
-const UNMET: Partial<Record<FaultAction['kind'], string>> = {
-  loss: NO_MESSAGE,
-  delay: NO_MESSAGE,
-  duplicate: NO_MESSAGE,
-  cut: NO_MESSAGE,
-  partition: NO_MESSAGE,
-  clog: NO_MESSAGE,
-  reorder: NO_MESSAGE,
-  bandwidth: NO_MESSAGE,
-  'disk-slow': 'its nodes waited for no fsync while it lasted',
-  'disk-error': 'no disk operation failed; its nodes may have made few or none',
-  'crash-point': 'no node reached that point often enough',
-  limp: 'ideal hardware cannot be slowed down; choose another with --hardware',
-};

@@ -1,4 +1,5 @@
 /** The report of a pass: the verdict, the faults, what was checked, progress and measurements. */
+import { factsOf } from '../../../sim/faults/facts.ts';
 import { groupBy } from '../../harness/group-by.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { TOLERANCE } from '../../harness/measure/measurements.ts';
@@ -166,42 +167,18 @@ function faultsText({ programsHash }: RunResult, overview: Overview, endMs: numb
 
 /** Returns the kind under which a reader would count a fault. */
 function countedKind(fault: FaultAction): FaultAction['kind'] {
-  if (fault.kind === 'cut') return fault.types === undefined ? 'partition' : 'loss';
-  return COUNTED_AS[fault.kind] ?? fault.kind;
+  if (fault.kind === 'cut' && fault.types !== undefined) return 'loss';
+  const how = factsOf(fault.kind).counted;
+  return 'as' in how ? how.as : fault.kind;
 }
-
-const COUNTED_AS: Partial<Record<FaultAction['kind'], FaultAction['kind']>> = {
-  'crash-point': 'crash',
-  clog: 'delay',
-  limp: 'slow',
-  priorities: 'late-wakes',
-};
-
-/** The nouns by which faults are counted. Each has a regular plural. */
-const NOUNS: Partial<Record<FaultAction['kind'], string>> = {
-  partition: 'partition',
-  pause: 'pause',
-  capacity: 'link queue limit',
-  bandwidth: 'bandwidth limit',
-  reset: 'connection reset',
-  clock: 'wrong clock',
-  slow: 'node slowdown',
-};
-
-/** The faults that act on a share of the messages or tasks are counted as periods. */
-const PERIODS: Partial<Record<FaultAction['kind'], string>> = {
-  loss: 'message loss',
-  delay: 'delayed messages',
-  duplicate: 'duplicated messages',
-  reorder: 'reordered messages',
-  corrupt: 'corrupted messages',
-  'late-wakes': 'reordered tasks',
-};
 
 function countedFaults(count: number, kind: FaultAction['kind']): string {
   if (kind === 'crash') return activityText([['crashes', count]]);
-  if (kind in PERIODS) return `${counted(count, 'period')} of ${PERIODS[kind]}`;
-  return counted(count, NOUNS[kind] ?? `${kind} fault`);
+  const how = factsOf(kind).counted;
+  if ('as' in how) return countedFaults(count, how.as);
+  return 'noun' in how
+    ? counted(count, how.noun)
+    : `${counted(count, 'period')} of ${how.periodOf}`;
 }
 
 /** Returns nothing for a fault that has lasted for the whole run, or the whole job. */

@@ -1,3 +1,4 @@
+import { hasTrait } from '../../../sim/faults/facts.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
 import { partsOfSubject } from '../../../framework/harness/judge/subject.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
@@ -41,18 +42,6 @@ interface Run {
 /** The maximum number of faults to list for a failure. A minimized run rarely has more. */
 const MAX_FAULTS = 8;
 const MAX_OPERATIONS = 4;
-
-const CRASHES: ReadonlySet<string> = new Set(['crash', 'crash-point']);
-/** The kinds of fault that make messages late. */
-const SLOWDOWNS: ReadonlySet<string> = new Set([
-  'pause',
-  'delay',
-  'clog',
-  'slow',
-  'limp',
-  'bandwidth',
-  'capacity',
-]);
 
 const FATE_VERBS: Readonly<Record<string, string>> = {
   lost: 'was lost',
@@ -150,8 +139,8 @@ function faultsBefore(record: number, { data, flights, faults }: Run): Cause[] {
       return { kind: 'fault', timeUs, record: data.firstAt(timeUs), text: fault.text };
     });
   const cuts = cutsOf(faults);
-  const crashes = faults.filter(({ action }) => CRASHES.has(action.kind));
-  const slowdowns = faults.filter(({ action }) => SLOWDOWNS.has(action.kind));
+  const crashes = faults.filter(({ action }) => hasTrait(action.kind, 'crashes'));
+  const slowdowns = faults.filter(({ action }) => hasTrait(action.kind, 'slows'));
   const isLate = lateMessages(data, flights);
   const repeats = new Map<string, Cause[]>();
   for (let i = 0; i < flights.length && flights.sent[i]! <= record; i++) {

@@ -1,3 +1,4 @@
+import { hasTrait } from '../../../sim/faults/facts.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import { OUTAGES } from './fault-text.ts';
 import type { RunData } from './run-data.ts';
@@ -15,7 +16,7 @@ export function withScriptedOutages(
   // A failing disk with `restartMs` also crashes the nodes that use it.
   const known = faults.filter(
     ({ action }) =>
-      OUTAGES.has(action.kind) || action.kind === 'terminate' || 'restartMs' in action,
+      OUTAGES.has(action.kind) || hasTrait(action.kind, 'crashes') || 'restartMs' in action,
   );
   const scripted = [...histories].flatMap(([node, history]) =>
     history.outages(data).flatMap(({ record, fromUs, untilUs }): FaultSpan[] => {
