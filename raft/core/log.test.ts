@@ -91,3 +91,16 @@ test('a log starts after the snapshot that it is given', () => {
   expect([3, 4, 5, 6].map((index) => log.term(index))).toEqual([undefined, 2, 3, undefined]);
   expect(new Log(4, 2, [])).toMatchObject({ lastIndex: 4, lastTerm: 2 });
 });
+
+test.for([
+  ['from', [2, 5], [3, 4]],
+  ['batchFrom', [2, 5], [3, 4]],
+  ['truncateFrom', [2, 5], [3, 4]],
+  ['committedCommand', [2, 4], [3]],
+] as const)('%s asserts its bounds', ([method, outside, inside]) => {
+  const call = (index: number) => () =>
+    new Log(2, 1, [{ term: 1, command: 'a' }])[method](index, 9);
+
+  for (const index of outside) expect(call(index)).toThrow(`${method}(${index}) is out of bounds`);
+  for (const index of inside) expect(call(index)).not.toThrow();
+});

@@ -38,15 +38,20 @@ export class Log implements LogView {
     return this.entries[index - this.snapshotIndex - 1]?.command;
   }
 
+  /** Like {@link command}, for the server's own code. The entry must exist. */
+  committedCommand(index: number): Command {
+    return this.entries[this.offsetOf(index, 'committedCommand', this.lastIndex)]!.command;
+  }
+
   /** Returns up to `most` entries starting at `index`, which must be after the snapshot. */
   from(index: number, most: number = Infinity): readonly LogEntry[] {
-    const start = index - this.snapshotIndex - 1;
+    const start = this.offsetOf(index, 'from');
     return this.entries.slice(start, start + most);
   }
 
   /** Returns the entries from `index` on, up to the one with which they reach `maxBytes`. */
   batchFrom(index: number, maxBytes: number): { entries: readonly LogEntry[]; bytes: number } {
-    const start = index - this.snapshotIndex - 1;
+    const start = this.offsetOf(index, 'batchFrom');
     let end = start;
     let bytes = 0;
     while (end < this.entries.length && bytes < maxBytes) bytes += sizeOf(this.entries[end++]);
@@ -77,8 +82,8 @@ export class Log implements LogView {
 
   /** Deletes the entry at `index` and all that follow it (§5.3). */
   truncateFrom(index: number): void {
+    this.entries.length = this.offsetOf(index, 'truncateFrom');
     this.truncations++;
-    this.entries.length = Math.max(0, index - this.snapshotIndex - 1);
   }
 
   /** Discards the entries up to `index`, which a snapshot now covers, and keeps the rest. */
@@ -97,6 +102,19 @@ export class Log implements LogView {
     this.entries = [];
     this.snapshotIndex = index;
     this.snapshotTerm = term;
+  }
+
+  /**
+   * Returns the position of an index in `entries`.
+   * @throws RangeError if the snapshot covers the index, or the index is above `maxIndex`
+   */
+  private offsetOf(index: number, method: string, maxIndex: number = this.lastIndex + 1): number {
+    const minIndex = this.snapshotIndex + 1;
+    if (index >= minIndex && index <= maxIndex) return index - minIndex;
+    throw new RangeError(
+      `log.${method}(${index}) is out of bounds: the snapshot ends at index ` +
+        `${this.snapshotIndex}, and the log at index ${this.lastIndex}`,
+    );
   }
 }
 

@@ -75,7 +75,8 @@ export class Step {
     const { state } = this;
     while (state.lastApplied < state.commitIndex) {
       const index = ++state.lastApplied;
-      (this.apply ??= []).push({ kind: 'command', index, command: state.log.command(index) });
+      const command = state.log.committedCommand(index);
+      (this.apply ??= []).push({ kind: 'command', index, command });
     }
   }
 
