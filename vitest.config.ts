@@ -8,6 +8,7 @@ import { configDefaults, defineConfig } from 'vitest/config';
 import { folders } from './cli/folders.mjs';
 import {
   addedTests,
+  copiedTests,
   isInSources,
   quickProperties,
   quickUnits,
@@ -22,8 +23,15 @@ const named = (ending: string): string[] => [
 ];
 /** Returns a pattern that matches only this path. */
 const literal = (path: string): string => path.replaceAll(/[!()*+?@[\]{|}]/g, String.raw`\$&`);
+/** No project runs a copy, whose relative imports would fail or test the backup. */
+const copies = copiedTests(root);
+if (copies.length > 0) {
+  const places = [...new Set(copies.map((file) => file.split('/')[0]))].join(', ');
+  console.warn(`Leaving out ${copies.length} test files in ${places}, which are copies of others.`);
+}
+const excluded = [...configDefaults.exclude, ...copies.map(literal)];
 /** The tests that a user has added and no quick suite matches. Only `npm test` runs them. */
-const added = addedTests(root);
+const added = addedTests(root).filter((file) => !copies.includes(file));
 /** Returns true if a test can import the sources around it, unlike an example. */
 const needsSources = (file: string): boolean => isInSources(file) && !file.startsWith('examples/');
 const notOurs = added.map(literal);
@@ -46,14 +54,7 @@ const slow = [
   '{scenarios/lesson-style,tools/test-support/docs}.test.ts',
 ];
 /** The files that are not unit tests. Skeletons fail until a user completes them. */
-const notUnits = [
-  special,
-  ...slow,
-  ...go,
-  'examples/*/**/*',
-  ...configDefaults.exclude,
-  ...notOurs,
-];
+const notUnits = [special, ...slow, ...go, 'examples/*/**/*', ...excluded, ...notOurs];
 /** The suites that run in every CI run, and with more cases or larger sizes as deep tests. */
 const scaled = [
   ...named('.prop.test.ts'),
@@ -154,6 +155,7 @@ export default defineConfig({
             'tools/test-support/user-regressions.ts',
             ...added.filter((file) => !needsSources(file)).map(literal),
           ],
+          exclude: excluded,
           setupFiles: [currentBuild],
           server: { deps: { external: [/\/dist\//] } },
           execArgv: root.includes('%') ? execArgv : [],
@@ -184,7 +186,16 @@ export default defineConfig({
           ...common,
         },
       },
-      { extends: true, test: { name: 'properties', include: quickProperties, isolate, ...common } },
+      {
+        extends: true,
+        test: {
+          name: 'properties',
+          include: quickProperties,
+          exclude: excluded,
+          isolate,
+          ...common,
+        },
+      },
       {
         extends: true,
         test: {
@@ -202,7 +213,7 @@ export default defineConfig({
           name,
           include,
           exclude: [
-            ...configDefaults.exclude,
+            ...excluded,
             special,
             smoke,
             ...quickProperties,
@@ -219,7 +230,7 @@ export default defineConfig({
         test: {
           name: 'browser',
           include: named('.browser.test.ts'),
-          exclude: [...configDefaults.exclude, ...notOurs],
+          exclude: [...excluded, ...notOurs],
           isolate,
           ...common,
           expect: { poll: { timeout: 60_000 } },
@@ -232,7 +243,7 @@ export default defineConfig({
         test: {
           name: 'deep',
           include: deep ? [...named('.deep.test.ts'), ...scaled] : [],
-          exclude: [...configDefaults.exclude, ...notOurs],
+          exclude: [...excluded, ...notOurs],
           ...common,
           globalSetup: buildAndCleanUp,
         },

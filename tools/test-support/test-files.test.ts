@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { packageFile } from '../../framework/harness/files/node-package-file.ts';
-import { addedTests, SLOWER_TESTS, slowerTestsText } from './test-files.ts';
+import { addedTests, copiedTests, SLOWER_TESTS, slowerTestsText } from './test-files.ts';
 
 // In a user's clone, the list rightly lacks the user's tests.
 test.runIf(process.env['CI'])('the list of slower tests is current', () => {
@@ -36,4 +36,26 @@ test('a test is an added one unless it is listed, quick, generated or of another
   writeFileSync(join(root, 'other.test.mjs'), "import test from 'node:test';");
 
   expect(addedTests(root)).toEqual(added);
+});
+
+test("only an unchanged copy of a test in Faultlab's folders is left out", () => {
+  const root = mkdtempSync(join(tmpdir(), 'faultlab-tests-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const files = {
+    'raft/core/log.test.ts': 'ours\n',
+    'raft/core.old/log.test.ts': 'ours\n',
+    'b/log.test.ts': 'ours\r\n',
+    'tests/log.test.ts': 'edited\n',
+    'tests/other/log.test.ts': 'edited\n',
+  };
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, file)), { recursive: true });
+    writeFileSync(join(root, file), text);
+  }
+
+  expect(copiedTests(root)).toEqual(['raft/core.old/log.test.ts', 'b/log.test.ts']);
+});
+
+test.runIf(process.env['CI'])('no test of Faultlab is a copy of another', () => {
+  expect(copiedTests(packageFile('.'))).toEqual([]);
 });

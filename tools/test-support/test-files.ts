@@ -45,16 +45,23 @@ function entriesOf(folder: string): Dirent[] {
   }
 }
 
-/** Returns the tests that the quick suites do not match, except those of nested packages. */
-function otherTests(root: string, prefix: string = ''): string[] {
+/** Returns all test files, except those of nested packages. */
+function allTests(root: string, prefix: string = ''): string[] {
   const entries = entriesOf(`${root}/${prefix}`);
   if (prefix !== '' && entries.some(({ name }) => name === 'package.json')) return [];
   const files = entries.flatMap((entry) => {
     const path = prefix + entry.name;
-    if (!entry.isDirectory()) return TEST_FILE.test(path) && !isQuick(path) ? path : [];
-    return GENERATED.test(path) || TEMPLATES.includes(path) ? [] : otherTests(root, `${path}/`);
+    // An editor's lock file, such as `.#a.test.ts`, is a link to a file that does not exist.
+    if (!entry.isDirectory())
+      return TEST_FILE.test(path) && existsSync(`${root}/${path}`) ? path : [];
+    return GENERATED.test(path) || TEMPLATES.includes(path) ? [] : allTests(root, `${path}/`);
   });
   return files.sort();
+}
+
+/** Returns the tests that the quick suites do not match. */
+function otherTests(root: string): string[] {
+  return allTests(root).filter((file) => !isQuick(file));
 }
 
 /** Returns true if a file is in one of Faultlab's folders, and not in one that a user has added. */
@@ -71,8 +78,24 @@ export function slowerTestsText(root: string): string {
 /** Returns the user's tests that the quick suites do not match. */
 export function addedTests(root: string): string[] {
   const listed = new Set(readFileSync(`${root}/${SLOWER_TESTS}`, 'utf8').split(/\r?\n/));
-  // An editor's lock file, such as `.#a.test.ts`, is a link to a file that does not exist.
   return otherTests(root)
-    .filter((file) => !listed.has(file) && existsSync(`${root}/${file}`))
+    .filter((file) => !listed.has(file))
     .filter((file) => !NODE_TEST.test(readFileSync(`${root}/${file}`, 'utf8')));
+}
+
+/**
+ * Returns the tests that have the same text as one in Faultlab's folders, as in a backup of a lab.
+ * Of equal files in those folders, the one with the shortest path is the original.
+ */
+export function copiedTests(root: string): string[] {
+  const originals = new Set<string>();
+  const rank = (file: string): number => (isInSources(file) ? file.length : Number.MAX_VALUE);
+  return allTests(root)
+    .toSorted((a, b) => rank(a) - rank(b))
+    .filter((file) => {
+      const text = readFileSync(`${root}/${file}`, 'latin1').replaceAll('\r\n', '\n');
+      const isCopy = originals.has(text);
+      if (isInSources(file)) originals.add(text);
+      return isCopy;
+    });
 }
