@@ -94,9 +94,8 @@ const native = new RegExp(
     '(?!tools/viewer/|examples/|framework/go/testing/node-temporary)' +
     String.raw`(${folders().join('|')})/.*(?<!\.test)\.ts$`,
 );
-const hooks = pathToFileURL(`${root}/tools/test-support/native-loader.mjs`).href;
-const register = `import { register } from 'node:module'; register(${JSON.stringify(hooks)});`;
-const execArgv = [`--import=data:text/javascript,${encodeURIComponent(register)}`];
+const hooks = pathToFileURL(`${root}/tools/test-support/register-loader.mjs`).href;
+const execArgv = [`--import=${hooks}`];
 
 /** Maps imports to a source file. A `$` in the root must not refer to a group of the pattern. */
 function alias(find: RegExp, file: string): Alias {

@@ -1,7 +1,6 @@
 // Starts `npm run refresh` from the TypeScript sources, so that it builds only when it must.
 
-import { register } from 'node:module';
+import './register-loader.mjs';
 
-register('./native-loader.mjs', import.meta.url);
 const { refresh } = await import('./refresh-command.ts');
 process.exitCode = await refresh(process.argv.slice(2));
