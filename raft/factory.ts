@@ -32,17 +32,9 @@ export function rebuildable<Make extends object, Parts extends object, Build>(
 }
 
 /** The times that a port uses. A setting replaces a port only if they are the default ones. */
-interface PortTimes {
+export interface PortTimes {
   /** The range from which the port draws election timeouts. */
   readonly rangeMs?: readonly [number, number];
   /** The time after which the port abandons a call. */
   readonly timeoutMs?: number;
-}
-
-export function withTimes<Port extends object>(port: Port, times: PortTimes): Port {
-  return Object.assign(port, times);
-}
-
-export function timesOf(port: object): PortTimes {
-  return port;
 }

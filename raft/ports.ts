@@ -2,7 +2,7 @@ import type { Env, Peer } from '../sim/index.ts';
 import type { Apply, ApplyMessage, Persister } from './contract.ts';
 import type { Changes } from './core/effects.ts';
 import type { Durable } from './core/state.ts';
-import { withTimes } from './factory.ts';
+import type { PortTimes } from './factory.ts';
 import { diskStorage } from './storage/disk-storage.ts';
 import { persisterStorage } from './storage/persister-storage.ts';
 import type { Storage } from './storage/storage.ts';
@@ -45,7 +45,8 @@ export interface Ports {
 export const ELECTION_TIMEOUT_MS = [400, 800] as const;
 
 export function timeoutsBetween(rangeMs: readonly [number, number]): Ports['electionTimeoutMs'] {
-  return withTimes(({ random }: Env) => random.between(...rangeMs), { rangeMs });
+  const draw = ({ random }: Env): number => random.between(...rangeMs);
+  return Object.assign(draw, { rangeMs } satisfies PortTimes);
 }
 
 export const ports: Ports = {

@@ -8,7 +8,7 @@ import type {
 } from '../../kvsrv/index.ts';
 import { CALL_TIMEOUT_MS, callWithin } from '../../kvsrv/replicated/clerk.ts';
 import { leaderSearch } from '../../kvsrv/replicated/leader-search.ts';
-import { type Rebuildable, timesOf } from '../../raft/factory.ts';
+import type { PortTimes, Rebuildable } from '../../raft/factory.ts';
 import type { groupClerk, GroupClerkPorts } from '../../shardkv/index.ts';
 import { PlanError } from '../../sim/index.ts';
 import {
@@ -29,7 +29,7 @@ type BuiltClerk = Rebuildable<
 
 const hasParts = (make: object): make is BuiltClerk => isBuiltFromParts(make);
 const hasReferenceTimeout = (make: object): boolean =>
-  hasParts(make) && timesOf(make.ports.call).timeoutMs === CALL_TIMEOUT_MS;
+  hasParts(make) && (make.ports.call as PortTimes).timeoutMs === CALL_TIMEOUT_MS;
 
 /** Returns the timeout of a run's clerk, as `--set` spells it, if it is known. */
 export function clerkTimingOf(t: Run): Record<string, number> {
