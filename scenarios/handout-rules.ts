@@ -41,6 +41,8 @@ export interface RuleList {
   readonly limits?: readonly string[];
   /** Matches the disks whose loss the lab must survive. By default, it may rely on every disk. */
   readonly expendableDisks?: RegExp;
+  /** The default for the scenarios of this lab, and of the labs that build on it. */
+  readonly brokenAssumptions?: Scenario['brokenAssumptions'];
 }
 
 /**
@@ -61,9 +63,20 @@ export function withRules(scenarios: readonly Scenario[], lists: readonly RuleLi
   const ruleOf: Scenario['ruleOf'] = (check, { field = '' } = {}) =>
     rules.get(`${check}/${String(field)}`) ?? rules.get(check);
   const trustedDisks = { expendable: lists[0]?.expendableDisks };
+  const usual = lists.find(({ brokenAssumptions }) => brokenAssumptions)?.brokenAssumptions;
   return scenarios.map(withSkippableFaults).map((scenario) => {
     const params = scenario.params.extend({ [CHECK_RULES]: checkRulesField });
-    return { ...scenario, params, ruleOf, observers, checkClasses, trustedDisks, isBuiltIn: true };
+    const assumed = usual && { brokenAssumptions: scenario.brokenAssumptions ?? usual };
+    return {
+      ...scenario,
+      ...assumed,
+      params,
+      ruleOf,
+      observers,
+      checkClasses,
+      trustedDisks,
+      isBuiltIn: true,
+    };
   });
 }
 

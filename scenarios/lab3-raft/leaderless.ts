@@ -10,7 +10,6 @@ import {
   raftPorts,
 } from '../../raft/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { brokenTiming } from './timing.ts';
 
 /**
  * The five servers. As in §9.3 of the paper, their logs differ in length. After the leader has
@@ -91,7 +90,6 @@ export const leaderless: Scenario = defineScenario({
     to: z.int().min(2).default(300).describe('maximum election timeout, in ms'),
     limitMs: settableMs(1, 600_000, 'maximum time to wait for a new leader'),
   }),
-  brokenAssumptions: brokenTiming,
   layers: { makeRaft },
   onlyOurs: 'the scenario replaces the timers and the storage of the reference implementation',
   maxSimMs: 3_600_000,

@@ -7,7 +7,6 @@ import { logIsLinearizable, throughChaos } from './chaos/chaos.ts';
 import { Cluster, leader, raftLayers } from './cluster.ts';
 import { promisesField } from './scripted.ts';
 import { pumpField, snapshotEveryField } from './load-fields.ts';
-import { brokenTiming } from './timing.ts';
 
 /**
  * A scenario without built-in faults, for lessons and for users who add their own. It checks Raft's
@@ -37,7 +36,6 @@ export const quiet: Scenario = defineScenario({
     chaosMs: settableMs(1, 3000, 'duration of the fault phase'),
     convergeMs: settableMs(1, 5000, 'time allowed to reach agreement after the faults end'),
   }),
-  brokenAssumptions: brokenTiming,
   layers: raftLayers,
   checks: [logIsLinearizable],
   atLeast: { leaders: 1, operations: 6 },

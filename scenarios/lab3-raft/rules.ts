@@ -1,5 +1,6 @@
 import { RAFT_CHECKS } from '../../raft/checking/check-names.ts';
 import type { RuleList } from '../handout-rules.ts';
+import { brokenTiming } from './timing.ts';
 
 const HANDOUT = 'handouts/lab3-raft.md';
 
@@ -8,6 +9,7 @@ export const lab3Rules: readonly RuleList[] = [
     name: 'lab 3A',
     part: '3A',
     handout: `${HANDOUT}#3a-leader-election`,
+    brokenAssumptions: brokenTiming,
     rules: {
       1: [
         RAFT_CHECKS.electionSafety,

@@ -23,7 +23,6 @@ import { isCtrler } from './chaos-plan.ts';
 import { FIRST_GID, type Lab5Layers, ShardCluster, shardLayers } from './cluster.ts';
 import { changeIntent, Changes, runCtrler } from './random-ctrler.ts';
 import { maxRaftStateField } from '../lab4-kvraft/service-fields.ts';
-import { brokenTiming } from '../lab3-raft/timing.ts';
 
 /** Id of the node that stores the first two configurations. */
 const ADMIN = 'admin';
@@ -77,7 +76,6 @@ export const scale: Scenario = defineScenario({
   description:
     'a large cluster with many groups, shards and clients, in which groups join and leave',
   params,
-  brokenAssumptions: brokenTiming,
   layers: shardLayers,
   isDriver: isCtrler,
   checks: [kvIsLinearizable],

@@ -15,7 +15,6 @@ import { Watch } from '../invariants/watch.ts';
 import { accountModel, paymentText, type Payment } from './account.ts';
 import { bankServer, type BankLayers, type PayReply } from './server.ts';
 import { snapshotEveryField } from '../load-fields.ts';
-import { brokenTiming } from '../timing.ts';
 
 const layers: BankLayers = { makeRaft };
 
@@ -58,7 +57,6 @@ export const bank: Scenario = defineScenario({
     warmUpMs: settableMs(0, 0, 'time before the first fault'),
     chaosMs: settableMs(1, 8000, 'duration of the fault phase'),
   }),
-  brokenAssumptions: brokenTiming,
   layers,
   onlyOurs: 'the scenario sets the election timeout of the reference implementation',
   checks: [linearizable(accountModel)],

@@ -30,7 +30,7 @@ import { LeaderClient, type AppendResult } from './leader-client.ts';
 import { endingAt, endOf } from '../../../framework/harness/workload/clients.ts';
 import { noteLateness } from '../../../framework/harness/define/lateness.ts';
 import { raftCluster, raftLimitMs } from '../declaration.ts';
-import { brokenTiming, timingOf, type TimingParams } from '../timing.ts';
+import { timingOf, type TimingParams } from '../timing.ts';
 import { MAX_TIME_MS } from '../../../framework/harness/experiment/amounts.ts';
 import { raftFields } from '../settings.ts';
 import { pumpField, snapshotEveryField } from '../load-fields.ts';
@@ -139,7 +139,6 @@ export function raftChaos(servers: number, storage: Storage = 'persister'): Scen
       { name: 'an entry was overwritten', within: oneRunIn(2) },
     ],
     cluster: raftCluster,
-    brokenAssumptions: brokenTiming,
     experiment,
     sizes: ['servers'],
     lighterParams,

@@ -11,7 +11,6 @@ import { Cluster, leader, raftLayers, serverIds } from '../cluster.ts';
 import { drawMildChaos } from './mild-chaos.ts';
 import { SteadyLoad } from './steady-load.ts';
 import { mostAllowed, usageOf, type Usage } from './resource-bounds.ts';
-import { brokenTiming } from '../timing.ts';
 
 const MINUTE_MS = 60_000;
 /** Time allowed for all servers to agree after the last fault, in ms. */
@@ -52,7 +51,6 @@ export const hour: Scenario = defineScenario({
   description:
     'a cluster runs for an hour with snapshots; log size, disk usage and heap must stay bounded',
   params,
-  brokenAssumptions: brokenTiming,
   layers: raftLayers,
   // The measurements do not depend on the seed, so one run is enough.
   once: true,

@@ -15,7 +15,6 @@ import { Supervisor } from '../../lab3-raft/supervisor.ts';
 import { addKvClients, addServers, chaosFields, finishAndAgree } from './chaos-run.ts';
 import { chaosIsLinearizable } from './chaos-check.ts';
 import { replicatedKvLayers } from '../cluster.ts';
-import { brokenTiming } from '../../lab3-raft/timing.ts';
 
 /**
  * Runs the replicated key/value service under every kind of fault that a correct implementation
@@ -33,7 +32,6 @@ export const kvEverything: Scenario = defineScenario({
     maxRaftState: chaosFields.maxRaftState,
     ...everythingFields,
   }),
-  brokenAssumptions: brokenTiming,
   layers: replicatedKvLayers,
   checks: [chaosIsLinearizable],
   atLeast: {

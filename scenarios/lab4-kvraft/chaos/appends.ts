@@ -9,7 +9,6 @@ import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
 import { addKvServers, addRecordedClerk, replicatedKvLayers } from '../cluster.ts';
 import { throughTroubles } from '../fault-round.ts';
 import { maxRaftStateField } from '../service-fields.ts';
-import { brokenTiming } from '../../lab3-raft/timing.ts';
 
 /** The key to which all clients append. */
 const KEY = 'k';
@@ -45,7 +44,6 @@ export const kvAppends: Scenario = defineScenario({
       .default(20)
       .describe('maximum pause between two operations of a client, in ms'),
   }),
-  brokenAssumptions: brokenTiming,
   layers: replicatedKvLayers,
   checks: [kvIsLinearizable],
   atLeast: { operations: 250, 'under faults': 120, appends: 40 },

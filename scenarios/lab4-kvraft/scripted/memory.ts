@@ -5,7 +5,6 @@ import type { Tester } from '../../../framework/harness/define/tester.ts';
 import { storedBytes } from '../../../framework/harness/workload/growth.ts';
 import { addClerk, addKvServers, replicatedKvLayers } from '../cluster.ts';
 import { GROWTH_CHECK } from './growth.ts';
-import { brokenTiming } from '../../lab3-raft/timing.ts';
 
 /** Number of puts in the warm-up and between two heap measurements. */
 const PUTS = 2000;
@@ -37,7 +36,6 @@ export const kvMemory: Scenario = defineScenario({
   name: 'kvraft/memory',
   description: 'one client puts to one key thousands of times; the heap must not grow',
   params: z.object({}),
-  brokenAssumptions: brokenTiming,
   layers: replicatedKvLayers,
   once: true,
   maxSimMs: (ROUNDS + 1) * PUTS * MAX_MS_PER_PUT,

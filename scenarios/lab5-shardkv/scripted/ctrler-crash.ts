@@ -7,7 +7,6 @@ import { kvIsLinearizable } from '../../lab2-kv/checks.ts';
 import { expectNoLeftOver, expectServed } from '../convergence.ts';
 import { FIRST_GID, type Lab5Layers, ShardCluster, shardLayers } from '../cluster.ts';
 import { begin, ScriptedClient, type ScriptRun } from '../scripted.ts';
-import { brokenTiming } from '../../lab3-raft/timing.ts';
 
 /** Id of the controller that crashes. */
 export const DOOMED = 'doomed';
@@ -50,7 +49,6 @@ export const ctrlerCrash: Scenario = defineScenario({
   name: 'shardkv/ctrler-crash',
   description: 'a controller crashes at one of its steps, and another one completes the change',
   params: z.object({}),
-  brokenAssumptions: brokenTiming,
   layers: shardLayers,
   checks: [kvIsLinearizable],
   atLeast: { crashes: 1, 'keys checked': 120, 'keys of half a change': SHARDS },
