@@ -10,7 +10,7 @@ export function damaged({ value, bytes, hash }: Payload): Payload {
   let seen = 0;
   const walk = (item: unknown): unknown => {
     if (Array.isArray(item)) return item.map(walk);
-    if (isRecord(item)) {
+    if (isComposite(item)) {
       return Object.fromEntries(Object.entries(item).map(([key, inner]) => [key, walk(inner)]));
     }
     return seen++ === wanted ? wrong(item) : item;
@@ -20,7 +20,7 @@ export function damaged({ value, bytes, hash }: Payload): Payload {
 
 function countLeaves(value: unknown): number {
   if (Array.isArray(value)) return value.reduce((sum: number, item) => sum + countLeaves(item), 0);
-  if (!isRecord(value)) return 1;
+  if (!isComposite(value)) return 1;
   return Object.values(value).reduce((sum: number, item) => sum + countLeaves(item), 0);
 }
 
@@ -39,6 +39,6 @@ function wrong(leaf: unknown): unknown {
   }
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
+function isComposite(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !(value instanceof Uint8Array);
 }

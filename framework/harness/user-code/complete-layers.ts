@@ -2,6 +2,7 @@
  * The members that the object returned by a user's factory function must have, as paths such as
  * `handlers.get`. `handlers` is an object, and every other member is a function.
  */
+import { isComposite } from '../decoded.ts';
 export type Contract = readonly string[];
 
 type Make = (...args: never[]) => unknown;
@@ -37,7 +38,7 @@ export function completing(
     const wanted = `${name} must return {${contract.join(', ')}}`;
     if (made instanceof Promise) return refuse(`${wanted}, not a promise: it cannot be async`);
     return refuse(
-      isRecord(made) ? `${wanted}, but ${lacking} is missing` : `${wanted}, not ${String(made)}`,
+      isComposite(made) ? `${wanted}, but ${lacking} is missing` : `${wanted}, not ${String(made)}`,
     );
   };
   // Copy any properties of the factory function to its wrapper.
@@ -49,17 +50,17 @@ export function completing(
  * from the reference implementation (`ours`). Any other export is returned unchanged.
  */
 export function withOurRules(given: unknown, ours: unknown): unknown {
-  const isTable = isRecord(given) && isRecord(ours) && given.constructor === Object;
+  const isTable = isComposite(given) && isComposite(ours) && given.constructor === Object;
   return isTable ? { ...ours, ...given } : given;
 }
 
 function has(made: unknown, path: string): boolean {
   let value = made;
   for (const key of path.split('.')) {
-    if (!isRecord(value)) return false;
+    if (!isComposite(value)) return false;
     value = value[key];
   }
-  return path === 'handlers' ? isRecord(value) : typeof value === 'function';
+  return path === 'handlers' ? isComposite(value) : typeof value === 'function';
 }
 
 /**
@@ -67,8 +68,4 @@ function has(made: unknown, path: string): boolean {
  */
 export function isClass(make: unknown): boolean {
   return typeof make === 'function' && /^class\b/.test(String(make));
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null;
 }
