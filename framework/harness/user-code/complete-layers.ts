@@ -1,8 +1,9 @@
+import { isComposite } from '../decoded.ts';
+
 /**
  * The members that the object returned by a user's factory function must have, as paths such as
  * `handlers.get`. `handlers` is an object, and every other member is a function.
  */
-import { isComposite } from '../decoded.ts';
 export type Contract = readonly string[];
 
 type Make = (...args: never[]) => unknown;
