@@ -14,5 +14,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: '8d0fb1e2f5a4',
+  hash: 'cd724b7b9568',
 };
