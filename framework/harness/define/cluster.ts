@@ -60,7 +60,7 @@ export interface ClusterDeclaration<P = unknown, C = unknown> {
   mayWaitForServer?(t: Tester<P, object>): boolean;
   /**
    * Returns true if a node need not give its calls a timeout. If the service stalls while such a
-   * call waits for a paused node, the run fails the call before it judges the stall. Default: false.
+   * call cannot return, the run fails the call before it judges the stall. Default: false.
    */
   mayOmitTimeouts?(node: string): boolean;
   /** Returns the group that has served a client's latest operation. Default: it is unknown. */
@@ -87,7 +87,7 @@ export interface NodeLoss {
 
 /**
  * The further faults under which a service may promise progress:
- * - `mild faults`: duplicates, resets, and whatever is no worse than a delay, a crash or a partition;
+ * - `mild faults`: duplicates, resets, and what is no worse than a delay, a crash or a partition;
  * - `clocks`: any offset, and a total drift of up to 10%;
  * - `pauses` and `one-way cuts`: the node counts as cut off;
  * - `disk errors` with a restart, on a node's own disk: the node counts as down.

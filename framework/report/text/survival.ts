@@ -137,10 +137,11 @@ function groupsText(servedBy: Readonly<Record<string, number>>): string {
 }
 
 function sentence(outcome: PeriodOutcome, who: string, when: string, reason?: string): string {
+  const mayWait = `${who} may wait for a node that does not answer`;
   const sentences: Record<PeriodOutcome, string> = {
     served: `${servedText(who)} ${when}`,
     unserved: `${who} waited ${when}, but too briefly to check progress`,
-    waived: `not checked ${when}, because ${reason ?? `${who} may wait for a node that does not answer`}`,
+    waived: `not checked ${when}, because ${reason ?? mayWait}`,
     excused: `not checked ${when}${reason === undefined ? '' : `, because ${reason}`}`,
   };
   return sentences[outcome];
