@@ -1,6 +1,6 @@
 /**
- * The facts about each kind of fault on which budgets, searches and reports depend. This file imports
- * no code, so that a page can use it without the simulator.
+ * The facts about each kind of fault on which budgets, searches and reports depend. This file
+ * imports no code, so that a page can use it without the simulator.
  */
 import type { FaultAction } from './kinds.ts';
 
