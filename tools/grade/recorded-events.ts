@@ -287,7 +287,7 @@ export const RECORDED_EVENTS: Readonly<Record<string, number>> = {
   'frangipani/short-windows': 3900,
   'frangipani/slow-network': 8000,
   'frangipani/slow-recovery': 830,
-  'gfs/cached-locations': 2700,
+  'gfs/cached-locations': 2000,
   'gfs/chaos': 5800,
   'gfs/crash-at-point': 1600,
   'gfs/deposed-server': 4700,
