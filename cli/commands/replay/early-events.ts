@@ -9,7 +9,7 @@ import type { Runs } from '../../runs.ts';
 const MIN_EVENTS = 50_000;
 
 /** The run continues for this many events, in which a later reply or task may follow. */
-const LATER_EVENTS = 2000;
+const LATER_EVENTS = 1000;
 
 /**
  * Runs a job until shortly after an event, and returns that part with the saved result. Returns

@@ -37,8 +37,8 @@ export interface Exchange {
 
 export class Exchanges {
   readonly all: Exchange[] = [];
-  private readonly past: Past;
-  private readonly messages: Messages;
+  readonly past: Past;
+  readonly messages: Messages;
   /** The exchanges by the record of their request's arrival, and of their reply's send. */
   private readonly byRecord = new Map<TraceRecord | undefined, Exchange>();
   /** The types of request of which at least one has a reply. */

@@ -4,6 +4,8 @@ import { unfoldedSteps } from '../../explain/code/fold-calls.ts';
 import { errorOrigin } from '../../explain/code/error-origin.ts';
 import { DependencyGraph } from '../../explain/code/graph.ts';
 import type { JobReport } from '../../harness/job/job.ts';
+import { wholePast } from '../../explain/questions/whole-past.ts';
+import { Exchanges } from '../../explain/timeline/exchanges.ts';
 import { partsOfSubject } from '../../harness/judge/subject.ts';
 import { isNodeStart } from '../../explain/code/run-index.ts';
 import { layerCallOf } from '../../harness/record/layer-call.ts';
@@ -14,7 +16,6 @@ import {
 } from '../../harness/record/recording.ts';
 import { isEvent, type Trace, type TraceRecord } from '../../../sim/index.ts';
 import { toJson } from '../export/json.ts';
-import { Messages } from '../../explain/trace/messages.ts';
 import {
   earlierWork,
   laterWork,
@@ -54,11 +55,12 @@ export function eventLines(
   const records = eventRecords(trace, first, last, nodes);
   if (records.length === 0 && nodes !== undefined)
     return [`None of these events involves ${nodes.join(' or ')}.`];
-  const earlier = first === last ? earlierWork(trace, recording, first) : [];
+  const exchanges = new Exchanges(wholePast(trace));
+  const earlier = first === last ? earlierWork(exchanges, recording, first) : [];
   const later = first === last ? laterWork(trace, first) : [];
   const origins =
-    first === last ? messageOrigins(trace, recording, first, focus?.lowerLayerNames) : [];
-  const form = new LineForm(records, width, new Messages(trace));
+    first === last ? messageOrigins(exchanges, recording, first, focus?.lowerLayerNames) : [];
+  const form = new LineForm(records, width, exchanges.messages);
   // A check that fails on a reply may have found a bug of its sender, so all of that code is shown.
   const handled = origins.find(
     ({ isHandledReply }) => isHandledReply && hasFailedIn(result, first),

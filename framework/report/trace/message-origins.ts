@@ -7,7 +7,7 @@ import { wholePast } from '../../explain/questions/whole-past.ts';
 import { Exchanges } from '../../explain/timeline/exchanges.ts';
 import { FAULT_KINDS } from '../../explain/timeline/faults.ts';
 import { messageName } from '../../explain/trace/event-words.ts';
-import { isArrival, Messages, REPLY } from '../../explain/trace/messages.ts';
+import { isArrival, REPLY } from '../../explain/trace/messages.ts';
 import type { Excerpt } from '../../harness/record/explanation.ts';
 import type { Recording } from '../../harness/record/recording.ts';
 import type { Job } from '../../harness/job/job.ts';
@@ -37,7 +37,8 @@ export function recordingOfEvents(
   trace: Trace,
   [first, last]: readonly [number, number],
 ): Pick<Job, 'recordsFrom' | 'recordsEvents' | 'recordsSends'> {
-  const events = [first, last, ...sendsAround(trace, first).map(({ event }) => event)];
+  const sends = sendsAround(new Exchanges(wholePast(trace)), first);
+  const events = [first, last, ...sends.map(({ event }) => event)];
   const recordsFrom = Math.min(...events) - LEAD_EVENTS;
   return { recordsFrom, recordsEvents: [recordsFrom, Math.max(...events)], recordsSends: true };
 }
@@ -73,14 +74,15 @@ export function hasLayerEvent(
 
 /** @param lowerNames matches the messages of the layer below the code, if there is one */
 export function messageOrigins(
-  trace: Trace,
+  exchanges: Exchanges,
   recording: Recording,
   event: number,
   lowerNames?: RegExp,
 ): MessageOrigin[] {
-  const sends = sendsAround(trace, event);
+  const sends = sendsAround(exchanges, event);
   if (sends.length === 0) return [];
-  const graph = new DependencyGraph(trace, recording, Math.max(event, sends.at(-1)!.event));
+  const last = Math.max(event, sends.at(-1)!.event);
+  const graph = new DependencyGraph(exchanges.past.records, recording, last);
   const excerpts = new Excerpts(graph);
   const isFolded =
     recording.foldedLayer !== undefined || graph.filesHandling(lowerNames).size === 0;
@@ -104,9 +106,9 @@ export function messageOrigins(
 }
 
 /** Returns the last events with code in which a node has done the work that an event continues. */
-export function earlierWork(trace: Trace, { events }: Recording, event: number): number[] {
-  const past = wholePast(trace);
-  const first = new Exchanges(past).causeOf(event)?.event ?? event;
+export function earlierWork(exchanges: Exchanges, { events }: Recording, event: number): number[] {
+  const { past } = exchanges;
+  const first = exchanges.causeOf(event)?.event ?? event;
   const causes = new Set<number>();
   for (let at = event; at > first; causes.add(at)) at = past.events.get(at)!.cause;
   const withCode = events.map((one) => one.event).filter((one) => causes.has(one));
@@ -124,13 +126,12 @@ export function laterWork(trace: Trace, event: number): TraceRecord[] {
 }
 
 /** Returns the sends of the message that led to an event, and of a reply in a later event. */
-function sendsAround(trace: Trace, event: number): TraceRecord[] {
-  const exchanges = new Exchanges(wholePast(trace));
+function sendsAround(exchanges: Exchanges, event: number): TraceRecord[] {
   const arrival = exchanges.causeOf(event);
   if (arrival === undefined || !isArrival(arrival)) return [];
   const reply = exchanges.of(arrival)?.reply;
   const sends = [
-    new Messages(trace).sending(arrival),
+    exchanges.messages.sending(arrival),
     (reply?.event ?? 0) > event ? reply : undefined,
   ];
   return sends.filter((send) => send !== undefined);
