@@ -211,3 +211,12 @@ test("a cluster's unknown method lists the valid ones, and is undefined", async 
   });
   await expect(run).rejects.toThrow(/no method "getState"; use one of: applied, crash.* inspect/);
 });
+
+test('a violation is about the changed fields that its invariant reads', async () => {
+  const first = raftInvariant('first term', ({ node }) => node.term < 2);
+  const { result } = await runScenario(
+    withInvariants(await labScenario('raft/chaos-3'), [first]),
+    1,
+  );
+  expect(result.subject).toMatchObject({ field: ['term'] });
+});

@@ -111,7 +111,13 @@ export class OwnInvariants implements StateListener {
     for (const one of this.all) {
       if (one.invariant.component !== component || one.obstacle !== undefined) continue;
       const problem = this.evaluate(one, group, change);
-      if (problem !== undefined) violation = violationOf(one.invariant, problem, change);
+      if (problem !== undefined)
+        violation = violationOf(
+          one.invariant,
+          problem,
+          change,
+          this.fieldsRead(one, group, change),
+        );
       if (problem !== undefined || this.t.states.keys.hasMissed) break;
     }
     kernel.current = owner;
@@ -138,6 +144,25 @@ export class OwnInvariants implements StateListener {
       ...(this.all.length > 0 &&
         held.length === 0 && { vacuity: 'none of your invariants was evaluated' }),
     };
+  }
+
+  /** Calls a violated invariant again, to learn which of the node's fields it depends on. */
+  private fieldsRead(
+    { invariant, memories }: Watched,
+    group: object,
+    change: Change,
+  ): Set<unknown> {
+    const names = new Set<unknown>();
+    const node = new Proxy(change.node, {
+      get: (state, name): unknown => (names.add(name), Reflect.get(state, name)),
+    });
+    const step = new InvariantStep({ ...change, node }, memories.get(group)!, this.t.world.now());
+    try {
+      invariant.check(step as unknown as Step<never>);
+    } catch {
+      // A failed assertion throws again.
+    }
+    return names;
   }
 
   /** Returns undefined unless the invariant is violated. */
@@ -192,13 +217,24 @@ function problemOf(result: unknown): Problem {
   throw new TypeError(`it returned ${what}; return true if it holds, and else false or a message`);
 }
 
-function violationOf({ name }: LabInvariant, problem: Problem, change: Change): InvariantViolation {
+function violationOf(
+  { name }: LabInvariant,
+  problem: Problem,
+  change: Change,
+  read: ReadonlySet<unknown>,
+): InvariantViolation {
   const own = typeof problem === 'string' ? { message: problem } : problem;
   const { text, fields } = describeChange(change);
+  // A report shows the statement that has changed these fields.
+  const decisive = fields.filter((field) => read.has(field));
   return new InvariantViolation(name, {
     kind: own.kind ?? 'your invariant',
     message: own.message === '' ? text : `${own.message}; ${text}`,
-    subject: { node: change.node.id, field: fields, ...own.subject },
+    subject: {
+      node: change.node.id,
+      field: decisive.length > 0 ? decisive : fields,
+      ...own.subject,
+    },
   });
 }
 
