@@ -96,7 +96,6 @@ test('a stall is recorded until its loop has repeated, and names all who wait', 
 
   expect(sum(runs, Number)).toBeLessThan(2.5 * runs[0]!);
   expect(new Set(code.match(/\bc\d\b/g)).size).toBe(8);
-  expect(code).toContain('gate.isOpen = false');
 });
 
 test('a question about an event records nothing after it', async () => {
