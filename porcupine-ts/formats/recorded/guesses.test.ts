@@ -133,6 +133,16 @@ test.each([
   expect(warningsOf(text)).toEqual([expect.stringMatching(warning)]);
 });
 
+test.each([put('b', { output: 'timeout', timeout: true }), get('unknown', { return: NEVER })])(
+  'a word for an unknown outcome is not a real result: $output',
+  (pending) => {
+    const file = openRecorded(flat(put('a'), pending, get('a', { client: 2 })));
+    const { history } = readRecorded(file, undefined, (lines) => plainStoreOf(lines)!.parse());
+
+    expect(checkOperations(register, history).verdict).toBe('ok');
+  },
+);
+
 test('an empty value next to an unread field is not an omitted one', () => {
   const lost = get(undefined, { value: '', retries: 1 });
   const { history } = readRecorded(

@@ -60,7 +60,8 @@ export function signsOf(file: GuessedFile, row: Row, line: Line, entries: Entry[
   if (doubted.length === 0 && !isNever) return signs;
   const inner = isRecord(output) ? Object.entries(output) : [];
   const hasFailed = [...entries, ...inner].some((one) => reportsFailure(one, line, store));
-  if (hasFailed || store?.lacksResult(row, line) === true) return signs;
+  const isUnknown = outcomeOfWord(store?.statusIn(line)) === 'pending';
+  if (hasFailed || isUnknown || store?.lacksResult(row, line) === true) return signs;
   const result = output ?? (store?.isRead(row) === true ? line['value'] : undefined);
   // A transaction that has timed out may repeat its steps as its result.
   const isEcho =
