@@ -7,6 +7,7 @@ import { passText } from '../framework/report/text/pass.ts';
 import { sweepSurvivalTexts } from '../framework/report/text/survival.ts';
 import { makeWorker, workerOf, workerPorts } from '../mapreduce/index.ts';
 import { makeRaft, raftOf, raftPorts } from '../raft/index.ts';
+import { isDiskFailure } from '../sim/disk/disk-error.ts';
 import type { FaultAction } from '../sim/index.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
 
@@ -99,6 +100,28 @@ test('a job that keeps losing its work is not judged, and gets its end', async (
   });
 
   expect(run.result.verdict).toBe('pass');
+  expect(passText(run, 300)).toMatch(/not checked .* because the job kept losing its work/);
+});
+
+test('a worker that survives its disk errors may keep taking the tasks', async () => {
+  const survivingWorker: typeof makeWorker = async (env, ...others) => {
+    if (env.id === 'w1') await env.sleep(130_000);
+    for (;;) {
+      try {
+        return await makeWorker(env, ...others);
+      } catch (error) {
+        if (!isDiskFailure(error)) throw error;
+      }
+    }
+  };
+  const run = await runExperiment('mapreduce', {
+    servers: 2,
+    time: '1s',
+    diskError: 'w0=100%',
+    params: { intermediate: 'local', files: 4 },
+    layers: { makeWorker: survivingWorker },
+  });
+
   expect(passText(run, 300)).toMatch(/not checked .* because the job kept losing its work/);
 });
 

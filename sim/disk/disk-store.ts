@@ -62,6 +62,8 @@ export class DiskStore implements CrashListener {
   version = 0;
   /** Number of times that changes have become durable. */
   flushes = 0;
+  /** Number of accesses that a fault has failed. */
+  errors = 0;
   /** Total length of the content that has been written, whether or not it became durable. */
   bytesWritten = 0;
   /** True after a failed fsync, when `files` may contain changes that the next crash will undo. */
@@ -125,6 +127,7 @@ export class DiskStore implements CrashListener {
       const wanted = effect.errorOf?.(access, grows);
       code ??= wanted;
     }
+    if (code !== undefined) this.errors++;
     return epoch < this.fencedBelow && access !== 'read' ? 'EFENCED' : code;
   }
 

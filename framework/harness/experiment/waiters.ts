@@ -1,6 +1,7 @@
 /** Follows who is waiting for a service, and for how long. */
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
 import type { World } from '../../../sim/index.ts';
+import { sum } from '../sum.ts';
 
 /** The time within which a reply that is already on its way arrives, in µs. */
 const REPLY_US = 100_000;
@@ -127,6 +128,10 @@ export interface JobMeasures {
   newJobProgress(): number | undefined;
 }
 
+function setbacksOf(world: World): number {
+  return world.crashes + sum(world.nodeIds(), (id) => world.machine(id).disk.errors);
+}
+
 /** A batch job, which waits from its start until it is done. */
 export class WaitingJob implements Waiters {
   readonly asking: Set<string> = new Set();
@@ -139,14 +144,17 @@ export class WaitingJob implements Waiters {
   private latest: Reading = { value: 0, atMs: 0 };
   /** The latest value of `newJobProgress`, and the time at which it was first seen. */
   private latestNew: Reading = { value: 0, atMs: 0 };
-  /** The number of crashes that the job has seen. Undefined if they do not end its wait. */
-  private crashes: number | undefined;
+  /** The number of crashes and disk errors so far. Undefined if they do not end the job's wait. */
+  private setbacks: number | undefined;
 
-  /** @param countsCrashes true if a crash restarts the wait, because it may have ended a task */
-  constructor(world: World, measures: JobMeasures, countsCrashes: boolean) {
+  /**
+   * @param countsSetbacks true if a crash or a disk error restarts the wait, because it may have
+   *   ended a task
+   */
+  constructor(world: World, measures: JobMeasures, countsSetbacks: boolean) {
     this.world = world;
     this.measures = measures;
-    this.crashes = countsCrashes ? 0 : undefined;
+    this.setbacks = countsSetbacks ? 0 : undefined;
   }
 
   reset(keepsWaits: boolean): void {
@@ -164,14 +172,14 @@ export class WaitingJob implements Waiters {
 
   waits(): Map<string, number> {
     const [value, atMs] = [this.measures.jobProgress(), this.world.now()];
-    const crashes = this.crashes === undefined ? undefined : this.world.crashes;
+    const setbacks = this.setbacks === undefined ? undefined : setbacksOf(this.world);
     if (value !== this.latest.value) this.served.add(JOB);
-    if (value !== this.latest.value || crashes !== this.crashes) {
+    if (value !== this.latest.value || setbacks !== this.setbacks) {
       const newValue = this.measures.newJobProgress();
       if (newValue !== this.latestNew.value) this.latestNew = { value: newValue, atMs };
       this.latest = { value, atMs };
     }
-    this.crashes = crashes;
+    this.setbacks = setbacks;
     return new Map(value === undefined ? [] : [[JOB, atMs - this.latest.atMs]]);
   }
 
