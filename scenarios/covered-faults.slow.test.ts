@@ -1,5 +1,6 @@
 /** The further faults under which progress is due, and the promises that nobody has made. */
 import { describe, expect, test } from 'vitest';
+import { defineScenario } from '../framework/harness/index.ts';
 import { nodeHost } from '../framework/harness/run/node-host.ts';
 import { runPlan, type Run } from '../framework/harness/run/run-plan.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
@@ -166,6 +167,14 @@ describe('a deaf leader', () => {
     expect(outcomesOf(await run({}))).toEqual(['excused']);
     expect((await run({ covers: ['one-way cuts'] })).result.checkTitle).toBe(STALL);
     await expect(run({ covers: ['cuts'] })).rejects.toThrow(/covers: expected .*'one-way cuts'/);
+  });
+
+  test("is not blamed in a user's scenario that extends a system with other layers", async () => {
+    const builtIn = registry.scenario('raft-beyond');
+    const layers = { ...builtIn.layers, ...registry.bug('RB7').layers };
+    const extended = defineScenario({ ...builtIn, name: 'mine/chaos', layers });
+
+    expect(outcomesOf(await runExperiment(extended, deaf))).toEqual(['excused']);
   });
 });
 

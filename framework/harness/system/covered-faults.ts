@@ -10,8 +10,9 @@ export function coveredFamilies(
   { cluster, isBuiltIn }: ResolvedSystem,
   t: Tester<unknown, object>,
 ): FaultFamily[] {
-  const { plan, hasReplacedLayers, hasKnownBug } = t;
-  const isSolution = hasReplacedLayers === true && hasKnownBug !== true;
+  const { plan, hasReplacedLayers, hasKnownCode } = t;
+  // A user's scenario that extends a built-in one can have the user's code as its own layers.
+  const isSolution = hasKnownCode !== true && (hasReplacedLayers === true || isBuiltIn === true);
   // The handouts of the built-in systems promise none of the families.
   const ofBuiltIn = isSolution ? [] : (cluster?.covers ?? faultFamilies);
   const layers = Object.entries(isSolution ? t.declaredLayers() : {}) as [string, unknown][];
