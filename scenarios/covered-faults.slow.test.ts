@@ -53,6 +53,16 @@ describe.for<FaultAction>([
   });
 });
 
+test('a slow disk is not called a network', async () => {
+  const run = await runExperiment('raft', {
+    ...SMALL,
+    params: { storage: 'disk' },
+    faults: [{ id: 'slow', kind: 'disk-slow', atMs: 0, node: 's0', extraMs: [200, 200] }],
+  });
+
+  expect(passText(run, 300)).toMatch(/a disk was slow, because .* progress under such delays/);
+});
+
 test('a node whose drifts add up to more than 10% is not covered', async () => {
   const run = (clock: string[]) =>
     runExperiment('raft', { ...SMALL, crash: 's0@2s', clock, layers: fixedLeader });
