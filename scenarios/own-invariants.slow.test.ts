@@ -1,7 +1,8 @@
 /** Tests a user's own invariants of the labs, and `cluster.inspect`. */
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import { loadUserInvariants } from '../framework/harness/user-code/node-user-invariants.ts';
-import { kvInvariant, makeKvServer, type MakeKvServer } from '../kvsrv/index.ts';
+import { kvInvariant, makeKvServer, type KvState, type MakeKvServer } from '../kvsrv/index.ts';
 import { workerInvariant } from '../mapreduce/index.ts';
 import { raftInvariant, type RaftState } from '../raft/index.ts';
 import { shardInvariant } from '../shardkv/index.ts';
@@ -166,6 +167,23 @@ describe('with many keys', () => {
     expect(await lookUps([])).toBe(0);
     expect(await lookUps([oneKey])).toBeLessThan(10_000);
     expect(await lookUps(all)).toBeGreaterThan(80_000);
+  });
+
+  test.each<StepCheck<KvState>>([
+    ({ node, before }) => isDeepStrictEqual(node.entries, before!.entries),
+    ({ node, before }) => expect(node).toEqual(before),
+    ({ node, before }) => node.entries === before!.entries,
+    ({ node }) => [...structuredClone(node.entries).values()].every(({ value }) => value === 'v'),
+  ])('%s notices the change of a value, and no other', async (check) => {
+    const same = kvInvariant('same', (step) =>
+      step.before?.entries.size === step.node.entries.size ? check(step) : true,
+    );
+    const run = withCluster('kv', { invariants: [same] }, async (kv) => {
+      await putKeys(kv, 150);
+      await kv.client().get('k7');
+      await kv.client().put('k7', 'w', 1);
+    });
+    expect((await failureOf(run)).reason).toContain('entries["k7"].value v -> w');
   });
 
   test('an invariant that first reads the past late in the run still sees it', async () => {

@@ -3,9 +3,12 @@
  *
  * An invariant can compare a server's keys with those before the event, so they must be copied
  * before anyone knows whether they will be read. Doing that at every event would make a run with
- * many keys slow. So only the first events of a run copy all keys. Later ones copy what the
- * invariants have read so far: the number of keys, some keys by name, or all of them. If an
+ * many keys slow. So only the first events of a run copy a large map whole. Later ones copy what
+ * the invariants have read so far: the number of keys, some keys by name, or all of them. If an
  * invariant then reads more than was copied, the run is repeated with whole copies.
+ *
+ * A partial copy is never reused, because `toEqual` and the like do not read an object that they
+ * compare with itself, and would miss a change of the keys that were left out.
  */
 import { UsageError } from '../judge/usage-error.ts';
 import { MissingField } from './lazy-field.ts';
@@ -16,6 +19,9 @@ export type Entries = ReadonlyMap<string, { readonly version: number; readonly v
 
 /** The number of keys that a run copies or compares although no invariant has asked for them. */
 const SPARE_KEYS = 5000;
+
+/** The size up to which a map is always copied whole. Comparing it costs less than a new copy. */
+const SMALL_MAP = 16;
 
 const NO_FIELD = new MissingField("the view's entries are not of the form { value, version }");
 
@@ -36,14 +42,19 @@ function extentOf(copy: Entries): Extent {
 
 /** Copies keys for the invariants of one run. */
 export class KeyCopier {
-  /** True once a copy has left out keys, so that it may not show a change. */
-  isPartial = false;
-  /** True once an invariant has read a key that was left out. */
+  /** True once the run must be repeated with whole copies. */
   hasMissed = false;
+  /** True once a copy has left out keys. */
+  private isPartial = false;
   private copiesAll: boolean;
   private spareKeys = SPARE_KEYS;
   /** The keys that invariants have read by name. Copies share it, so a new key replaces it. */
   private named: ReadonlySet<string> = new Set();
+  /** A key of each partial copy. It notices `structuredClone`, which calls no method of a map. */
+  private readonly omitted = Object.defineProperty({}, 'keys', {
+    enumerable: true,
+    get: () => this.noteRead(this.named, undefined),
+  });
 
   constructor(copiesAll: boolean) {
     this.copiesAll = copiesAll;
@@ -51,13 +62,12 @@ export class KeyCopier {
 
   /** Returns a copy of `live`, which is `old` if that shows the same. */
   copy(live: Entries, old: Entries | undefined): Entries {
-    if (!this.copiesAll) this.spareKeys -= live.size + 1;
-    const known = this.copiesAll || this.spareKeys >= 0 ? undefined : this.named;
-    this.isPartial ||= known !== undefined;
-    const extent = old && extentOf(old);
-    if (extent?.size === live.size && extent.known === known && isSame(old!, live, known))
-      return old!;
-    const copy = new Map<string, unknown>();
+    const isWhole = this.copiesAll || live.size <= SMALL_MAP || (this.spareKeys -= live.size) >= 0;
+    if (isWhole && old !== undefined && isWholeCopyOf(old, live)) return old;
+    const known = isWhole ? undefined : this.named;
+    this.isPartial ||= !isWhole;
+    const copy = new Map<unknown, unknown>();
+    if (!isWhole) copy.set(this.omitted, undefined);
     for (const key of known ?? live.keys()) {
       const [entry, was] = [live.get(key), old && lookUp(old, key)];
       if (entry !== undefined) copy.set(key, isSameEntry(was, entry) ? was : copyOfEntry(entry));
@@ -67,24 +77,24 @@ export class KeyCopier {
   }
 
   /**
+   * Notes that an invariant is violated. Partial copies of the same keys are different objects,
+   * which may have misled it, so only whole copies can confirm the violation.
+   */
+  noteViolation(): void {
+    this.hasMissed ||= this.isPartial;
+  }
+
+  /**
    * Notes that a key is read, or all keys if it is undefined.
    * @throws Error if the copy lacks it
    */
-  noteRead({ known }: Extent, key: string | undefined): void {
+  noteRead(known: Extent['known'], key: string | undefined): void {
     if (key === undefined) this.copiesAll = true;
     else if (!this.copiesAll && !this.named.has(key)) this.named = new Set(this.named).add(key);
     if (known === undefined || (key !== undefined && known.has(key))) return;
     this.hasMissed = true;
     throw new Error('this key was not copied');
   }
-}
-
-/** Returns the entries of two copies, without the keys about which one of them knows nothing. */
-export function comparableEntries(...copies: readonly Entries[]): Map<string, unknown>[] {
-  const isKnown = ([key]: readonly [string, unknown]): boolean =>
-    copies.every((copy) => extentOf(copy).known?.has(key) !== false);
-  const all = (copy: Entries): [string, unknown][] => [...Map.prototype.entries.call(copy)];
-  return copies.map((copy) => new Map(all(copy).filter(isKnown)));
 }
 
 type Entry = ReturnType<Entries['get']>;
@@ -94,10 +104,10 @@ function lookUp(copy: Entries, key: string): Entry {
   return Map.prototype.get.call(copy, key) as Entry;
 }
 
-function isSame(copy: Entries, live: Entries, known: Extent['known']): boolean {
-  if (known?.size === 0) return true;
-  for (const key of known ?? live.keys())
-    if (!isSameEntry(lookUp(copy, key), live.get(key))) return false;
+function isWholeCopyOf(copy: Entries, live: Entries): boolean {
+  const { known, size } = extentOf(copy);
+  if (known !== undefined || size !== live.size) return false;
+  for (const key of live.keys()) if (!isSameEntry(lookUp(copy, key), live.get(key))) return false;
   return true;
 }
 
@@ -120,7 +130,7 @@ function reading(name: keyof Entries, isOfOneKey: boolean): PropertyDescriptor {
   return {
     value(this: Entries, ...args: unknown[]): unknown {
       const extent = extentOf(this);
-      extent.copier.noteRead(extent, isOfOneKey ? String(args[0]) : undefined);
+      extent.copier.noteRead(extent.known, isOfOneKey ? String(args[0]) : undefined);
       return method.apply(this, args);
     },
   };

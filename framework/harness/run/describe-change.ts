@@ -1,6 +1,5 @@
 /** Describes the step of a node in which a user's invariant was violated. */
 import { shortenedText } from '../value-text.ts';
-import { comparableEntries } from '../define/key-copier.ts';
 import type { Change, State } from './lab-states.ts';
 
 /** The fields that say nothing about a step. */
@@ -35,10 +34,7 @@ export function describeChange({ node, before, beforeCrash }: Change): {
 
 function diff(path: string, before: unknown, after: unknown): string[] {
   if (before === after) return [];
-  const [old, now] =
-    before instanceof Map && after instanceof Map
-      ? comparableEntries(before, after)
-      : [partsOf(before), partsOf(after)];
+  const [old, now] = [partsOf(before), partsOf(after)];
   if (old === undefined || now === undefined)
     return [`${path} ${textOf(before)} -> ${textOf(after)}`];
   const pathOf = (key: string): string =>
@@ -54,7 +50,7 @@ function diff(path: string, before: unknown, after: unknown): string[] {
 /** Returns undefined for a simple value. */
 function partsOf(value: unknown): Map<string, unknown> | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  return new Map(Object.entries(value));
+  return value instanceof Map ? (value as Map<string, unknown>) : new Map(Object.entries(value));
 }
 
 function textOf(value: unknown): string {

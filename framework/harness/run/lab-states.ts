@@ -117,7 +117,7 @@ export class LabStates {
     if (this.keys.hasMissed || this.world.failure !== undefined) return;
     const { reported: before, crashed } = one;
     const node = this.read(one);
-    if (node === undefined || (node === before && !this.mayHideChange(one))) return;
+    if (node === undefined || node === before) return;
     one.reported = node;
     one.crashed = undefined;
     this.listener.changed(one.source.component, group, {
@@ -126,10 +126,6 @@ export class LabStates {
       beforeCrash: crashed && this.latest(crashed),
       nodes: () => strictList([...group.values()].flatMap((peer) => this.latest(peer) ?? [])),
     });
-  }
-
-  private mayHideChange({ source: { component } }: Tracked): boolean {
-    return this.keys.isPartial && (component === 'kv' || component === 'shards');
   }
 }
 

@@ -103,6 +103,8 @@ export class OwnInvariants implements StateListener {
 
   changed(component: Component, group: object, change: Change): void {
     const { kernel } = this.t.world;
+    const { keys } = this.t.states;
+    const hasKeys = component === 'kv' || component === 'shards';
     const { current: owner } = kernel;
     // Without a running node, an invariant cannot use that node's random numbers or timers.
     kernel.current = undefined;
@@ -111,14 +113,11 @@ export class OwnInvariants implements StateListener {
     for (const one of this.all) {
       if (one.invariant.component !== component || one.obstacle !== undefined) continue;
       const problem = this.evaluate(one, group, change);
-      if (problem !== undefined)
-        violation = violationOf(
-          one.invariant,
-          problem,
-          change,
-          this.fieldsRead(one, group, change),
-        );
-      if (problem !== undefined || this.t.states.keys.hasMissed) break;
+      if (problem !== undefined && hasKeys) keys.noteViolation();
+      if (keys.hasMissed) break;
+      if (problem === undefined) continue;
+      violation = violationOf(one.invariant, problem, change, this.fieldsRead(one, group, change));
+      break;
     }
     kernel.current = owner;
     if (owner !== undefined) kernel.monitor?.(owner, kernel.now, kernel.event);
