@@ -16,6 +16,11 @@ export const noEntry = raftInvariant('no entry', ({ node }) => node.lastIndex ==
 export const noLeader = raftInvariant('no leader', ({ node }) => node.role !== 'leader');
 `;
 
+const FACTORY = `import { raftInvariant } from 'faultlab/raft';
+export const termBelow = (n) => raftInvariant('inline', ({ node }) => node.term < n);
+export default { safety: [termBelow(1000)] };
+`;
+
 /** Runs a script that uses the library, and returns the message of the error that it throws. */
 function errorOf(code: string): string {
   write(
@@ -32,6 +37,7 @@ beforeAll(() => {
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(root, join(cwd, 'node_modules/faultlab'));
   write('own.mjs', OWN);
+  write('factory.mjs', FACTORY);
   write('none.ts', 'export const limit = 3;\n');
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
   write('readme.ts', /```ts\n(import \{ raftInvariant[^]*?)```/.exec(readme)![1]!);
@@ -43,6 +49,7 @@ test.each([
   ['sweep raft/chaos-3 --count 1 --invariants readme.ts', 0, /\n +1 of your invariants held\n/],
   ['run kv --invariants readme.ts', 2, /^vacuous[^]*not checked: your invariant "commitIndex/],
   ['sweep kv/chaos --count 1 --invariants readme.ts', 2, /^vacuous[^]*no Raft server has run/],
+  ['run raft --time 1s --invariants factory.mjs', 0, /\n +1 of your invariants held\n/],
   ['run raft --invariants none.ts', 64, /none\.ts exports no invariant; found limit/],
   ['run raft --impl readme.ts', 64, /use --invariants readme\.ts/],
 ])('%s exits with %i', async (line, code, text) => {

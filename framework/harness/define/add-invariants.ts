@@ -23,14 +23,16 @@ export function addInvariants<S extends Pick<Scenario, 'labInvariants'>>(
   return { ...scenario, labInvariants };
 }
 
-/** Returns the invariants that a module exports, alone or in arrays or objects. */
+/** Returns the invariants that a module exports, alone or in nested collections or objects. */
 export function invariantsIn(exported: object): LabInvariant[] {
-  const values = (Object.values(exported) as unknown[]).flatMap((value) =>
-    typeof value !== 'object' || value === null || isLabInvariant(value)
-      ? [value]
-      : (Object.values(value) as unknown[]),
-  );
-  return [...new Set(values.filter(isLabInvariant))];
+  // The loop also visits the values that it adds, and each only once.
+  const values = new Set<unknown>(Object.values(exported));
+  for (const value of values) {
+    if (typeof value !== 'object' || value === null || isLabInvariant(value)) continue;
+    const isCollection = value instanceof Map || value instanceof Set;
+    for (const part of isCollection ? value.values() : Object.values(value)) values.add(part);
+  }
+  return [...values].filter(isLabInvariant);
 }
 
 /** Returns a sentence that names the right option, if a file for another one exports invariants. */
