@@ -28,6 +28,7 @@ function errorOf(code: string): string {
     `import { raftInvariant } from 'faultlab/raft';
     import { labScenario, overSeeds, withCluster } from 'faultlab/testing/labs';
     import { noEntry } from './own.mjs';
+    import { termBelow } from './factory.mjs';
     try { ${code} } catch (error) { console.log(error.message); }`,
   );
   return execFileSync(process.execPath, ['script.mjs'], { cwd, encoding: 'utf8', stdio: 'pipe' });
@@ -86,6 +87,7 @@ test("the replay of a test checks only those of a file's invariants that it has 
 test.each([
   `const invariants = [raftInvariant('inline', ({ node }) => node.term < 1)];
   await withCluster('raft', { invariants }, (cluster) => cluster.leader());`,
+  `await withCluster('raft', { invariants: [termBelow(1)] }, (cluster) => cluster.leader());`,
   `const invariants = [{ name: 'inline', check: (_, c) => c.fields.term ? 'no' : undefined }];
   await overSeeds({ ...(await labScenario('raft/chaos-3')), invariants }, { seeds: 1 });`,
 ])('a check that only a test has gets a timeline, and a replay says so (%#)', async (script) => {

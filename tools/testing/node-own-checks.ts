@@ -1,5 +1,4 @@
 /** Finds the checks that a test has added to a scenario, without which a replay would pass. */
-import type { Plan } from '../../framework/harness/define/plan.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { identityOf } from '../../framework/harness/judge/result.ts';
 import { fromHere } from '../../framework/harness/regression/node-code-paths.ts';
@@ -13,8 +12,8 @@ import { fileOfFunction, isLoadable } from './node-locate-code.ts';
 import { isAbandoned } from './node-repeat.ts';
 import { runInTest } from './node-run-plan.ts';
 
-/** The file that exports an invariant, and the names of all its invariants. */
-type Exporter = { readonly file: string; readonly names: readonly string[] } | undefined;
+/** The file that exports an invariant, and all its invariants. */
+type Exporter = { readonly file: string; readonly all: readonly LabInvariant[] } | undefined;
 
 const exporters = new WeakMap<LabInvariant, Promise<Exporter>>();
 
@@ -23,24 +22,31 @@ const exporters = new WeakMap<LabInvariant, Promise<Exporter>>();
  * file which the scenario lacks. Returns undefined if the command cannot load that invariant.
  */
 export async function locateInvariant(
-  { labInvariants = [] }: Scenario,
-  plan: Plan,
+  scenario: Scenario,
+  run: Run,
+  code: CodeUnderTest & { readonly isDriven?: boolean },
 ): Promise<{ readonly file: string; readonly unused: readonly string[] } | undefined> {
-  const invariant = labInvariants.find(({ name }) => name === plan.invariant);
+  const { labInvariants = [] } = scenario;
+  const invariant = labInvariants.find(({ name }) => name === run.plan.invariant);
   if (invariant === undefined) return undefined;
   if (!exporters.has(invariant)) exporters.set(invariant, exporterOf(invariant));
   const found = await exporters.get(invariant);
+  const namesake = found?.all.find(({ name }) => name === invariant.name);
+  if (found === undefined || namesake === undefined) return undefined;
+  // A test may have built its invariant with a function of that file, but with other arguments.
+  // The calls of `withCluster` are replayed by the lab's scenario of the same name.
+  const base = code.isDriven ? (await loadCode({ scenario: scenario.name })).scenario : scenario;
+  if (!(await failsAlike({ ...base, labInvariants: [namesake] }, run, code))) return undefined;
   const isUnused = (name: string): boolean => !labInvariants.some((one) => one.name === name);
-  return found && { file: found.file, unused: found.names.filter(isUnused) };
+  return { file: found.file, unused: found.all.map(({ name }) => name).filter(isUnused) };
 }
 
-async function exporterOf({ name, check }: LabInvariant): Promise<Exporter> {
+async function exporterOf({ check }: LabInvariant): Promise<Exporter> {
   const file = fileOfFunction(check);
   if (!isLoadable(file) || isTestFile(file)) return undefined;
   const { userModules } = await import('../../scenarios/node-user-modules.ts');
   const loaded = await loadUserInvariants(file, userModules).catch(() => undefined);
-  const names = loaded?.invariants.map((one) => one.name) ?? [];
-  return names.includes(name) ? { file: fromHere(file), names } : undefined;
+  return loaded && { file: fromHere(file), all: loaded.invariants };
 }
 
 /**
@@ -49,7 +55,7 @@ async function exporterOf({ name, check }: LabInvariant): Promise<Exporter> {
  */
 export async function failsOnlyInCopy(
   scenario: Scenario,
-  { plan, result }: Run,
+  run: Run,
   code: CodeUnderTest,
 ): Promise<boolean> {
   const loaded = await loadCode({ scenario: scenario.name }).catch(() => undefined);
@@ -59,8 +65,17 @@ export async function failsOnlyInCopy(
   const isChanged = (name: string): boolean =>
     Reflect.get(original, name) !== Reflect.get(scenario, name);
   if (!Object.keys({ ...original, ...fields }).some(isChanged)) return false;
+  return !(await failsAlike(original, run, code));
+}
+
+/** Returns false if a failed run's plan has another result with this scenario. */
+async function failsAlike(
+  scenario: Scenario,
+  { plan, result }: Run,
+  code: CodeUnderTest,
+): Promise<boolean> {
   // A run that had to be ended cannot be repeated in this thread.
-  if (isAbandoned(result)) return false;
-  const again = await runInTest(original, plan, { ...code, repeat: false }).catch(() => undefined);
-  return again === undefined || identityOf(again.result) !== identityOf(result);
+  if (isAbandoned(result)) return true;
+  const again = await runInTest(scenario, plan, { ...code, repeat: false }).catch(() => undefined);
+  return again !== undefined && identityOf(again.result) === identityOf(result);
 }
