@@ -25,7 +25,7 @@ const SMALL_MAP = 16;
 
 const NO_FIELD = new MissingField("the view's entries are not of the form { value, version }");
 
-/** What a copy knows beyond the entries that it contains. */
+/** The facts that a copy has beyond the entries that it contains. */
 interface Extent {
   readonly copier: KeyCopier;
   /** The number of the server's keys. */
