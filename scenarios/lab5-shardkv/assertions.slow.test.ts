@@ -597,6 +597,24 @@ const owners: readonly BrokenCase[] = [
       },
     ),
     check: 'a shard is deleted only after another group has installed it',
+    says: /before any other group had installed it$/,
+  },
+  {
+    broken: 'a group that installs a shard without its configuration number',
+    scenario: 'shardkv/join-basic',
+    layers: {
+      makeShardGroup: shardGroup(
+        { ...groupRules, judgeInstall: () => 'OK' },
+        {
+          submit(rsm, request, machine) {
+            const changed = request.op === 'installShard' ? { ...request, num: 0 } : request;
+            return groupPorts.submit(rsm, changed, machine);
+          },
+        },
+      ),
+    },
+    check: 'a shard is deleted only after another group has installed it',
+    says: /in configuration 2, but group 2 has it only with the older configuration number 0$/,
   },
 ];
 

@@ -316,13 +316,21 @@ export class Ownership {
     this.t.expect(
       'a shard is deleted only after another group has installed it',
       isElsewhere,
-      () => ({
-        kind: `${at} is deleted at configuration ${num}, and no other group has it`,
-        subject: { node, shard, field: `shard${shard}` },
-        message:
-          `${node} deleted shard ${shard} in configuration ${num} before any other group had ` +
-          'installed it',
-      }),
+      () => {
+        const copies = holders.map(
+          ([other, { shards }]) =>
+            `group ${other} has it only with the older configuration number ${shards[shard]!.num}`,
+        );
+        const deletion = `${node} deleted shard ${shard} in configuration ${num}`;
+        return {
+          kind: `${at} is deleted at configuration ${num}, and no other group has it`,
+          subject: { node, shard, field: `shard${shard}` },
+          message:
+            copies.length === 0
+              ? `${deletion} before any other group had installed it`
+              : `${deletion}, but ${copies.join(', and ')}`,
+        };
+      },
     );
   }
 }
