@@ -153,3 +153,10 @@ export class Refusal extends Answer {
     this.landing.refused(this.call);
   }
 }
+
+/** Returns the calls whose request or reply is among these messages. */
+export function callsOf(flights: Iterable<Flight>): Call[] {
+  return [...flights].flatMap((one) =>
+    one instanceof Request || one instanceof Reply ? one.call : [],
+  );
+}

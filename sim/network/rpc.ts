@@ -4,7 +4,7 @@ import { msToUs } from '../kernel/time.ts';
 import { isPromise, type Incarnation } from '../node/incarnation.ts';
 import { Backoff } from './backoff.ts';
 import { BulkReply } from './bulk.ts';
-import { Call, Refusal, Reply, Request, type Landing } from './call.ts';
+import { Call, callsOf, Refusal, Reply, Request, type Landing } from './call.ts';
 import {
   laterHandler,
   type CallHandler,
@@ -21,9 +21,6 @@ import { pack, weighted, type Payload } from './payload.ts';
 const POLL_US = 100_000;
 
 const TIME_OUT = eventLabel('time-out');
-
-/** A call that can neither return nor fail before a fault ends. */
-export type BlockedCall = Call;
 
 /**
  * Implements RPC on top of the network. With a `labrpc` profile, calls behave as in the course's
@@ -142,12 +139,10 @@ export class Rpc implements Landing {
   }
 
   /** Returns the calls without a timeout that wait for one of these paused nodes, or in a clog. */
-  blockedCalls(paused: readonly string[]): BlockedCall[] {
-    const held = [...this.network.held].flatMap((flight) =>
-      flight instanceof Request || flight instanceof Reply ? flight.call : [],
-    );
-    return [...this.serving.filter(({ link }) => paused.includes(link.to)), ...held].filter(
-      (call) => call.resolve !== undefined && !call.canTimeOut,
+  blockedCalls(paused: readonly string[]): Call[] {
+    const queued = this.serving.filter(({ link }) => paused.includes(link.to));
+    return [...queued, ...callsOf(this.network.held)].filter(
+      (one) => one.resolve && !one.canTimeOut,
     );
   }
 
@@ -157,7 +152,7 @@ export class Rpc implements Landing {
   }
 
   /** Lets calls fail now, as if they had timed out. */
-  failCalls(calls: readonly BlockedCall[]): void {
+  failCalls(calls: readonly Call[]): void {
     for (const call of calls) this.failIn(call, 0);
   }
 
