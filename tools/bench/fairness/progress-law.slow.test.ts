@@ -68,7 +68,8 @@ test.for(checkedKinds)('an added %s hides no stall', async (kind) => {
     const fault = drawCheckedFault(kind, stall.spare, TIME_MS, new Streams(`${seed}`).stream(kind));
     fc.pre(stall.coversAll === true || !('from' in fault || 'to' in fault));
     const { result, history } = await run(stall, [fault]);
-    if (result.verdict !== 'pass') return void expect(result.checkTitle).toBe(STALL);
+    if (result.checkTitle === STALL) return;
+    expect(result.verdict).toBe('pass');
 
     // The added fault may have moved the leader or a client away from the bug.
     const outcomes = result.availability!.periods.map(({ outcome }) => outcome);
