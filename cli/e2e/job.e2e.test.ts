@@ -100,7 +100,7 @@ describe('a job over files', () => {
     writeFileSync(join(folder, 'lines.ts'), source!);
     const { out } = await faultlab(line!.replace('docs/*.md', 'in/lines.txt'));
 
-    expect(out).toMatch(/splitKB=256,[^]*of a sequential run[^]*10 files written to counts/);
+    expect(out).toMatch(/of a sequential run[^]*splitKB=256,[^]*10 files written to counts/);
     expect(linesOf('counts')).toEqual(['in/lines.txt 400']);
   });
 
