@@ -68,6 +68,8 @@ export function addLockNodes(
     if (t.plan.faults.some(isOnHolder)) t.warn?.(NO_LOCKS);
     return;
   }
+  if (t.params.locks === true)
+    t.skipCheck('watches on data', 'with locks, a client watches only whether a znode exists');
   t.addNode('store', (env) => serveStore(env, lockedStore !== 'unfenced'));
   if (lockedStore === 'none' || !hasLostHolder) return;
   t.addNode(LOSER, async (env) => {
