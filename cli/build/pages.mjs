@@ -138,12 +138,22 @@ const UNUSED_ZOD = [
 /** The text that the pages leave out, by the files that contain it. */
 const REMOVALS = [
   { id: /scenarios\/lab[1-5][^/]+\/pack\.ts$/, patterns: UNLISTED },
+  // Only the grader reads these.
+  {
+    id: /scenarios\/lab[45][^/]+\/pack\.ts$/,
+    patterns: [/^ {2}courseFigures,$/gm, /^ {2}longTests: \[[^\]]*\],$/gm],
+  },
   // The playground's worker records no code, so it has none to explain or to fit into a page.
   {
     id: /page\/(page-explanation|run-page)\.ts$/,
     patterns: [/^ +if \(report\.recording\) .*;$/gm],
   },
   { id: /scenarios\/lab[3-5][^/]+\/pack\.ts$/, patterns: [/^.*\bdiagnoseRaftStall\b.*$/gm] },
+  // A page loads no invariants of a user, so its nodes need not offer their states.
+  {
+    id: /scenarios\/(state-sources|lab3-raft\/invariants\/watch|lab5-shardkv\/cluster)\.ts$/,
+    patterns: [/^ +[\w.]+\.expose\?\.\(.*\);$/gm],
+  },
   // Only shrinking, which no page does, checks a history while its run is in progress.
   { id: /judge\/linearizable\.ts$/, patterns: [/^ +watch: .*,$/gm] },
   { id: /models\/versioned-kv\.ts$/, patterns: [/^ +online: .*,$/gm] },
