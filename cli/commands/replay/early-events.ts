@@ -16,7 +16,7 @@ const LATER_EVENTS = 1000;
  * undefined if that saves little, or if the code has changed, so that the result may differ.
  */
 export async function runUntil(
-  runs: Runs,
+  runs: Pick<Runs, 'run'>,
   job: Job,
   event: number,
   saved: Recording | undefined,
@@ -29,5 +29,6 @@ export async function runUntil(
   process.stderr.write(
     `Note: only the first ${maxEvents} events were repeated. The verdict is the saved one.\n`,
   );
-  return { ...part, result: saved.outcome as RunResult };
+  // A fault that has had no effect so far may have one in the rest of the run.
+  return { ...part, result: saved.outcome as RunResult, idleFaults: [], unmatchedOverrides: 0 };
 }
