@@ -30,7 +30,7 @@ export interface WeakGuess {
 /** A history without some of its guesses. */
 export interface SecondReading<H> {
   readonly guesses: readonly WeakGuess[];
-  /** Undefined if the file is malformed under this reading. */
+  /** Undefined if the file is malformed under this reading, or the caller has converted it. */
   readonly history: H | undefined;
 }
 
@@ -38,7 +38,9 @@ export interface SecondReading<H> {
 const GUESSES: unique symbol = Symbol('weak guesses');
 const NONE: readonly WeakGuess[] = [];
 
-type Metadata = { readonly line?: number; readonly [GUESSES]?: readonly WeakGuess[] } | undefined;
+/** The guesses about an operation's file, and the input and output that they are about. */
+type Mark = Pick<AnyOperation, 'input' | 'output'> & { readonly guesses: readonly WeakGuess[] };
+type Metadata = { readonly line?: number; readonly [GUESSES]?: Mark } | undefined;
 
 /** Returns the line from which an operation was read, or undefined if it is not from a file. */
 export function fileLineOf({ metadata }: AnyOperation): number | undefined {
@@ -72,7 +74,7 @@ export function inEveryReading<H extends History, R extends H>(
   const changed = new Map<WeakGuess, WeakGuess>();
   for (const guess of guessesOf(history)) {
     const reread: WeakGuess['reread'] = (given, model) => {
-      const second = guess.reread(given, model);
+      const second = isStale(guess, history) ? undefined : guess.reread(given, model);
       return second && change(second as H);
     };
     changed.set(guess, { ...guess, reread });
@@ -91,7 +93,8 @@ export function* secondReadings<H extends History>(
   const all = guessesOf(history);
   for (const guesses of [...all.map((one) => [one]), ...(all.length > 1 ? [all] : [])]) {
     let second: History | undefined = history;
-    for (const guess of guesses) second &&= guess.reread(second, model);
+    for (const guess of guesses)
+      second &&= isStale(guess, history) ? undefined : guess.reread(second, model);
     if (second !== undefined || guesses.length === 1)
       yield { guesses, history: second && withoutGuesses(second as H) };
   }
@@ -118,7 +121,7 @@ export function ambiguityOf(
   return { line: places[0]!, message: texts.join('. ') };
 }
 
-/** Returns the warnings about a second reading under which the file is malformed. */
+/** Returns the warnings about a second reading that could not be checked. */
 export function unconfirmedWarnings({ guesses }: SecondReading<History>): string[] {
   return guesses.map(
     ({ lines, readings, remedy }) =>
@@ -131,7 +134,18 @@ function first(lines: ReadonlySet<number>): number {
 }
 
 function guessesIn({ metadata }: AnyOperation): readonly WeakGuess[] {
-  return (metadata as Metadata)?.[GUESSES] ?? NONE;
+  return (metadata as Metadata)?.[GUESSES]?.guesses ?? NONE;
+}
+
+/**
+ * Returns true if the caller has replaced an input or output of a guess's file, as for its own
+ * model. A second reading would put the file's unconverted operations among the converted ones.
+ */
+function isStale(guess: WeakGuess, history: History): boolean {
+  return history.some(({ input, output, metadata }) => {
+    const mark = (metadata as Metadata)?.[GUESSES];
+    return mark?.guesses.includes(guess) && (mark.input !== input || mark.output !== output);
+  });
 }
 
 function guessesOf(history: History): WeakGuess[] {
@@ -143,5 +157,6 @@ function guessesOf(history: History): WeakGuess[] {
 
 function marked(operation: AnyOperation, guesses: readonly WeakGuess[]): AnyOperation {
   if (guesses.length + guessesIn(operation).length === 0) return operation;
-  return { ...operation, metadata: { ...(operation.metadata as object), [GUESSES]: guesses } };
+  const mark: Mark = { guesses, input: operation.input, output: operation.output };
+  return { ...operation, metadata: { ...(operation.metadata as object), [GUESSES]: mark } };
 }

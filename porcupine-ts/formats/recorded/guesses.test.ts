@@ -6,6 +6,7 @@ import {
   checkOperationsAsync,
   checkTransactions,
   ILLEGAL,
+  type Model,
   models,
   openMaybe,
   parseAnnotatedHistory,
@@ -93,6 +94,19 @@ describe.each<[string, (read: string) => string, number, string]>([
     expect(checkOperations(register, history).linearization).toBeUndefined();
     expect(await checkOperationsAsync(register, [...history])).toMatchObject(expected);
     expect(checkConsistency(register, history)).toMatchObject(expected);
+  });
+
+  test('passes with a warning if the caller has converted its operations', () => {
+    const own: Model<unknown, unknown[], unknown> = {
+      name: 'own',
+      init: () => register.init(),
+      step: (state, [input], output) => register.step(state, input, output),
+      partitionKey: ([input]) => register.partitionKey!(input),
+    };
+    const history = parsed(file('a')).map((one) => ({ ...one, input: [one.input] }));
+    const { verdict, warnings } = checkOperations(own, history);
+    expect(verdict).toBe('ok');
+    expect(warnings?.at(-1)).toContain('Only the first reading could be checked');
   });
 });
 
