@@ -67,6 +67,8 @@ describe('the result of an invariant', () => {
     ({ node }) => expect(node.term).toBeOneOf([0, 1]),
     ({ node }) => expect(node.log).toHaveLength(node.lastIndex),
     ({ node }) => expect(node.log).toStrictEqual(node.log.map((entry) => ({ ...entry }))),
+    ({ node, before = node }) => isDeepStrictEqual(before.log, node.log.slice(0, before.lastIndex)),
+    ({ node }) => isDeepStrictEqual(node.matchIndex, { ...node.matchIndex }),
     ({ node, nodes }) => expect(nodes).toContainEqual(node),
     ({ node }) => expect(node).toMatchObject({ matchIndex: { s0: expect.any(Number) as number } }),
   ])('%s holds', async (check) => {
@@ -173,7 +175,8 @@ describe('with many keys', () => {
     ({ node, before }) => isDeepStrictEqual(node.entries, before!.entries),
     ({ node, before }) => expect(node).toEqual(before),
     ({ node, before }) => node.entries === before!.entries,
-    ({ node }) => [...structuredClone(node.entries).values()].every(({ value }) => value === 'v'),
+    ({ node }) =>
+      [...node.entries.values()].every((one) => isDeepStrictEqual(one, { value: 'v', version: 1 })),
   ])('%s notices the change of a value, and no other', async (check) => {
     const same = kvInvariant('same', (step) =>
       step.before?.entries.size === step.node.entries.size ? check(step) : true,
@@ -184,6 +187,15 @@ describe('with many keys', () => {
       await kv.client().put('k7', 'w', 1);
     });
     expect((await failureOf(run)).reason).toContain('entries["k7"].value v -> w');
+  });
+
+  test('a clone of the keys is an error, and not a map that lacks some', async () => {
+    const cloned = kvInvariant(
+      'cloned',
+      ({ node }) => node.entries.size < 150 || !structuredClone(node.entries).has('k7'),
+    );
+    const run = withCluster('kv', { invariants: [cloned] }, (kv) => putKeys(kv, 150));
+    await expect(run).rejects.toThrow(/"cloned" has an error .* could not be cloned/);
   });
 
   test('an invariant that first reads the past late in the run still sees it', async () => {
@@ -237,4 +249,16 @@ test('a violation is about the changed fields that its invariant reads', async (
     1,
   );
   expect(result.subject).toMatchObject({ field: ['term'] });
+});
+
+test("a worker can send a result whose subject has a state's value", async () => {
+  const named = raftInvariant('named', ({ node }) => ({
+    message: 'never',
+    subject: { log: node.log as never },
+  }));
+  const { result } = await runScenario(
+    withInvariants(await labScenario('raft/chaos-3'), [named]),
+    1,
+  );
+  expect(structuredClone(result.subject)).toMatchObject({ log: [] });
 });

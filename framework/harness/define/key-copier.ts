@@ -12,7 +12,7 @@
  */
 import { UsageError } from '../judge/usage-error.ts';
 import { MissingField } from './lazy-field.ts';
-import { STRICT_MAP, strictRecordWith } from './strict-values.ts';
+import { STRICT_MAP, strictRecordWith, strictValue } from './strict-values.ts';
 
 /** The keys of a server, or a copy of them. */
 export type Entries = ReadonlyMap<string, { readonly version: number; readonly value?: string }>;
@@ -24,6 +24,9 @@ const SPARE_KEYS = 5000;
 const SMALL_MAP = 16;
 
 const NO_FIELD = new MissingField("the view's entries are not of the form { value, version }");
+
+/** A key of each partial copy. `structuredClone` rejects it, as it does any entry. */
+const OMITTED = strictValue({});
 
 /** The facts that a copy has beyond the entries that it contains. */
 interface Extent {
@@ -50,11 +53,6 @@ export class KeyCopier {
   private spareKeys = SPARE_KEYS;
   /** The keys that invariants have read by name. Copies share it, so a new key replaces it. */
   private named: ReadonlySet<string> = new Set();
-  /** A key of each partial copy. It notices `structuredClone`, which calls no method of a map. */
-  private readonly omitted = Object.defineProperty({}, 'keys', {
-    enumerable: true,
-    get: () => this.noteRead(this.named, undefined),
-  });
 
   constructor(copiesAll: boolean) {
     this.copiesAll = copiesAll;
@@ -67,7 +65,7 @@ export class KeyCopier {
     const known = isWhole ? undefined : this.named;
     this.isPartial ||= !isWhole;
     const copy = new Map<unknown, unknown>();
-    if (!isWhole) copy.set(this.omitted, undefined);
+    if (!isWhole) copy.set(OMITTED, undefined);
     for (const key of known ?? live.keys()) {
       const [entry, was] = [live.get(key), old && lookUp(old, key)];
       if (entry !== undefined) copy.set(key, isSameEntry(was, entry) ? was : copyOfEntry(entry));

@@ -29,19 +29,25 @@ function unknownField(name: string, valid: string): UsageError {
   return new UsageError(`there is no field "${name}"; use ${valid}`);
 }
 
-const RECORD = guardedPrototype(Object.prototype, (name, record) => {
-  if (PROBED.test(name)) return;
-  throw unknownField(name, `one of: ${Object.getOwnPropertyNames(record).join(', ')}`);
-});
-
-const LIST = guardedPrototype(Array.prototype, (name) => {
-  // A position outside the array is undefined, as in any array.
-  if (!PROBED.test(name) && Number.isNaN(Number(name)))
-    throw unknownField(name, 'a position, length or a method of this array');
-});
-
-// With a proxy among its prototypes, V8 calls an array `[object Object]`, which breaks `toEqual`.
-Object.defineProperty(LIST, Symbol.toStringTag, { value: 'Array' });
+/**
+ * Guards a record or an array. Unlike a guarded prototype, a proxy leaves the value equal to a
+ * plain one for Node's `deepStrictEqual`, which compares prototypes.
+ */
+const STRICT: ProxyHandler<Record<string | symbol, unknown>> = {
+  get(target, key): unknown {
+    const value = target[key];
+    if (value !== undefined || typeof key !== 'string' || key in target || PROBED.test(key))
+      return value;
+    if (!Array.isArray(target))
+      throw unknownField(key, `one of: ${Object.getOwnPropertyNames(target).join(', ')}`);
+    // A position outside the array is undefined, as in any array.
+    if (!Number.isNaN(Number(key))) return undefined;
+    const error = unknownField(key, 'a position, length or a method of this array');
+    // Node's own comparisons read the `size` of an array.
+    if (error.stack?.includes('node:internal/util/comparisons')) return undefined;
+    throw error;
+  },
+};
 
 /** Makes the instances of a class reject all names but these. That costs nothing per instance. */
 export function restrictFields(type: { prototype: object }, names: readonly string[]): void {
@@ -75,13 +81,13 @@ function getterOf(name: string): PropertyDescriptor {
   return getters.get(name)!;
 }
 
-/** Freezes an object, and makes it reject unknown fields. */
-export function strictRecord<T extends object>(fields: T): Readonly<T> {
-  return Object.freeze(Object.setPrototypeOf(fields, RECORD) as T);
+/** Freezes an object or an array, and returns a view of it that rejects unknown fields. */
+export function strictValue<T extends object>(value: T): Readonly<T> {
+  return new Proxy(Object.freeze(value), STRICT);
 }
 
 /**
- * Like {@link strictRecord}, but adds `fields` to `record`. A {@link LazyField} becomes a getter,
+ * Like {@link strictValue}, but adds `fields` to `record`. A {@link LazyField} becomes a getter,
  * which is not enumerable, so that printing or comparing the record does not evaluate it.
  */
 export function strictRecordWith<T extends object>(
@@ -96,10 +102,5 @@ export function strictRecordWith<T extends object>(
       isLazy = true;
     } else (record as Record<string, unknown>)[name] = value;
   }
-  return strictRecord(isLazy ? Object.defineProperty(record, LAZY, { value: fields }) : record);
-}
-
-/** Freezes an array, and makes it reject unknown fields. */
-export function strictList<T>(items: T[]): readonly T[] {
-  return Object.freeze(Object.setPrototypeOf(items, LIST) as T[]);
+  return strictValue(isLazy ? Object.defineProperty(record, LAZY, { value: fields }) : record);
 }

@@ -4,7 +4,7 @@ import type { Component, NodeState, Step, World } from '../../../sim/index.ts';
 import { KeyCopier } from '../define/key-copier.ts';
 import { LazyField, MissingField, UnexposedError } from '../define/lazy-field.ts';
 import type { StateFields, StateSource } from '../define/state-source.ts';
-import { strictList, strictRecordWith } from '../define/strict-values.ts';
+import { strictRecordWith, strictValue } from '../define/strict-values.ts';
 
 export type State = NodeState & StateFields;
 
@@ -124,7 +124,7 @@ export class LabStates {
       node,
       before,
       beforeCrash: crashed && this.latest(crashed),
-      nodes: () => strictList([...group.values()].flatMap((peer) => this.latest(peer) ?? [])),
+      nodes: () => strictValue([...group.values()].flatMap((peer) => this.latest(peer) ?? [])),
     });
   }
 }

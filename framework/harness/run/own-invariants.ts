@@ -1,7 +1,8 @@
 /** Evaluates the invariants that a user has defined for the labs. */
 import { describeThrown, InvariantViolation, isA } from '../../../sim/index.ts';
 import { isFrame } from '../../../sim/machine/lab-invariant.ts';
-import type { Component, LabInvariant, Problem, Step } from '../../../sim/index.ts';
+import { plainJson } from '../../../sim/network/canonical-json.ts';
+import type { Component, LabInvariant, Problem, Step, Subject } from '../../../sim/index.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { UnexposedError } from '../define/lazy-field.ts';
@@ -232,7 +233,8 @@ function violationOf(
     subject: {
       node: change.node.id,
       field: decisive.length > 0 ? decisive : fields,
-      ...own.subject,
+      // A worker cannot send the proxies of a state.
+      ...(JSON.parse(plainJson(own.subject ?? {})) as Subject),
     },
   });
 }
