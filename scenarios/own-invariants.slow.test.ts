@@ -137,6 +137,20 @@ test('invariants of shards and workers can fail, and say what has changed', asyn
   expect((await failureOf(job)).check).toBe('only maps');
 });
 
+test('a worker that has crashed keeps its last phase', async () => {
+  const phases = new Set<string>();
+  const kept = workerInvariant('kept', ({ node, beforeCrash, memory }) => {
+    const last = memory.get(node.id);
+    memory.set(node.id, node.phase);
+    if (beforeCrash) phases.add(beforeCrash.phase);
+    return beforeCrash === undefined || beforeCrash.phase === last;
+  });
+  const scenario = withInvariants(await labScenario('mapreduce/chaos'), [kept]);
+  for (const seed of [1, 2, 3, 4])
+    expect((await runScenario(scenario, seed)).result.verdict).toBe('pass');
+  expect(phases).toContain('map');
+});
+
 test('a test in which no invariant is evaluated is vacuous, and gives the remedy', async () => {
   const closed: MakeKvServer = (env) => ({ handlers: makeKvServer(env).handlers });
   const options = { layers: { makeKvServer: closed }, invariants: all };
