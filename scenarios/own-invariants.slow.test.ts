@@ -151,6 +151,16 @@ test('a worker that has crashed keeps its last phase', async () => {
   expect(phases).toContain('map');
 });
 
+test('a repeat blames no code if an invariant reads a variable of the body', async () => {
+  let stored = 0;
+  const kept = kvInvariant('kept', ({ node }) => node.entries.size >= stored);
+  const run = withCluster('kv', { invariants: [kept], repeat: true }, async (kv) => {
+    await putKeys(kv, 1);
+    return ++stored;
+  });
+  await expect(run).resolves.toBe(1);
+});
+
 test('a test in which no invariant is evaluated is vacuous, and gives the remedy', async () => {
   const closed: MakeKvServer = (env) => ({ handlers: makeKvServer(env).handlers });
   const options = { layers: { makeKvServer: closed }, invariants: all };
@@ -210,6 +220,17 @@ describe('with many keys', () => {
     );
     const run = withCluster('kv', { invariants: [cloned] }, (kv) => putKeys(kv, 150));
     await expect(run).rejects.toThrow(/"cloned" has an error .* could not be cloned/);
+  });
+
+  test('an invariant that fails earlier in the repeat has an error', async () => {
+    let key: string | undefined;
+    const kept = kvInvariant('kept', ({ node }) => key === undefined || node.entries.has(key));
+    const run = withCluster('kv', { invariants: [kept] }, async (kv) => {
+      await putKeys(kv, 150);
+      key = 'k7';
+      await kv.client().get(key);
+    });
+    await expect(run).rejects.toThrow(/^withCluster: your invariant "kept" held, but not when/);
   });
 
   test('an invariant that first reads the past late in the run still sees it', async () => {

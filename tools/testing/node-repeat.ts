@@ -73,7 +73,9 @@ export async function runRepeatably(
   const first = await execute(false);
   const { check, digest, seed } = first.result;
   if (check === 'leak') return withAdvice(first);
-  if (isAbandoned(first.result)) return first;
+  // The second run has none of the user's invariants, so it would not end where one has failed.
+  const endsAtInvariant = check !== undefined && check === first.plan.invariant;
+  if (isAbandoned(first.result) || endsAtInvariant) return first;
   const own = countsOf([scenario, ...code]);
   const isSampled = own.runs++ % REPEAT_EVERY === 0;
   // A node that waits for a real timer looks as if it were stuck.

@@ -41,9 +41,11 @@ export async function runInTest(
   if (isObservable) observedCalls.add(call);
   const startedAt = realTimeMs();
   const execute = async (isRepetition: boolean): Promise<Run> => {
+    // An invariant cannot change a run, but may read variables that the test has changed since.
+    const checked = isRepetition ? { ...scenario, labInvariants: [] } : scenario;
     const done = await withinLimits(
       (watched) =>
-        runPlan(scenario, plan, {
+        runPlan(checked, isRepetition ? { ...plan, invariant: undefined } : plan, {
           ...how,
           ...watched,
           attach(world) {

@@ -38,6 +38,8 @@ interface Tracked {
 /** The states of one run's nodes. If the listener wants none, nothing is read before `inspect`. */
 export class LabStates {
   readonly keys: KeyCopier;
+  /** The last event whose changes were reported. A run that misses a key reports no later one. */
+  lastEvent = 0;
   private readonly world: World;
   private readonly listener: StateListener;
   /** The nodes of each group, by their names. */
@@ -118,6 +120,7 @@ export class LabStates {
     const { reported: before, crashed } = one;
     const node = this.read(one);
     if (node === undefined || node === before) return;
+    this.lastEvent = this.world.kernel.event;
     one.reported = node;
     one.crashed = undefined;
     this.listener.changed(one.source.component, group, {
