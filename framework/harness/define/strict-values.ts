@@ -83,7 +83,7 @@ function getterOf(name: string): PropertyDescriptor {
 
 /** Freezes an object or an array, and returns a view of it that rejects unknown fields. */
 export function strictValue<T extends object>(value: T): Readonly<T> {
-  return new Proxy(Object.freeze(value), STRICT);
+  return new Proxy<Readonly<T>>(Object.freeze(value), STRICT);
 }
 
 /**
