@@ -6,10 +6,11 @@ import { runPlan, type Run } from '../framework/harness/run/run-plan.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
 import { passText } from '../framework/report/text/pass.ts';
 import { sweepSurvivalTexts } from '../framework/report/text/survival.ts';
+import { makeReplicatedKvClerk } from '../kvsrv/index.ts';
 import { makeWorker, workerOf, workerPorts } from '../mapreduce/index.ts';
 import { makeRaft, raftOf, raftPorts } from '../raft/index.ts';
 import { isDiskFailure } from '../sim/disk/disk-error.ts';
-import type { FaultAction } from '../sim/index.ts';
+import type { FaultAction, Peer } from '../sim/index.ts';
 import { registry, runExperiment } from './testing/run-experiment.ts';
 
 const STALL = 'the service keeps working while tolerated faults last';
@@ -94,6 +95,19 @@ describe.for<[string, FaultAction]>([
 
     expect(result.reason).toMatch(/no progress .* even after all blocked calls had been failed/);
   });
+});
+
+test('a clerk that may wait for its leader may also do so under total loss', async () => {
+  const withoutTimeout = (server: Peer): Peer =>
+    Object.create(server, { call: { value: (name: string, args: {}) => server.call(name, args) } });
+  const clerk: typeof makeReplicatedKvClerk = (env, servers) =>
+    makeReplicatedKvClerk(env, servers.map(withoutTimeout));
+  const run = await runExperiment('kvraft', {
+    ...{ servers: 3, rate: 2000, time: '1100ms', loss: 'leader=100%@1s' },
+    layers: { makeReplicatedKvClerk: Object.assign(clerk, { mayWaitForLeader: true }) },
+  });
+
+  expect([run.result.reason, ...outcomesOf(run)]).toEqual([undefined, 'waived']);
 });
 
 test('a job that keeps losing its work is not judged, and gets its end', async () => {

@@ -24,7 +24,7 @@ export interface ProgressEffect {
   readonly latencyMs?: number;
   /** The time for which the fault may take any one node down, which extends the limit. */
   readonly downMs?: number;
-  /** True if a call through the fault neither returns nor fails. */
+  /** True if a call through the fault may neither return nor fail. A cut makes it fail. */
   readonly holdsCalls?: true;
   /** True if the harm can outlast the fault, in a service that does not cover it. */
   readonly isLasting?: true;
@@ -62,7 +62,8 @@ const EFFECTS: {
     delayEffect({ id, atMs, untilMs, between: [node] }, extraMs[1], 'a disk was slow'),
   loss(fault) {
     const isTotal = fault.ppm === 1_000_000 && (fault.typePpm ?? fault.types) === undefined;
-    if (isTotal && (fault.from ?? fault.to ?? fault.between) !== undefined) return cutEffect(fault);
+    if (isTotal && (fault.from ?? fault.to ?? fault.between) !== undefined)
+      return { ...cutEffect(fault), holdsCalls: true };
     return (fault.burstPpm ?? 0) === 0 ? { like: fault } : UNKNOWN;
   },
 
