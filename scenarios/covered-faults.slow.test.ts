@@ -85,6 +85,17 @@ describe.for<[string, FaultAction]>([
     expect(passText(run, 300)).toContain('because a call need not have a timeout');
   });
 
+  test('fails as fast as a call to a worker that is cut off', async () => {
+    // A reduce task that tries each of 1,000 map outputs makes as many calls.
+    const fetch: typeof workerPorts.fetch = async (env, holder, args) => {
+      for (let n = 0; n < 1000 && !(await holder.call('fetch', args)); n++);
+      return workerPorts.fetch(env, holder, args);
+    };
+    const layers = { makeWorker: workerOf({ ...workerPorts, fetch }) };
+
+    expect((await runExperiment('mapreduce', { ...options, layers })).result.verdict).toBe('pass');
+  });
+
   test('excuses no stall that outlasts it', async () => {
     // This worker leaves its call behind, and then waits forever.
     const fetch: typeof workerPorts.fetch = async (env, holder, args) =>
