@@ -7,7 +7,8 @@ import { summarise } from '../framework/harness/sweep/tally.ts';
 import { passText } from '../framework/report/text/pass.ts';
 import { sweepSurvivalTexts } from '../framework/report/text/survival.ts';
 import { makeReplicatedKvClerk } from '../kvsrv/index.ts';
-import { makeWorker, workerOf, workerPorts } from '../mapreduce/index.ts';
+import { makeCoordinator, makeWorker, workerOf, workerPorts } from '../mapreduce/index.ts';
+import type { Split } from '../mapreduce/index.ts';
 import { makeRaft, raftOf, raftPorts } from '../raft/index.ts';
 import { isDiskFailure } from '../sim/disk/disk-error.ts';
 import type { FaultAction, Peer } from '../sim/index.ts';
@@ -119,6 +120,27 @@ test('a clerk that may wait for its leader may also do so under total loss', asy
   });
 
   expect([run.result.reason, ...outcomesOf(run)]).toEqual([undefined, 'waived']);
+});
+
+test('a job that repeats its work without further faults has stalled', async () => {
+  let splits: readonly Split[] = [];
+  const coordinator: typeof makeCoordinator = (env, job, ...others) => {
+    splits = job.splits;
+    return makeCoordinator(env, job, ...others);
+  };
+  const repeatingWorker: typeof makeWorker = async (env, host, app) => {
+    for (let i = 0; ; i++) {
+      await env.sleep(env.id === 'w0' ? 10 : 50_000);
+      const split = splits[i % splits.length]!;
+      await app.map(split.file, await host.input(split));
+    }
+  };
+  const { result } = await runExperiment('mapreduce', {
+    ...{ servers: 2, crash: 'w0@1s', time: '2s', params: { files: 4, mapMs: 0 } },
+    layers: { makeCoordinator: coordinator, makeWorker: repeatingWorker },
+  });
+
+  expect(result.checkTitle).toBe(STALL);
 });
 
 test('a job that keeps losing its work is not judged, and gets its end', async () => {

@@ -146,6 +146,8 @@ export class WaitingJob implements Waiters {
   private latestNew: Reading = { value: 0, atMs: 0 };
   /** The number of crashes and disk errors so far. Undefined if they do not end the job's wait. */
   private setbacks: number | undefined;
+  /** The time at which the latest of them was noticed, in ms. */
+  private setbackMs = 0;
 
   /**
    * @param countsSetbacks true if a crash or a disk error restarts the wait, because it may have
@@ -179,13 +181,14 @@ export class WaitingJob implements Waiters {
       if (newValue !== this.latestNew.value) this.latestNew = { value: newValue, atMs };
       this.latest = { value, atMs };
     }
+    if (setbacks !== this.setbacks) this.setbackMs = atMs;
     this.setbacks = setbacks;
     return new Map(value === undefined ? [] : [[JOB, atMs - this.latest.atMs]]);
   }
 
-  /** Returns true if the job has been active for `limitMs` without coming any further. */
+  /** Returns true if the job has had another setback after coming no further for `limitMs`. */
   isLosingWork(limitMs: number): boolean {
-    const isLosing = this.waits().size > 0 && this.latest.atMs - this.latestNew.atMs >= limitMs;
+    const isLosing = this.waits().size > 0 && this.setbackMs - this.latestNew.atMs >= limitMs;
     if (isLosing) this.served.clear();
     return isLosing;
   }
