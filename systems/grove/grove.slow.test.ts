@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
+import { runExperiment } from '../../scenarios/testing/run-experiment.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { testSystem } from '../testing/system-tests.ts';
 import { invariants } from './invariants.ts';
@@ -23,6 +24,13 @@ test('a restarted monitor gets replies, and does not replace a working configura
   });
 
   expect(result).toMatchObject({ verdict: 'pass', activity: { crashes: 1 } });
+});
+
+test('the monitor leaves out a server that keeps restarting with a full disk', async () => {
+  const faults = [{ id: 'full', kind: 'disk-full', node: 's0', atMs: 900, restartMs: 20 }] as const;
+  const { result } = await runExperiment('grove', { faults, time: '2s', rate: 20 });
+
+  expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
 });
 
 test('a replica may have stored more than it reported before a crash', () => {

@@ -80,25 +80,31 @@ export async function reconfigure(
 /**
  * Runs the failure detector. It periodically writes a test key, and starts a reconfiguration
  * whenever no such write has succeeded for `silenceMs`.
+ * @param triesAll false for the plans of 0.17.0, in which an outage may repeat one set of servers
  */
 export async function monitor(
   env: Env,
   group: GroveGroup,
   servers: readonly string[],
   silenceMs: number,
+  triesAll: boolean,
 ): Promise<void> {
   const client = new GroupClient(env, group);
   let writtenAt = -Infinity;
+  /** The first candidate of the next attempt, if an outage has had one already. */
+  let next: number | undefined;
   const write = (): void =>
     client.ask(firstMember, 'write', 'alive', '', () => {
       writtenAt = env.monotonic();
+      next = undefined;
       env.setTimer(silenceMs / 4, write);
     });
   write();
   for (let round = 0; ; round++) {
     if (env.monotonic() - writtenAt >= silenceMs) {
       // Rotate the candidates, so that a slow server is not chosen again every time.
-      const first = round % servers.length;
+      const first = (next ?? round) % servers.length;
+      if (triesAll) next = first + 1;
       await reconfigure(env, group, [...servers.slice(first), ...servers.slice(0, first)]);
       writtenAt = env.monotonic();
     }

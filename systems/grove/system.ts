@@ -9,6 +9,7 @@ import {
   settableMs,
   textsAreLinearizable,
 } from '../../framework/harness/index.ts';
+import { predates } from '../../framework/harness/define/upgrade.ts';
 import { maxRenewalMs } from '../parts/lease.ts';
 import { clockProfile, type NodeOptions } from '../../sim/index.ts';
 import { trustsClockBound } from '../parts/clock-bound.ts';
@@ -100,8 +101,10 @@ export const grove: Pack = defineSystem({
     },
     monitor: {
       nodes: () => ['watch'],
-      start: (env, { params }) =>
-        monitor(env, groupOf(params), serversOf(params), params.silenceMs),
+      start(env, { params, t }) {
+        const triesAll = !predates(t.plan, 'faults declare their effects');
+        return monitor(env, groupOf(params), serversOf(params), params.silenceMs, triesAll);
+      },
       crashPoints: reconfigurationPoints,
     },
   },
