@@ -35,6 +35,7 @@ test.for([
   ['is short', 100, saved(5000)],
   ['ends soon after the event', 900_000, saved(1_000_000)],
   ['had other code', 100, saved(1_000_000, 'edited')],
+  ['has only the result from before shrinking', 100, { ...saved(1_000_000), digest: '' }],
 ] as const)('a run that %s is repeated whole', async ([, event, recording]) => {
   expect(await runUntil(runs, JOB, event, recording)).toBeUndefined();
 });

@@ -23,7 +23,8 @@ export async function runUntil(
 ): Promise<JobReport | undefined> {
   const maxEvents = event + LATER_EVENTS;
   const { events = 0 } = saved?.outcome ?? {};
-  if (saved === undefined || events < Math.max(MIN_EVENTS, 2 * maxEvents)) return;
+  // A shrunk plan has no digest, because the result next to it is that of the original run.
+  if (!saved?.digest || events < Math.max(MIN_EVENTS, 2 * maxEvents)) return;
   const part = await runs.run({ ...job, maxEvents });
   if (part === undefined || part.result.events < maxEvents || !isUnchanged(saved, part)) return;
   process.stderr.write(
