@@ -15,9 +15,12 @@ const MAX_ERRORS = 20;
 export class SetAsideReads {
   private readonly errors = new Map<string, { line: number; text: string; count: number }>();
 
-  add(line: number, error: unknown): void {
+  add(line: number, error: unknown, key: unknown): void {
     const text = shown(error);
-    if (NO_REPLY.test(typeof error === 'string' ? error : text)) return;
+    const whole = typeof error === 'string' ? error : text;
+    // An error may name its key, and a key such as "deadline" says nothing about the reply.
+    const isMisleading = typeof key === 'string' && NO_REPLY.test(key);
+    if (NO_REPLY.test(isMisleading ? whole.replaceAll(key, '') : whole)) return;
     // Errors that differ only in an address or a number are of one kind.
     const kind = text.replaceAll(/\d+/g, '0');
     const earlier = this.errors.get(kind);

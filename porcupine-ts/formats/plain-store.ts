@@ -103,7 +103,8 @@ function registersOf(chunks: readonly string[], model: AnyModel): PlainStore {
         const name = line.has('key') ? undefined : unknownField(fields);
         if (name !== undefined && !STATUS_FIELD.test(name)) ignored ??= { line: line.number, name };
         if (reportedFailure === undefined) return { operation, counts: true };
-        if (fields['op'] === 'read') setAside.add(line.number, errorIn(reportedFailure));
+        if (fields['op'] === 'read')
+          setAside.add(line.number, errorIn(reportedFailure), fields['key']);
         const message = 'an operation that reports a failure may or may not have taken effect';
         if (warnings.length === 1) warnings.push({ line: line.number, message });
         return { operation: { ...operation, output: undefined, return: undefined }, counts: true };
@@ -182,7 +183,7 @@ function adapterFor(model: AnyModel, putsEmpty: boolean, setAside: SetAsideReads
     const { operation, counts } = read();
     // The empty value of a get that has failed says nothing about the key.
     const failure = value ? undefined : failureIn(result, { value });
-    if (failure !== undefined) setAside.add(line.number, errorIn(failure));
+    if (failure !== undefined) setAside.add(line.number, errorIn(failure), key);
     const isUnknown = failure !== undefined || (!isAbsent && value === undefined);
     return { operation: isUnknown ? { ...operation, output: undefined } : operation, counts };
   };

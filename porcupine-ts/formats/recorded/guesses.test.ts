@@ -249,6 +249,14 @@ test('each error of unknown meaning is quoted with its count', () => {
   ]);
 });
 
+test.each(['preset', 'timeout_ms'])('an error that names the key %s is still quoted', (key) => {
+  const errors = [`get ${key}: i/o timeout`, `no entry for ${key}`];
+  const lines = [put('a', { key }), ...errors.map((error) => get('', { key, error }))];
+  expect(warningsOf(foreign(...lines))).toEqual([
+    expect.stringContaining(`3: 1 read with the error "no entry for ${key}" was not checked`),
+  ]);
+});
+
 test('every ignored field that could be the key is named', () => {
   const inputs = ['x', 'y', 'x'].map((name) => ({ op: 'write', value: 1, name }));
   const general = inputs.map((input, id) => ({

@@ -46,7 +46,8 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   const report = (outcome: Exclude<Outcome, 'ok'>): Outcome => {
     readings.add(`${found.get(outcome)} as ${MEANINGS[outcome]}`);
     const isSetAside = outcome !== 'absent' && store?.isRead(row) === true;
-    if (isSetAside && errors[0]) file.setAside.add(row.line, errors[0][1]);
+    const { key } = isRecord(line['input']) ? line['input'] : line;
+    if (isSetAside && errors[0]) file.setAside.add(row.line, errors[0][1], key);
     return outcome;
   };
   const { output, call, return: end } = line;
