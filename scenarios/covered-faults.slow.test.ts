@@ -143,6 +143,16 @@ test('a job that repeats its work without further faults has stalled', async () 
   expect(result.checkTitle).toBe(STALL);
 });
 
+test('a worker that maps its splits again after another fault makes progress', async () => {
+  // Each partition loses the map outputs, so w0 needs more than the limit to repeat its own work.
+  const { result } = await runExperiment('mapreduce', {
+    ...{ servers: 2, partition: ['w1@0s..280s', 'w0@280s..500s', 'w1@500s'], time: '502s' },
+    params: { intermediate: 'local', files: 300, words: 5, mapMs: 2000, reduces: 2 },
+  });
+
+  expect([result.verdict, result.reason]).toEqual(['pass', undefined]);
+});
+
 test('a job that keeps losing its work is not judged, and gets its end', async () => {
   // The healthy worker starts late, so that the other one gets every task.
   const lateWorker: typeof makeWorker = async (env, ...others) => {

@@ -135,7 +135,7 @@ const declaration: ClusterDeclaration<Params, Running> = {
   ),
   jobProgress: (running) =>
     running.cluster.doneMs === undefined
-      ? newJobProgress(running) + running.cluster.placements.size
+      ? newJobProgress(running) + running.cluster.timeline.placements.size
       : undefined,
   newJobProgress,
 };
