@@ -46,8 +46,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   const report = (outcome: Exclude<Outcome, 'ok'>): Outcome => {
     readings.add(`${found.get(outcome)} as ${MEANINGS[outcome]}`);
     const isSetAside = outcome !== 'absent' && store?.isRead(row) === true;
-    const { key } = isRecord(line['input']) ? line['input'] : line;
-    if (isSetAside && errors[0]) file.setAside.add(row.line, errors[0][1], key);
+    if (isSetAside && errors[0]) file.setAside.add(row.line, errors[0][1], keyOf(line));
     return outcome;
   };
   const { output, call, return: end } = line;
@@ -132,6 +131,10 @@ function unclearProblem(text: string, outcomeName: string = 'outcome'): string {
     `Write ${shown(outcomeName)}: "ok" if it did, "fail" if it did not, ` +
     'or "unknown" if it may have'
   );
+}
+
+function keyOf(line: Line): unknown {
+  return (isRecord(line['input']) ? line['input'] : line)['key'];
 }
 
 function isError([name, error]: Entry): boolean {
