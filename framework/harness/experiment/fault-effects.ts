@@ -24,7 +24,7 @@ export interface ProgressEffect {
   readonly latencyMs?: number;
   /** The time for which the fault may take any one node down, which extends the limit. */
   readonly downMs?: number;
-  /** True if a call through the fault may neither return nor fail. A cut makes it fail. */
+  /** True if a call through the fault may neither return nor fail, unlike one through a cut. */
   readonly holdsCalls?: true;
   /** True if the harm can outlast the fault, in a service that does not cover it. */
   readonly isLasting?: true;

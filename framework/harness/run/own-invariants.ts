@@ -233,7 +233,7 @@ function violationOf(
     subject: {
       node: change.node.id,
       field: decisive.length > 0 ? decisive : fields,
-      // A worker cannot send the proxies of a state.
+      // The subject may contain a state's proxies, which cannot be sent to another thread.
       ...(JSON.parse(plainJson(own.subject ?? {})) as Subject),
     },
   });
