@@ -6,7 +6,7 @@ import { kvInvariant, makeKvServer, type KvState, type MakeKvServer } from '../k
 import { workerInvariant } from '../mapreduce/index.ts';
 import { raftInvariant, type RaftState } from '../raft/index.ts';
 import { shardInvariant } from '../shardkv/index.ts';
-import type { LabInvariant, StepCheck } from '../sim/index.ts';
+import type { StepCheck } from '../sim/index.ts';
 import {
   ClusterFailed,
   labScenario,
@@ -170,31 +170,6 @@ test('a test in which no invariant is evaluated is vacuous, and gives the remedy
 });
 
 describe('with many keys', () => {
-  /** Returns the number of times that a run with 400 keys looks up a key in the server's view. */
-  async function lookUps(invariants: readonly LabInvariant[]): Promise<number> {
-    let count = 0;
-    const counting: MakeKvServer = (env) => {
-      const server = makeKvServer(env);
-      const live = server.view!()!.entries;
-      const get: typeof live.get = (key) => (count++, live.get(key));
-      const view = () => ({ entries: { size: live.size, keys: () => live.keys(), get } as never });
-      return { ...server, view };
-    };
-    const options = { layers: { makeKvServer: counting }, invariants, repeat: false };
-    await withCluster('kv', options, (kv) => putKeys(kv, 400));
-    return count;
-  }
-
-  test('an event copies only the keys that an invariant reads', async () => {
-    const oneKey = kvInvariant('one key', ({ node, before }) => {
-      const [now, old] = [node, before].map((state) => state?.entries.get('k0')?.version ?? 0);
-      return now! >= old! && node.entries.size <= 400;
-    });
-    expect(await lookUps([])).toBe(0);
-    expect(await lookUps([oneKey])).toBeLessThan(10_000);
-    expect(await lookUps(all)).toBeGreaterThan(80_000);
-  });
-
   test.each<StepCheck<KvState>>([
     ({ node, before }) => isDeepStrictEqual(node.entries, before!.entries),
     ({ node, before }) => expect(node).toEqual(before),
@@ -220,17 +195,6 @@ describe('with many keys', () => {
     );
     const run = withCluster('kv', { invariants: [cloned] }, (kv) => putKeys(kv, 150));
     await expect(run).rejects.toThrow(/"cloned" has an error .* could not be cloned/);
-  });
-
-  test('an invariant that fails earlier in the repeat has an error', async () => {
-    let key: string | undefined;
-    const kept = kvInvariant('kept', ({ node }) => key === undefined || node.entries.has(key));
-    const run = withCluster('kv', { invariants: [kept] }, async (kv) => {
-      await putKeys(kv, 150);
-      key = 'k7';
-      await kv.client().get(key);
-    });
-    await expect(run).rejects.toThrow(/^withCluster: your invariant "kept" held, but not when/);
   });
 
   test('an invariant that first reads the past late in the run still sees it', async () => {

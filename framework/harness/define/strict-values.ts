@@ -49,18 +49,46 @@ const STRICT: ProxyHandler<Record<string | symbol, unknown>> = {
   },
 };
 
-/** Makes the instances of a class reject all names but these. That costs nothing per instance. */
-export function restrictFields(type: { prototype: object }, names: readonly string[]): void {
-  const guarded = guardedPrototype(Object.prototype, (name) => {
-    if (!PROBED.test(name)) throw unknownField(name, `one of: ${names.join(', ')}`);
-  });
-  Object.setPrototypeOf(type.prototype, guarded);
-}
-
-/** The prototype of a map of keys. */
-export const STRICT_MAP: object = guardedPrototype(Map.prototype, (name) => {
+const MAP_GUARD = guardedPrototype(Map.prototype, (name) => {
   if (!PROBED.test(name)) throw unknownField(name, 'get(key), size or another member of this Map');
 });
+
+const READ_ONLY: PropertyDescriptor = {
+  value(): never {
+    throw new UsageError('entries cannot be changed; copy them with new Map(entries)');
+  },
+};
+
+const STRICT_MAP = Object.create(MAP_GUARD, {
+  set: READ_ONLY,
+  delete: READ_ONLY,
+  clear: READ_ONLY,
+}) as object;
+
+/** Like {@link strictValue}, for a map. A proxy of a map would not be a map. */
+export function strictMap<K, V>(map: Map<K, V>): ReadonlyMap<K, V> {
+  return Object.freeze(Object.setPrototypeOf(map, STRICT_MAP) as Map<K, V>);
+}
+
+/** Returns a strict, deep copy of any data, which is `old` if that is equal to it. */
+export function strictCopy(live: unknown, old: unknown): unknown {
+  if (typeof live !== 'object' || live === null) return live;
+  const [now, was] = [pairsOf(live), typeof old === 'object' && old ? pairsOf(old) : undefined];
+  const pairs = now.map(([key, one], i) => [key, strictCopy(one, was?.[i]?.[1])] as const);
+  const isKept = ([key, one]: Pair, i: number): boolean =>
+    key === was![i]![0] && Object.is(one, was![i]![1]);
+  if (was?.length === pairs.length && pairs.every(isKept)) return old;
+  if (live instanceof Map) return strictMap(new Map(pairs));
+  if (live instanceof Set) return new Set(pairs.map(([, one]) => one));
+  return strictValue(Array.isArray(live) ? pairs.map(([, one]) => one) : Object.fromEntries(pairs));
+}
+
+type Pair = readonly [string, unknown];
+
+function pairsOf(value: object): Pair[] {
+  if (value instanceof Map) return [...(value as Map<string, unknown>)];
+  return Object.entries(value instanceof Set ? [...value] : value);
+}
 
 /** The key under which a record holds its lazy fields. */
 const LAZY = Symbol('lazy fields');
@@ -79,6 +107,12 @@ function getterOf(name: string): PropertyDescriptor {
     });
   }
   return getters.get(name)!;
+}
+
+/** Like {@link strictValue}, but leaves the record as it is, and reports the names that are read. */
+export function watchedRecord<T extends object>(record: T, onRead: (name: unknown) => void): T {
+  const get: typeof STRICT.get = (target, key) => (onRead(key), STRICT.get!(target, key, target));
+  return new Proxy<T>(record, { get } as ProxyHandler<T>);
 }
 
 /** Freezes an object or an array, and returns a view of it that rejects unknown fields. */

@@ -14,6 +14,7 @@ interface AssertionContext {
 /** The parts of the module `vitest` that are used here. */
 export interface VitestModule {
   readonly vi: object;
+  readonly expect: { setState(state: object): void };
   readonly chai: {
     readonly util: { flag(assertion: object, name: string, value?: unknown): unknown };
     readonly Assertion: {
@@ -60,7 +61,10 @@ export async function vitestForBundle(folder: string): Promise<object> {
 async function importVitest(folder: string): Promise<VitestModule> {
   const { entry } = installedVitest(folder) ?? {};
   if (entry === undefined) throw new UserCodeError(`"vitest" is not installed in ${folder}`);
-  return (await import(pathToFileURL(entry).href)) as VitestModule;
+  const vitest = (await import(pathToFileURL(entry).href)) as VitestModule;
+  // Custom matchers copy this state, whose getter throws outside a test.
+  vitest.expect.setState({ testPath: undefined });
+  return vitest;
 }
 
 function withRefusals(
