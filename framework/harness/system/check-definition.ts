@@ -115,10 +115,11 @@ function adversaryProblem(adversary: object | undefined): string | undefined {
 function rolesProblem(roles: Fields): string | undefined {
   if (Object.keys(roles).length === 0) return '"roles" is empty; add at least one role';
   return entryProblem('roles', roles, (role) => {
-    const { crashes = 'any' } = role as { crashes?: string };
-    const badTolerance = TOLERANCES.includes(crashes)
-      ? undefined
-      : `"crashes" is "${crashes}"; choose one of ${TOLERANCES.join(', ')}`;
+    const { crashes = 'any' } = role as { crashes?: string | (() => string) };
+    const badTolerance =
+      typeof crashes === 'function' || TOLERANCES.includes(crashes)
+        ? undefined
+        : `"crashes" is "${crashes}"; choose one of ${TOLERANCES.join(', ')}`;
     return (
       unknownNameProblem(Object.keys(role), ROLE_FIELDS, 'a role') ??
       fieldProblem(role, ROLE) ??

@@ -456,8 +456,8 @@ export function targetsOf(
 ): schedules.FaultTargets {
   const timeoutsMs = Object.values(system.timeouts(params)).map(Math.ceil);
   const roles = Object.values(system.roles).map((role) => {
-    const { crashes = 'any', crashPoints = [] } = role;
-    return { nodes: role.nodes(params), crashes, crashPoints };
+    const { crashPoints = [] } = role;
+    return { nodes: role.nodes(params), crashes: crashToleranceOf(role, params), crashPoints };
   });
   // Draw clients only to learn their IDs. Use separate random streams, so that this draw does not
   // change the operations of the plan's real clients.
@@ -471,11 +471,18 @@ export function targetsOf(
   };
 }
 
+function crashToleranceOf(
+  { crashes = 'any' }: ResolvedSystem['roles'][string],
+  params: Phases,
+): schedules.CrashTolerance {
+  return typeof crashes === 'function' ? crashes(params) : crashes;
+}
+
 /** Collects the limits on crashes that a system's roles declare. */
 export function crashLimitsOf(system: ResolvedSystem, params: Phases): CrashLimits {
   const nodesWith = (tolerance: schedules.CrashTolerance): string[] =>
     Object.values(system.roles).flatMap((role) =>
-      role.crashes === tolerance ? role.nodes(params) : [],
+      crashToleranceOf(role, params) === tolerance ? role.nodes(params) : [],
     );
   const longestMs = Math.ceil(Math.max(...Object.values(system.timeouts(params))));
   return {
