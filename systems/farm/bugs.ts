@@ -149,4 +149,15 @@ export const bugs: readonly Bug<FarmLayers>[] = [
     seam: 'contract',
     layers: { makeFarmCoordinator: (...args) => new PessimisticCoordinator(...args) },
   },
+  {
+    id: 'FA12',
+    title: 'A machine acknowledges a log record before it is in non-volatile memory',
+    guarantee: 'a committed transaction survives a power failure of all machines',
+    lesson:
+      'A coordinator reports a commit when the network cards have acknowledged its records, and ' +
+      'no CPU need have seen them yet. If the records then wait in a volatile buffer, a power ' +
+      'failure erases every copy at once, however many backups there are.',
+    scenarios: ['farm/power-failure'],
+    layers: { rules: { isDurableWhenAcked: () => false } },
+  },
 ];

@@ -8,7 +8,7 @@ import {
   type Transact,
 } from '../../framework/harness/index.ts';
 import type { Env } from '../../sim/index.ts';
-import { type Membership, nameOf, serveMembership } from '../parts/membership.ts';
+import { type Membership, nameOf, nodeOf, serveMembership } from '../parts/membership.ts';
 import { sumOf } from '../parts/transaction.ts';
 import { coordinatorServices } from './coordinator-services.ts';
 import { Application } from './client.ts';
@@ -17,6 +17,7 @@ import { ClosedManager, LeavingServer, SessionlessApplication } from './earlier.
 import type { Machine } from './machine.ts';
 import type { RevealedMemory } from './machines-panel.ts';
 import { canTakeOver, isFounder, type Layout, Manager } from './manager.ts';
+import { Memory } from './memory.ts';
 import type { FarmObserver } from './observer.ts';
 import type { FarmLayers } from './reference.ts';
 import { REMOVED, Server, type Session } from './server.ts';
@@ -29,6 +30,7 @@ export interface ClusterParams {
   readonly backups: number;
   readonly leaseMs: number;
   readonly rejoins: boolean;
+  readonly memory: 'volatile' | 'non-volatile';
 }
 
 type Context = Pick<
@@ -47,7 +49,8 @@ function classesOf({ rejoins }: Layout): {
   return { Manager: ClosedManager, Server: LeavingServer, Application: SessionlessApplication };
 }
 
-export function layoutOf({ machines, regions, backups, leaseMs, rejoins }: ClusterParams): Layout {
+export function layoutOf(params: ClusterParams): Layout {
+  const { machines, regions, backups, leaseMs, rejoins, memory } = params;
   const names = fleet('r', regions);
   return {
     machines: fleet('s', machines),
@@ -59,6 +62,7 @@ export function layoutOf({ machines, regions, backups, leaseMs, rejoins }: Clust
     repeatMs: REPEAT_MS,
     giveUpMs: 2 * leaseMs + 1000,
     rejoins,
+    isNonVolatile: memory === 'non-volatile',
   };
 }
 
@@ -82,7 +86,7 @@ export function startManager(env: Env, { observer }: Pick<Context, 'observer'>):
 }
 
 /**
- * Starts a FaRM machine. After a crash or a removal, it joins as a new member without any data.
+ * Starts a FaRM machine. After a crash or a removal, it joins as a new member.
  * @param removals the number of times that the machine has been removed since it started
  */
 export function startMachine(env: Env, context: Context, removals: number = 0): void {
@@ -94,7 +98,7 @@ export function startMachine(env: Env, context: Context, removals: number = 0): 
     t.reveal('memory', env.id, () => memoryOf(machine));
   const config = {
     layout: observer.layout,
-    initialValue: FIRST_BALANCE,
+    memory: memoryAtStart(member, context, removals),
     rules,
     report,
     onProcessed,
@@ -106,6 +110,22 @@ export function startMachine(env: Env, context: Context, removals: number = 0): 
   const classes = classesOf(observer.layout);
   const server = new classes.Server(env, config, (machine) => make(coordinatorServices(machine)));
   observer.servers.set(env.id, server);
+}
+
+/**
+ * Returns the memory with which a member starts. Non-volatile memory is kept unless the machine has
+ * been removed, or had not finished copying its regions.
+ */
+function memoryAtStart(member: string, { observer, layers }: Context, removals: number): Memory {
+  const { layout, memories } = observer;
+  const create = (name: string): Memory => new Memory(layout, name, FIRST_BALANCE, layers.rules);
+  if (!layout.isNonVolatile) return create(member);
+  const machine = nodeOf(member);
+  // A machine that crashed before it could start still has the memory of a founder.
+  const earlier = memories.get(machine) ?? create(nameOf(machine, 1, 0));
+  const memory = removals === 0 && earlier.isComplete ? earlier : create(member);
+  memories.set(machine, memory);
+  return memory;
 }
 
 /** Returns those of the first two accounts that a machine stores. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FIRST_BALANCE, type Tester } from '../../framework/harness/index.ts';
+import { FIRST_BALANCE, fleet, type Tester } from '../../framework/harness/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
@@ -136,6 +136,41 @@ test('an attempt that a new configuration ends after its last read locks nothing
   await runScenario({ ...quiet, run }, { ...makePlan(quiet, '1', { faults }), clients: [] });
 
   expect(values).toEqual([FIRST_BALANCE]);
+});
+
+test.each([
+  ['volatile', 1],
+  ['non-volatile', undefined],
+])(
+  'a crash of all machines loses a region only if memory is volatile: %s',
+  async (memory, lost) => {
+    const chaos = scenarios.find(({ isChaos }) => isChaos)!;
+    const node = fleet('s', 5);
+    const faults = [{ id: 'all', kind: 'crash', node, atMs: 100, untilMs: 300 }] as const;
+    const plan = makePlan(chaos, '1', { params: { memory, operations: 10 } });
+
+    const { result } = await runScenario(chaos, { ...plan, faults });
+    expect([result.verdict, result.activity['a region was lost']]).toEqual(['pass', lost]);
+    expect(result.brokenAssumptions === undefined).toBe(lost === undefined);
+  },
+);
+
+test('a machine that was removed while it was down does not use its stale memory', async () => {
+  const scenario = scenarios.find(({ name }) => name === 'farm/power-failure')!;
+  // Transactions commit without s0, which later is the only replica of r0 that has not crashed.
+  const faults = [
+    { id: 'early', kind: 'crash', node: 's0', atMs: 10, untilMs: 600 },
+    { id: 'late', kind: 'crash', node: 's1', atMs: 500, untilMs: 1200 },
+  ] as const;
+
+  const { result } = await runScenario(scenario, { ...makePlan(scenario, '1'), faults });
+  expect(result.verdict).toBe('pass');
+});
+
+test('non-volatile memory is rejected if machines cannot rejoin', async () => {
+  const run = runScenario(quiet, 1, { params: { memory: 'non-volatile', rejoins: false } });
+
+  await expect(run).rejects.toThrow('non-volatile needs rejoins=true');
 });
 
 test('more replicas per region than machines are rejected', async () => {

@@ -50,7 +50,14 @@ export const commit: Scenario = defineScenario({
     const { written, read, backups } = t.params;
     const regions = written + read;
     const machines = regions * (backups + 1) + 1;
-    const layout = layoutOf({ machines, regions, backups, leaseMs: 1000, rejoins: true });
+    const layout = layoutOf({
+      machines,
+      regions,
+      backups,
+      leaseMs: 1000,
+      rejoins: true,
+      memory: 'volatile',
+    });
     const observer = new FarmObserver(t.world, layout);
     t.addNodes(layout.managers, (env) => startManager(env, { observer }));
     t.addNodes(layout.machines, (env) => {

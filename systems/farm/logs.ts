@@ -19,6 +19,9 @@ export interface Entry extends LinkId {
   readonly content: never;
 }
 
+/** A log record, and the machine that has written it. */
+export type ArrivedEntry = readonly [entry: Entry, from: string];
+
 /** The connection to one other machine, with one log in each direction. */
 interface Link {
   readonly id: LinkId;
@@ -45,9 +48,10 @@ export class Logs {
    * paper does not require this order. Without it, a backup could process the abort of a
    * transaction before the COMMIT-BACKUP record that another machine sent earlier.
    */
-  private readonly unprocessed: [entry: Entry, from: string][] = [];
+  private readonly unprocessed: ArrivedEntry[];
 
   /**
+   * @param unprocessed the place in which the network card stores records
    * @param lease this machine's lease. Acknowledgements are ignored unless the lease is held,
    *   because this machine may have been removed. The other machines would then discard its
    *   records, although their network cards still acknowledge them (§5.2)
@@ -57,12 +61,14 @@ export class Logs {
     env: Env,
     { layout, member }: { readonly layout: Layout; readonly member: string },
     types: readonly string[],
+    unprocessed: ArrivedEntry[],
     lease: Lease,
     onStored: () => void,
   ) {
     this.env = env;
     this.member = member;
     this.repeatMs = layout.repeatMs;
+    this.unprocessed = unprocessed;
     for (const peer of layout.machines) this.connect(nameOf(peer, 1, 0));
     const store = (entry: Entry, from: string): void => {
       const { id, incoming } = this.links.get(from)!;
@@ -106,7 +112,7 @@ export class Logs {
   }
 
   /** Removes and returns the next record that was written in configuration `c` or earlier. */
-  take(c: number): readonly [entry: Entry, from: string] | undefined {
+  take(c: number): ArrivedEntry | undefined {
     const next = this.unprocessed.findIndex(([entry]) => entry.c <= c);
     return next === -1 ? undefined : this.unprocessed.splice(next, 1)[0];
   }

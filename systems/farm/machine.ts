@@ -10,14 +10,9 @@ import {
   type SelectReplicas,
 } from './contract.ts';
 import type { Logs } from './logs.ts';
-import {
-  type Configuration,
-  initialReplicasOf,
-  isFounder,
-  type Layout,
-  replicasOf,
-} from './manager.ts';
-import { Region } from './region.ts';
+import { type Configuration, type Layout, replicasOf } from './manager.ts';
+import type { Memory } from './memory.ts';
+import type { Region } from './region.ts';
 import type { FarmRules } from './rules.ts';
 
 /** The settings of a machine. */
@@ -27,8 +22,8 @@ export interface MachineConfig {
   readonly member: string;
   /** Called when the machine learns that it has been removed from the configuration. */
   readonly onRemoved: () => void;
-  /** The value of an object that has never been written. */
-  readonly initialValue: number;
+  /** A new memory, or the one that the machine has kept across a crash. */
+  readonly memory: Memory;
   readonly rules: FarmRules;
   readonly report: (event: FarmEvent) => void;
   /** Called after the machine's CPU has processed its logs, which may change its memory. */
@@ -51,16 +46,16 @@ export class Machine implements FarmMachine {
   private readonly logs: Logs;
 
   constructor(env: Env, config: MachineConfig, lease: Lease, logs: Logs) {
-    const { layout, initialValue, rules } = config;
+    const { layout, memory, rules } = config;
     this.env = env;
     this.layout = layout;
     this.rules = rules;
     this.report = config.report;
     this.logs = logs;
     this.lease = lease;
-    const own = layout.regions.filter((name) => initialReplicasOf(layout, name).includes(env.id));
-    this.regions = new Map(own.map((name) => [name, new Region(name, initialValue, rules)]));
-    for (const region of this.regions.values()) region.isEmpty = !isFounder(config.member);
+    this.regions = memory.regions;
+    // A primary that has restarted may have been replaced, so it must wait for a recovery.
+    for (const region of this.regions.values()) region.isOpen = false;
   }
 
   /** The number of the current configuration (c in §5.2). */

@@ -28,12 +28,17 @@ export interface Layout {
   readonly giveUpMs: number;
   /** False to build the cluster from the classes of `earlier.ts`. */
   readonly rejoins: boolean;
+  /** True if a machine keeps its regions and logs across a crash (§2.1). */
+  readonly isNonVolatile: boolean;
 }
+
+/** A machine that has kept its memory across a crash asks to `resume`, instead of to `join`. */
+export type ManagerRequest = MembershipRequest | { readonly op: 'resume'; readonly member: string };
 
 export interface Configuration extends View {
   /** True once all members have stopped serving the previous configuration (§5.2, step 7). */
   readonly isCommitted: boolean;
-  /** True in the reply to a request to join if that member has already joined and been removed. */
+  /** True in the reply to a request to join or resume if that member has been removed. */
   readonly wasRemoved?: boolean;
 }
 
@@ -85,7 +90,8 @@ export class Manager implements StateMachine {
     this.membership = membership;
   }
 
-  doOp(request: MembershipRequest): Configuration {
+  doOp(request: ManagerRequest): Configuration {
+    if (request.op === 'resume') return this.resume(request.member);
     if (request.op === 'join' && this.mayAdmit(request.member)) this.admit(request.member);
     const view = this.membership.doOp(this.isRejected(request) ? { op: 'look' } : request);
     if (request.op === 'renew') {
@@ -96,9 +102,30 @@ export class Manager implements StateMachine {
     return { ...view, isCommitted, ...(wasRemoved && { wasRemoved }) };
   }
 
-  /** Admits a member, and forgets what the machine's earlier members have confirmed. */
+  /**
+   * Gives a restarted machine the place of its earlier member. Its memory is up to date, because no
+   * commit or recovery can skip a member. The change starts a new configuration, whose recovery
+   * decides the transactions that the crash has interrupted. If the earlier member has been
+   * removed, the memory is stale, and the machine must join without it.
+   */
+  private resume(member: string): Configuration {
+    const { membership } = this;
+    const earlier = membership.view.members.find((other) => nodeOf(other) === nodeOf(member));
+    const wasRemoved = earlier === undefined || membership.isObsolete(member);
+    if (!wasRemoved && earlier !== member) {
+      membership.rename(earlier, member);
+      this.forgetConfirmations(member);
+    }
+    return { ...this.doOp({ op: 'look' }), wasRemoved };
+  }
+
   private admit(member: string): void {
     this.membership.admit(member);
+    this.forgetConfirmations(member);
+  }
+
+  /** Forgets what the earlier members of this member's machine have confirmed. */
+  private forgetConfirmations(member: string): void {
     this.confirmed = Object.fromEntries(
       Object.entries(this.confirmed).filter(([other]) => nodeOf(other) !== nodeOf(member)),
     );

@@ -3,6 +3,7 @@ import { usToMs, type World } from '../../sim/index.ts';
 import { lifeOf, type Membership, nodeOf } from '../parts/membership.ts';
 import type { FarmEvent, Outcome } from './contract.ts';
 import { type Layout, replicasOf } from './manager.ts';
+import type { Memory } from './memory.ts';
 import type { Region } from './region.ts';
 import type { Server } from './server.ts';
 import { canonicalJson } from '../../sim/network/canonical-json.ts';
@@ -15,6 +16,8 @@ import { canonicalJson } from '../../sim/network/canonical-json.ts';
 export class FarmObserver {
   readonly layout: Layout;
   readonly servers: Map<string, Server> = new Map();
+  /** The non-volatile memory of each machine, which outlives its incarnations. */
+  readonly memories: Map<string, Memory> = new Map();
   /** The first outcome that any node reported for each transaction attempt, by attempt ID. */
   readonly outcomes: Map<string, Outcome> = new Map();
   /** The configuration manager's list of members. Undefined until the manager has started. */
@@ -55,6 +58,7 @@ export class FarmObserver {
   }
 
   hasLostRegion(): boolean {
+    if (this.layout.isNonVolatile) return false;
     return this.layout.regions.some((region) => this.liveReplicasOf(region).length === 0);
   }
 

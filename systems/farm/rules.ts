@@ -35,6 +35,11 @@ export interface FarmRules {
    * needs this comparison, because it may apply transactions out of order (§4).
    */
   isNewer(version: number, stored: number): boolean;
+  /**
+   * Returns true if a log record is in non-volatile memory when the network card acknowledges it
+   * (§4, step 3). Otherwise it gets there only when the CPU processes it.
+   */
+  isDurableWhenAcked(): boolean;
   /** Returns true if the machine may reply to an application (§3). */
   mayAnswer(lease: FarmMachine['lease']): boolean;
   /** Returns true if transactions may start in this configuration (§5.2, step 7). */
@@ -61,6 +66,7 @@ export const farmRules: FarmRules = {
   backupsNeeded: (all) => all,
   primariesNeeded: () => 1,
   isNewer: (version, stored) => version > stored,
+  isDurableWhenAcked: () => true,
   mayAnswer: (lease) => lease.isHeld,
   mayBegin: ({ isCommitted }) => isCommitted,
   goesOn: (startEpoch, currentEpoch) => startEpoch === currentEpoch,

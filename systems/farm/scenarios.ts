@@ -196,6 +196,26 @@ function planOutage(stream: DrawStream, params: Params, turn = 0): Plan {
   return { faults };
 }
 
+/**
+ * Plans a crash of all machines while their CPUs lag behind the logs. The machines restart at
+ * different times, and the power may fail again while they recover.
+ */
+function planPowerFailure(stream: DrawStream, params: Params): Plan {
+  const random = stream('power');
+  const spreadMs = random.pick([0, 10, 2 * params.leaseMs]);
+  let atMs = random.between(50, 300);
+  const crashes = fleet('failure ', random.between(1, 2)).flatMap((failure) => {
+    const backMs = atMs + random.pick([10, 500]);
+    const all = fleet('s', params.machines).map((node): FaultAction => {
+      const untilMs = backMs + random.between(0, spreadMs);
+      return { id: `${failure} of ${node}`, kind: 'crash', node, atMs, untilMs };
+    });
+    atMs = backMs + spreadMs + random.between(1, 50);
+    return all;
+  });
+  return { faults: [...slowCpus, ...crashes] };
+}
+
 /** Moves all writes of a planned transaction to the account `k0`. */
 function withWritesToFirstAccount(intent: Intent): Intent {
   const steps = intent['steps'] as { key: string }[];
@@ -315,6 +335,15 @@ export const scenarios: readonly FarmScenario[] = [
     defaults: { machines: 6, regions: 2, clients: 6, keys: 8, operations: 4, thinkMs: 0 },
     atLeast: { operations: 20, recoveries: 1, crashes: 2 },
     plan: planHalfKnown,
+    run,
+  },
+  {
+    name: 'farm/power-failure',
+    description: 'all machines crash at once, and recover from their non-volatile memory',
+    isGraded: false, // Keeping the regions and logs is not the coordinator's job.
+    defaults: { memory: 'non-volatile', backups: 1, clients: 8, keys: 10, operations: 10 },
+    atLeast: { operations: 50, crashes: 5 },
+    plan: planPowerFailure,
     run,
   },
   {

@@ -14,9 +14,10 @@ import type {
   TransactRequest,
   WriteRecord,
 } from './contract.ts';
-import { type Entry, Logs } from './logs.ts';
+import { type ArrivedEntry, type Entry, Logs } from './logs.ts';
 import { Machine, type MachineConfig } from './machine.ts';
-import { type Configuration, isFounder } from './manager.ts';
+import { type Configuration, isFounder, type ManagerRequest } from './manager.ts';
+import type { Memory } from './memory.ts';
 import { Recovery, type RecoveryVote, type VoteRequest } from './recovery.ts';
 import type { Region, RegionState } from './region.ts';
 
@@ -44,30 +45,28 @@ export class Server {
   readonly session: Session;
   private readonly env: Env;
   private readonly manager: ServiceClient;
+  private readonly memory: Memory;
   private readonly logs: Logs;
   private readonly coordinator: FarmCoordinator;
   private readonly config: MachineConfig;
   /** The records for empty replicas. They apply on top of the objects that the primary sends. */
-  private deferred: (readonly [entry: Entry, from: string])[] = [];
+  private deferred: ArrivedEntry[] = [];
   private recovery: Recovery;
-  /**
-   * The number of the configuration whose log records this machine processes. Records of earlier
-   * configurations are discarded.
-   */
-  private drained = 0;
   private isRemoved = false;
   private isPollScheduled = false;
 
   constructor(env: Env, config: MachineConfig, makeCoordinator: MakeFarmCoordinator) {
-    const { layout } = config;
+    const { layout, memory, rules } = config;
     this.env = env;
     this.config = config;
+    this.memory = memory;
     this.name = config.member;
     this.session = isFounder(this.name) ? {} : { member: this.name };
     this.manager = new ServiceClient(env, layout.managers, layout.leaseMs);
     const types = Object.keys({ ...this.regionHandlers, ...this.controlHandlers });
     const lease = new Lease(env, layout.leaseMs);
-    this.logs = new Logs(env, config, types, lease, () => this.schedulePoll());
+    const records = rules.isDurableWhenAcked() ? memory.records : [];
+    this.logs = new Logs(env, config, types, records, lease, () => this.schedulePoll());
     this.machine = new Machine(env, config, lease, this.logs);
     this.coordinator = makeCoordinator(this.machine);
     this.recovery = new Recovery(this.machine, this.coordinator);
@@ -106,8 +105,12 @@ export class Server {
     const { env, machine, manager, name } = this;
     if (this.isRemoved) return;
     if (machine.c > 0) return this.maintainLease();
+    const request: ManagerRequest = {
+      op: this.memory.isComplete ? 'resume' : 'join',
+      member: name,
+    };
     manager.ask({ op: 'look' }, () =>
-      manager.ask<Configuration>({ op: 'join', member: name }, ({ members, wasRemoved }) => {
+      manager.ask<Configuration>(request, ({ members, wasRemoved }) => {
         if (members.includes(name) || wasRemoved === true) this.renew();
       }),
     );
@@ -131,6 +134,7 @@ export class Server {
     const { env, machine, name: member } = this;
     const sentAt = env.monotonic();
     const isReady = [...machine.regions.values()].every(({ isEmpty }) => !isEmpty);
+    this.memory.isComplete = isReady;
     const request = { op: 'renew', member, epoch: machine.c, isReady };
     this.manager.ask<Configuration>(request, (next) => {
       if (this.isRemoved || next.epoch < machine.c) return;
@@ -165,7 +169,7 @@ export class Server {
    */
   private onNewConfigCommit(next: Configuration): void {
     this.machine.configuration = next;
-    for (; this.drained < next.epoch; this.drained++) this.processLogs();
+    for (; this.memory.drained < next.epoch; this.memory.drained++) this.processLogs();
     // An empty replica gets the effects of earlier records from its primary.
     this.deferred = [];
     this.env.show({ is: 'member' });
@@ -207,9 +211,9 @@ export class Server {
   /** Processes the records of the current configuration, and discards older ones (§5.3). */
   private processLogs(): void {
     if (this.isRemoved) return;
-    for (let next; (next = this.logs.take(this.drained)) !== undefined;) {
+    for (let next; (next = this.logs.take(this.memory.drained)) !== undefined;) {
       const [{ c, type, content }, from] = next;
-      if (c < this.drained) continue;
+      if (c < this.memory.drained) continue;
       if (type in this.regionHandlers) this.applyToRegion(...next);
       // Skip lock replies and recovery messages once this machine knows a newer configuration.
       if (c === this.machine.c) this.controlHandlers[type]?.(content, from);

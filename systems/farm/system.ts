@@ -54,6 +54,10 @@ export const farm: Pack = defineSystem({
       .boolean()
       .default(true)
       .describe('let a machine join again after a restart or a removal, and copy its regions'),
+    memory: z
+      .enum(['volatile', 'non-volatile'])
+      .default('volatile')
+      .describe('non-volatile: a machine keeps its regions and logs across a crash'),
   },
   sizes: ['machines', 'regions', 'backups'],
   layers: farmLayers,
@@ -75,6 +79,8 @@ export const farm: Pack = defineSystem({
     const { machines, backups } = t.params;
     if (backups >= machines)
       t.refuse(`backups: ${backups} needs at least ${backups + 1} machines, got ${machines}`);
+    if (t.params.memory === 'non-volatile' && !t.params.rejoins)
+      t.refuse('memory: non-volatile needs rejoins=true, because a restarted machine must return');
     if (!t.params.rejoins) warnIfEdited(t, 'FaRM machines rejoin', 'handling of removed machines');
     return new FarmObserver(t.world, layoutOf(t.params));
   },
@@ -90,7 +96,7 @@ export const farm: Pack = defineSystem({
     machine: {
       nodes: ({ machines }) => fleet('s', machines),
       start: startMachine,
-      crashes: 'one-at-a-time',
+      crashes: ({ memory }) => (memory === 'volatile' ? 'one-at-a-time' : 'any'),
       crashPoints,
       isSynchronous: true,
     },

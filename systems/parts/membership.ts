@@ -200,6 +200,16 @@ export class Membership extends JsonMachine<State> {
     this.change({ members: [...members, member], newcomer });
   }
 
+  /** Gives a member a new name, in a new epoch. It keeps its position and its copy of the data. */
+  rename(earlier: string, member: string): void {
+    const { view, ready, renewals } = this.state;
+    const renamed = (other: string): string => (other === earlier ? member : other);
+    const { [earlier]: _, ...others } = renewals;
+    this.state = { ...this.state, ready: ready.map(renamed), renewals: others };
+    this.change({ members: view.members.map(renamed), newcomer: view.newcomer });
+    this.hear(member);
+  }
+
   /** The members that have a full copy of their data. */
   get ready(): readonly string[] {
     return this.state.ready;
