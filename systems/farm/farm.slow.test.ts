@@ -8,6 +8,7 @@ import { ORDER_CHECK, RETURN_CHECK } from './commit-order.ts';
 import { Coordinator } from './coordinator.ts';
 import { commit } from './figure.ts';
 import type { FarmLayers } from './reference.ts';
+import { type FarmRules, farmRules } from './rules.ts';
 import { farm } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as noValidation from './testing/no-validation.ts';
@@ -165,6 +166,19 @@ test('a machine that was removed while it was down does not use its stale memory
 
   const { result } = await runScenario(scenario, { ...makePlan(scenario, '1'), faults });
   expect(result.verdict).toBe('pass');
+});
+
+test('recovery must commit a transaction that one of its regions has truncated', async () => {
+  const scenario = scenarios.find(({ name }) => name === 'farm/half-known')!;
+  const decide: FarmRules['decide'] = (votes, regions) =>
+    farmRules.decide(
+      votes.map((vote) => (vote === 'truncated' ? 'unknown' : vote)),
+      regions,
+    );
+
+  const wrong = await runScenario(scenario, 1, { layers: { rules: { ...farmRules, decide } } });
+  expect(wrong.result.verdict).toBe('violation');
+  expect((await runScenario(scenario, wrong.plan, { layers: {} })).result.verdict).toBe('pass');
 });
 
 test('non-volatile memory is rejected if machines cannot rejoin', async () => {

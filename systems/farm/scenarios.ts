@@ -15,7 +15,7 @@ import {
   transfer,
 } from '../../framework/harness/index.ts';
 import { oneRunIn } from '../../framework/harness/judge/probes.ts';
-import type { FaultAction, Random } from '../../sim/index.ts';
+import type { FaultAction } from '../../sim/index.ts';
 import { type ClusterParams, connectToSurvivor, layoutOf, outagesOf } from './cluster.ts';
 import {
   expectAllReturned,
@@ -28,6 +28,7 @@ import {
   coordinatorCrashPoints,
   type FarmEvent,
   type LockReply,
+  primary,
   type WriteRecord,
 } from './contract.ts';
 import { initialReplicasOf, type Layout } from './manager.ts';
@@ -69,14 +70,13 @@ const slowCpus: readonly FaultAction[] = fleet('late', 4).map((id) => ({
 }));
 
 /**
- * Chooses the machines to crash: up to `count()` random replicas of each region, but never the last
- * replica of any region.
+ * Returns the machines to crash: those that `choose` takes from the replicas of each region, but
+ * never the last replica of any region.
  */
-function drawVictims(
+function victimsOf(
   layout: Layout,
   regions: readonly string[],
-  random: Random,
-  count: () => number,
+  choose: (replicas: readonly string[]) => readonly string[],
 ): string[] {
   const victims = new Set<string>();
   const isLastReplica = (machine: string): boolean =>
@@ -85,7 +85,7 @@ function drawVictims(
       return left.length === 1 && left[0] === machine;
     });
   for (const region of regions) {
-    const candidates = random.shuffle(initialReplicasOf(layout, region)).slice(0, count());
+    const candidates = choose(initialReplicasOf(layout, region));
     for (const machine of candidates) if (!isLastReplica(machine)) victims.add(machine);
   }
   return [...victims];
@@ -112,7 +112,9 @@ function planFailures(stream: DrawStream, params: Params): Plan {
     delays.push({ id: 'states', kind: 'delay', ...times, types: ['REPLICATE-TX-STATE'] });
   }
   const layout = layoutOf(params);
-  const victims = drawVictims(layout, random.shuffle(layout.regions), random, () => params.backups);
+  const victims = victimsOf(layout, random.shuffle(layout.regions), (replicas) =>
+    random.shuffle(replicas).slice(0, params.backups),
+  );
   let nextMs = random.between(50, 400);
   const crashes = victims.map((node): FaultAction => {
     const crash = { id: `crash ${node}`, atMs: nextMs, node };
@@ -147,11 +149,30 @@ function planHalfKnown(stream: DrawStream, params: Params): Plan {
     });
   });
   const atMs = random.between(40, 120);
-  const victims = drawVictims(layout, regions, random, () => random.between(1, params.backups));
+  const victims = victimsOf(layout, regions, (replicas) =>
+    random.shuffle(replicas).slice(0, random.between(1, params.backups)),
+  );
   const crashes = victims.map((node): FaultAction => {
     return { id: node, kind: 'crash', atMs: atMs + random.between(0, 10), node };
   });
   return { faults: [...delays, ...slowCpus, ...crashes] };
+}
+
+/**
+ * Plans a crash of the primaries while TRUNCATE is delayed on its way to the first region. Recovery
+ * then finds committed transactions that one region has truncated, and another has only backed up.
+ */
+function planHalfTruncated(params: Params): Plan {
+  const layout = layoutOf(params);
+  const to = initialReplicasOf(layout, 'r0');
+  const times = { atMs: 0, untilMs: 400, extraMs: [400, 400] } as const;
+  const node = victimsOf(layout, layout.regions, primary);
+  return {
+    faults: [
+      { id: 'TRUNCATE', kind: 'delay', ...times, to, types: ['TRUNCATE'] },
+      { id: 'primaries', kind: 'crash', atMs: 100, node },
+    ],
+  };
 }
 
 /**
@@ -160,7 +181,7 @@ function planHalfKnown(stream: DrawStream, params: Params): Plan {
  */
 function planCutOff(stream: DrawStream, params: Params, driftPpm = 0): Plan {
   const layout = layoutOf(params);
-  const primary = initialReplicasOf(layout, layout.regionOf('k0'))[0]!;
+  const cutOff = initialReplicasOf(layout, layout.regionOf('k0'))[0]!;
   const random = stream('cut');
   // The reading application pauses once for 700 ms. By the time it resumes, the other machines have
   // switched to a new configuration.
@@ -169,15 +190,15 @@ function planCutOff(stream: DrawStream, params: Params, driftPpm = 0): Plan {
     return { op: 'read', steps: [{ key: 'k0' }], thinkMs: i === pauseAt ? 700 : 5 };
   });
   const clients = drawBankClients(stream, { ...params, keys: 2 }).map((client, i) =>
-    layout.machines[i] === primary ? { ...client, intents: reads } : client,
+    layout.machines[i] === cutOff ? { ...client, intents: reads } : client,
   );
-  const inside = [primary, clients[layout.machines.indexOf(primary)]!.id];
+  const inside = [cutOff, clients[layout.machines.indexOf(cutOff)]!.id];
   const all = [...layout.managers, ...layout.machines, ...clients.map(({ id }) => id)];
   const groups = [inside, all.filter((id) => !inside.includes(id))];
   const faults: FaultAction[] = [
     { id: 'cut', kind: 'partition', atMs: 100, groups, untilMs: random.between(1500, 2500) },
   ];
-  if (driftPpm !== 0) faults.push({ id: 'slow', kind: 'clock', atMs: 0, node: primary, driftPpm });
+  if (driftPpm !== 0) faults.push({ id: 'slow', kind: 'clock', atMs: 0, node: cutOff, driftPpm });
   return { profile: 'steady', clients, faults };
 }
 
@@ -334,7 +355,8 @@ export const scenarios: readonly FarmScenario[] = [
     description: 'replicas crash while a commit has reached only some replicas of a region',
     defaults: { machines: 6, regions: 2, clients: 6, keys: 8, operations: 4, thinkMs: 0 },
     atLeast: { operations: 20, recoveries: 1, crashes: 2 },
-    plan: planHalfKnown,
+    plan: (stream, params, turn = 0) =>
+      turn % 4 === 0 ? planHalfTruncated(params) : planHalfKnown(stream, params),
     run,
   },
   {
