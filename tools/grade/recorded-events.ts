@@ -252,7 +252,7 @@ export const RECORDED_EVENTS: Readonly<Record<string, number>> = {
   'farm/crash-points': 28000,
   'farm/deposed-server': 7500,
   'farm/failures': 16000,
-  'farm/half-known': 4600,
+  'farm/half-known': 5000,
   'farm/lasting-faults': 13000,
   'farm/late-duplicates': 16000,
   'farm/near-timeouts': 8000,
