@@ -11,7 +11,7 @@ import { sweepSurvivalTexts } from '../framework/report/text/survival.ts';
 import { makeReplicatedKvClerk, type MakeReplicatedKvClerk } from '../kvsrv/index.ts';
 import { makeCoordinator } from '../mapreduce/index.ts';
 import { makeRaft, raftOf, raftPorts, type MakeRaft } from '../raft/index.ts';
-import { registry, runExperiment } from './testing/run-experiment.ts';
+import { detailsOf, registry, runExperiment } from './testing/run-experiment.ts';
 
 /** A Raft in which only `s0` starts elections. */
 const fixedLeader: MakeRaft = raftOf({
@@ -155,13 +155,14 @@ test('a pass credits a job only with the faults that it has worked through', asy
       params: { files: 10, reduces: 1, intermediate: 'shared' },
     });
   const endMs = Math.floor((await run('w1@100ms')).result.measured!.untilMs);
-  const text = passText(await run(['w1@100ms', `w2@${endMs - 5}ms`, 'w3@2900ms']));
+  const late = await run(['w1@100ms', `w2@${endMs - 5}ms`, 'w3@2900ms']);
+  const text = passText(late);
 
   expect(text).toMatch(/ran +5 workers; the job took/);
   expect(text).toMatch(
     /crash w1 from 0.1 s on, crash w2 from [\d.]+ s on;\s+not counting 1 fault after/,
   );
-  expect(text).toContain('progress the job still advanced while w1 was down\n  service');
+  expect(detailsOf(late)).toContain('the job still advanced while w1 was down\n\n');
 });
 
 test('a pass does not take the last task of an unfinished job for its end', async () => {
@@ -193,13 +194,13 @@ test('a brief wait at the end of a long period does not make that period short',
   const faults = { crash: 'server@60s..61s', loss: '10%' };
   const run = await runExperiment('kv', { ...faults, time: '62s', rate: 0.2, clients: 20 }, 41);
 
-  expect(passText(run, 200)).toMatch(/c4 waited while 10% .* lost, but too briefly to check/);
+  expect(detailsOf(run)).toMatch(/c4 waited while 10% .* lost, but too briefly to check/);
 });
 
 test('a pass that has served nothing during its faults says so once', async () => {
   const text = passText(await runExperiment('kv', { loss: '100%', time: '1s' }));
 
-  expect(text).toMatch(/nothing was served in the first 1s[^]*answered only after the faults/);
+  expect(text).toMatch(/nothing was served in the first 1s[^]*wait of a client was 1.* s/);
   expect(text).not.toMatch(/recovered|completed/);
 });
 
@@ -210,10 +211,10 @@ test('a pass that counts work after a fault says when the fault ended', async ()
   expect(text).toContain('rounds/s offered');
 });
 
-test('a pass that claims a recovery includes it in the time of the run', async () => {
+test('a pass whose longest wait outlasts the faults includes it in the time of the run', async () => {
   const text = passText(await runExperiment('kv', { crash: 'server@500ms', time: '1s' }), 100);
 
-  expect(text).toMatch(/recovered[^]*clients for 1\.\d+ s;/);
+  expect(text).toMatch(/longest wait[^]*clients for 1\.\d+ s;/);
 });
 
 test('a job calls its servers workers', async () => {

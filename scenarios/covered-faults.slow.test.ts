@@ -12,7 +12,7 @@ import type { Split } from '../mapreduce/index.ts';
 import { makeRaft, raftOf, raftPorts } from '../raft/index.ts';
 import { isDiskFailure } from '../sim/disk/disk-error.ts';
 import type { FaultAction, Peer } from '../sim/index.ts';
-import { registry, runExperiment } from './testing/run-experiment.ts';
+import { detailsOf, registry, runExperiment } from './testing/run-experiment.ts';
 
 const STALL = 'the service keeps working while tolerated faults last';
 const SMALL = { clients: 2, rate: 4, time: '3s' };
@@ -62,7 +62,7 @@ test('a slow disk is not called a network', async () => {
     faults: [{ id: 'slow', kind: 'disk-slow', atMs: 0, node: 's0', extraMs: [200, 200] }],
   });
 
-  expect(passText(run, 300)).toMatch(/a disk was slow, because .* progress under such delays/);
+  expect(detailsOf(run)).toMatch(/a disk was slow, because .* progress under such delays/);
 });
 
 test('a node whose drifts add up to more than 10% is not covered', async () => {
@@ -83,7 +83,7 @@ describe.for<[string, FaultAction]>([
     const run = await runExperiment('mapreduce', options);
 
     expect(run.result.verdict).toBe('pass');
-    expect(passText(run, 300)).toContain('because a call need not have a timeout');
+    expect(detailsOf(run)).toContain('because a call need not have a timeout');
   });
 
   test('fails as fast as a call to a worker that is cut off', async () => {
@@ -168,7 +168,7 @@ test('a job that keeps losing its work is not judged, and gets its end', async (
   });
 
   expect(run.result.verdict).toBe('pass');
-  expect(passText(run, 300)).toMatch(/not checked .* because the job kept losing its work/);
+  expect(detailsOf(run)).toMatch(/not checked .* because the job kept losing its work/);
 });
 
 test('a worker that survives its disk errors may keep taking the tasks', async () => {
@@ -190,7 +190,7 @@ test('a worker that survives its disk errors may keep taking the tasks', async (
     layers: { makeWorker: survivingWorker },
   });
 
-  expect(passText(run, 300)).toMatch(/not checked .* because the job kept losing its work/);
+  expect(detailsOf(run)).toMatch(/not checked .* because the job kept losing its work/);
 });
 
 describe('a deaf leader', () => {
@@ -220,7 +220,7 @@ describe('a deaf leader', () => {
     const sweep = sweepSurvivalTexts(summarise('raft', [run.result, run.result], [], false));
     const promise = 'because the service does not promise progress under a one-way cut';
 
-    expect(passText(run, 300)).toMatch(RegExp(`not checked for 2.5 s in total, .* ${promise}`));
+    expect(detailsOf(run)).toMatch(RegExp(`not checked for 2.5 s in total, .* ${promise}`));
     expect(sweep.join()).toMatch(RegExp(`for a total of 5 s in 2 seeds .* ${promise}`));
   });
 

@@ -7,7 +7,7 @@ import { runPlan } from '../framework/harness/run/run-plan.ts';
 import { passText } from '../framework/report/text/pass.ts';
 import { makeRaft, raftOf, raftPorts } from '../raft/index.ts';
 import type { FaultAction } from '../sim/index.ts';
-import { registry, runExperiment } from './testing/run-experiment.ts';
+import { detailsOf, registry, runExperiment } from './testing/run-experiment.ts';
 
 const SMALL = { servers: 3, clients: 2, rate: 10 };
 
@@ -69,7 +69,7 @@ describe('a pause that the user has asked for', () => {
     const run = await runExperiment('raft', { ...SMALL, time: '4s', ...fault });
 
     expect(run.result.measured!.outageMs).toBeLessThan(1500);
-    expect(passText(run)).toMatch(/the service still answered while s\d was paused/);
+    expect(detailsOf(run)).toMatch(/the service still answered while s\d was paused/);
   });
 
   test('holds up no tester whose call is already waiting for a busy server', async () => {
@@ -106,7 +106,7 @@ describe('a pause that the user has asked for', () => {
       params: { intermediate: 'local', files: 6 },
     });
 
-    expect(passText(run, 200)).toContain('while w0 was paused, because a call need not have');
+    expect(detailsOf(run)).toContain('while w0 was paused, because a call need not have');
   });
 
   test('demands progress of a built-in system', async () => {
@@ -195,7 +195,5 @@ test('a pause that holds up only the tester has an effect', async () => {
 test('a cut does not hide a random loss from the report', async () => {
   const run = await runExperiment('raft', { ...SMALL, cut: 's0:s1', loss: '40%', time: '3s' });
 
-  expect(passText(run, 200)).toContain(
-    'all messages from s0 to s1 and 40% of the messages were lost',
-  );
+  expect(detailsOf(run)).toContain('all messages from s0 to s1 and 40% of the messages were lost');
 });

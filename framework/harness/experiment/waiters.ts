@@ -1,6 +1,7 @@
 /** Follows who is waiting for a service, and for how long. */
 import type { HistoryLine, HistoryWatcher } from '../define/history.ts';
 import type { World } from '../../../sim/index.ts';
+import { JOB } from '../judge/wait.ts';
 import { sum } from '../sum.ts';
 
 /** The time within which a reply that is already on its way arrives, in µs. */
@@ -114,8 +115,6 @@ export class WaitingClients implements Waiters, HistoryWatcher {
     return this.nodes.has(client) ? this.world.machine(client).life : undefined;
   }
 }
-
-const JOB = 'the job';
 
 interface Reading {
   readonly value: number | undefined;

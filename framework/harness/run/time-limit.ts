@@ -12,18 +12,32 @@ import { DEFAULT_LIMIT_MS } from '../define/scenario.ts';
 
 /** Runs the world until the scenario ends, stalls, or reaches its limit of time or events. */
 export async function runToLimit(tester: ScenarioTester, yieldEvery: number): Promise<void> {
-  const { world, maxEvents, endsAtStall, stallWatch } = tester;
+  const { world, endsAtStall, stallWatch } = tester;
   for (let limitMs = tester.maxSimMs; ; limitMs = timeLimitMs(tester)) {
     const untilMs = endsAtStall ? Math.min(limitMs, world.now() + STALL_POLL_MS) : limitMs;
-    await world.run({ untilMs, maxEvents, yieldEvery });
-    const isOver = world.kernel.stopped || world.failure !== undefined;
-    if (isOver || world.now() < untilMs) return;
+    if (!(await runUntil(tester, untilMs, yieldEvery))) return;
     const isExtensible = tester.isLimitSoft && timeLimitMs(tester) <= untilMs;
     if (isExtensible && hasProgressed(tester, DEFAULT_LIMIT_MS / 2))
       tester.maxSimMs += DEFAULT_LIMIT_MS;
     if (timeLimitMs(tester) <= untilMs) return;
     if (endsAtStall && stallWatch.poll()) return;
   }
+}
+
+/** Runs the world, and measures the waits when one is due. Returns false if the run has ended. */
+async function runUntil(
+  { world, maxEvents, faultPhase: { waits } }: ScenarioTester,
+  endMs: number,
+  yieldEvery: number,
+): Promise<boolean> {
+  let dueMs = waits?.poll() ?? Infinity;
+  do {
+    const untilMs = Math.min(endMs, dueMs);
+    await world.run({ untilMs, maxEvents, yieldEvery });
+    dueMs = waits?.poll() ?? Infinity;
+    if (world.kernel.stopped || world.failure !== undefined || world.now() < untilMs) return false;
+  } while (world.now() < endMs);
+  return true;
 }
 
 /** Returns the time at which a run is stopped, given the faults that it has had so far. */

@@ -12,9 +12,12 @@ const COUNTERS: ReadonlyMap<string, readonly [key: string, label: string]> = new
   ['under faults', ['operationsUnderFaults', 'operations during faults']],
 ]);
 
-/** Lists a run's usual quantities, its other percentiles, its totals and its counters. */
+/** The key of a run's longest wait. `longestWaitMs` is the one that ends at `--time`. */
+export const WAIT_KEY = 'overallWaitMs';
+
+/** Lists a run's usual quantities, its other percentiles, totals, counters and longest wait. */
 export function numbersOf(result: RunResult): Quantity[] {
-  const { measured, activity } = result;
+  const { measured, activity, longestWait } = result;
   const fixed = [
     ...(measured === undefined ? [] : [...quantitiesOf(measured), ...detailsOf(measured)]),
     quantity('totalOperations', 'operations', result.operations),
@@ -29,7 +32,8 @@ export function numbersOf(result: RunResult): Quantity[] {
     while (numbers.has(key)) key += 'Count';
     numbers.set(key, { key, label, unit: '', value, isAtLeast: false, isCounter: true });
   }
-  return [...numbers.values()];
+  if (longestWait === undefined) return [...numbers.values()];
+  return [...numbers.values(), quantity(WAIT_KEY, 'longest wait', longestWait.ms)];
 }
 
 function detailsOf(measured: Measurements): Quantity[] {

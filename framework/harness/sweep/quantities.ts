@@ -51,7 +51,12 @@ export function quantitiesOf(measured: Measurements): Quantity[] {
     quantity('callP50Ms', 'call p50', callMs),
     quantity('latencyP99Ms', 'latency p99', latencyMs, latency?.atLeast?.includes('p99')),
     quantity('outageMs', 'outage', outageMs, atLeast?.includes('outageMs')),
-    quantity('longestWaitMs', 'longest wait', longestWaitMs, atLeast?.includes('longestWaitMs')),
+    quantity(
+      'longestWaitMs',
+      'wait within --time',
+      longestWaitMs,
+      atLeast?.includes('longestWaitMs'),
+    ),
     messages,
     quantity('startUpMs', 'first answer', startUpMs),
     ...byOperation.map(([name, times]) =>

@@ -1,6 +1,7 @@
 /** Sums up what the passing runs of a sweep have survived. */
 import { periodOutcomes, type PeriodOutcome } from '../judge/availability.ts';
 import type { RunResult } from '../judge/result.ts';
+import { LONG_WAIT_MS, type Wait } from '../judge/wait.ts';
 
 /** A statement that holds for some seeds, in the words of the first one. */
 export interface Occurrence {
@@ -20,6 +21,10 @@ export interface Survival extends Pick<
   RunResult,
   'settings' | 'setup' | 'idleReasons' | 'checked' | 'brokenAssumptions'
 > {
+  /** The longest wait in any of these runs. */
+  readonly longestWait?: (Wait & { readonly seed: string }) | undefined;
+  /** The number of runs that served something, but had a wait of more than 3 s. */
+  readonly longWaits?: number | undefined;
   /** For each outcome, the seeds that had such a period, and the condition of the cluster. */
   readonly periods: Partial<Record<PeriodOutcome, Occurrence>>;
   /** The limit for progress during faults, in ms. Undefined if that progress was not checked. */
@@ -57,6 +62,7 @@ export function addSurvival(before: Survival | undefined, result: RunResult): Su
   const hasFewer = (checked?.count ?? Infinity) < (before?.checked?.count ?? Infinity);
   const hasStalled = availability?.stalledMs !== undefined && result.isUnserved !== true;
   return {
+    ...addWait(before, result),
     settings,
     setup: result.setup,
     idleReasons: before?.idleReasons ?? result.idleReasons,
@@ -67,5 +73,16 @@ export function addSurvival(before: Survival | undefined, result: RunResult): Su
     unrecovered: add(before?.unrecovered, unrecovered),
     healedProfile: add(before?.healedProfile, healedProfile),
     brokenAssumptions: [...new Set([...(before?.brokenAssumptions ?? []), ...brokenAssumptions])],
+  };
+}
+
+function addWait(
+  { longestWait, longWaits }: Partial<Survival> = {},
+  { longestWait: wait, seed, isUnserved }: RunResult,
+): Pick<Survival, 'longestWait' | 'longWaits'> {
+  if (wait === undefined) return { longestWait, longWaits };
+  return {
+    longestWait: wait.ms > (longestWait?.ms ?? -1) ? { ...wait, seed } : longestWait,
+    longWaits: wait.ms > LONG_WAIT_MS && isUnserved !== true ? (longWaits ?? 0) + 1 : longWaits,
   };
 }

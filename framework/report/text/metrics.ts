@@ -89,7 +89,7 @@ function measuredTable({ unit, callTime, callTimeByOperation, latency }: Measure
 function clientTable(byClient: NonNullable<Overview['byClient']>): Table {
   const clients = Object.entries(byClient).toSorted(([a], [b]) => byName(a, b));
   return {
-    headings: ['client, ms', 'calls', 'failed', 'per s', 'p50', 'p99', 'max wait'],
+    headings: ['client, ms', 'calls', 'failed', 'per s', 'p50', 'p99', 'wait within --time'],
     rows: clients.map(([id, { callTime, unsuccessful, throughput, longestWaitMs = 0 }]) => [
       id,
       ...[callTime.count, unsuccessful, rounded(throughput)].map(String),
