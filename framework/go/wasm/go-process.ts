@@ -14,6 +14,7 @@ import {
 import type { ProcessFiles } from './process-files.ts';
 import { FloodWatch } from './flood-watch.ts';
 import { registerServer, whyRejected } from './labrpc-rules.ts';
+import { afterRunning, runningMs } from './running-time.ts';
 import { SlowHandlers } from './slow-handlers.ts';
 import { utf8 } from './text.ts';
 import { ownLines, traceLines, WARNING } from './trace-lines.ts';
@@ -29,7 +30,7 @@ const FROM = { made: 1, call: 2, reply: 3, result: 4, save: 5, apply: 6 };
 /** The `n` of an answer that makes the calling goroutine panic. */
 const REJECTED = 2;
 
-/** A call that should return at once counts as deadlocked after this long, in virtual ms. */
+/** A call that should return at once is deadlocked after this many ms, not counting pauses. */
 const STUCK_MS = 10_000;
 
 /**
@@ -255,16 +256,16 @@ export class GoProcess implements LockWatcher {
       done(frame);
     });
     if (hasReply) return;
-    this.env.setTimer(SLOW_MS, () => {
-      if (hasReply || this.hasReportedBlock || this.hasExited) return;
+    const isBlocked = (): boolean => !hasReply && !this.hasExited;
+    afterRunning(this.env, this.enteredMs, SLOW_MS, isBlocked, () => {
+      if (this.hasReportedBlock) return;
       this.hasReportedBlock = true;
       this.env.log(() => {
         const blockedCall = this.blockedCall(name, SLOW_MS);
         return blockedCall.isAllowed ? [] : this.warn(blockedCall.line);
       });
     });
-    this.env.setTimer(STUCK_MS, () => {
-      if (hasReply || this.hasExited) return;
+    afterRunning(this.env, this.enteredMs, STUCK_MS, isBlocked, () => {
       const blockedCall = this.blockedCall(name, STUCK_MS);
       if (!blockedCall.isAllowed) throw blockedCall;
     });
@@ -280,7 +281,7 @@ export class GoProcess implements LockWatcher {
     });
     const content = isPlain ? utf8(JSON.stringify(args)) : args;
     this.enter(TO.request, id, isPlain ? 1 : 0, [method, content]);
-    if (this.pendingCalls.has(id)) this.slowHandlers.add(id, method, this.env.monotonic());
+    if (this.pendingCalls.has(id)) this.slowHandlers.add(id, method, runningMs(this.env));
   }
 
   /** Says where the goroutine that runs a function of the solution is blocked. */
@@ -316,7 +317,7 @@ export class GoProcess implements LockWatcher {
    * not call `env`, because crash points count those calls, and only a traced run gets here.
    */
   private readonly slowHandlerLine = (): string | string[] => {
-    const slow = this.slowHandlers.takeDue(this.enteredMs);
+    const slow = this.slowHandlers.takeDue(runningMs(this.env, this.enteredMs));
     if (slow === undefined) return [];
     return describeBlockedHandler(slow, this.dumpStacks(), this.program.module) ?? [];
   };

@@ -202,6 +202,23 @@ describe.skipIf(!hasGo)(
       );
     });
 
+    test('does not count a pause towards the time for which a call is blocked', async () => {
+      const impl = withHabit('keeps its lock');
+      const { simMs } = await run(impl, basic);
+      const atMs = Math.floor(simMs) - 9000;
+      const pause = {
+        id: 'pause',
+        kind: 'pause',
+        node: 's0',
+        atMs,
+        untilMs: atMs + 12_000,
+      } as const;
+      const paused = await run(impl, basic, { faults: [pause] });
+
+      expect(paused.reason).toMatch('has not returned for 10 s');
+      expect(paused.simMs - simMs).toBeCloseTo(12_000, -1);
+    });
+
     test('traces a change at the line that calls an unlock helper, not in the helper', async () => {
       const source = readFileSync(path.join(fixedLeader, raft), 'utf8');
       const helper = 'func (s *Server) unlock() { s.lockName += "x"; s.mu.Unlock() }';

@@ -1,8 +1,9 @@
 import type { Env, Peer } from '../../../sim/index.ts';
+import { runningMs } from './running-time.ts';
 
 /**
  * A clerk counts as stuck once it has made this many calls in a row to the same server, over at
- * least `MAX_MS` ms, without getting a reply.
+ * least `MAX_MS` ms, without getting a reply. The time for which the clerk is paused does not count.
  */
 const MAX_CALLS = 100;
 const MAX_MS = 30_000;
@@ -16,8 +17,8 @@ export function watchRetries(env: Pick<Env, 'id' | 'monotonic'>, servers: readon
   let streak: { readonly id: string; readonly sinceMs: number; calls: number } | undefined;
   const record = (id: string, method: string, isAnswered: boolean): void => {
     if (isAnswered || servers.length === 1) return void (streak = undefined);
-    if (streak?.id !== id) streak = { id, sinceMs: env.monotonic(), calls: 0 };
-    const elapsedMs = env.monotonic() - streak.sinceMs;
+    if (streak?.id !== id) streak = { id, sinceMs: runningMs(env), calls: 0 };
+    const elapsedMs = runningMs(env) - streak.sinceMs;
     if (++streak.calls < MAX_CALLS || elapsedMs < MAX_MS) return;
     const error = new Error(
       `${env.id} has called ${method} on ${id} ${streak.calls} times in ` +

@@ -9,7 +9,8 @@ export const SLOW_HANDLER_MS = 10_000;
 
 /**
  * Tracks the RPC handlers of one process that are blocked. This is normal during a partition, so
- * it is only noted in the trace, where it explains a run that does not finish.
+ * it is only noted in the trace, where it explains a run that does not finish. Its times leave out
+ * the pauses of the process.
  */
 export class SlowHandlers {
   private readonly waiting = new Map<number, { method: string; sinceMs: number }>();
