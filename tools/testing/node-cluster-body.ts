@@ -97,6 +97,10 @@ export class ClusterBody<T> implements Driver {
     if (!isDriversTurn) throw this.reject(FOREIGN_WAIT);
   }
 
+  interrupt(name: string): never {
+    throw new Error(`withCluster: the run has failed during ${name}, so the body cannot continue`);
+  }
+
   promise<R>(call: Call, result: Promise<R>): Promise<R> {
     const Watched = isTimer(call) ? WatchedSleep : WatchedPromise;
     const promise = new Watched<R>((resolve) => resolve(result));

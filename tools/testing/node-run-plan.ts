@@ -80,27 +80,8 @@ export async function runInTest(
   const values = assertion && {
     note: [comparisonText(assertion), note].filter(Boolean).join('\n'),
   };
-  const outer = outerStateNote(scenario, run.plan);
   const wallMs = Math.round(realTimeMs() - startedAt);
-  return { ...run, result: { ...run.result, ...mapped, ...values, ...outer, wallMs } };
-}
-
-/** Matches a change of a variable, or of something in it. */
-const CHANGE = /(?<![.\w$])([\w$]+)[.\w$]*(?:\.(?:set|add|push)\(|\[[^\]]*\] *(?:\?\?)?=(?!=))/g;
-
-/** Returns a hint if a violated invariant appears to fill a collection that it has not declared. */
-function outerStateNote({ labInvariants }: Scenario, plan: Plan): { note: string } | undefined {
-  const source = String(labInvariants?.find(({ name }) => name === plan.invariant)?.check);
-  const words = source.split(/([\w$]+)/);
-  // A variable's first mention is its declaration, if it has one, and no member follows that.
-  const isOuter = (name: string): boolean => /^[.[]/.test(words[words.indexOf(name) + 1]!);
-  const outer = [...source.matchAll(CHANGE)].map(([, name]) => name!).find(isOuter);
-  if (outer === undefined) return undefined;
-  return {
-    note:
-      `Your invariant changes "${outer}", which is declared outside it. If earlier runs have ` +
-      'filled it, the code may be right. Keep such state in the "memory" that it is given.',
-  };
+  return { ...run, result: { ...run.result, ...mapped, ...values, wallMs } };
 }
 
 /** The calls for which the snapshot of the builtins has been taken. */

@@ -1,23 +1,40 @@
 /** Fails a test in none of whose runs a situation of `sometimes` has occurred. */
+import {
+  addSituations,
+  missedSituations,
+  type Situations,
+} from '../../framework/harness/judge/situations.ts';
 import type { RunResult } from '../../framework/harness/judge/result.ts';
-import type { VitestTask } from './node-vitest.ts';
+import { vitestWorker, type VitestTask } from './node-vitest.ts';
+import { warnOnce } from './node-warning.ts';
 
-/** The number of runs with each situation, for each test, or for the process if there is no test. */
-const tests = new Map<VitestTask | undefined, Map<string, number>>();
+/** The situations of each running test, or of the whole process if Vitest does not run it. */
+const tests = new Map<VitestTask | undefined, { counts: Situations; hasPassed: boolean }>();
 
 /** Counts a run's situations, and demands that each has occurred by the end of the test. */
-export function demandSituations({ situations }: RunResult, task: VitestTask | undefined): void {
+export function demandSituations(
+  { situations, verdict }: RunResult,
+  task: VitestTask | undefined,
+): void {
   if (situations === undefined) return;
-  const counts = tests.get(task) ?? new Map<string, number>();
-  for (const name in situations) counts.set(name, (counts.get(name) ?? 0) + situations[name]!);
-  if (tests.has(task)) return;
-  tests.set(task, counts);
-  const check = (): void => {
-    tests.delete(task);
-    const missed = [...counts.keys()].find((name) => counts.get(name) === 0);
-    if (missed !== undefined && task?.result?.state !== 'fail')
-      throw new Error(`vacuous: your situation "${missed}" occurred in no run`);
-  };
-  if (task?.context === undefined) process.once('beforeExit', check);
-  else task.context.onTestFinished(async () => check(), Infinity);
+  if (task?.context === undefined && vitestWorker() !== undefined) {
+    for (const text of missedSituations(situations))
+      warnOnce(`${text} of one call. That can fail only a test, so make the call inside a test.`);
+    return;
+  }
+  const known = tests.get(task);
+  const counts = addSituations(known?.counts, situations)!;
+  tests.set(task, { counts, hasPassed: known?.hasPassed === true || verdict === 'pass' });
+  if (known !== undefined) return;
+  if (task === undefined) process.once('beforeExit', () => checkSituations(task));
+  else task.context!.onTestFinished(async () => checkSituations(task), Infinity);
+}
+
+function checkSituations(task: VitestTask | undefined): void {
+  const { counts, hasPassed } = tests.get(task)!;
+  tests.delete(task);
+  // A failed run ends early, and so does a test that has failed or was skipped.
+  const isCutShort = !hasPassed || ['fail', 'skip'].includes(task?.result?.state ?? '');
+  const missed = missedSituations(counts);
+  if (missed.length > 0 && !isCutShort) throw new Error(`vacuous: ${missed.join(', and ')}`);
 }

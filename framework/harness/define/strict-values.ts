@@ -29,25 +29,34 @@ function unknownField(name: string, valid: string): UsageError {
   return new UsageError(`there is no field "${name}"; use ${valid}`);
 }
 
+/** @param advice is added to the error for a field that the record lacks */
+function readField(target: object, key: string | symbol, advice: string = ''): unknown {
+  const value = (target as Record<string | symbol, unknown>)[key];
+  if (value !== undefined || typeof key !== 'string' || key in target || PROBED.test(key))
+    return value;
+  if (!Array.isArray(target))
+    throw unknownField(key, `one of: ${Object.getOwnPropertyNames(target).join(', ')}${advice}`);
+  // A position outside the array is undefined, as in any array.
+  if (!Number.isNaN(Number(key))) return undefined;
+  const error = unknownField(key, 'a position, length or a method of this array');
+  // Node's own comparisons read the `size` of an array.
+  if (error.stack?.includes('node:internal/util/comparisons')) return undefined;
+  throw error;
+}
+
 /**
  * Guards a record or an array. Unlike a guarded prototype, a proxy leaves the value equal to a
  * plain one for Node's `deepStrictEqual`, which compares prototypes.
  */
-const STRICT: ProxyHandler<Record<string | symbol, unknown>> = {
-  get(target, key): unknown {
-    const value = target[key];
-    if (value !== undefined || typeof key !== 'string' || key in target || PROBED.test(key))
-      return value;
-    if (!Array.isArray(target))
-      throw unknownField(key, `one of: ${Object.getOwnPropertyNames(target).join(', ')}`);
-    // A position outside the array is undefined, as in any array.
-    if (!Number.isNaN(Number(key))) return undefined;
-    const error = unknownField(key, 'a position, length or a method of this array');
-    // Node's own comparisons read the `size` of an array.
-    if (error.stack?.includes('node:internal/util/comparisons')) return undefined;
-    throw error;
-  },
-};
+type Guard = ProxyHandler<object>;
+
+const STRICT: Guard = { get: (target, key) => readField(target, key) };
+
+const VIEW_ADVICE =
+  ". To read a field of view() as node.view.NAME, give the invariant the option { view: ['NAME'] }";
+
+/** Guards the state of a node that has a `view()`, and the copy of that view. */
+export const WITH_VIEW: Guard = { get: (target, key) => readField(target, key, VIEW_ADVICE) };
 
 const MAP_GUARD = guardedPrototype(Map.prototype, (name) => {
   if (!PROBED.test(name)) throw unknownField(name, 'get(key), size or another member of this Map');
@@ -70,26 +79,6 @@ export function strictMap<K, V>(map: Map<K, V>): ReadonlyMap<K, V> {
   return Object.freeze(Object.setPrototypeOf(map, STRICT_MAP) as Map<K, V>);
 }
 
-/** Returns a strict, deep copy of any data, which is `old` if that is equal to it. */
-export function strictCopy(live: unknown, old: unknown): unknown {
-  if (typeof live !== 'object' || live === null) return live;
-  const [now, was] = [pairsOf(live), typeof old === 'object' && old ? pairsOf(old) : undefined];
-  const pairs = now.map(([key, one], i) => [key, strictCopy(one, was?.[i]?.[1])] as const);
-  const isKept = ([key, one]: Pair, i: number): boolean =>
-    key === was![i]![0] && Object.is(one, was![i]![1]);
-  if (was?.length === pairs.length && pairs.every(isKept)) return old;
-  if (live instanceof Map) return strictMap(new Map(pairs));
-  if (live instanceof Set) return new Set(pairs.map(([, one]) => one));
-  return strictValue(Array.isArray(live) ? pairs.map(([, one]) => one) : Object.fromEntries(pairs));
-}
-
-type Pair = readonly [string, unknown];
-
-function pairsOf(value: object): Pair[] {
-  if (value instanceof Map) return [...(value as Map<string, unknown>)];
-  return Object.entries(value instanceof Set ? [...value] : value);
-}
-
 /** The key under which a record holds its lazy fields. */
 const LAZY = Symbol('lazy fields');
 
@@ -109,15 +98,15 @@ function getterOf(name: string): PropertyDescriptor {
   return getters.get(name)!;
 }
 
-/** Like {@link strictValue}, but leaves the record as it is, and reports the names that are read. */
+/** Returns a view of a record that rejects unknown fields, and reports each name that is read. */
 export function watchedRecord<T extends object>(record: T, onRead: (name: unknown) => void): T {
-  const get: typeof STRICT.get = (target, key) => (onRead(key), STRICT.get!(target, key, target));
-  return new Proxy<T>(record, { get } as ProxyHandler<T>);
+  const get: Guard['get'] = (target, key) => (onRead(key), readField(target, key));
+  return new Proxy<T>(record, { get });
 }
 
 /** Freezes an object or an array, and returns a view of it that rejects unknown fields. */
-export function strictValue<T extends object>(value: T): Readonly<T> {
-  return new Proxy<Readonly<T>>(Object.freeze(value), STRICT);
+export function strictValue<T extends object>(value: T, guard: Guard = STRICT): Readonly<T> {
+  return new Proxy<Readonly<T>>(Object.freeze(value), guard);
 }
 
 /**
@@ -127,6 +116,7 @@ export function strictValue<T extends object>(value: T): Readonly<T> {
 export function strictRecordWith<T extends object>(
   record: T,
   fields: Readonly<Record<string, unknown>>,
+  guard: Guard = STRICT,
 ): Readonly<T> {
   let isLazy = false;
   for (const name in fields) {
@@ -136,5 +126,6 @@ export function strictRecordWith<T extends object>(
       isLazy = true;
     } else (record as Record<string, unknown>)[name] = value;
   }
-  return strictValue(isLazy ? Object.defineProperty(record, LAZY, { value: fields }) : record);
+  if (isLazy) Object.defineProperty(record, LAZY, { value: fields });
+  return strictValue(record, guard);
 }

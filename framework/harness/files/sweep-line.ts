@@ -83,6 +83,7 @@ const otherRuns = z.object({
       scenario: z.string().optional(),
       repro: z.string().optional(),
       skipped: z.string().optional(),
+      situations: z.record(z.string(), z.number()).optional(),
       failure: otherFields
         .extend({ scenario: z.string(), repro: z.string() })
         .loose()
@@ -155,10 +156,11 @@ function problemOf(value: Partial<ResultLine> | null): string | undefined {
     const given = value?.[field];
     if (typeof given !== type || given === null) return `${field}: expected a ${type}`;
   }
-  const { latency, activity, probes, awaited, idleFaults } = value as ResultLine;
+  const { latency, activity, probes, situations = {}, awaited, idleFaults } = value as ResultLine;
   return (
     noNumberIn('activity', activity) ??
     noNumberIn('probes', probes) ??
+    noNumberIn('situations', situations) ??
     latencyProblem(latency) ??
     namesProblem('awaited', awaited, 'probes') ??
     namesProblem('idleFaults', idleFaults, 'faults')

@@ -1,3 +1,5 @@
+import { isChanged } from '../changed-variable.ts';
+
 /** A module-level variable that the code modifies, so that its state outlives a call. */
 export interface ModuleVariable {
   readonly name: string;
@@ -11,9 +13,6 @@ const NAMES = /(?:^|, )(?<name>[A-Za-z_$][\w$]*)(?= = |[;,]|$)/g;
 
 /** Matches parameters, arguments and literals, whose commas do not separate declarations. */
 const BRACKETS = /\(.*\)|\[.*\]|\{.*\}/g;
-
-/** Methods that modify an array, a map or a set. */
-const MUTATORS = 'set|add|delete|clear|push|pop|shift|unshift|splice|fill|sort|reverse|copyWithin';
 
 /** Matches the initializer of an empty collection. */
 const EMPTY = /^ = (?:\/\*.*?\*\/ )?(?:new (?:Map|Set)\(\)|\[\]|\{\}|Object\.create\(null\))[;,]/;
@@ -83,18 +82,4 @@ function statementsOf(bundle: string, head: RegExp): string[] {
     isInside[indent + 2] = head.test(line);
     return isInside[indent] === true ? [line.trim()] : [];
   });
-}
-
-function isChanged(name: string, bundle: string, declaration: string): boolean {
-  const own = name.replaceAll('$', '\\$');
-  const path = String.raw`(?:\.[\w$]+|\[[^\]\n]*\])`;
-  const assigned = String.raw`\s*(?:=(?![=>])|[-+*/%&|^]=|<<=|>>=|\*\*=|\?\?=|\|\|=|&&=|\+\+|--)`;
-  const changes = [
-    `${path}*${assigned}`,
-    String.raw`(?<=(?:\+\+|--)\s*${own})\b`,
-    String.raw`${path}*\.(?:${MUTATORS})\(`,
-  ];
-  // The search is many times faster if the pattern starts with the name.
-  const change = new RegExp(String.raw`${own}(?<![.\w$]${own})(?:${changes.join('|')})`);
-  return change.test(bundle.replace(declaration, ''));
 }
