@@ -53,3 +53,21 @@ test('the heap is flat over many events of timers, messages and calls', async ()
   // This is 2 bytes per event, or 0.1 bytes in a deep test.
   expect(measured[1]! - measured[0]!).toBeLessThan(800_000);
 });
+
+test('a pending flush takes as much memory with many unsynced writes as with few', async () => {
+  const FLUSHES = 4000;
+  const world = new World(1, { host: nodeHost(), plan: { disk: 'torn' } });
+  let bytesPerFlush = Infinity;
+  world.addNode('n', ({ disk }) => {
+    const before = heapBytes();
+    for (let i = 0; i < FLUSHES; i++) {
+      disk.append('log', 'x');
+      disk.flush('log', () => {});
+    }
+    bytesPerFlush = (heapBytes() - before) / FLUSHES;
+  });
+  await world.run();
+
+  // A list of the unsynced writes would take 16,000 bytes on average.
+  expect(bytesPerFlush).toBeLessThan(3000);
+});

@@ -51,6 +51,24 @@ test('a file depends on the operations on its name and on names that later renam
   expect(beyondItsName).toBeGreaterThan(20);
 });
 
+test('a later lookup with a version finds what is left of the lookup at that version', () => {
+  const step = fc.oneof(change, change, fc.constantFrom(...names));
+  fc.assert(
+    fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
+      const unsynced = new Unsynced();
+      const lookups: [file: string, version: number, ops: readonly Operation[]][] = [];
+      for (const [version, one] of steps.entries()) {
+        if (typeof one === 'string') for (const op of unsynced.of(one)) unsynced.delete(op);
+        else unsynced.add(operation(one.kind, one.file, one.to, version));
+        for (const name of names) lookups.push([name, version, unsynced.of(name)]);
+      }
+      const left = new Set(unsynced);
+      for (const [file, version, ops] of lookups)
+        expect(unsynced.of(file, version)).toEqual(ops.filter((op) => left.has(op)));
+    }),
+  );
+});
+
 test('the cost of a lookup does not depend on the unsynced operations of other files', () => {
   const looked = vi.spyOn(Operation.prototype, 'concerns');
   const counts = [10, 4000].map((others) => {

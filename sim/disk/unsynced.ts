@@ -41,17 +41,21 @@ export class Unsynced implements Iterable<Operation> {
   /**
    * Returns the operations that `file` depends on: those on its name and on any name that later
    * renames connected to it.
+   * @param version operations after this version are ignored
    */
-  of(file: string): readonly Operation[] {
-    const own = this.byName.get(file);
-    if (own === undefined) return NONE;
-    let isAlone = true;
-    for (const op of own) isAlone &&= op.to === op.file;
+  of(file: string, version: number = Infinity): readonly Operation[] {
+    const named = this.byName.get(file);
+    if (named === undefined) return NONE;
+    const own: Operation[] = [];
+    for (const op of named) {
+      if (op.version > version) break;
+      own.push(op);
+    }
     // Common case: no rename involves this file.
-    if (isAlone) return [...own];
+    if (own.every((op) => op.to === op.file)) return own;
     const names = new Set([file]);
     const chosen = this.around(file).filter((op) => {
-      const isConnected = op.concerns(names);
+      const isConnected = op.version <= version && op.concerns(names);
       if (isConnected) names.add(op.file).add(op.to);
       return isConnected;
     });
