@@ -191,8 +191,8 @@ export class Writer implements AuroraWriter {
         this.advance();
         if (this.unsent.length > 0) this.send(this.takeSendable([]));
       };
-      for (const node of nodes)
-        retryUntilReply(this.env, [node], 'store', request, onAck, { repeatMs: retryMs, isOver });
+      const options = { repeatMs: retryMs, isOver, slowsDown: true };
+      for (const node of nodes) retryUntilReply(this.env, [node], 'store', request, onAck, options);
       this.env.point('writer:after-send');
     }
   }

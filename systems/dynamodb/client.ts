@@ -5,6 +5,9 @@ import type { RouterTokens } from './admission.ts';
 import { STALLED_MS, type Table } from './contract.ts';
 import type { Found, Operation, ReadResult, Refusal, TransactionResult, Vote } from './messages.ts';
 
+/** The number of clients that may attempt transactions at once. More mostly refuse each other. */
+const MAX_CONTENDERS = 8;
+
 /** A transaction step that may also overwrite its item with the value `set`. */
 export interface TableStep extends Step {
   readonly set?: number | undefined;
@@ -25,6 +28,8 @@ export interface Admission {
   readonly tokens?: RouterTokens | undefined;
   /** Called when an attempt is sent to the table. */
   readonly onAdmitted?: () => void;
+  /** The number of clients that compete for the table's items. Default: 1. */
+  readonly clients?: number | undefined;
 }
 
 /**
@@ -59,15 +64,31 @@ export class TableClient {
   transact(name: string, steps: readonly TableStep[], done: Done, onRefused?: Refused): void {
     checkSteps(steps.map(({ set, ...step }) => (set === undefined ? step : { ...step, add: set })));
     let waitMs = this.table.repeatMs / 4;
-    const retry: Refused = (reason) => {
-      onRefused?.(reason);
-      this.env.setTimer(this.env.random.between(1, waitMs), start);
-      // Back off exponentially. Even an attempt that fails reserves items for a short time, which
-      // can make other clients' transactions fail.
-      waitMs = Math.min(2 * waitMs, STALLED_MS);
+    const start = (): void => {
+      const othersTurnMs = this.startTurn();
+      this.attempt(name, steps, done, (reason) => {
+        onRefused?.(reason);
+        this.env.setTimer(this.env.random.between(1, waitMs + othersTurnMs()), start);
+        // Back off exponentially. Even an attempt that fails reserves items for a short time, which
+        // can make other clients' transactions fail.
+        waitMs = Math.min(2 * waitMs, STALLED_MS);
+      });
     };
-    const start = (): void => this.attempt(name, steps, done, retry);
     start();
+  }
+
+  /**
+   * Times an attempt, and returns a function that computes the additional range of the random wait
+   * after it. With 24 clients, a refused client waits twice as long as its attempt took on average,
+   * so that only {@link MAX_CONTENDERS} attempts are in flight.
+   */
+  private startTurn(): () => number {
+    const { env } = this;
+    const otherTurns = (this.admission.clients ?? 1) / MAX_CONTENDERS - 1;
+    if (otherTurns <= 0) return () => 0;
+    const startMs = env.monotonic();
+    // An attempt that took longer has met an outage, and says nothing about the contention.
+    return () => Math.ceil(2 * otherTurns * Math.min(env.monotonic() - startMs, STALLED_MS / 2));
   }
 
   /** Makes one attempt to execute the steps, if admission control allows it. */

@@ -36,7 +36,7 @@ export interface Stamp {
 
 /** The part of a partition's state that it uses to detect late and duplicate requests. */
 export interface PartitionSummary {
-  /** The log sequence number: how many requests other than `get` the partition has executed. */
+  /** The log sequence number: a count that grows with each request that changes the state. */
   readonly lsn: number;
   /** The items that exist, each with the timestamp and the `lsn` of its last write. */
   readonly items: Readonly<Record<string, Stamp & { readonly value: number }>>;

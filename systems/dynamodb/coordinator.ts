@@ -55,7 +55,7 @@ export class Coordinator {
     this.table = table;
     this.report = report;
     this.rules = rules;
-    this.caller = new GroupCaller(env, table.repeatMs);
+    this.caller = new GroupCaller(env, table.repeatMs, { slowsDown: true });
     env.serve({
       'write items': (request: TransactionRequest) => this.write(request),
       'read items': ({ keys }: { readonly keys: readonly string[] }) => this.read(keys),

@@ -51,7 +51,14 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
 
   doOp(request: PartitionRequest): Vote | readonly Found[] | 'done' {
     if (request.op === 'get') return request.keys.map((key) => this.read(key));
-    this.update({ lsn: this.state.lsn + 1 });
+    const before = this.state;
+    const reply = this.execute(request);
+    // A refused prepare or a duplicate leaves the state as it is, and so costs no write to the disk.
+    if (this.state !== before) this.update({ lsn: before.lsn + 1 });
+    return reply;
+  }
+
+  private execute(request: Exclude<PartitionRequest, { op: 'get' }>): Vote | 'done' {
     if (request.op === 'prepare') return this.prepare(request);
     if (request.op === 'write') return this.write(request);
     this.finish(request.id, request.op === 'commit');
@@ -86,7 +93,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
       const refusal = this.validate(operation, ts);
       if (refusal !== undefined) return refusal;
     }
-    this.markPending(unmarked, request);
+    if (unmarked.length > 0) this.markPending(unmarked, request);
     return 'yes';
   }
 
@@ -122,7 +129,8 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
   }
 
   private apply({ op, key, value = 0 }: Operation, ts: number): void {
-    const { items, deleted, lsn } = this.state;
+    const { items, deleted } = this.state;
+    const lsn = this.state.lsn + 1;
     if (op === 'check') {
       this.raiseTimestamp(key, ts);
     } else if (op === 'delete') {

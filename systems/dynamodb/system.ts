@@ -102,6 +102,7 @@ export const dynamodb: Pack = defineSystem({
     const client = new TableClient(env, observer.table, FIRST_BALANCE, {
       tokens: params.capacity === 0 ? undefined : layers.makeRouterTokens(env, GAC),
       onAdmitted: () => report({ type: 'admitted' }),
+      clients: params.clients,
     });
     return observer.transactWith(env, client);
   },

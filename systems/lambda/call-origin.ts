@@ -10,6 +10,6 @@ export function callOrigin<Method extends keyof OriginService>(
   request: Parameters<OriginService[Method]>[0],
 ): Promise<ReturnType<OriginService[Method]>> {
   return new Promise((resolve) => {
-    retryUntilReply(env, [origin], method, request, resolve, { repeatMs: 60 });
+    retryUntilReply(env, [origin], method, request, resolve, { repeatMs: 60, slowsDown: true });
   });
 }

@@ -10,6 +10,49 @@ export interface RetryOptions {
   readonly acceptsLateReply?: boolean | undefined;
   /** Returns false while the request must not be sent, which delays it. Default: always true. */
   readonly maySend?: (() => boolean) | undefined;
+  /**
+   * True if the interval between repeats grows while a node replies later than `repeatMs`, so that
+   * the repeats do not keep its queue full. Lost messages do not change it. Default: false.
+   */
+  readonly slowsDown?: boolean | undefined;
+}
+
+/** This many needless repeats, without a reply in time between them, show a backlog. */
+const NEEDLESS_REPEATS = 8;
+
+/** The interval grows by at most this factor. */
+const MAX_FACTOR = 32;
+
+/**
+ * A caller's estimate of one node's backlog. A reply to a copy that was already repeated shows that
+ * the copy was not lost but queued, and that the repeats have only lengthened the queue. Lost
+ * messages and crashed nodes cause no such reply, so they do not slow the retries down.
+ */
+class Backlog {
+  /** The interval between repeats, as a multiple of `repeatMs`. */
+  factor = 1;
+  private needlessRepeats = 0;
+
+  /**
+   * Makes the interval twice as long as a late reply took, or shortens it after a reply in time.
+   * @param intervals the time that the reply took, in whole intervals of `repeatMs`
+   */
+  onReply(intervals: number): void {
+    this.needlessRepeats = intervals === 0 ? 0 : this.needlessRepeats + intervals;
+    if (intervals === 0) this.factor = Math.max(1, 0.9 * this.factor);
+    else if (this.factor > 1 || this.needlessRepeats >= NEEDLESS_REPEATS)
+      this.factor = Math.min(MAX_FACTOR, Math.max(this.factor, 2 * intervals));
+  }
+}
+
+/** Each incarnation's estimates, by node. All its requests share them. */
+const backlogs = new WeakMap<Env, Map<string, Backlog>>();
+
+function backlogOf(env: Env, node: string): Backlog {
+  if (!backlogs.has(env)) backlogs.set(env, new Map());
+  const byNode = backlogs.get(env)!;
+  if (!byNode.has(node)) byNode.set(node, new Backlog());
+  return byNode.get(node)!;
 }
 
 /**
@@ -25,15 +68,20 @@ export function retryUntilReply<Reply>(
   method: string,
   request: object,
   done: (reply: Reply, node: string) => void,
-  { repeatMs, isOver = () => false, acceptsLateReply = false, maySend }: RetryOptions,
+  { repeatMs, isOver = () => false, acceptsLateReply = false, maySend, slowsDown }: RetryOptions,
 ): void {
   let hasReply = false;
   let attempts = 0;
+  // Count time in intervals, because reading the clock would move the crash points of a plan.
+  let intervals = 0;
   const send = (attempt: number): void => {
     if (hasReply || isOver() || attempt < attempts) return;
     if (maySend?.() === false) return void env.setTimer(repeatMs / 4, () => send(attempt));
     attempts = attempt + 1;
     const node = nodes[attempt % nodes.length]!;
+    const backlog = slowsDown === true ? backlogOf(env, node) : undefined;
+    const sentAt = intervals;
+    const factor = backlog?.factor ?? 1;
     const onReply = (reply: unknown): void => {
       if (hasReply || (isOver() && !acceptsLateReply)) return;
       if (reply === undefined) {
@@ -42,10 +90,15 @@ export function retryUntilReply<Reply>(
       }
       hasReply = true;
       retry.cancel();
+      backlog?.onReply(intervals - sentAt);
       done(reply as Reply, node);
     };
-    const retry = env.setTimer(repeatMs, () => send(attempt + 1));
-    env.request(node, method, request, onReply, { timeoutMs: 10 * repeatMs, backsOff: true });
+    const waitMs = factor * repeatMs;
+    const retry = env.setTimer(waitMs, () => {
+      if (attempts === attempt + 1) intervals += factor;
+      send(attempt + 1);
+    });
+    env.request(node, method, request, onReply, { timeoutMs: 10 * waitMs, backsOff: true });
   };
   send(0);
 }
@@ -59,10 +112,12 @@ export class GroupCaller {
   private readonly repeatMs: number;
   /** The order in which each group's nodes are tried. */
   private readonly orders = new Map<readonly string[], readonly string[]>();
+  private readonly slowsDown: boolean | undefined;
 
-  constructor(env: Env, repeatMs: number) {
+  constructor(env: Env, repeatMs: number, { slowsDown }: Pick<RetryOptions, 'slowsDown'> = {}) {
     this.env = env;
     this.repeatMs = repeatMs;
+    this.slowsDown = slowsDown;
   }
 
   /**
@@ -76,12 +131,12 @@ export class GroupCaller {
     done: (reply: Reply) => void,
     isOver?: () => boolean,
   ): void {
-    const { env, repeatMs, orders } = this;
+    const { env, repeatMs, orders, slowsDown } = this;
     const nodes = orders.get(group) ?? group;
     const onReply = (reply: Reply, node: string): void => {
       orders.set(group, [node, ...nodes.filter((other) => other !== node)]);
       done(reply);
     };
-    retryUntilReply(env, nodes, method, request, onReply, { repeatMs, isOver });
+    retryUntilReply(env, nodes, method, request, onReply, { repeatMs, isOver, slowsDown });
   }
 }

@@ -96,6 +96,11 @@ export class Guest {
     return JSON.stringify(this.state);
   }
 
+  /** The packets that wait for the guest, oldest first. */
+  get queue(): readonly Packet[] {
+    return this.state.packets;
+  }
+
   /**
    * Returns a short fingerprint of the guest's state, for comparing the primary with the backup. It
    * covers the fields that show a divergence first, and is much cheaper than `copy`.

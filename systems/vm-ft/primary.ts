@@ -16,6 +16,8 @@ interface HeldOutput {
 /** The number of instructions that the primary's guest runs per time slice. */
 const STEPS_PER_SLICE = 4;
 const TIMER_INTERRUPT_MS = 6;
+/** The number of waiting packets from which the guest gets no further copies of them. */
+const LONG_QUEUE = 8;
 
 /** A host's primary role. It lasts across backup failures, with a new log for each new backup. */
 export class Primary implements Devices {
@@ -85,11 +87,13 @@ export class Primary implements Devices {
 
   /** Queues a packet for the guest, unless it repeats one that is still queued. */
   onPacket(packet: Packet): void {
-    const isCopy = (one: Interrupt): boolean =>
-      one.kind === 'packet' &&
-      one.packet.client === packet.client &&
-      one.packet.number === packet.number;
-    if (!this.interrupts.some(isCopy)) this.interrupts.push({ kind: 'packet', packet });
+    const isCopy = ({ client, number }: Packet): boolean =>
+      client === packet.client && number === packet.number;
+    const { queue } = this.context.guest;
+    // Each copy costs the guest a step, so the copies alone could keep a long queue full.
+    if (queue.length >= LONG_QUEUE && queue.some(isCopy)) return;
+    if (!this.interrupts.some((one) => one.kind === 'packet' && isCopy(one.packet)))
+      this.interrupts.push({ kind: 'packet', packet });
   }
 
   /** Handles the backup's acknowledgement of the entries up to `sn`. */
