@@ -1,5 +1,8 @@
 import type { Env } from '../../sim/index.ts';
 
+/** The timeout is long, because even a very late reply shows that the instance hears the node. */
+const PING_TIMEOUT_MS = 60_000;
+
 /** Lets a {@link Contact} reach this node. */
 export function answerPings(env: Env): void {
   env.serve({ ping: () => true });
@@ -46,7 +49,7 @@ export class Contact {
     if (waitedMs < 2 * leaseMs) return true;
     for (const id of groups.flat().filter((node) => !heard.has(node))) {
       const onReply = (reply: unknown): void => void (reply !== undefined && heard.add(id));
-      env.request(id, 'ping', {}, onReply, { timeoutMs: leaseMs });
+      env.request(id, 'ping', {}, onReply, { timeoutMs: PING_TIMEOUT_MS });
     }
     return waitedMs < 3 * leaseMs;
   }
