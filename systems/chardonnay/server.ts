@@ -12,6 +12,9 @@ import type { LockReply, LockRequest, PrepareRequest, SnapshotRequest } from './
 import { Range, type RangeRecord } from './range.ts';
 import type { ChardonnayRules } from './rules.ts';
 
+/** A leader that has read no epoch for this many periods may be deaf, and so may step down. */
+const EPOCH_TRUST_PERIODS = 5;
+
 export class RangeServer implements RangeReplica {
   private readonly env: Env;
   private readonly config: RangeServerConfig;
@@ -34,6 +37,8 @@ export class RangeServer implements RangeReplica {
   private readonly cachedKeys = new Set<string>();
   /** One callback per waiting snapshot read. Each checks again whether its read can proceed. */
   private waitingSnapshots: (() => void)[] = [];
+  /** The remaining periods of `repeatMs` for which the last epoch shows a valid lease. */
+  private validPeriods = 0;
 
   constructor(env: Env, config: RangeServerConfig, rules: ChardonnayRules) {
     this.env = env;
@@ -43,7 +48,9 @@ export class RangeServer implements RangeReplica {
     this.lease = new LeaderLease(env, { logged: () => this.loggedLease(), onResign: onChange });
     this.range = new Range(config, rules);
     this.range.onChange = onChange;
-    this.service = serveWithCheckQuorum(env, config.replicas, this.range);
+    this.service = serveWithCheckQuorum(env, config.replicas, this.range, {
+      keepsLead: () => this.validPeriods > 0,
+    });
     this.onChange();
     // A replica without the lease replies with undefined, which makes the client try the next
     // replica.
@@ -82,8 +89,10 @@ export class RangeServer implements RangeReplica {
     const { env, lease, rules, service } = this;
     const { repeatMs, leaseEpochs, epochs } = this.config;
     env.setTimer(repeatMs, () => this.maintainLease());
+    this.validPeriods--;
     if (!service.isLeader()) return;
     const onEpoch = (epoch: number): void => {
+      this.validPeriods = lease.needsRenewal(epoch) ? 0 : EPOCH_TRUST_PERIODS;
       const [holder, until] = [lease.name, epoch + leaseEpochs];
       if (!lease.needsRenewal(epoch + Math.floor(leaseEpochs / 2) + 1)) return;
       if (!rules.acceptsLease(this.loggedLease(), holder, epoch)) return;

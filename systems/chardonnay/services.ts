@@ -25,9 +25,9 @@ export function serveEpochs(
   epochMs: number,
   onEpoch: (epoch: number) => void = () => {},
 ): void {
-  const replica = serveWithCheckQuorum(env, nodes, new EpochCounter(1), (_, epoch) =>
-    onEpoch(Number(epoch)),
-  );
+  const replica = serveWithCheckQuorum(env, nodes, new EpochCounter(1), {
+    onApplied: (_, epoch) => onEpoch(Number(epoch)),
+  });
   const tick = (): void => {
     if (replica.isLeader()) replica.submit({ op: 'next' }, (epoch) => env.show({ epoch }));
     env.setTimer(epochMs, tick);

@@ -84,11 +84,12 @@ export function serveLedger(
     env.show({ transaction: id, state });
     report({ type: 'decided', id, state });
   };
-  const replica = serveWithCheckQuorum(env, nodes, ledger, (request, reply) => {
+  const onApplied = (request: unknown, reply: unknown): void => {
     const { op } = request as LedgerRequest;
     if (op === 'decide' && reply !== null) reportDecision(reply as Entry);
     if (op === 'open' && (reply as Entry[]).length > 0) env.probe(TAKEN_ON);
-  });
+  };
+  const replica = serveWithCheckQuorum(env, nodes, ledger, { onApplied });
   // After a restart, report all saved decisions again, because the node may have crashed between
   // saving a decision and reporting it.
   for (const entry of ledger.decided) reportDecision(entry);

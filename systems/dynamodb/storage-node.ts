@@ -38,7 +38,7 @@ export function servePartition(
     env.show({ transaction: id, state: type });
     report({ type, id });
   };
-  const replica = serveWithCheckQuorum(env, nodes, partition, (executed, reply) => {
+  const onApplied = (executed: unknown, reply: unknown): void => {
     const request = executed as PartitionRequest;
     if (reply === undefined) throw new TypeError(`doOp() returned nothing for "${request.op}"`);
     if (request.op === 'get') return;
@@ -47,7 +47,8 @@ export function servePartition(
     if (request.op === 'cancel') reportOutcome('CANCELLED', request.id);
     const summary = partition.summary?.();
     if (summary !== undefined) report({ type: 'summary', after: request.op, summary });
-  });
+  };
+  const replica = serveWithCheckQuorum(env, nodes, partition, { onApplied });
   const summary = partition.summary?.();
   if (summary !== undefined) report({ type: 'summary', after: 'start', summary });
   // After a restart, report the saved writes again, because the node may have crashed between

@@ -46,7 +46,10 @@ export class Replica implements SpannerReplica, ReplicaParts {
     const logged = (): LeaseInterval => this.tablet.state.lease;
     this.lease = new LeaderLease(env, { logged, onResign: () => this.onChange() });
     const nodes = config.groups[config.group]!;
-    this.service = serveWithCheckQuorum(env, nodes, this.tablet, undefined, config.raftRules);
+    this.service = serveWithCheckQuorum(env, nodes, this.tablet, {
+      rules: config.raftRules,
+      keepsLead: () => this.activeLeader() !== undefined,
+    });
     this.tablet.onChange = (isRestored) => this.onChange(isRestored);
     env.serve({
       snapshot: (request: SnapshotRequest) => this.onSnapshot(request),

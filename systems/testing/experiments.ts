@@ -7,6 +7,14 @@ export const systemNames: readonly string[] = packs
   .filter(({ file, contracts }) => file?.startsWith('systems/') === true && contracts !== undefined)
   .map(({ name }) => name);
 
+/** Counts an experiment's operations that were due but not completed at `atMs`. */
+export function backlogAt(atMs: number, { history }: Run): number {
+  return history.filter(
+    ({ dueUs = Infinity, completedUs = Infinity }) =>
+      dueUs <= 1000 * atMs && completedUs > 1000 * atMs,
+  ).length;
+}
+
 /** Counts the operations that completed between `fromMs` and the end of an experiment's time. */
 export function servedSince(fromMs: number, { history, plan }: Run): number {
   const untilMs = healingMs(plan.params)!;

@@ -63,7 +63,7 @@ export class Replica implements StateMachine {
     this.sessions = new SessionTracker(env, sessionMs);
     this.contact = new MajorityContact(env, config.servers.length, sessionMs / 3);
     this.connections = new Connections(env, sessionMs / 20, (link) => this.accept(link));
-    this.log = serveWithCheckQuorum(env, config.servers, this, undefined, raftRules);
+    this.log = serveWithCheckQuorum(env, config.servers, this, { rules: raftRules });
     this.tick();
   }
 
