@@ -136,6 +136,20 @@ describe('a server that has crashed', () => {
     expect(seen).toEqual([{ value: '', version: 0, err: 'ErrNoKey' }, 'not an entry']);
   });
 
+  test('saves nothing that it could not read after a restart', async () => {
+    const world = new World(1, { host: nodeHost() });
+    let recovered: unknown;
+    world.addNode('server', (env) => {
+      const put = (value: unknown): unknown =>
+        makeKvServer(env).handlers.put({ key: 'k', value: value as string, version: 0 });
+      expect(() => put(undefined)).toThrow('put: the value for "k" is missing');
+      put(5);
+      recovered = makeKvServer(env).handlers.get({ key: 'k' });
+    });
+    await world.run();
+    expect([world.failure, recovered]).toEqual([undefined, { value: 5, version: 1, err: 'OK' }]);
+  });
+
   test('fails on a damaged file instead of serving it', async () => {
     const world = new World(1, { host: nodeHost() });
     world.addNode('server', (env) => {

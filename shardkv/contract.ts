@@ -196,7 +196,7 @@ export interface GroupClerk {
 
 /**
  * Creates the clerk for a group. Its requests reject with `CommandTooLarge` if they do not fit in a
- * log entry.
+ * log entry, and with `RangeError` if the group replies `ErrInvalid`, as to an unknown shard.
  */
 export type MakeGroupClerk = (env: Env, servers: readonly Peer[]) => GroupClerk;
 

@@ -207,3 +207,9 @@ test('an oversized request is rejected with its size and the limit', async () =>
   expect(String(result)).toMatch(/CommandTooLarge.*70.*60/);
   expect(asked).toEqual([0, 1]);
 });
+
+test("a malformed request is rejected with the server's reason", async () => {
+  const { result, asked } = await runScript(inTurn({ err: 'ErrInvalid', reason: 'no key' }), put);
+
+  expect([String(result), asked]).toEqual(['RangeError: no key', [0]]);
+});

@@ -72,9 +72,9 @@ describe('a shard that moves', () => {
     const first = machine([]);
     run(first, piece(0), piece(1), piece(1), piece(0));
     expect(run(first, get)).toEqual([{ err: 'ErrWrongGroup' }]);
-    expect(() => run(machine([]), piece(1))).toThrow(
-      'piece 1 of a shard arrived out of order; expected piece 0',
-    );
+    expect(run(machine([]), piece(1))).toEqual([
+      { err: 'ErrInvalid', reason: expect.stringContaining('out of order; expected piece 0') },
+    ]);
     const second = machine([]);
     second.restore(first.snapshot());
 
@@ -193,6 +193,13 @@ test('a put with the wrong version writes nothing', () => {
     { err: 'ErrNoKey' },
     { err: 'ErrNoKey', value: '', version: 0 },
   ]);
+});
+
+test.for(['', '{', '5', '[1]'])('installing the unreadable state %j changes nothing', (state) => {
+  const group = machine([]);
+
+  expect(run(group, install(2, state))).toMatchObject([{ err: 'ErrInvalid' }]);
+  expect(group.snapshot()).toBe(machine([]).snapshot());
 });
 
 test('an unknown request or an out-of-range shard throws', () => {

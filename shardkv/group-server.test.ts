@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { MakeRsm, Rsm, StateMachine } from '../raft/index.ts';
 import type { Env } from '../sim/index.ts';
-import type { ShardGroupHost } from './contract.ts';
+import type { ShardGroup, ShardGroupHost } from './contract.ts';
 import { makeShardGroup } from './group-server.ts';
 
 /** Starts a server, and returns the machine that it replicates and the states that it publishes. */
-function start(): { readonly machine: StateMachine; readonly shown: object[] } {
+function start(): { machine: StateMachine; shown: object[]; server: ShardGroup } {
   const shown: object[] = [];
   let machine!: StateMachine;
   const makeRsm: MakeRsm = (_env, _host, given) => {
@@ -13,13 +13,13 @@ function start(): { readonly machine: StateMachine; readonly shown: object[] } {
     return { handlers: {} } as Rsm;
   };
   const env = { show: (state: object) => shown.push(state) } as unknown as Env;
-  makeShardGroup(env, {
+  const server = makeShardGroup(env, {
     makeRsm,
     gid: 1,
     shards: 3,
     owned: [0, 1, 2],
   } as unknown as ShardGroupHost);
-  return { machine, shown };
+  return { machine, shown, server };
 }
 
 test('a snapshot replaces the keys and the shards of a server, which publishes the change', () => {
@@ -35,4 +35,17 @@ test('a snapshot replaces the keys and the shards of a server, which publishes t
     { gid: 1, serves: '0 1 2', frozen: '', config: 1 },
     { gid: 1, serves: '1', frozen: '0 2', config: 2 },
   ]);
+});
+
+test.for([
+  ['freezeShard', { shard: 3, num: 2 }, 'a shard from 0 to 2, got 3'],
+  ['deleteShard', { shard: -1, num: 2 }, 'a shard from 0 to 2, got -1'],
+  ['installShard', { shard: 'length', op: 'get', key: '' }, 'a shard from 0 to 2, got "length"'],
+  ['get', {}, 'a string as the key, got undefined'],
+  ['put', { key: 5, value: '', version: 0 }, 'a string as the key, got 5'],
+] as const)('%s with %j is refused before it reaches the log', ([method, args, expected]) => {
+  // The state machine of this server has no log, so a submission would throw.
+  const reply = start().server.handlers[method](args as never);
+
+  expect(reply).toEqual({ err: 'ErrInvalid', reason: `${method}: expected ${expected}` });
 });

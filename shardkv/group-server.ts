@@ -1,8 +1,9 @@
 import { throughTheLog } from '../kvsrv/index.ts';
+import type { Invalid } from '../kvsrv/replicated/contract.ts';
 import { synchronous } from '../raft/factory.ts';
 import type { Rsm, StateMachine } from '../raft/index.ts';
 import type { Env } from '../sim/index.ts';
-import type { GroupView, MakeShardGroup, ShardGroupHost } from './contract.ts';
+import type { GroupView, InstallArgs, MakeShardGroup, ShardGroupHost } from './contract.ts';
 import { GroupMachine, type GroupRequest } from './group-machine.ts';
 import { groupRules, type GroupRules } from './group-rules.ts';
 
@@ -26,14 +27,16 @@ export function shardGroup(rules: GroupRules, ports: GroupPorts): MakeShardGroup
     const { makeRsm, gid, shards, owned, ...below } = host;
     const machine = new GroupMachine(rules, { shards, owned });
     const rsm = makeRsm(env, below, withPublishedShards(env, gid, machine));
-    const submit = (request: GroupRequest): unknown => ports.submit(rsm, request, machine);
+    const submit = (request: GroupRequest): unknown =>
+      refusalOf(request, shards) ?? ports.submit(rsm, request, machine);
     return {
       handlers: {
         ...rsm.handlers,
         get: ({ key }) => submit({ op: 'get', key }),
         put: ({ key, value, version }) => submit({ op: 'put', key, value, version }),
         freezeShard: ({ shard, num }) => submit({ op: 'freezeShard', shard, num }),
-        installShard: (args) => submit({ op: 'installShard', ...args }),
+        installShard: ({ op: _, ...args }: InstallArgs & { readonly op?: unknown }) =>
+          submit({ op: 'installShard', ...args }),
         deleteShard: ({ shard, num }) => submit({ op: 'deleteShard', shard, num }),
       },
       getState: () => rsm.getState(),
@@ -45,6 +48,19 @@ export function shardGroup(rules: GroupRules, ports: GroupPorts): MakeShardGroup
 
 /** Creates one server of the reference implementation of a shard group. */
 export const makeShardGroup: MakeShardGroup = shardGroup(groupRules, groupPorts);
+
+/** Refuses a request on which every replica would throw, again after each restart. */
+function refusalOf(request: GroupRequest, shards: number): Invalid | undefined {
+  const refuse = (expected: string, value: unknown): Invalid => ({
+    err: 'ErrInvalid',
+    reason: `${request.op}: expected ${expected}, got ${JSON.stringify(value)}`,
+  });
+  if (request.op === 'get' || request.op === 'put')
+    return typeof request.key === 'string' ? undefined : refuse('a string as the key', request.key);
+  const { shard } = request;
+  const exists = Number.isInteger(shard) && shard >= 0 && shard < shards;
+  return exists ? undefined : refuse(`a shard from 0 to ${shards - 1}`, shard);
+}
 
 /** Wraps the state machine so that it publishes its shards with `env.show` whenever they change. */
 function withPublishedShards(env: Env, gid: number, machine: GroupMachine): StateMachine {
