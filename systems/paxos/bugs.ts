@@ -60,7 +60,7 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
       'Acceptors may have accepted different values in different rounds. Once a value is chosen, ' +
       'all higher-numbered proposals have that value. The proposer must therefore adopt the ' +
       'value of the highest-numbered proposal that is reported to it.',
-    scenarios: ['paxos/values', 'paxos/handovers'],
+    scenarios: ['paxos/values', 'paxos/handovers', 'paxos/new-leaders'],
     layers: { rules: { choose: ([first], own) => (first === undefined ? own : first.value) } },
   },
   {
@@ -71,7 +71,7 @@ export const bugs: readonly Bug<PaxosLayers>[] = [
     lesson:
       'A promise applies only to the proposal number for which it was made. The acceptor may ' +
       'since have accepted another proposal, which the old promise does not mention.',
-    scenarios: ['paxos/values', 'paxos/rivals'],
+    scenarios: ['paxos/values', 'paxos/rivals', 'paxos/new-leaders'],
     layers: { rules: { countsPromise: () => true } },
   },
   {

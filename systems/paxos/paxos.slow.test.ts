@@ -1,4 +1,5 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { OUTAGE_CHECK } from '../../framework/harness/system/outages.ts';
 import { standardScenarios } from '../../framework/harness/system/standard-scenarios.ts';
 import { runExperiment } from '../../scenarios/testing/run-experiment.ts';
 import { runScenario } from '../../tools/testing/index.ts';
@@ -6,6 +7,7 @@ import { testSystem } from '../testing/system-tests.ts';
 import type { MakePaxosPeer } from './contract.ts';
 import { agreement } from './figure.ts';
 import { choiceInvariants, PaxosObserver, promiseInvariants } from './invariants.ts';
+import { MultiPaxos } from './multi-paxos.ts';
 import { Paxos, paxosRules } from './paxos.ts';
 import { paxos } from './system.ts';
 import { testFake } from '../testing/fakes.ts';
@@ -58,6 +60,19 @@ test('an event whose proposal number is not an array is rejected', async () => {
 
 describe('a stable leader', () => {
   const params = { stableLeader: true };
+
+  test('that keeps leading although it hears nobody fails paxos/new-leaders', async () => {
+    const prototype = MultiPaxos.prototype as unknown as { tick: MultiPaxos['tick'] };
+    const { tick } = prototype;
+    const spy = vi.spyOn(prototype, 'tick').mockImplementation(function (this: MultiPaxos, leader) {
+      for (const id of this['config'].servers) this['heardAt'].set(id, Infinity);
+      tick.call(this, leader);
+    });
+    onTestFinished(() => spy.mockRestore());
+    const scenario = paxos.scenarios.find(({ name }) => name === 'paxos/new-leaders')!;
+
+    expect((await runScenario(scenario, 3)).result.check).toBe(OUTAGE_CHECK);
+  });
   const standard = Object.keys(standardScenarios).map((kind) => `paxos/${kind}`);
   const scenarios = paxos.scenarios.filter(
     ({ name }) => standard.includes(name) || name === 'paxos/forgetting',

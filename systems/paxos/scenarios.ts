@@ -8,6 +8,7 @@ import {
   type SystemParams,
   type SystemScenario,
 } from '../../framework/harness/index.ts';
+import { DEAF_OUTAGE } from '../../framework/harness/system/outages.ts';
 import type { FaultAction } from '../../sim/index.ts';
 import { crashPoints } from './contract.ts';
 import {
@@ -16,6 +17,7 @@ import {
   promiseInvariants,
   type ServerEvent,
 } from './invariants.ts';
+import { drawLeaderFaults } from './leader-faults.ts';
 import { FILLED_GAP } from './leader.ts';
 import { type PaxosLayers, paxosLayers } from './reference.ts';
 import { BEFORE_DONE } from './store.ts';
@@ -142,24 +144,21 @@ export const scenarios: readonly PaxosScenario[] = [
   },
   {
     name: 'paxos/new-leaders',
-    description: 'stable leaders crash with several commands in progress, some of which got lost',
-    defaults: { stableLeader: true, clients: 6 },
+    description: 'stable leaders crash, stop hearing, or compete on a slow and lossy network',
+    defaults: { stableLeader: true, clients: 6, chaosMs: 15_000 },
     // The contract has no leader, so a sweep of a solution skips this scenario.
     layers: { makePaxosPeer: paxosLayers.makePaxosPeer },
     atLeast: { crashes: 1 },
     probes: [{ name: FILLED_GAP, within: 20 }],
-    plan(stream, params) {
-      const point = 'proposer:before-decided';
-      const crashes = [0, 1000, 2000].map((atMs): FaultAction => {
-        const nth = stream(`crash ${atMs}`).between(2, 20);
-        const node = fleet('s', params.servers);
-        return { id: `leader ${atMs}`, kind: 'crash-point', node, point, nth, atMs, downMs: 900 };
-      });
-      const loss = { id: 'loss', kind: 'loss', types: ['acceptOne'], ppm: 400_000 } as const;
-      const clients = drawTextClients(stream, { ...params, thinkMs: 10 });
-      return { profile: 'lan', clients, faults: [{ ...loss, atMs: 0 }, ...crashes] };
-    },
-    run: healToLan,
+    plan: (stream, params, turn = 0) => ({
+      profile: 'lan',
+      clients: drawTextClients(stream, { ...params, thinkMs: 10 }),
+      faults: drawLeaderFaults(stream, params, turn),
+    }),
+    run: (t, cluster) =>
+      t.plan.faults.some(({ id }) => id === DEAF_OUTAGE)
+        ? cluster.finishDuringOutage()
+        : healToLan(t, cluster),
   },
   {
     name: 'paxos/forgetting',

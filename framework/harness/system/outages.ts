@@ -137,6 +137,9 @@ export function drawOutage(
 /** The ID of the fault that {@link drawSlowOutage} draws. */
 const SLOW_OUTAGE = 'slow outage';
 
+/** The ID of a cut of all messages `to` a server, which a scenario counts as an outage. */
+export const DEAF_OUTAGE = 'deaf server';
+
 /**
  * Draws a gray failure: nodes that the system can afford to lose keep running, but their messages
  * take longer than any timeout. The system should treat them as if they were cut off.
@@ -197,6 +200,8 @@ export function excusedBy(
 }
 
 function lossOf(fault: FaultAction): { kind: OutageKind; nodes: readonly string[] } | undefined {
+  if (fault.kind === 'cut' && fault.id === DEAF_OUTAGE && typeof fault.to === 'string')
+    return { kind: 'cut-off', nodes: [fault.to] };
   const isSlow = fault.kind === 'delay' && fault.id === SLOW_OUTAGE;
   const isCutOff = (fault.kind === 'cut' || isSlow) && fault.between?.length === 1;
   const target = fault.kind === 'crash' ? fault.node : isCutOff ? fault.between[0] : undefined;
