@@ -3,6 +3,8 @@ import type { Scenario } from '../../framework/harness/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
 import { testSystem } from '../testing/system-tests.ts';
+import { ClientLibrary } from './client.ts';
+import type { Write } from './messages.ts';
 import { cops } from './system.ts';
 import { lazy } from './testing/lazy.ts';
 import * as noDependencies from './testing/no-dependencies.ts';
@@ -37,4 +39,20 @@ test.each([
   [{ transactions: false }, 'allow only single reads'],
 ])('the settings %j are rejected', async (params, message) => {
   await expect(runScenario(accessList, 1, { params })).rejects.toThrow(message);
+});
+
+test('a context with one version per key fails cops/concurrent-puts', async () => {
+  class OnePerKey extends ClientLibrary {
+    protected override observe(write: Write | null): string | null {
+      this['nearest'] = this['nearest'].filter(({ key }) => key !== write?.key);
+      return super.observe(write);
+    }
+  }
+  const scenario = cops.scenarios.find(({ name }) => name === 'cops/concurrent-puts')!;
+  const makeCopsClient = (...args: ConstructorParameters<typeof OnePerKey>): OnePerKey =>
+    new OnePerKey(...args);
+
+  const { result } = await runScenario(scenario, 1, { layers: { makeCopsClient } });
+
+  expect(result.reason).toContain('not causal');
 });

@@ -107,7 +107,8 @@ export const scenarios: readonly CopsScenario[] = [
       ...steadyRegions,
       clients: scriptedSessions(
         [US, put('photo', 'cat.jpg', 10), put('album', 'see cat')],
-        [EU, get('album', 100), put('tag', 'cute')],
+        // The second read returns the concurrent put, which must not replace the first in the context.
+        [EU, get('album', 100), get('album', 200), put('tag', 'cute')],
         [EU, put('album', 'cleared', 150)],
         [AP, get('tag', 500), get('photo')],
       ),

@@ -114,13 +114,37 @@ const trees: ZooKeeperScenario = {
   },
 };
 
+/**
+ * Plans the group membership of §2.4. A member with an ephemeral znode is cut off until its session
+ * expires, which must trigger the watch of a client that keeps listing the group.
+ */
+function planGroupMembership({ sessionMs }: Params): { clients: ClientPlan[]; fault: FaultAction } {
+  // The member joins after the first election.
+  const atMs = 2000;
+  const untilMs = atMs + 3 * sessionMs;
+  const join = [
+    { op: 'exists', key: '/group', thinkMs: atMs / 2 },
+    { op: 'create', key: '/group', thinkMs: 0 },
+    { op: 'create ephemeral', key: '/group/member', thinkMs: 0 },
+  ];
+  const list = { op: 'getChildren', key: '/group', thinkMs: Math.ceil(untilMs / 10) };
+  return {
+    clients: [
+      { id: 'member', settings: {}, intents: join },
+      { id: 'watcher', settings: {}, intents: Array.from({ length: 11 }, () => list) },
+    ],
+    fault: { id: 'away member', kind: 'cut', between: ['member'], atMs, untilMs },
+  };
+}
+
 const expiredSession: ZooKeeperScenario = {
   name: 'zookeeper/expired-session',
   description: 'clients are paused or cut off until their sessions expire, and then continue',
   defaults: { clients: 3, thinkMs: 150 },
   atLeast: { 'expired sessions': 1 },
   clientSide: { workload: treeWorkload, client: connect },
-  plan(stream, { clients, sessionMs, warmUpMs }) {
+  plan(stream, params) {
+    const { clients, sessionMs, warmUpMs } = params;
     const random = stream('faults');
     const faults = fleet('c', clients).map((node): FaultAction => {
       const atMs = warmUpMs + random.below(sessionMs);
@@ -132,7 +156,11 @@ const expiredSession: ZooKeeperScenario = {
         { ...away, kind: 'clog', from: node },
       ]);
     });
-    return { faults };
+    const group = planGroupMembership(params);
+    return {
+      clients: [...treeWorkload.drawClients(stream, params), ...group.clients],
+      faults: [...faults, group.fault],
+    };
   },
 };
 

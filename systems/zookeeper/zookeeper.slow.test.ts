@@ -97,3 +97,19 @@ test.each([
 
   expect(expiries === 0).toBe(survive);
 });
+
+test.for([1, 2, 3])('an expiry that triggers no watch on children fails seed %i', async (seed) => {
+  class SilentExpiry extends Server {
+    override onApplied(entry: Entry, outcome: Outcome, zxid: number): void {
+      const silent = { ...outcome, childrenChanged: [] };
+      super.onApplied(entry, entry.op === 'expire' ? silent : outcome, zxid);
+    }
+  }
+  const scenario = zookeeper.scenarios.find(({ name }) => name === 'zookeeper/expired-session')!;
+  const makeZooKeeperServer: MakeZooKeeperServer = (env, config) =>
+    new SilentExpiry(env, config, serverRules);
+
+  const { result } = await runScenario(scenario, seed, { layers: { makeZooKeeperServer } });
+
+  expect(result.check).toBe('a client receives a watch event before it can read the change');
+});
