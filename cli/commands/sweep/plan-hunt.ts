@@ -72,7 +72,7 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
   const loadError = own.find(({ test }) => test.loadError !== undefined)?.test.loadError;
   if (loadError !== undefined) throw new UserCodeError(loadError);
   if (own.every(({ test }) => test.name === main)) return { runs };
-  if (impl === undefined && pack.lab !== undefined) {
+  if (impl === undefined) {
     const taken = new Set([main, ...all.map(({ scenario }) => scenario)]);
     const rest = ungradedTests(pack, (scenario) => isCovered(scenario) && !taken.has(scenario));
     return { runs, hunt: { ...huntWithout(main, own, packs), ...rest } };

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { runnableScenarios } from '../../../framework/harness/pack/registry.ts';
+import { packs } from '../../../scenarios/catalogue.ts';
 import { labPacks } from '../../../scenarios/labs.ts';
 import { roundsOf, type SweepRound } from '../../running/hunt.ts';
 import { LEFT_OUT, SEEDS, ungradedTests } from './ungraded-tests.ts';
 
 test('the tables name scenarios that exist', () => {
-  const all = labPacks.flatMap(runnableScenarios);
+  const all = packs.flatMap(runnableScenarios);
   expect(all.map(({ name }) => name)).toEqual(
     expect.arrayContaining(Object.keys({ ...SEEDS, ...LEFT_OUT })),
   );
@@ -23,4 +24,13 @@ test('an ungraded test gets its seeds in a hundred rounds, however they are shar
   expect([...turnsIn(1, 37), ...turnsIn(38, 100)]).toEqual(turnsIn(1, 100));
   const disk = turnsIn(1, 100).filter((turn) => turn.test === 'raft/chaos-disk-5');
   expect(new Set(disk.map(({ seed }) => seed)).size).toBe(SEEDS['raft/chaos-disk-5']);
+});
+
+test("a system's variants take turns, but not its figures or its expected violations", () => {
+  const chain = packs.find(({ name }) => name === 'chain-replication')!;
+  const names = ungradedTests(chain, () => true).ungraded.map(({ name }) => name);
+
+  expect(names).toEqual(expect.arrayContaining(['craq/chaos', 'craq/outage']));
+  expect(names).not.toContain('chain/throughput');
+  expect(names).not.toContain('chain/weak');
 });

@@ -1,4 +1,4 @@
-/** Chooses the scenarios that test the parts of our own labs which students need not write. */
+/** Chooses the scenarios that test the parts of our labs and systems that students need not write. */
 import type { Pack } from '../../../framework/harness/pack/pack.ts';
 import type { UngradedTest } from '../../running/hunt.ts';
 import type { SkippedTest } from '../../../framework/harness/files/other-tests.ts';
@@ -15,6 +15,8 @@ export const SEEDS: Readonly<Record<string, number>> = {
   'raft/stale-disk': 10,
   'kvraft/everything-5': 10,
   'shardkv/long-shard': 10,
+  'paxos/new-leaders': 30,
+  'craq/chaos': 15,
 };
 
 /** The scenarios that a sweep leaves out, and what each of them is. */
@@ -26,14 +28,16 @@ export const LEFT_OUT: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the tests that complete a sweep of a lab's reference implementation.
+ * Returns the tests that complete a sweep of a reference implementation. For a system, these
+ * include its variants, but neither its figures nor the scenarios that break an assumption.
  * @param isWanted returns true for a scenario that the sweep covers, but does not run yet
  */
 export function ungradedTests(
-  { scenarios, unlisted = [] }: Pack,
+  { lab, scenarios, unlisted = [] }: Pack,
   isWanted: (scenario: string) => boolean,
 ): { readonly ungraded: UngradedTest[]; readonly skipped: SkippedTest[] } {
   const names = [...scenarios, ...unlisted.filter(({ name }) => name in SEEDS)]
+    .filter(({ contract, expect }) => lab !== undefined || (contract && expect === 'pass'))
     .map(({ name }) => name)
     .filter(isWanted);
   return {
