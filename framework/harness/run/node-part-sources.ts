@@ -71,6 +71,11 @@ cc1d39df
 b6d44409
 bf7a1c00
 b3aecc62
+bb9a1920
+3ee143f5
+a3a41b52
+2a86aab3
+a408f450
 `;
 
 /** Returns a part's code in a file without comments and spacing. Empty if the file lacks it. */
