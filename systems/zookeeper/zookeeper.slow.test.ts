@@ -111,5 +111,5 @@ test.for([1, 2, 3])('an expiry that triggers no watch on children fails seed %i'
 
   const { result } = await runScenario(scenario, seed, { layers: { makeZooKeeperServer } });
 
-  expect(result.check).toBe('a client receives a watch event before it can read the change');
+  expect(result.reason).toContain('set a watch on children of /group');
 });
