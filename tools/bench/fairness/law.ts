@@ -11,6 +11,7 @@ import {
   type Settings,
 } from '../../../framework/harness/experiment/settings.ts';
 import { INTERNAL_ERROR } from '../../../framework/harness/judge/check-class.ts';
+import type { RunResult } from '../../../framework/harness/judge/result.ts';
 import { UserCodeError } from '../../../framework/harness/judge/user-code-error.ts';
 import { Registry } from '../../../framework/harness/pack/registry.ts';
 import { makePlan, type PlanOverrides } from '../../../framework/harness/run/make-plan.ts';
@@ -60,10 +61,14 @@ export function isRefusal(error: unknown): boolean {
   return [PlanError, ParamsError, UserCodeError].some((type) => error instanceof type);
 }
 
+export async function resultOf(trial: Trial): Promise<RunResult> {
+  const options = { host: nodeHost(), maxEvents: MAX_EVENTS, hasOverview: true };
+  return (await runPlan(registry.scenario(trial.name), planOf(trial), options)).result;
+}
+
 export async function runTrial(trial: Trial): Promise<TrialResult> {
   try {
-    const options = { host: nodeHost(), maxEvents: MAX_EVENTS, hasOverview: true };
-    const { result } = await runPlan(registry.scenario(trial.name), planOf(trial), options);
+    const result = await resultOf(trial);
     const { verdict, check, reason, events, brokenAssumptions, unrecovered } = result;
     const hasCheckedProgress = result.availability?.periods.some(
       ({ outcome }) => outcome === 'served' || outcome === 'unserved',

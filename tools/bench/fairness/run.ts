@@ -1,6 +1,7 @@
 /** Tries the law of fair verdicts on random experiments, and prints each failure as a command. */
 import { Streams } from '../../../sim/index.ts';
 import type { Table } from '../table.ts';
+import { drawCrowdedTrial } from './crowd.ts';
 import { drawTrial } from './draw.ts';
 import { commandOf, outcomes, runTrial, subjects, type TrialResult } from './law.ts';
 
@@ -13,7 +14,10 @@ export async function run(
     const results: TrialResult[] = [];
     for (let i = 0; i < count; i++) {
       const name = subjects[group][i % subjects[group].length]!;
-      const trial = drawTrial(name, new Streams(seed).stream(`${group}/${i}`));
+      const streams = new Streams(seed);
+      const crowd = streams.stream(`${group}/${i}/crowd`);
+      const crowded = crowd.chance(1, 6) ? await drawCrowdedTrial(name, crowd) : undefined;
+      const trial = crowded ?? drawTrial(name, streams.stream(`${group}/${i}`));
       const result = await runTrial(trial);
       results.push(result);
       if (result.outcome !== 'broke the law') continue;
