@@ -1,5 +1,6 @@
 /** Tests a user's own invariants of the labs, and `cluster.inspect`. */
-import { isDeepStrictEqual } from 'node:util';
+import { inspect, isDeepStrictEqual } from 'node:util';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { loadUserInvariants } from '../framework/harness/user-code/node-user-invariants.ts';
 import { kvInvariant, makeKvServer, type KvState, type MakeKvServer } from '../kvsrv/index.ts';
@@ -57,6 +58,9 @@ describe('the result of an invariant', () => {
     [({ node }) => node.term < 1, /^s\d now has role follower -> candidate, term 0 -> 1/],
     [({ node }) => node.lastIndex === 0 || 'an entry', /^an entry; .*lastIndex 0 -> 1/],
     [({ node }) => expect(node.term).toBe(0), /^expected 1 to be \+?0/],
+    [({ node }) => expect(node.term).toBeOneOf([0]), /^expect\(received\)\.toBeOneOf\(\) Expected/],
+    [({ node }) => expect(node).toHaveProperty('leader'), /^expected .* to have property "leader"/],
+    [({ node }) => node.votedFor !== undefined, /^s\d has started with .*votedFor undefined/],
   ])('%s is a violation', async (check, reason) => {
     const failure = await failureOf(submitWith(check));
     expect(failure.check).toBe('mine');
@@ -70,6 +74,8 @@ describe('the result of an invariant', () => {
     ({ node, before = node }) => isDeepStrictEqual(before.log, node.log.slice(0, before.lastIndex)),
     ({ node }) => isDeepStrictEqual(node.matchIndex, { ...node.matchIndex }),
     ({ node, nodes }) => expect(nodes).toContainEqual(node),
+    ({ node }) => expect(node).not.toHaveProperty('matchIndex.s9'),
+    (step) => inspect(step).includes('memory: Map'),
     ({ node }) => expect(node).toMatchObject({ matchIndex: { s0: expect.any(Number) as number } }),
   ])('%s holds', async (check) => {
     await expect(submitWith(check)).resolves.toBe(1);
@@ -82,6 +88,8 @@ describe('the result of an invariant', () => {
     [() => Promise.resolve(true) as never, /a promise/],
     [({ before }) => before!.term >= 0, /Cannot read properties of undefined/],
     [() => Math.random() < 1, /Math\.random/],
+    [() => fc.pre(false), /it threw PreconditionFailure without a message; return true/],
+    [({ nodes }) => (nodes as RaftState[]).push(nodes[0]!) > 0, /cannot be changed; copy it first/],
     // @ts-expect-error The field is misspelt.
     [({ node }) => node.commitIdx > 0, /no field "commitIdx"; use one of: .*commitIndex/],
     // @ts-expect-error The nested field is misspelt.

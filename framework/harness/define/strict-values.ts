@@ -25,23 +25,26 @@ export function guardedPrototype(
   return Object.create(guard, Object.getOwnPropertyDescriptors(base)) as object;
 }
 
-function unknownField(name: string, valid: string): UsageError {
-  return new UsageError(`there is no field "${name}"; use ${valid}`);
+/** The frames of Node's comparisons and of `toHaveProperty`, which test whether a field exists. */
+const PROBING = /node:internal\/util\/comparisons|at (internalGetPathValue|getPathInfo) /;
+
+/** @throws UsageError unless a library only asks whether the field exists */
+function rejectField(name: string, valid: string): void {
+  if (PROBED.test(name)) return;
+  const error = new UsageError(`there is no field "${name}"; use ${valid}`);
+  if (!PROBING.test(error.stack ?? '')) throw error;
 }
 
 /** @param advice is added to the error for a field that the record lacks */
 function readField(target: object, key: string | symbol, advice: string = ''): unknown {
   const value = (target as Record<string | symbol, unknown>)[key];
-  if (value !== undefined || typeof key !== 'string' || key in target || PROBED.test(key))
-    return value;
+  if (value !== undefined || typeof key !== 'string' || key in target) return value;
   if (!Array.isArray(target))
-    throw unknownField(key, `one of: ${Object.getOwnPropertyNames(target).join(', ')}${advice}`);
+    rejectField(key, `one of: ${Object.getOwnPropertyNames(target).join(', ')}${advice}`);
   // A position outside the array is undefined, as in any array.
-  if (!Number.isNaN(Number(key))) return undefined;
-  const error = unknownField(key, 'a position, length or a method of this array');
-  // Node's own comparisons read the `size` of an array.
-  if (error.stack?.includes('node:internal/util/comparisons')) return undefined;
-  throw error;
+  else if (Number.isNaN(Number(key)))
+    rejectField(key, 'a position, length or a method of this array');
+  return undefined;
 }
 
 /**
@@ -58,9 +61,9 @@ const VIEW_ADVICE =
 /** Guards the state of a node that has a `view()`, and the copy of that view. */
 export const WITH_VIEW: Guard = { get: (target, key) => readField(target, key, VIEW_ADVICE) };
 
-const MAP_GUARD = guardedPrototype(Map.prototype, (name) => {
-  if (!PROBED.test(name)) throw unknownField(name, 'get(key), size or another member of this Map');
-});
+const MAP_GUARD = guardedPrototype(Map.prototype, (name) =>
+  rejectField(name, 'get(key), size or another member of this Map'),
+);
 
 const READ_ONLY: PropertyDescriptor = {
   value(): never {
