@@ -21,6 +21,29 @@ export const termBelow = (n) => raftInvariant('inline', ({ node }) => node.term 
 export default { safety: [termBelow(1000)] };
 `;
 
+const SITUATIONS = `import { sometimes } from 'faultlab';
+import { raftInvariant } from 'faultlab/raft';
+export const late = sometimes(raftInvariant('late', ({ node }) => node.term >= TERM));
+`;
+
+const MATCHERS = `import { raftInvariant } from 'faultlab/raft';
+import { expect } from 'vitest';
+export const holds = raftInvariant('holds', ({ node }) => expect(node.id).toSatisfy(Boolean));
+export const low = raftInvariant('low', ({ node }) => expect(node.term).toBeOneOf([0, 1, 2, 3]));
+`;
+
+const RETURNS_TRUE = `import { defineScenario } from 'faultlab';
+export default defineScenario({
+  name: 'count',
+  description: 'a node shows a number',
+  invariants: [{ name: 'small', check: () => true }],
+  setup(t) {
+    t.addNode('a', (env) => env.show({ n: 1 }));
+    t.addClient('c', (env) => env.sleep(100));
+  },
+});
+`;
+
 /** Runs a script that uses the library, and returns the message of the error that it throws. */
 function errorOf(code: string): string {
   write(
@@ -37,7 +60,12 @@ function errorOf(code: string): string {
 beforeAll(() => {
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(root, join(cwd, 'node_modules/faultlab'));
+  symlinkSync(join(root, 'node_modules/vitest'), join(cwd, 'node_modules/vitest'));
   write('own.mjs', OWN);
+  write('never.mjs', SITUATIONS.replace('TERM', '1000'));
+  write('rare.mjs', SITUATIONS.replace('TERM', '4'));
+  write('matchers.mjs', MATCHERS);
+  write('true.scenario.ts', RETURNS_TRUE);
   write('factory.mjs', FACTORY);
   write('none.ts', 'export const limit = 3;\n');
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
@@ -53,10 +81,37 @@ test.each([
   ['run raft --time 1s --invariants factory.mjs', 0, /\n +1 of your invariants held\n/],
   ['run raft --invariants none.ts', 64, /none\.ts exports no invariant; found limit/],
   ['run raft --impl readme.ts', 64, /use --invariants readme\.ts/],
+  ['run true.scenario.ts', 64, /"small" returned true; return nothing/],
+  ['run raft --time 1s --invariants never.mjs', 0, /situation "late" did not occur in this run/],
+  ['sweep raft/chaos-3 --count 2 --invariants never.mjs', 2, /^vacuous[^]*"late" occurred in no/],
+  ['sweep raft/chaos-3 --count 8 --no-shrink --invariants matchers.mjs', 1, /\n +1 of your inv/],
 ])('%s exits with %i', async (line, code, text) => {
   const outcome = await faultlab(line);
   expect(outcome.out + outcome.err).toMatch(text);
   expect(outcome.code).toBe(code);
+});
+
+test('only the merged shards of a sweep demand a situation, and count it alike', async () => {
+  const sweep = 'sweep raft/chaos-3 --count 4 --invariants';
+  const shards = [1, 2].map((i) => `.faultlab/raft/chaos-3/sweep-${i}-of-2.jsonl`).join(' ');
+  const countIn = ({ out }: Outcome): string => /"late" occurred in \d+ of \d+/.exec(out)![0];
+  for (const [file, code] of [
+    ['rare.mjs', 0],
+    ['never.mjs', 2],
+  ] as const) {
+    rmSync(join(cwd, '.faultlab'), { recursive: true, force: true });
+    const whole = await faultlab(`${sweep} ${file}`);
+    for (const shard of ['1/2', '2/2'])
+      expect((await faultlab(`${sweep} ${file} --shard ${shard}`)).code).toBe(0);
+    const merged = await faultlab(`report merge ${shards} --out merged-${code}`);
+    expect([merged.code, countIn(merged)]).toEqual([code, countIn(whole)]);
+  }
+});
+
+test('a script fails at its end if a situation has occurred in none of its runs', () => {
+  const code = `const { late } = await import('./never.mjs');
+    await withCluster('raft', { invariants: [late] }, (cluster) => cluster.leader());`;
+  expect(() => errorOf(code)).toThrow('vacuous: your situation "late" occurred in no run');
 });
 
 test('a saved regression finds its invariant, and never passes without it', async () => {
