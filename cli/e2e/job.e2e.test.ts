@@ -106,7 +106,7 @@ describe('a job over files', () => {
 
   test('makes a job with few splits last long enough to meet its faults', async () => {
     const { code, out } = await faultlab(
-      'sweep mapreduce --input in/1.txt --crash w0@5s --count 6',
+      'sweep mapreduce --input in/1.txt --crash w0@5s --count 6 --metrics',
     );
 
     expect(code).toBe(0);
