@@ -23,6 +23,11 @@ export class DiskService {
     this.queue = new ServiceQueue(1, served);
   }
 
+  /** The time at which the disk has served all queued requests, in µs. */
+  get readyUs(): number {
+    return this.queue.readyUs;
+  }
+
   /** Records a change that the next sync of its file has to write. */
   changed({ kind, file, content, to, writer }: Operation): void {
     const before = this.unwritten.get(file)?.bytes ?? 0;

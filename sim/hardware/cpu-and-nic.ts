@@ -66,6 +66,19 @@ export class NodeHardware {
     return this.cpu.readyUs;
   }
 
+  /** Like {@link readyUs}, if the work of a node's waiting events is done first. */
+  readyAfterUs(waiting: readonly { readonly subject: unknown }[]): number {
+    let us = 0;
+    for (const { subject } of waiting)
+      us += subject instanceof CpuWork && !subject.isBegun ? subject.us : 0;
+    return this.readyUs + Math.ceil((us * this.cpuPace.factor) / this.profile.cores);
+  }
+
+  /** The time at which the network card has sent and received all queued messages, in µs. */
+  get nicReadyUs(): number {
+    return Math.max(this.out.readyUs, this.in.readyUs);
+  }
+
   /**
    * Starts a step of the node's code.
    * @param waitedUs how long the step has been waiting to run

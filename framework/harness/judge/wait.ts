@@ -16,4 +16,6 @@ export interface Wait {
   readonly fromMs: number;
   /** The length of the wait. It is 0 if the run had no wait other than its start-up. */
   readonly ms: number;
+  /** The limit of `--max-wait`, in a run that has passed with one. */
+  readonly limitMs?: number | undefined;
 }

@@ -4,6 +4,7 @@ import { parseParams } from '../define/params.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Scenario } from '../define/scenario.ts';
 import { aimedEntries } from '../define/tolerance.ts';
+import { overloadText } from '../judge/overload.ts';
 import type { RunResult } from '../judge/result.ts';
 import type { Finding } from '../judge/verdict.ts';
 import { excusing } from '../experiment/ineffective.ts';
@@ -20,7 +21,8 @@ export function withFaultNotes(
   const broken = brokenAssumptions(scenario, plan, tester);
   const excuses = broken.filter((one) => canCause(one, finding)).map(({ message }) => message);
   const added = [assumptionsNote(excuses), confinementNote(tester), diskNote(plan)];
-  const notes = [finding.note, ...added].filter((note) => note !== undefined);
+  const own = [overloadNote(finding, tester), finding.note].filter(Boolean).join('\n');
+  const notes = [own, ...added].filter(Boolean);
   const { strategy } = plan;
   return {
     ...finding,
@@ -45,6 +47,13 @@ export function assumptionsOfPass(
   );
   const broken = brokenAssumptions(scenario, { ...plan, faults }, tester);
   return broken.length > 0 ? { brokenAssumptions: broken.map(({ message }) => message) } : {};
+}
+
+/** Names an overload that still lasts when a run misses a deadline. */
+function overloadNote(finding: Finding, { faultPhase }: ScenarioTester): string | undefined {
+  const isLate = finding.class === 'liveness' || finding.class === 'performance';
+  const overload = isLate ? faultPhase.overloads.current() : undefined;
+  return overload && `Overload: ${overloadText(overload)}.`;
 }
 
 function diskNote({ disk, isDiskSearched }: Plan): string | undefined {
