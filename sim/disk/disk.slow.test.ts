@@ -642,3 +642,19 @@ test('load returns the saved JSON, or the initial value if there is no file', as
 
   expect(loaded).toEqual([[0], [1]]);
 });
+
+test("a pending fsync covers a renamed file although the renamer's crash undoes the rename", async () => {
+  const faults = [{ id: 'crash', kind: 'crash', node: 'b', atMs: 2.001 } as const];
+  const world = new World(1, { host: nodeHost(), plan: { disk: 'lossy', faults } });
+  const write = async (env: Env): Promise<void> => {
+    env.disk.write('old', 'data');
+    await env.sleep(2);
+    await env.disk.fsync('new');
+  };
+  const rename = (env: Env): void => void env.setTimer(1, () => env.disk.rename('old', 'new'));
+  world.addNode('a', write, { disk: 'shared' });
+  world.addNode('b', rename, { disk: 'shared' });
+  await world.run();
+
+  expect(world.disk('a').durable.get('old')?.content).toBe('data');
+});
