@@ -643,7 +643,7 @@ test('load returns the saved JSON, or the initial value if there is no file', as
   expect(loaded).toEqual([[0], [1]]);
 });
 
-test("a pending fsync covers a renamed file although the renamer's crash undoes the rename", async () => {
+test('a pending fsync covers a file whose rename by another node is lost', async () => {
   const faults = [{ id: 'crash', kind: 'crash', node: 'b', atMs: 2.001 } as const];
   const world = new World(1, { host: nodeHost(), plan: { disk: 'lossy', faults } });
   const write = async (env: Env): Promise<void> => {

@@ -107,7 +107,7 @@ export const scenarios: readonly CopsScenario[] = [
       ...steadyRegions,
       clients: scriptedSessions(
         [US, put('photo', 'cat.jpg', 10), put('album', 'see cat')],
-        // The second read returns the concurrent put, which must not replace the first in the context.
+        // The context must keep both versions that these reads return.
         [EU, get('album', 100), get('album', 200), put('tag', 'cute')],
         [EU, put('album', 'cleared', 150)],
         [AP, get('tag', 500), get('photo')],

@@ -53,7 +53,7 @@ export class Partition extends JsonMachine<PartitionState> implements DynamoPart
     if (request.op === 'get') return request.keys.map((key) => this.read(key));
     const before = this.state;
     const reply = this.execute(request);
-    // A refused prepare or a duplicate leaves the state as it is, and so costs no write to the disk.
+    // A refused prepare or a duplicate changes nothing, and so costs no write to the disk.
     if (this.state !== before) this.update({ lsn: before.lsn + 1 });
     return reply;
   }

@@ -115,8 +115,8 @@ const trees: ZooKeeperScenario = {
 };
 
 /**
- * Plans the group membership of §2.4. A member with an ephemeral znode is cut off until its session
- * expires, which must trigger the watch of a client that keeps listing the group.
+ * Plans the group membership of §2.4. A member with an ephemeral znode is cut off until its
+ * session expires, which must trigger the watch of a client that keeps listing the group.
  */
 function planGroupMembership({ sessionMs }: Params): { clients: ClientPlan[]; fault: FaultAction } {
   // The member joins after the first election.

@@ -1,4 +1,4 @@
-/** Chooses the scenarios that test the parts of our labs and systems that students need not write. */
+/** Chooses the scenarios that test the parts of our labs and systems that no student writes. */
 import type { Pack } from '../../../framework/harness/pack/pack.ts';
 import type { UngradedTest } from '../../running/hunt.ts';
 import type { SkippedTest } from '../../../framework/harness/files/other-tests.ts';
