@@ -35,8 +35,10 @@ export function shardGroup(rules: GroupRules, ports: GroupPorts): MakeShardGroup
         get: ({ key }) => submit({ op: 'get', key }),
         put: ({ key, value, version }) => submit({ op: 'put', key, value, version }),
         freezeShard: ({ shard, num }) => submit({ op: 'freezeShard', shard, num }),
-        installShard: ({ op: _, ...args }: InstallArgs & { readonly op?: unknown }) =>
-          submit({ op: 'installShard', ...args }),
+        installShard(args) {
+          const { op: _, ...fields }: InstallArgs & { readonly op?: unknown } = args;
+          return submit({ op: 'installShard', ...fields });
+        },
         deleteShard: ({ shard, num }) => submit({ op: 'deleteShard', shard, num }),
       },
       getState: () => rsm.getState(),
