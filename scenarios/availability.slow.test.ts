@@ -211,7 +211,7 @@ test('a pass that counts work after a fault says when the fault ended', async ()
   expect(text).toContain('rounds/s offered');
 });
 
-test('a pass whose longest wait outlasts the faults includes it in the time of the run', async () => {
+test('the time of a pass includes a wait that outlasts the faults', async () => {
   const text = passText(await runExperiment('kv', { crash: 'server@500ms', time: '1s' }), 100);
 
   expect(text).toMatch(/longest wait[^]*clients for 1\.\d+ s;/);

@@ -3,7 +3,7 @@ import { runningMs } from './running-time.ts';
 
 /**
  * A clerk counts as stuck once it has made this many calls in a row to the same server, over at
- * least `MAX_MS` ms, without getting a reply. The time for which the clerk is paused does not count.
+ * least `MAX_MS` ms, without getting a reply. A pause of the clerk does not count.
  */
 const MAX_CALLS = 100;
 const MAX_MS = 30_000;
