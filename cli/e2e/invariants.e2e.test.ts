@@ -64,6 +64,7 @@ beforeAll(() => {
   write('own.mjs', OWN);
   write('never.mjs', SITUATIONS.replace('TERM', '1000'));
   write('rare.mjs', SITUATIONS.replace('TERM', '4'));
+  write('common.mjs', SITUATIONS.replace('TERM', '0'));
   write('matchers.mjs', MATCHERS);
   write('true.scenario.ts', RETURNS_TRUE);
   write('factory.mjs', FACTORY);
@@ -81,6 +82,7 @@ test.each([
   ['run raft --time 1s --invariants factory.mjs', 0, /\n +1 of your invariants held\n/],
   ['run raft --invariants none.ts', 64, /none\.ts exports no invariant; found limit/],
   ['run raft --impl readme.ts', 64, /use --invariants readme\.ts/],
+  ['sweep raft --count 1 --invariants common.mjs', 0, /"late" occurred in (\d+) of \1 runs/],
   ['run true.scenario.ts', 64, /"small" returned true; return nothing/],
   ['run raft --time 1s --invariants never.mjs', 0, /situation "late" did not occur in this run/],
   ['sweep raft/chaos-3 --count 2 --invariants never.mjs', 2, /^vacuous[^]*"late" occurred in no/],
