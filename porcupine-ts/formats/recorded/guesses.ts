@@ -13,7 +13,7 @@ type History = readonly AnyOperation[];
 
 /** The weak guesses about the result of a read. */
 export type ResultGuess = 'otherResult' | 'expectedValue' | 'omittedValue';
-type Kind = 'counter' | 'neverReturned' | 'outcome' | 'numberedKey' | ResultGuess;
+type Kind = 'counter' | 'neverReturned' | 'outcome' | 'missingKey' | 'numberedKey' | ResultGuess;
 
 const AS_PENDING = 'If the first is right, remove the return time';
 
@@ -34,6 +34,10 @@ const TEXTS: Readonly<Record<Kind, (field: string) => [readings: string, remedy:
   outcome: (field) => [
     `either ${field} or the error in the result may say how the operation ended`,
     `If the first is right, remove the result. Otherwise, remove ${field} from the line`,
+  ],
+  missingKey: (field) => [
+    `the error in ${field} may say that the read has no result, or that its key was absent`,
+    `${AS_PENDING}. Otherwise, remove the error, and write null as the result`,
   ],
   otherResult: (field) => [
     `${field} may be the result of the read, or may be unrelated to the result in "value"`,

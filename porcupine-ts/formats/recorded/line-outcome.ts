@@ -8,10 +8,11 @@ import { type Entry, type GuessedFile, signsOf } from './outcome-signs.ts';
 import {
   flagNamed,
   flagOf,
-  isNothing,
   type Outcome,
   outcomeIn,
+  outcomeOfPut,
   outcomeOfWord,
+  saysKeyIsMissing,
   SUCCESS_FLAG,
 } from './outcomes.ts';
 import type { Fields, Line, Row } from './survey.ts';
@@ -61,14 +62,18 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   const { hasOutcome, flags: certain, isNever } = signsOf(file, row, line, entries);
   const words = [
     ...(hasOutcome ? [fields[outcomeName!]] : []),
-    ...(isLoose ? [nested[outcomeIn(nested)], store?.statusIn(line)] : []),
+    ...(isLoose ? [nested[outcomeIn(nested)], store?.statusIn(line) ?? store?.wordOfPut(row)] : []),
   ].filter((word) => (word ?? '') !== '');
   for (const word of words) note(shown(word), meaningOf(word));
   for (const flag of flagsFor('pending', certain, file, line)) note(flag, 'pending');
   for (const [name, error] of errors) {
     const isFailed = found.has('failed');
     const isInterpreted = store?.isPlain === true && (isFailed ? store.isRead(row) : isForeign);
-    if (isInterpreted && meaningOf(error) === 'absent') {
+    const isAbsent =
+      isInterpreted && meaningOf(error) === 'absent'
+        ? true
+        : mayMissKey(file, row, line, error) && file.guesses.add('missingKey', row.line, name);
+    if (isAbsent) {
       found.delete('failed');
       note(shown(error), 'absent');
     } else if (isFailed ? NO_REPLY.test(String(error)) : isInterpreted && !found.has('absent')) {
@@ -105,11 +110,17 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   return found.has('absent') ? report('absent') : 'ok';
 }
 
-/** A put in a plain store may return nothing, but it cannot miss its key. */
-function outcomeOfPut(word: unknown): Outcome | undefined {
-  const outcome = outcomeOfWord(word);
-  if (outcome !== 'absent') return outcome;
-  return isNothing(word) ? 'ok' : undefined;
+/** Returns true if a read is not checked because of an error that says that its key is missing. */
+function mayMissKey(
+  { store, isForeign }: RecordedFile,
+  row: Row,
+  line: Line,
+  error: unknown,
+): boolean {
+  if (store?.isPlain !== true || !store.isRead(row) || line['return'] == null) return false;
+  // In Faultlab's own format, ErrNoKey is certain, and a value is checked despite an error.
+  if (!isForeign && (error === 'ErrNoKey' || store.hasReadWritten(line))) return false;
+  return saysKeyIsMissing(error, keyOf(line));
 }
 
 /** Returns the flags that report an outcome, as in `"found": false`, unless a result refutes it. */
@@ -128,7 +139,7 @@ function flagsFor(outcome: Outcome, entries: Entry[], file: RecordedFile, line: 
 function unclearProblem(text: string, outcomeName: string = 'outcome'): string {
   return (
     `${text} does not say whether the operation took effect. ` +
-    `Write ${shown(outcomeName)}: "ok" if it did, "fail" if it did not, ` +
+    `Replace it with ${shown(outcomeName)}: "ok" if it did, "fail" if it did not, ` +
     'or "unknown" if it may have'
   );
 }

@@ -44,7 +44,10 @@ export function formOf(
     String.raw`"op"\s*:(?!\s*"(?:${operations})")` +
       String.raw`|"return"\s*:\s*"?(?:9\.?22337203685477|1\.?84467440737095)`,
   );
-  if (chunks.some((chunk) => foreign.test(chunk) || hasLooseOperation(chunk))) return 'other';
+  if (
+    chunks.some((chunk) => foreign.test(chunk) || hasLooseOperation(chunk) || hasMissingKey(chunk))
+  )
+    return 'other';
   const names = ownFieldsOf(model).join('|');
   const extra = new RegExp(
     String.raw`[{,]\s*"(?!(?:${names})"|(?<="output":\s?\{")ok")([^"]*)"\s*:\s*` +
@@ -97,6 +100,16 @@ function mayHaveMeaning(name: string, first: JsonLine): boolean {
     // A name that only resembles that of a result gets a warning, which is about the first line.
     (isResultName(name) && !mayBeResult(name, first.fields[name])) ||
     ROLES.some((role) => !NEEDED.includes(role) && candidatesFor(role, [name]).length > 0)
+  );
+}
+
+/** Returns true for an error other than ErrNoKey that may say that a key is missing. */
+function hasMissingKey(chunk: string): boolean {
+  const lines = chunk.matchAll(
+    /"err(?:or)?"\s*:\s*"(?!OK"|Err(?:NoKey|Version|Maybe)")((?:[^"\\]|\\.)+)"/g,
+  );
+  return [...lines].some(([, error]) =>
+    /not|no.?(such|key|rows)|n't|nil|null|miss|absent|unknown/i.test(error!),
   );
 }
 
