@@ -25,9 +25,13 @@ const named = (ending: string): string[] => [
 const literal = (path: string): string => path.replaceAll(/[!()*+?@[\]{|}]/g, String.raw`\$&`);
 /** No project runs a copy, whose relative imports would fail or test the backup. */
 const copies = copiedTests(root);
-if (copies.length > 0) {
+// Vitest evaluates this file again for each project.
+const WARNED = Symbol.for('faultlab.copiedTests');
+if (copies.length > 0 && !(WARNED in globalThis)) {
+  Object.assign(globalThis, { [WARNED]: true });
   const places = [...new Set(copies.map((file) => file.split('/')[0]))].join(', ');
-  console.warn(`Leaving out ${copies.length} test files in ${places}, which are copies of others.`);
+  const files = copies.length === 1 ? '1 copy' : `${copies.length} copies`;
+  console.warn(`Leaving out ${files} of Faultlab's own tests in ${places}.`);
 }
 const excluded = [...configDefaults.exclude, ...copies.map(literal)];
 /** The tests that a user has added and no quick suite matches. Only `npm test` runs them. */

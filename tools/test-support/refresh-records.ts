@@ -15,7 +15,7 @@ import { run as recordCosts } from '../bench/costs.ts';
 import { GOLDEN_CASES } from './golden-cases.ts';
 import { refreshPlan, restampPlan } from './refresh-plans.ts';
 import { packNamed, runCommand, runOnce, updateTests } from './refresh-runs.ts';
-import { SLOWER_TESTS, slowerTestsText } from './test-files.ts';
+import { testLists } from './test-files.ts';
 
 interface RecordKind {
   readonly about: string;
@@ -94,7 +94,7 @@ async function refreshDigests(selected: readonly Pack[]): Promise<string[]> {
 }
 
 async function refreshTestList(): Promise<string[]> {
-  writeFileSync(SLOWER_TESTS, slowerTestsText('.'));
+  for (const [path, text] of testLists('.')) writeFileSync(path, text);
   return [];
 }
 

@@ -6,6 +6,9 @@ import { folders } from '../../cli/folders.mjs';
 /** Lists Faultlab's tests that `npm test` leaves out. `npm run refresh -- tests` writes it. */
 export const SLOWER_TESTS = 'tools/test-support/slower-tests.txt';
 
+/** Lists Faultlab's other tests, which a user's tests in the same folders would resemble. */
+export const QUICK_TESTS = 'tools/test-support/quick-tests.txt';
+
 /** The unit tests in `npm test`. Those of the framework and the tools run with the slow tests. */
 export const quickUnits: string[] = [
   '{sim,porcupine-ts,raft,kvsrv,mapreduce,shardkv}/**/*.test.ts',
@@ -59,43 +62,42 @@ function allTests(root: string, prefix: string = ''): string[] {
   return files.sort();
 }
 
-/** Returns the tests that the quick suites do not match. */
-function otherTests(root: string): string[] {
-  return allTests(root).filter((file) => !isQuick(file));
-}
-
 /** Returns true if a file is in one of Faultlab's folders, and not in one that a user has added. */
 export const isInSources: (file: string) => boolean = picomatch(
   `{${folders().join(',')},tools/test-support}/**`,
 );
 
-/** Returns the text that {@link SLOWER_TESTS} should have if the clone has no tests of a user. */
-export function slowerTestsText(root: string): string {
-  const files = otherTests(root).filter((file) => isInSources(file));
-  return files.map((file) => `${file}\n`).join('');
+/** Returns the text that each list of tests should have if the clone has no tests of a user. */
+export function testLists(root: string): [path: string, text: string][] {
+  const own = allTests(root).filter((file) => isInSources(file));
+  return [SLOWER_TESTS, QUICK_TESTS].map((path) => {
+    const files = own.filter((file) => isQuick(file) === (path === QUICK_TESTS));
+    return [path, files.map((file) => `${file}\n`).join('')];
+  });
+}
+
+function readLists(root: string, ...paths: string[]): Set<string> {
+  return new Set(paths.flatMap((path) => readFileSync(`${root}/${path}`, 'utf8').split(/\r?\n/)));
 }
 
 /** Returns the user's tests that the quick suites do not match. */
 export function addedTests(root: string): string[] {
-  const listed = new Set(readFileSync(`${root}/${SLOWER_TESTS}`, 'utf8').split(/\r?\n/));
-  return otherTests(root)
-    .filter((file) => !listed.has(file))
+  const listed = readLists(root, SLOWER_TESTS);
+  return allTests(root)
+    .filter((file) => !isQuick(file) && !listed.has(file))
     .filter((file) => !NODE_TEST.test(readFileSync(`${root}/${file}`, 'utf8')));
 }
 
 /**
- * Returns the tests that have the same text as one in Faultlab's folders, as in a backup of a lab.
- * Of equal files in those folders, the one with the shortest path is the original.
+ * Returns the tests that have the same text as one of Faultlab's own, as in a backup of a lab. The
+ * examples are meant to be copied, so their tests do not count.
  */
 export function copiedTests(root: string): string[] {
-  const originals = new Set<string>();
-  const rank = (file: string): number => (isInSources(file) ? file.length : Number.MAX_VALUE);
-  return allTests(root)
-    .toSorted((a, b) => rank(a) - rank(b))
-    .filter((file) => {
-      const text = readFileSync(`${root}/${file}`, 'latin1').replaceAll('\r\n', '\n');
-      const isCopy = originals.has(text);
-      if (isInSources(file)) originals.add(text);
-      return isCopy;
-    });
+  const listed = readLists(root, SLOWER_TESTS, QUICK_TESTS);
+  const textOf = (file: string): string =>
+    readFileSync(`${root}/${file}`, 'latin1').replaceAll('\r\n', '\n');
+  const all = allTests(root);
+  const own = all.filter((file) => listed.has(file) && !file.startsWith('examples/'));
+  const texts = new Set(own.map(textOf));
+  return all.filter((file) => !listed.has(file) && texts.has(textOf(file)));
 }
