@@ -1,4 +1,5 @@
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import pc from 'picocolors';
 import type { Plan } from '../../../framework/harness/define/plan.ts';
 import { failureKey } from '../../../framework/harness/judge/failure-key.ts';
@@ -8,13 +9,16 @@ import {
   ownFolder,
   prepareFolder,
   runFolder,
+  SHRUNK,
   writeOriginalPlan,
   writeRun,
 } from '../../../framework/report/store/node-output-folder.ts';
 import { counted, runLine } from '../../../framework/report/text/run.ts';
 import { shrunkBlock } from '../../../framework/report/text/shrink.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
-import { isSmaller } from '../../../framework/harness/shrink/plan-size.ts';
+import { isSmaller, planSize } from '../../../framework/harness/shrink/plan-size.ts';
+import { trialRunOf } from '../../../framework/harness/shrink/trial-run.ts';
+import { shownPlan } from '../../../framework/report/text/node-smaller-run.ts';
 import { MAX_RUNS, type Shrunk } from '../../../framework/harness/shrink/shrink-plan.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { onInterrupt } from '../../terminal/interrupt.ts';
@@ -57,7 +61,15 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     // Warn before the long wait if the result cannot be saved.
     trySaving(target, () => prepareFolder(target));
     const saved = options.save === undefined ? undefined : regressionName(options.save, plan);
-    const smallest = await shrinkRuns(runs, { ...first, plan }, maxRuns, interrupted);
+    const shownRun = await shownRunOf(runs, { ...first, plan }, found.file, options);
+    const last = await shrinkRuns(runs, shownRun ?? { ...first, plan }, maxRuns, interrupted);
+    // Removing a fault can lengthen a run, but the user expects at most the run that was shown.
+    const isLonger = shownRun !== undefined && last.after.events > last.before.events;
+    const smallest: Shrunk = {
+      ...last,
+      ...(isLonger && { plan: shownRun.plan, after: last.before }),
+      before: planSize(plan, trialRunOf(first)),
+    };
     const isShrunk = isSmaller(smallest.after, smallest.before);
     const shrunk = isShrunk ? smallest : { ...smallest, plan, after: smallest.before };
     // A fresh worker shows whether the failure depends on earlier runs.
@@ -76,6 +88,26 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
   } finally {
     await runs.close();
   }
+}
+
+/**
+ * Repeats the shrunk run that a report has shown for a failure. Returns undefined if there is none,
+ * or it no longer fails in the same way.
+ * @param file the plan of the failure, if it has been read from a file
+ */
+async function shownRunOf(
+  runs: Runs,
+  failed: JobReport & { readonly plan: Plan },
+  file: string | undefined,
+  options: ShrinkOptions,
+): Promise<(JobReport & { readonly plan: Plan }) | undefined> {
+  if (file !== undefined && basename(file) === SHRUNK) return failed;
+  const saved = file !== undefined && basename(file) === 'plan.json' && join(dirname(file), SHRUNK);
+  const plan = shownPlan(runs, failed.plan, failed.result);
+  const from = saved && existsSync(saved) ? subject(saved, options).job.from : plan && { plan };
+  const report = from && (await runs.run({ from, isTraced: false, tracesConsole: true }));
+  const isSame = report !== undefined && failureKey(report.result) === failureKey(failed.result);
+  return isSame ? { ...report, plan: planOf(report) } : undefined;
 }
 
 /** Returns the first run that fails, or the last run if none does. Undefined if interrupted. */
