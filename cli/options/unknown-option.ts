@@ -8,14 +8,17 @@ import {
   optionName,
 } from '../../framework/harness/experiment/fault-options.ts';
 import { settingNames } from '../../framework/harness/experiment/settings.ts';
+import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { quoted } from '../../framework/report/shell-word.ts';
 import { textWidth } from '../../framework/report/text/node-width.ts';
 import { wrap } from '../../framework/report/text/words.ts';
 import { faultKinds } from '../../sim/faults/kinds.ts';
+import { describeThrown } from '../../sim/index.ts';
 import { loadPacks } from '../load-packs.ts';
 import { scenarioNamed } from '../scenario-help.ts';
 import type { UnknownOptionError } from './experiment-options.ts';
 import type { PackOptions } from './target-options.ts';
+import { targetSpec } from './target-spec.ts';
 
 /** Returns the whole message for an unknown option. */
 export async function unknownOptionText(error: UnknownOptionError): Promise<string> {
@@ -31,6 +34,32 @@ export async function unknownOptionText(error: UnknownOptionError): Promise<stri
   return [`unknown option '${flag}'. ${first}`, ...lines].join('\n');
 }
 
+/** An option to write instead, and the error that it would cause with the user's value. */
+interface Advice {
+  readonly text: string;
+  readonly problem?: string | undefined;
+}
+
+function sentences(start: string, { text, problem }: Advice, end: string = ''): string[] {
+  return problem === undefined
+    ? [`${start} ${text}${end}`]
+    : [`The nearest option is ${text}, but it would be rejected:`, problem];
+}
+
+/** Returns the error that some options cause while a run is planned, if any. */
+function problemWith(
+  scenario: Scenario | undefined,
+  options: Parameters<typeof targetSpec>[1],
+): string | undefined {
+  try {
+    const { overrides } = targetSpec(scenario?.name ?? '', options);
+    if (scenario !== undefined) makePlan(scenario, '1', overrides);
+    return undefined;
+  } catch (error) {
+    return describeThrown(error).message;
+  }
+}
+
 /** Returns a sentence about what to write instead, and any lists of valid names. */
 function adviceOf(
   command: Command,
@@ -39,29 +68,42 @@ function adviceOf(
   value: string | undefined,
 ): string[] {
   const params = Object.keys(scenario?.params.shape ?? {});
-  const asOption = (option: string): string =>
-    value === undefined ? `--${option}` : `--${option} ${quoted(value)}`;
-  const asParam = (param: string): string =>
-    `--set ${value === undefined ? `${param}=VALUE` : quoted(`${param}=${value}`)}`;
+  const given = command.opts<Parameters<typeof targetSpec>[1]>();
+  /** Repeats the user's value only if it is known to work there. */
+  const asOption = (option: string): Advice => {
+    const setting = settingNames.find((one) => optionName(one) === option);
+    const isSeed = option === 'seed' && ['seed', 'seeds', 'count'].every((one) => !(one in given));
+    if (value === undefined || (setting === undefined && !isSeed)) return { text: `--${option}` };
+    const problem = setting && problemWith(scenario, { ...given, [setting]: value });
+    return {
+      text: problem === undefined ? `--${option} ${quoted(value)}` : `--${option}`,
+      problem,
+    };
+  };
+  const asParam = (param: string): Advice => {
+    if (value === undefined) return { text: `--set ${param}=VALUE` };
+    const pair = `${param}=${value}`;
+    const problem = problemWith(scenario, { ...given, set: [...(given.set ?? []), pair] });
+    return { text: `--set ${problem === undefined ? quoted(pair) : `${param}=VALUE`}`, problem };
+  };
   const param = params.find((one) => one === name || optionName(one) === name);
-  if (param !== undefined) return [`It is a parameter of ${scenario!.name}: use ${asParam(param)}`];
+  if (param !== undefined)
+    return sentences(`It is a parameter of ${scenario!.name}: use`, asParam(param));
   if (faultKinds.some((kind) => kind === name)) {
     const setting = faultSettings.find((one) => faultOptions[one].action?.({})['kind'] === name);
-    return [
-      setting === undefined
-        ? 'That kind of fault goes into a file for --faults; see docs/faults.md'
-        : `For that kind of fault, use ${asOption(optionName(setting))}`,
-    ];
+    return setting === undefined
+      ? ['That kind of fault goes into a file for --faults; see docs/faults.md']
+      : sentences('For that kind of fault, use', asOption(optionName(setting)));
   }
   const options = command.options.flatMap(({ long, hidden }) => (hidden ? [] : long!.slice(2)));
   const option = intendedName(name, options);
-  if (option !== undefined) return [`Did you mean ${asOption(option)}?`];
+  if (option !== undefined) return sentences('Did you mean', asOption(option), '?');
   const similar = intendedName(name, params);
-  if (similar !== undefined) return [`Did you mean ${asParam(similar)}?`];
+  if (similar !== undefined) return sentences('Did you mean', asParam(similar), '?');
   return [
     `"faultlab ${command.name()} --help" describes all options.`,
     `Options of an experiment: ${settingNames.map((one) => `--${optionName(one)}`).join(', ')}`,
-    ...(scenario === undefined ? [`For a parameter of a scenario, use ${asParam(name)}`] : []),
+    ...(scenario === undefined ? [`For a parameter of a scenario, use ${asParam(name).text}`] : []),
     ...(params.length === 0 ? [] : [`Parameters for --set: ${params.join(', ')}`]),
   ];
 }

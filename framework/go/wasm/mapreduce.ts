@@ -119,6 +119,11 @@ function coordinatorLayer(lab: Lab1): MakeCoordinator {
   };
 }
 
+/** The error for a scenario that gives each worker its own disk. */
+export const SHARED_DISK_ONLY =
+  'workers in Go need a shared disk, so they run only with intermediate=shared. To make a worker ' +
+  'fail there, use --crash';
+
 function fail(error: unknown): never {
   throw error;
 }
@@ -129,9 +134,7 @@ function fail(error: unknown): never {
  */
 function workerLayer(lab: Lab1): MakeWorker {
   return async (env, host, app) => {
-    if (host.holder === env.id) {
-      throw new Error('workers written in Go need a shared disk. Add --set intermediate=shared');
-    }
+    if (host.holder === env.id) throw new Error(SHARED_DISK_ONLY);
     const { fileSystem, sockets } = lab.machineOf(env);
     while (!sockets.isListening(host.coordinator.id) && env.monotonic() < COORDINATOR_START_MS) {
       await env.sleep(START_POLL_MS);

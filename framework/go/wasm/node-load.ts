@@ -4,7 +4,7 @@ import { relative } from 'node:path';
 import type { RunResult } from '../../harness/judge/result.ts';
 import { UserCodeError } from '../../harness/judge/user-code-error.ts';
 import type { UserCode } from '../../harness/user-code/node-user-code.ts';
-import { clientsOf, silentClerk } from './clients.ts';
+import { clientsOf, silentClerk, SINGLE_STORE_ONLY } from './clients.ts';
 import { describeOrigins, layerOrigins, layersByLab } from './layer-origins.ts';
 import { readConfig, type GoConfig } from './raft-fields/node-config.ts';
 import { describeIdCounter, findIdCounters } from './node-counters.ts';
@@ -25,7 +25,7 @@ import { hashSources } from '../build/node-build-inputs.ts';
 import { whyRenamed } from '../build/node-renamed.ts';
 import { findToolchain } from '../build/node-toolchain.ts';
 import type { WatchInvariants } from './raft-fields/invariant-watch.ts';
-import { mapReduceLayers } from './mapreduce.ts';
+import { mapReduceLayers, SHARED_DISK_ONLY } from './mapreduce.ts';
 import { raftOf, START_BLOCKED } from './raft.ts';
 import {
   embeddedRaft,
@@ -247,6 +247,7 @@ export async function loadGo(
     about: `Go ${version.replace(/^go/, '')}, ${aboutOf(module)}`,
     runtime,
     isSlow: true,
+    needsSharedDisk: 'makeWorker' in layers,
     evaluate: () => layers,
     load: () => layers,
     mapStack: (stack) => withRelativePaths(stack, module),
@@ -280,6 +281,8 @@ function rejectUnsupported(path: string, { verdict, reason = '' }: RunResult): v
         'return at once. Scenarios that run your own Go service do not have this limit.',
     );
   }
+  if (verdict === 'crash' && (reason === SHARED_DISK_ONLY || reason === SINGLE_STORE_ONLY))
+    throw new UserCodeError(`${path}: ${reason}`);
   if (verdict === 'crash' && reason.includes(NO_FILES)) {
     throw new UserCodeError(
       `${path}: there is no verdict, because your code needs a file (${reason}). ` +

@@ -7,7 +7,11 @@ import { fixedNodes } from './targets.ts';
 import { otherSide, type Topology } from './topology.ts';
 
 /** A named fault, with a function that throws an error about it. */
-export type RejectableFault = NamedFault & { readonly reject: (problem: string) => never };
+export type RejectableFault = NamedFault & {
+  /** `--` if the fault is an option of a command, and empty if it is one of a test. */
+  readonly prefix: string;
+  readonly reject: (problem: string) => never;
+};
 
 /** Returns true for the side `all` of a cut, which means the nodes across from the other side. */
 export function isAcross(names: readonly string[]): boolean {
@@ -45,8 +49,8 @@ export function targetFields(
     reject(
       `${sharing} shares its disk with other nodes, and an error would restart them too; ` +
         (ownDisksParam === undefined
-          ? 'crash it instead'
-          : `give each node its own disk with the parameter ${ownDisksParam}`),
+          ? `use ${fault.prefix}crash ${sharing} instead`
+          : `give each node its own disk with ${fault.prefix === '' ? 'the parameter' : '--set'} ${ownDisksParam}`),
     );
   }
   return { node: targetOf(target, topology) };
