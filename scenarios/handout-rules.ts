@@ -61,7 +61,7 @@ export function withRules(scenarios: readonly Scenario[], lists: readonly RuleLi
     }
   }
   const ruleOf: Scenario['ruleOf'] = (check, { field = '' } = {}) =>
-    rules.get(`${check}/${String(field)}`) ?? rules.get(check);
+    rules.get(`${check}/${[field].flat()[0]}`) ?? rules.get(check);
   const trustedDisks = { expendable: lists[0]?.expendableDisks };
   const usual = lists.find(({ brokenAssumptions }) => brokenAssumptions)?.brokenAssumptions;
   return scenarios.map(withSkippableFaults).map((scenario) => {

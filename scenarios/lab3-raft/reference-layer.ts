@@ -3,6 +3,7 @@ import type { ReferenceLayer } from '../../framework/harness/define/reference-la
 /** The reference Raft, on which labs 4 and 5 run. */
 export const RAFT_LAYER: ReferenceLayer = {
   name: 'Raft',
+  factory: 'makeRaft',
   lab: 3,
   paths: [
     'raft/core/',

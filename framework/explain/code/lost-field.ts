@@ -34,7 +34,7 @@ export function lostWrite(
 ): CitedStep | undefined {
   const { droppedUntil = 0 } = graph.recording;
   const writeOf = ({ writes }: GraphStep): Write | undefined =>
-    writes.find((write) => isChange(write) && names.some((name) => isOfField(write, name)));
+    writes.find((write) => isChange(write) && names.some((name) => isOfField(graph, write, name)));
   // A change may be missing from the part of a recording that was thinned out.
   const changes = graph.steps.filter(
     (step) =>
@@ -55,14 +55,18 @@ export function lostWrite(
 }
 
 /** Returns true for a write to a field or to a part of it, such as `log.entries[3]` for `log`. */
-export function isOfField({ name }: Write, field: string): boolean {
-  return hasWord(name.split('[')[0]!, field);
+export function isOfField(graph: DependencyGraph, { name }: Write, field: string): boolean {
+  return hasField(graph, name.split('[')[0]!, field);
 }
 
-/** Returns true if some code has an identifier, in upper or lower case. */
-export function hasWord(code: string, word: string): boolean {
-  return code
-    .toLowerCase()
-    .split(/[^\w$]/)
-    .includes(word.toLowerCase());
+/**
+ * Returns true if some code names a field that a check reads. Unless the recording has the code's
+ * own names for the field, the check's name counts in upper or lower case.
+ */
+export function hasField({ recording }: DependencyGraph, code: string, field: string): boolean {
+  const words = code.split(/[^\w$]/);
+  return (
+    recording.fieldNames?.[field]?.some((name) => words.includes(name)) ??
+    words.some((word) => word.toLowerCase() === field.toLowerCase())
+  );
 }

@@ -69,8 +69,10 @@ export function pendingCalls(
       const isBackground =
         starters.some((one) => !needsResult(graph, one)) ||
         graph.step(first?.parent)?.event.node === steps[0]!.event.node;
+      // A handler may just return the promise of the function that waits.
       const entry =
-        entries.findLast(isEntry) ?? (isBackground ? undefined : entries.findLast(isNamedClient));
+        entries.findLast(isEntry) ??
+        (isBackground ? undefined : (entries.findLast(isNamedClient) ?? [first].find(isEntry)));
       if (entry === undefined) return [];
       const isOld = entry.event.record.timeUs <= oldUntilUs(graph);
       const isLast = steps[0]!.event === graph.steps.at(-1)!.event;

@@ -29,7 +29,7 @@ interface Period {
 }
 
 /** A step is repeated if it occurs this often. */
-export const ROUNDS_MIN = 3;
+const ROUNDS_MIN = 3;
 
 /** A repetition has ended if it pauses for this many times as long as it used to. */
 const PAUSE_FACTOR = 2.5;

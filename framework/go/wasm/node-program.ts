@@ -14,6 +14,7 @@ import { inferRaftFields, type Inference } from './raft-fields/node-infer-fields
 import { Instance, Template, type ProgramRecorder } from './node-instance.ts';
 import type { Lab, LabModule } from '../build/node-module.ts';
 import type { WatchInvariants } from './raft-fields/invariant-watch.ts';
+import { namesInCode } from './raft-fields/raft-fields.ts';
 import { findGoStubs } from '../build/node-unwritten.ts';
 
 /** A compiled program, and the fields of its Raft if it has one. */
@@ -62,7 +63,9 @@ export async function loadProgram(
   const plain = startOf(template, config.maxStallMs);
   let current = plain;
   let instrumented: Template | undefined;
+  const inference: Inference = /^lab[12]/.test(lab) ? {} : await inferFields(module, config, watch);
   const record: LoadedProgram['record'] = async (recorder) => {
+    recorder.fieldNames = inference.fields && namesInCode(inference.fields);
     instrumented ??= new Template(await buildModule(module, lab, true).catch(rejectInstrumented));
     current = startOf(
       instrumented,
@@ -71,7 +74,6 @@ export async function loadProgram(
     );
     return () => void (current = plain);
   };
-  const inference = /^lab[12]/.test(lab) ? {} : await inferFields(module, config, watch);
   return {
     ...inference,
     start: (host) => current(host),

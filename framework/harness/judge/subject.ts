@@ -10,8 +10,8 @@ export type SubjectEntry = readonly [name: string, value: string | number];
 /** These fields say what was done, but not to which data. */
 const TAGS: ReadonlySet<string> = new Set(['op', 'type', 'kind', 'err', 'status']);
 
-/** The names that have a fixed meaning in a subject. */
-const RESERVED: ReadonlySet<string> = new Set(['node', 'field', 'event']);
+/** The names that have a fixed meaning in a subject. In `exitEvent`, its node has exited. */
+const RESERVED: ReadonlySet<string> = new Set(['node', 'field', 'event', 'exitEvent']);
 
 /** A subject is stored with each failed run of a sweep, so its size is limited. */
 const ENTRIES_MAX = 24;

@@ -16,6 +16,7 @@ export interface Diagnosis {
  * - `reaction`: what a function did after it had tested such a name.
  * - `decision`: the last condition of the function with which the event started.
  * - `wait`: the wait with which the code continues after it has sent an RPC.
+ * - `call`: the last statement of the event whose text matches `code`.
  * - `caller`: the call of the function in which the event ended.
  */
 export type Pointer = {
@@ -26,5 +27,6 @@ export type Pointer = {
   readonly remark?: string | undefined;
 } & (
   | { readonly role: 'write' | 'reaction'; readonly field: RegExp }
+  | { readonly role: 'call'; readonly code: RegExp }
   | { readonly role: 'decision' | 'wait' | 'caller' }
 );

@@ -75,6 +75,8 @@ function chooseStep(
       const within = steps[0]?.site.within;
       return conditions.findLast(({ site }) => site.within === within) ?? conditions.at(-1);
     }
+    case 'call':
+      return steps.findLast(({ site }) => pointer.code.test(site.text));
     case 'caller': {
       const earlier = stepsIn(EVENTS_MAX, 0);
       const entry = earlier.find(({ id }) => id === steps.at(-1)?.parent);

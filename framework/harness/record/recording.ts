@@ -249,6 +249,8 @@ export interface Recording {
   readonly saves?: readonly number[] | undefined;
   /** The IDs of the calls that printed a line or published state. Recorded with `sends`. */
   readonly prints?: readonly number[] | undefined;
+  /** The code's own names for the fields that checks read, such as `logs` for `log`, if known. */
+  readonly fieldNames?: Readonly<Record<string, readonly string[]>> | undefined;
   /** True if the code under test builds on another layer, such as Raft. */
   readonly hasLowerLayer?: boolean | undefined;
   /** The indexes of that layer's files. Set only if it is an unchanged reference layer. */

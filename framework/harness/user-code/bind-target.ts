@@ -35,6 +35,8 @@ export interface LoadedTarget {
   readonly isEditedSolution?: boolean | undefined;
   /** Set if the target has no code of the user, and a clone has the sources of its pack. */
   readonly loadReferenceSource?: (() => Promise<ReferenceSource>) | undefined;
+  /** Returns a note if a clone's edited lower layer runs, but cannot be recorded. */
+  readonly unrecordedLayerNote?: (() => string | undefined) | undefined;
   /** Under a debugger, runs use these sources, because it finds no breakpoints in the command. */
   readonly debuggedSource?: ReferenceSource | undefined;
 }

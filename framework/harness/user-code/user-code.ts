@@ -3,7 +3,7 @@ import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { describeThrown, guarded, isA, type TraceColumns } from '../../../sim/index.ts';
 import { PackError } from '../pack/check-packs.ts';
 import type { CodeRuntime, LayerOrigin } from '../define/code-runtime.ts';
-import type { CodeSite, SourceFile } from '../record/recording.ts';
+import type { CodeSite, Recording, SourceFile } from '../record/recording.ts';
 import type { StepLog } from '../record/step-log.ts';
 import type { RunResult } from '../judge/result.ts';
 import { builtins, type BuiltinChange } from './builtins.ts';
@@ -31,6 +31,8 @@ export interface UserCode {
   readonly origins?: readonly LayerOrigin[] | undefined;
   /** A parameter value that the code needs. It applies unless the user sets that parameter. */
   readonly needs?: NeededParam | undefined;
+  /** True if the code cannot run on nodes that each have their own disk. Default: false. */
+  readonly needsSharedDisk?: boolean | undefined;
   /** The unwritten parts of a solution in Go. Those of other code throw `NotImplemented`. */
   readonly stubs?: readonly Stub[] | undefined;
   /** Probes that this code cannot reach. Sweeps do not require them. */
@@ -86,6 +88,7 @@ export interface RecordingSink {
   readonly sites: CodeSite[];
   readonly log: StepLog;
   readonly findings: Map<string, { readonly text: string; readonly event: number }>;
+  fieldNames: Recording['fieldNames'];
 }
 
 /** Converts a source of a bundle's source map to the path that messages show. */

@@ -1,6 +1,9 @@
 import type { Problem } from '../../../sim/index.ts';
 import type { ObservedServer } from './observed-server.ts';
 
+/** A server disagrees with the committed log after a change of either of these fields. */
+const FIELDS = ['commitIndex', 'log'];
+
 /** The committed log, combined from the commits of all servers. */
 export class Committed {
   // For each log index, from 0: the hash of the log up to that index, and the term and id of the
@@ -37,7 +40,7 @@ export class Committed {
     if (upTo > log.lastIndex)
       return {
         kind: `${server.id} has committed index ${upTo}, and lacks it`,
-        subject: { node: server.id, index: upTo, field: 'commitIndex' },
+        subject: { node: server.id, index: upTo, field: FIELDS },
         message: `${server.id} committed index ${upTo}, but its log ends at index ${log.lastIndex}`,
       };
     const known = Math.min(upTo, this.index);
@@ -54,7 +57,7 @@ export class Committed {
         };
       return {
         kind: `${id} and ${ids[known]} have committed different entries up to index ${known}`,
-        subject: { node: [id, ids[known]!], index: known, field: 'commitIndex' },
+        subject: { node: [id, ids[known]!], index: known, field: FIELDS },
         message: `${id} and ${ids[known]} committed different entries at or before index ${known}`,
       };
     }
@@ -63,7 +66,7 @@ export class Committed {
       if (hash === undefined)
         return {
           kind: `${server.id} has committed index ${index}, and lacks it`,
-          subject: { node: server.id, index },
+          subject: { node: server.id, index, field: FIELDS },
           message: `${server.id} committed index ${index}, but its log has no entry at that index`,
         };
       hashes.push(hash);

@@ -15,7 +15,7 @@ export function electionSafety(): RaftInvariant {
       const message = `two leaders in term ${currentTerm}: ${leader} and ${server.id}`;
       return {
         kind: message,
-        subject: { node: [leader, server.id], term: currentTerm, field: 'role' },
+        subject: { node: [leader, server.id], term: currentTerm, field: ['role', 'currentTerm'] },
         message,
       };
     },

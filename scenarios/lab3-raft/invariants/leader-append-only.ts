@@ -15,7 +15,7 @@ export function leaderAppendOnly(): RaftInvariant {
       if (!isShorter && log.truncations === before.truncations) return undefined;
       return {
         kind: `${server.id}, leader of term ${currentTerm}, has removed entries from its log`,
-        subject: { node: server.id, index: before.lastIndex },
+        subject: { node: server.id, index: before.lastIndex, field: 'log' },
         message:
           `${server.id} removed entries from its log while it was the leader of ` +
           `term ${currentTerm}`,

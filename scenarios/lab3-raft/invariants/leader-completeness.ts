@@ -50,7 +50,7 @@ export function leaderCompleteness(
       kind: `${id}, leader of term ${term}, lacks the committed entry of index ${index}`,
       subject: isKnown
         ? { node: [id, voter], term, index, event, field: 'votedFor' }
-        : { node: id, term, index, field: 'role' },
+        : { node: id, term, index, field: ['role', 'currentTerm', 'log'] },
       message:
         `${id} is the leader of term ${term}, but its log lacks the committed entry at ` +
         `index ${index}${isKnown ? `. ${voter} has that entry, and voted for ${id}` : ''}`,

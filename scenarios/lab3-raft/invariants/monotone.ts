@@ -26,7 +26,7 @@ export function monotone(): RaftInvariant {
       if (lastApplied > commitIndex)
         return {
           kind: `${id} has applied ${lastApplied} of ${commitIndex}`,
-          subject: { node: id, lastApplied, commitIndex, field: 'lastApplied' },
+          subject: { node: id, lastApplied, commitIndex, field: ['lastApplied', 'commitIndex'] },
           message:
             `${id} has lastApplied ${lastApplied}, which is greater than its commitIndex ` +
             `${commitIndex}`,

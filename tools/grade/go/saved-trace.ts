@@ -254,7 +254,7 @@ function resultOf(saved: z.output<typeof testFile>, trace: Trace): RunResult {
 function focusOf(folder: string): JobReport['focus'] {
   return /^(raft|mr$|kvraft1\/rsm)/.test(folder)
     ? {}
-    : { lowerLayerNames: RAFT_NAMES, relatedFields: ['shard'] };
+    : { lowerLayerNames: RAFT_NAMES, lowerLayer: 'Raft', relatedFields: ['shard'] };
 }
 
 /** Returns Raft's views. Its cluster diagram shows only one group, and no clients. */

@@ -156,7 +156,10 @@ export class RaftChecks {
     const previous = `${before?.isSnapshot ? 'a snapshot up to ' : ''}index ${before?.index}`;
     const position = before === undefined ? 'first' : `after ${previous}`;
     const message = `${actor.node} applied index ${index} ${position}`;
-    this.report(new InvariantViolation(APPLY_ORDER, message));
+    // A skipped entry may have been removed from the log by an earlier wrong step.
+    const isSkip = before !== undefined && index > before.index;
+    const subject = isSkip ? { node: actor.node, index: before.index + 1 } : undefined;
+    this.report(new InvariantViolation(APPLY_ORDER, { message, subject }));
   }
 
   private start(server: TracedServer, former: TracedServer | undefined): void {

@@ -61,6 +61,29 @@ export interface SnapshotFields {
   readonly terms: readonly string[];
 }
 
+/** Returns the identifiers under which a Raft stores the fields that the checks name. */
+export function namesInCode(fields: RaftFields): Record<string, string[]> {
+  const { term, role, votedFor, commitIndex, lastApplied, log, logEnd, snapshot } = fields;
+  const paths = {
+    currentTerm: [term],
+    role: [role.name],
+    votedFor: [votedFor],
+    commitIndex: [commitIndex.name],
+    lastApplied: [lastApplied?.name],
+    log: [log, logEnd],
+    snapshotIndex: [snapshot?.index],
+    snapshotTerm: snapshot?.terms ?? [],
+  };
+  // A path may lead into a struct, as `state.term` does, or into an entry, as `log[0].Index` does.
+  const identifierOf = (path: string | undefined): string[] =>
+    path?.split('[')[0]!.split('.').slice(-1) ?? [];
+  return Object.fromEntries(
+    Object.entries(paths)
+      .map(([field, own]) => [field, own.flatMap(identifierOf)] as const)
+      .filter(([, names]) => names.length > 0),
+  );
+}
+
 /** Returns true if the log can still be read after the service has taken a snapshot. */
 export function allowsSnapshots(fields: RaftFields | undefined): boolean {
   return fields?.snapshot !== undefined || fields?.ignoresSnapshots === true;
