@@ -493,3 +493,92 @@ export default defineScenario({ name: 'late', description: 'one request', setup(
 
   expect(out).toMatch(/const state = .*\n.*\^ at 0\.001 s: .*42[^]*> +8 \|/);
 });
+
+/** Writes a copy of an example with some changes, and returns the file's name. */
+function exampleWith(name: string, example: string, ...edits: [string, string][]): string {
+  let text = readFileSync(path.join(EXAMPLES, example), 'utf8');
+  for (const [find, replacement] of edits) {
+    expect(text).toContain(find);
+    text = text.replace(find, replacement);
+  }
+  writeFileSync(path.join(cwd, name), text);
+  return name;
+}
+
+test('a report has no excerpt if the failing event has not written the checked field', async () => {
+  const { out } = await run(['run', voterWith('idle.ts', '', 'check({});'), '--seed', '1'], {
+    cwd,
+  });
+
+  expect(out).toContain('it is gone');
+  expect(out).not.toMatch(/^ {3}> /m);
+});
+
+test('the state after a throw has the change that the excerpt shows', async () => {
+  const change = 'this.currentTerm = term;';
+  const file = raftWith('throws.ts', change, `${change} throw new Error('boom');`);
+  const { out } = await run(['run', 'raft/initial-election', '--impl', file], { cwd });
+  const [, node] = /in adoptTerm, on (s\d)/.exec(out)!;
+
+  expect(out).toMatch(new RegExp(`State at [^]*${node} +role=follower term=1`));
+});
+
+test('a stale read is shown, and not the read that has filled a cache', async () => {
+  const reply = "return { value: row.value, version: row.version, err: 'OK' };";
+  const file = exampleWith(
+    'cache.ts',
+    'kv-async.ts',
+    [
+      reply,
+      'const known = (this.cache ??= new Map()).get(key);\nif (known) return known;\n' +
+        'return this.cache.set(key, replyOf(row)).get(key);',
+    ],
+    ['import ', "function replyOf(row) { return { ...row, err: 'OK' }; }\nimport "],
+  );
+  const { out } = await run(`run kv --impl ${file} --loss 0 --rate 30 --time 2s`, { cwd });
+
+  expect(out).toMatch(/> +\d+ \| +if \(known\) return known/);
+  expect(out).toContain(`#${/--event (\d+)/.exec(out)![1]} `);
+});
+
+test("a report shows the release that has freed another client's lock", async () => {
+  const put = "await this.clerk.put(this.key, '', version)";
+  const file = exampleWith(
+    'release.ts',
+    'kv-async.ts',
+    ['if (value !== this.ticket) return;', "if (value === '') return;"],
+    [`${put};`, `if ((${put}) === 'OK') return;`],
+  );
+  const { out } = await run(`run TestManyClientsUnreliable --impl ${file}`, { cwd });
+
+  expect(out).toMatch(/a put of (c\d) replaced the value[^]* in release, on \1 /);
+  expect(out).not.toMatch(/ in (acquire|get), on /);
+});
+
+test('a late stall names the handler, and suggests an event since its start', async () => {
+  const file = exampleWith('late-stall.ts', 'kv-async.ts', [
+    'const row = this.table.get(key);',
+    'if (this.env.monotonic() > 50_000) await new Promise(() => {});\n' +
+      'const row = this.table.get(key);',
+  ]);
+  const { out } = await run(`run kv --impl ${file} --loss 0 --rate 100 --time 60s`, { cwd });
+  const [, event] = /--event (\d+)/.exec(out)!;
+
+  expect(out).toMatch(/On server, get was called at 5\d\.\d+ s .*\n +at late-stall\.ts:53 /);
+  expect(out).toMatch(new RegExp(`[56]\\d\\.\\d+ #${event} `));
+});
+
+test('shrink saves no longer a run than the report has shown', async () => {
+  const clerk = `import * as kv from 'faultlab/kvsrv';
+const rules = { ...kv.replicatedClerkRules, mayHaveHappened: (reply) => reply === undefined };
+export const makeReplicatedKvClerk = kv.replicatedKvClerk(rules, kv.replicatedClerkPorts);`;
+  writeFileSync(path.join(cwd, 'careless.ts'), clerk);
+  const report = await run('run kvraft/chaos-5 --impl careless.ts --seed 2', {
+    cwd,
+    env: SHRINKING,
+  });
+  const { out } = await run('shrink .faultlab/latest --json', { cwd });
+
+  const [, shown] = /shrunk run, with (\d+) events/.exec(report.out)!;
+  expect((JSON.parse(out) as RunResult).events).toBeLessThanOrEqual(Number(shown));
+});

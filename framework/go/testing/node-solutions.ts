@@ -7,7 +7,7 @@ import { failureTimelineLines } from '../../report/text/failure-timeline.ts';
 import { explanationLines } from '../../report/text/explanation.ts';
 import { Trace } from '../../../sim/index.ts';
 import type { RunResult } from '../../harness/judge/result.ts';
-import type { PlanOverrides } from '../../harness/run/make-plan.ts';
+import type { CommandOverrides } from '../../harness/run/make-plan.ts';
 import { Registry } from '../../harness/pack/registry.ts';
 import { Target } from '../../harness/load/node-target.ts';
 import { findToolchain } from '../build/node-toolchain.ts';
@@ -57,7 +57,7 @@ export function withFiles(module: string, files: Readonly<Record<string, string>
 export function open(
   impl: string,
   scenario: string,
-  overrides: PlanOverrides = {},
+  overrides: CommandOverrides = {},
   hasAutoFaults: boolean = false,
 ): Promise<Target> {
   const spec = { scenario, impl, overrides, hasAutoFaults };
@@ -67,7 +67,7 @@ export function open(
 export async function run(
   impl: string,
   scenario: string,
-  overrides?: PlanOverrides,
+  overrides?: CommandOverrides,
   seed: string = '1',
 ): Promise<RunResult> {
   const target = await open(impl, scenario, overrides);

@@ -1,5 +1,17 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { expect, test } from 'vitest';
-import { edited, explained, fixedLeader, hasGo, open } from '../testing/node-solutions.ts';
+import { parseExperiment } from '../../harness/experiment/settings.ts';
+import {
+  edited,
+  explained,
+  fixedLeader,
+  hasGo,
+  open,
+  run,
+  solutions,
+  withFiles,
+} from '../testing/node-solutions.ts';
 
 test.skipIf(!hasGo)(
   'a report has the RPCs of a Go Raft, and the send on applyCh that a check has rejected',
@@ -15,3 +27,29 @@ test.skipIf(!hasGo)(
     expect(report).toMatch(/> +\d+ \| +s\.applyCh <- /);
   },
 );
+
+test.skipIf(!hasGo || solutions === undefined)(
+  'a report marks the write to a log that has another name',
+  async () => {
+    const right = path.join(solutions!, 'right');
+    const source = readFileSync(path.join(right, 'raft1/raft.go'), 'utf8')
+      .replace(' && rf.at(args.Index).Term == args.IndexTerm', '')
+      .replaceAll(/(?<=rf\.)log\b|\blog(?= +\[\]Entry|: make)/g, 'records');
+    const module = withFiles(right, { 'raft1/raft.go': source });
+    const target = await open(module, 'raft/snapshot-shapes');
+
+    expect(await explained(target)).toMatch(
+      /detected after this change[^>]*(-> [^>]*)*> +\d+ \| +rf\.records = /,
+    );
+  },
+);
+
+test.skipIf(!hasGo)('lab 1 rejects what needs a disk for each worker', async () => {
+  const module = path.join(import.meta.dirname, '../testing/one-worker');
+  const experiment = parseExperiment({ diskError: 'w0=20%' }, '--');
+
+  await expect(run(module, 'mapreduce/chaos', { experiment })).rejects.toThrow('use --crash w0');
+  await expect(
+    run(module, 'mapreduce/chaos', { params: { intermediate: 'local' } }),
+  ).rejects.toThrow('need a shared disk');
+});

@@ -286,3 +286,66 @@ test.each([
   expect(checkOperations(register, history).warnings).toEqual(expected);
   expect(checkConsistency(register, history, { level: 'causal' }).warnings).toEqual(expected);
 });
+
+describe.each([
+  ['other names', (error: string) => foreign(put('a'), get('a'), get(undefined, { error }))],
+  ['our names', (error: string) => flat(put('a'), get('a'), get({ error }))],
+])("a read's error under %s", (_, file) => {
+  const verdictOf = (error: string): string => {
+    const { model, history } = readRecorded(openRecorded(file(error)), undefined, (lines) => {
+      const store = plainStoreOf(lines)!;
+      return { ...store.parse(), model: store.model };
+    });
+    return checkOperations(model, history).verdict;
+  };
+
+  test.each([
+    'leveldb: not found',
+    'redis: nil',
+    'no such key',
+    'rpc error: code = NotFound desc = no value',
+    'key "timeout" does not exist',
+    'key k not found',
+  ])('is a weak guess if it is %s', (error) => expect(verdictOf(error)).toBe('unknown'));
+
+  test.each(['leader not found', 'lookup db: no such host', 'leader: nil', 'deadline exceeded'])(
+    'leaves it unchecked if it is %s',
+    (error) => expect(verdictOf(error)).toBe('ok'),
+  );
+});
+
+describe('a put with a word as its result', () => {
+  const file = (first: unknown, result: unknown, more?: object): string =>
+    foreign(put('a', { result: first }), put('b', { result, ...more }), {
+      ...get(undefined),
+      result: 'b',
+    });
+
+  test.each([
+    ['ok', 'conflict'],
+    ['STORED', 'NOT_STORED'],
+  ])('is refused if others have %s, and it has %s', (first, word) => {
+    expect(() => check(file(first, word))).toThrow(`line 2: "${word}" does not say`);
+    const verdicts = ['ok', 'fail', 'unknown'].map(
+      (outcome) => check(file(first, undefined, { outcome })).verdict,
+    );
+    expect(verdicts).toEqual(['ok', 'illegal', 'ok']);
+  });
+
+  test.each([
+    ['ok', 'stored'],
+    ['ok', 'Updated'],
+    ['ok', '17'],
+    ['ok', 'a'],
+    ['v1', 'v2'],
+  ])('is applied if others have %s, and it has %s', (first, word) => {
+    expect(check(file(first, word)).verdict).toBe('ok');
+  });
+});
+
+test('a flat read without a result is not checked, unless another field may be the result', () => {
+  const write = { op: 'write', value: 1 };
+
+  expect(parsed(flat(write, { op: 'read' }))[1]).toMatchObject({ return: 15, output: undefined });
+  expect(() => parsed(flat(write, { op: 'read', answer7: 1 }))).toThrow('an object with "value"');
+});

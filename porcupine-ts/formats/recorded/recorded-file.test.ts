@@ -311,7 +311,7 @@ test.each([
   ],
   [
     foreign(put('a'), put('b', { ok: false })),
-    'line 2: "ok": false does not say whether the operation took effect. Write',
+    'line 2: "ok": false does not say whether the operation took effect. Replace',
   ],
   [foreign(get('', { ok: false, found: false })), 'line 1: "ok": false does not say'],
   [foreign(put('a', { status: 'error' })), 'line 1: "error" does not say'],

@@ -42,3 +42,15 @@ test("a difference below the tester's index does not explain its complaint", () 
   expect(findWrongStep([diverged], 'apply error: commit index=7')?.broken).toBe(diverged);
   expect(findWrongStep([diverged], 'apply error: commit index=39')).toBeUndefined();
 });
+
+test('a truncation explains an index that its server has skipped', () => {
+  const [cut, skipped] = [
+    broken(RPC_RULES.truncation, {}, [3, 5]),
+    broken(APPLY_ORDER, { index: 3 }),
+  ];
+
+  expect(findWrongStep([cut, skipped], 'apply out of order')).toEqual({
+    broken: cut,
+    harm: skipped,
+  });
+});
