@@ -215,7 +215,11 @@ describe('errors name the problem and its line', () => {
       { ...line, output: { value: 1 } },
       'line 3: output.value: expected a string, got 1',
     ],
-    ['flat, no output', { ...flat, op: 'put', output: undefined }, 'line 3: output: expected an object'],
+    [
+      'flat, no output',
+      { ...flat, op: 'put', output: undefined },
+      'line 3: output: expected an object',
+    ],
     ['flat, no client', { ...flat, client: undefined }, 'line 3: client: expected a string or a'],
     ['flat, append', { ...flat, op: 'append' }, 'line 3: unknown operation "append"; expected get'],
     ['flat, return before call', { ...flat, return: 9 }, 'line 3: return 9 is before call 10'],
