@@ -160,8 +160,20 @@ test('an outage that starts when a fault ends is attributed to that end', async 
   const run = await runExperiment('kvraft', { partition: 'follower@2s..5s', time: '7s', rate: 30 });
 
   expect(passText(run, 200)).toMatch(
-    /5s: no answer for [\d.]+ ms, and an outage of \d{3} ms began soon after its end$/m,
+    /5s: no answer for [\d.]+ ms from [2-4][\d.]* s, and an outage of \d{3} ms began soon after its end$/m,
   );
+});
+
+test('an outage during two faults is labelled once, with the one that it follows', async () => {
+  const options = { ...SMALL, latency: '1ms@1s..4s', crash: 'leader@2s..3s', time: '4s' };
+
+  expect(
+    passText(await runExperiment('raft', options), 200).match(
+      /\S+ \S+ \S+ \S+ \S+ no answer[^,;\n]*/g,
+    ),
+  ).toEqual([
+    expect.stringMatching(/^crash leader@2s..3s \(overlapping latency .* from 2[\d.]* s$/),
+  ]);
 });
 
 test('the outage of a fault is not attributed to one that has just ended', async () => {
