@@ -90,6 +90,8 @@ function leadsTo(
   if (typeof index !== 'number') return term !== undefined && subject['term'] === term && !range;
   // A log that is too short still matches the others.
   if (rule === RPC_RULES.truncation && harm.rule === RAFT_CHECKS.logMatching) return false;
+  // Of all wrong steps, only the removal of an entry makes an applier skip it.
+  if (harm.rule === APPLY_ORDER && rule !== RPC_RULES.truncation) return false;
   if (range !== undefined) {
     const isLasting = node === harm.node && rule !== RPC_RULES.truncation;
     return (
