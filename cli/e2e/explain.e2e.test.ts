@@ -582,3 +582,15 @@ export const makeReplicatedKvClerk = kv.replicatedKvClerk(rules, kv.replicatedCl
   const [, shown] = /shrunk run, with (\d+) events/.exec(report.out)!;
   expect((JSON.parse(out) as RunResult).events).toBeLessThanOrEqual(Number(shown));
 });
+
+test('a stall names the statement that has put off a reply', async () => {
+  const text = `import { LaterReply } from 'faultlab/sim';
+function defer() {
+  return new LaterReply();
+}
+export const makeKvServer = () => ({ handlers: { get: () => defer(), put: () => defer() } });`;
+  writeFileSync(path.join(cwd, 'deferred.ts'), text);
+  const { out } = await run('run kv/reliable-put --impl deferred.ts', { cwd });
+
+  expect(out).toMatch(/On server, put was called .*\n +at deferred\.ts:3 in defer/);
+});

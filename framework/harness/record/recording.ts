@@ -259,7 +259,7 @@ export interface Recording {
   readonly foldedLayer?: string | undefined;
   /** Undefined unless the replay was asked to record the sends. */
   readonly sends?: readonly SendingStep[] | undefined;
-  /** The IDs of steps that returned a promise to unrecorded code, and it never settled. */
+  /** The IDs of steps that returned a promise or a later reply that never got its value. */
   readonly unsettled?: readonly number[] | undefined;
   /** The packages that the code imports, and that were not recorded. */
   readonly packages?: readonly string[] | undefined;

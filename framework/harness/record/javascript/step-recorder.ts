@@ -1,4 +1,5 @@
 /** The state that all instrumented JavaScript of one replay shares; see instrument.ts. */
+import { isA, LaterReply } from '../../../../sim/index.ts';
 import { isKnownToBePending, isPlainPromise, types, UNREADABLE } from '../../introspection.ts';
 import type { RunResult } from '../../judge/result.ts';
 import { captureValue } from '../../value-text.ts';
@@ -47,6 +48,8 @@ export class StepRecorder<Frame> {
   original: RunResult | undefined = undefined;
   readonly log: StepLog;
   private readonly results: (readonly [step: number, promise: object])[] = [];
+  /** The replies that have not been given yet, each with the step that has returned it first. */
+  private readonly laterReplies = new Map<LaterReply, number>();
   /** The ID of the latest step in the log. */
   lastAdded: number | undefined = undefined;
   private readonly runs: number[] = [];
@@ -107,15 +110,20 @@ export class StepRecorder<Frame> {
     else if (old !== UNREADABLE) this.state?.setField(object, key, value, step);
   }
 
-  /** Remembers a promise that is returned to unrecorded code, where no wait for it is recorded. */
+  /** Remembers a later reply, or a promise for unrecorded code, because no wait for it is recorded. */
   noteResult(step: number, value: object): void {
+    if (isA(value, LaterReply) && !this.laterReplies.has(value)) {
+      this.laterReplies.set(value, step);
+      value.whenAnswered(() => this.laterReplies.delete(value));
+    }
     if (this.call !== undefined || !isPlainPromise(value) || this.promises.has(value)) return;
     if (this.results.push([step, value]) > RESULTS_MAX) this.results.shift();
   }
 
-  /** Returns the steps whose promise is pending. A `then` would have hidden its rejection. */
+  /** Returns the steps whose result is pending. A `then` would have hidden a promise's rejection. */
   unsettled(): number[] {
-    return this.results.filter(([, promise]) => isKnownToBePending(promise)).map(([step]) => step);
+    const pending = this.results.filter(([, promise]) => isKnownToBePending(promise));
+    return [...pending.map(([step]) => step), ...this.laterReplies.values()];
   }
 
   /** Formats the arguments of a call. */
