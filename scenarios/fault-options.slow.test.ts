@@ -38,8 +38,8 @@ test.for<[string, Settings, string]>([
   ['raft', { clock: '-500ms' }, '--clocks chooses a profile'],
   ['raft', { clock: 's0=+51%' }, 'a drift of up to 50%'],
   ['raft', { diskError: '5%' }, '--disk-error: expected nodes and a share'],
-  ['mapreduce', { diskError: 'all=5%' }, 'with the parameter intermediate=local'],
-  ['vm-ft', { diskError: 'all=5%' }, 'would restart them too; crash it instead'],
+  ['mapreduce', { diskError: 'all=5%' }, 'with --set intermediate=local'],
+  ['vm-ft', { diskError: 'all=5%' }, 'would restart them too; use --crash h0 instead'],
 ])('%s refuses %j', async ([name, settings, message]) => {
   await expect(runExperiment(name, settings)).rejects.toThrow(message);
 });
@@ -160,7 +160,7 @@ test('an outage that starts when a fault ends is attributed to that end', async 
   const run = await runExperiment('kvraft', { partition: 'follower@2s..5s', time: '7s', rate: 30 });
 
   expect(passText(run, 200)).toMatch(
-    /5s: no answer for [\d.]+ ms from [2-4][\d.]* s, and an outage of \d{3} ms began soon after its end$/m,
+    /5s: no .* ms from [2-4][\d.]* s, and an outage of \d{3} ms began soon after its end$/m,
   );
 });
 

@@ -46,11 +46,13 @@ export function targetFields(
   const sharing = nodes.find((id) => topology.sharingDisks.includes(id));
   if (kind === 'diskError' && sharing !== undefined) {
     const { ownDisksParam } = topology;
+    const [crash, set] =
+      fault.prefix === '' ? ['crash it', 'the parameter'] : [`use --crash ${sharing}`, '--set'];
     reject(
       `${sharing} shares its disk with other nodes, and an error would restart them too; ` +
         (ownDisksParam === undefined
-          ? `use ${fault.prefix}crash ${sharing} instead`
-          : `give each node its own disk with ${fault.prefix === '' ? 'the parameter' : '--set'} ${ownDisksParam}`),
+          ? `${crash} instead`
+          : `give each node its own disk with ${set} ${ownDisksParam}`),
     );
   }
   return { node: targetOf(target, topology) };

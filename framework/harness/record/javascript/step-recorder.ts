@@ -110,7 +110,7 @@ export class StepRecorder<Frame> {
     else if (old !== UNREADABLE) this.state?.setField(object, key, value, step);
   }
 
-  /** Remembers a later reply, or a promise for unrecorded code, because no wait for it is recorded. */
+  /** Remembers a later reply, or a promise for unrecorded code, whose wait is not recorded. */
   noteResult(step: number, value: object): void {
     if (isA(value, LaterReply) && !this.laterReplies.has(value)) {
       this.laterReplies.set(value, step);
@@ -120,7 +120,7 @@ export class StepRecorder<Frame> {
     if (this.results.push([step, value]) > RESULTS_MAX) this.results.shift();
   }
 
-  /** Returns the steps whose result is pending. A `then` would have hidden a promise's rejection. */
+  /** Returns the steps whose result is pending. A `then` would have hidden a rejection. */
   unsettled(): number[] {
     const pending = this.results.filter(([, promise]) => isKnownToBePending(promise));
     return [...pending.map(([step]) => step), ...this.laterReplies.values()];
