@@ -120,7 +120,7 @@ function coordinatorLayer(lab: Lab1): MakeCoordinator {
 }
 
 /** The error for a scenario that gives each worker its own disk. */
-export const SHARED_DISK_ONLY =
+export const SHARED_DISK_ONLY: string =
   'workers in Go need a shared disk, so they run only with intermediate=shared. To make a worker ' +
   'fail there, use --crash';
 
