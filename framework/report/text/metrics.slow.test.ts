@@ -49,6 +49,18 @@ test('the hardware table has one row per component of each machine', async () =>
   expect(busy[1]).toBeGreaterThan(5);
 });
 
+test('a column is as wide as its heading needs', async () => {
+  const scenario = new Registry(packs).scenario('kv/chaos');
+  const metrics = new RunMetrics();
+  const options = { host: nodeHost(), metrics, hasOverview: true };
+  const { result, overview } = await runPlan(scenario, makePlan(scenario, '3', {}), options);
+
+  const lines = metricsLines(metrics.toData(), result, overview).map(stripVTControlCharacters);
+  const at = lines.findIndex((line) => line.startsWith('client, ms '));
+  expect(lines[at]).toMatch(/ p99 {2}wait within --time$/);
+  expect(lines[at + 1]).toHaveLength(lines[at]!.length);
+});
+
 describe.each(['kv/chaos', 'raft/chaos-3', 'kvraft/chaos-3'])('the metrics of %s', (name) => {
   let measured: Measured;
   beforeAll(async () => void (measured = await measure(name)));

@@ -20,7 +20,7 @@ interface Table {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** Width of a numeric column, including the gap before it. */
+/** The minimum width of a numeric column, including the gap before it. */
 const NUMBER_WIDTH = 9;
 const MAX_NAME = 26;
 
@@ -210,9 +210,13 @@ function countTable(tables: MetricsTables): Table {
 function tableLines({ headings, rows }: Table): string[] {
   const names = [headings[0] ?? '', ...rows.map(([name = '']) => clean(name))];
   const nameWidth = Math.min(MAX_NAME, Math.max(...names.map(widthOf)));
+  const widths = headings.slice(1).map((heading, i) => {
+    const longest = Math.max(heading.length, ...rows.map((row) => row[i + 1]!.length));
+    return longest < NUMBER_WIDTH ? NUMBER_WIDTH : longest + 2;
+  });
   const line = ([name = '', ...figures]: readonly string[]): string =>
     padded(cut(clean(name), nameWidth), nameWidth) +
-    figures.map((figure) => figure.padStart(NUMBER_WIDTH)).join('');
+    figures.map((figure, i) => figure.padStart(widths[i]!)).join('');
   return [pc.dim(line(headings)), ...rows.map(line)];
 }
 
