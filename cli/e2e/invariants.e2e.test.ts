@@ -84,8 +84,8 @@ test.each([
   ['run raft --impl readme.ts', 64, /use --invariants readme\.ts/],
   ['sweep raft --count 1 --invariants common.mjs', 0, /"late" occurred in (\d+) of \1 runs/],
   ['run true.scenario.ts', 64, /"small" returned true; return nothing/],
-  ['run raft --time 1s --invariants never.mjs', 0, /situation "late" did not occur in this run/],
-  ['sweep raft/chaos-3 --count 2 --invariants never.mjs', 2, /^vacuous[^]*"late" occurred in no/],
+  ['run raft --time 1s --invariants never.mjs', 0, /"late" was not observed in this run/],
+  ['sweep raft/chaos-3 --count 2 --invariants never.mjs', 2, /^vacuous[^]*observed in no run/],
   ['sweep raft/chaos-3 --count 8 --no-shrink --invariants matchers.mjs', 1, /\n +1 of your inv/],
 ])('%s exits with %i', async (line, code, text) => {
   const outcome = await faultlab(line);
@@ -96,7 +96,7 @@ test.each([
 test('only the merged shards of a sweep demand a situation, and count it alike', async () => {
   const sweep = 'sweep raft/chaos-3 --count 4 --invariants';
   const shards = [1, 2].map((i) => `.faultlab/raft/chaos-3/sweep-${i}-of-2.jsonl`).join(' ');
-  const countIn = ({ out }: Outcome): string => /"late" occurred in \d+ of \d+/.exec(out)![0];
+  const countIn = ({ out }: Outcome): string => /"late" .* \d+ seeds/.exec(out)![0];
   for (const [file, code] of [
     ['rare.mjs', 0],
     ['never.mjs', 2],
@@ -113,7 +113,7 @@ test('only the merged shards of a sweep demand a situation, and count it alike',
 test('a script fails at its end if a situation has occurred in none of its runs', () => {
   const code = `const { late } = await import('./never.mjs');
     await withCluster('raft', { invariants: [late] }, (cluster) => cluster.leader());`;
-  expect(() => errorOf(code)).toThrow('vacuous: your situation "late" occurred in no run');
+  expect(() => errorOf(code)).toThrow('vacuous: your situation "late" was observed in no run');
 });
 
 test('a saved regression finds its invariant, and never passes without it', async () => {

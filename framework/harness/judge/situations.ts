@@ -17,5 +17,5 @@ export function addSituations(
 /** Returns one clause for each situation that has not occurred. */
 export function missedSituations(situations: Situations = {}): string[] {
   const missed = Object.keys(situations).filter((name) => situations[name] === 0);
-  return missed.map((name) => `your situation "${name}" occurred in no run`);
+  return missed.map((name) => `your situation "${name}" was observed in no run`);
 }
