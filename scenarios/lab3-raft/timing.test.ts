@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Plan } from '../../framework/harness/define/plan.ts';
-import { predates } from '../../framework/harness/define/upgrade.ts';
+import { predates, type ChangeName } from '../../framework/harness/define/upgrade.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
 import { diskPersister, makeRaft, raftOf } from '../../raft/index.ts';
@@ -52,7 +52,7 @@ test.each([
     const world = new World(1, {
       host: nodeHost(),
       plan: { profile: 'lab-reliable', faults },
-      predates: (change) => predates({ faultlab }, change),
+      predates: (change) => predates({ faultlab }, change as ChangeName),
       replaceParts: earlierRaft,
     });
     world.addNode('s1', () => {});

@@ -2,7 +2,8 @@
  * A transaction coordinator (USENIX ATC 2023, §3.3 to §3.5). It has no persistent state. After a
  * crash, any coordinator can finish its transactions from their records in the ledger.
  */
-import { type Env, LaterReply, runPredates } from '../../sim/index.ts';
+import { type Env, LaterReply } from '../../sim/index.ts';
+import { runPredates } from '../parts/run-predates.ts';
 import { GroupCaller } from '../parts/retry.ts';
 import { type CoordinatorConfig, STALLED_MS, type Table } from './contract.ts';
 import type {

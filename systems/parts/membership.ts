@@ -1,5 +1,6 @@
 import type { StateMachine } from '../../raft/index.ts';
-import { type Env, runPredates } from '../../sim/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { runPredates } from './run-predates.ts';
 import { JsonMachine } from './json-machine.ts';
 import { isOver, type Lease } from './lease.ts';
 import { serveMachine, serveWithCheckQuorum, type ServiceClient } from './service.ts';

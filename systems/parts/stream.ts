@@ -3,7 +3,8 @@
  * papers assume such links. Items have consecutive sequence numbers, the receiver acknowledges a
  * prefix of them, and the sender retransmits the rest.
  */
-import { type Env, runPredates } from '../../sim/index.ts';
+import type { Env } from '../../sim/index.ts';
+import { runPredates } from './run-predates.ts';
 
 /** An item of a stream. */
 export interface Numbered {

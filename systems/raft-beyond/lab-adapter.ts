@@ -5,7 +5,8 @@
  */
 import { type Apply, type MakeRaft, type Persister, persisterStorage } from '../../raft/index.ts';
 import type { Storage } from '../../raft/storage/storage.ts';
-import { type Env, pack, runPredates } from '../../sim/index.ts';
+import { type Env, pack } from '../../sim/index.ts';
+import { runPredates } from '../parts/run-predates.ts';
 import { type Entry, serviceSnapshotOf, type Snapshot } from './configuration.ts';
 import { MultiRaft } from './multi-raft.ts';
 import type { Replica, Service } from './replica.ts';

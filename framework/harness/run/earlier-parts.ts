@@ -2,7 +2,7 @@
  * Decides whether a stored plan runs the earlier version of a part of a reference protocol. An
  * earlier part never silently takes the place of code that the user has written or edited.
  */
-import type { LibraryPart, PartOrigin } from '../../../sim/index.ts';
+import type { PartOrigin } from '../../../sim/index.ts';
 import { ours, type Implementation } from '../define/implementation.ts';
 import type { Plan } from '../define/plan.ts';
 import type { Tester } from '../define/tester.ts';
@@ -10,7 +10,12 @@ import { predates, type ChangeName } from '../define/upgrade.ts';
 
 /** The parts that have an earlier version. `node-part-sources.ts` lists their files. */
 export type PartName =
-  | LibraryPart
+  | 'flow control'
+  | 'group commit'
+  | 'limit of vote requests'
+  | 'retransmission of streams'
+  | 'renewal of leases'
+  | 'transaction coordinator'
   | 'leader search'
   | 'numbering of tasks'
   | 'announcement of commits'
@@ -96,7 +101,7 @@ export function keepsEarlier(
   part: PartName,
   origin?: PartOrigin,
 ): boolean {
-  return (world.predates as PlanPredates)(change, part, origin);
+  return world.predates(change, part, origin);
 }
 
 /** Warns if the user has changed a part whose earlier version a stored parameter selects. */

@@ -2,7 +2,13 @@
  * Tracks what a scenario injects while it runs. A plan does not list those faults and steps, so
  * shrinking removes them by adding their names to {@link Plan.skipped}.
  */
-import { World, type FaultAction, type FaultNow, type WorldOptions } from '../../../sim/index.ts';
+import {
+  World,
+  type FaultAction,
+  type FaultNow,
+  type Predates,
+  type WorldOptions,
+} from '../../../sim/index.ts';
 import { earlierRaft } from '../../../systems/parts/earlier-raft.ts';
 import type { Plan } from '../define/plan.ts';
 import { AIMED } from '../define/tolerance.ts';
@@ -30,7 +36,7 @@ export class ScenarioWorld extends World {
     super(plan.seed, {
       ...options,
       plan,
-      predates: planPredates(plan, code),
+      predates: planPredates(plan, code) as Predates,
       replaceParts: earlierRaft,
     });
     this.rpc.adaptsTimeouts = plan.adaptsTimeouts === true;
