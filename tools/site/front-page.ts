@@ -37,9 +37,9 @@ export function frontPage(samples: string, options: SiteOptions): string {
   const source =
     repository === undefined ? '' : `The source is in [the repository](${repository}).`;
   return widePage(`# The labs of MIT 6.5840, simulated
-Faultlab simulates the labs of MIT's distributed systems course 6.5840 deterministically, from
-MapReduce to Raft and a sharded key/value service. All nodes run in one process, on a virtual clock,
-while Faultlab crashes them and disturbs their network. A seed reproduces a run exactly.
+Faultlab finds bugs in distributed systems by running them in a simulator, which crashes servers and
+drops or delays messages. Every random choice comes from one seed, so you can repeat any failure. It
+comes with the labs of MIT's course 6.5840, from MapReduce to Raft and a sharded key/value service.
 ${embedded(actions)}
 These servers are running Raft in your browser. Click the leader to crash it.
 ${frame(`${PLAY}#system=${FIRST_SYSTEM}&t=${LEADER_MS}&play`, 'A running Raft cluster')}

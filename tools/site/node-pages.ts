@@ -50,7 +50,10 @@ export async function pages(options: SiteOptions): Promise<ReadonlyMap<string, s
     files.set(`systems/${pack.name}.md`, systemPage(pack, readmeOf(pack, context), own));
   }
   // Tests compare the README's samples with the commands' output and with the examples.
-  const [samples] = /^## Run, test and replay\n[^]*?(?=^## More ways)/m.exec(read('README.md'))!;
+  const samples = read('README.md')
+    .split(/^(?=## )/m)
+    .filter((section) => /^## (Run an|Write a|Replay a|How well) /.test(section))
+    .join('');
   return files
     .set('index.md', frontPage(withSiteLinks('README.md', samples, context), options))
     .set('systems/index.md', systemsPage(sketches))
