@@ -11,8 +11,11 @@ const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-readme-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const labs = ['raft', 'mapreduce', 'kvsrv', 'shardkv'].map((name) => `${name}/README.md`);
+const guides = ['experiments', 'measurements', 'debugging', 'node'].map(
+  (name) => `docs/${name}.md`,
+);
 
-test.each(['README.md', ...labs, 'docs/experiments.md', 'docs/debugging.md', 'docs/node.md'])(
+test.each(['README.md', ...labs, ...guides])(
   'the commands print the lines that %s shows',
   async (page) => {
     let text = readFileSync(path.join(root, page), 'utf8');
