@@ -69,19 +69,19 @@ beforeAll(() => {
   write('true.scenario.ts', RETURNS_TRUE);
   write('factory.mjs', FACTORY);
   write('none.ts', 'export const limit = 3;\n');
-  const readme = readFileSync(join(root, 'README.md'), 'utf8');
-  write('readme.ts', /```ts\n(import \{ raftInvariant[^]*?)```/.exec(readme)![1]!);
+  const guide = readFileSync(join(root, 'docs/properties.md'), 'utf8');
+  write('guide.ts', /```ts\n(import \{ raftInvariant[^]*?)```/.exec(guide)![1]!);
 });
 afterAll(() => rmSync(cwd, { recursive: true }));
 
 test.each([
-  ['run kvraft --time 1s --invariants readme.ts', 0, /\n +1 of your invariants held\n/],
-  ['sweep raft/chaos-3 --count 1 --invariants readme.ts', 0, /\n +1 of your invariants held\n/],
-  ['run kv --invariants readme.ts', 2, /^vacuous[^]*not checked: your invariant "commitIndex/],
-  ['sweep kv/chaos --count 1 --invariants readme.ts', 2, /^vacuous[^]*no Raft server has run/],
+  ['run kvraft --time 1s --invariants guide.ts', 0, /\n +1 of your invariants held\n/],
+  ['sweep raft/chaos-3 --count 1 --invariants guide.ts', 0, /\n +1 of your invariants held\n/],
+  ['run kv --invariants guide.ts', 2, /^vacuous[^]*not checked: your invariant "a term has/],
+  ['sweep kv/chaos --count 1 --invariants guide.ts', 2, /^vacuous[^]*no Raft server has run/],
   ['run raft --time 1s --invariants factory.mjs', 0, /\n +1 of your invariants held\n/],
   ['run raft --invariants none.ts', 64, /none\.ts exports no invariant; found limit/],
-  ['run raft --impl readme.ts', 64, /use --invariants readme\.ts/],
+  ['run raft --impl guide.ts', 64, /use --invariants guide\.ts/],
   ['sweep raft --count 1 --invariants common.mjs', 0, /"late" occurred in (\d+) of \1 runs/],
   ['run true.scenario.ts', 64, /"small" returned true; return nothing/],
   ['run raft --time 1s --invariants never.mjs', 0, /"late" was not observed in this run/],
