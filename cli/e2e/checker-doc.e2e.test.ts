@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { models } from '../../porcupine-ts/index.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
-const page = ['checker.md', 'consistency.md']
+const page = ['checker.md', 'consistency.md', 'formats.md']
   .map((name) => readFileSync(path.join(root, 'docs', name), 'utf8'))
   .join('\n');
 const folder = mkdtempSync(path.join(tmpdir(), 'faultlab-checker-doc-'));
