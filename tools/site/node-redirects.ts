@@ -10,6 +10,7 @@ const MOVED: Readonly<Record<string, string>> = {
   'docs/go-grading.html': 'docs/go.html#look-for-bugs-that-the-tests-miss',
   'docs/go-simulator.html': 'docs/go-reference.html#in-the-simulator',
   'docs/metrics.html': 'docs/formats.html#metrics',
+  'docs/reports.html': 'docs/debugging.html#the-parts-of-a-report',
   'docs/systems.html': 'docs/grading.html#systems-of-the-reading-list',
   'api/modules.html': 'api/index.html',
 };
