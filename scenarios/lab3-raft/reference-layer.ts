@@ -15,5 +15,5 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/ports.ts',
     'raft/server.ts',
   ],
-  hash: 'cd724b7b9568',
+  hash: '5fde35787494',
 };

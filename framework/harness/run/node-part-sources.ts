@@ -76,6 +76,9 @@ bb9a1920
 a3a41b52
 2a86aab3
 a408f450
+e3fd78d9
+19ba50f4
+239ec0b8
 `;
 
 /** Returns a part's code in a file without comments and spacing. Empty if the file lacks it. */
