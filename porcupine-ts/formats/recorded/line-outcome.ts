@@ -37,8 +37,7 @@ export interface RecordedFile extends GuessedFile {
  */
 export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boolean): Outcome {
   const { survey, store, isForeign, readings } = file;
-  const { fields } = row;
-  const { outcome: outcomeName } = survey.mapping;
+  const [{ fields }, { outcome: outcomeName }] = [row, survey.mapping];
   const found = new Map<Outcome, string>();
   const note = (text: string, outcome: Outcome | undefined): void => {
     if (outcome === undefined || (outcome === 'absent' && !store)) return;
@@ -69,11 +68,8 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   for (const [name, error] of errors) {
     const isFailed = found.has('failed');
     const isInterpreted = store?.isPlain === true && (isFailed ? store.isRead(row) : isForeign);
-    const isAbsent =
-      isInterpreted && meaningOf(error) === 'absent'
-        ? true
-        : mayMissKey(file, row, line, error) && file.guesses.add('missingKey', row.line, name);
-    if (isAbsent) {
+    const isAbsent = isInterpreted && meaningOf(error) === 'absent';
+    if (isAbsent || guessMissingKey(file, row, line, [name, error])) {
       found.delete('failed');
       note(shown(error), 'absent');
     } else if (isFailed ? NO_REPLY.test(String(error)) : isInterpreted && !found.has('absent')) {
@@ -110,17 +106,13 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   return found.has('absent') ? report('absent') : 'ok';
 }
 
-/** Returns true if a read is not checked because of an error that says that its key is missing. */
-function mayMissKey(
-  { store, isForeign }: RecordedFile,
-  row: Row,
-  line: Line,
-  error: unknown,
-): boolean {
+/** Records a weak guess if an error says that a read's key is missing. True in the second pass. */
+function guessMissingKey(file: RecordedFile, row: Row, line: Line, [name, error]: Entry): boolean {
+  const { store, isForeign, guesses } = file;
   if (store?.isPlain !== true || !store.isRead(row) || line['return'] == null) return false;
   // In Faultlab's own format, ErrNoKey is certain, and a value is checked despite an error.
   if (!isForeign && (error === 'ErrNoKey' || store.hasReadWritten(line))) return false;
-  return saysKeyIsMissing(error, keyOf(line));
+  return saysKeyIsMissing(error, keyOf(line)) && guesses.add('missingKey', row.line, name);
 }
 
 /** Returns the flags that report an outcome, as in `"found": false`, unless a result refutes it. */

@@ -145,9 +145,7 @@ export class StoreOperations {
         (row) => Boolean(row.fields[value]) || (row.fields[value] === 0 && isAcknowledged(row)),
       );
     this.writeResults = new Set(writes.map(({ fields }) => valueIn(fields[output])));
-    const isAcknowledgedPut = (row: Row): boolean =>
-      outcomeOfPut(this.wordIn(row, output)) === 'ok';
-    this.acknowledgedIn = this.isPlain && writes.some(isAcknowledgedPut) ? output : undefined;
+    this.acknowledgedIn = this.acknowledgingField(writes, output);
     this.readsHaveValues = reads.some(({ fields }) => Boolean(fields[value]));
     this.readsHaveResults =
       this.readsHaveValues ||
@@ -209,6 +207,11 @@ export class StoreOperations {
   /** Returns the word that a put has as its result, if other puts report their success there. */
   wordOfPut(row: Row): string | undefined {
     return this.acknowledgedIn === undefined ? undefined : this.wordIn(row, this.acknowledgedIn);
+  }
+
+  private acknowledgingField(writes: readonly Row[], output: string): string | undefined {
+    const isAcknowledged = (row: Row): boolean => outcomeOfPut(this.wordIn(row, output)) === 'ok';
+    return this.isPlain && writes.some(isAcknowledged) ? output : undefined;
   }
 
   /** A number or a stored value may be a put's version or the value that it has replaced. */
