@@ -3,6 +3,8 @@
  * The simulator: kernel, randomness, nodes, network, disks and faults. It is independent of any
  * protocol.
  */
+import type { SimChange as OwnChange } from './index.ts';
+
 // A deprecated name keeps working. The mark makes editors and the reference list it last.
 export * from './index.ts';
 export {
@@ -65,3 +67,20 @@ export {
   /** @deprecated Internal to Faultlab. */
   YIELD_EVERY,
 } from './index.ts';
+
+/** @deprecated Internal to Faultlab. The simulator now passes such names on as strings. */
+export type LibraryPart =
+  | 'flow control'
+  | 'group commit'
+  | 'limit of vote requests'
+  | 'retransmission of streams'
+  | 'renewal of leases'
+  | 'transaction coordinator';
+
+/** @deprecated Internal to Faultlab. The simulator now passes such names on as strings. */
+export type SimChange =
+  | OwnChange
+  | 'Go saves are separate'
+  | 'vote requests are limited'
+  | 'Raft survives bursts'
+  | 'systems survive bursts';
