@@ -1,6 +1,6 @@
 /** Finds the run that the last report has shown. */
-import { existsSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+import { existsSync, readlinkSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { UsageError } from '../../framework/harness/judge/usage-error.ts';
 import { quoted } from '../../framework/report/shell-word.ts';
 import { OUTPUT, SHRUNK } from '../../framework/report/store/node-output-folder.ts';
@@ -34,4 +34,16 @@ export function noteShrunkReport(run: string): void {
     'Note: this is the original run. The report showed a shrunk run with other event numbers:\n' +
       `  npx faultlab replay ${quoted(shrunk)}\n`,
   );
+}
+
+/** Names a file of the latest run by that run's own folder, so that later runs do not change it. */
+export function withoutLatest(file: string): string {
+  if (resolve(dirname(file)) !== resolve(LATEST)) return file;
+  try {
+    const folder = relative('.', resolve(OUTPUT, readlinkSync(LATEST)));
+    return join(folder, basename(file)).replaceAll('\\', '/');
+  } catch {
+    // Without symbolic links, the latest run is a copy that does not know its folder.
+    return file;
+  }
 }
