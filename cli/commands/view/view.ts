@@ -16,7 +16,7 @@ import { specOfPlan } from '../../../framework/harness/live/spec-of-plan.ts';
 import { htmlPage } from '../../../framework/report/page/node-html-page.ts';
 import { failureKey } from '../../../framework/harness/judge/failure-key.ts';
 import { recordedForPage } from '../../../framework/report/page/page-recording.ts';
-import { MAX_RECORDS, runPage } from '../../../framework/report/page/run-page.ts';
+import { MAX_RECORDS, runPage, type PageReport } from '../../../framework/report/page/run-page.ts';
 import type { JobReport } from '../../../framework/harness/job/job.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
 import { recordRun, withoutRecording } from '../../../framework/harness/job/record-run.ts';
@@ -34,6 +34,10 @@ import { subject, type SubjectOptions } from '../../options/subject.ts';
 import { changeSinceTest, savedTestRun } from '../../../tools/grade/go/saved-trace.ts';
 import type { View } from '../../../framework/harness/pack/view.ts';
 import { driftOf } from '../../running/drift.ts';
+import { VERSION } from '../../../framework/harness/define/version.ts';
+import { planSize, type PlanSize } from '../../../framework/harness/shrink/plan-size.ts';
+import { shrinkingText } from '../../../framework/report/text/smaller-run.ts';
+import { invariantCode } from './invariant-code.ts';
 import { parseWindow, runForPage } from './window.ts';
 
 export interface ViewCommandOptions extends SubjectOptions {
@@ -51,7 +55,7 @@ export interface ViewCommandOptions extends SubjectOptions {
 
 interface ViewedRun {
   readonly html: string;
-  readonly report: JobReport;
+  readonly report: PageReport;
   /** The page's title and data, if only this process can repeat the run. */
   readonly local?: { readonly title: string; readonly data: Uint8Array } | undefined;
 }
@@ -95,11 +99,18 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const report = await runForPage(runs, job, window).catch(blaming(file));
     if (report === undefined) return runs.reportInterruptedJob(job);
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
-    const shown = options.source === false ? report : await withRecording(runs, report);
+    // The seed of a plan from another version may now produce another run.
+    const hasSavedCommand = drift === undefined && !isOtherCode && recorded?.faultlab === VERSION;
+    const repro = (hasSavedCommand && recorded.outcome.repro) || report.result.repro;
+    const forPage = (one: JobReport): Promise<PageReport | undefined> =>
+      withCode(runs, { ...one, result: { ...one.result, repro } }, options);
+    const shown = await forPage(report);
     if (shown === undefined) return ExitCode.interrupted;
     const isAsSaved = drift === undefined && !isOtherCode && file !== undefined && !window;
-    const other = async (name: string): Promise<JobReport | undefined> =>
-      isAsSaved ? await otherRun(join(what, name), runs, report, options) : undefined;
+    const other = async (name: string): Promise<PageReport | undefined> => {
+      const run = isAsSaved ? await otherRun(join(what, name), runs, report, options) : undefined;
+      return run && (await forPage(run));
+    };
     const [shrunk, original] = [await other(SHRUNK), await other(UNSHRUNK)];
     if (interrupted.aborted) return ExitCode.interrupted;
     if (shrunk !== undefined) page = pageOf(shrunk, [], { original: shown });
@@ -122,10 +133,20 @@ async function otherRun(
   if (!existsSync(file)) return undefined;
   const report = await runForPage(runs, subject(file, options).job, undefined).catch(blaming(file));
   if (report === undefined) return undefined;
-  if (failureKey(report.result) === failureKey(saved.result))
-    return options.source === false ? report : await withRecording(runs, report);
+  if (failureKey(report.result) === failureKey(saved.result)) return report;
   process.stderr.write(`${file} no longer fails in the same way. The page leaves it out.\n`);
   return undefined;
+}
+
+/** Adds the code that a page shows, unless `--no-source` is given. Undefined if interrupted. */
+async function withCode(
+  runs: Runs,
+  report: JobReport,
+  { source }: ViewCommandOptions,
+): Promise<PageReport | undefined> {
+  if (source === false) return report;
+  const recorded = await withRecording(runs, report);
+  return recorded && { ...recorded, invariant: invariantCode(runs.info, report.result) };
 }
 
 /**
@@ -183,7 +204,7 @@ function writePage({ html, report }: ViewedRun, out: string, options: ViewComman
   writeExport(out, [html]);
   const { scenario: name, seed, verdict } = report.result;
   const bytes = Buffer.byteLength(html);
-  const hasSource = (report.recording?.events.length ?? 0) > 0;
+  const hasSource = (report.recording?.events.length ?? 0) > 0 || report.invariant !== undefined;
   if (options.json === true) {
     printJson({ format: 1, file: out, scenario: name, seed, verdict, bytes, hasSource });
   } else {
@@ -193,9 +214,9 @@ function writePage({ html, report }: ViewedRun, out: string, options: ViewComman
 }
 
 function pageOf(
-  report: JobReport,
+  report: PageReport,
   remarks: readonly string[] = [],
-  { ownViews, original }: { ownViews?: readonly View[]; original?: JobReport } = {},
+  { ownViews, original }: { ownViews?: readonly View[]; original?: PageReport } = {},
 ): ViewedRun {
   const { scenario, seed, verdict } = report.result;
   const { length } = report.trace.numbers.event;
@@ -212,6 +233,7 @@ function pageOf(
   const data = runPage(report, views, remarks, {
     whyReadOnly: isLocal ? NEEDS_SERVER : obstacle,
     version: original && 'shrunk',
+    shrinking: original && shrinkingOf(report, original),
     original:
       original && runPage(original, views, [], { version: 'original', whyReadOnly: ONLY_SHRUNK }),
   });
@@ -220,6 +242,14 @@ function pageOf(
     report,
     local: isLocal ? { title, data } : undefined,
   };
+}
+
+/** Returns the sentence with which the terminal's report describes a shrunk run. */
+function shrinkingOf(shrunk: JobReport, original: JobReport): string {
+  const sizeOf = ({ plan, result, injected }: JobReport): PlanSize =>
+    planSize(plan!, { events: result.events, injected });
+  const sizes = { before: sizeOf(original), after: sizeOf(shrunk) };
+  return shrinkingText({ plan: shrunk.plan!, ...sizes }, original.plan);
 }
 
 /** Returns the reason why no page can change a simulated run, or undefined if there is none. */

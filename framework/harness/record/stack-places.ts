@@ -1,6 +1,6 @@
 /** Relates the stack of a JavaScript error to the files that a replay records. */
 
-interface StackPlace {
+export interface StackPlace {
   readonly path: string;
   readonly line: number;
 }

@@ -42,17 +42,20 @@ const MAX_PAYLOAD_LENGTH = 16_384;
 /** Maximum length of a message label in a page, in characters. */
 const MAX_LABEL_LENGTH = 300;
 
-export interface RunPageOptions extends Pick<RunAbout, 'whyReadOnly' | 'version'> {
+/** A run, and the source of the invariant that it has violated. */
+export type PageReport = JobReport & Pick<RunAbout, 'invariant'>;
+
+export interface RunPageOptions extends Pick<RunAbout, 'whyReadOnly' | 'version' | 'shrinking'> {
   /** For a shrunk run, the data of the original run's page. */
   readonly original?: Uint8Array | undefined;
 }
 
 /** Encodes the data of the page that shows a run. */
 export function runPage(
-  report: JobReport,
+  report: PageReport,
   views: readonly View[],
   remarks: readonly string[] = [],
-  { whyReadOnly, version, original }: RunPageOptions = {},
+  { whyReadOnly, version, shrinking, original }: RunPageOptions = {},
 ): Uint8Array {
   const { plan, result, trace, spans, picture } = report;
   const history = drawnHistory(report);
@@ -89,6 +92,8 @@ export function runPage(
     whyReadOnly,
     explanation,
     version,
+    shrinking,
+    invariant: report.invariant,
   };
   const shown = new Set(views.map((view) => ('name' in view ? view.name : view.kind)));
   const revealed = told.filter(({ view }) => shown.has(view) || view === TEST_STEPS);

@@ -38,6 +38,18 @@ export interface RunAbout {
   readonly explanation: PageExplanation;
   /** Set if the page contains both a shrunk run and its original. */
   readonly version?: 'shrunk' | 'original' | undefined;
+  /** For a shrunk run, the report's sentence on what shrinking has changed. */
+  readonly shrinking?: string | undefined;
+  /** The definition of the user's invariant that the run has violated. */
+  readonly invariant?: QuotedCode | undefined;
+}
+
+/** Consecutive lines of a source file. */
+export interface QuotedCode {
+  readonly path: string;
+  /** The number of the first line. */
+  readonly line: number;
+  readonly lines: readonly string[];
 }
 
 /** The section of a shrunk run's page with the original's data, and the query that shows it. */
