@@ -41,7 +41,7 @@ describePages("a user's code", (pages) => {
     await move(page, 1300, 's2', 'Isolate');
     await clickButton(page, 'Show why');
     await waitForText(page, '.failure', 'Leader Completeness');
-    await clickButton(page, 'Show it in your code');
+    await clickButton(page, 'Show the code');
     await page.locator('.source-line.has-run').first().waitFor();
     await clickButton(page, 'Cluster');
     await clickButton(page, 'Try all attacks');

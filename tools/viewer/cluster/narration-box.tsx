@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { hasSource } from '../model/recorded-code.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
 import { failureTitle } from '../../../framework/report/failed-check.ts';
 import { useStore, useValues } from '../app/hooks.ts';
@@ -123,7 +124,7 @@ interface FailureProps {
 
 function FailureBox({ player, place }: FailureProps): VNode {
   const { data, failure } = player.scene.model;
-  const { result } = data.about;
+  const { result, shrinking } = data.about;
   const { verdict, reason = '' } = result;
   const heading = verdict === 'violation' ? 'Violation' : `Result: ${verdict}`;
   const { omittedFaults = 0 } = failure ?? {};
@@ -131,15 +132,16 @@ function FailureBox({ player, place }: FailureProps): VNode {
     <section class={`${place} failure`} tabIndex={0} aria-label="Failure">
       <h2>
         ✗ {heading}{' '}
-        {data.recording.events.length > 0 && (
+        {hasSource(data) && (
           <button type="button" class="link show-code" onClick={() => player.showExplanation()}>
-            Show it in your code
+            Show the code
           </button>
         )}
       </h2>
       <p role="status">
         {player.named(reasonText(reason))} <span class="dim">({failureTitle(result)})</span>
       </p>
+      {shrinking !== undefined && <p class="dim">{shrinking}</p>}
       {result.note !== undefined && <p>{player.named(result.note)}</p>}
       <Causes player={player} causes={failure?.causes ?? []} />
       {omittedFaults > 0 && (

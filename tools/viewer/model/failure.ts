@@ -1,6 +1,6 @@
 import { hasTrait } from '../../../sim/faults/facts.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
-import { partsOfSubject } from '../../../framework/harness/judge/subject.ts';
+import { countMentions, partsOfSubject } from '../../../framework/harness/judge/subject.ts';
 import type { FaultSpan } from '../../../framework/explain/trace/fault-spans.ts';
 import { slowFrom } from '../../../framework/explain/trace/messages.ts';
 import { cutsOf } from '../../../framework/report/trace/cuts.ts';
@@ -59,7 +59,7 @@ const FATE_VERBS: Readonly<Record<string, string>> = {
  */
 export function failureOf(violation: number, run: Run): Failure {
   const { data, operations } = run;
-  const { story = [] } = data.about.result;
+  const { story = [], reason = '' } = data.about.result;
   const nodes = new Set(data.cluster.nodes.map(({ id }) => id));
   const parts = partsOfSubject(data.about.result.subject, nodes);
   const strings = parts.data.map(([, value]) => value).filter((value) => typeof value === 'string');
@@ -93,7 +93,7 @@ export function failureOf(violation: number, run: Run): Failure {
       };
     });
   const faults = faultsBefore(violation, run);
-  const mentioned = [...nodes].filter((id) => subject.has(id));
+  const mentioned = [...nodes].filter((id) => subject.has(id) || countMentions(reason, id) > 0);
   return {
     causes: [...faults.slice(-MAX_FAULTS), ...listed].toSorted((a, b) => a.record - b.record),
     omittedFaults: Math.max(0, faults.length - MAX_FAULTS),

@@ -1,11 +1,15 @@
 /** Finds the nodes, messages and state to which the first screen of a failure gives its room. */
-import { partsOfSubject, type SubjectEntry } from '../../../framework/harness/judge/subject.ts';
+import {
+  countMentions,
+  partsOfSubject,
+  type SubjectEntry,
+} from '../../../framework/harness/judge/subject.ts';
 import type { Flights } from './flights.ts';
 import type { PlacedMoment } from './moments.ts';
 import type { RunData } from './run-data.ts';
 
 export interface Focus {
-  /** The nodes that the numbered lines mention as sender or receiver, and those of the check. */
+  /** The nodes that the check or its message names, and the ends of the numbered lines. */
   readonly nodes: ReadonlySet<string>;
   /** Maps the index of each message that a numbered line receives or answers to that number. */
   readonly numbers: ReadonlyMap<number, number>;
@@ -31,6 +35,8 @@ export function focusOf(
   const all = new Set(data.cluster.nodes.map(({ id }) => id));
   const subject = partsOfSubject(data.about.result.subject, all);
   const nodes = new Set(new Set(subject.nodes).size > NAMED_NODES_MAX ? [] : subject.nodes);
+  const { reason = '' } = data.about.result;
+  for (const id of all) if (countMentions(reason, id) > 0) nodes.add(id);
   const numbers = new Map<number, number>();
   for (const moment of numbered) {
     for (const node of [moment.nodes, moment.sender ?? []].flat()) nodes.add(node);
@@ -40,9 +46,13 @@ export function focusOf(
       if (!numbers.has(flight)) numbers.set(flight, moment.number!);
     }
   }
-  const rows = new Set(data.about.spans.map(({ row }) => row));
-  const spanRows = [...rows].filter((row) => namesRow(subject, row));
-  return { nodes, numbers, fields: subject.fields, data: subject.data, spanRows };
+  return { nodes, numbers, fields: subject.fields, data: subject.data, spanRows: spanRowsOf(data) };
+}
+
+/** Returns the rows of spans that the failed check names, such as that of a shard. */
+export function spanRowsOf({ about, cluster }: RunData): string[] {
+  const subject = partsOfSubject(about.result.subject, new Set(cluster.nodes.map(({ id }) => id)));
+  return [...new Set(about.spans.map(({ row }) => row))].filter((row) => namesRow(subject, row));
 }
 
 /** Returns the message that a line's node received or was sent, and its reply to that message. */

@@ -142,3 +142,8 @@ export class RecordedCode {
     return this.why.stepsAt(event).findLast(({ writes }) => writes.some(isOwn))?.site;
   }
 }
+
+/** Returns true if a page has any source code to show. */
+export function hasSource({ recording, about }: RunData): boolean {
+  return recording.events.length > 0 || about.invariant !== undefined;
+}

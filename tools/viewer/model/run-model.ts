@@ -6,11 +6,11 @@ import { hueOfMessage } from './colors.ts';
 import { namedSides } from '../../../framework/report/trace/cuts.ts';
 import { failureOf, type Failure } from './failure.ts';
 import { Flights } from './flights.ts';
-import { focusOf, type Focus } from './focus.ts';
+import { focusOf, spanRowsOf, type Focus } from './focus.ts';
 import { graphsOf, type Graph } from './graphs.ts';
 import type { ShortTime } from '../time/short-time.ts';
 import { idleTime } from './idle.ts';
-import { placedMoments, type PlacedMoment } from './moments.ts';
+import { placedMoments, withoutOtherLines, type PlacedMoment } from './moments.ts';
 import { RecordedCode } from './recorded-code.ts';
 import { NodeFacts } from './state-facts.ts';
 import { nodeHistories, type NodeHistory, type FieldInterval } from './states.ts';
@@ -106,7 +106,12 @@ export function runModel(data: RunData): RunModel {
   const failure =
     failedAt < 0 ? undefined : failureOf(failedAt, { data, flights, operations, faults });
   const story = withMessageFaults(notable, failure);
-  const moments = placedMoments(data, data.about.explanation.moments);
+  // A run of lab 5 moves many shards, of which a check concerns one.
+  const { moments: lines } = data.about.explanation;
+  const moments = placedMoments(
+    data,
+    spanRowsOf(data).length > 0 ? withoutOtherLines(lines) : lines,
+  );
   return {
     data,
     lanes,

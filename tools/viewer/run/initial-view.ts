@@ -9,6 +9,8 @@ export const READABLE_MESSAGES = 16;
 /** The maximum number of messages whose lines can be told apart on one screen. */
 const DISTINCT_MESSAGES = 60;
 
+const SMALL_RUN = { events: 1000, faults: 4 };
+
 /** The time that is shown before a violation in a run without messages, in µs. */
 const BEFORE_VIOLATION_US = 400_000;
 
@@ -53,8 +55,12 @@ export function initialView(
   };
 }
 
-/** Returns the last line before a run has stalled, or else the statement of the excerpt. */
+/**
+ * Returns the last line before a run has stalled, or else the statement of the excerpt. The page of
+ * a user's invariant has neither, because it opens at that invariant.
+ */
 export function openingMoment({ moments, data }: RunModel): PlacedMoment | undefined {
+  if (data.about.invariant !== undefined) return undefined;
   const { stallEvent } = data.about.explanation;
   if (stallEvent === undefined) return moments.findLast(({ step }) => step !== undefined);
   const loop = moments.findIndex(({ startsLoop }) => startsLoop);
@@ -84,6 +90,11 @@ function beginning({ flights, data }: RunModel, bounds: TimeWindow): TimeWindow 
   return wholeOf(flights.fromUs[READABLE_MESSAGES] ?? data.endUs, bounds.short);
 }
 
+/** Returns true if a run is so small that its first screen has room for all of its faults. */
+export function isSmall({ data, faults }: RunModel): boolean {
+  return data.about.result.events <= SMALL_RUN.events && faults.length <= SMALL_RUN.faults;
+}
+
 /**
  * Returns a time range that shows a violation, its story, and as many of the faults before it as
  * fit without crowding.
@@ -109,7 +120,10 @@ export function failureWindow(model: RunModel, bounds: TimeWindow): TimeWindow {
     .map(({ fromUs }) => fromUs);
   const context = Math.min(near, story.fromUs, ...calls, ...causes.filter((us) => us >= farthest));
   // The numbered events get at least a third of the diagram.
-  const fromUs = story.fromUs < atUs ? Math.max(context, toUs(-2, story, 1)) : context;
+  const storyUs = story.fromUs < atUs ? Math.max(context, toUs(-2, story, 1)) : context;
+  // Each fault of a small run matters, so one that has ended earlier is shown from its start.
+  const earlier = isSmall(model) ? model.faults.filter(({ untilUs }) => untilUs <= storyUs) : [];
+  const fromUs = Math.min(storyUs, ...earlier.map((fault) => fault.fromUs));
   const led = { ...bounds, fromUs, untilUs: Math.max(atUs, fromUs + SHORTEST_US) };
   const untilUs = Math.min(toUs(1.2, led, 1), toUs(1.04, { ...led, untilUs: data.endUs }, 1));
   return within({ fromUs: toUs(-0.06, led, 1), untilUs }, bounds);

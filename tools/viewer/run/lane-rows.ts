@@ -44,7 +44,8 @@ export function shownLanes(model: RunModel, { hiddenNodes }: RowChoices): number
   return [...model.lanes.keys()].filter((lane) => {
     const { id, part } = model.lanes[lane]!;
     // By default, hide nodes without events, and the node that runs the scenario's own test code.
-    const isInStory = model.moments.some(({ nodes }) => nodes.includes(id));
+    const isInStory =
+      model.focus?.nodes.has(id) === true || model.moments.some(({ nodes }) => nodes.includes(id));
     const isIdle = !isInStory && (part === 'tester' || model.marks[lane]!.length === 0);
     return !hiddenNodes.has(id) && !(isIdle && hiddenNodes.has('idle'));
   });

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { useStore } from '../app/hooks.ts';
 import type { PageParts } from '../app/page.tsx';
+import { hasSource } from '../model/recorded-code.ts';
 import { DIAGRAM } from './diagram.ts';
 import { EventPanel } from './event-panel.tsx';
 import { Filter } from './filter.tsx';
@@ -45,10 +46,10 @@ export const RUN_PAGE: PageParts<RunApp, Row, DiagramFrame, Hit> = {
   views: [
     {
       text: 'Source',
-      title: 'Your code, with the values of the selected event',
+      title: 'The code, with the values of the selected event',
       key: 'o',
       isOn: ({ state }) => state.hasSource,
-      isHidden: ({ model }) => model.code.isEmpty,
+      isHidden: ({ model }) => !hasSource(model.data),
     },
     {
       text: 'Graphs',

@@ -22,7 +22,7 @@ export interface RunSummary {
 export function summarizeRun(model: RunModel): RunSummary {
   const { data, faults, story, shortTime } = model;
   const { endUs, timeUs } = data;
-  const { result } = data.about;
+  const { result, version } = data.about;
   const { scenario, seed, verdict, reason } = result;
   const axisOf = (bounds: TimeWindow): Axis => ({
     events: timeUs,
@@ -37,7 +37,11 @@ export function summarizeRun(model: RunModel): RunSummary {
     head: {
       verdict,
       name: result.experiment ?? scenario,
-      note: [`seed ${seed}`, ...runCaveats(result)].join('; '),
+      note: [
+        `seed ${seed}`,
+        ...(version === 'shrunk' ? [version] : []),
+        ...runCaveats(result),
+      ].join('; '),
       violation: reason === undefined ? undefined : { kind: failureTitle(result), reason },
     },
     axes,

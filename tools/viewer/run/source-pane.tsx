@@ -1,9 +1,11 @@
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { GraphStep } from '../../../framework/explain/code/graph.ts';
+import type { QuotedCode } from '../../../framework/report/page/run-parts.ts';
 import { useStore } from '../app/hooks.ts';
 import { isSamePlace, type Place } from '../model/recorded-code.ts';
 import { linesThatRan, rangesOf, type LineRange } from '../model/source-excerpts.ts';
+import { colouredLines, type Piece } from '../model/syntax.ts';
 import { ResizeHandle } from '../parts/resize-handle.tsx';
 import { CodeInspector } from './code-inspector.tsx';
 import type { RunApp } from './run-app.ts';
@@ -15,7 +17,7 @@ const FEW_LANES = 4;
 /** The maximum length of a displayed line, in characters. Generated code has very long lines. */
 const MAX_LINE_LENGTH = 400;
 
-/** The pane below the diagram, which shows the user's code as it ran in the selected event. */
+/** The pane below the diagram, which shows the code as it ran in the selected event. */
 export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
   const { hasSource, model, place, trail } = useStore(
     app.store,
@@ -39,7 +41,8 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
   useEffect(() => {
     if (hasSource && !code.isEmpty) app.scrollToLane();
   }, [event, viewHeight]);
-  if (!hasSource || code.isEmpty) return null;
+  const { invariant, result } = model.data.about;
+  if (!hasSource || (code.isEmpty && invariant === undefined)) return null;
   const omitted = code.at(event).reduce((sum, one) => sum + one.omitted, 0);
   return (
     <section
@@ -49,7 +52,8 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
     >
       <ResizeHandle label="Height of the source" edge="top" onResize={setHeight} />
       <div class="source" ref={box} tabIndex={0} role="region" aria-label="Source code">
-        {ran.size === 0 && <p class="source-note">{whyNoCode(app)}</p>}
+        {invariant && <Invariant {...invariant} hasFailed={event === result.event} />}
+        {ran.size === 0 && !code.isEmpty && <p class="source-note">{whyNoCode(app)}</p>}
         {omitted > 0 && (
           <p class="source-note">{omitted} steps in the middle of this event were not recorded.</p>
         )}
@@ -62,8 +66,35 @@ export function SourcePane({ app }: { readonly app: RunApp }): VNode | null {
           </p>
         ))}
       </div>
-      <CodeInspector app={app} />
+      {!code.isEmpty && <CodeInspector app={app} />}
     </section>
+  );
+}
+
+/** The definition of the violated invariant. The pane scrolls to it in the failing event. */
+function Invariant({ path, line, lines, hasFailed }: QuotedCode & { hasFailed: boolean }): VNode {
+  return (
+    <div class="source-file">
+      <h2>{path}: the violated invariant</h2>
+      {colouredLines(path, lines).map((pieces, i) => (
+        <div key={i} class={hasFailed && i === 0 ? 'source-line is-first' : 'source-line'}>
+          <span class="line-number">{line + i}</span>
+          <Pieces pieces={pieces} />
+        </div>
+      ))}
+    </div>
+  );
+}
+
+function Pieces({ pieces }: { readonly pieces: readonly Piece[] }): VNode {
+  return (
+    <code>
+      {pieces.map((piece, i) => (
+        <span key={i} class={piece.style}>
+          {piece.text}
+        </span>
+      ))}
+    </code>
   );
 }
 
@@ -72,7 +103,7 @@ function whyNoCode({ selectedEvent: event, model }: RunApp): string {
   const isDropped = event <= (model.code.recording.droppedUntil ?? 0);
   return isDropped
     ? `The code of event ${event} was dropped. See the note below.`
-    : `Event ${event} ran none of your code.`;
+    : `Event ${event} ran none of the recorded code.`;
 }
 
 /** Scrolls to the selected line, or else to the first line that the story quotes or that ran. */
@@ -169,15 +200,11 @@ function SourceLine({ app, place, text, ran, quote }: LineProps): VNode {
         </button>
       )}
       <span>
-        <code>
-          {text.length > MAX_LINE_LENGTH
-            ? `${text.slice(0, MAX_LINE_LENGTH)}…`
-            : app.model.code.piecesOf(place).map((piece, i) => (
-                <span key={i} class={piece.style}>
-                  {piece.text}
-                </span>
-              ))}
-        </code>
+        {text.length > MAX_LINE_LENGTH ? (
+          <code>{text.slice(0, MAX_LINE_LENGTH)}…</code>
+        ) : (
+          <Pieces pieces={app.model.code.piecesOf(place)} />
+        )}
         {ran !== undefined && <LineValues app={app} step={ran} />}
       </span>
     </div>

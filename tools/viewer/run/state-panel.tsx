@@ -199,7 +199,7 @@ function Objects({ app, node, event }: { app: RunApp; node: string; event: numbe
   }, [isSelected, isOpen]);
   return (
     <details class="objects" ref={box} open={isOpen} onToggle={() => setOpen(box.current!.open)}>
-      <summary>Your code's fields</summary>
+      <summary>The code's fields</summary>
       {isOpen && <StateTree app={app} node={node} event={event} />}
     </details>
   );

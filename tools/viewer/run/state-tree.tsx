@@ -37,7 +37,7 @@ export function StateTree({ app, event, node }: Props & { readonly node: string 
     );
   }
   const groups = stateGroups(history, node, event);
-  if (groups.length === 0) return <p class="dim">Your code holds nothing on this node now.</p>;
+  if (groups.length === 0) return <p class="dim">The code holds nothing on this node now.</p>;
   return (
     <>
       {groups.map(({ root, title, entries }) => (
