@@ -86,7 +86,8 @@ describePages('the page of the labs', (pages) => {
     await page.keyboard.press('Control+s');
     await page.locator('.cited').waitFor();
     expect(await page.locator('.cm-focused .cm-activeLineGutter').innerText()).toBe('1');
-    expect((await page.locator('.notation[open] dl').boundingBox())!.height).toBeLessThan(360);
+    const timeline = (await page.locator('.report .from-end').boundingBox())!;
+    expect(timeline.y + 100).toBeLessThan(page.viewportSize()!.height);
     await page.getByRole('button', { name: /last\.c0: \d -> 1/ }).click();
     await page.getByRole('button', { name: /^state\.last\["c0"\] = [23]$/ }).click();
     await page.getByRole('button', { name: /^Why state\.last.*deposits\.ts:12/ }).waitFor();
@@ -123,7 +124,6 @@ describePages('the page of the labs', (pages) => {
     await expectResult('Read rule 1 of lab 0B');
     await page.locator('.values', { hasText: 'free <= 0 is false' }).waitFor();
     expect(await page.locator('.report .timeline').innerText()).toContain('sell returns true');
-    await page.locator('.notation:not([open])').waitFor();
     await button(/^Console \(\d\)$/).click();
     await page
       .locator('.console')

@@ -1,10 +1,5 @@
 /** Explains the notation of a failure's timeline. */
 import type { VNode } from 'preact';
-import { useEffect } from 'preact/hooks';
-import type { Ide } from './ide.ts';
-import type { ShownRun } from './state.ts';
-
-const KEY = 'notation';
 
 const SIGNS: readonly (readonly [example: string, meaning: string])[] = [
   ['0.250 c1', 'The time in seconds, and the node.'],
@@ -18,13 +13,10 @@ const SIGNS: readonly (readonly [example: string, meaning: string])[] = [
   ['…', 'Some changes, fields or lines are left out.'],
 ];
 
-/** The explanation is open for the first failure that a student sees, and folded for later ones. */
-export function Notation({ ide: { work }, run }: { ide: Ide; run: ShownRun }): VNode {
-  const failure = `${run.report.test} ${run.report.result.digest}`;
-  const isFirst = (work.read(KEY) ?? failure) === failure;
-  useEffect(() => void (isFirst && work.write(KEY, failure)), [failure]);
+/** The explanation starts folded, because it would push the timeline out of the pane. */
+export function Notation(): VNode {
   return (
-    <details key={failure} class="notation" open={isFirst}>
+    <details class="notation">
       <summary>How to read these lines</summary>
       <dl>
         {SIGNS.map(([example, meaning]) => [

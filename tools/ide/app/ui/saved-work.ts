@@ -9,7 +9,7 @@
  * - `progress` is a {@link Progress} in JSON. It is only a cache.
  * - `running` describes the test that is running, and `output` has its last lines in JSON; see
  *   `unfinished-run.ts`.
- * - `notation` names the first failure whose report has explained its notation.
+ * - `notation` may be left from an earlier version, and is ignored.
  *
  * A write that fails changes nothing. Only the student deletes versions to make room.
  */
