@@ -96,7 +96,7 @@ export const farm: Pack = defineSystem({
     machine: {
       nodes: ({ machines }) => fleet('s', machines),
       start: startMachine,
-      crashes: ({ memory }) => (memory === 'volatile' ? 'one-at-a-time' : 'any'),
+      crashesFor: ({ memory }) => (memory === 'volatile' ? 'one-at-a-time' : 'any'),
       crashPoints,
       isSynchronous: true,
     },

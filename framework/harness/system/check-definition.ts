@@ -52,6 +52,7 @@ const ROLE: Needed = { nodes: 'function', start: 'function' };
 const ROLE_FIELDS = [
   ...Object.keys(ROLE),
   'crashes',
+  'crashesFor',
   'crashPoints',
   'isSynchronous',
   'restricts',
@@ -115,17 +116,27 @@ function adversaryProblem(adversary: object | undefined): string | undefined {
 function rolesProblem(roles: Fields): string | undefined {
   if (Object.keys(roles).length === 0) return '"roles" is empty; add at least one role';
   return entryProblem('roles', roles, (role) => {
-    const { crashes = 'any' } = role as { crashes?: string | (() => string) };
-    const badTolerance =
-      typeof crashes === 'function' || TOLERANCES.includes(crashes)
-        ? undefined
-        : `"crashes" is "${crashes}"; choose one of ${TOLERANCES.join(', ')}`;
+    const { crashes = 'any', crashesFor } = role as Fields;
     return (
       unknownNameProblem(Object.keys(role), ROLE_FIELDS, 'a role') ??
       fieldProblem(role, ROLE) ??
-      badTolerance
+      (crashesFor === undefined ? undefined : fieldProblem(role, { crashesFor: 'function' })) ??
+      crashesProblem('"crashes" is', crashes)
     );
   });
+}
+
+/** Describes the first role whose `crashesFor` returns no valid value for these parameters. */
+export function crashesForProblem(roles: Fields, params: object): string | undefined {
+  return entryProblem('roles', roles, (role) => {
+    const { crashesFor } = role as { crashesFor?: (params: object) => unknown };
+    return crashesFor && crashesProblem('"crashesFor" returned', crashesFor.call(role, params));
+  });
+}
+
+function crashesProblem(subject: string, crashes: unknown): string | undefined {
+  if (TOLERANCES.some((tolerance) => tolerance === crashes)) return undefined;
+  return `${subject} ${JSON.stringify(crashes)}; choose one of ${TOLERANCES.join(', ')}`;
 }
 
 /**

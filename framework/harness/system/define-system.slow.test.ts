@@ -221,6 +221,8 @@ test.each([
   [{ roles: {} }, '"roles" is empty'],
   [{ roles: { server: { nodes: () => [] } } }, 'roles.server: "start" is missing'],
   [{ roles: { server: idleRole('some') } }, 'roles.server: "crashes" is "some"'],
+  [{ roles: { server: { ...idleRole('any'), crashesFor: 'any' } } }, 'must be of type function'],
+  [{ roles: { server: { ...idleRole('any'), crashesFor: () => 'some' } } }, 'returned "some"'],
   [{ invariants: [{ name: 'x', start() {} }] }, 'invariants[0]: "needs" is missing'],
   [{ contract: { other: [] } }, 'contract: "layers" has no "other"'],
   [{ without: { storm: 'no' } }, 'without: the list of standard scenarios has no "storm"'],

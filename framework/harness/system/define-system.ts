@@ -10,7 +10,12 @@ import { defineScenario, type DrawStream, type Layers, type Scenario } from '../
 import type { Tester } from '../define/tester.ts';
 import { awkwardFields, drawReplacements } from '../workload/awkward-inputs.ts';
 import { PLANS_PER_ADVERSE_PLAN, withAdverseLoad } from './adverse-load.ts';
-import { definitionProblem, packFieldsOf, timeoutsProblem } from './check-definition.ts';
+import {
+  crashesForProblem,
+  definitionProblem,
+  packFieldsOf,
+  timeoutsProblem,
+} from './check-definition.ts';
 import { type ResolvedSystem, SystemCluster } from './cluster.ts';
 import type {
   Cluster,
@@ -95,6 +100,7 @@ export function defineSystem<
   );
   const defaults = params.parse({}) as unknown as Phases;
   rejectIf(system, timeoutsProblem(system.timeouts(defaults)));
+  rejectIf(system, crashesForProblem(system.roles, defaults));
   rejectIf(system, toleranceProblem(system, defaults));
   const hints = [
     ...(system.hints ?? []),

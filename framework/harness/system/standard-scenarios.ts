@@ -472,10 +472,10 @@ export function targetsOf(
 }
 
 function crashToleranceOf(
-  { crashes = 'any' }: ResolvedSystem['roles'][string],
+  role: ResolvedSystem['roles'][string],
   params: Phases,
 ): schedules.CrashTolerance {
-  return typeof crashes === 'function' ? crashes(params) : crashes;
+  return role.crashesFor?.(params) ?? role.crashes ?? 'any';
 }
 
 /** Collects the limits on crashes that a system's roles declare. */
