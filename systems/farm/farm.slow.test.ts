@@ -187,6 +187,13 @@ test('non-volatile memory is rejected if machines cannot rejoin', async () => {
   await expect(run).rejects.toThrow('non-volatile needs rejoins=true');
 });
 
+test('a power failure is rejected if it must erase all regions', async () => {
+  const scenario = scenarios.find(({ name }) => name === 'farm/power-failure')!;
+  const run = runScenario(scenario, 1, { params: { memory: 'volatile' } });
+
+  await expect(run).rejects.toThrow('this scenario needs non-volatile');
+});
+
 test('more replicas per region than machines are rejected', async () => {
   const run = runScenario(quiet, 1, { params: { machines: 2 } });
 

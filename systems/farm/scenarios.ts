@@ -366,7 +366,14 @@ export const scenarios: readonly FarmScenario[] = [
     defaults: { memory: 'non-volatile', backups: 1, clients: 8, keys: 10, operations: 10 },
     atLeast: { operations: 50, crashes: 5 },
     plan: planPowerFailure,
-    run,
+    run(t, cluster) {
+      if (t.params.memory === 'volatile')
+        t.refuse(
+          'memory: this scenario needs non-volatile, because its crashes would erase every ' +
+            'region. To see that, run "farm --crash all@2s..3s"',
+        );
+      return run(t, cluster);
+    },
   },
   {
     name: 'farm/cut-off',
