@@ -341,6 +341,14 @@ describe('a put with a word as its result', () => {
   ])('is applied if others have %s, and it has %s', (first, word) => {
     expect(check(file(first, word)).verdict).toBe('ok');
   });
+
+  test('is not refused if its line states the outcome, or has no return time', () => {
+    const verdicts = [{ status: 'ok' }, { status: 'fail' }, { end: null }].map(
+      (more) => check(file('ok', 'replaced', more)).verdict,
+    );
+
+    expect(verdicts).toEqual(['ok', 'illegal', 'ok']);
+  });
 });
 
 test('a flat read without a result is not checked, unless another field may be the result', () => {

@@ -59,10 +59,10 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
 
   const errors = entries.filter(isError);
   const { hasOutcome, flags: certain, isNever } = signsOf(file, row, line, entries);
-  const words = [
-    ...(hasOutcome ? [fields[outcomeName!]] : []),
-    ...(isLoose ? [nested[outcomeIn(nested)], store?.statusIn(line) ?? store?.wordOfPut(row)] : []),
-  ].filter((word) => (word ?? '') !== '');
+  const stated = hasOutcome ? fields[outcomeName!] : undefined;
+  const words = [stated, ...(isLoose ? resultWords(store, row, line, stated) : [])].filter(
+    (word) => (word ?? '') !== '',
+  );
   for (const word of words) note(shown(word), meaningOf(word));
   for (const flag of flagsFor('pending', certain, file, line)) note(flag, 'pending');
   for (const [name, error] of errors) {
@@ -104,6 +104,22 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     for (const flag of [...flagsFor('absent', entries, file, line), ...omittedFound(file, fields)])
       note(flag, 'absent');
   return found.has('absent') ? report('absent') : 'ok';
+}
+
+/**
+ * Returns the words in a line's result that may report its outcome. A put's unknown word counts
+ * only if the put has returned, and the line does not state its outcome elsewhere.
+ */
+function resultWords(
+  store: RecordedFile['store'],
+  row: Row,
+  line: Line,
+  stated: unknown,
+): unknown[] {
+  const nested = isRecord(line['output']) && store !== undefined ? line['output'] : {};
+  const inner = nested[outcomeIn(nested)];
+  const isOpen = line['return'] != null && [stated, inner].every((one) => !outcomeOfPut(one));
+  return [inner, store?.statusIn(line) ?? (isOpen ? store?.wordOfPut(row) : undefined)];
 }
 
 /** Records a weak guess if an error says that a read's key is missing. True in the second pass. */
