@@ -583,6 +583,14 @@ export const makeReplicatedKvClerk = kv.replicatedKvClerk(rules, kv.replicatedCl
   expect((JSON.parse(out) as RunResult).events).toBeLessThanOrEqual(Number(shown));
 });
 
+test('shrink starts from an edited plan, and not from the run that was shown before', async () => {
+  await run('run kv/chaos --seed 3 --bug KV3', { cwd, env: SHRINKING });
+  const file = path.join(cwd, '.faultlab/latest/plan.json');
+  writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"k0"', '"edited"'));
+
+  expect((await run('shrink .faultlab/latest', { cwd })).out).toContain('key "edited"');
+});
+
 test('a stall names the statement that has put off a reply', async () => {
   const text = `import { LaterReply } from 'faultlab/sim';
 function defer() {

@@ -29,7 +29,7 @@ import { Runs } from '../../runs.ts';
 import { selectedSeeds } from '../../options/seeds.ts';
 import { shrinkRuns } from '../../running/shrink-runs.ts';
 import { blaming } from '../../options/error-lines.ts';
-import { subject, type SubjectOptions } from '../../options/subject.ts';
+import { subject, type Subject, type SubjectOptions } from '../../options/subject.ts';
 import { trySaving } from '../../../framework/report/store/node-file-errors.ts';
 
 export interface ShrinkOptions extends SubjectOptions {
@@ -61,7 +61,7 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     // Warn before the long wait if the result cannot be saved.
     trySaving(target, () => prepareFolder(target));
     const saved = options.save === undefined ? undefined : regressionName(options.save, plan);
-    const shownRun = await shownRunOf(runs, { ...first, plan }, found.file, options);
+    const shownRun = await shownRunOf(runs, { ...first, plan }, found, options);
     const last = await shrinkRuns(runs, shownRun ?? { ...first, plan }, maxRuns, interrupted);
     // Removing a fault can lengthen a run, but the user expects at most the run that was shown.
     const isLonger = shownRun !== undefined && last.after.events > last.before.events;
@@ -92,17 +92,17 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
 
 /**
  * Repeats the shrunk run that a report has shown for a failure. Returns undefined if there is none,
- * or it no longer fails in the same way.
- * @param file the plan of the failure, if it has been read from a file
+ * it no longer fails in the same way, or the failure's plan has been edited since.
  */
 async function shownRunOf(
   runs: Runs,
   failed: JobReport & { readonly plan: Plan },
-  file: string | undefined,
+  { file, recorded }: Subject,
   options: ShrinkOptions,
 ): Promise<(JobReport & { readonly plan: Plan }) | undefined> {
   if (file !== undefined && basename(file) === SHRUNK) return failed;
-  const saved = file !== undefined && basename(file) === 'plan.json' && join(dirname(file), SHRUNK);
+  const isAsSaved = file !== undefined && basename(file) === 'plan.json' && recorded !== undefined;
+  const saved = isAsSaved && join(dirname(file), SHRUNK);
   const plan = shownPlan(runs, failed.plan, failed.result);
   const from = saved && existsSync(saved) ? subject(saved, options).job.from : plan && { plan };
   const report = from && (await runs.run({ from, isTraced: false, tracesConsole: true }));
