@@ -59,6 +59,16 @@ describePages('the page of a failure', (pages) => {
     expect(await commandOf(await view(cwd))).toContain(' .faultlab/kv/chaos/3/plan.json');
   });
 
+  test('gives the original of a plan that was shrunk its own command', async () => {
+    const cwd = folderWith('LICENSE');
+    await faultlab(cwd, 'shrink kv/chaos --seed 3 --bug KV3');
+    const page = await view(cwd);
+    await page.getByRole('link', { name: 'Show the original run' }).click();
+    await page.getByRole('link', { name: 'Show the shrunk run' }).waitFor();
+
+    expect(await commandOf(page)).toContain('/3-shrunk/original.json');
+  });
+
   test('opens its list at the put that a shard has lost', async () => {
     const cwd = folderWith('LICENSE');
     const [key] = /\bk\d+\b/.exec(await faultlab(cwd, 'run shardkv/chaos-3 --seed 1 --bug S1'))!;

@@ -101,17 +101,18 @@ export async function viewCommand(what: string, options: ViewCommandOptions): Pr
     const drift = isOtherCode ? undefined : driftOf(recorded, report);
     // The seed of a plan from another version may now produce another run.
     const hasSavedCommand = drift === undefined && !isOtherCode && recorded?.faultlab === VERSION;
-    const repro = (hasSavedCommand && recorded.outcome.repro) || report.result.repro;
-    const forPage = (one: JobReport): Promise<PageReport | undefined> =>
-      withCode(runs, { ...one, result: { ...one.result, repro } }, options);
-    const shown = await forPage(report);
+    const saved = hasSavedCommand ? recorded.outcome.repro : undefined;
+    const forPage = (one: JobReport, repro?: string): Promise<PageReport | undefined> =>
+      withCode(runs, repro ? { ...one, result: { ...one.result, repro } } : one, options);
+    const shown = await forPage(report, saved);
     if (shown === undefined) return ExitCode.interrupted;
-    const isAsSaved = drift === undefined && !isOtherCode && file !== undefined && !window;
-    const other = async (name: string): Promise<PageReport | undefined> => {
+    const isAsSaved = drift === undefined && !isOtherCode && recorded !== undefined && !window;
+    const other = async (name: string, repro?: string): Promise<PageReport | undefined> => {
       const run = isAsSaved ? await otherRun(join(what, name), runs, report, options) : undefined;
-      return run && (await forPage(run));
+      return run && (await forPage(run, repro));
     };
-    const [shrunk, original] = [await other(SHRUNK), await other(UNSHRUNK)];
+    // The saved command shrinks its run again, but it cannot undo the work of `shrink`.
+    const [shrunk, original] = [await other(SHRUNK, saved), await other(UNSHRUNK)];
     if (interrupted.aborted) return ExitCode.interrupted;
     if (shrunk !== undefined) page = pageOf(shrunk, [], { original: shown });
     else if (original !== undefined) page = pageOf(shown, [], { original });
