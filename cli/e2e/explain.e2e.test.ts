@@ -591,14 +591,17 @@ test('shrink starts from an edited plan, and not from the run that was shown bef
   expect((await run('shrink .faultlab/latest', { cwd })).out).toContain('key "edited"');
 });
 
-test('a stall names the statement that has put off a reply', async () => {
+test.each([
+  ['defer()', '3 in defer'],
+  ['{\nconst reply = defer();\nreturn reply;\n}', '7 in put'],
+])('a stall names the statement that has put off a reply in %j', async (body, place) => {
   const text = `import { LaterReply } from 'faultlab/sim';
 function defer() {
   return new LaterReply();
 }
-export const makeKvServer = () => ({ handlers: { get: () => defer(), put: () => defer() } });`;
+export const makeKvServer = () => ({ handlers: { get: () => defer(), put: () => ${body} } });`;
   writeFileSync(path.join(cwd, 'deferred.ts'), text);
   const { out } = await run('run kv/reliable-put --impl deferred.ts', { cwd });
 
-  expect(out).toMatch(/On server, put was called .*\n +at deferred\.ts:3 in defer/);
+  expect(out.match(/(?<=On server, put was called .*\n +at deferred\.ts:).*/g)).toEqual([place]);
 });

@@ -79,10 +79,22 @@ export function pendingCalls(
       const isCited = subject.events.includes(entry.event.record.event);
       return isOld || isLast || isCited ? [{ entry, steps, isCited }] : [];
     })
+    .filter(isFirstReturn())
     .toSorted((a, b) => Number(b.isCited) - Number(a.isCited) || a.entry.order - b.entry.order);
   const latest = new Map(history.map((line) => [line.client, isAwaited(line)]));
   const clients = waitingClients(graph, oldUntilUs(graph)).filter((id) => latest.get(id) ?? true);
   return describeCalls(graph, calls, clients, isPart);
+}
+
+/** Returns a filter that drops a handler's own return if an inner one has put off its reply. */
+function isFirstReturn(): (call: { entry: GraphStep; steps: readonly GraphStep[] }) => boolean {
+  const returned = new Set<GraphStep>();
+  return ({ entry, steps }) => {
+    if (steps[0]!.site.kind !== 'return') return true;
+    const isFirst = !returned.has(entry);
+    returned.add(entry);
+    return isFirst;
+  };
 }
 
 function oldUntilUs({ index }: DependencyGraph): number {

@@ -48,8 +48,8 @@ export class StepRecorder<Frame> {
   original: RunResult | undefined = undefined;
   readonly log: StepLog;
   private readonly results: (readonly [step: number, promise: object])[] = [];
-  /** The replies that have not been given yet, each with the step that has returned it first. */
-  private readonly laterReplies = new Map<LaterReply, number>();
+  /** For each reply that is still due, its first return, and the first one to unrecorded code. */
+  private readonly laterReplies = new Map<LaterReply, number[]>();
   /** The ID of the latest step in the log. */
   lastAdded: number | undefined = undefined;
   private readonly runs: number[] = [];
@@ -112,9 +112,12 @@ export class StepRecorder<Frame> {
 
   /** Remembers a later reply, or a promise for unrecorded code, whose wait is not recorded. */
   noteResult(step: number, value: object): void {
-    if (isA(value, LaterReply) && !this.laterReplies.has(value)) {
-      this.laterReplies.set(value, step);
-      value.whenAnswered(() => this.laterReplies.delete(value));
+    if (isA(value, LaterReply)) {
+      const steps = this.laterReplies.get(value);
+      if (steps === undefined) {
+        this.laterReplies.set(value, [step]);
+        value.whenAnswered(() => this.laterReplies.delete(value));
+      } else if (steps.length === 1 && this.call === undefined) steps.push(step);
     }
     if (this.call !== undefined || !isPlainPromise(value) || this.promises.has(value)) return;
     if (this.results.push([step, value]) > RESULTS_MAX) this.results.shift();
@@ -123,7 +126,7 @@ export class StepRecorder<Frame> {
   /** Returns the steps whose result is pending. A `then` would have hidden a rejection. */
   unsettled(): number[] {
     const pending = this.results.filter(([, promise]) => isKnownToBePending(promise));
-    return [...pending.map(([step]) => step), ...this.laterReplies.values()];
+    return [...pending.map(([step]) => step), ...[...this.laterReplies.values()].flat()];
   }
 
   /** Formats the arguments of a call. */
