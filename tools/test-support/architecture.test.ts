@@ -68,7 +68,7 @@ const folders: Readonly<Record<string, Folder>> = {
   },
   viewer: {
     imports: ['sim', 'porcupine-ts', 'harness', 'explain', 'report', 'scenarios'],
-    tests: ['testing'],
+    tests: ['testing', 'cli/testing/built-command.ts'],
   },
   cli: {
     imports: [...labs, 'harness', 'explain', 'report', 'grade', 'go', 'scenarios'],
