@@ -337,7 +337,7 @@ test('view says that its page has source code, and can leave it out', async () =
   const full = await run([...view, '--out', 'full.html'], { cwd });
   const bare = await run([...view, '--out', 'bare.html', '--no-source'], { cwd });
 
-  expect(full.err).toContain('The page contains your source code');
+  expect(full.err).toContain('The page contains source code');
   expect(dataOf('full.html')).toContain('state.sum = n; // A secret.');
   expect(bare.err).not.toContain('source code');
   expect(dataOf('bare.html')).not.toContain('state.sum');

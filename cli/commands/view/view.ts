@@ -71,7 +71,7 @@ const COURSE_TEST =
 const ONLY_SHRUNK = 'To inject faults into the original run, open its plan with "faultlab view".';
 
 const SERVE_NOTE = 'To inject faults into this run, or to repeat it after each edit, add --serve.';
-const SOURCE_NOTE = 'The page contains your source code. To share it without, use --no-source.';
+const SOURCE_NOTE = 'The page contains source code. To leave it out, use --no-source.';
 
 /** `view [plan | folder | scenario]`: repeats a run and writes a page that shows it. */
 export async function viewCommand(what: string, options: ViewCommandOptions): Promise<number> {
