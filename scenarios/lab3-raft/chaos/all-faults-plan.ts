@@ -15,6 +15,7 @@ import {
   type Window,
 } from '../../../sim/index.ts';
 import { chaosWindow, drawWorld } from '../../../framework/harness/define/chaos.ts';
+import { healProfile } from '../../../framework/harness/define/environment.ts';
 import { phaseFields, settableMs, type Phases } from '../../../framework/harness/define/phases.ts';
 import type { Decisions } from '../../../framework/harness/define/plan.ts';
 import type { DrawStream } from '../../../framework/harness/define/scenario.ts';
@@ -249,4 +250,17 @@ function drawDiskFaults(
     const id = `${kind} ${i}`;
     return drawRecipe(kind, id, stream(`disks/${id}`), { servers, clients: [] }, window);
   }).flat();
+}
+
+/** Network profiles that lose so many messages that they count as a fault. */
+const FAULTY = ['vopr', 'jepsen'];
+
+/**
+ * Switches to a reliable network when the fault phase ends. Call this at the start of a run,
+ * without awaiting it.
+ */
+export async function healNetwork(t: Tester<Phases, unknown>): Promise<void> {
+  const { warmUpMs, chaosMs, safetyOnly } = t.params;
+  await t.sleep(warmUpMs + chaosMs);
+  if (!safetyOnly && FAULTY.includes(t.plan.profile)) healProfile(t.world);
 }

@@ -1,13 +1,10 @@
 import { z } from 'zod';
-import { damagesDisks, type FaultAction } from '../../../sim/index.ts';
-import { settableMs, type Phases } from '../../../framework/harness/define/phases.ts';
+import { settableMs } from '../../../framework/harness/define/phases.ts';
 import { defineScenario, type Scenario } from '../../../framework/harness/define/scenario.ts';
-import type { Probe } from '../../../framework/harness/judge/check.ts';
-import { oneRunIn, seen, withFault } from '../../../framework/harness/judge/probes.ts';
-import type { Tester } from '../../../framework/harness/define/tester.ts';
 import { viewField } from '../../../framework/harness/define/params.ts';
 import { drawAppends } from './chaos-plan.ts';
-import { lighterParams, logIsLinearizable, snapshotInstalled, throughChaos } from './chaos.ts';
+import { lighterParams, logIsLinearizable, throughChaos } from './chaos.ts';
+import { everythingProbes, REFUSED } from './probes.ts';
 import { pollsField } from './waiter.ts';
 import { Cluster, raftLayers } from '../cluster.ts';
 import {
@@ -15,57 +12,14 @@ import {
   drawEverything,
   type EverythingParams,
   everythingFields,
+  healNetwork,
   storageOf,
   zoneOf,
 } from './all-faults-plan.ts';
 import { Supervisor } from '../supervisor.ts';
 import { raftFields } from '../settings.ts';
 import { brokenFixedTiming } from '../timing.ts';
-import { healProfile } from '../../../framework/harness/define/environment.ts';
 import { pumpField, snapshotEveryField } from '../load-fields.ts';
-
-/** Returns true if the fault is an outage of a whole zone. */
-function isOutage({ id }: FaultAction): boolean {
-  return id.startsWith('outage');
-}
-
-const REFUSED: Probe = {
-  name: 'a server refused to start',
-  within: oneRunIn(6),
-  when: ({ faults }) => faults.some(({ kind }) => damagesDisks(kind)),
-};
-
-/** Events that must occur during a sweep with all fault kinds enabled. */
-export const everythingProbes: readonly Probe[] = [
-  { name: 'a server crashed', within: oneRunIn(2), when: withFault('crash'), seen: seen.crash },
-  {
-    name: 'a server ended because its disk failed',
-    within: oneRunIn(2),
-    when: withFault('disk-error', 'disk-full'),
-  },
-  REFUSED,
-  {
-    name: 'a whole zone was down',
-    within: oneRunIn(2),
-    when: ({ faults }) => faults.some(isOutage),
-    seen: ({ world }) => world.faultsStarted.some(isOutage),
-  },
-  snapshotInstalled,
-  { name: 'an entry was overwritten', within: oneRunIn(4) },
-];
-
-/** Network profiles that lose so many messages that they count as a fault. */
-const FAULTY = ['vopr', 'jepsen'];
-
-/**
- * Switches to a reliable network when the fault phase ends. Call this at the start of a run,
- * without awaiting it.
- */
-export async function healNetwork(t: Tester<Phases, unknown>): Promise<void> {
-  const { warmUpMs, chaosMs, safetyOnly } = t.params;
-  await t.sleep(warmUpMs + chaosMs);
-  if (!safetyOnly && FAULTY.includes(t.plan.profile)) healProfile(t.world);
-}
 
 /** The settings that differ between the scenarios in this file. */
 type Variant = Pick<Scenario, 'name' | 'description' | 'atLeast' | 'probes'> & {
