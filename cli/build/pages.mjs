@@ -154,6 +154,7 @@ const REMOVALS = [
     id: /scenarios\/(state-sources|lab3-raft\/invariants\/watch|lab5-shardkv\/cluster)\.ts$/,
     patterns: [/^ +[\w.]+\.expose\?\.\(.*\);$/gm],
   },
+  { id: /run\/scenario-tester\.ts$/, patterns: [/^ +this\.states\b.*;$/gm] },
   // Only shrinking, which no page does, checks a history while its run is in progress.
   { id: /judge\/linearizable\.ts$/, patterns: [/^ +watch: .*,$/gm] },
   { id: /models\/versioned-kv\.ts$/, patterns: [/^ +online: .*,$/gm] },
