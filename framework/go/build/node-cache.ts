@@ -95,16 +95,18 @@ export function deleteUnused(
   maxBytes: number = MAX_CACHE_BYTES,
 ): void {
   if (!fs.existsSync(cache)) return;
+  // Another process may have deleted the program since the folder was listed.
+  const unusedMsOf = (folder: string): number =>
+    now.getTime() - (fs.statSync(folder, { throwIfNoEntry: false })?.mtimeMs ?? now.getTime());
   const entries = fs.readdirSync(cache).map((name) => {
     const folder = path.join(cache, name);
-    // Another process may have deleted the program since the folder was listed.
-    const usedAt = fs.statSync(folder, { throwIfNoEntry: false })?.mtimeMs ?? now.getTime();
-    return { folder, unusedMs: now.getTime() - usedAt };
+    return { folder, unusedMs: unusedMsOf(folder) };
   });
   let bytes = 0;
-  for (const { folder, unusedMs } of entries.toSorted((a, b) => a.unusedMs - b.unusedMs)) {
+  for (const { folder } of entries.toSorted((a, b) => a.unusedMs - b.unusedMs)) {
     bytes += sizeOf(folder);
-    if (unusedMs > (bytes > maxBytes ? IN_USE_MS : MAX_UNUSED_DAYS * DAY_MS)) {
+    // Measuring a full cache takes a while, in which another command may start to use the program.
+    if (unusedMsOf(folder) > (bytes > maxBytes ? IN_USE_MS : MAX_UNUSED_DAYS * DAY_MS)) {
       fs.rmSync(folder, { recursive: true, force: true });
     }
   }
@@ -140,6 +142,9 @@ export async function cachedFolder(
 ): Promise<string | undefined> {
   const cache = cacheFolder();
   const folder = path.join(cache, name);
+  // Mark the entry before looking for it, so that no other command deletes it in between.
+  keep(path.dirname(folder));
+  keep(folder);
   if (!fs.existsSync(folder)) {
     deleteUnused(cache);
     // Another process may fill the same folder, so each uses a private one and renames it.
@@ -155,7 +160,5 @@ export async function cachedFolder(
       fs.rmSync(unfinished, { recursive: true, force: true });
     }
   }
-  keep(folder);
-  keep(path.dirname(folder));
   return folder;
 }

@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { deleteUnused, keep } from '../build/node-cache.ts';
 import {
   cachedInference,
@@ -46,6 +47,34 @@ test('a cache over its size limit loses the oldest programs, but none that is in
   expect(readdirSync(limited)).toEqual(['0', '1']);
   deleteUnused(limited, now, 0);
   expect(readdirSync(limited)).toEqual(['0']);
+});
+
+test('a program stays if another command starts to use it while the cache is measured', () => {
+  const folder = path.join(scratch, 'shared', 'program');
+  mkdirSync(folder, { recursive: true });
+  keep(folder, new Date(0));
+  const measure = vi.spyOn(fs, 'lstatSync').mockImplementationOnce(() => {
+    keep(folder);
+    return fs.statSync(folder);
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    measure.mockRestore();
+    syncBuiltinESMExports();
+  });
+
+  deleteUnused(path.dirname(folder));
+
+  expect(readdirSync(path.dirname(folder))).toEqual(['program']);
+});
+
+test("the inference of fields works if the program's folder has been deleted", async () => {
+  const config = { file: undefined, raftFields: {} };
+  const inputs = { folder: path.join(scratch, 'deleted'), variables: {}, config, codeHash: 'a' };
+
+  expect(await cachedInference(inputs, () => Promise.resolve({ note: 'a' }))).toEqual({
+    note: 'a',
+  });
 });
 
 test('the inference of fields runs again if any of its inputs has changed', async () => {

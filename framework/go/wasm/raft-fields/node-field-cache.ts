@@ -3,7 +3,15 @@
  * state. The result is stored next to the compiled program.
  */
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { cloneBuild } from '../../../harness/files/node-clone.ts';
@@ -57,6 +65,8 @@ export async function cachedInference(
   // machine, does not make later commands skip the inference.
   const started = `${file}.${COMMAND_ID}.started`;
   const abandoned = `${file}.${COMMAND_ID}.abandoned`;
+  // The program is already in memory, so its folder may have left the cache without harm.
+  mkdirSync(folder, { recursive: true });
   if (!existsSync(file) && createExclusively(started)) {
     writeAtomically(file, await infer().catch(asEntry));
     rmSync(started);
