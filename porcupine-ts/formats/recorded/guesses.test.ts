@@ -306,12 +306,22 @@ describe.each([
     'rpc error: code = NotFound desc = no value',
     'key "timeout" does not exist',
     'key k not found',
+    'get k: redis: nil',
+    'no such key in the bucket',
+    'zk: node does not exist',
   ])('is a weak guess if it is %s', (error) => expect(verdictOf(error)).toBe('unknown'));
 
-  test.each(['leader not found', 'lookup db: no such host', 'leader: nil', 'deadline exceeded'])(
-    'leaves it unchecked if it is %s',
-    (error) => expect(verdictOf(error)).toBe('ok'),
-  );
+  test.each([
+    'leader not found',
+    'lookup db: no such host',
+    'leader: nil',
+    'deadline exceeded',
+    'node not found',
+    'no keyspace has been specified',
+    'ssh: unknown key type',
+    'call failed: <nil>',
+    'status=503, body=null',
+  ])('leaves it unchecked if it is %s', (error) => expect(verdictOf(error)).toBe('ok'));
 });
 
 describe('a put with a word as its result', () => {
@@ -343,11 +353,11 @@ describe('a put with a word as its result', () => {
   });
 
   test('is not refused if its line states the outcome, or has no return time', () => {
-    const verdicts = [{ status: 'ok' }, { status: 'fail' }, { end: null }].map(
+    const verdicts = [{ status: 'ok' }, { status: 'fail' }, { end: null }, { ok: true }].map(
       (more) => check(file('ok', 'replaced', more)).verdict,
     );
 
-    expect(verdicts).toEqual(['ok', 'illegal', 'ok']);
+    expect(verdicts).toEqual(['ok', 'illegal', 'ok', 'ok']);
   });
 });
 

@@ -37,7 +37,8 @@ export interface RecordedFile extends GuessedFile {
  */
 export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boolean): Outcome {
   const { survey, store, isForeign, readings } = file;
-  const [{ fields }, { outcome: outcomeName }] = [row, survey.mapping];
+  const { fields } = row;
+  const { outcome: outcomeName } = survey.mapping;
   const found = new Map<Outcome, string>();
   const note = (text: string, outcome: Outcome | undefined): void => {
     if (outcome === undefined || (outcome === 'absent' && !store)) return;
@@ -60,7 +61,8 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   const errors = entries.filter(isError);
   const { hasOutcome, flags: certain, isNever } = signsOf(file, row, line, entries);
   const stated = hasOutcome ? fields[outcomeName!] : undefined;
-  const words = [stated, ...(isLoose ? resultWords(store, row, line, stated) : [])].filter(
+  const isStated = outcomeOfPut(stated) !== undefined || entries.some(isTrueSuccess);
+  const words = [stated, ...(isLoose ? resultWords(store, row, line, isStated) : [])].filter(
     (word) => (word ?? '') !== '',
   );
   for (const word of words) note(shown(word), meaningOf(word));
@@ -114,11 +116,11 @@ function resultWords(
   store: RecordedFile['store'],
   row: Row,
   line: Line,
-  stated: unknown,
+  isStated: boolean,
 ): unknown[] {
   const nested = isRecord(line['output']) && store !== undefined ? line['output'] : {};
   const inner = nested[outcomeIn(nested)];
-  const isOpen = line['return'] != null && [stated, inner].every((one) => !outcomeOfPut(one));
+  const isOpen = line['return'] != null && !isStated && outcomeOfPut(inner) === undefined;
   return [inner, store?.statusIn(line) ?? (isOpen ? store?.wordOfPut(row) : undefined)];
 }
 
@@ -158,6 +160,10 @@ function keyOf(line: Line): unknown {
 
 function isError([name, error]: Entry): boolean {
   return ERROR_FIELDS.includes(name) && failureIn({ error }, {}) !== undefined;
+}
+
+function isTrueSuccess([name, value]: Entry): boolean {
+  return SUCCESS_FLAG.test(name) && flagOf(value) === true;
 }
 
 function isFalseSuccess([name, value]: Entry): boolean {
