@@ -50,7 +50,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     if (isSetAside && errors[0]) file.setAside.add(row.line, errors[0][1], keyOf(line));
     return outcome;
   };
-  const { output, call, return: end } = line;
+  const { output, return: end } = line;
   const nested = isRecord(output) && store !== undefined ? output : {};
   const outer = [...file.flags, ...ERROR_FIELDS].map((name): Entry => [name, fields[name]]);
   const entries = [...outer, ...Object.entries(nested)];
@@ -62,9 +62,8 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
   const { hasOutcome, flags: certain, isNever } = signsOf(file, row, line, entries);
   const stated = hasOutcome ? fields[outcomeName!] : undefined;
   const isStated = outcomeOfPut(stated) !== undefined || entries.some(isTrueSuccess);
-  const words = [stated, ...(isLoose ? resultWords(store, row, line, isStated) : [])].filter(
-    (word) => (word ?? '') !== '',
-  );
+  const others = isLoose ? resultWords(store, row, line, isStated) : [];
+  const words = [stated, ...others].filter((word) => (word ?? '') !== '');
   for (const word of words) note(shown(word), meaningOf(word));
   for (const flag of flagsFor('pending', certain, file, line)) note(flag, 'pending');
   for (const [name, error] of errors) {
@@ -80,8 +79,7 @@ export function outcomeOf(file: RecordedFile, row: Row, line: Line, isLoose: boo
     }
   }
   if (found.has('failed') && end == null) note('a failure without a return time', 'pending');
-  const isUnset = isForeign && UNSET.has(end) && !(Number(call) <= Number(end));
-  if (isUnset || isNever) note(`the return time ${String(end)}`, 'pending');
+  if ((isForeign && isUnset(line)) || isNever) note(`the return time ${String(end)}`, 'pending');
   if (found.has('pending')) return report('pending');
   if (found.has('failed') && store?.hasRejection(line, isForeign) !== true) return report('failed');
 
@@ -152,6 +150,11 @@ function unclearProblem(text: string, outcomeName: string = 'outcome'): string {
     `Replace it with ${shown(outcomeName)}: "ok" if it did, "fail" if it did not, ` +
     'or "unknown" if it may have'
   );
+}
+
+/** Returns true if a line's return time is a placeholder for an operation that never returned. */
+function isUnset({ call, return: end }: Line): boolean {
+  return UNSET.has(end) && !(Number(call) <= Number(end));
 }
 
 function keyOf(line: Line): unknown {
