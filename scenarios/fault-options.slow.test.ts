@@ -164,16 +164,26 @@ test('an outage that starts when a fault ends is attributed to that end', async 
   );
 });
 
-test('an outage during two faults is labelled once, with the one that it follows', async () => {
-  const options = { ...SMALL, latency: '1ms@1s..4s', crash: 'leader@2s..3s', time: '4s' };
+test.each([
+  ['1ms@1s..4s', 'latency 1ms@1s and crash leader@2s..3s'],
+  ['1ms@2020ms..4s', 'crash leader@2s..3s and latency 1ms@2020ms'],
+])('an outage during a crash and %s is listed once, under both', async (latency, label) => {
+  const run = await runExperiment('raft', {
+    ...SMALL,
+    latency,
+    crash: 'leader@2s..3s',
+    time: '4s',
+  });
 
-  expect(
-    passText(await runExperiment('raft', options), 200).match(
-      /\S+ \S+ \S+ \S+ \S+ no answer[^,;\n]*/g,
-    ),
-  ).toEqual([
-    expect.stringMatching(/^crash leader@2s..3s \(overlapping latency .* from 2[\d.]* s$/),
-  ]);
+  expect(passText(run, 200).match(/no answer/g)).toHaveLength(1);
+  expect(passText(run, 200)).toMatch(new RegExp(`outage +${label}: no answer .* from 2[\\d.]* s`));
+});
+
+test('an outage says if it includes the start-up, which the longest wait leaves out', async () => {
+  const run = await runExperiment('raft', { maxWait: '5s' });
+
+  expect(run.overview!.measured!.outageMs).toBeGreaterThan(run.result.longestWait!.ms);
+  expect(passText(run, 200)).toContain('without any answer (including the start-up) was');
 });
 
 test('the outage of a fault is not attributed to one that has just ended', async () => {
