@@ -583,6 +583,18 @@ export const makeReplicatedKvClerk = kv.replicatedKvClerk(rules, kv.replicatedCl
   expect((JSON.parse(out) as RunResult).events).toBeLessThanOrEqual(Number(shown));
 });
 
+test('shrink does not call the shown run minimal if it has passed over a simpler one', async () => {
+  // The failure does not need the crash, but the run has more events without it.
+  const faults = '--loss 100% --crash s0,s1@0s --max-wait 3s';
+  await run(`run raft --clients 1 --rate 1 ${faults} --no-shrink`, { cwd });
+  const plan = readFileSync(path.join(cwd, '.faultlab/latest/plan.json'));
+  writeFileSync(path.join(cwd, 'shrunk.json'), plan);
+
+  const { out } = await run('shrink shrunk.json --json', { cwd });
+  expect(JSON.parse(out)).toMatchObject({ after: { faults: 2 }, isMinimal: false });
+  expect((await run('shrink shrunk.json', { cwd })).out).not.toContain('runs were used');
+});
+
 test('shrink starts from an edited plan, and not from the run that was shown before', async () => {
   await run('run kv/chaos --seed 3 --bug KV3', { cwd, env: SHRINKING });
   const file = path.join(cwd, '.faultlab/latest/plan.json');

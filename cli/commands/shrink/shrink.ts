@@ -67,7 +67,7 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     const isLonger = shownRun !== undefined && last.after.events > last.before.events;
     const smallest: Shrunk = {
       ...last,
-      ...(isLonger && { plan: shownRun.plan, after: last.before }),
+      ...(isLonger && { plan: shownRun.plan, after: last.before, isMinimal: false }),
       before: planSize(plan, trialRunOf(first)),
     };
     const isShrunk = isSmaller(smallest.after, smallest.before);
@@ -80,7 +80,8 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     if (failureKey(report.result) !== failureKey(first.result))
       return printNondeterminism(shrunk, report.result);
     if (saved !== undefined) saveRegression(saved, report);
-    const end = { folder, saved, maxRuns, isInterrupted: interrupted.aborted };
+    const isFinished = last.isMinimal;
+    const end = { folder, saved, maxRuns, isFinished, isInterrupted: interrupted.aborted };
     printShrunk(shrunk, report, end, options);
     const shown = { ...report, isShrunk };
     if (options.json !== true) await printExplainedOutcome(runs, shown, { folder });
@@ -171,11 +172,13 @@ interface End {
   /** Path of the saved regression, if any. */
   readonly saved: string | undefined;
   readonly maxRuns: number;
+  /** True if the search has run out of steps to try, even if its result was not saved. */
+  readonly isFinished: boolean;
   readonly isInterrupted: boolean;
 }
 
 function printShrunk(shrunk: Shrunk, report: JobReport, end: End, { json }: ShrinkOptions): void {
-  const { folder, saved, maxRuns, isInterrupted } = end;
+  const { folder, saved, maxRuns, isFinished, isInterrupted } = end;
   const { before, after, runs, isMinimal } = shrunk;
   const { result, plan } = report;
   if (json === true) {
@@ -185,7 +188,7 @@ function printShrunk(shrunk: Shrunk, report: JobReport, end: End, { json }: Shri
   }
   print(shrunkBlock(shrunk, maxRuns, report));
   if (isInterrupted) print(pc.yellow('  Interrupted. This is the smallest plan so far.'));
-  else if (!isMinimal) {
+  else if (!isFinished) {
     print(
       pc.yellow(
         `  All ${maxRuns} runs were used. Try --max-runs ${maxRuns * 5} to shrink further.`,
