@@ -110,6 +110,15 @@ test.each([
   expect(code).toBe(0);
 });
 
+test("a sweep of a user's system names the variants that it leaves out", async () => {
+  const impl = join(import.meta.dirname, '../../examples/systems/chain-replication.ts');
+  const { out } = await run(['sweep', 'chain-replication', '--count', '1', '--impl', impl], {
+    cwd,
+  });
+
+  expect(out).toMatch(/skipped tests: \d+ because --impl leaves out variants[^]*craq\/chaos/);
+});
+
 test('a sweep of our own lab also runs its ungraded scenarios, and names the rest', async () => {
   const { otherTests } = (await linesOf('sweep mapreduce --count 1')).summary;
 

@@ -21,6 +21,7 @@ import { catalogueFor } from '../../../scenarios/node-on-demand.ts';
 import { targetOfTest, type Hunted, type HuntPlan } from '../../running/hunt.ts';
 import { Runs, type OtherTarget } from '../../runs.ts';
 import { notWritten } from '../../../framework/harness/sweep/other-tests.ts';
+import { someTests } from '../../../framework/report/text/other-tests.ts';
 import { groupBy } from '../../../framework/harness/group-by.ts';
 import { byPart, costOf } from '../../../tools/grade/test-order.ts';
 import { unwrittenPart } from '../../../tools/grade/outcome.ts';
@@ -72,16 +73,20 @@ export async function planHunt(runs: Runs): Promise<Hunted> {
   const loadError = own.find(({ test }) => test.loadError !== undefined)?.test.loadError;
   if (loadError !== undefined) throw new UserCodeError(loadError);
   if (own.every(({ test }) => test.name === main)) return { runs };
-  if (impl === undefined) {
-    const taken = new Set([main, ...all.map(({ scenario }) => scenario)]);
-    const rest = ungradedTests(pack, (scenario) => isCovered(scenario) && !taken.has(scenario));
-    return { runs, hunt: { ...huntWithout(main, own, packs), ...rest } };
+  const taken = new Set([main, ...all.map(({ scenario }) => scenario)]);
+  const rest = ungradedTests(pack, (scenario) => isCovered(scenario) && !taken.has(scenario));
+  const usual = huntWithout(main, own, packs);
+  if (impl === undefined) return { runs, hunt: { ...usual, ...rest } };
+  if (pack.lab === undefined) {
+    const names = rest.ungraded.map(({ name }) => name);
+    const reason = `--impl leaves out variants and other ungraded tests (${someTests(names)})`;
+    const skipped = [...usual.skipped, ...names.map((test) => ({ test, reason }))];
+    return { runs, hunt: { ...usual, skipped, code: code?.hash } };
   }
   const choosesScenario = isGo
     ? mayNotFitGo(main, own)
     : code?.sources?.some(({ imports }) => imports.includes('NotImplemented'));
-  if (choosesScenario !== true || pack.lab === undefined)
-    return { runs, hunt: { ...huntWithout(main, own, packs), code: code?.hash } };
+  if (choosesScenario !== true) return { runs, hunt: { ...usual, code: code?.hash } };
   const { swept, opened, reasons } = await openWrittenTest(runs, own, packs);
   const tried = own.map(({ test, reason }) => ({ test, reason: reasons.get(test.name) ?? reason }));
   const parts = partsOf(own, swept);
