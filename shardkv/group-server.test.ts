@@ -1,11 +1,16 @@
 import { expect, test } from 'vitest';
 import type { MakeRsm, Rsm, StateMachine } from '../raft/index.ts';
 import type { Env } from '../sim/index.ts';
-import type { ShardGroup, ShardGroupHost } from './contract.ts';
-import { makeShardGroup } from './group-server.ts';
+import type { MakeShardGroup, ShardGroup, ShardGroupHost } from './contract.ts';
+import { groupRules } from './group-rules.ts';
+import { makeShardGroup, shardGroup } from './group-server.ts';
 
 /** Starts a server, and returns the machine that it replicates and the states that it publishes. */
-function start(): { machine: StateMachine; shown: object[]; server: ShardGroup } {
+function start(make: MakeShardGroup = makeShardGroup): {
+  machine: StateMachine;
+  shown: object[];
+  server: ShardGroup;
+} {
   const shown: object[] = [];
   let machine!: StateMachine;
   const makeRsm: MakeRsm = (_env, _host, given) => {
@@ -13,7 +18,7 @@ function start(): { machine: StateMachine; shown: object[]; server: ShardGroup }
     return { handlers: {} } as Rsm;
   };
   const env = { show: (state: object) => shown.push(state) } as unknown as Env;
-  const server = makeShardGroup(env, {
+  const server = make(env, {
     makeRsm,
     gid: 1,
     shards: 3,
@@ -48,4 +53,10 @@ test.for([
   const reply = start().server.handlers[method](args as never);
 
   expect(reply).toEqual({ err: 'ErrInvalid', reason: `${method}: expected ${expected}` });
+});
+
+test('a shard may be a string, as in a loop with for...in', () => {
+  const { handlers } = start(shardGroup(groupRules, { submit: () => 'submitted' })).server;
+
+  expect(handlers.freezeShard({ shard: '2' as never, num: 2 })).toBe('submitted');
 });

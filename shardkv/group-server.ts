@@ -60,7 +60,8 @@ function refusalOf(request: GroupRequest, shards: number): Invalid | undefined {
   if (request.op === 'get' || request.op === 'put')
     return typeof request.key === 'string' ? undefined : refuse('a string as the key', request.key);
   const { shard } = request;
-  const exists = Number.isInteger(shard) && shard >= 0 && shard < shards;
+  // A controller that loops over `config.shards` with `for...in` sends its shards as strings.
+  const exists = /^(0|[1-9]\d*)$/.test(String(shard)) && shard < shards;
   return exists ? undefined : refuse(`a shard from 0 to ${shards - 1}`, shard);
 }
 
