@@ -555,6 +555,30 @@ test("a report shows the release that has freed another client's lock", async ()
   expect(out).not.toMatch(/ in (acquire|get), on /);
 });
 
+test("a fair lock's report marks the early return, and not the put that joins the queue", async () => {
+  const text = `export const makeLock = (env, clerk, name) => ({
+  async acquire() {
+    for (;;) {
+      const { value, version } = await clerk.get(name);
+      const position = value.split(' ').filter(Boolean).indexOf(env.id);
+      if (position === -1) await clerk.put(name, value + ' ' + env.id, version);
+      else if (position <= 1) return;
+    }
+  },
+  async release() {
+    for (;;) {
+      const { value, version } = await clerk.get(name);
+      if ((await clerk.put(name, value.replace(' ' + env.id, ''), version)) === 'OK') return;
+    }
+  },
+});`;
+  writeFileSync(path.join(cwd, 'fair.ts'), text);
+  const { out } = await run('run lock/many-clients-reliable --impl fair.ts', { cwd });
+
+  expect(out).toMatch(/> +7 \| +else if \(position <= 1\) return/);
+  expect(out).not.toContain('replaced the value');
+});
+
 test('a late stall names the handler, and suggests an event since its start', async () => {
   const file = exampleWith('late-stall.ts', 'kv-async.ts', [
     'const row = this.table.get(key);',

@@ -1,4 +1,4 @@
-/** Explains two holders of a lock by a put that has overwritten the first holder's value. */
+/** Explains two holders of a lock by a release that has overwritten the first holder's value. */
 import type { Diagnosis } from '../../framework/harness/pack/diagnosis.ts';
 import { layerCallOf } from '../../framework/harness/record/layer-call.ts';
 import type { TraceRecord } from '../../sim/index.ts';
@@ -8,6 +8,7 @@ interface Payload {
   readonly op?: string;
   readonly name?: string;
   readonly key?: string;
+  readonly version?: number;
   readonly err?: string;
 }
 
@@ -20,31 +21,40 @@ interface Claim {
 }
 
 /**
- * Finds the first client that has acquired a lock while another one held it. If a put had replaced
- * the value with which that holder had acquired the lock, points to the call of that put.
+ * Finds the first client that has acquired a lock while another one held it. If a `release` had
+ * written a key a second time, and thereby replaced the value with which that holder had acquired
+ * the lock, points to the call of that put. Other puts may replace it rightly, as in a fair lock.
  */
 export function diagnoseLock(trace: Iterable<TraceRecord>): Diagnosis | undefined {
   const claims = new Set<Claim>();
-  /** The pending call of `acquire` by client, and the call that has written a value by key. */
-  const [acquiring, writers] = [new Map<unknown, Claim>(), new Map<unknown, Claim | undefined>()];
+  /** The pending call of `acquire` by client. */
+  const acquiring = new Map<unknown, Claim>();
+  /** The keys that each client's pending call of `release` has written. */
+  const releasing = new Map<unknown, Set<unknown>>();
+  /** The version that each key's latest put has replaced, and the `acquire` that has sent it. */
+  const writes = new Map<unknown, { version: number; claim: Claim | undefined }>();
   const arrivals = new Map<number | undefined, TraceRecord>();
   for (const record of trace) {
     const { kind, label, node = '', payload } = record;
     const { op, name = '', err } = (payload ?? {}) as Payload;
     if (kind === 'message' && label === 'put') arrivals.set(record.event, record);
     if (kind === 'invocation' || kind === 'crash') acquiring.delete(node);
+    if (kind === 'completion' || kind === 'crash') releasing.delete(node);
     if (kind === 'invocation' && op === 'acquire') acquiring.set(node, { client: node, name });
-    if (kind === 'invocation' && op === 'release')
+    if (kind === 'invocation' && op === 'release') {
+      releasing.set(node, new Set());
       for (const one of claims) if (one.client === node && one.name === name) claims.delete(one);
+    }
     const put = kind === 'send' && err === 'OK' ? arrivals.get(record.replyTo) : undefined;
-    if (put !== undefined) {
-      const { key } = put.payload as Payload;
-      const writer = writers.get(key);
-      if (writer !== undefined && writer.client !== put.from) writer.overwrite = put;
-      const next = acquiring.get(put.from);
+    const { key, version = -1 } = (put?.payload ?? {}) as Payload;
+    // A server may repeat its reply to a put that it has applied before.
+    if (put !== undefined && version > (writes.get(key)?.version ?? -1)) {
+      const [writer, next] = [writes.get(key)?.claim, acquiring.get(put.from)];
+      if (writer !== undefined && releasing.get(put.from)?.has(key)) writer.overwrite = put;
+      releasing.get(put.from)?.add(key);
       // A client that writes again during its call no longer relies on its earlier value.
       if (next !== undefined) next.overwrite = undefined;
-      writers.set(key, next);
+      writes.set(key, { version, claim: next });
     }
     const claim = kind === 'completion' ? acquiring.get(node) : undefined;
     if (claim === undefined) continue;
