@@ -609,7 +609,7 @@ export const makeReplicatedKvClerk = kv.replicatedKvClerk(rules, kv.replicatedCl
 
 test('shrink does not call the shown run minimal if it has passed over a simpler one', async () => {
   // The failure does not need the crash, but the run has more events without it.
-  const faults = '--loss 100% --crash s0,s1@0s --max-wait 3s';
+  const faults = '--servers 3 --loss 100% --crash s0@0s --max-wait 1s';
   await run(`run raft --clients 1 --rate 1 ${faults} --no-shrink`, { cwd });
   const plan = readFileSync(path.join(cwd, '.faultlab/latest/plan.json'));
   writeFileSync(path.join(cwd, 'shrunk.json'), plan);
