@@ -26,15 +26,18 @@ export async function runToLimit(tester: ScenarioTester, yieldEvery: number): Pr
 
 /** Runs the world, and measures the waits when one is due. Returns false if the run has ended. */
 async function runUntil(
-  { world, maxEvents, faultPhase: { waits } }: ScenarioTester,
+  tester: ScenarioTester,
   endMs: number,
   yieldEvery: number,
 ): Promise<boolean> {
+  const { world, maxEvents } = tester;
+  const { waits } = tester.faultPhase;
   let dueMs = waits?.poll() ?? Infinity;
   do {
     const untilMs = Math.min(endMs, dueMs);
     await world.run({ untilMs, maxEvents, yieldEvery });
     dueMs = waits?.poll() ?? Infinity;
+    if (tester.hasFinished) waits?.finish();
     if (world.kernel.stopped || world.failure !== undefined || world.now() < untilMs) return false;
   } while (world.now() < endMs);
   return true;
