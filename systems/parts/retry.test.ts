@@ -11,10 +11,10 @@ const REPEAT_MS = 50;
  * copies that arrived, and the time that the last request took.
  */
 async function load(
-  fault: FaultAction,
+  faults: readonly FaultAction[],
   slowsDown: boolean | undefined,
 ): Promise<{ copies: number; lastMs: number }> {
-  const world = new World(1, { host: nodeHost(), plan: { profile: 'steady', faults: [fault] } });
+  const world = new World(1, { host: nodeHost(), plan: { profile: 'steady', faults } });
   const result = { copies: 0, lastMs: Infinity };
   world.addNode('server', (env) => {
     let readyMs = 0;
@@ -42,12 +42,22 @@ async function load(
 test('only repeats that slow down let a server work off the queue after a pause', async () => {
   const pause = { id: 'pause', kind: 'pause', node: 'server', atMs: 100, untilMs: 250 } as const;
 
-  expect((await load(pause, true)).lastMs).toBeLessThan(REPEAT_MS);
-  expect((await load(pause, undefined)).lastMs).toBeGreaterThan(20 * REPEAT_MS);
+  expect((await load([pause], true)).lastMs).toBeLessThan(REPEAT_MS);
+  expect((await load([pause], undefined)).lastMs).toBeGreaterThan(20 * REPEAT_MS);
 });
 
 test('lost messages do not slow the repeats down', async () => {
   const loss = { id: 'loss', kind: 'loss', atMs: 0, ppm: 200_000 } as const;
 
-  expect(await load(loss, true)).toEqual(await load(loss, false));
+  expect(await load([loss], true)).toEqual(await load([loss], false));
+});
+
+test('a lost request is repeated promptly once an earlier backlog has ended', async () => {
+  const pause = { id: 'pause', kind: 'pause', node: 'server', atMs: 1400, untilMs: 1550 } as const;
+  const loss = { id: 'loss', kind: 'loss', atMs: 1990, untilMs: 2010, ppm: 1_000_000 } as const;
+
+  const { lastMs } = await load([pause, loss], true);
+
+  expect(lastMs).toBeGreaterThan(REPEAT_MS);
+  expect(lastMs).toBeLessThan(2 * REPEAT_MS);
 });

@@ -34,14 +34,14 @@ class Backlog {
   private needlessRepeats = 0;
 
   /**
-   * Makes the interval twice as long as a late reply took, or shortens it after a reply in time.
+   * During a backlog, makes the interval twice as long as the latest reply took. The first prompt
+   * reply ends the backlog, so that a later outage meets the normal interval.
    * @param intervals the time that the reply took, in whole intervals of `repeatMs`
    */
   onReply(intervals: number): void {
     this.needlessRepeats = intervals === 0 ? 0 : this.needlessRepeats + intervals;
-    if (intervals === 0) this.factor = Math.max(1, 0.9 * this.factor);
-    else if (this.factor > 1 || this.needlessRepeats >= NEEDLESS_REPEATS)
-      this.factor = Math.min(MAX_FACTOR, Math.max(this.factor, 2 * intervals));
+    if (this.factor > 1 || this.needlessRepeats >= NEEDLESS_REPEATS)
+      this.factor = Math.min(MAX_FACTOR, Math.max(1, 2 * intervals));
   }
 }
 
@@ -81,7 +81,7 @@ export function retryUntilReply<Reply>(
     const node = nodes[attempt % nodes.length]!;
     const backlog = slowsDown === true ? backlogOf(env, node) : undefined;
     const sentAt = intervals;
-    const factor = backlog?.factor ?? 1;
+    const factor = (): number => backlog?.factor ?? 1;
     const onReply = (reply: unknown): void => {
       if (hasReply || (isOver() && !acceptsLateReply)) return;
       if (reply === undefined) {
@@ -93,12 +93,14 @@ export function retryUntilReply<Reply>(
       backlog?.onReply(intervals - sentAt);
       done(reply as Reply, node);
     };
-    const waitMs = factor * repeatMs;
-    const retry = env.setTimer(waitMs, () => {
-      if (attempts === attempt + 1) intervals += factor;
-      send(attempt + 1);
-    });
-    env.request(node, method, request, onReply, { timeoutMs: 10 * waitMs, backsOff: true });
+    const onInterval = (): void => {
+      if (hasReply || attempts > attempt + 1) return;
+      if (++intervals - sentAt >= factor()) send(attempt + 1);
+      else retry = env.setTimer(repeatMs, onInterval);
+    };
+    let retry = env.setTimer(repeatMs, onInterval);
+    const timeoutMs = 10 * factor() * repeatMs;
+    env.request(node, method, request, onReply, { timeoutMs, backsOff: true });
   };
   send(0);
 }
