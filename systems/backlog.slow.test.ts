@@ -17,6 +17,12 @@ test.for([
   expect(backlogAt(11_900, run)).toBeLessThan(settings.rate / 2);
 });
 
+test("DynamoDB's clients do not mistake an outage for an overload", async () => {
+  const settings = { clients: 30, rate: 30, pause: 'partition@2s..3s', time: '5s' };
+
+  expect(backlogAt(3900, await runExperiment('dynamodb', settings))).toBeLessThan(3);
+});
+
 test.for([
   ['spanner', { leaseMs: 6000 }],
   ['chardonnay', { leaseEpochs: 600, replicas: 3 }],

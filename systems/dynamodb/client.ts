@@ -64,11 +64,16 @@ export class TableClient {
   transact(name: string, steps: readonly TableStep[], done: Done, onRefused?: Refused): void {
     checkSteps(steps.map(({ set, ...step }) => (set === undefined ? step : { ...step, add: set })));
     let waitMs = this.table.repeatMs / 4;
+    let previousTurnMs = 0;
     const start = (): void => {
       const othersTurnMs = this.startTurn();
       this.attempt(name, steps, done, (reason) => {
         onRefused?.(reason);
-        this.env.setTimer(this.env.random.between(1, waitMs + othersTurnMs()), start);
+        // An overload slows every attempt down, whereas an outage delays only one. The shorter of
+        // the last two attempts therefore decides the turn.
+        const turnMs = Math.min(previousTurnMs, othersTurnMs());
+        previousTurnMs = othersTurnMs();
+        this.env.setTimer(this.env.random.between(1, waitMs + turnMs), start);
         // Back off exponentially. Even an attempt that fails reserves items for a short time, which
         // can make other clients' transactions fail.
         waitMs = Math.min(2 * waitMs, STALLED_MS);
@@ -87,7 +92,7 @@ export class TableClient {
     const otherTurns = (this.admission.clients ?? 1) / MAX_CONTENDERS - 1;
     if (otherTurns <= 0) return () => 0;
     const startMs = env.monotonic();
-    // An attempt that took longer has met an outage, and says nothing about the contention.
+    // The limit bounds the wait after a series of outages.
     return () => Math.ceil(2 * otherTurns * Math.min(env.monotonic() - startMs, STALLED_MS / 2));
   }
 
