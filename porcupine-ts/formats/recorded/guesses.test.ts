@@ -308,6 +308,8 @@ describe.each([
     'key k not found',
     'get k: redis: nil',
     'no such key in the bucket',
+    'no such key /app/k at revision 3',
+    'no key named k',
     'zk: node does not exist',
   ])('is a weak guess if it is %s', (error) => expect(verdictOf(error)).toBe('unknown'));
 
