@@ -87,6 +87,17 @@ test.for<[string, string, Work]>([
   expect([calm.result.verdict, calm.result.overload]).toEqual(['pass', undefined]);
 });
 
+test('a busy CPU is named even if the run ends during a rare save', async () => {
+  const work: Work = (env, done) => {
+    void env.compute(25);
+    if (env.random.below(10) === 0) env.disk.save('log', 'x');
+    done();
+  };
+  const { result } = await runExperiment(store(work), { ...COLLAPSE, rate: 35, maxWait: '3035ms' });
+
+  expect(result.note).toContain('the queue for the CPU of s0');
+});
+
 test('timeouts behind a pause or a lost reply are no overload', async () => {
   const paused = await runExperiment(
     store((_env, done) => done()),

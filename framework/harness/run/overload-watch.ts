@@ -9,10 +9,18 @@ import type { Overload } from '../judge/overload.ts';
 
 type Queue = Pick<Overload, 'device' | 'queueMs' | 'atMs'>;
 
+/** Limits the lead of one device in `diskLeads`, so that a later cause replaces an earlier one. */
+const MAX_LEAD = 20;
+
 export class OverloadWatch {
   private readonly world: World;
   /** The overload of each node that has had one, with its longest queue so far. */
   private readonly byNode = new Map<string, Overload>();
+  /**
+   * For each node, how many more timeouts have found it blocked on its disk than computing.
+   * Requests wait for both in one queue, so a single moment does not show which is the cause.
+   */
+  private readonly diskLeads = new Map<string, number>();
 
   constructor(world: World) {
     this.world = world;
@@ -33,6 +41,10 @@ export class OverloadWatch {
   private timedOut({ target, sentUs }: Call): void {
     if (target?.alive !== true || (target.hardware ?? target.parked[0]) === undefined) return;
     const node = target.id;
+    if (parkedUs(target) > 0) {
+      const lead = (this.diskLeads.get(node) ?? 0) + (this.isBlocked(node) ? 1 : -1);
+      this.diskLeads.set(node, Math.max(-MAX_LEAD, Math.min(MAX_LEAD, lead)));
+    }
     const [queue, waitedMs] = [this.queueOf(node), (this.world.kernel.now - sentUs) / 1000];
     if (queue.queueMs <= waitedMs) return;
     const before = this.byNode.get(node) ?? { ...queue, node, calls: 0, timeoutMs: 0 };
@@ -44,6 +56,12 @@ export class OverloadWatch {
     });
   }
 
+  /** Returns true if a node's code is waiting for its disk. */
+  private isBlocked(node: string): boolean {
+    const { life, disk } = this.world.machine(node);
+    return Math.min(disk.service?.readyUs ?? 0, life?.heldUs ?? 0) > this.world.kernel.now;
+  }
+
   /** Returns the longest of a node's queues. */
   private queueOf(node: string): Queue {
     const { kernel } = this.world;
@@ -53,11 +71,9 @@ export class OverloadWatch {
       queueMs: us / 1000,
       atMs: kernel.now / 1000,
     });
-    const diskUs = (disk.service?.readyUs ?? 0) - kernel.now;
-    const isBlocked = diskUs > 0 && (life?.heldUs ?? 0) > kernel.now;
     return longestOf([
-      queue('disk', diskUs),
-      queue(isBlocked ? 'disk' : 'CPU', parkedUs(life)),
+      queue('disk', (disk.service?.readyUs ?? 0) - kernel.now),
+      queue((this.diskLeads.get(node) ?? 0) > 0 ? 'disk' : 'CPU', parkedUs(life)),
       queue('CPU', (life?.hardware?.readyAfterUs(life.parked) ?? 0) - kernel.now),
       queue('network card', (life?.hardware?.nicReadyUs ?? 0) - kernel.now),
     ])!;
