@@ -320,6 +320,7 @@ describe.each([
     'deadline exceeded',
     'node not found',
     'no keyspace has been specified',
+    'No such keystore: client.jks',
     'ssh: unknown key type',
     'call failed: <nil>',
     'status=503, body=null',
