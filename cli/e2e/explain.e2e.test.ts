@@ -555,7 +555,7 @@ test("a report shows the release that has freed another client's lock", async ()
   expect(out).not.toMatch(/ in (acquire|get), on /);
 });
 
-test("a fair lock's report marks the early return, and not the put that joins the queue", async () => {
+test("a fair lock's report marks the early return, and not the put that enqueues", async () => {
   const text = `export const makeLock = (env, clerk, name) => ({
   async acquire() {
     for (;;) {
