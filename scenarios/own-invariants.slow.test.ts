@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { loadUserInvariants } from '../framework/harness/user-code/node-user-invariants.ts';
 import { kvInvariant, makeKvServer, type KvState, type MakeKvServer } from '../kvsrv/index.ts';
-import { workerInvariant } from '../mapreduce/index.ts';
+import { coordinatorInvariant, makeCoordinator, workerInvariant } from '../mapreduce/index.ts';
+import type { CoordinatorState, MakeCoordinator } from '../mapreduce/index.ts';
 import { raftInvariant, type RaftState } from '../raft/index.ts';
 import { shardInvariant } from '../shardkv/index.ts';
 import type { StepCheck } from '../sim/index.ts';
@@ -143,6 +144,62 @@ test('invariants of shards and workers can fail, and say what has changed', asyn
     await cluster.run(['a']);
   });
   expect((await failureOf(job)).check).toBe('only maps');
+});
+
+describe('an invariant of the coordinator', () => {
+  function runJob(check: StepCheck<CoordinatorState>, view?: () => unknown): Promise<unknown> {
+    const make: MakeCoordinator = (...args) => ({
+      ...makeCoordinator(...args),
+      view: view as never,
+    });
+    const invariants = [coordinatorInvariant('mine', check)];
+    const options = { invariants, reduces: 1, ...(view && { layers: { makeCoordinator: make } }) };
+    return withCluster('mapreduce', options, (cluster) => cluster.run(['a', 'b']));
+  }
+
+  test.each([undefined])('sees each step of a task in %s', async (file) => {
+    const states: CoordinatorState[] = [];
+    const invariants = [coordinatorInvariant('mine', ({ node }) => states.push(node) > 0)];
+    const implementation = file && (await loadImplementation(file));
+    const options = { invariants, implementation, servers: 2, reduces: 1 };
+    await withCluster('mapreduce', options, async (cluster) => {
+      expect(cluster.inspect('coordinator')).toBeUndefined();
+      const job = cluster.run(['a']);
+      await cluster.sleep(50);
+      const [first] = cluster.inspect('coordinator')!.maps[0]!.workers;
+      expect(cluster.inspect(first!)!.phase).toBe('map');
+      cluster.crash(first!);
+      await job;
+      expect(cluster.inspect('coordinator')).toEqual(states.at(-1));
+      const second = cluster.servers.find((id) => id !== first);
+      const steps = states.map(({ maps }) => [maps[0]!.status, ...maps[0]!.workers].join(' '));
+      const expected = ['idle', `running ${first}`, `running ${second}`, `done ${second}`];
+      expect([...new Set(steps)]).toEqual(expected);
+      expect(states.at(-1)!.reduces).toEqual([{ status: 'done', workers: [second] }]);
+    });
+  });
+
+  test('fails with the change of the task', async () => {
+    const job = runJob(({ node }) => node.reduces[0]!.status === 'idle');
+    expect((await failureOf(job)).reason).toContain('reduces[0].status idle -> running');
+  });
+
+  test('cannot read a misspelt field of a task', async () => {
+    const job = runJob(({ node }) => Reflect.get(node.maps[0]!, 'state') !== 'done');
+    await expect(job).rejects.toThrow('there is no field "state"; use one of: status, workers');
+  });
+
+  test.each([
+    [undefined, 'add a method view() that returns { maps, reduces }'],
+    [{ maps: [{ status: 'busy', workers: [] }], reduces: [] }, 'with the status "idle", "running"'],
+    [{ maps: [], reduces: [{ status: 'idle' }] }, 'is not of the form { status, workers }'],
+  ])('is not checked if the view is %j', async (view, advice) => {
+    const job = runJob(
+      () => true,
+      () => view,
+    );
+    await expect(job).rejects.toThrow(advice);
+  });
 });
 
 test('a worker that has crashed keeps its last phase', async () => {
