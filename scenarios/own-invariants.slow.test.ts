@@ -157,27 +157,30 @@ describe('an invariant of the coordinator', () => {
     return withCluster('mapreduce', options, (cluster) => cluster.run(['a', 'b']));
   }
 
-  test.each([undefined])('sees each step of a task in %s', async (file) => {
-    const states: CoordinatorState[] = [];
-    const invariants = [coordinatorInvariant('mine', ({ node }) => states.push(node) > 0)];
-    const implementation = file && (await loadImplementation(file));
-    const options = { invariants, implementation, servers: 2, reduces: 1 };
-    await withCluster('mapreduce', options, async (cluster) => {
-      expect(cluster.inspect('coordinator')).toBeUndefined();
-      const job = cluster.run(['a']);
-      await cluster.sleep(50);
-      const [first] = cluster.inspect('coordinator')!.maps[0]!.workers;
-      expect(cluster.inspect(first!)!.phase).toBe('map');
-      cluster.crash(first!);
-      await job;
-      expect(cluster.inspect('coordinator')).toEqual(states.at(-1));
-      const second = cluster.servers.find((id) => id !== first);
-      const steps = states.map(({ maps }) => [maps[0]!.status, ...maps[0]!.workers].join(' '));
-      const expected = ['idle', `running ${first}`, `running ${second}`, `done ${second}`];
-      expect([...new Set(steps)]).toEqual(expected);
-      expect(states.at(-1)!.reduces).toEqual([{ status: 'done', workers: [second] }]);
-    });
-  });
+  test.each([undefined, 'examples/mapreduce-async.ts'])(
+    'sees each step of a task in %s',
+    async (file) => {
+      const states: CoordinatorState[] = [];
+      const invariants = [coordinatorInvariant('mine', ({ node }) => states.push(node) > 0)];
+      const implementation = file === undefined ? undefined : await loadImplementation(file);
+      const options = { invariants, implementation, servers: 2, reduces: 1 };
+      await withCluster('mapreduce', options, async (cluster) => {
+        expect(cluster.inspect('coordinator')).toBeUndefined();
+        const job = cluster.run(['a']);
+        await cluster.sleep(50);
+        const [first] = cluster.inspect('coordinator')!.maps[0]!.workers;
+        expect(cluster.inspect(first!)!.phase).toBe('map');
+        cluster.crash(first!);
+        await job;
+        expect(cluster.inspect('coordinator')).toEqual(states.at(-1));
+        const second = cluster.servers.find((id) => id !== first);
+        const steps = states.map(({ maps }) => [maps[0]!.status, ...maps[0]!.workers].join(' '));
+        const expected = ['idle', `running ${first}`, `running ${second}`, `done ${second}`];
+        expect([...new Set(steps)]).toEqual(expected);
+        expect(states.at(-1)!.reduces).toEqual([{ status: 'done', workers: [second] }]);
+      });
+    },
+  );
 
   test('fails with the change of the task', async () => {
     const job = runJob(({ node }) => node.reduces[0]!.status === 'idle');

@@ -15,7 +15,10 @@ get: (key) => rows[key], set: (key, row) => (rows[key] = row), keys: () => Objec
 
 /** A request that is retried gets the reply of its first copy. */
 const REPLY_CACHE: readonly Change[] = [
-  ['ask: () => this.ask(),', 'ask: ({ id }) => ((this.replies ??= {})[id] ??= this.ask()),'],
+  [
+    '(_, from) => this.ask(from),',
+    '({ id }, from) => ((this.replies ??= {})[id] ??= this.ask(from)),',
+  ],
   [
     ASK,
     `await this.host.coordinator.call('ask', { id: (this.id ??= env.random.token()) });
@@ -39,7 +42,7 @@ const { env } = this;
 for (;;) {
 const work`,
   ],
-  ['ask: () => this.ask(),', 'ask: () => this.ask(), alive: () => true,'],
+  ['this.ask(from),', 'this.ask(from), alive: () => true,'],
 ];
 
 /** The coordinator commits the output of the attempt that reports first. */
