@@ -89,6 +89,24 @@ export function testSystem(pack: Pack, options: SystemTestOptions = {}): void {
 }
 
 /**
+ * Tests that the first scenario of a known bug catches it with at least a third of its seeds,
+ * because a default sweep gives a scenario only a few.
+ * @param params the scenario's parameters. Default: its own
+ */
+export function testCaughtOften(pack: Pack, id: string, params: JsonObject = {}): void {
+  const { scenarios, layers } = bugsOf(pack).find((one) => one.id === id)!;
+  test(`${scenarios[0]} catches ${id} with at least a third of its seeds`, async () => {
+    const scenario = pack.scenarios.find(({ name }) => name === scenarios[0])!;
+    let caught = 0;
+    for (let seed = 1; seed <= 9 && caught < 3; seed++) {
+      const { result } = await runScenario(scenario, seed, { layers: layers!, params });
+      if (result.verdict === 'violation') caught++;
+    }
+    expect(caught).toBe(3);
+  });
+}
+
+/**
  * Returns half of the operations that the plans of a scenario's first seeds contain. Returns 0 if
  * the scenario may end early, as a violation or a measurement does, or declares its own minimum.
  */

@@ -81,6 +81,12 @@ class HostWithOwnPackets extends Host {
   }
 }
 
+class HostWithoutFence extends Host {
+  protected override fenceDisk(): boolean {
+    return true;
+  }
+}
+
 /** Models a logging channel that loses entries without the backup noticing. */
 export const lossyChannel: Pick<HostLayers, 'makeFtHost'> = hostWith({
   backup: class extends Backup {
@@ -178,5 +184,17 @@ export const bugs: readonly Bug<HostLayers>[] = [
     scenarios: ['vm-ft/chaos'],
     seam: 'contract',
     layers: { makeFtHost: (...args) => new HostWithOwnPackets(...args) },
+  },
+  {
+    id: 'VM8',
+    title: 'A host goes live without fencing the shared disk',
+    guarantee: 'a replaced primary no longer writes to the shared disk',
+    lesson:
+      'A primary that was only paused may resume and find the acknowledgement for a held disk ' +
+      'write. The Output Rule then lets it overwrite what the new primary has written since. ' +
+      'The test-and-set comes too late to stop it, so the disk itself must reject the write.',
+    scenarios: ['vm-ft/paused'],
+    seam: 'contract',
+    layers: { makeFtHost: (...args) => new HostWithoutFence(...args) },
   },
 ];

@@ -104,6 +104,11 @@ export class Host implements FtHost {
     };
   }
 
+  /** Fences the shared disk off from earlier generations. Returns false if the disk failed. */
+  protected fenceDisk(generation: number): boolean {
+    return fence(this.env, generation);
+  }
+
   protected onPacket(packet: Packet): void {
     this.primary?.onPacket(packet);
   }
@@ -168,7 +173,7 @@ export class Host implements FtHost {
 
   private goLive(): void {
     const { env, generation, config } = this;
-    if (!fence(env, generation)) return;
+    if (!this.fenceDisk(generation)) return;
     config.report({ type: 'live', generation });
     const context = this.enterGeneration(generation, undefined);
     if (this.primary === undefined) {
@@ -216,7 +221,7 @@ export class Host implements FtHost {
     if (life !== this.env.incarnation) return;
     // When the primary went live, it fenced the shared disk with the previous generation's number.
     // Adopt that number, or the disk would reject this host's test-and-set.
-    if (!fence(this.env, generation - 1)) return;
+    if (!this.fenceDisk(generation - 1)) return;
     this.guest = new Guest(this.devices(), guest);
     this.backup = this.createBackup(this.enterGeneration(generation, from));
     this.backup.acknowledge();

@@ -166,16 +166,25 @@ const cutOff: HostScenario = {
   run: (_, cluster) => cluster.healAndFinish(),
 };
 
+/**
+ * Holds the backup's acknowledgements until a pause has started. The primary then often resumes
+ * with an acknowledgement that releases a disk write, before it notices that it has been replaced.
+ */
 const paused: HostScenario = {
   name: 'vm-ft/paused',
   description:
     'the primary pauses until its backup has gone live, and then attempts a stale disk write',
   plan: (stream, params) => ({
     clients: drawTextClients(stream, { ...params, thinkMs: 5 }),
-    faults: [100, 500, 900, 1300].map((fromMs, i) => {
-      const atMs = fromMs + stream(`pause${i}`).below(50);
-      const node = { select: 'primary' };
-      return { id: `pause${i}`, kind: 'pause', atMs, untilMs: atMs + 200, node };
+    faults: [100, 500, 900, 1300].flatMap((fromMs, i): FaultAction[] => {
+      const random = stream(`pause${i}`);
+      const atMs = fromMs + random.below(50);
+      const [node, backup] = [{ select: 'primary' }, { select: 'backup' }];
+      const held = { atMs: atMs - random.between(20, 40), untilMs: atMs };
+      return [
+        { id: `pause${i}`, kind: 'pause', atMs, untilMs: atMs + 200, node },
+        { id: `acks${i}`, kind: 'clog', ...held, from: backup, to: node },
+      ];
     }),
   }),
   run: (_, cluster) => cluster.healAndFinish(),

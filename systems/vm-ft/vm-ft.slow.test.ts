@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runScenario } from '../../tools/testing/index.ts';
-import { testSystem } from '../testing/system-tests.ts';
+import { testCaughtOften, testSystem } from '../testing/system-tests.ts';
 import { vmFt } from './system.ts';
 import { testFake } from '../testing/fakes.ts';
 import * as checkpoints from './testing/checkpoints.ts';
@@ -9,6 +9,7 @@ import { lazy } from './testing/lazy.ts';
 const chaos = vmFt.scenarios.find(({ name }) => name === 'vm-ft/chaos')!;
 
 testSystem(vmFt);
+testCaughtOften(vmFt, 'VM8');
 testFake(vmFt, 'vm-ft/held-log', lazy);
 testFake(vmFt, 'vm-ft/held-log', checkpoints);
 
