@@ -201,4 +201,15 @@ export const bugs: readonly Bug<RaftNodeLayers>[] = [
     scenarios: ['raft-beyond/lease-limits'],
     layers: { rules: { leaseStart: (_, repliedAt) => repliedAt } },
   },
+  {
+    id: 'RB17',
+    title: "A leader's lease lasts a whole election timeout, without a margin for clock drift",
+    guarantee: 'a read sees every completed write',
+    lesson:
+      "The leader measures its lease on its own clock, and each follower's promise runs on " +
+      "another. If the leader's clock is the slower one, the followers can elect a new leader " +
+      'while the lease still seems valid. The lease must be shorter by the worst drift of both.',
+    scenarios: ['raft-beyond/lease-limits'],
+    layers: { rules: { leaseLength: (_, electionMs) => electionMs } },
+  },
 ];

@@ -150,7 +150,8 @@ export class Leadership {
     const { id, configuration, node } = this.replica;
     const sentAt = (voter: string): number =>
       voter === id ? Infinity : (this.contacts.get(voter)?.sentAt ?? -Infinity);
-    const leaseMs = (node.config.electionMs * (1 - MAX_DRIFT)) / (1 + MAX_DRIFT);
+    const withMarginMs = (node.config.electionMs * (1 - MAX_DRIFT)) / (1 + MAX_DRIFT);
+    const leaseMs = node.rules.leaseLength?.(withMarginMs, node.config.electionMs) ?? withMarginMs;
     return quorumValue(configuration, sentAt) + leaseMs;
   }
 

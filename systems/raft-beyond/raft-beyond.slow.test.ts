@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Tester } from '../../framework/harness/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
-import { testSystem } from '../testing/system-tests.ts';
+import { testCaughtOften, testSystem } from '../testing/system-tests.ts';
 import type { Outcome } from './contract.ts';
 import type { Episode } from './episode.ts';
 import { extensionRules } from './rules.ts';
@@ -13,6 +13,8 @@ import { type ChangeRequest, EPISODES, makeAdministrator, type RaftParams } from
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 
 testSystem(raftBeyond, { firstSeeds: { RB15: 4 } });
+// A client must see the stale value, because a solution need not report the reads from its lease.
+testCaughtOften(raftBeyond, 'RB17', { checkEvents: false });
 testFake(raftBeyond, 'raft-beyond/cheap-reads', plainRaft);
 
 const quiet = raftBeyond.scenarios.find(({ name }) => name === 'raft-beyond/quiet')!;
@@ -160,8 +162,8 @@ test.each([
   expect(result.activity).toMatchObject({ removals: 1, 'rejected changes': 1 });
 });
 
-test('rules that were written before `leaseStart` existed still run', async () => {
-  const { leaseStart: _, ...earlier } = extensionRules;
+test('rules that were written before `leaseStart` and `leaseLength` existed still run', async () => {
+  const { leaseStart: _, leaseLength: __, ...earlier } = extensionRules;
   // Only a plain object is completed with the reference's rules.
   const layers = { rules: Object.assign(Object.create(null) as object, earlier) };
   const { result } = await runScenario(quiet, 1, { layers, params: { groups: 1, operations: 1 } });

@@ -61,6 +61,11 @@ export interface ExtensionRules {
    */
   leaseStart?(sentAt: number, repliedAt: number): number;
   /**
+   * Returns the length of a lease on the leader's clock. This must be `withMarginMs`, because a
+   * follower's election timeout may run on a faster clock than the lease does (§6.4.1).
+   */
+  leaseLength?(withMarginMs: number, electionMs: number): number;
+  /**
    * Returns true if a leader may serve reads from its lease. Sending `TimeoutNow` ends the lease,
    * because followers vote in the resulting election even though they have a leader.
    */
@@ -92,6 +97,7 @@ export const extensionRules: ExtensionRules = {
   ignoresCandidates: (sinceLeaderMs, sinceRestartMs, electionMs) =>
     Math.min(sinceLeaderMs, sinceRestartMs) < electionMs,
   leaseStart: (sentAt) => sentAt,
+  leaseLength: (withMarginMs) => withMarginMs,
   mayUseLease: (hasSentTimeoutNow) => !hasSentTimeoutNow,
   heartbeatCommitIndex: (commitIndex, matchIndex) => Math.min(commitIndex, matchIndex),
   keepsLeading: (hasHeardMajority) => hasHeardMajority,

@@ -20,7 +20,7 @@ import type { FaultAction } from '../../sim/index.ts';
 import { type AdminRequest, MAX_DRIFT, type RaftEvent } from './contract.ts';
 import type { RaftObserver } from './invariants.ts';
 import type { RaftNodeLayers } from './reference.ts';
-import { makeClient, type RaftParams } from './workload.ts';
+import { makeClient, type RaftParams, TIMEOUT_MS } from './workload.ts';
 
 export type RaftScenario<P = RaftParams> = SystemScenario<
   P,
@@ -281,7 +281,9 @@ const OLD_LEADER_READS = 'reads sent to the old leader';
 
 /**
  * The clocks drift by as much as leases must tolerate. A minority cannot hear the leader and keeps
- * asking for votes, so it can win as soon as the leader's followers stop ignoring it.
+ * asking for votes. The requests of s1 are held until the leader's followers stop ignoring
+ * candidates, and a write reaches s1 right after them. A lease that is only slightly too long
+ * therefore lets a client see a stale value.
  */
 const leaseLimits: RaftScenario = {
   name: 'raft-beyond/lease-limits',
@@ -291,10 +293,15 @@ const leaseLimits: RaftScenario = {
   plan(stream, { nodes, electionMs }) {
     const random = stream('faults');
     const followers = fleet('s', nodes).slice(1);
-    const waiting = followers.slice(nodes >> 1);
+    const waiting = followers.slice(0, (nodes - 1) >> 1);
+    const loyal = followers.slice(waiting.length);
     const atMs = START_MS + random.between(2 * electionMs, 3 * electionMs);
     const lateMs = random.pick([0, 0, electionMs >> 1]);
     const driftPpm = MAX_DRIFT * 1_000_000;
+    // By then, the election timeout after the last heartbeat has passed on the fast clocks.
+    const electedAtMs = atMs + Math.ceil(electionMs / (1 + MAX_DRIFT));
+    // The writer also starts with s0, and tries s1 when that call has timed out.
+    const write = { op: 'append', key: 'k0', thinkMs: 0, atMs: electedAtMs - TIMEOUT_MS.min };
     // A client starts with s0. Before the first election, it would move on and stay elsewhere.
     const read = { op: 'get', key: 'k0', thinkMs: 3 };
     const reads = Array.from({ length: electionMs >> 1 }, () => read);
@@ -302,11 +309,22 @@ const leaseLimits: RaftScenario = {
     const replies = { from: followers, to: 's0', extraMs: [lateMs, lateMs] } as const;
     return {
       profile: 'steady',
-      clients: [{ id: 'c0', settings: {}, intents }, lateWriter('c1', atMs)],
+      clients: [
+        { id: 'c0', settings: {}, intents },
+        { id: 'c1', settings: {}, intents: [write] },
+      ],
       faults: [
         { id: 'slow clock', kind: 'clock', node: 's0', atMs: 0, driftPpm: -driftPpm },
         { id: 'fast clocks', kind: 'clock', node: followers, atMs: 0, driftPpm },
         { id: 'candidates', kind: 'cut', atMs: START_MS, between: ['s0', waiting] },
+        {
+          id: 'held votes',
+          kind: 'clog',
+          atMs: START_MS,
+          untilMs: electedAtMs,
+          from: 's1',
+          to: loyal,
+        },
         { id: 'late replies', kind: 'delay', atMs: START_MS, ...replies },
         { id: 'leader cut off', kind: 'cut', atMs, from: 's0', to: [...followers, 'c1'] },
         { id: 'no news', kind: 'cut', atMs: atMs + lateMs, from: followers, to: 's0' },

@@ -38,7 +38,7 @@ export interface RaftSettings {
 export type RaftParams = SystemParams<RaftSettings, ClientLoad>;
 
 /** The default bounds of a client's RPC timeout, which is twice the duration of its last call. */
-const TIMEOUT_MS = { min: 50, max: 600 };
+export const TIMEOUT_MS = { min: 50, max: 600 } as const;
 const RETRY_MS = 5;
 
 /** Returns the only node that a client may call now, or undefined if it may call any node. */
@@ -58,7 +58,7 @@ class Router {
    * and a leader stays in office as long as each is shorter than an election timeout.
    */
   private readonly maxTimeoutMs: number;
-  private timeoutMs = TIMEOUT_MS.min;
+  private timeoutMs: number = TIMEOUT_MS.min;
 
   constructor(env: Env, { nodes, electionMs }: RaftSettings, pinnedNode?: PinnedNode) {
     this.env = env;
