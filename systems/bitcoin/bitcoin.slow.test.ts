@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import type { Env } from '../../sim/index.ts';
 import { runScenario } from '../../tools/testing/index.ts';
 import { testFake } from '../testing/fakes.ts';
-import { testSystem } from '../testing/system-tests.ts';
+import { testCaughtOften, testSystem } from '../testing/system-tests.ts';
 import type { Block } from './contract.ts';
 import { doubleSpend } from './figure.ts';
 import { bitcoinRules } from './ledger.ts';
@@ -12,6 +12,7 @@ import { bitcoin } from './system.ts';
 import * as lazy from './testing/lazy.ts';
 
 testSystem(bitcoin, { figures: { attack: { x: 2, runs: 150 } } });
+testCaughtOften(bitcoin, 'BC15');
 testFake(bitcoin, 'bitcoin/invalid-blocks', lazy);
 
 const scenarioOf = (name: string) =>

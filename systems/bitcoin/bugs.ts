@@ -1,7 +1,7 @@
 import type { Bug } from '../../framework/harness/index.ts';
 import { BlockTree, type Link } from './block-tree.ts';
 import type { CoinLookup } from './coin-set.ts';
-import type { Transaction } from './contract.ts';
+import type { Block, Transaction } from './contract.ts';
 import { Node } from './node.ts';
 import type { BitcoinLayers } from './reference.ts';
 
@@ -12,6 +12,13 @@ const nodeOf = (Subclass: typeof Node): Pick<BitcoinLayers, 'makeBitcoinNode'> =
 class ForgetfulNode extends Node {
   protected override refillPool(): void {
     super.refillPool([]);
+  }
+}
+
+class UncheckedOrphanNode extends Node {
+  protected override onBlock(block: Block, from: string): void {
+    if (this.tree.links.has(block.parent)) super.onBlock(block, from);
+    else this.onOrphan(this.config.idOfBlock(block), block, from);
   }
 }
 
@@ -218,5 +225,17 @@ export const bugs: readonly Bug<BitcoinLayers>[] = [
     scenarios: ['bitcoin/generated-blocks'],
     seam: 'contract',
     layers: nodeOf(GenesisOnlyNode),
+  },
+  {
+    id: 'BC15',
+    title: 'A node does not check the proof of work of a block that arrives before its parent',
+    guarantee: 'every block in the best chain has a proof of work',
+    lesson:
+      'A block can enter the chain when it arrives, or later when its parent does. The sender ' +
+      'chooses the order, so both paths need every check. Otherwise an attacker extends the ' +
+      'chain for free by sending its block first.',
+    scenarios: ['bitcoin/generated-blocks'],
+    seam: 'contract',
+    layers: nodeOf(UncheckedOrphanNode),
   },
 ];

@@ -37,7 +37,9 @@ export class BitcoinObserver {
 
   constructor(t: Tester<Settings, unknown>) {
     this.t = t;
-    const wallets = t.clients.map(({ id, intents }) => [id, intents.length] as const);
+    const wallets = t.clients
+      .filter(({ id }) => id !== 'x0')
+      .map(({ id, intents }) => [id, intents.length] as const);
     this.network = new BitcoinNetwork(
       genesisOf([...wallets, ['x0', 1], ['merchant', 1]]),
       t.params.blockMs,

@@ -1,4 +1,5 @@
 /** Bitcoin's scenarios, in addition to the standard ones that `defineSystem` generates. */
+import { z } from 'zod';
 import {
   type ClientPlan,
   fleet,
@@ -93,22 +94,38 @@ async function expectAdopted(
   }));
 }
 
+/** A defective block that x0 sends before its valid parent. Each round takes one from the plan. */
+const orphanIntent = z.strictObject({ op: z.literal('orphan'), defect: z.enum(DEFECTS) });
+
 const generatedBlocks: BitcoinScenario = {
   name: 'bitcoin/generated-blocks',
   description:
     'a peer publishes random valid branches that split, combine and respend coins, and between ' +
-    'them one block with each kind of defect',
+    'them blocks with each kind of defect, both before and after their parents',
   isChaos: true,
   defaults: { idleMiners: 10, attackerPower: 0 },
-  atLeast: { 'rejected blocks': DEFECTS.length },
-  plan: () => ({ profile: 'steady', clients: [] }),
+  atLeast: { operations: 0, 'rejected blocks': DEFECTS.length },
+  plan(stream) {
+    const defects = stream('orphans').shuffle(DEFECTS);
+    const intents = defects.map((defect) => ({ op: 'orphan', defect }));
+    return { profile: 'steady', clients: [{ id: 'x0', settings: {}, intents }] };
+  },
   async run(t, { observer }) {
     const { network } = observer;
+    const orphans = t.clients
+      .filter(({ id }) => id === 'x0')
+      .flatMap((entry) => t.intentsOf(entry, orphanIntent));
     const random = t.world.streams.stream('blocks');
     const generator = new BlockGenerator(network, random);
+    const mineDefective = (parent: Branch, defect: string): Block => {
+      const block = generator.defective(parent, t.now(), defect);
+      if (defect !== NO_WORK) network.mined.set(network.idOfBlock(block), block);
+      network.invalid.add(network.idOfBlock(block));
+      return block;
+    };
     /** The prefixes of the best chain, by height. */
     let prefixes: Branch[] = [generator.genesis()];
-    for (const defect of random.shuffle(DEFECTS)) {
+    for (const [round, defect] of random.shuffle(DEFECTS).entries()) {
       await t.sleep(random.between(1, 2 * t.params.blockMs));
       const work = totalWork(prefixes.at(-1)!.blocks);
       prefixes = prefixes.slice(0, Math.max(1, prefixes.length - random.pick([0, 0, 1, 3])));
@@ -120,15 +137,15 @@ const generatedBlocks: BitcoinScenario = {
       const blocks = best.blocks.slice(forkHeight);
       // An unsigned copy has the same ID, and must not make a node reject the genuine transaction.
       const unsigned = { ...blocks[0]!.transactions[0]!, signatures: [] };
-      await t.call('x0', 'announce', { blocks: [], transactions: [unsigned] });
+      const orphan = orphans[round];
+      const early = orphan === undefined ? [] : [mineDefective(best, orphan.defect)];
+      await t.call('x0', 'announce', { blocks: early, transactions: [unsigned] });
       await t.call('x0', 'release', { blocks });
       await expectAdopted(t, observer, best.blocks);
 
-      const invalid = generator.defective(best, t.now(), defect);
+      const invalid = mineDefective(best, defect);
       const child = generator.blockAfter([...best.blocks, invalid], t.now());
-      if (defect !== NO_WORK) network.mined.set(network.idOfBlock(invalid), invalid);
       network.mined.set(network.idOfBlock(child), child);
-      network.invalid.add(network.idOfBlock(invalid));
       const { transactions } = invalid;
       // A node must not trust a block's transaction because it has accepted one with the same ID.
       if (random.chance(1, 2)) {
