@@ -22,6 +22,12 @@ testFake(dynamodb, 'dynamodb/ledger', withoutLedger);
 testFake(dynamodb, 'dynamodb/abandoned', noRecovery);
 testFake(dynamodb, 'dynamodb/torn-reads', noRecovery);
 
+test('single gets see half of a transfer even if the first transfer is slow', async () => {
+  const { result } = await runScenario(scenarioNamed('dynamodb/single-gets'), 38);
+
+  expect(result.check).toBe('strictly serializable');
+});
+
 test('a transaction survives a crash of its coordinator at each step', async () => {
   const { result } = await runScenario(scenarioNamed('dynamodb/crash-points'), 1);
 

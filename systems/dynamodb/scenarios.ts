@@ -247,7 +247,11 @@ const singleGets: TableScenario = {
         { ...k1, add: 1 },
       ],
     };
-    const reads = [k0, k1].map((step) => ({ op: 'read', steps: [step], thinkMs: 0 }));
+    // The reader pauses after each pair of gets, so that it outlasts the first few transfers.
+    const reads = [
+      { op: 'read', steps: [k0], thinkMs: 0 },
+      { op: 'read', steps: [k1], thinkMs: 10 },
+    ];
     const [from, to] = [tableOf(params).coordinators, nodesOf('k1', params)];
     return {
       faults: [{ id: 'far', kind: 'delay', atMs: 0, from, to, extraMs: [20, 20] }],
