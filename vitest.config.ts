@@ -44,7 +44,7 @@ const special = '**/*.{deep,browser}.test.ts';
 /** The suites that compile Go code. `npm run test:slow` runs them too. */
 const go = [
   'framework/go/**/*.test.ts',
-  'tools/grade/go/failure-log.test.ts',
+  'tools/grade/go/{failure-log,record-again}.test.ts',
   'cli/e2e/{course-tests,course-processes,course-tools,edit-loop,go,shared-options}.e2e.test.ts',
 ];
 /**

@@ -70,7 +70,8 @@ export function answerField(
   );
   const verb = sites.length === 0 ? 'publishes or saves' : 'sets';
   const advice = similar.length === 0 ? '' : `; similar names: ${similar.join(', ')}`;
-  return `no node ${verb} a field "${name}" in this run${advice}`;
+  const part = recording.isPart === true ? 'this part of the run' : 'this run';
+  return `no node ${verb} a field "${name}" in ${part}${advice}`;
 }
 
 /**

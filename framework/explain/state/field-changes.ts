@@ -7,6 +7,8 @@ import { placesOf } from './state-tree.ts';
 
 /** One change of a field. */
 export interface FieldChange extends Pick<StateChange, 'event' | 'node' | 'site' | 'step'> {
+  /** The time in µs of a change that has no event in the trace. `event` is then the one before. */
+  readonly laterUs?: number | undefined;
   /** Formats the change, with about `room` characters per value. */
   describe(room: number): ChangeTexts;
 }

@@ -39,7 +39,7 @@ export function assignedChanges(
   path: readonly string[],
   withCopies: boolean,
 ): FieldChange[] {
-  return events.flatMap(({ event, node, steps, dependencies = [] }) =>
+  return events.flatMap(({ event, laterUs, node, steps, dependencies = [] }) =>
     dependencies.flatMap(({ id: step, writes }, i) => {
       const [site] = steps[i]!;
       return (sites[site]!.kind === 'function' ? [] : writes)
@@ -53,7 +53,7 @@ export function assignedChanges(
             old: old && short(old, room),
             value: short(value, room),
           });
-          return { event, node, site, step, describe };
+          return { event, laterUs, node, site, step, describe };
         });
     }),
   );

@@ -179,6 +179,8 @@ export interface RecordedEvent {
   readonly dependencies?: readonly Dependencies[] | undefined;
   /** The number of further steps, which were dropped from the middle of `steps`. */
   readonly omitted?: number | undefined;
+  /** The time in µs of steps that have no event in the trace. `event` is then the one before. */
+  readonly laterUs?: number | undefined;
 }
 
 /** A step from which an explanation starts. */
@@ -227,6 +229,8 @@ export interface Recording {
   readonly events: readonly RecordedEvent[];
   /** If set, the steps of many events up to this one were dropped to limit memory. */
   readonly droppedUntil?: number | undefined;
+  /** True if only the time that a question is about was recorded. */
+  readonly isPart?: boolean | undefined;
   /** The nodes' objects. Set only on request, and only for TypeScript and JavaScript. */
   readonly state?: StateLog | undefined;
   /** The answer to a {@link CallRequest}. `events` is then empty. */

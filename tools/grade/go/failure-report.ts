@@ -287,6 +287,7 @@ export class FailureRecorder {
     const { isSaved, ...run } = saveTrace(folder, {
       ...failure,
       module: this.suite.module,
+      tests: invocation.tests,
       traced,
     });
     const saved = isSaved ? folder : undefined;

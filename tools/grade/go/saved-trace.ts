@@ -7,7 +7,7 @@ import type { SeedOutcome } from '../../../framework/go/course/node-test-runner.
 import type { CourseTest } from '../../../framework/go/course/node-test-suite.ts';
 import type { TracedRun } from '../../../framework/go/course/trace/node-trace-run.ts';
 import type { View } from '../../../framework/harness/pack/view.ts';
-import type { Recording } from '../../../framework/harness/record/recording.ts';
+import { NO_RECORDING, type Recording } from '../../../framework/harness/record/recording.ts';
 import { parseJson, validate } from '../../../framework/harness/files/json-file.ts';
 import { readText } from '../../../framework/harness/files/node-read-text.ts';
 import { parseTrace } from '../../../framework/harness/files/trace-file.ts';
@@ -29,6 +29,8 @@ export interface SavedTestRun {
   readonly report: JobReport;
   loadViews(): Promise<readonly View[]>;
   readonly remarks: readonly string[];
+  /** The facts with which the run can be repeated. */
+  readonly origin: Pick<TestFile, 'folder' | 'test' | 'seed' | 'code' | 'traced'>;
 }
 
 /** The file that holds everything but the trace. It marks a folder as that of a course test. */
@@ -66,6 +68,18 @@ const testFile = z.object({
   repro: z.string(),
   /** The solution's folder and the hash of its sources. Runs before 0.14.0 have neither. */
   code: z.object({ root: z.string(), hash: z.string() }).optional(),
+  /** The settings and the digest of the run that was traced. Runs before 0.20.0 lack them. */
+  traced: z
+    .object({
+      timeoutMs: z.number(),
+      isStress: z.boolean(),
+      /** The folder that `--tests` has named. */
+      tests: z.string().optional(),
+      digest: z.string().optional(),
+      /** The event up to which the recording has all code, unless it lacks none. */
+      completeUntil: count.optional(),
+    })
+    .optional(),
   remarks: z.array(z.string()),
   revealed: z.array(
     z.object({
@@ -77,6 +91,8 @@ const testFile = z.object({
     }),
   ),
 });
+
+type TestFile = z.output<typeof testFile>;
 
 const recordingFile = z.object({
   files: z.array(z.object({ path: z.string(), text: z.string() })),
@@ -100,6 +116,8 @@ interface TracedFailure {
   readonly traced: TracedRun;
   readonly reason: string;
   readonly repro: string;
+  /** The folder that `--tests` has named. */
+  readonly tests?: string | undefined;
 }
 
 /** Saves a traced run, and returns it in the form of a run of the simulator. */
@@ -107,11 +125,11 @@ export function saveTrace(
   folder: string,
   failure: TracedFailure,
 ): Pick<JobReport, 'result' | 'trace' | 'focus'> & { readonly isSaved: boolean } {
-  const { test, module, outcome, traced, reason, repro } = failure;
-  const { trace, revealed, remarks, facts, recording } = traced;
+  const { test, module, outcome, traced, reason, repro, tests } = failure;
+  const { trace, revealed, remarks, facts, recording, run, completeUntil } = traced;
   const { seed, digest = '' } = outcome;
   const last = trace.length === 0 ? undefined : trace.at(trace.length - 1);
-  const content: z.output<typeof testFile> = {
+  const content: TestFile = {
     format: 1,
     folder: test.folder,
     test: test.name,
@@ -127,6 +145,13 @@ export function saveTrace(
     digest,
     repro,
     code: { root: module.root, hash: hashSources(module) },
+    traced: {
+      timeoutMs: run.timeoutMs,
+      isStress: run.isStress,
+      tests: tests && path.resolve(tests),
+      digest: run.digest,
+      completeUntil,
+    },
     remarks: [...remarks],
     revealed: [...revealed],
   };
@@ -181,7 +206,27 @@ export function savedTestRun(folder: string, options: object): SavedTestRun | un
     loadViews: async () =>
       (await viewsOf(saved.folder)).map((view) => withFittingLabels(view, trace)),
     remarks: saved.remarks,
+    origin: saved,
   };
+}
+
+/** Returns true if a saved recording has all the code of some events that can be recorded. */
+export function hasSavedCode(
+  { report, origin }: SavedTestRun,
+  first: number,
+  last: number,
+): boolean {
+  const { sites, events, droppedUntil } = report.recording ?? NO_RECORDING;
+  const completeUntil = origin.traced ? origin.traced.completeUntil : droppedUntil && 0;
+  // The code of lab 1 is never recorded.
+  if (sites.length === 0 || last <= (completeUntil ?? Infinity)) return true;
+  return first > (droppedUntil ?? 0) && last <= (events.at(-1)?.event ?? 0);
+}
+
+/** Returns true if a solution differs from the one that a saved test ran. */
+export function hasChanged({ root, hash }: NonNullable<TestFile['code']>): boolean {
+  // A run may have been copied to a machine that does not have the solution.
+  return existsSync(root) && findRoots(root).length === 1 && hashSources(findModule(root)) !== hash;
 }
 
 /** Says that the solution has changed since the test in a folder was saved, if it has. */
@@ -189,10 +234,7 @@ export function changeSinceTest(folder: string): string | undefined {
   const file = path.join(folder, TEST_FILE);
   if (!existsSync(file)) return undefined;
   const { code, repro } = validate(testFile, parseJson(readText(file), file), file);
-  // A run may have been copied to a machine that does not have the solution.
-  if (code === undefined || !existsSync(code.root) || findRoots(code.root).length !== 1)
-    return undefined;
-  if (hashSources(findModule(code.root)) === code.hash) return undefined;
+  if (code === undefined || !hasChanged(code)) return undefined;
   return (
     'Your code has changed since this test ran, so this shows a run of the earlier code. ' +
     `To repeat the test:\n${repro}`
@@ -233,7 +275,7 @@ function readRecording(file: string): Recording | undefined {
   return hasKinds === true ? stored : withKinds(stored);
 }
 
-function resultOf(saved: z.output<typeof testFile>, trace: Trace): RunResult {
+function resultOf(saved: TestFile, trace: Trace): RunResult {
   const { test: scenario, seed, check, reason, event, simMs, digest, repro } = saved;
   const { records } = trace;
   const calls = records.filter(({ kind, label }) => kind === 'send' && !label.endsWith('.reply'));

@@ -3,11 +3,21 @@
  * and one later window, each up to a limit. See ../tracer/code.go.
  */
 import type { TestOutcome } from '../test-output.ts';
-import type { RawRecord } from './raw-trace.ts';
+import type { RawRecord, RawTrace } from './raw-trace.ts';
 
 export interface CodeWindow {
   readonly fromNs: number;
   readonly untilNs: number;
+}
+
+/** The events of a saved trace whose code a question needs. */
+export interface CodeQuestion {
+  readonly first: number;
+  readonly last: number;
+  /** If the code of all those events does not fit, the part that ends with this one is recorded. */
+  readonly lastAsked: number;
+  /** The name whose assignments are wanted. Default: all steps are. */
+  readonly name?: string | undefined;
 }
 
 /** The first attempt records at most this much of the end of a run. */
@@ -22,7 +32,7 @@ const AFTER_NS = 5e7;
 const NEAR_END_NS = 2e8;
 
 /** More code than this may have more steps than a recording keeps. */
-const KEPT_BYTES = 6e6;
+export const KEPT_BYTES = 6e6;
 
 /** Returns true if some of a run's code was not recorded, or may be dropped from the recording. */
 export function hasTooMuchCode(records: readonly RawRecord[]): boolean {
@@ -79,6 +89,21 @@ export function windowAround(
   const start = earlier.findIndex(({ ns }) => ns >= fromNs);
   const count = start === -1 || first < start ? first : (first - start) >> 1;
   return { fromNs: earlier.at(-1 - count)!.ns, untilNs: failureNs + AFTER_NS };
+}
+
+/**
+ * Returns a shorter window if the records of a window end before a time, and otherwise undefined.
+ * Half of the room is left spare, because the later part of a run may have more code.
+ */
+export function windowUntil(
+  { records, isTruncated }: RawTrace,
+  { fromNs }: CodeWindow,
+  untilNs: number,
+): CodeWindow | undefined {
+  const limit = records.find(({ kind }) => kind === 'code-limit');
+  const fullNs = (limit ?? (isTruncated ? records.at(-1) : undefined))?.ns ?? Infinity;
+  if (fullNs >= untilNs) return undefined;
+  return { fromNs: untilNs - Math.ceil(Math.max(0, fullNs - fromNs) / 2), untilNs };
 }
 
 /** Leaves out the code after a failure, which would displace the code before it. */

@@ -23,6 +23,7 @@ import { RaftChecks } from './raft-checks.ts';
 import { indexOffsetIn } from './raft-requests.ts';
 import { nodeName, studentFrames, type RawRecord, type RawSite } from './raw-trace.ts';
 import { RpcConverter, type Rpc } from './rpcs.ts';
+import type { SavedEvents } from './saved-events.ts';
 import { withGroupNames } from './server-names.ts';
 import { TraceBuilder, type Actor } from './trace-builder.ts';
 
@@ -34,6 +35,12 @@ export interface TraceContext {
   readonly fields: RaftFields | undefined;
   readonly watch: WatchInvariants;
   readonly code: RecordedCode;
+  /** The events of an earlier trace of the run, with which the new ones are matched. */
+  readonly saved?: SavedEvents;
+  /** If set, only the steps are kept that write to a location with this in its name. */
+  readonly writtenName?: string | undefined;
+  /** The time after which the records are ignored. Default: none is. */
+  readonly untilNs?: number;
 }
 
 /** A message that the tester has received on a server's applyCh. */
@@ -62,6 +69,10 @@ export interface ConvertedTrace extends Pick<TraceContext, 'module'> {
   /** The tester's calls of clerks and controllers, in the order in which they started. */
   readonly calls: readonly ClerkCall[];
   readonly recording: Recording;
+  /** The event up to which the recording has all code. Undefined if it lacks none. */
+  readonly completeUntil: number | undefined;
+  /** The last event whose code was dropped after it had been recorded, or 0. */
+  readonly thinnedUntil: number;
   /** The part of the run whose details are left out. Raft's rules are checked only before it. */
   readonly gap: RawRecord<'gap'> | undefined;
   /** Returns the server or clerk with a number of the tracer. */
@@ -80,7 +91,7 @@ export async function convertTrace(
   const records = withGroupNames(raw);
   const converter = new Converter(records, context);
   for (let i = 0; i < records.length; i += BATCH_SIZE) {
-    if (interrupted?.aborted === true) break;
+    if (interrupted?.aborted === true || records[i]!.ns > (context.untilNs ?? Infinity)) break;
     for (const record of records.slice(i, i + BATCH_SIZE)) converter.convert(record);
     await new Promise((resume) => setTimeout(resume));
   }
@@ -110,6 +121,8 @@ export async function convertTrace(
     module: context.module,
     calls: [...calls.values()],
     recording: { files, sites, events, droppedUntil, problems },
+    thinnedUntil,
+    completeUntil: thinnedUntil > 0 ? 0 : converter.completeUntil,
   };
 }
 
@@ -139,6 +152,8 @@ class Converter {
   /** The processes that are not recording their code, and the last event of any earlier gap. */
   readonly paused = new Set<number>();
   gapEnd = 0;
+  /** The last event before the first one whose code may be missing. */
+  completeUntil: number | undefined;
   private loggedEvent = 0;
   private readonly output = new StepOutput(this.log);
   private readonly readers = new Map<number, StepReader>();
@@ -151,7 +166,8 @@ class Converter {
 
   constructor(records: readonly RawRecord[], context: TraceContext) {
     this.context = context;
-    this.builder = new TraceBuilder(records);
+    this.builder = new TraceBuilder(records, context.saved);
+    this.log.writtenName = context.writtenName;
     this.rpcs = new RpcConverter(this.builder, records, context.module);
     this.network = new NetworkFaults(this.builder);
     this.checks = new RaftChecks(
@@ -163,6 +179,8 @@ class Converter {
   }
 
   convert(record: RawRecord): void {
+    if (record.kind === 'code-limit' || record.kind === 'gap')
+      this.completeUntil ??= Math.max(0, this.builder.event - 1);
     if (record.kind === 'code-limit') {
       this.limitNs ??= record.ns;
       this.paused.add(Math.max(0, -record.owner));

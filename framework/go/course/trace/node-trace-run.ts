@@ -1,8 +1,10 @@
 /** Repeats a failed run of the course's tests with the tracer. */
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
+import type { Trace } from '../../../../sim/index.ts';
 import type { Pack } from '../../../harness/pack/pack.ts';
 import { withDiagnosis } from '../../../harness/record/diagnosis.ts';
+import type { Recording } from '../../../harness/record/recording.ts';
 import { UserCodeError } from '../../../harness/judge/user-code-error.ts';
 import { findToolchain } from '../../build/node-toolchain.ts';
 import { NO_CODE, type RecordedCode } from '../../record/code-tables.ts';
@@ -24,21 +26,31 @@ import {
   hasTooMuchCode,
   windowAround,
   withCodeUntil,
+  type CodeQuestion,
   type CodeWindow,
 } from './code-window.ts';
 import { convertTrace, type ConvertedTrace } from './convert-trace.ts';
 import type { FailureFacts } from './facts.ts';
 import { failureFacts, isMissedDeadline } from './failure-facts.ts';
 import { readOutline, type Outline } from './node-outline.ts';
+import { describeOmissions } from './omissions.ts';
 import { parseRawTrace, type RawRecord, type RawTrace } from './raw-trace.ts';
 import { describeRejected } from './rejected.ts';
+import { secondRecording, type Repeat } from './second-recording.ts';
 import { shardCountIn } from './shards.ts';
 import { waitingGoroutines } from './waiting-goroutines.ts';
 import { fieldsInTrace } from './traced-fields.ts';
 import { allowsSnapshots, type RaftFields } from '../../wasm/raft-fields/raft-fields.ts';
 
+/** The settings and the digest of a run. */
+export interface KnownRun extends RunSettings {
+  readonly digest?: string | undefined;
+}
+
 /** The trace of a run. */
 export interface TracedRun extends ConvertedTrace {
+  /** The run that was traced. That of a stall ends earlier than the test did. */
+  readonly run: KnownRun;
   /** True if the trace ends before the run does. */
   readonly isTruncated: boolean;
   readonly facts: FailureFacts;
@@ -79,9 +91,11 @@ const FEWER_PRINTS = 'The trace has only some of the printed lines. --log saves 
 
 class CpuLimitError extends UserCodeError {}
 
-interface TracingSettings extends RunSettings {
+interface TracingSettings extends KnownRun {
   readonly variant: Variant;
   readonly window: CodeWindow;
+  /** The budget for the window's code, if the start of the run is not to be recorded too. */
+  readonly windowBytes?: number;
   /** The time at which a gap in the trace ends. Default: some seconds before the failure. */
   readonly endFromNs?: number | undefined;
 }
@@ -98,6 +112,8 @@ interface RawRun extends RawTrace {
 export class RunTracer {
   /** Tests lower this budget. */
   traceBytes: number = TRACE_BYTES;
+  /** Tests lower these budgets. */
+  codeBytes: typeof CODE_BYTES = CODE_BYTES;
   /** Tests lower this limit. */
   maxCpuMs: number = MAX_CPU_MS;
   /** Tests lower this limit. */
@@ -187,7 +203,8 @@ export class RunTracer {
     const problems =
       run instanceof UserCodeError ? [`the code was not recorded, because ${run.message}`] : [];
     if (run instanceof UserCodeError) run = await repeat('trace', ending);
-    if (run !== undefined && run.isFinal !== true && hasTooMuchCode(run.records)) {
+    const isCut = run !== undefined && run.isFinal !== true && hasTooMuchCode(run.records);
+    if (run !== undefined && isCut) {
       const failureNs = await this.timeOfFailure(settings, run, interrupted);
       const window = windowAround(run.records, ending, failureNs);
       if (window !== undefined) {
@@ -198,7 +215,24 @@ export class RunTracer {
       run &&= { ...run, records: withCodeUntil(run.records, failureNs) };
     }
     const traced = run && (await this.interpret(settings, run, problems, interrupted));
-    return interrupted.aborted ? undefined : traced;
+    if (interrupted.aborted || traced === undefined) return undefined;
+    const cutAfter = isCut ? traced.recording.events.at(-1)?.event : undefined;
+    return { ...traced, completeUntil: traced.completeUntil ?? cutAfter };
+  }
+
+  /** Repeats a traced run for a question. See {@link secondRecording}. */
+  recordAgain(
+    known: KnownRun,
+    saved: Trace,
+    question: CodeQuestion,
+    interrupted: AbortSignal,
+  ): Promise<Recording | undefined> {
+    const repeat: Repeat = async (window, windowBytes) => {
+      const settings = { ...known, window, windowBytes, endFromNs: window.fromNs };
+      const run = await this.run({ ...settings, variant: 'record' }, undefined, interrupted);
+      return run && { ...run, module: this.suite.module.name, watch: this.watch };
+    };
+    return secondRecording(repeat, saved, question, interrupted);
   }
 
   /**
@@ -286,6 +320,7 @@ export class RunTracer {
         },
         facts.diagnosis,
       ),
+      run: { ...settings, digest: outcome.digest },
       facts,
       waiting:
         facts.class === 'liveness' ? waitingGoroutines(outcome.blocked, converted) : undefined,
@@ -322,7 +357,7 @@ export class RunTracer {
   }
 
   private async run(
-    { variant, window, endFromNs = Infinity, ...settings }: TracingSettings,
+    { variant, window, windowBytes, endFromNs = Infinity, ...settings }: TracingSettings,
     untraced: TestOutcome | undefined,
     interrupted: AbortSignal,
   ): Promise<RawRun | undefined> {
@@ -330,10 +365,10 @@ export class RunTracer {
     if (built === undefined) return undefined;
     const folder = mkdtempSync(path.join(this.workFolder!, 'run-'));
     const isStall = untraced !== undefined && isMissedDeadline(untraced);
+    const codeBytes = this.codeBytes[isOfRaft(settings.test) || isStall ? 'usual' : 'wrongValue'];
     const variables = {
-      FAULTLAB_CODE_BYTES: String(
-        CODE_BYTES[isOfRaft(settings.test) || isStall ? 'usual' : 'wrongValue'],
-      ),
+      FAULTLAB_START_BYTES: String(windowBytes === undefined ? codeBytes : 0),
+      FAULTLAB_WINDOW_BYTES: String(windowBytes ?? 2 * codeBytes),
       FAULTLAB_CODE_FROM_NS: String(window.fromNs),
       FAULTLAB_CODE_UNTIL_NS: String(window.untilNs),
       FAULTLAB_END_FROM_NS: String(Math.min(endFromNs, Number.MAX_SAFE_INTEGER)),
@@ -349,7 +384,7 @@ export class RunTracer {
         `repeating the run with Faultlab's hooks took over ${this.maxCpuMs / 1000} s of CPU time`,
       );
     }
-    if (untraced !== undefined && outcome.digest !== untraced.digest) {
+    if (outcome.digest !== ((untraced ?? settings).digest ?? outcome.digest)) {
       throw new UserCodeError("the run was different when it was repeated with Faultlab's hooks");
     }
     const output = path.join(folder, OUTPUT_FILE);
@@ -438,20 +473,6 @@ function isOfRaft({ folder }: CourseTest): boolean {
 function asUserCodeError(error: unknown): UserCodeError {
   if (error instanceof UserCodeError) return error;
   throw error;
-}
-
-/** Says what a trace leaves out of a long run. */
-function describeOmissions({ trace, gap }: ConvertedTrace, isTruncated: boolean): string[] {
-  const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
-  const parts = [
-    ...(gap === undefined ? [] : [`leaves out ${seconds(gap.ns)} to ${seconds(gap.untilNs)}`]),
-    ...(isTruncated ? [`ends at ${seconds((trace.records.at(-1)?.timeUs ?? 0) * 1000)}`] : []),
-  ];
-  const effect =
-    gap === undefined ? '' : ' Counts omit that part, and no rule is checked after it.';
-  return parts.length === 0
-    ? []
-    : [`The run is too long, so the trace ${parts.join(', and ')}.${effect}`];
 }
 
 /** Returns true if a server may have compacted its log, even without saving the snapshot. */

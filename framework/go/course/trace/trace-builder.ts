@@ -2,6 +2,7 @@
 import { TEST_STEPS, type Revealed } from '../../../harness/pack/view.ts';
 import { Trace, type TraceRecord } from '../../../../sim/index.ts';
 import { nodeName, type RawRecord } from './raw-trace.ts';
+import type { SavedEvents } from './saved-events.ts';
 
 /** One incarnation of a server, a clerk, or the tester. */
 export interface Actor {
@@ -33,9 +34,14 @@ export class TraceBuilder {
   private readonly actors = new Map<number, Actor>([[0, this.tester]]);
   private readonly lastEvents = new Map<Actor, { event: number; timeUs: number }>();
   private current: { readonly actor: Actor; readonly timeUs: number } | undefined;
+  private readonly saved: SavedEvents | undefined;
 
-  /** Names the actors in advance, because a server gets its name only after it has started. */
-  constructor(records: readonly RawRecord[]) {
+  /**
+   * Names the actors in advance, because a server gets its name only after it has started.
+   * @param saved the events of an earlier trace of the same run, with which the new ones are matched
+   */
+  constructor(records: readonly RawRecord[], saved?: SavedEvents) {
+    this.saved = saved;
     const incarnations = new Map<string, number>();
     for (const record of records) {
       if (record.kind !== 'start' || record.owner === 0) continue;
@@ -80,6 +86,7 @@ export class TraceBuilder {
     const event = ++this.event;
     this.lastEvents.set(actor, { event, timeUs: this.nowUs });
     this.trace.record({ event, cause, timeUs: this.nowUs, node, incarnation, ...details });
+    this.saved?.match(event, 'node' in details ? details.node : node, details.kind, this.nowUs);
   }
 
   /** Makes sure that the current event is one of this actor, and has the given cause if any. */
@@ -87,7 +94,9 @@ export class TraceBuilder {
     const { current, nowUs } = this;
     const isSameTurn = current?.actor === actor && nowUs - current.timeUs <= SAME_EVENT_US;
     const isCaused = cause === undefined || cause === this.event || cause === this.currentCause();
-    if (!isSameTurn || !isCaused) this.startEvent(actor, { kind: 'wake', label }, cause);
+    if (!isSameTurn || !isCaused || this.saved?.endsAt(this.event, actor.node, nowUs) === true)
+      this.startEvent(actor, { kind: 'wake', label }, cause);
+    else this.saved?.match(this.event, actor.node, 'wake', nowUs);
   }
 
   /**

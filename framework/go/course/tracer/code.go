@@ -16,11 +16,12 @@ const sameRecordNs = 500_000
 
 var (
 	// A process records its first steps, and those within this window.
-	fromNs, _    = strconv.ParseInt(os.Getenv("FAULTLAB_CODE_FROM_NS"), 10, 64)
-	untilNs, _   = strconv.ParseInt(os.Getenv("FAULTLAB_CODE_UNTIL_NS"), 10, 64)
-	codeBytes, _ = strconv.Atoi(os.Getenv("FAULTLAB_CODE_BYTES"))
+	fromNs, _  = strconv.ParseInt(os.Getenv("FAULTLAB_CODE_FROM_NS"), 10, 64)
+	untilNs, _ = strconv.ParseInt(os.Getenv("FAULTLAB_CODE_UNTIL_NS"), 10, 64)
 	// The bytes that are left for the start, for the window, and for the rest of the run.
-	startBytes, windowBytes, restBytes = codeBytes, 2 * codeBytes, 0
+	startBytes, _  = strconv.Atoi(os.Getenv("FAULTLAB_START_BYTES"))
+	windowBytes, _ = strconv.Atoi(os.Getenv("FAULTLAB_WINDOW_BYTES"))
+	restBytes      = 0
 	// The goroutine and time of the last record, if it is of the kind "code".
 	open struct {
 		goroutine *runtime.FaultlabContext
