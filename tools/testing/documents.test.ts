@@ -64,8 +64,12 @@ test('docs/properties.md quotes an invariant, and lists every field of the state
   const section = read('docs/properties.md').split('## State your own invariants')[1]!;
   const [, sample = ''] = /```ts\n.*\n\n([^]*?)```/.exec(section)!;
   const files = ['raft/checking', 'kvsrv', 'shardkv', 'mapreduce'].map((f) => `${f}/invariant.ts`);
-  const types = [...files, 'sim/machine/lab-invariant.ts'].flatMap((file) =>
-    read(file).match(/^export interface (\w+State|Step)\b[^]*?^\}/gm)!,
+  const types = [
+    ...files,
+    'sim/machine/lab-invariant.ts',
+    'sim/machine/operation-invariant.ts',
+  ].flatMap((file) =>
+    read(file).match(/^export interface (\w+State|Step|ClientOperation)\b[^]*?^\}/gm)!,
   );
   const fields = types.join('').match(/(?<=^ {2}readonly )\w+/gm)!;
 

@@ -1,5 +1,5 @@
 import type { ClerkRequest, KvClerk, KvLayers, PutOutcome } from '../../../kvsrv/index.ts';
-import { perRun } from '../../harness/define/per-run.ts';
+import { messageFormatOf, perRun } from '../../harness/define/per-run.ts';
 import {
   configText,
   type ChangeResult,
@@ -43,6 +43,8 @@ class Client {
   constructor(env: Env, start: Start, edition: Edition) {
     this.env = env;
     this.process = new GoProcess(env, start);
+    messageFormatOf(env).decode = (message) =>
+      typeof message === 'string' ? fieldsOf(message) : message;
     if (edition < 2025) return;
     const requests = (this.requests = new ClerkRequests());
     this.process.onRequest = (server, method, args) => {

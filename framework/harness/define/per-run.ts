@@ -1,7 +1,7 @@
 import type { Env } from '../../../sim/index.ts';
 
 /** The run that each node belongs to, as an opaque key. */
-const runs = new WeakMap<Env, object>();
+const runs = new WeakMap<object, object>();
 
 /**
  * Records the run that a node belongs to. Called by `Tester.layers` when the node asks for its
@@ -36,9 +36,9 @@ export function endRun(run: object): void {
  * Returns a getter for a value that all nodes of one run share. Each run gets a new value from
  * `create`. Use it to model state that really is shared, such as the file system of processes on
  * one machine. A node is linked to its run by `Tester.layers`, so a node that has not called that
- * method gets a private value.
+ * method gets a private value. The getter also accepts the run's tester instead of an env.
  */
-export function perRun<T>(create: () => T): (env: Env) => T {
+export function perRun<T>(create: () => T): (env: object) => T {
   const values = new WeakMap<object, T>();
   return (env) => {
     const run = runs.get(env) ?? env;
@@ -46,3 +46,13 @@ export function perRun<T>(create: () => T): (env: Env) => T {
     return values.get(run)!;
   };
 }
+
+/** Says how a user's invariants read the messages of a run. */
+export interface MessageFormat {
+  /** Returns the fields of a message. Code that encodes its messages replaces this function. */
+  decode(message: unknown): unknown;
+}
+
+export const messageFormatOf: (env: object) => MessageFormat = /* @__PURE__ */ perRun(() => ({
+  decode: (message: unknown) => message,
+}));

@@ -1,0 +1,35 @@
+/** Checks a user's invariants on a solution in Go. */
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { loaders, packs, userModules } from '../../../scenarios/node-catalogue.ts';
+import { Target } from '../../harness/load/node-target.ts';
+import { Registry } from '../../harness/pack/registry.ts';
+import { hasGo, unlockedServer } from '../testing/node-solutions.ts';
+import { temporaryFolder } from '../testing/node-temporary.ts';
+
+function openWith(source: string): Promise<Target> {
+  const file = path.join(temporaryFolder(), 'invariants.ts');
+  writeFileSync(file, source);
+  const spec = { scenario: 'kv/in-memory', impl: unlockedServer, invariants: [file] };
+  return Target.open(new Registry(packs), { ...spec, overrides: {} }, userModules, loaders);
+}
+
+describe.skipIf(!hasGo)('for a solution in Go', () => {
+  test('an invariant of operations reads the fields of the requests', async () => {
+    const target = await openWith(`import { operationInvariant } from 'faultlab';
+      export const shown = operationInvariant('shown', ({ operation: { input, requests } }) => {
+        const { method, args, reply } = requests.at(-1);
+        if (method !== 'put' || reply?.err !== 'OK') return true;
+        return \`the keys are \${args.key} and \${input.key}\`;
+      });`);
+    const { result } = await target.run({ from: { seed: '1' }, isTraced: false });
+    expect(result.reason).toMatch(/^the keys are (\w+) and \1;/);
+  });
+
+  test('an invariant of state is refused', async () => {
+    const opening = openWith(`import { kvInvariant } from 'faultlab/kvsrv';
+      export const small = kvInvariant('small', () => true);`);
+    await expect(opening).rejects.toThrow(/"small" reads the state .* operationInvariant/);
+  });
+});
