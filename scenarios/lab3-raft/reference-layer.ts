@@ -1,4 +1,5 @@
 import type { ReferenceLayer } from '../../framework/harness/define/reference-layer.ts';
+import type { TimelineStyle } from '../../framework/harness/pack/pack.ts';
 
 /** The reference Raft, on which labs 4 and 5 run. */
 export const RAFT_LAYER: ReferenceLayer = {
@@ -16,4 +17,10 @@ export const RAFT_LAYER: ReferenceLayer = {
     'raft/server.ts',
   ],
   hash: '5fde35787494',
+};
+
+/** A service sees Raft's changes of leader, but none of its other steps. */
+export const SERVICE_ON_RAFT: TimelineStyle = {
+  redirect: 'ErrWrongLeader',
+  lowerLayerState: { role: 'leader' },
 };

@@ -3,9 +3,8 @@ import type { Tester } from '../../framework/harness/define/tester.ts';
 import type { MakeRaft, RsmHost, StateMachine } from '../../raft/index.ts';
 import { pack } from '../../sim/index.ts';
 import { excerptsAtDifference } from './quotes.ts';
-import { traceLayerCall } from '../../framework/harness/record/layer-call.ts';
 
-type Judge = Pick<Tester<unknown, unknown>, 'expect' | 'world'>;
+type Judge = Pick<Tester<unknown, unknown>, 'expect'>;
 
 /** The number of earlier results that are compared with their hashes after each request. */
 const WATCHED_RESULTS = 2;
@@ -45,7 +44,7 @@ export class MutationObserver {
     const changed = watched.findIndex((value, i) => pack(value).hash !== hashes[i]);
     this.t.expect('doOp modifies neither its request nor an earlier result', changed < 0, () => ({
       kind: changed === 0 ? 'the request is modified' : 'an earlier result is modified',
-      subject: { node, index },
+      subject: { node, index, layer: 'service' },
       message:
         `doOp on ${node} modified ` +
         (changed === 0
@@ -94,7 +93,7 @@ export class RestoreObserver {
     const holds = missing === undefined || index <= (missing === 'saved' ? 1 : missing);
     this.t.expect('the state machine is restored from every snapshot', holds, () => ({
       kind: missing === 'saved' ? 'the saved snapshot' : 'a delivered snapshot',
-      subject: { node, index },
+      subject: { node, index, layer: 'service' },
       message:
         `${node} called doOp for index ${index} without having called restore for the snapshot ` +
         (missing === 'saved' ? 'in its persister' : `up to index ${missing} that Raft delivered`),
@@ -106,10 +105,6 @@ export class RestoreObserver {
 
   /** Restores the machine, and checks that its state is then that of the snapshot. */
   restore(machine: StateMachine, snapshot: string, wasTaken: boolean): void {
-    traceLayerCall(this.t.world, this.node, () => ({
-      name: 'restores the snapshot',
-      args: snapshot,
-    }));
     const { node } = this;
     machine.restore(snapshot);
     this.missing = undefined;

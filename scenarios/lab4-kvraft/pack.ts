@@ -1,7 +1,7 @@
 import { definePack } from '../../framework/harness/pack/define-pack.ts';
 import type { Pack } from '../../framework/harness/pack/pack.ts';
 import { RAFT_NAMES } from '../../raft/checking/rpc-names.ts';
-import { RAFT_LAYER } from '../lab3-raft/reference-layer.ts';
+import { RAFT_LAYER, SERVICE_ON_RAFT } from '../lab3-raft/reference-layer.ts';
 import type { Scenario } from '../../framework/harness/define/scenario.ts';
 import { rsmAnyRaft, rsmAnySnapshot } from './any-raft/any-raft.ts';
 import { kvRaftGrowth } from './scripted/growth.ts';
@@ -150,5 +150,6 @@ export const lab4: Pack = definePack({
   diagnoseStall: diagnoseRaftStall,
   lowerLayerNames: RAFT_NAMES,
   lowerLayerSource: RAFT_LAYER,
+  timelineStyle: SERVICE_ON_RAFT,
   lessons: [duplicateRequests, readsAreLogged],
 });

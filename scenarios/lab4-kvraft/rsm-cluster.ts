@@ -36,6 +36,8 @@ type RsmTester = Tester<unknown, RaftLayers & RsmLayers>;
 export class RsmCluster {
   readonly t: RsmTester;
   readonly replicas: Replicas<RsmServer>;
+  /** For each server, the last event in which a call of {@link submit} has returned. */
+  readonly returnEvents: number[] = [];
   /** The index of the server that completed the most recent request. */
   private leader = 0;
 
@@ -46,6 +48,7 @@ export class RsmCluster {
       maxRaftState,
       view,
       isSynchronous: true,
+      tracing: { isRoutine: false },
       addEntry: () => {
         const leader = this.replicas.ids.indexOf(this.replicas.knownLeader()!);
         if (leader >= 0) void this.submit(leader, 'null');
@@ -65,8 +68,10 @@ export class RsmCluster {
   /** Calls {@link Rsm.submit} on server `i`. Returns undefined if it is down or crashes first. */
   submit(i: number, op: CounterRequest['op']): Promise<SubmitResult | undefined> {
     return this.replicas.ask<SubmitResult>(i, ({ rsm }, done) => {
-      const check = (reply: SubmitResult): void =>
+      const check = (reply: SubmitResult): void => {
+        this.returnEvents[i] = this.t.world.events;
         done(reply.err === 'OK' ? checkedResult('submit', reply, APPLIED) : reply);
+      };
       if (rsm.propose === undefined) void rsm.submit({ op }).then(check);
       else rsm.propose({ op }, check);
     });

@@ -39,7 +39,9 @@ export async function waitForConvergence(
     await readBack(t, keysOf(t.history.lines), (env) => cluster.clerk(env), `reader${round}`);
     for (let poll = 0; poll < POLLS_PER_READ; poll++) {
       const problem =
-        misplaced(cluster, config) ?? leftOver(cluster)?.message ?? (await differences(cluster));
+        misplaced(cluster, config)?.message ??
+        leftOver(cluster)?.message ??
+        (await differences(cluster));
       if (problem === undefined) return;
       progress.lacks = problem;
       await t.sleep(POLL_MS);
@@ -63,13 +65,25 @@ async function settled(cluster: ShardCluster): Promise<ShardConfig> {
  * Describes a shard that its owner does not serve. Returns undefined if there is none, or if no
  * group exposes its shards.
  */
-function misplaced({ ownership }: ShardCluster, { shards }: ShardConfig): string | undefined {
+function misplaced({ ownership }: ShardCluster, { shards }: ShardConfig): Misplaced | undefined {
   if (ownership.isBlind) return undefined;
   for (const [shard, gid] of shards.entries()) {
     const owner = ownership.servedBy(shard);
-    if (owner !== gid) return `shard ${shard} is served by ${owner ?? 'nobody'}, not by ${gid}`;
+    if (owner === gid) continue;
+    const server = owner === undefined ? 'no group' : `group ${owner}`;
+    return {
+      kind: `shard ${shard} is served by ${owner ?? 'nobody'}, not by ${gid}`,
+      subject: { shard },
+      message: `the current configuration gives shard ${shard} to group ${gid}, but ${server} serves it`,
+    };
   }
   return undefined;
+}
+
+interface Misplaced {
+  readonly kind: string;
+  readonly subject: { readonly shard: number };
+  readonly message: string;
 }
 
 /** Asserts that every shard is served by its owner. Does nothing if no group exposes its shards. */

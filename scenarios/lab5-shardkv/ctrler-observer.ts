@@ -1,4 +1,4 @@
-import { tracedResult } from '../../framework/harness/record/layer-call.ts';
+import { tracedCall } from '../../framework/harness/record/layer-call.ts';
 import type { Tester } from '../../framework/harness/define/tester.ts';
 import {
   type ConfigNum,
@@ -59,17 +59,17 @@ export class CtrlerObserver {
 
   ctrler(node: string, own: ShardCtrler): ShardCtrler {
     own.onRequest?.((server, method, args) => this.onDirectRequest(node, server, method, args));
-    const traced = <T>(name: string, args: unknown, call: Promise<T>): Promise<T> =>
-      tracedResult(this.t.world, node, { name, args }, call);
+    const traced = <T>(name: string, args: unknown, call: () => Promise<T>): Promise<T> =>
+      tracedCall(this.t.world, node, { name, args }, call);
     return forwardMethods(own, {
       initConfig: (config) => {
         this.wanted.push(config);
         return own.initConfig(config);
       },
-      initController: () => traced('initController', undefined, own.initController()),
+      initController: () => traced('initController', undefined, () => own.initController()),
       changeConfigTo: (config) => {
         this.wanted.push(config);
-        return traced('changeConfigTo', config, own.changeConfigTo(config));
+        return traced('changeConfigTo', config, () => own.changeConfigTo(config));
       },
       query: () => {
         const { latest } = this;

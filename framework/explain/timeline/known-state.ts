@@ -1,5 +1,7 @@
 /** Holds what one node has published and saved, and names its parts. */
 import { isComposite, isHousekeeping } from '../../harness/decoded.ts';
+import type { ViewedItem } from '../../harness/record/layer-call.ts';
+import { canonicalJson } from '../../../sim/network/canonical-json.ts';
 import { isEqual, pathText, type Difference } from './differences.ts';
 
 type Path = Difference['path'];
@@ -25,11 +27,20 @@ export class NodeState {
   readonly fields: Map<string, unknown> = new Map();
   /** The fields that the running incarnation has published. */
   readonly current: Set<string> = new Set();
+  /** The fields of the layer below whose changes may be shown. */
+  readonly lowerFields: Map<string, unknown> = new Map();
+  /** The items of the running incarnation's view by their names, with every status that they had. */
+  readonly items: Map<string, { item: ViewedItem; statuses: Set<string> }> = new Map();
   readonly files: Map<string, File> = new Map();
   /** The names of the files whose content a fault has changed. */
   readonly damagedFiles: Set<string> = new Set();
   /** For each field of the files, the names of the files that have ever had it. */
   readonly owners: Map<string | number | undefined, Set<string>> = new Map();
+  /** The files that have each element of a list, and the elements of each file, as JSON. */
+  private readonly holders = new Map<string, Set<string>>();
+  private readonly indexed = new Map<string, string[]>();
+  /** The files that have changed since they were last added to those two maps. */
+  private readonly unindexed = new Set<string>();
 
   /** Returns the published fields and the saved ones. A field that is both appears once. */
   entries(): StateEntry[] {
@@ -53,15 +64,32 @@ export class NodeState {
     return [...published, ...saved];
   }
 
+  /** @param file undefined to delete the file */
+  setFile(name: string, file: File | undefined): void {
+    for (const key of this.indexed.get(name) ?? []) this.holders.get(key)!.delete(name);
+    this.indexed.delete(name);
+    this.unindexed.add(name);
+    if (file === undefined) this.files.delete(name);
+    else this.files.set(name, file);
+  }
+
   /** Returns true if a list in a file other than `name` has an element equal to this record. */
   hasEntryElsewhere(name: string, entry: unknown): boolean {
-    const has = (value: unknown): boolean =>
+    if (!isRecord(entry)) return false;
+    for (const other of this.unindexed) if (other !== name) this.index(other);
+    const holders = this.holders.get(canonicalJson(entry));
+    return holders !== undefined && holders.size > Number(holders.has(name));
+  }
+
+  private index(name: string): void {
+    const entriesIn = (value: unknown): unknown[] =>
       Array.isArray(value)
-        ? value.some((item) => isEqual(item, entry))
-        : isComposite(value) && Object.values(value).some(has);
-    return (
-      isRecord(entry) && [...this.files].some(([own, file]) => own !== name && has(file.value))
-    );
+        ? value.filter(isRecord)
+        : Object.values(isComposite(value) ? value : {}).flatMap(entriesIn);
+    const keys = entriesIn(this.files.get(name)?.value).map((entry) => canonicalJson(entry));
+    for (const key of keys) this.holders.set(key, (this.holders.get(key) ?? new Set()).add(name));
+    this.indexed.set(name, keys);
+    this.unindexed.delete(name);
   }
 
   /** Names a part of a file. The file is left out if no other one has such a field. */
@@ -72,6 +100,11 @@ export class NodeState {
   private hasShortName([, field]: Path): boolean {
     return this.owners.get(field)?.size === 1 && /^\D/.test(String(field));
   }
+}
+
+/** Returns the status that an item has after a step. */
+export function statusOf({ after }: ViewedItem): string {
+  return String(after).split(' ')[0]!;
 }
 
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -10,8 +10,11 @@ export type SubjectEntry = readonly [name: string, value: string | number];
 /** These fields say what was done, but not to which data. */
 const TAGS: ReadonlySet<string> = new Set(['op', 'type', 'kind', 'err', 'status']);
 
-/** The names that have a fixed meaning in a subject. In `exitEvent`, its node has exited. */
-const RESERVED: ReadonlySet<string> = new Set(['node', 'field', 'event', 'exitEvent']);
+/**
+ * The names that have a fixed meaning in a subject. In `exitEvent`, its node has exited. With a
+ * `layer`, the failure is in that layer, even if the one below has data of the same names.
+ */
+const RESERVED: ReadonlySet<string> = new Set(['node', 'field', 'event', 'exitEvent', 'layer']);
 
 /** A subject is stored with each failed run of a sweep, so its size is limited. */
 const ENTRIES_MAX = 24;

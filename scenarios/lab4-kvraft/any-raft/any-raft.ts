@@ -38,7 +38,7 @@ class Driver {
     this.random = t.world.streams.stream('steps');
     this.raft = new ScriptedRaft(t, IDS);
     this.observer = new SubmitObserver(t, this.raft);
-    this.judge = new StateMachineJudge(t);
+    this.judge = new StateMachineJudge(t, { isRoutine: false });
     t.addNodes(IDS, (env) => {
       const { makeRaft } = this.raft;
       const peers = IDS.map((id) => env.peer(id));

@@ -69,7 +69,7 @@ export class SubmitObserver {
     const isOwn = isNew && (number === undefined || positions.get(number) === count - 1);
     t.expect('a request returns the result of its own log entry', isOwn, () => ({
       kind: isNew ? 'the result of another request' : 'the index of no new committed entry',
-      subject: { node, index, number: number ?? [] },
+      subject: { node, index, number: number ?? [], layer: 'service' },
       message:
         `submit on ${node} returned OK with index ${index}, but ` +
         (isNew

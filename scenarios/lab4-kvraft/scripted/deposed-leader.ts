@@ -190,6 +190,7 @@ async function goRound(
   const needsTimeout = maxRaftState >= 0 && mayWaitForIndex(cluster);
   await expectReply(cluster, request, needsTimeout ? TIMEOUT_MS : ANSWER_MS);
   const answer = await request;
+  const returnEvent = cluster.returnEvents[leader] ?? [];
   const isExecuted = (await settledCounter(cluster)) > before;
   const isDenied = answer?.err === 'ErrWrongLeader' && !answer.isMaybe;
   const said = `${to} answered ${JSON.stringify(answer)} to an inc`;
@@ -198,7 +199,7 @@ async function goRound(
     !(isDenied && isExecuted),
     () => ({
       kind: `${said}, which is counted`,
-      subject: { node: to },
+      subject: { node: to, event: [returnEvent, t.world.events].flat() },
       message:
         `${to} returned ${valueText(answer)} for an inc request, which means that it was ` +
         'not applied, but the counter includes it',

@@ -1,0 +1,44 @@
+/** Describes what a node did in the event in which a run has failed. */
+import type { RunResult } from '../../harness/judge/result.ts';
+import { isNodeStart } from '../code/run-index.ts';
+import { localEventWords, messageName } from '../trace/event-words.ts';
+import { isArrival, REPLY } from '../trace/messages.ts';
+import type { Exchanges } from './exchanges.ts';
+import { resultText, type Fact, type Past } from './fact.ts';
+
+/** Returns the fact of the failing event, unless one of `facts` already shows that event. */
+export function failingEventFacts(
+  { event = -1, verdict, place, subject }: RunResult,
+  past: Past,
+  exchanges: Exchanges,
+  facts: readonly Fact[],
+): Fact[] {
+  const { node = 'tester', timeUs = 0 } = place ?? {};
+  const isCited = past.subject.events.includes(event) && !past.isStall;
+  const isShown = (fact: Fact): boolean =>
+    fact.isCited === true && fact.timeUs === timeUs && fact.nodes.includes(node);
+  const record = past.events.get(event);
+  if (!isCited || node === 'tester' || record === undefined || facts.some(isShown)) return [];
+  const trigger = exchanges.causeOf(event);
+  const cause = (room: number): string =>
+    trigger && isNodeStart(trigger) ? '' : exchanges.causeText(trigger, room);
+  // A node that only runs the check has no part in the failure.
+  const hasActed = facts.some(({ nodes, sender }) => sender === node || nodes.includes(node));
+  if (verdict !== 'crash' && !hasActed && cause(0) === '') return [];
+  const fact = { type: 'failure' as const, event, timeUs, nodes: [node], isCited };
+  if (verdict === 'crash') return [{ ...fact, cause, text: () => 'throws the error' }];
+  if (subject?.['exitEvent'] === event) return [{ ...fact, cause, text: () => 'exits' }];
+  const sent = past.records.findLast(
+    (one) => one.event === event && one.kind === 'send' && !past.isHidden(one.label),
+  );
+  if (sent !== undefined) {
+    const verb = sent.label.endsWith(REPLY) ? 'replies' : `sends ${messageName(sent.label)}`;
+    const text = (room: number): string =>
+      `${resultText(past, verb, sent.payload ?? {}, room)} to ${sent.to}`;
+    return [{ ...fact, cause, text }];
+  }
+  // A message of a hidden layer is no cause of other lines, but here it is all that has happened.
+  const start = (room: number): string =>
+    isArrival(record) ? exchanges.causeText(record, room) : localEventWords(record);
+  return [{ ...fact, text: (room) => cause(room) || start(room) }];
+}

@@ -1,0 +1,126 @@
+/** Describes the writes of nodes whose files hold bulk data, by the names and sizes of the files. */
+import { isHousekeeping } from '../../harness/decoded.ts';
+import { countMentions } from '../../harness/judge/subject.ts';
+import { nameText } from '../../harness/value-text.ts';
+import type { TraceRecord } from '../../../sim/index.ts';
+import type { Exchanges } from './exchanges.ts';
+import { timeText, type Fact, type Past } from './fact.ts';
+
+/** What a node's consecutive writes have done to one file. Sizes are undefined if it is absent. */
+interface FileChange {
+  readonly before: number | undefined;
+  after: number | undefined;
+  /** True if all writes were appends. */
+  isAppended: boolean;
+  /** The earlier name of a file that the node has not written in the same series. */
+  movedFrom?: string;
+  isAboutSubject: boolean;
+}
+
+/** The writes of a node between two of its messages, or the losses of one crash. */
+interface Series {
+  readonly records: TraceRecord[];
+  readonly files: Map<string, FileChange>;
+}
+
+/** The {@link Fact.name} of the facts of this module. */
+export const FILE_WORK = 'file work';
+
+/** The start of a reply says which task it assigns. */
+const CAUSE_ROOM = 70;
+
+const CALLS: ReadonlySet<string> = new Set([
+  'save',
+  'write',
+  'append',
+  'rename',
+  'remove',
+  'revert',
+]);
+
+/** Returns one fact for all that a node writes until it sends its next message or crashes. */
+export function fileWorkFacts(past: Past, exchanges: Exchanges): Fact[] {
+  const all: Series[] = [];
+  const open = new Map<string | undefined, Series>();
+  /** The size of each file, by its disk and its name. */
+  const sizes = new Map<string, number | undefined>();
+  for (const record of past.records) {
+    const { kind, label, node, payload, text = '' } = record;
+    if (kind === 'send' || kind === 'crash') open.delete(node);
+    if (kind !== 'save' || !CALLS.has(label)) continue;
+    const { file, to = file } = (label === 'rename' ? payload : { file: payload }) as Move;
+    if (typeof file !== 'string' || isHousekeeping(label, [to])) continue;
+    const [first] = open.get(node)?.records ?? [];
+    if (first === undefined || (first.label === 'revert') !== (label === 'revert')) {
+      all.push({ records: [], files: new Map() });
+      open.set(node, all.at(-1)!);
+    }
+    const { records, files } = open.get(node)!;
+    const [from, place] = [file, to].map((name) => `${record.to ?? node} ${name}`);
+    const size = label === 'rename' ? sizes.get(from!) : label === 'remove' ? undefined : record.n;
+    const moved = label === 'rename' ? files.get(file) : undefined;
+    const change = files.get(to) ?? {
+      ...{ before: sizes.get(place!), after: size, isAppended: true, isAboutSubject: false },
+      ...(label === 'rename' && moved === undefined && { movedFrom: file }),
+    };
+    change.after = size;
+    change.isAppended &&= label === 'append';
+    change.isAboutSubject ||= moved?.isAboutSubject === true || isAbout(past, to, text);
+    if (label === 'rename') files.delete(file);
+    sizes.delete(from!);
+    sizes.set(place!, size);
+    files.set(to, change);
+    records.push(record);
+  }
+  for (const { files } of all)
+    for (const [name, { before, after }] of files)
+      if (before === undefined && after === undefined) files.delete(name);
+  return all.filter(({ files }) => files.size > 0).map((series) => factOf(exchanges, series));
+}
+
+interface Move {
+  readonly file: string;
+  readonly to?: string;
+}
+
+function isAbout({ subject }: Past, file: string, text: string): boolean {
+  return subject.data.some(
+    ([, value]) => typeof value === 'string' && (value === file || countMentions(text, value) > 0),
+  );
+}
+
+function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
+  const record = records[0]!;
+  const { event, timeUs, node = '', label } = record;
+  const lastUs = records.at(-1)!.timeUs;
+  const rankOf = ({ isAboutSubject, before }: FileChange): number =>
+    Number(isAboutSubject) + 2 * Number(before !== undefined);
+  const [[name, main], ...others] = [...files].toSorted(
+    ([, a], [, b]) => rankOf(b) - rankOf(a),
+  ) as [[string, FileChange], ...[string, FileChange][]];
+  const isLoss = label === 'revert';
+  const more = `, and ${isLoss ? 'reverts' : 'writes'} ${others.length} more ${others.length === 1 ? 'file' : 'files'}`;
+  const trigger = isLoss ? undefined : exchanges.causeOf(event);
+  return {
+    ...{ type: 'change', record, event, timeUs, nodes: [node], isWrite: true },
+    laterEvents: [...new Set(records.map((one) => one.event))].slice(1),
+    name: FILE_WORK,
+    values: [name, main.after],
+    places: [...files.keys()],
+    isAboutSubject: [...files.values()].some(({ isAboutSubject }) => isAboutSubject),
+    isSetback: main.before !== undefined,
+    text: () => changeText(nameText(name), main, isLoss) + (others.length > 0 ? more : ''),
+    cause: (room) => (isLoss ? 'crash' : exchanges.causeText(trigger, Math.min(room, CAUSE_ROOM))),
+    remarks: () => [timeText(lastUs) === timeText(timeUs) ? '' : `until ${timeText(lastUs)}`],
+  };
+}
+
+function changeText(name: string, change: FileChange, isLoss: boolean): string {
+  const { before, after, isAppended, movedFrom } = change;
+  if (after === undefined) return `${isLoss ? 'loses' : 'deletes'} ${name}`;
+  const file = `${name} (${before === undefined ? '' : `${before} -> `}${after} bytes)`;
+  if (isLoss) return `reverts ${file}`;
+  if (movedFrom !== undefined) return `renames ${nameText(movedFrom)} to ${file}`;
+  if (before === undefined) return `creates ${file}`;
+  return `${isAppended ? 'appends to' : 'overwrites'} the existing file ${file}`;
+}

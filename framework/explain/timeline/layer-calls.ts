@@ -1,0 +1,256 @@
+/** Describes the calls between the layers of a node, and follows a cited request through them. */
+import type { HistoryLine } from '../../harness/define/history.ts';
+import { partsOfSubject, subjectOfRecords } from '../../harness/judge/subject.ts';
+import {
+  isUnchanged,
+  itemText,
+  layerCallOf,
+  layerCallText,
+  type LayerCall,
+  type ViewedItem,
+} from '../../harness/record/layer-call.ts';
+import { callText } from '../../harness/value-text.ts';
+import type { TraceRecord } from '../../../sim/index.ts';
+import { isEqual, isResultOf } from './differences.ts';
+import {
+  callTerms,
+  fitting,
+  isRedirect,
+  RESULT_ROOM,
+  soleString,
+  timeText,
+  type Fact,
+  type Past,
+} from './fact.ts';
+import { mentionsIn } from './mentions.ts';
+import { lastTimeText } from './repeats.ts';
+
+/** An event that the check cites gets a line for this many of its last calls. */
+const CITED_CALLS = 2;
+
+/** A line lists this many items of a view. */
+const ITEMS_MAX = 3;
+
+/** A longer snapshot is left out of a line that shows the restored items. */
+const SNAPSHOT_MAX = 60;
+
+/** One line: a recorded call, and the records that share its line. */
+interface Step {
+  readonly record: TraceRecord;
+  readonly call: LayerCall;
+  /** For a return, the start of the same call, and vice versa. */
+  partner?: Step | undefined;
+  /** For a start, the call of the layer below that it has made at once. */
+  inner?: LayerCall;
+  /** The equal applications of the same log entry on other replicas. */
+  readonly twins: TraceRecord[];
+}
+
+/** Says which calls the failure is about. */
+export interface CitedCalls {
+  /** The operations that the check cites. */
+  readonly operations: readonly HistoryLine[];
+  /** The events whose calls the check cites. */
+  readonly events: readonly number[];
+}
+
+/**
+ * Returns the facts of the calls. A routine call has one only if it is cited, belongs to a cited
+ * request or changes the cited data.
+ * @param withRoutine true to return the facts of all calls
+ */
+export function layerCallFacts(
+  past: Past,
+  withRoutine: boolean,
+  { operations, events }: CitedCalls = { operations: [], events: [] },
+): Fact[] {
+  const steps = stepsOf(past);
+  const cited = new Set(
+    events.flatMap((event) => {
+      // The line of an operation already has the result that the calls in its event pass on.
+      const hasReturned = operations.some((line) => line.event === event);
+      const own = steps.filter(
+        ({ record, call }) => record.event === event && !(hasReturned && call.isRoutine === true),
+      );
+      return own.slice(-CITED_CALLS);
+    }),
+  );
+  const path = pathOf(steps, cited, operations);
+  const shown = steps.filter(
+    (step) =>
+      withRoutine ||
+      step.call.isRoutine !== true ||
+      path.has(step) ||
+      itemsOf(past, step).some((item) => !isUnchanged(item)),
+  );
+  return withoutTwins(shown, cited)
+    .filter((step) => !isImplied(past, step))
+    .map((step) => factOf(past, step, cited.has(step), path.has(step)));
+}
+
+function stepsOf({ records }: Past): Step[] {
+  const steps: Step[] = [];
+  const starts = new Map<string | undefined, Step>();
+  for (const record of records) {
+    const call = layerCallOf(record);
+    if (call === undefined) continue;
+    const last = steps.at(-1);
+    const isInner =
+      last?.call.isStart === true &&
+      last.inner === undefined &&
+      last.record.event === record.event &&
+      call.id === undefined &&
+      call.index === undefined &&
+      call.result !== undefined;
+    if (isInner) {
+      last.inner = call;
+      continue;
+    }
+    const step: Step = { record, call, twins: [] };
+    if (call.isStart === true) starts.set(call.id, step);
+    else step.partner = starts.get(call.id);
+    if (step.partner !== undefined) step.partner.partner = step;
+    steps.push(step);
+  }
+  return steps;
+}
+
+function entryOf({ call, inner }: Step): string | undefined {
+  return (inner ?? call).entry;
+}
+
+/** Returns the cited steps, the other steps of their calls, and the applications of their entries. */
+function pathOf(
+  steps: readonly Step[],
+  cited: ReadonlySet<Step>,
+  operations: readonly HistoryLine[],
+): Set<Step> {
+  const calls = [...cited].flatMap((step) => [step, ...(step.partner ? [step.partner] : [])]);
+  const applied = operations.flatMap((line) => steps.filter(applicationTest(line)));
+  const entries = new Set([...calls, ...applied].flatMap((step) => entryOf(step) ?? []));
+  const hasCall = calls.some(({ call }) => call.id !== undefined);
+  const related = steps.filter(
+    (step) =>
+      entries.has(entryOf(step)!) &&
+      (hasCall || step.call.index !== undefined || step.call.isRoutine !== true),
+  );
+  return new Set([...calls, ...related]);
+}
+
+/** Returns a test for the applications of requests that contain all of an operation's input. */
+function applicationTest({ input, invokedUs, completedUs }: HistoryLine): (step: Step) => boolean {
+  const { data } = partsOfSubject(subjectOfRecords([input]), new Set());
+  // Many reads have the same input, but a write that is applied again may come at any later time.
+  const endUs = data.length > 1 ? Infinity : (completedUs ?? Infinity);
+  return ({ record: { timeUs }, call }) =>
+    call.index !== undefined &&
+    invokedUs <= timeUs &&
+    timeUs <= endUs &&
+    data.length > 0 &&
+    mentionsIn(data, call.args).length === data.length &&
+    (data.length > 1 || Object.values(call.args as object).includes((input as { op: unknown }).op));
+}
+
+/** Returns the items of a step's view that the failure's subject names. */
+function itemsOf({ subject }: Past, { call }: Step): ViewedItem[] {
+  return (call.items ?? []).filter(({ kind, id }) =>
+    subject.data.some(([name, value]) => name === kind && value === id),
+  );
+}
+
+/** Lets the replicas that apply an entry with the same outcome share a line. */
+function withoutTwins(steps: readonly Step[], cited: ReadonlySet<Step>): Step[] {
+  const byEntry = new Map<string | undefined, Step[]>();
+  return steps.filter((step) => {
+    const { record, call } = step;
+    if (call.index === undefined || cited.has(step)) return true;
+    const earlier = byEntry.get(call.entry) ?? [];
+    const twin = earlier.findLast((one) => isEqual(one.call, call));
+    const isAgain = [twin?.record, ...(twin?.twins ?? [])].some((one) => one?.node === record.node);
+    if (twin === undefined || isAgain) byEntry.set(call.entry, [...earlier, step]);
+    else twin.twins.push(record);
+    return twin === undefined || isAgain;
+  });
+}
+
+/** Returns true for a start that returns at once, and for a result that only passes on a reply. */
+function isImplied({ events }: Past, { record, call, partner }: Step): boolean {
+  if (call.isStart === true) return partner?.record.event === record.event;
+  const { kind, payload } = events.get(record.event) ?? {};
+  const isPassedOn = kind === 'answer' && Boolean(payload) && isResultOf(payload, call.result);
+  return isPassedOn && call.index === undefined;
+}
+
+function factOf(past: Past, step: Step, isCited: boolean, isOnPath: boolean): Fact {
+  const { record, call, partner, inner, twins } = step;
+  const { event, timeUs, node = '' } = record;
+  const { name, args, result, index, isStart = false } = call;
+  const named = itemsOf(past, step);
+  const mentions = past.mentions([args, result, inner?.result, { index }], [node]) + named.length;
+  const isPending = isStart && partner === undefined;
+  const [start, end] = isStart ? [step, partner] : [partner, step];
+  const values = [name, args, result ?? inner?.result, index];
+  const remarks = [
+    isPending ? `${name} has not returned` : '',
+    !isStart && partner && partner.record.event < event
+      ? `called at ${timeText(partner.record.timeUs)}`
+      : '',
+    lastTimeText(timeUs, twins.at(-1)?.timeUs ?? timeUs),
+  ];
+  return {
+    ...{ type: 'call', record, event, timeUs, mentions, isCited },
+    name: `${name}${isStart ? ' is called' : ''}`,
+    nodes: [node, ...twins.map((twin) => twin.node!)],
+    laterEvents: twins.map((twin) => twin.event),
+    // A call without a result is what has stopped, so it is never part of a loop.
+    ...(!isPending && { values }),
+    isAboutSubject: mentions > 0,
+    isAttempt: (isOnPath && !isCited) || (isPending && past.isStall),
+    isRedirect:
+      !isCited &&
+      start !== undefined &&
+      end !== undefined &&
+      isRedirect(past, end.call.result, end.record.timeUs - start.record.timeUs),
+    isOwnCall: call.isRoutine !== true,
+    ...(index === undefined && {
+      repeats: { series: `call ${node}`, isRepeatedBy: (next) => isEqual(next.values, values) },
+    }),
+    terms: () => [
+      ...callTerms(past, name, args, result),
+      ...(inner ? callTerms(past, inner.name, inner.args, inner.result) : []),
+    ],
+    text: (room) => fitting(room, (left) => stepText(past, step, named, isCited, left)),
+    remarks: () => remarks,
+  };
+}
+
+function stepText(
+  past: Past,
+  { call, inner }: Step,
+  named: readonly ViewedItem[],
+  isCited: boolean,
+  room: number,
+): string {
+  const quote = (value: unknown): string => past.quote(value, room);
+  const quoteShort = (value: unknown): string => past.quote(value, Math.max(room, RESULT_ROOM));
+  const quoteResult = (value: unknown): string => quoteShort(soleString(value));
+  const changed = (call.items ?? []).filter((item) => !isUnchanged(item));
+  // An item that stays the same matters only in the step that the check cites, or in a restore.
+  const relevant = named.filter(
+    (item) => isCited || call.index === undefined || !isUnchanged(item),
+  );
+  const items = named.length > 0 ? relevant : changed;
+  const texts = items.slice(0, ITEMS_MAX).map((item) => itemText(item, quoteShort));
+  if (items.length > ITEMS_MAX) texts.push(`and ${items.length - ITEMS_MAX} more changes`);
+  const isLong = typeof call.args === 'string' && call.args.length > SNAPSHOT_MAX;
+  const own = layerCallText(
+    isLong && texts.length > 0 ? { ...call, args: undefined } : call,
+    // A name alone, such as `inc`, would not read as a request.
+    call.index === undefined || Object.keys(call.args ?? {}).length < 2
+      ? quote
+      : (request) => callText(request, quote),
+    quoteResult,
+  );
+  const below = inner && `: ${layerCallText({ ...inner, args: undefined }, quoteShort)}`;
+  return own + (below ?? '') + (texts.length > 0 ? `; ${texts.join(', ')}` : '');
+}

@@ -1,0 +1,60 @@
+/** Tells a trace how the tasks in a coordinator's `view()` change. */
+import type { Coordinator, CoordinatorView, TaskView } from '../../mapreduce/index.ts';
+import type { World } from '../../sim/index.ts';
+import {
+  traceLayerCall,
+  traceViewChange,
+  type ViewedItem,
+} from '../../framework/harness/record/layer-call.ts';
+import { coordinatorSource } from '../state-sources.ts';
+
+/** All tasks are read after each event, so a larger job would take time in proportion to their square. */
+const MAX_TASKS = 1000;
+
+/** Follows the coordinator until it crashes. Does nothing without a trace or a valid view. */
+export function traceTasks(
+  world: World,
+  id: string,
+  coordinator: Coordinator,
+  tasks: number,
+): void {
+  if (!world.kernel.isTraced || coordinator.view === undefined) return;
+  if (tasks > MAX_TASKS) {
+    const name = `starts a job of ${tasks} tasks, which are too many to show their states`;
+    return traceLayerCall(world, id, () => ({ name }));
+  }
+  const source = coordinatorSource(id, coordinator);
+  let last: CoordinatorView = { maps: [], reduces: [] };
+  world.addInspector(id, () => {
+    let now: Partial<CoordinatorView>;
+    try {
+      now = source.read(undefined) as Partial<CoordinatorView>;
+    } catch {
+      return;
+    }
+    const { maps, reduces } = now;
+    if (maps === undefined || reduces === undefined) return;
+    traceViewChange(world, id, [
+      ...changedTasks('map task', last.maps, maps),
+      ...changedTasks('reduce task', last.reduces, reduces),
+    ]);
+    last = { maps, reduces };
+  });
+}
+
+function changedTasks(
+  kind: string,
+  before: readonly TaskView[],
+  after: readonly TaskView[],
+): ViewedItem[] {
+  if (before === after) return [];
+  return after.flatMap((task, id) => {
+    const old = before[id];
+    return task === old ? [] : { kind, id, before: old && phraseOf(old), after: phraseOf(task) };
+  });
+}
+
+function phraseOf({ status, workers }: TaskView): string {
+  if (workers.length === 0) return status;
+  return `${status} ${status === 'done' ? 'by' : 'on'} ${workers.join(' and ')}`;
+}
