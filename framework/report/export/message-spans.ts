@@ -38,24 +38,21 @@ export class MessageSpans {
 
   /** Yields all spans and arrows. The span of a message that is still in flight ends at `endUs`. */
   *events(endUs: number): Generator<TraceEvent, undefined> {
+    let arrowCount = 0;
     for (const [i, message] of this.index.all.entries()) {
-      yield* arrows(message, `a${i}`);
+      for (const { isLost, record } of message.ends) {
+        if (!isLost) yield* arrow(message.sent, record, ++arrowCount);
+      }
       yield* span(message, `m${i}`, endUs);
     }
   }
 }
 
-function* arrows(
-  { sent, ends }: IndexedMessage<PlacedRecord>,
-  prefix: string,
-): Generator<TraceEvent, undefined> {
-  const [cat, name] = [CATEGORY, sent.label];
-  for (const [copy, { isLost, record }] of ends.entries()) {
-    if (isLost) continue;
-    const id = `${prefix}.${copy}`;
-    yield { cat, id, name, tid: 1, ph: 's', pid: sent.pid, ts: sent.ts };
-    yield { cat, id, name, tid: 1, ph: 'f', bp: 'e', pid: record.pid, ts: record.ts };
-  }
+/** Yields both ends of an arrow. Perfetto drops an arrow whose ID is not a number. */
+function* arrow(sent: PlacedRecord, received: Place, id: number): Generator<TraceEvent, undefined> {
+  const common = { cat: CATEGORY, id, name: sent.label, tid: 1 } as const;
+  yield { ...common, ph: 's', pid: sent.pid, ts: sent.ts };
+  yield { ...common, ph: 'f', bp: 'e', pid: received.pid, ts: received.ts };
 }
 
 function* span(

@@ -4,6 +4,7 @@ import { isEvent, Trace, type TraceRecord } from '../../../sim/index.ts';
 import { packs } from '../../../scenarios/catalogue.ts';
 import { Registry } from '../../harness/pack/registry.ts';
 import { runScenario } from '../../../tools/testing/run-scenario.ts';
+import { messageOf } from '../../explain/trace/messages.ts';
 import { perfettoJson, type RecordedRun } from './perfetto.ts';
 import type { TraceEvent } from './trace-event.ts';
 import { NodeStatuses } from '../trace/statuses.ts';
@@ -54,20 +55,44 @@ function checkSpans(events: readonly TraceEvent[]): void {
   expect(broken).toEqual([]);
 }
 
-/** Asserts that each arrow connects the starts of two slices and does not point back in time. */
-function checkArrows(events: readonly TraceEvent[]): void {
-  const begins = new Set(
-    events.filter(({ ph }) => ph === 'X').map((slice) => `${trackOf(slice)} ${slice.ts}`),
+/**
+ * Returns the numbers of the events that each arrow connects, by the rules of Perfetto's importer:
+ * - It sorts by time in ns, then puts slices first, and otherwise keeps the order of the file.
+ * - An arrow's ID must be an integer. With the category and the name, it identifies one arrow.
+ * - Each end attaches to the slice or instant that started last on its thread.
+ * - An arrow is dropped if it ends before it starts.
+ */
+function importedArrows(events: readonly TraceEvent[]): unknown[][] {
+  const ns = ({ ts }: TraceEvent): number => Math.round(1000 * ts);
+  const rank = ({ ph }: TraceEvent): number => (ph === 'X' ? 0 : 1);
+  const latest = new Map<string, TraceEvent>();
+  const starts = new Map<string, unknown>();
+  const arrows: unknown[][] = [];
+  for (const event of events.toSorted((a, b) => ns(a) - ns(b) || rank(a) - rank(b))) {
+    const { ph, cat, name, id, bp } = event;
+    if (ph === 'X' || ph === 'i') latest.set(trackOf(event), event);
+    if (!Number.isInteger(id)) continue;
+    const key = `${cat} ${name} ${id}`;
+    const number = latest.get(trackOf(event))?.args?.['event'];
+    if (ph === 's' && !starts.has(key)) starts.set(key, number);
+    if (ph === 'f' && bp === 'e' && starts.has(key)) arrows.push([starts.get(key), number]);
+  }
+  return arrows;
+}
+
+/** Asserts that Perfetto draws each arrow from the sending event to one that gets the message. */
+function checkArrows(events: readonly TraceEvent[], { records }: Trace): void {
+  const sends = records.filter(({ kind }) => kind === 'send');
+  const senders = new Map(sends.map((send) => [messageOf(send), send.event]));
+  const arrivals = new Map<unknown, number | undefined>(
+    records.filter(isEvent).map((record) => [record.event, senders.get(messageOf(record))]),
   );
-  const arrows = by(
-    events.filter(({ ph }) => ph === 's' || ph === 'f'),
-    ({ id }) => `${id}`,
+  const arrows = importedArrows(events);
+  expect(arrows.length).toBeGreaterThan(0);
+  expect(arrows).toHaveLength(events.filter(({ ph }) => ph === 's').length);
+  expect(arrows.filter(([from, to]) => from === undefined || arrivals.get(to) !== from)).toEqual(
+    [],
   );
-  const broken = [...arrows.values()].filter(([from, to, ...more]) => {
-    if (from?.ph !== 's' || to?.ph !== 'f' || to.bp !== 'e' || more.length > 0) return true;
-    return to.ts < from.ts || [from, to].some((end) => !begins.has(`${trackOf(end)} ${end.ts}`));
-  });
-  expect(broken).toEqual([]);
 }
 
 /** Asserts that every track is named before it is used. */
@@ -80,10 +105,10 @@ function checkNames(events: readonly TraceEvent[]): void {
   expect(unnamed).toEqual([]);
 }
 
-function checkFormat(events: readonly TraceEvent[]): void {
+function checkFormat(events: readonly TraceEvent[], trace: Trace): void {
   checkSlices(events);
   checkSpans(events);
-  checkArrows(events);
+  checkArrows(events, trace);
   checkNames(events);
 }
 
@@ -100,7 +125,7 @@ describe.each(['raft/chaos-5', 'kv/chaos', 'kvraft/chaos-3'])('of %s', (scenario
       fc.asyncProperty(fc.integer({ min: 1, max: 10_000 }), async (seed) => {
         const run = await recorded(scenario, seed);
         const { traceEvents: events } = parse(run);
-        checkFormat(events);
+        checkFormat(events, run.trace);
         const count = (ph: string, cat: string): number =>
           events.filter((event) => event.ph === ph && event.cat === cat).length;
         const kinds = (kind: TraceRecord['kind']): number =>
@@ -157,6 +182,19 @@ test('any trace gives valid JSON in which spans and arrows have both ends', () =
       checkNames(traceEvents);
     }),
   );
+});
+
+test('a message without latency has an arrow', () => {
+  const trace = new Trace();
+  const at = { cause: 0, timeUs: 7, label: 'm', node: 'a' };
+  const message = { ...at, from: 'a', to: 'b', n: 0 };
+  trace.record({ ...at, event: 1, kind: 'wake' });
+  trace.record({ ...at, event: 2, kind: 'wake' });
+  trace.record({ ...message, event: 2, kind: 'send' });
+  trace.record({ ...message, event: 3, kind: 'message', node: 'b' });
+  const result = { scenario: 's', seed: '1', digest: '' };
+
+  expect(importedArrows(parse({ trace, history: [], result }).traceEvents)).toEqual([[2, 3]]);
 });
 
 test('simultaneous events share one microsecond, also if a viewer rounds to nanoseconds', () => {

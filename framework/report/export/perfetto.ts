@@ -14,8 +14,13 @@ import type { Place, TraceEvent } from './trace-event.ts';
 
 /** The process ID for faults and other events that belong to no node. */
 const WORLD = 1;
-/** Each node is exported as a process with this single thread. */
+/** Each node is exported as a process. This thread has the slices of its events. */
 const THREAD = 1;
+/**
+ * The thread for a node's instants. Perfetto attaches an arrow to whatever started last on a
+ * thread, so an instant among the slices would take the arrows of its event.
+ */
+const NOTES_THREAD = 2;
 
 const VALUE_ROOM = 60;
 
@@ -71,6 +76,7 @@ function* names(places: ReadonlyMap<string, number>): Generator<TraceEvent, unde
     yield { ...at, name: 'process_name', args: { name } };
     yield { ...at, name: 'process_sort_index', args: { sort_index: pid } };
     yield { ...at, name: 'thread_name', args: { name: 'events' } };
+    yield { ...at, tid: NOTES_THREAD, name: 'thread_name', args: { name: 'notes' } };
   }
 }
 
@@ -92,7 +98,12 @@ function* operations(
     const pid = places.get(client) ?? WORLD;
     const name = operationName(input);
     const span = { cat: 'operation', id: `o${id}`, name, pid, tid: THREAD } as const;
-    yield { ...span, ph: 'b', ts: invokedUs, args: { input: fieldsText(input, VALUE_ROOM) } };
+    yield {
+      ...span,
+      ph: 'b',
+      ts: invokedUs,
+      args: { client, input: fieldsText(input, VALUE_ROOM) },
+    };
     const result = { status, output: fieldsText(output, VALUE_ROOM) };
     yield { ...span, ph: 'e', ts: completedUs ?? endUs, args: result };
   }
@@ -112,23 +123,15 @@ class RunWriter {
   }
 
   /**
-   * Converts the events of one instant. A node's simultaneous events split the microsecond evenly,
-   * so that their slices do not overlap.
+   * Converts the events of one instant. They split the microsecond evenly, so that their slices do
+   * not overlap, and a message without latency still arrives after it was sent.
    */
   *instant(groups: readonly EventGroup[]): Generator<TraceEvent, undefined> {
-    const counts = new Map<number, number>();
-    for (const { event } of groups) {
-      if (event === undefined) continue;
-      const pid = this.pidOf(event);
-      counts.set(pid, (counts.get(pid) ?? 0) + 1);
-    }
-    const done = new Map<number, number>();
-    for (const group of groups) {
+    const count = groups.length;
+    for (const [i, group] of groups.entries()) {
       const { event } = group;
       const { timeUs } = (event ?? group.notes[0]) as TraceRecord;
       const pid = event === undefined ? WORLD : this.pidOf(event);
-      const [i, count] = [done.get(pid) ?? 0, counts.get(pid) ?? 1];
-      done.set(pid, i + 1);
       const from = Math.floor((i * PARTS) / count);
       const end = Math.floor(((i + 1) * PARTS) / count);
       const place = { pid, ts: timeUs + from / PARTS };
@@ -157,11 +160,12 @@ class RunWriter {
     const status = this.statuses.apply(node, kind);
     if (status !== undefined) yield* this.outageEnds(node, timeUs);
     if (status !== undefined && status !== 'up') {
-      this.outages.set(node, { name: status, id: `d${this.outageCount++}`, sinceUs: timeUs });
+      // Perfetto shows the spans of all nodes together, so a span must say whose it is.
+      const name = `${node} ${status}`;
+      this.outages.set(node, { name, id: `d${this.outageCount++}`, sinceUs: timeUs });
     }
     if (topicOf(kind) === 'network' || topicOf(kind) === 'client') return;
-    const pid = this.pidOf(note);
-    yield { ph: 'i', s: 't', name: wordsOf(note), cat: topicOf(kind), ts: place.ts, pid, tid: 1 };
+    yield marker(wordsOf(note), topicOf(kind), { pid: this.pidOf(note), ts: place.ts });
   }
 
   private *outageEnds(node: string, atUs: number): Generator<TraceEvent, undefined> {
@@ -178,11 +182,10 @@ class RunWriter {
   private *shows(note: TraceRecord, { ts }: Place): Generator<TraceEvent, undefined> {
     const pid = this.pidOf(note);
     for (const [name, value] of Object.entries(note.payload ?? {})) {
-      if (typeof value === 'number') {
+      if (Number.isFinite(value)) {
         yield { ph: 'C', name, ts, pid, tid: THREAD, args: { [name]: value } };
       } else {
-        const text = `${name} = ${fieldsText(value, VALUE_ROOM)}`;
-        yield { ph: 'i', s: 't', name: text, cat: 'state', ts, pid, tid: THREAD };
+        yield marker(`${name} = ${fieldsText(value, VALUE_ROOM)}`, 'state', { pid, ts });
       }
     }
   }
@@ -190,6 +193,10 @@ class RunWriter {
   private pidOf({ node }: TraceRecord): number {
     return (node === undefined ? undefined : this.places.get(node)) ?? WORLD;
   }
+}
+
+function marker(name: string, cat: string, { pid, ts }: Place): TraceEvent {
+  return { ph: 'i', s: 't', name, cat, ts, pid, tid: NOTES_THREAD };
 }
 
 function slice(event: TraceRecord, { pid, ts }: Place, dur: number): TraceEvent {

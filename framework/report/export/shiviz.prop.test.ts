@@ -18,8 +18,8 @@ interface Line {
 }
 
 /**
- * Reads a file as ShiViz documents it: the first line is the regular expression, the second one the
- * delimiter of several runs, here none; the rest is searched for matches.
+ * Reads a file as ShiViz does after an upload. The first line is the regular expression, which must
+ * match whole lines. The second is the delimiter of several runs, and the rest is the log.
  */
 function parse(file: string): Line[] {
   const [expression = '', delimiter, ...rest] = file.split('\n');
@@ -27,7 +27,7 @@ function parse(file: string): Line[] {
   const log = rest.join('\n');
   const lines: Line[] = [];
   let end = 0;
-  for (const match of log.matchAll(new RegExp(expression, 'g'))) {
+  for (const match of log.matchAll(new RegExp(`^${expression}$`, 'gm'))) {
     // There must be no text between two events, because ShiViz would silently skip it.
     if (log.slice(end, match.index).trim() !== '') throw new Error(`passed over at ${end}`);
     end = match.index + match[0].length;

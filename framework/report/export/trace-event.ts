@@ -11,7 +11,7 @@ export interface TraceEvent {
   readonly tid: number;
   readonly cat?: string;
   /** Identifies a span or an arrow within its category. */
-  readonly id?: string;
+  readonly id?: string | number;
   readonly dur?: number;
   /** The scope of an instant event. `t` limits its marker to the track of one thread. */
   readonly s?: 't';
