@@ -26,7 +26,7 @@ jobs:
           cache: npm
       - run: npm ci --no-audit --no-fund
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: npm run site -- --base "$BASE/" --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
         env:
           BASE: ${{ steps.pages.outputs.base_path }}
