@@ -337,6 +337,7 @@ describe('a put with a word as its result', () => {
   test.each([
     ['ok', 'conflict'],
     ['STORED', 'NOT_STORED'],
+    ['inserted', 'conflict'],
   ])('is refused if others have %s, and it has %s', (first, word) => {
     expect(() => check(file(first, word))).toThrow(`line 2: "${word}" does not say`);
     const verdicts = ['ok', 'fail', 'unknown'].map(
@@ -348,6 +349,9 @@ describe('a put with a word as its result', () => {
   test.each([
     ['ok', 'stored'],
     ['ok', 'Updated'],
+    ['inserted', 'updated'],
+    ['created', 'replaced'],
+    ['added', 'overwritten'],
     ['ok', '17'],
     ['ok', 'a'],
     ['v1', 'v2'],
@@ -357,7 +361,7 @@ describe('a put with a word as its result', () => {
 
   test('is not refused if its line states the outcome, or has no return time', () => {
     const verdicts = [{ status: 'ok' }, { status: 'fail' }, { end: null }, { ok: true }].map(
-      (more) => check(file('ok', 'replaced', more)).verdict,
+      (more) => check(file('ok', 'merged', more)).verdict,
     );
 
     expect(verdicts).toEqual(['ok', 'illegal', 'ok', 'ok']);
