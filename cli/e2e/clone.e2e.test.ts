@@ -116,7 +116,7 @@ test('an infinite loop in a lab is reported with its function and line', async (
   const { child, output } = start('cli/faultlab.js run kv/reliable-put', SHORT_HANG);
   await once(child, 'close');
 
-  expect(output.out).toMatch(/of real time[^]*judgePut \(\S*kvsrv\/server-rules\.ts:2\d/);
+  expect(output.out).toMatch(/FAULTLAB_HANG_MS[^]*judgePut \(\S*kvsrv\/server-rules\.ts:2\d/);
 });
 
 test('a builder that dies in silence is reported with its exit code', async () => {

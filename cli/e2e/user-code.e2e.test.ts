@@ -232,7 +232,7 @@ describe('code that hangs', () => {
     const { code, err } = await run(line, { cwd: folder, env: SHORT_HANG });
 
     expect(err).toMatch(
-      /^faultlab: blocks\.ts: .* 300 ms of real time without returning.*\n +at blocks\.ts:1:/,
+      /^faultlab: blocks\.ts: .* limit of 300 ms .*without returning.*\n +at blocks\.ts:1:/,
     );
     expect(code).toBe(64);
   });

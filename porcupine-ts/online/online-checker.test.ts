@@ -297,3 +297,11 @@ describe('versioned KV', () => {
     }
   });
 });
+
+test('a put with an error that the model lacks is reported with that error', () => {
+  const checker = new OnlineChecker(versionedKvModel);
+  checker.call('p', 1, { op: 'put', key: 'x', value: 'a', version: 0 });
+  checker.return('p', { err: 'ErrWrongLeader' } as never);
+
+  expect(checker.violation?.reason).toContain('returned ErrWrongLeader');
+});

@@ -91,12 +91,22 @@ export function memoryExcess(takenMb: number, limitMb: number): Excess {
   };
 }
 
-/** Describes code that has not returned within the limit. */
+/**
+ * Describes code whose worker V8 has ended. The text has no size, because none was measured, and
+ * Node's own option replaces {@link HEAP_LIMIT_MB}.
+ */
+export const HEAP_EXCESS: Excess = {
+  check: 'out of memory',
+  what: "filled Node's heap, whose size --max-old-space-size sets",
+  kind: `used more than ${HEAP_LIMIT_MB} MB of heap`,
+};
+
+/** Describes code that has not returned within the limit, which blocked time also counts towards. */
 export function hangExcess(limitMs: number): Excess {
   return {
     check: 'hang',
     limitMs,
-    what: `ran for ${limitMs} ms of real time without returning, which suggests an infinite loop`,
+    what: `reached the limit of ${limitMs} ms (FAULTLAB_HANG_MS) without returning, which suggests an infinite loop`,
     kind: `did not come back for ${limitMs} ms: a loop without end`,
   };
 }

@@ -5,7 +5,13 @@ import type { Answer, Order, PortableError, Envelope, InputsNotice } from './nod
 import type { JobReport, Killed } from '../job/job.ts';
 import type { Finding } from '../judge/verdict.ts';
 import { killedFinding, outOfTimeFinding } from './killed-run.ts';
-import { HEAP_LIMIT_MB, watchLimits, type Excess, type Limits } from './node-limits.ts';
+import {
+  HEAP_EXCESS,
+  HEAP_LIMIT_MB,
+  watchLimits,
+  type Excess,
+  type Limits,
+} from './node-limits.ts';
 import { shortenMiddle } from '../shorten.ts';
 import { ownFunctionsIn, withinStep } from './node-own-sources.ts';
 import { sampleStacks, stackOf } from './node-stack.ts';
@@ -176,7 +182,8 @@ export class Thread {
   private onError(error: Error): void {
     this.isDead = true;
     const isMemory = (error as { code?: string }).code === 'ERR_WORKER_OUT_OF_MEMORY';
-    if (isMemory) this.reportKilled('out of memory', `used more than ${HEAP_LIMIT_MB} MB of heap`);
+    if (isMemory)
+      this.reportKilled(HEAP_EXCESS.check, HEAP_EXCESS.what, undefined, HEAP_EXCESS.kind);
     else this.reportKilled('worker crashed', `took its worker down: ${error.message}`, error.stack);
   }
 

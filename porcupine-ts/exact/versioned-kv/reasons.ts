@@ -34,6 +34,12 @@ export function impossibleReason(wrong: ClaimedOperation): Reason {
   if (claim === WROTE && input.op === 'put') {
     return missingReason(wrong, input.version, []);
   }
+  if (input.op === 'put' && output?.err !== 'ErrNoKey') {
+    return {
+      kind: 'put with an unknown error',
+      reason: `${putOf(wrong)} returned ${String(output?.err)}, which is not a valid result`,
+    };
+  }
   if (input.op === 'put') {
     const whyErrNoKeyIsWrong =
       flavour === 'strict'
