@@ -1,5 +1,5 @@
 /** Runs each lab's reference implementation as a whole, under faults and with all its checks. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { JsonObject } from '../framework/harness/define/plan.ts';
 import { Registry } from '../framework/harness/pack/registry.ts';
 import { summarise } from '../framework/harness/sweep/tally.ts';
@@ -21,6 +21,8 @@ test.each<[string, JsonObject, Record<string, number>]>([
   ],
   ['shardkv/chaos-3', { maxRaftState: 500 }, { crashes: 1, 'shards moved': 10 }],
 ])('the reference passes two seeds of %s %j', async (name, params, least) => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
   const scenario = registry.scenario(name);
   const results = [];
   for (const seed of [1, 2]) results.push((await runScenario(scenario, seed, { params })).result);
@@ -28,6 +30,10 @@ test.each<[string, JsonObject, Record<string, number>]>([
   const totals = new Map(activity.map((row) => [row.name, row.total]));
 
   expect(results.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+  // A Raft that writes its own files has no persister to check.
+  expect(warn.mock.calls.map(([text]) => text)).toEqual(
+    params['storage'] === 'disk' ? [expect.stringContaining('use of the persister')] : [],
+  );
   for (const [what, count] of Object.entries(least))
     expect(totals.get(what), `the total of "${what}"`).toBeGreaterThanOrEqual(count);
 });
