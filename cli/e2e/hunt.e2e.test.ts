@@ -36,7 +36,8 @@ test("a lab's name finds a bug that its chaos misses, and keeps the chaos seeds"
   const lab = await linesOf(SWEEP);
   const chaos = await linesOf(SWEEP.replace('kv', 'kv/chaos'));
 
-  expect(lab.summary).toMatchObject({ exitCode: 1, failures: 0, digest: chaos.summary.digest });
+  expect(lab.summary).toMatchObject({ exitCode: 1, digest: chaos.summary.digest });
+  expect(lab.summary.failures).toBe(lab.summary.otherTests!.failed.length);
   expect(lab.seeds).toEqual(chaos.seeds.map((line) => ({ ...line, repro: expect.any(String) })));
   expect(chaos.summary.exitCode).toBe(0);
   expect((await run(`${SWEEP} --resume`, { cwd })).err).toContain('other tests: none, but now');

@@ -1,8 +1,16 @@
 import { chartByWidth } from '../figure/page.ts';
 import { html, type Markup } from '../page/document.ts';
+import { verdictMark } from '../page/verdict-mark.ts';
 import { spreadText } from '../text/measurements.ts';
 import { commandId, comparisonFile, comparisonSvg } from './chart.ts';
-import { captionOf, failuresOf, notesOf, verdictCell, type Comparison } from './comparison.ts';
+import {
+  captionOf,
+  failuresOf,
+  notesOf,
+  verdictCell,
+  verdictOf,
+  type Comparison,
+} from './comparison.ts';
 import { sweepLine } from '../repro.ts';
 import { rowName } from './row.ts';
 
@@ -39,8 +47,10 @@ export function comparisonSection(comparison: Comparison): Markup {
     Each point is the median over the seeds, and its bar is their range. Times are virtual. Click a
     point or a row for its command.
   </p>`;
+  const verdict = verdictOf(comparison);
+  const mark = verdict ? verdictMark(verdict) : html`<span class="odd">incomplete</span>`;
   return html`<section class="comparison">
-    <h1>${title} <span class="dim">by ${variables.join(' and ')}</span></h1>
+    <h1>${mark} &middot; ${title} <span class="dim">by ${variables.join(' and ')}</span></h1>
     ${captionOf(comparison).map((line) => html`<p class="dim">${line}</p>`)} ${table(comparison)}
     ${notes.map((note) => html`<p class="odd">${note}</p>`)} ${failures}
     ${charts.length > 0 ? key : undefined}

@@ -1,19 +1,25 @@
 import pc from 'picocolors';
-import { worstVerdict } from '../../harness/sweep/summary.ts';
 import { clean, widthOf } from '../text/fold.ts';
 import { spreadText } from '../text/measurements.ts';
 import { inItsColour, verdictText, wrap } from '../text/run.ts';
 import { alignColumns } from '../text/table.ts';
-import { captionOf, failuresOf, notesOf, verdictCell, type Comparison } from './comparison.ts';
+import {
+  captionOf,
+  failuresOf,
+  notesOf,
+  verdictCell,
+  verdictOf,
+  type Comparison,
+} from './comparison.ts';
 
 /** A heading, and then one cell per row. */
 type Column = readonly string[];
 
 /** Formats a comparison as a table, followed by its caveats and the commands of its failures. */
 export function comparisonText(comparison: Comparison, width: number): string {
-  const { title, rows, missing } = comparison;
-  const verdict = worstVerdict(rows.map(({ summary }) => summary.verdict));
-  const word = missing > 0 && verdict === 'pass' ? pc.yellow('incomplete') : verdictText(verdict);
+  const { title, rows } = comparison;
+  const verdict = verdictOf(comparison);
+  const word = verdict === undefined ? pc.yellow('incomplete') : verdictText(verdict);
   const blocks = [
     [
       `${word}  ${clean(title)}`,

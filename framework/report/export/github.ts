@@ -5,6 +5,7 @@ import { seconds, spelled } from '../text/run.ts';
 import { otherTestsTexts } from '../text/other-tests.ts';
 import type { SweepSummary } from '../../harness/sweep/summary.ts';
 import { caseCounts, type TestCase } from './test-case.ts';
+import { counted } from '../text/words.ts';
 import { visible } from '../text/fold.ts';
 
 /**
@@ -15,7 +16,7 @@ export function annotations(summary: SweepSummary): string[] {
   const { scenario, groups, tooLow, probes, seeds, drift } = summary;
   const failures = groups.map(({ smallest, count, tests }) => {
     const { reason = '', repro } = smallest;
-    const often = tests?.join(', ') ?? `${count} of ${seeds} seeds`;
+    const often = tests?.join(', ') ?? `${count} of ${counted(seeds, 'seed')}`;
     return command('error', title(smallest), [reason, often, repro].join('\n'));
   });
   if (drift !== undefined) {

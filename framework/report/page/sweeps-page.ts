@@ -1,5 +1,4 @@
 import type { RunResult } from '../../harness/judge/result.ts';
-import type { Verdict } from '../../harness/judge/verdict.ts';
 import {
   type EndedSweep,
   worstVerdict,
@@ -8,8 +7,11 @@ import {
   groupKey,
 } from '../../harness/sweep/summary.ts';
 import { otherTestsTexts } from '../text/other-tests.ts';
+import { failedShare } from '../text/sweep.ts';
+import { counted } from '../text/words.ts';
 import { seconds, shortMs, spelled, titleOf } from '../text/run.ts';
 import { html, htmlDocument, type Markup } from './document.ts';
+import { verdictMark } from './verdict-mark.ts';
 import { histogram } from './histogram.ts';
 import { failureTitle } from '../failed-check.ts';
 import { sum } from '../../harness/sum.ts';
@@ -41,13 +43,10 @@ export function sweepsPage(all: readonly SweepOnPage[]): string {
   if (comparisons.length > 0 && sweeps.length === 0)
     return htmlDocument(`Faultlab: ${comparisons[0]!.title}`, compared);
   const seeds = sum(sweeps, ({ summary }) => summary.seeds);
-  const failures = sum(sweeps, ({ summary }) => summary.failures);
   const verdict = worstVerdict(sweeps.map(({ summary }) => summary.verdict));
   const versions = [...new Set(sweeps.map(({ header }) => header.faultlab))].join(', ');
-  const title = `${spelled(verdict)}: ${seeds} seeds of ${sweeps.length} scenarios`;
-  const tests = sum(sweeps, ({ summary }) => summary.otherTests?.failed.length ?? 0);
-  const others = tests > 0 ? ` and ${tests} of the other tests` : '';
-  const failed = `${failures} of ${seeds} seeds${others}`;
+  const title = `${spelled(verdict)}: ${counted(seeds, 'seed')} of ${counted(sweeps.length, 'scenario')}`;
+  const failed = failedShare(sweeps.map(({ summary }) => summary));
   const body = html`<h1>${verdictMark(verdict)} &middot; ${failed} failed</h1>
     <p class="dim">Faultlab ${versions}. Times are virtual unless labelled "wall".</p>
     ${overview(sweeps)} ${sweeps.map((sweep, i) => section(sweep, i))}`;
@@ -124,7 +123,7 @@ function remarks({ header, summary }: SweepOnPage): Markup[] {
 
 function failure(group: FailureGroup, { summary, folders }: SweepOnPage): Markup {
   const { count, smallest, tests } = group;
-  const failed = tests?.join(', ') ?? `${count} of ${summary.seeds} seeds`;
+  const failed = tests?.join(', ') ?? `${count} of ${counted(summary.seeds, 'seed')}`;
   const { seed, verdict, reason = '', event, events, repro } = smallest;
   const folder = folders.get(groupKey(group));
   const at = event === undefined ? `${events} events` : `event ${event} of ${events}`;
@@ -223,10 +222,4 @@ function slowTable(slowest: readonly SlowRun[]): Markup | undefined {
         )}
       </table>
     </div>`;
-}
-
-function verdictMark(verdict: Verdict): Markup {
-  const kind = verdict === 'pass' ? 'good' : spelled(verdict) === verdict ? 'odd' : 'bad';
-  const mark = verdict === 'pass' ? '✓' : kind === 'odd' ? '?' : '✗';
-  return html`<span class="${kind}">${mark} ${spelled(verdict)}</span>`;
 }
