@@ -62,6 +62,22 @@ export interface Recording {
   readonly runtime?: CodeRuntime | undefined;
 }
 
+/** The options that cannot be combined with a plan. */
+export const FIXED_BY_PLAN: readonly (keyof SubjectOptions)[] = [
+  ...worldChoices,
+  ...settingNames,
+  ...(['set', 'input', 'faults', 'timeout', 'seeds', 'count', 'seed'] as const),
+];
+
+/** Returns the plan file that a command's argument stands for. Undefined for a scenario. */
+export function planFileOf(what: string): string | undefined {
+  const isFolder = existsSync(what) && statSync(what).isDirectory();
+  const planFile = join(what, 'plan.json');
+  // A bare word such as `raft` is a scenario name, even if a folder happens to have that name.
+  const file = isFolder && (existsSync(planFile) || !/^\w[\w-]*$/.test(what)) ? planFile : what;
+  return /\.json$/i.test(file) ? file : undefined;
+}
+
 /**
  * Resolves a command's argument: a plan file, a regression, a sent failure, a saved run's folder,
  * or a scenario.
@@ -69,11 +85,8 @@ export interface Recording {
  */
 export function subject(what: string, options: SubjectOptions): Subject {
   const isOtherCode = (options.impl ?? options.bug ?? options.reference) !== undefined;
-  const isFolder = existsSync(what) && statSync(what).isDirectory();
-  const planFile = join(what, 'plan.json');
-  // A bare word such as `raft` is a scenario name, even if a folder happens to have that name.
-  const file = isFolder && (existsSync(planFile) || !/^\w[\w-]*$/.test(what)) ? planFile : what;
-  if (!/\.json$/i.test(file)) {
+  const file = planFileOf(what);
+  if (file === undefined) {
     // An argument that starts like a path is a mistyped path, not a scenario name.
     if (/^(\.|\/|~)/.test(what) && !existsSync(what)) {
       throw new UsageError(`${what}: no such file or folder${savingAdvice(what)}`);
@@ -83,25 +96,14 @@ export function subject(what: string, options: SubjectOptions): Subject {
     const job: Job = { from: { seed }, isTraced: true };
     return { scenario: what, choices: options, isOtherCode, job };
   }
-  const unfit = [
-    ...worldChoices,
-    ...settingNames,
-    'set',
-    'input',
-    'faults',
-    'timeout',
-    'seeds',
-    'count',
-    'seed',
-  ] as const;
-  const given = unfit.find((name) => options[name] !== undefined);
+  const given = FIXED_BY_PLAN.find((name) => options[name] !== undefined);
   if (given !== undefined) {
     throw new UsageError(
       `--${optionName(given)} cannot be used with a plan, because the plan already fixes ` +
         'the seed and all settings',
     );
   }
-  if (isFolder) rejectCourseTest(what);
+  if (file !== what) rejectCourseTest(what);
   const text = readText(file);
   if (kindOf(parseJson(text, file)) === 'failure')
     return subject(unpackSentFailure(text, file), options);

@@ -26,6 +26,8 @@ describe('the registry', () => {
     ['chaos', 'mapreduce/chaos'],
     ['TestUnreliabeNet', 'TestUnreliableNet'],
     ['lock/nestd', 'lock/nested'],
+    ['shardv', 'Similar names: shardkv,'],
+    ['paxus', 'Similar names: paxos,'],
   ])('suggests similar names for %s', (name, nearest) => {
     const look = (): unknown => registry.scenario(name);
 

@@ -1,7 +1,7 @@
 import { distance } from 'fastest-levenshtein';
 import { checkPacks } from './check-packs.ts';
 import { withoutAlias } from '../define/lab-alias.ts';
-import { bugsOf, mainScenarioOf, type Pack } from './pack.ts';
+import { bugsOf, mainScenarioOf, mainScenariosOf, type Pack } from './pack.ts';
 import type { Scenario } from '../define/scenario.ts';
 import type { KnownBug } from '../define/known-bug.ts';
 import type { View } from './view.ts';
@@ -62,7 +62,11 @@ export class Registry {
     } else if (name !== prefix && ofSystem.length === 0) {
       advice = `If "${prefix}" is your own system, add --pack FILE to load it. `;
     }
-    const similar = nearest(name, ofSystem.length > 0 ? ofSystem : names);
+    const systems = this.packs.flatMap(bareNames);
+    const similar = nearest(
+      name,
+      ofSystem.length > 0 ? ofSystem : [...new Set([...systems, ...names])],
+    );
     throw new UnknownNameError('scenario', name, similar, advice);
   }
 
@@ -125,6 +129,11 @@ function unknownBug(id: string, all: readonly KnownBug[], own: readonly KnownBug
   const rows = listed.map((bug) => `\n  ${bug.id.padEnd(5)} ${bug.title}`).join('');
   error.message = `unknown bug "${id}". Use an ID that "faultlab bugs" lists, such as:${rows}`;
   return error;
+}
+
+/** Returns the names without a slash that stand for a pack's scenarios, such as `kv` and `lock`. */
+function bareNames(pack: Pack): string[] {
+  return mainScenariosOf(pack).flatMap(({ name }) => [name.split('/')[0]!, pack.name]);
 }
 
 /** Returns a pack's scenarios, including those that run by name but are not listed. */
