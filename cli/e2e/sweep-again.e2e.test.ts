@@ -58,8 +58,29 @@ test('--only-failed reports that nothing failed, or that no sweep was saved', as
   await run('sweep kv/chaos --count 2', { cwd });
   const { code, err } = await run('sweep kv/chaos --only-failed', { cwd });
   expect([code, err]).toEqual([0, 'kv/chaos: no seed failed in the last sweep\n']);
-  const both = await run('sweep kv/chaos --only-failed --count 2', { cwd });
-  expect(both).toMatchObject({ code: 64, err: expect.stringContaining('cannot be combined with') });
+});
+
+test.for([
+  'lock/chaos --seeds abc/1..12',
+  'lock/chaos --count 24 --shard 2/2 --resume',
+  'lock/chaos lock/nested --count 12 --bail',
+])('sweep %s repeats its failures with --only-failed added', async (args) => {
+  const sweep = `sweep ${args} --bug LK1 --jobs 1 --json`;
+  const failed = seedsOf((await run(sweep, { cwd })).out);
+  const again = await run(`${sweep} --only-failed`, { cwd });
+
+  expect([again.code, seedsOf(again.out)]).toEqual([1, failed]);
+});
+
+test('a comparison repeats the seeds that failed in any row, in every row', async () => {
+  const sweep = 'sweep lock/chaos --vary bug=none,LK1 --loss 20% --time 2s --count 6 --json';
+  const failed = seedsOf((await run(sweep, { cwd })).out);
+  const { code, out } = await run(`${sweep} --only-failed`, { cwd });
+
+  expect([code, seedsOf(out)]).toEqual([1, failed]);
+  expect(out.match(/"summary":.*?"seeds":\d+/g)?.map((text) => text.split(':').at(-1))).toEqual(
+    [failed.length, failed.length].map(String),
+  );
 });
 
 test('--watch sweeps again when the code has changed, and ends with Ctrl-C', async () => {

@@ -1,6 +1,7 @@
 /** Finds the runs that `sweep --only-failed` repeats. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { parseSeedRange } from '../../framework/harness/define/seed-range.ts';
 import { VERSION } from '../../framework/harness/define/version.ts';
 import type { SweepHeader } from '../../framework/harness/files/sweep-file.ts';
 import { isAsExpected } from '../../framework/harness/judge/result.ts';
@@ -9,23 +10,34 @@ import { isPath } from '../../framework/harness/load/node-load-target.ts';
 import {
   isSweepFile,
   StoredSweep,
+  sweepName,
   sweepPath,
 } from '../../framework/report/store/node-sweep-file.ts';
 import type { SweepRound } from './hunt.ts';
+import type { SweepPart } from './sweep-header.ts';
+
+/** The failures of a saved sweep, and the seeds of that whole sweep. */
+export interface LastFailures extends Pick<SweepPart, 'range' | 'whole'> {
+  /** The rounds with a failure, without the turns that passed. */
+  readonly rounds: readonly SweepRound[];
+}
+
+/** Returns the error for `--only-failed` without a saved sweep. */
+export function noSavedSweep(what: string, shard: string | undefined): UsageError {
+  return new UsageError(
+    `--only-failed: there is no saved sweep of ${what}${shard ? ` with --shard ${shard}` : ''}; ` +
+      'run a sweep without this option first',
+  );
+}
 
 /**
- * Returns the rounds with a failure in the last saved sweep, without the turns that passed.
- * @throws UsageError if there is no saved sweep, or if this sweep would not repeat its failures
+ * Returns the failures of the last saved sweep, or undefined if there is no such sweep.
+ * @throws UsageError if this sweep would not repeat its failures
  */
-export function failedRounds(header: SweepHeader): SweepRound[] {
-  const parts = lastSweep(header.scenario);
+export function lastFailures(header: SweepHeader): LastFailures | undefined {
+  const parts = lastSweep(header);
   const last = parts[0]?.header;
-  if (last === undefined) {
-    throw new UsageError(
-      `--only-failed: there is no saved sweep of ${header.scenario}; run a sweep without this ` +
-        'option first',
-    );
-  }
+  if (last === undefined) return undefined;
   const rounds = parts.flatMap(failedRoundsOf);
   const isOtherCode = codeOf(last) !== codeOf(header);
   // A fix may be in a copy of the file, but that copy does not inherit the original's passes.
@@ -43,12 +55,16 @@ export function failedRounds(header: SweepHeader): SweepRound[] {
   if (isOtherCode)
     process.stderr.write(`--only-failed: these seeds failed with other code, in: ${command}\n`);
   warnIfOtherVersion(last.faultlab);
-  return rounds;
+  const whole = parseSeedRange(last.whole);
+  return { rounds, range: whole, whole };
 }
 
-/** Returns the newest saved sweep of a scenario. For a shard, it adds the others that are here. */
-function lastSweep(scenario: string): StoredSweep[] {
-  const folder = dirname(sweepPath(scenario));
+/**
+ * Returns the newest saved sweep of a scenario or row. If that is a shard, it adds the others that
+ * are here, unless the new sweep names its own shard.
+ */
+function lastSweep(now: SweepHeader): StoredSweep[] {
+  const folder = dirname(sweepPath(sweepName(now)));
   const paths = (existsSync(folder) ? readdirSync(folder) : [])
     .filter(isSweepFile)
     .map((name) => join(folder, name))
@@ -58,7 +74,8 @@ function lastSweep(scenario: string): StoredSweep[] {
   const parts: StoredSweep[] = [];
   for (const path of paths) {
     const saved = StoredSweep.openIfStarted(path);
-    if (saved === undefined || identityOf(saved) !== identityOf(parts[0] ?? saved)) continue;
+    if (saved === undefined || (now.shard ?? saved.header.shard) !== saved.header.shard) continue;
+    if (identityOf(saved) !== identityOf(parts[0] ?? saved)) continue;
     if (saved.header.shard === undefined) return [saved];
     if (parts.every(({ header }) => header.shard !== saved.header.shard)) parts.push(saved);
   }

@@ -39,7 +39,7 @@ function editedError(saved: StoredSweep): FileError {
   const hasFailed = Array.from(StoredSweep.open(saved.path).results()).some(
     (result) => !isAsExpected(result) || result.otherRuns?.some(({ failure }) => failure),
   );
-  const check = ' To see whether its failures are gone, use --only-failed without any seeds.';
+  const check = ' To see whether its failures are gone, add --only-failed.';
   return new FileError(
     saved.path,
     'cannot be resumed because the code has changed. Omit --resume to start again.' +

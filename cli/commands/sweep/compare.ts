@@ -5,6 +5,7 @@ import { faultSettings } from '../../../framework/harness/experiment/fault-optio
 import type { ComparisonRow, SweepHeader } from '../../../framework/harness/files/sweep-file.ts';
 import { ExitCode, worstExitCode } from '../../../framework/harness/judge/exit-code.ts';
 import { UsageError } from '../../../framework/harness/judge/usage-error.ts';
+import { byName } from '../../../framework/harness/lists.ts';
 import { rowName } from '../../../framework/report/compare/row.ts';
 import { optionWords } from '../../../framework/report/repro.ts';
 import { planHash } from '../../../framework/report/store/node-output-folder.ts';
@@ -12,6 +13,7 @@ import { jobsFor, type JobsOption } from '../../options/jobs.ts';
 import type { SeedOptions } from '../../options/seeds.ts';
 import type { TargetOptions } from '../../options/target-options.ts';
 import type { Reporter } from '../../reporters/reporter.ts';
+import { lastFailures, noSavedSweep, type LastFailures } from '../../running/only-failed.ts';
 import { placeOf, sweep, type SweepJob } from '../../running/sweep-runs.ts';
 import { Runs } from '../../runs.ts';
 import {
@@ -40,15 +42,14 @@ interface Row extends RowTarget {
   readonly place: ComparisonRow;
 }
 
-/** A row, with the code and the settings that it had when it was checked. */
-type CheckedRow = Row & Pick<SweepHeader, 'code' | 'settings'>;
+/** A row, with the header that it had when it was checked. */
+type CheckedRow = Row & { readonly header: SweepHeader };
 
 /** Returns the options with a comparison's default seeds. */
 export function withSameSeeds<O extends CompareOptions>(options: O): O {
-  if (options.duration !== undefined || options.onlyFailed === true) {
-    const other = options.onlyFailed === true ? '--only-failed' : '--duration';
+  if (options.duration !== undefined) {
     throw new UsageError(
-      `--vary cannot be combined with ${other}, because all rows run the same seeds`,
+      '--vary cannot be combined with --duration, because all rows run the same seeds',
     );
   }
   return (options.seeds ?? options.count) === undefined ? { ...options, count: '10' } : options;
@@ -72,12 +73,17 @@ export async function compare(
     const rows: CheckedRow[] = [];
     for (const row of await rowsOf(scenarios, { ...options, faultFiles: new Map() }, opener))
       rows.push(await checkRow(row, opener, job));
+    const last = options.onlyFailed === true ? failuresOfRows(rows) : undefined;
+    if (last?.rounds.length === 0) {
+      process.stderr.write('no seed failed in the last comparison\n');
+      return ExitCode.asExpected;
+    }
     for (const row of rows) {
       if (job.bail?.isReached === true || interrupted.aborted) break;
       const runs = await opener.open(row);
       rejectChanged(row, sweepHeader(runs, job));
-      const { summary } = await sweep(runs, { ...job, row: row.place }, interrupted, reporter);
-      summaries.push(summary);
+      const rowJob = { ...job, ...last, row: row.place };
+      summaries.push((await sweep(runs, rowJob, interrupted, reporter)).summary);
     }
   } finally {
     await opener.close();
@@ -90,6 +96,14 @@ export async function compare(
   if (exitCode === ExitCode.asExpected && job.shard === undefined) throw new UsageError(problem);
   process.stderr.write(`${problem}\n`);
   return exitCode;
+}
+
+/** Returns the seeds that failed in any row of the last comparison, because rows share seeds. */
+function failuresOfRows(rows: readonly CheckedRow[]): LastFailures {
+  const saved = rows.flatMap(({ header }) => lastFailures(header) ?? []);
+  if (saved[0] === undefined) throw noSavedSweep('this comparison', rows[0]!.header.shard);
+  const bySeed = new Map(saved.flatMap(({ rounds }) => rounds).map((one) => [one.seed, one]));
+  return { ...saved[0], rounds: [...bySeed.values()].toSorted((a, b) => byName(a.seed, b.seed)) };
 }
 
 /** A scenario does not declare its counters, so only its runs show which names exist. */
@@ -108,9 +122,9 @@ function unknownMeasureProblem(
 
 /** Guards the files that cannot be kept in memory, such as a job's input or a Go module. */
 function rejectChanged(row: CheckedRow, { code, settings }: SweepHeader): void {
-  if (row.code === code && row.settings === settings) return;
+  if (row.header.code === code && row.header.settings === settings) return;
   throw new UsageError(
-    `--vary ${rowName(row.place)}: the ${row.code === code ? 'input' : 'code'} has changed since ` +
+    `--vary ${rowName(row.place)}: the ${row.header.code === code ? 'input' : 'code'} has changed since ` +
       'the comparison started; run it again',
   );
 }
@@ -175,10 +189,10 @@ async function checkRow(row: Row, opener: RowOpener, job: SweepJob): Promise<Che
       error.message = `--vary ${rowName(row.place)}: ${error.message}${hint}`;
       throw error;
     });
-  const { code, settings } = placeOf(runs, { ...job, row: row.place }).header;
+  const { header } = placeOf(runs, { ...job, row: row.place });
   if (row.place.number === 1 && !row.place.values.some(([name]) => name === 'impl'))
     await runs.warnOfIdleCode();
-  return { ...row, options: runs.options, code, settings };
+  return { ...row, options: runs.options, header };
 }
 
 /** Starts a run, whose set-up rejects invalid faults, and parameters that the code cannot obey. */

@@ -44,7 +44,12 @@ export async function sweepCommand(
 ): Promise<number> {
   const interrupted = onInterrupt();
   const { seeds = '' } = options;
-  if (/^\d+$/.test(seeds) && Number(seeds) > 1)
+  const choice = (['seeds', 'count', 'fresh'] as const).find((name) => options[name] !== undefined);
+  if (options.onlyFailed === true && choice !== undefined)
+    printNotes('Note', [
+      `--only-failed takes its seeds from the last sweep, not from --${choice}.`,
+    ]);
+  else if (/^\d+$/.test(seeds) && Number(seeds) > 1)
     printNotes('Note', [
       `--seeds ${seeds} is one seed. To run ${seeds} seeds, use --count ${seeds}.`,
     ]);
@@ -167,16 +172,6 @@ function jobOf(options: SweepCommandOptions): () => SweepJob {
   if (isResumed === true && options.fresh === true) {
     throw new UsageError('--resume cannot be combined with --fresh, which uses new seeds');
   }
-  if (onlyFailed === true) {
-    const others = ['seeds', 'count', 'fresh', 'shard', 'resume'] as const;
-    const other = others.find((name) => options[name] !== undefined);
-    if (other !== undefined) {
-      throw new UsageError(
-        `--only-failed cannot be combined with --${other}, because it takes its seeds from ` +
-          'the last sweep',
-      );
-    }
-  }
   // Compute the range once, so that all scenarios share the random prefix of --fresh.
   const whole = seedRange(options);
   const shard = which === undefined ? undefined : parseShard(which);
@@ -190,7 +185,7 @@ function jobOf(options: SweepCommandOptions): () => SweepJob {
       shard,
       untilMs: performance.now() + forMs,
       bail: sharedBail,
-      isResumed,
+      isResumed: isResumed === true && onlyFailed !== true,
       explainsAfterCtrlC: options.watch !== true,
     };
   };
