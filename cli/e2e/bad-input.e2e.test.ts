@@ -299,7 +299,7 @@ describe('check', () => {
     const json = await faultlab(['check', file, '--json']);
 
     expect([text.code, json.code]).toEqual([1, 1]);
-    expect(text.out).toMatch(/^violation {2}2 operations in 1 partition, model versioned-kv: /i);
+    expect(text.out).toMatch(/^violation {2}2 operations, model versioned-kv: /i);
     expect(text.out).toContain('  This result is impossible:\n');
     expect(text.out).toMatch(/^ +\|-\| +3 +c1 +\[10, 15\] +get\("k"\) -> "x", version 4, OK$/m);
     const culprit = { line: 3, client: 'c1', call: 10, return: 15, input: { op: 'get', key: 'k' } };
@@ -319,9 +319,9 @@ describe('check', () => {
 
   test('--search gives the same verdict', async () => {
     const file = fileOf('h.jsonl', history(get(0), wrongGet));
-    const { code, out } = await faultlab(['check', file, '--search']);
+    const { code, out } = await faultlab(['check', file, '--search', '--json']);
 
-    expect(out).toMatch(/: \d+ search steps$/m);
+    expect(out).toMatch(/"steps":[1-9]/);
     expect(code).toBe(1);
   });
 

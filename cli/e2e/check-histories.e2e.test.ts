@@ -44,7 +44,7 @@ describe('the format and the model are detected from the file', () => {
     ['powershell.edn', Buffer.from(`\uFEFF${windows}`, 'utf16le')],
   ])('%s', async (name, content) => {
     const { code, out } = await check(name, content);
-    expect(out).toMatch(/^VIOLATION {2}2 operations in 1 partition, model cas-register/);
+    expect(out).toMatch(/^VIOLATION {2}2 operations, model cas-register/);
     expect(code).toBe(1);
   });
 
@@ -217,7 +217,7 @@ describe('a custom model', () => {
 
   test('checks transfers and audits across several accounts', async () => {
     const right = await check('bank.jsonl', audit(7, 13), ' --model ./bank.ts');
-    expect(right.out).toMatch(/^pass {2}2 operations in 1 partition, model bank: /);
+    expect(right.out).toMatch(/^pass {2}2 operations, model bank: /);
     expect((await check('bank.jsonl', audit(7, 10), ' --model ./bank.ts')).code).toBe(1);
   });
 

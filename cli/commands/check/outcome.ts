@@ -36,6 +36,8 @@ const MAX_DUPLICATES = 3;
  */
 const MAX_CORE = 100;
 
+const UNDECIDED = 'not shown to be ';
+
 /** @param warnings - the parser's warnings */
 export function outcomeText(outcome: HistoryOutcome, warnings: readonly HistoryWarning[]): string {
   const unknown = describeUnknown(outcome);
@@ -66,7 +68,7 @@ export function outcomeText(outcome: HistoryOutcome, warnings: readonly HistoryW
 }
 
 function headline({ model, requested, verdict, result, levels }: HistoryOutcome): string {
-  const { operations, partitions, steps, unchecked } = result;
+  const { operations, partitions, unchecked } = result;
   if (verdict === 'vacuous') {
     const known = unchecked ? 'result that the model can check' : 'operation with a known outcome';
     const lacking = operations === 0 ? 'operations to check' : known;
@@ -75,12 +77,13 @@ function headline({ model, requested, verdict, result, levels }: HistoryOutcome)
   const gap = unchecked ? ` (${counted(unchecked.count, 'result')} not checked)` : '';
   if (requested !== 'linearizable') {
     const count = counted(operations, isTransactional(model) ? 'transaction' : 'operation');
-    const prefix = { ok: '', illegal: 'not ', unknown: 'checked for ' }[levels!.verdict];
+    const prefix = { ok: '', illegal: 'not ', unknown: UNDECIDED }[levels!.verdict];
     return `${verdictText(verdict)}  ${count}${gap}, model ${model.name}: ${prefix}${requested}`;
   }
-  const counts = `${counted(operations, 'operation')} in ${counted(partitions, 'partition')}`;
-  const how = steps === 0 ? 'decided without search' : counted(steps, 'search step');
-  return `${verdictText(verdict)}  ${counts}${gap}, model ${model.name}: ${how}`;
+  const keys = partitions > 1 ? ` on ${partitions} keys` : '';
+  const prefix = verdict === 'pass' ? '' : verdict === 'violation' ? 'not ' : UNDECIDED;
+  const counts = counted(operations, 'operation') + keys + gap;
+  return `${verdictText(verdict)}  ${counts}, model ${model.name}: ${prefix}${requested}`;
 }
 
 /** Explains why the history is not linearizable, unless a weaker level was requested. */
