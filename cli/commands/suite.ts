@@ -27,6 +27,7 @@ import type { Reporter } from '../reporters/reporter.ts';
 import { withReporter } from '../reporters/with-reporter.ts';
 import { suiteCases } from '../../tools/grade/report/test-cases.ts';
 import { Bail } from '../../framework/harness/sweep/bail.ts';
+import { counted } from '../../framework/report/text/words.ts';
 
 export interface SuiteCommandOptions extends CodeOptions, JobsOption, ReporterOptions {
   readonly lab?: readonly string[];
@@ -82,7 +83,7 @@ async function runSuite(
         onResult({ scenario }, _options, done) {
           const failed = rows.filter(({ verdict }) => verdict !== 'pass').length;
           const position = `test ${rows.length + 1} of ${tests.length}, ${failed} failed`;
-          status.show(`${position}  ${scenario}  ${done} seeds`);
+          status.show(`${position}  ${scenario}  ${counted(done, 'seed')}`);
         },
       })
       .then((results) => rowOf(test, results), unlessClosed(undefined));

@@ -6,6 +6,7 @@ import { textWidth } from '../../framework/report/text/node-width.ts';
 import { print, ProgressLine } from '../terminal/output.ts';
 import type { Reporter } from './reporter.ts';
 import { rowName } from '../../framework/report/compare/row.ts';
+import { counted } from '../../framework/report/text/words.ts';
 
 /** Prints the rows of each comparison as one table at the end. Other sweeps go to `printer`. */
 export function withComparisons(printer: Reporter): Reporter {
@@ -22,7 +23,7 @@ export function withComparisons(printer: Reporter): Reporter {
     onRun(result, progress) {
       if (row === undefined) return printer.onRun?.(result, progress);
       status.show(
-        `row ${row.number} of ${row.of} (${rowName(row)}), ${progress.done} of ${seeds} seeds`,
+        `row ${row.number} of ${row.of} (${rowName(row)}), ${progress.done} of ${counted(seeds, 'seed')}`,
       );
     },
     onSweepEnd(sweep, explained) {

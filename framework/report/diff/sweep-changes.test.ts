@@ -29,8 +29,8 @@ test('changed outcomes are reported separately from changed executions', () => {
       1 with a different outcome: 4
         seed 4: pass -> violation (failed check: "c")
       2 with the same outcome but a different execution: 3, 5
-      1 seeds are only in the first sweep
-      1 seeds are only in the second sweep
+      1 seed is only in the first sweep
+      1 seed is only in the second sweep
       rerun    run 4"
   `);
   expect(sweepChanges('a/b', before, before)).toMatchObject({ same: 5, ends: [], ways: [] });

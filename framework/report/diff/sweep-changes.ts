@@ -2,6 +2,7 @@ import { isSameFailure } from '../../harness/judge/failure-key.ts';
 import { identityOf, isAsExpected, type RunResult } from '../../harness/judge/result.ts';
 import { wrap } from '../text/run.ts';
 import { failureTitle } from '../failed-check.ts';
+import { counted } from '../text/words.ts';
 
 /** A seed whose result differs between two sweeps. */
 export interface ChangedSeed {
@@ -61,7 +62,7 @@ const MAX_LISTED_SEEDS = 10;
 export function sweepChangesText(changes: SweepChanges, width: number): string {
   const { scenario, same, ends, ways, only } = changes;
   const total = same + ends.length + ways.length;
-  const lines = [`${scenario}  ${total} seeds compared, ${same} identical`];
+  const lines = [`${scenario}  ${counted(total, 'seed')} compared, ${same} identical`];
   if (ends.length > 0) {
     lines.push(...listed(`${ends.length} with a different outcome`, ends, width));
     for (const { seed, before, after } of ends.slice(0, MAX_LISTED_SEEDS)) {
@@ -75,8 +76,8 @@ export function sweepChangesText(changes: SweepChanges, width: number): string {
       ...listed(`${ways.length} with the same outcome but a different execution`, ways, width),
     );
   }
-  if (only.before > 0) lines.push(`  ${only.before} seeds are only in the first sweep`);
-  if (only.after > 0) lines.push(`  ${only.after} seeds are only in the second sweep`);
+  if (only.before > 0) lines.push(`  ${seedsAre(only.before)} only in the first sweep`);
+  if (only.after > 0) lines.push(`  ${seedsAre(only.after)} only in the second sweep`);
   const [first] = [...ends, ...ways];
   if (first !== undefined) lines.push(`  rerun    ${first.after.repro}`);
   return lines.join('\n');
@@ -117,4 +118,8 @@ export function ranges(seeds: readonly string[]): string {
       first === last ? first : `${first}..${last.replace(/^.*?(\d+)$/, '$1')}`,
     )
     .join(', ');
+}
+
+function seedsAre(count: number): string {
+  return `${counted(count, 'seed')} ${count === 1 ? 'is' : 'are'}`;
 }

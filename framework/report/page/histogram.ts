@@ -1,5 +1,6 @@
 import type { Distribution } from '../../harness/sweep/distribution.ts';
 import { html, type Markup } from './document.ts';
+import { counted } from '../text/words.ts';
 
 const BARS = 24;
 const [WIDTH, HEIGHT] = [240, 60];
@@ -31,7 +32,7 @@ export function histogram(name: string, distribution: Distribution): Markup {
           y="${short(box.y)}"
           width="${short(box.width)}"
           height="${short(box.height)}"
-          ><title>${range}: ${count} seeds</title></rect
+          ><title>${range}: ${counted(count, 'seed')}</title></rect
         > `;
       })}
     </svg>
