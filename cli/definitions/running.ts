@@ -60,7 +60,7 @@ export function addSweep(root: Command): void {
     .option(
       '--measure <names>',
       'choose the columns and charts of --vary from the numbers of --csv, such as ' +
-        'throughput,callP99Ms,outageMs,bytesSent,bytesSaved,elections',
+        'throughput,callP99Ms,outageMs,elections',
       (text, before?: string[]) => [
         ...(before ?? []),
         ...text.split(',').map((name) => name.trim()),

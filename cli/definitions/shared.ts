@@ -82,6 +82,4 @@ export function withResultOptions(command: Command, jsonHelp: string): Command {
     });
 }
 
-export const RUNS_CSV: string =
-  'also write a table with one row per run; after --vary, a column such as latencyValue has the ' +
-  'setting as a number (ms, a share from 0 to 1, or the middle of a range)';
+export const RUNS_CSV = 'also write a table with one row per run';

@@ -124,7 +124,9 @@ export const faultOptions: Readonly<Record<FaultSetting, FaultOption>> = {
     value: 'who',
     help:
       'crash nodes, and restart them when the fault ends: a list of nodes and roles, such as ' +
-      's0,s1, leader,follower, minority or all, or random for repeated faults',
+      's0,s1, leader,follower, minority or all, or random for repeated faults. By default, ' +
+      'any fault starts at 0s, or at 1s on a role that is chosen during the run, such as the ' +
+      'leader of raft. Nothing is saved yet at 0s, so use all@1s to test persistence',
     expected: NODE_NAMES,
   },
   partition: {
