@@ -11,8 +11,14 @@ function many(count: number, noun?: string): string {
   return noun === undefined ? digits : `${digits} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** Says how far a search has got, or at which run it found its first failure. */
-export function extentText({ runs, singleFaults, combinations, failedRun }: SearchExtent): string {
+/**
+ * Says how far a search has got, or at which run it found its first failure.
+ * @param condition what else it takes to try every single fault. Default: nothing
+ */
+export function extentText(
+  { runs, singleFaults, combinations, failedRun }: SearchExtent,
+  condition: string = '',
+): string {
   if (failedRun !== undefined)
     return `first failure found at run ${many(failedRun)} of ${many(runs)}`;
   const { tried, total, excluded = [] } = singleFaults;
@@ -24,7 +30,7 @@ export function extentText({ runs, singleFaults, combinations, failedRun }: Sear
     `${many(runs, 'run')} tried ${singles}, and ${others}`,
     tried > 0 &&
       tried < total &&
-      `About ${many(roundedUp((runs * total) / tried))} runs would try every single fault`,
+      `About ${many(roundedUp((runs * total) / tried))} runs would try every single fault${condition}`,
     excluded.length > 0 && `Not tried as single faults: ${excluded.join(', ')}`,
   ]
     .filter((sentence) => sentence !== false)
