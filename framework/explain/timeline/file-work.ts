@@ -4,7 +4,7 @@ import { countMentions } from '../../harness/judge/subject.ts';
 import { nameText } from '../../harness/value-text.ts';
 import type { TraceRecord } from '../../../sim/index.ts';
 import type { Exchanges } from './exchanges.ts';
-import { timeText, type Fact, type Past } from './fact.ts';
+import { isWhole, timeText, type Fact, type Past } from './fact.ts';
 
 /** What a node's consecutive writes have done to one file. Sizes are undefined if it is absent. */
 interface FileChange {
@@ -110,7 +110,8 @@ function factOf(exchanges: Exchanges, { records, files }: Series): Fact {
     isAboutSubject: [...files.values()].some(({ isAboutSubject }) => isAboutSubject),
     isSetback: main.before !== undefined,
     text: () => changeText(nameText(name), main, isLoss) + (others.length > 0 ? more : ''),
-    cause: (room) => (isLoss ? 'crash' : exchanges.causeText(trigger, Math.min(room, CAUSE_ROOM))),
+    cause: (room) =>
+      isLoss ? 'crash' : exchanges.causeText(trigger, isWhole(room) ? CAUSE_ROOM : room),
     remarks: () => [timeText(lastUs) === timeText(timeUs) ? '' : `until ${timeText(lastUs)}`],
   };
 }

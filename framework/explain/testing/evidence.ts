@@ -1,0 +1,298 @@
+/** Compares one line of a timeline with the trace. See `false-lines.ts`. */
+import { decoded } from '../../harness/decoded.ts';
+import { groupBy } from '../../harness/group-by.ts';
+import { layerCallOf, viewChangeOf, type ViewedItem } from '../../harness/record/layer-call.ts';
+import { callText, nameText, valueText, withoutEscapes } from '../../harness/value-text.ts';
+import { Trace, type TraceRecord } from '../../../sim/index.ts';
+import type { TimelineLine, TracedFailure } from '../timeline/timeline.ts';
+
+const quote = (value: unknown): string => withoutEscapes(valueText(value, Infinity));
+const seconds = (us: number): string => (us / 1e6).toFixed(3);
+const messageKey = ({ from, to, label, n }: TraceRecord): string => `${from} ${to} ${label} ${n}`;
+
+/** Quotes a result. A string that is its only field is written without its name. */
+function quoteResult(result: unknown): string {
+  const values =
+    typeof result === 'object' && !Array.isArray(result) && Object.values(result ?? {});
+  return quote(values && values.length === 1 && typeof values[0] === 'string' ? values[0] : result);
+}
+
+function afterVerb(verb: string, result: unknown): string {
+  return quoteResult(result) === '{}' ? verb : `${verb} ${quoteResult(result)}`;
+}
+
+/** Returns what follows the first of some beginnings with which a text starts. */
+function after(text: string | undefined, starts: readonly string[]): string | undefined {
+  const start = starts.find((one) => text?.startsWith(one));
+  return start === undefined ? undefined : text!.slice(start.length);
+}
+
+export class Evidence {
+  private readonly run: TracedFailure;
+  private readonly records: readonly TraceRecord[];
+  private readonly byEvent: Map<number, TraceRecord[]>;
+  private readonly byMessage: Map<string, TraceRecord[]>;
+  private readonly replies: Map<number | undefined, TraceRecord[]>;
+
+  constructor(run: TracedFailure, endUs: number) {
+    this.run = run;
+    this.records = Trace.from(run.trace).records.filter(({ timeUs }) => timeUs <= endUs);
+    this.byEvent = groupBy(this.records, ({ event }) => event);
+    this.byMessage = groupBy(this.records, messageKey);
+    this.replies = groupBy(this.records, ({ replyTo }) => replyTo);
+  }
+
+  problemOf(line: TimelineLine): string | undefined {
+    const { type, event, laterEvents = [], timeUs, nodes, text, isInLoop = false } = line;
+    const count = type === 'output' ? undefined : /[(;] ?(\d+) times\b[^(]*\)$/.exec(text)?.[1];
+    if (count !== undefined && Number(count) !== laterEvents.length + 1) return 'wrong count';
+    if (type === 'operation') return this.isOperation(line) ? undefined : 'no such operation';
+    const own = this.byEvent.get(event) ?? [];
+    if (!own.some((one) => one.timeUs === timeUs)) return 'wrong time';
+    const cited = [event, ...laterEvents].flatMap((one) => this.byEvent.get(one) ?? []);
+    const involved = new Set(cited.flatMap(({ node, to }) => [node, to]));
+    if (!nodes.every((node) => involved.has(node))) return 'wrong node';
+    // The rounds of a loop differ in their numbers, so its line has the values of the first one.
+    const events = isInLoop ? [event] : [event, ...laterEvents];
+    const isInEach = (test: (record: TraceRecord) => boolean): boolean =>
+      events.every((at) => this.byEvent.get(at)!.some(test));
+    if (type === 'request') {
+      const isTrue = isInLoop
+        ? cited.some((one) => this.isRequest(line, one))
+        : isInEach((one) => this.isRequest(line, one));
+      return isTrue ? undefined : 'no such request, reply or fate';
+    }
+    if (type === 'call')
+      return isInEach((one) => this.isCall(line, one)) ? undefined : 'no such call';
+    if (type === 'fault') return this.crashProblem(line);
+    if (type === 'change' && !isInLoop && !this.hasValues(line)) return 'wrong value';
+    if (type === 'change' && !this.hasFile(line, cited)) return 'no such write';
+    if (
+      type === 'change' &&
+      !hasItems(
+        text,
+        own.flatMap((one) => viewChangeOf(one) ?? []),
+      )
+    )
+      return 'no such change of a view';
+    return this.hasCause(line) ? undefined : 'wrong cause';
+  }
+
+  /** Checks that the nodes of a line have crashed, and that they restart when the line says. */
+  private crashProblem({ text, event, timeUs }: TimelineLine): string | undefined {
+    const crashed =
+      /^crash (.*?)(?: and wipe| after | before |,|$)/.exec(text)?.[1]!.split(' ') ?? [];
+    for (const id of crashed) {
+      const own = this.records.filter((one) => one.node === id && one.event >= event);
+      const at = own.findIndex((one) => one.kind === 'crash' && one.timeUs === timeUs);
+      if (at === -1) return 'no crash';
+      const restart = own.slice(at).find(({ kind }) => kind === 'restart');
+      if (/restart at (.*)/.exec(text)?.[1] !== (restart && seconds(restart.timeUs)))
+        return 'wrong restart';
+    }
+    return undefined;
+  }
+
+  private isRequest(line: TimelineLine, record: TraceRecord): boolean {
+    const { nodes, text, isInLoop = false, laterEvents = [] } = line;
+    const { kind, from = '', to = '', event } = record;
+    if (!nodes.includes(to)) return false;
+    if (record.label.endsWith('.reply')) return this.isHeldReply(text, record);
+    const steps = this.byMessage.get(messageKey(record))!;
+    const isLost = text.startsWith('misses ') || text.includes(': has no handler for it');
+    if (isLost ? kind !== 'lost' : kind !== 'message' || !isDelivery(record, steps)) return false;
+    const calls = this.textsOf(isLost ? steps[0]! : record);
+    // A line for several requests with different content has only their name.
+    const names =
+      laterEvents.length > 0 ? calls.map((call) => call.replace(/ [{["'<].*/s, '')) : [];
+    const start = after(text, ['misses ', 'receives ']);
+    const isWhole =
+      after(
+        start,
+        calls.map((call) => `${call} from `),
+      ) !== undefined;
+    const senders = after(
+      start,
+      [...calls, ...names].map((call) => `${call} from `),
+    );
+    // A loop may abbreviate its senders.
+    const rest = isInLoop ? senders?.replace(/^[^:(]*?(?=:| \(|,|$)/, '') : after(senders, [from]);
+    if (rest === undefined) return false;
+    const reply = isLost ? undefined : this.replies.get(event)?.[0];
+    const hasReply = reply?.payload !== undefined && quote(reply.payload) !== '{}';
+    const result = hasReply ? afterVerb(': replies', reply.payload) : '';
+    const end = rest.replace(/^ \((?!lost|reply )[^)]*\)/, '');
+    const fate = after(end, isWhole ? [result] : [result, '']);
+    if (fate === undefined || !/^($| \(|, |: no reply|: has no)/.test(fate)) return false;
+    const back = reply === undefined ? [] : this.byMessage.get(messageKey(reply))!;
+    const isReplyLost =
+      back.some((one) => one.kind === 'lost') && !back.some((one) => isDelivery(one, back));
+    const repliedAt = /replied at ([\d.]+)/.exec(fate)?.[1];
+    return (
+      (isInLoop || fate.startsWith(' (reply lost') === isReplyLost) &&
+      (!fate.startsWith(': no reply') || reply === undefined) &&
+      (repliedAt === undefined || event !== line.event || repliedAt === seconds(reply!.timeUs))
+    );
+  }
+
+  private isHeldReply(text: string, arrival: TraceRecord): boolean {
+    const steps = this.byMessage.get(messageKey(arrival))!;
+    const { replyTo, timeUs, payload } = steps[0]!;
+    if (replyTo === undefined || !isDelivery(arrival, steps)) return false;
+    const tookMs = Math.round((arrival.timeUs - timeUs) / 1000);
+    const requests = this.textsOf(this.byEvent.get(replyTo)![0]!);
+    const ends = requests.flatMap((request) => [
+      `${request} from ${arrival.from} (delayed ${tookMs} ms)`,
+      `${request.split(' ')[0]} from ${arrival.from} (delayed)`,
+    ]);
+    return after(after(text, [`${afterVerb('receives reply', payload)} to `]), ends) !== undefined;
+  }
+
+  /** Returns the texts that may stand for a message. A segment may be of any in its stream. */
+  private textsOf({ label, payload, from }: TraceRecord): string[] {
+    const named = (name: string, value: unknown): string =>
+      (value ?? '') === '' ? name : `${name} ${quote(value)}`;
+    const { socket, method = label, args } = (payload ?? {}) as Record<string, string>;
+    if (socket === undefined) return [named(label, payload), named(method, args ?? payload)];
+    const segments: string[] = [];
+    for (const one of this.records) {
+      const segment = one.payload as { socket?: string; seq: number; data?: string } | undefined;
+      if (one.from === from && segment?.socket === socket)
+        segments[segment.seq] = segment.data ?? '';
+    }
+    return segments
+      .join('')
+      .split(/(?=HTTP\/1\.1 \d|(?:GET|POST) \/)/)
+      .map((message) => {
+        const name = message.split(' ', 2).join(' ').replace('/1.1', '');
+        return named(name, decoded(message.split('\r\n\r\n')[1] ?? ''));
+      });
+  }
+
+  /** Compares a line with the record of a call between layers, and with the rest of that call. */
+  private isCall({ nodes, text }: TimelineLine, record: TraceRecord): boolean {
+    const call = layerCallOf(record);
+    if (call === undefined || !nodes.includes(record.node!)) return false;
+    const { name, args, result, index, id, isStart, items = [] } = call;
+    const starts = args === undefined ? [] : [quote(args), callText(args, quote)];
+    const rest = after(text, [...starts.map((one) => `${name} ${one}`), name]);
+    const other = this.records.find(
+      (one) => id !== undefined && one !== record && layerCallOf(one)?.id === id,
+    );
+    if (isStart === true) {
+      const inner = /^ is called: (\S+) returns (\{[^}]*\})/.exec(rest ?? '');
+      const isBelow = (one: TraceRecord): boolean =>
+        layerCallOf(one)?.name === inner![1] && quote(layerCallOf(one)!.result) === inner![2];
+      return (
+        rest?.startsWith(' is called') === true &&
+        (inner === null || this.byEvent.get(record.event)!.some(isBelow)) &&
+        (!text.includes('has not returned') || other === undefined)
+      );
+    }
+    const place = index === undefined ? '' : ` at index ${index}${result === undefined ? '' : ':'}`;
+    const returned =
+      result === undefined ? (id ? ' returns' : '') : ` returns ${quoteResult(result)}`;
+    const end = after(rest, [place + returned]);
+    const calledAt = /\(called at ([\d.]+)\)$/.exec(text)?.[1];
+    return (
+      end !== undefined &&
+      /^($|; | \()/.test(end) &&
+      hasItems(end, items) &&
+      (calledAt === undefined || calledAt === (other && seconds(other.timeUs)))
+    );
+  }
+
+  private isOperation({ nodes, timeUs, text }: TimelineLine): boolean {
+    const { history = [], result } = this.run;
+    if (result.story?.some((one) => text.startsWith(one.text) && one.timeUs === timeUs))
+      return true;
+    const calledAt = /called at ([\d.]+)/.exec(text)?.[1];
+    return history.some(({ client, invokedUs, completedUs, status, output }) => {
+      if (!nodes.includes(client)) return false;
+      if (text.startsWith('calls ')) return invokedUs === timeUs;
+      const end = status === 'failed' ? 'fails and has no effect' : afterVerb('returns', output);
+      return (
+        completedUs === timeUs &&
+        (text.endsWith(` ${end}`) || text.includes(` ${end} (`)) &&
+        (calledAt ?? seconds(invokedUs)) === seconds(invokedUs)
+      );
+    });
+  }
+
+  /** Compares each `field old -> new` with what the line's first node has published. */
+  private hasValues({ nodes, event, laterEvents = [], text }: TimelineLine): boolean {
+    const valueAt = (field: string, last: number): string | undefined => {
+      const isOwn = (one: { node?: string | undefined; event: number }, fields: unknown): boolean =>
+        one.node === nodes[0] && one.event <= last && field in (fields as object);
+      const fields =
+        this.records.findLast((one) => one.kind === 'state' && isOwn(one, one.payload))?.payload ??
+        this.run.checkedFields?.findLast((one) => isOwn(one, one.change))?.change;
+      return quote((fields as Record<string, unknown> | undefined)?.[field]);
+    };
+    const last = nodes.length === 1 ? (laterEvents.at(-1) ?? event) : event;
+    const published = text.split(/(?:^|; )disk /)[0]!;
+    return [...published.matchAll(/(?:^|, )(\w+) (\w+) -> (\w+)(?=[, ]|$)/g)].every(
+      ([, field, old, value]) =>
+        valueAt(field!, event - 1) === old && valueAt(field!, last) === value,
+    );
+  }
+
+  /** Compares the sizes in a line about bulk files with the writes before it, and with its own. */
+  private hasFile({ text, event, isInLoop }: TimelineLine, cited: readonly TraceRecord[]): boolean {
+    const pattern =
+      /^(creates|appends to|overwrites) (?:the existing file )?(\S+) \((?:(\d+) -> )?(\d+) bytes\)/;
+    const [, verb, file, before, size] = pattern.exec(text) ?? [];
+    if (verb === undefined || isInLoop === true) return true;
+    const isOfFile = ({ kind, label, payload }: TraceRecord): boolean =>
+      kind === 'save' &&
+      label !== 'first read' &&
+      (payload === file || (payload as { to?: string } | undefined)?.to === file);
+    const own = cited.filter(isOfFile);
+    const last = own.at(-1);
+    const earlier = this.records.findLast(
+      (one) => one.event < event && isOfFile(one) && one.to === last?.to,
+    );
+    const hasSize = (one: TraceRecord | undefined, bytes: string | undefined): boolean =>
+      one?.label === 'rename' || one?.n === Number(bytes);
+    return (
+      hasSize(last, size) &&
+      (before === undefined || hasSize(earlier, before)) &&
+      (verb !== 'appends to' || own.every(({ label }) => label === 'append'))
+    );
+  }
+
+  /** Returns false if the line names a message that is not among the causes of its event. */
+  private hasCause({ event, cause }: TimelineLine): boolean {
+    const [, message, sender] = /^receives (?!no reply)(.*) from (.+?)(?: \(|$)/s.exec(cause) ?? [];
+    if (message === undefined) return true;
+    for (let at = this.byEvent.get(event)?.[0]; at && at.cause < at.event;) {
+      const label = at.label.endsWith('.reply') ? 'reply' : at.label;
+      const isNamed = (text: string): boolean =>
+        text.replaceAll('"', '').startsWith(message.replaceAll('"', ''));
+      if (at.from === sender && this.textsOf({ ...at, label }).some(isNamed)) return true;
+      at = this.byEvent.get(at.cause)?.[0];
+    }
+    return false;
+  }
+}
+
+/** Returns true if each key, shard or task that a text describes is one of the recorded items. */
+function hasItems(text: string, items: readonly ViewedItem[]): boolean {
+  const wordsOf = (value: unknown): string =>
+    typeof value === 'string' ? value : value === undefined ? 'absent' : quote(value);
+  const texts = items.map(({ kind, id, before, after: now }) => {
+    const [old, value] = [wordsOf(before), wordsOf(now)];
+    return `${kind} ${nameText(String(id))} ${old === value ? 'stays' : `${old} ->`} ${value}`;
+  });
+  const starts = text.matchAll(/(?<=^|[;,] )(key|shard|map task|reduce task) \S+ (?!->|=)/g);
+  return (
+    items.length === 0 ||
+    [...starts].every(({ index }) => /^($|, | \()/.test(after(text.slice(index), texts) ?? '?'))
+  );
+}
+
+/** @param steps all records of the message */
+function isDelivery({ kind, event }: TraceRecord, steps: readonly TraceRecord[]): boolean {
+  const isStopped = steps.some((one) => one.event === event && /lost|held/.test(one.kind));
+  return (kind === 'message' || kind === 'answer') && !isStopped;
+}
