@@ -24,8 +24,11 @@ export async function shrink(
     const implementation = how.isReference === true ? ours : options.implementation;
     return trialRunOf(await runPlan(scenario, candidate, { ...options, implementation, ...how }));
   };
-  const failed = await run(plan, {});
+  const first = await runPlan(scenario, plan, options);
+  const failed = trialRunOf(first);
   if (failed.signature === undefined) return undefined;
+  const { invariant } = first.plan;
+  const marked = invariant === undefined ? plan : { ...plan, invariant };
   const { sizes = [], lighterParams } = scenario;
-  return await shrinkPlan({ plan, failed, run, sizes, lighterParams }, options);
+  return await shrinkPlan({ plan: marked, failed, run, sizes, lighterParams }, options);
 }
