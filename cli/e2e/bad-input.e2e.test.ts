@@ -281,7 +281,7 @@ describe('check', () => {
     const marked = `\uFEFF${plain.replaceAll('\n', '\r\n')}`;
     for (const content of [gzipSync(plain), marked, gzipSync(marked), plain.trimEnd()]) {
       const { code, out } = await faultlab(['check', fileOf('h.any', content)]);
-      expect(out).toMatch(/^pass {2}2 operations in 1 part/);
+      expect(out).toMatch(/^pass {2}2 operations, /);
       expect(code).toBe(0);
     }
   });

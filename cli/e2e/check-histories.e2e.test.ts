@@ -149,7 +149,7 @@ describe('a history that starts from a non-empty state', () => {
     const model = ' --model cas-register';
     expect((await check('h.jsonl', history, model)).code).toBe(1);
     const { code, out } = await check('h.jsonl', history, `${model} --initial 0`);
-    expect(out).toMatch(/^pass {2}2 operations /);
+    expect(out).toMatch(/^pass {2}2 operations, /);
     expect(code).toBe(0);
     expect((await check('h.jsonl', history, `${model} --initial 4`)).code).toBe(1);
   });
