@@ -73,10 +73,11 @@ test.for([
 });
 
 test('a comparison repeats the seeds that failed in any row, in every row', async () => {
-  const sweep = 'sweep lock/chaos --vary bug=none,LK1 --loss 20% --time 2s --count 6 --json';
+  const sweep = 'sweep lock/chaos --vary bug=none,LK1 --loss 5% --time 1s --count 6 --json';
   const failed = seedsOf((await run(sweep, { cwd })).out);
   const { code, out } = await run(`${sweep} --only-failed`, { cwd });
 
+  expect(failed.length).toBeLessThan(6);
   expect([code, seedsOf(out)]).toEqual([1, failed]);
   expect(out.match(/"summary":.*?"seeds":\d+/g)?.map((text) => text.split(':').at(-1))).toEqual(
     [failed.length, failed.length].map(String),
