@@ -23,7 +23,8 @@ export function withComparisons(printer: Reporter): Reporter {
     onRun(result, progress) {
       if (row === undefined) return printer.onRun?.(result, progress);
       status.show(
-        `row ${row.number} of ${row.of} (${rowName(row)}), ${progress.done} of ${counted(seeds, 'seed')}`,
+        `row ${row.number} of ${row.of} (${rowName(row)}), ` +
+          `${progress.done} of ${counted(seeds, 'seed')}`,
       );
     },
     onSweepEnd(sweep, explained) {

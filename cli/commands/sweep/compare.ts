@@ -123,8 +123,9 @@ function unknownMeasureProblem(
 /** Guards the files that cannot be kept in memory, such as a job's input or a Go module. */
 function rejectChanged(row: CheckedRow, { code, settings }: SweepHeader): void {
   if (row.header.code === code && row.header.settings === settings) return;
+  const changed = row.header.code === code ? 'input' : 'code';
   throw new UsageError(
-    `--vary ${rowName(row.place)}: the ${row.header.code === code ? 'input' : 'code'} has changed since ` +
+    `--vary ${rowName(row.place)}: the ${changed} has changed since ` +
       'the comparison started; run it again',
   );
 }

@@ -101,12 +101,14 @@ export const HEAP_EXCESS: Excess = {
   kind: `used more than ${HEAP_LIMIT_MB} MB of heap`,
 };
 
-/** Describes code that has not returned within the limit, which blocked time also counts towards. */
+/** Describes code that has not returned within the limit. Blocked time counts in part. */
 export function hangExcess(limitMs: number): Excess {
   return {
     check: 'hang',
     limitMs,
-    what: `reached the limit of ${limitMs} ms (FAULTLAB_HANG_MS) without returning, which suggests an infinite loop`,
+    what:
+      `reached the limit of ${limitMs} ms (FAULTLAB_HANG_MS) without returning, ` +
+      'which suggests an infinite loop',
     kind: `did not come back for ${limitMs} ms: a loop without end`,
   };
 }

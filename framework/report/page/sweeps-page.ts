@@ -45,7 +45,8 @@ export function sweepsPage(all: readonly SweepOnPage[]): string {
   const seeds = sum(sweeps, ({ summary }) => summary.seeds);
   const verdict = worstVerdict(sweeps.map(({ summary }) => summary.verdict));
   const versions = [...new Set(sweeps.map(({ header }) => header.faultlab))].join(', ');
-  const title = `${spelled(verdict)}: ${counted(seeds, 'seed')} of ${counted(sweeps.length, 'scenario')}`;
+  const scenarios = counted(sweeps.length, 'scenario');
+  const title = `${spelled(verdict)}: ${counted(seeds, 'seed')} of ${scenarios}`;
   const failed = failedShare(sweeps.map(({ summary }) => summary));
   const body = html`<h1>${verdictMark(verdict)} &middot; ${failed} failed</h1>
     <p class="dim">Faultlab ${versions}. Times are virtual unless labelled "wall".</p>

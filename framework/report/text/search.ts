@@ -30,7 +30,8 @@ export function extentText(
     `${many(runs, 'run')} tried ${singles}, and ${others}`,
     tried > 0 &&
       tried < total &&
-      `About ${many(roundedUp((runs * total) / tried))} runs would try every single fault${condition}`,
+      `About ${many(roundedUp((runs * total) / tried))} runs would try every single fault` +
+        condition,
     excluded.length > 0 && `Not tried as single faults: ${excluded.join(', ')}`,
   ]
     .filter((sentence) => sentence !== false)
