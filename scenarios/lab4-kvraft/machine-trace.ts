@@ -4,7 +4,6 @@ import type { World } from '../../sim/index.ts';
 import {
   isUnchanged,
   traceLayerCall,
-  type LayerCall,
   type ViewedItem,
 } from '../../framework/harness/record/layer-call.ts';
 
@@ -27,56 +26,88 @@ export const UNSHARDED: ServiceData = {
 /** Copies of some entries, by the number of their table. */
 type Reading = Map<number, Map<string, unknown>>;
 
-/** Ends the record of a step. Call it even if a check has failed during the step. */
-export type EndOfStep = (result?: unknown) => void;
+/** Says how a trace shows the calls of a group of replicas. */
+export interface CallTracing {
+  /** The name of the group's log, which tells its entries from those of other groups. */
+  readonly log: string;
+  /** False if a test calls `submit` itself, so that no message or operation shows the request. */
+  readonly isRoutine: boolean;
+  readonly data: ServiceData;
+}
 
 export class MachineTrace {
   private readonly world: World;
   private readonly node: string;
   private readonly machine: object;
-  private readonly data: ServiceData;
+  private readonly tracing: CallTracing;
 
-  constructor(world: World, node: string, machine: object, data: ServiceData) {
+  constructor(world: World, node: string, machine: object, tracing: CallTracing) {
     this.world = world;
     this.node = node;
     this.machine = machine;
-    this.data = data;
+    this.tracing = tracing;
   }
 
-  /** @param call the name, the request and the log entry of a call of `doOp` */
-  applying(call: LayerCall): EndOfStep {
-    const { key, shard } = (call.args ?? {}) as { key?: unknown; shard?: unknown };
-    if (typeof key !== 'string') return this.step(call, undefined, (table) => table === shard);
-    const own = this.world.kernel.inspect(() => this.data.shardOf?.(key));
-    const place = own === undefined ? undefined : { shard: own };
-    return this.step({ ...call, place }, key, () => true);
+  /**
+   * Runs a call of `doOp`, and records it even if a check fails during the call.
+   * @param resultOf returns the result, which such a check keeps `run` from returning
+   */
+  applying(
+    args: unknown,
+    index: number | undefined,
+    run: () => unknown,
+    resultOf: () => unknown,
+  ): unknown {
+    const { log, isRoutine, data } = this.tracing;
+    const { key, shard } = (args ?? {}) as { key?: unknown; shard?: unknown };
+    const own = typeof key === 'string' ? key : undefined;
+    const home = own === undefined ? own : this.world.kernel.inspect(() => data.shardOf?.(own));
+    const call = { name: 'applies', args, index, isRoutine };
+    const entry = index === undefined ? undefined : log + index;
+    const place = home === undefined ? undefined : { shard: home };
+    const before = this.read(own);
+    try {
+      return run();
+    } finally {
+      const items = this.itemsSince(before, own, (table) => own !== undefined || table === shard);
+      traceLayerCall(this.world, this.node, () => ({
+        ...call,
+        entry,
+        place,
+        items,
+        result: resultOf(),
+      }));
+    }
   }
 
-  restoring(snapshot: string): EndOfStep {
-    return this.step({ name: 'restores the snapshot', args: snapshot }, undefined, () => true);
+  /** Like {@link applying}, for a call of `restore`. */
+  restoring(args: string, run: () => void): void {
+    const before = this.read(undefined);
+    try {
+      run();
+    } finally {
+      const items = this.itemsSince(before, undefined, () => true);
+      traceLayerCall(this.world, this.node, () => ({ name: 'restores the snapshot', args, items }));
+    }
   }
 
   /**
    * @param key the only key to read, so that a request takes no time in proportion to all data
    * @param isNamed selects the tables whose items are listed even if they have not changed
    */
-  private step(
-    call: LayerCall,
+  private itemsSince(
+    before: Reading | undefined,
     key: string | undefined,
     isNamed: (table: number) => boolean,
-  ): EndOfStep {
-    const before = this.read(key);
-    return (result) => {
-      const after = this.read(key);
-      const items =
-        before &&
-        after &&
-        [...after].flatMap(([table, now]) => {
-          const all = this.itemsOf(table, before.get(table) ?? new Map(), now, key);
-          return isNamed(table) ? all : all.filter((item) => !isUnchanged(item));
-        });
-      traceLayerCall(this.world, this.node, () => ({ ...call, result, items }));
-    };
+  ): ViewedItem[] | undefined {
+    const after = before && this.read(key);
+    return (
+      after &&
+      [...after].flatMap(([table, now]) => {
+        const all = this.itemsOf(table, before.get(table) ?? new Map(), now, key);
+        return isNamed(table) ? all : all.filter((item) => !isUnchanged(item));
+      })
+    );
   }
 
   private itemsOf(
@@ -92,7 +123,7 @@ export class MachineTrace {
       before: before.get(id),
       after: after.get(id),
     }));
-    if (key !== undefined || this.data.shardOf === undefined) return items;
+    if (key !== undefined || this.tracing.data.shardOf === undefined) return items;
     const [old, now] = [before, after].map(({ size }) => ({ keys: size }));
     return [...items, { kind: 'shard', id: table, before: old, after: now }];
   }
@@ -101,8 +132,8 @@ export class MachineTrace {
   private read(key: string | undefined): Reading | undefined {
     return this.world.kernel.inspect(() => {
       try {
-        const tables = this.data.tablesOf(this.node, this.machine) ?? [];
-        const only = key === undefined ? undefined : (this.data.shardOf?.(key) ?? 0);
+        const tables = this.tracing.data.tablesOf(this.node, this.machine) ?? [];
+        const only = key === undefined ? undefined : (this.tracing.data.shardOf?.(key) ?? 0);
         const reading: Reading = new Map();
         for (const [table, entries] of tables.entries())
           if (entries !== undefined && table === (only ?? table))
