@@ -77,7 +77,8 @@ export function isHousekeeping(diskCall: string, [file, field]: readonly unknown
  */
 export function storageRecordText(file: unknown, value: unknown): string | undefined {
   if (!String(file).startsWith('raft/') || !isComposite(value)) return undefined;
-  if (!Array.isArray(value) && Object.keys(value).length === 0) return 'an empty record';
+  if (!Array.isArray(value) && Object.keys(value).length === 0)
+    return 'a record without a vote or entries';
   const { v: vote, s: base, l: log, snapshot: _, ...rest } = value;
   const isPair = (one: unknown): one is [number, unknown] =>
     Array.isArray(one) && one.length === 2 && typeof one[0] === 'number';

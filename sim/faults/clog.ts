@@ -9,7 +9,7 @@ export interface Clog extends FaultBase, Messages {
 
 export const clog: FaultKind<Clog> = {
   isAwaited: () => true,
-  describe: (action) => `hold up ${describeShare(action)}`,
+  describe: (action) => `hold back ${describeShare(action)} for later delivery`,
   start(site, action) {
     const held: (() => void)[] = [];
     const holds = (release: () => void): void => void held.push(release);

@@ -17,7 +17,7 @@ export const cut: FaultKind<Cut> = {
     // In labrpc, a reply travels on the connection of its request, whatever its own direction.
     const isOneWay = (action.from ?? action.to) !== undefined && action.types === undefined;
     if (style !== 'labrpc' || !isOneWay) return `cut ${describeShare(action)}`;
-    return `cut all requests${describeEnds(action)}, and the replies to them`;
+    return `cut all calls${describeEnds(action)} (both request and reply)`;
   },
   start: (site, action) =>
     flapping(site, action.id, action.flapMs, () =>

@@ -16,8 +16,7 @@ export interface Slow extends FaultBase {
 export const slow: FaultKind<Slow> = {
   problem: ({ stepMs }) => rangeProblem('stepMs', stepMs),
   describe: ({ node, stepMs }) =>
-    `slow down ${describeTarget(node)} ` +
-    `(after each event, its next one waits ${rangeText(stepMs)} ms)`,
+    `slow down ${describeTarget(node)} to ${rangeText(stepMs)} ms per step`,
   start(site, { id, node, stepMs }) {
     let hasRunCode = false;
     site.changesIf(id, () => hasRunCode);

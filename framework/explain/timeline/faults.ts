@@ -1,5 +1,6 @@
 /** Describes the faults, crashes and disk errors of a run. */
 import { groupBy } from '../../harness/group-by.ts';
+import { byName } from '../../harness/lists.ts';
 import type { MessageOverride, TraceRecord } from '../../../sim/index.ts';
 import { crashPlaceText } from '../trace/crash-place.ts';
 import { faultSpans, type FaultSpan } from '../trace/fault-spans.ts';
@@ -20,7 +21,7 @@ export function faultFacts(
       const start = starts.find(({ label, timeUs }) => label === id && timeUs === fromUs)!;
       if (action.kind === 'reset') return faultAt(start, resetText(start, nodes, records) ?? text);
       const end = untilUs === Infinity ? '' : `, until ${timeText(untilUs)}`;
-      return faultAt(start, text + end);
+      return faultAt(start, (action.kind === 'partition' ? withSortedSides(text) : text) + end);
     });
   const calls = records.filter(isFaultedCall);
   const described = new Set(calls.map(({ event }) => event));
@@ -43,6 +44,13 @@ export function faultFacts(
     return text === undefined ? [] : faultAt(record, text);
   });
   return [...lasting, ...crashes, ...losses, ...exits, ...errors, ...calls.map(callFact)];
+}
+
+/** Sorts the nodes on each side of a partition, which a generator lists in a random order. */
+function withSortedSides(text: string): string {
+  const [, list, rest = ''] = /^partition ([^,(]*?)((?:,| \().*)?$/.exec(text) ?? [];
+  const sides = list?.split(' | ').map((side) => side.split(' ').toSorted(byName).join(' '));
+  return sides === undefined ? text : `partition ${sides.join(' | ')}${rest}`;
 }
 
 /** See {@link Past.overriddenEvents}. */

@@ -23,7 +23,7 @@ export function numbersOf(result: RunResult): Quantity[] {
     quantity('totalOperations', 'operations', result.operations),
     quantity('totalMessages', 'messages', result.sent),
     quantity('bytesSent', 'bytes sent', result.bytes),
-    quantity('bytesSaved', 'bytes saved', result.bytesSaved),
+    quantity('bytesSaved', 'bytes written', result.bytesSaved),
   ];
   const numbers = new Map(fixed.map((one) => [one.key, one]));
   for (const [name, value] of Object.entries(activity)) {
