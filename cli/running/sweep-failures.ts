@@ -46,7 +46,7 @@ export async function recordFailures(
     if (runs?.info.once === true) continue;
     const again = await runs?.run({ from: { seed }, isTraced: true, tracesConsole: true });
     if (again === undefined) break;
-    const folder = writeRun(runFolder(summary.scenario, groupKey(group)), again);
+    const folder = writeRun(folderOfGroup(summary.scenario, group), again);
     if (folder !== undefined) folders.set(groupKey(group), folder);
     const isSame = identityOf(again.result) === identityOf(smallest);
     const run = tests === undefined ? `seed ${seed}` : `seed ${seed} of ${tests[0]}`;
@@ -83,7 +83,7 @@ export async function explainAfterCtrlC(
   notes: readonly string[],
 ): Promise<void> {
   const { scenario, options } = targetOfGroup(hunted, group);
-  const folder = runFolder(hunted.runs.info.name, groupKey(group));
+  const folder = folderOfGroup(hunted.runs.info.name, group);
   const { signal } = new AbortController();
   // The user may have edited the code by now, so that it does not load.
   const runs = await Runs.next(undefined, scenario, { ...options, shrink: false }, signal).catch(
@@ -110,6 +110,11 @@ async function explain(
   const result = described(namedRun(group), runs);
   if (traced === undefined) print(failureBlock(result, folder, textWidth(), notes));
   else await printExplainedOutcome(runs!, { ...traced, result }, { folder, notes });
+}
+
+/** Another test of a lab is saved in the lab's folder, so that its path names no other scenario. */
+function folderOfGroup(scenario: string, group: FailureGroup): string {
+  return runFolder(group.tests ? scenario.split('/')[0]! : scenario, groupKey(group));
 }
 
 function described(result: RunResult, runs: Runs | undefined): RunResult {

@@ -76,8 +76,11 @@ function reportStoredSweep(stored: StoredSweep, reporter: Reporter): SweepSummar
 
 /** Returns the folders of the failures that were saved with a sweep. */
 function foldersBeside({ path }: StoredSweep, { groups }: SweepSummary): Map<string, string> {
-  const kept = groups.map(groupKey).map((key): [string, string] => {
-    return [key, join(dirname(path), basename(runFolder('', key)))];
+  const kept = groups.flatMap((group) => {
+    const key = groupKey(group);
+    // The other tests of a lab are one level higher, unless a release before 0.20.0 has saved them.
+    const parents = [dirname(path), ...(group.tests ? [dirname(dirname(path))] : [])];
+    return parents.map((parent) => [key, join(parent, basename(runFolder('', key)))] as const);
   });
   return new Map(kept.filter(([, folder]) => existsSync(folder)));
 }
