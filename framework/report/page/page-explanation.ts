@@ -33,6 +33,8 @@ export interface PageExplanation {
   readonly stacks: readonly CallStack[];
   /** See {@link stallEventOf}. */
   readonly stallEvent?: number | undefined;
+  /** The sentences that introduce the names in the timeline. Default: none. */
+  readonly introductions?: readonly string[];
   /** The timeline and the excerpts, in the order of time. The loop of a stall follows its stem. */
   readonly moments: readonly PageMoment[];
   readonly states: readonly TimelineState[];
@@ -67,7 +69,7 @@ export function pageExplanation(report: JobReport): PageExplanation {
   // The causes of a failure may lie outside a window.
   if (report.picture?.window) return NONE;
   try {
-    const { lines, states } = failureTimeline(report, { hiddenLines: HIDDEN_LINES });
+    const { lines, states, introductions } = failureTimeline(report, { hiddenLines: HIDDEN_LINES });
     const { findings, stacks, excerpts, trail } = explainCode(report);
     const hasLoop = lines.some(({ startsLoop }) => startsLoop);
     const stallEvent = hasLoop ? stallEventOf(report) : undefined;
@@ -81,6 +83,7 @@ export function pageExplanation(report: JobReport): PageExplanation {
       findings,
       stacks,
       stallEvent,
+      introductions,
       moments,
       states,
       trail: trail.map(excerptMoment),

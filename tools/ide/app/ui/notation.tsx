@@ -2,14 +2,10 @@
 import type { VNode } from 'preact';
 
 const SIGNS: readonly (readonly [example: string, meaning: string])[] = [
-  ['0.250 c1', 'The time in seconds, and the node.'],
-  ['get returns 7', 'A request, and its reply.'],
-  ['n: 1 -> 2', 'n changes from 1 to 2.'],
-  ['disk n = 1', 'The node saves n on its disk.'],
-  ['(saved)', 'The new value is also on disk.'],
+  ['*', 'The line is related to the failure.'],
+  ['n 1 -> 2', 'n changes from 1 to 2.'],
   ['{id:3}', 'An object whose field id is 3.'],
-  ['← c0', 'The cause, such as a message from c0.'],
-  ['*', 'The line is about the failed check.'],
+  ['(saved)', 'The new value is also on disk.'],
   ['…', 'Some changes, fields or lines are left out.'],
 ];
 
