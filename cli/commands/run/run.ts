@@ -3,6 +3,7 @@ import pc from 'picocolors';
 import type { TraceLevel } from '../../../sim/index.ts';
 import { VERSION } from '../../../framework/harness/define/version.ts';
 import type { ExpectedFailure } from '../../../framework/harness/files/regression-file.ts';
+import type { JobReport } from '../../../framework/harness/job/job.ts';
 import {
   isAsExpected,
   type RunResult,
@@ -12,7 +13,11 @@ import type { Plan } from '../../../framework/harness/define/plan.ts';
 import { misfitTexts } from '../../../framework/harness/regression/misfits.ts';
 import { compareWithSaved } from '../../../framework/harness/regression/saved-failure.ts';
 import { exitCodeOf, ExitCode } from '../../../framework/harness/judge/exit-code.ts';
-import { runFolder, writeRun } from '../../../framework/report/store/node-output-folder.ts';
+import {
+  isShrunkPlan,
+  runFolder,
+  writeRun,
+} from '../../../framework/report/store/node-output-folder.ts';
 import { timelineText } from '../../../framework/report/text/timeline.ts';
 import { unmatchedTexts } from '../../../framework/report/trace/unmatched.ts';
 import { counted } from '../../../framework/report/text/run.ts';
@@ -99,7 +104,11 @@ async function runOnce(
         ...(remarks.length === 0 ? {} : { remarks }),
       });
     } else {
-      await printExplainedOutcome(runs, report, { folder: isTraced ? folder : undefined });
+      const isSmallest = expected !== undefined || isShrunkPlan(file);
+      await printExplainedOutcome(runs, report, {
+        folder: isTraced ? folder : undefined,
+        isSmallest,
+      });
       if (isAsExpected(result)) printOutputPlace(report.outputs.length, options);
       if (isAsExpected(result) && !isTraced) print(`  saved in ${folder}`);
     }
@@ -112,11 +121,7 @@ async function runOnce(
     }
     if (options.json !== true) {
       for (const text of remarks) print(pc.yellow(`  ${text}`));
-      if (expected !== undefined) print(comparison(expected, result));
-      if (tried > 0) print(`   None of ${counted(tried, 'variation')} of its plan has it either.`);
-      const savedBy = report.plan?.faultlab ?? VERSION;
-      if (expected !== undefined && result.verdict === 'pass' && savedBy !== VERSION)
-        print(`   Faultlab has changed from ${savedBy} to ${VERSION}. Sweep to try other seeds.`);
+      if (expected !== undefined) printRegressionOutcome(expected, report, tried);
     }
     printMetrics(report, options.json === true);
     return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(result);
@@ -166,4 +171,17 @@ function comparison(stored: ExpectedFailure, result: RunResult): string {
     return `   The same check fails as when the regression was saved (signature: ${signature}).`;
   }
   return pc.yellow(`   The saved failure no longer occurs (${verdict}, signature: ${signature}).`);
+}
+
+/** @param tried the number of variations of the regression's plan that have passed too */
+function printRegressionOutcome(
+  expected: ExpectedFailure,
+  { plan, result }: JobReport,
+  tried: number,
+): void {
+  print(comparison(expected, result));
+  if (tried > 0) print(`   None of ${counted(tried, 'variation')} of its plan has it either.`);
+  const savedBy = plan?.faultlab ?? VERSION;
+  if (result.verdict === 'pass' && savedBy !== VERSION)
+    print(`   Faultlab has changed from ${savedBy} to ${VERSION}. Sweep to try other seeds.`);
 }

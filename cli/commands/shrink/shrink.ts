@@ -82,9 +82,13 @@ export async function shrinkCommand(what: string, options: ShrinkOptions): Promi
     if (saved !== undefined) saveRegression(saved, report);
     const isFinished = last.isMinimal;
     const end = { folder, saved, maxRuns, isFinished, isInterrupted: interrupted.aborted };
-    printShrunk(shrunk, report, end, options);
-    const shown = { ...report, isShrunk };
-    if (options.json !== true) await printExplainedOutcome(runs, shown, { folder });
+    if (options.json === true) printShrunkJson(shrunk, report, end);
+    else {
+      const appendix = shrunkLines(shrunk, report, end);
+      const shown = { ...report, isShrunk };
+      await printExplainedOutcome(runs, shown, { folder, appendix, isSmallest: true });
+      if (saved !== undefined) print(`   saved in ${saved}`);
+    }
     return interrupted.aborted ? ExitCode.interrupted : exitCodeOf(report.result);
   } finally {
     await runs.close();
@@ -177,24 +181,21 @@ interface End {
   readonly isInterrupted: boolean;
 }
 
-function printShrunk(shrunk: Shrunk, report: JobReport, end: End, { json }: ShrinkOptions): void {
-  const { folder, saved, maxRuns, isFinished, isInterrupted } = end;
+function printShrunkJson(shrunk: Shrunk, { result, plan }: JobReport, end: End): void {
+  const { folder, saved, maxRuns, isInterrupted } = end;
   const { before, after, runs, isMinimal } = shrunk;
-  const { result, plan } = report;
-  if (json === true) {
-    const counts = { isShrunk: true, before, after, runs, maxRuns, isMinimal, isInterrupted };
-    printJson({ ...result, ...counts, folder, saved, plan });
-    return;
-  }
-  print(shrunkBlock(shrunk, maxRuns, report));
-  if (isInterrupted) print(pc.yellow('  Interrupted. This is the smallest plan so far.'));
-  else if (!isFinished) {
-    print(
-      pc.yellow(
-        `  All ${maxRuns} runs were used. Try --max-runs ${maxRuns * 5} to shrink further.`,
-      ),
+  const counts = { isShrunk: true, before, after, runs, maxRuns, isMinimal, isInterrupted };
+  printJson({ ...result, ...counts, folder, saved, plan });
+}
+
+/** Says what shrinking has removed and kept, and why it has ended early. */
+function shrunkLines(shrunk: Shrunk, report: JobReport, end: End): string[] {
+  const { maxRuns, isFinished, isInterrupted } = end;
+  const lines = shrunkBlock(shrunk, maxRuns, report).split('\n');
+  if (isInterrupted) lines.push(pc.yellow('Interrupted. This is the smallest plan so far.'));
+  else if (!isFinished)
+    lines.push(
+      pc.yellow(`All ${maxRuns} runs were used. Try --max-runs ${maxRuns * 5} to shrink further.`),
     );
-  }
-  if (saved !== undefined) print(`   saved in ${saved}`);
-  print('');
+  return lines.map((line) => `   ${line}`);
 }

@@ -12,7 +12,7 @@ import {
   statSync,
   symlinkSync,
 } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { threadId } from 'node:worker_threads';
 import { copyPath } from '../../harness/files/node-copy.ts';
 import { writeExport, writePieces } from './node-export-file.ts';
@@ -39,6 +39,12 @@ export const SHRUNK = 'shrunk.json';
 
 /** The plan from which `shrink` has made the run in a folder. */
 export const UNSHRUNK = 'original.json';
+
+/** Returns true for a file that a report or `shrink` has saved as the smaller plan of a run. */
+export function isShrunkPlan(file: string | undefined): boolean {
+  if (file === undefined) return false;
+  return basename(file) === SHRUNK || existsSync(join(dirname(file), UNSHRUNK));
+}
 
 /** A larger trace is not saved with its run, because a stuck run can produce gigabytes. */
 const MAX_TRACE_MB = 256;

@@ -7,6 +7,7 @@ import {
   Trace,
 } from '../../../sim/index.ts';
 import { crashPlaceText } from '../../explain/trace/crash-place.ts';
+import { isComposite } from '../../harness/decoded.ts';
 import { entryName } from '../../harness/define/premises.ts';
 import { fieldsText } from '../../harness/value-text.ts';
 import type { Plan } from '../../harness/define/plan.ts';
@@ -74,7 +75,7 @@ export function shrunkBlock(
 /** The facts about a plan's faults that only its run shows. */
 type PlanRun = Partial<Pick<JobReport, 'prolongedFaults' | 'crashEvents' | 'limits' | 'trace'>>;
 
-/** Lists the network profile, the faults and the operations of a shrunk plan. */
+/** Lists the faults and the operations of a shrunk plan. */
 export function planLines(plan: Plan, run: PlanRun = {}): string[] {
   const mark = (name: string): string => (keptPremises(run).includes(name) ? ' (premise)' : '');
   const faults = plan.faults.map((action) => realFaultLine(action, plan, run) + mark(action.id));
@@ -86,7 +87,9 @@ export function planLines(plan: Plan, run: PlanRun = {}): string[] {
   const { length: unlisted } = skipped.splice(MAX_SKIPPED_LINES);
   if (unlisted > 0) skipped.push(`and ${unlisted} more in plan.json`);
   return [
-    `  network profile: ${plan.profile}`,
+    ...(hasRandomLoss(plan)
+      ? [`The network (profile ${plan.profile}) also loses messages at random.`]
+      : []),
     ...section('Remaining faults:', faults),
     ...section('Remaining message faults:', overrides),
     ...section('Skipped steps:', skipped),
@@ -94,6 +97,11 @@ export function planLines(plan: Plan, run: PlanRun = {}): string[] {
     ...(hidden > 0 ? [`  and ${hidden} more in plan.json`] : []),
     ...(premises === undefined ? [] : wrap(premises, '', NOTE_WIDTH)),
   ];
+}
+
+function hasRandomLoss({ profile, network }: Plan): boolean {
+  const { requestLossPpm, replyLossPpm } = { ...profileByName(profile), ...network };
+  return requestLossPpm + replyLossPpm > 0;
 }
 
 /** Formats a fault as it happened in a run. */
@@ -136,8 +144,17 @@ export function faultLine(action: FaultAction, { profile }: Plan): string {
   return `${id.padEnd(12)}  ${time} ms  ${describeFault(action, style)}${down}`;
 }
 
+/** A pause of 0 ms is none, so it needs no mention. */
+function withoutZeroTimes(intent: unknown): unknown {
+  if (!isComposite(intent) || Array.isArray(intent)) return intent;
+  const fields = Object.entries(intent).filter(
+    ([name, value]) => !name.endsWith('Ms') || value !== 0,
+  );
+  return fields.length === 0 ? intent : Object.fromEntries(fields);
+}
+
 function clientLines({ id, settings, intents }: Plan['clients'][number]): string[] {
-  const texts = intents.map((intent) => fieldsText(intent));
+  const texts = intents.map((intent) => fieldsText(withoutZeroTimes(intent)));
   if (Object.keys(settings).length > 0) texts.unshift(`(settings: ${fieldsText(settings)})`);
   return texts.map((text) => `${id.padEnd(12)}  ${text}`);
 }

@@ -100,11 +100,11 @@ function kindLines(
   if (kind.shrinkError !== undefined) {
     lines.push(...field('not saved', oneLine(kind.shrinkError), width));
   }
-  if (smallest.repro !== printedCommand) lines.push(`    rerun      ${smallest.repro}`);
   return [
     ...lines,
-    ...(kind.explanation ?? []).map((line) => ` ${line}`.trimEnd()),
     ...(kind.advice ?? []).flatMap((text) => wrap(text, '    ', width)).map(pc.yellow),
+    ...(kind.explanation ?? []).map((line) => ` ${line}`.trimEnd()),
+    ...(smallest.repro === printedCommand ? [] : [`    rerun      ${smallest.repro}`]),
   ];
 }
 
