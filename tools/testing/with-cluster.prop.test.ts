@@ -30,6 +30,14 @@ async function putAndGet(cluster: KvService, n: number): Promise<void> {
   await client.get(`k${n % 2}`);
 }
 
+/** Takes a lock around some of those operations. */
+async function putUnderLock(cluster: KvService, n: number): Promise<void> {
+  const lock = n % 3 === 0 ? cluster.client().lock('lock') : undefined;
+  await lock?.acquire();
+  await putAndGet(cluster, n);
+  await lock?.release();
+}
+
 function testLab<Lab extends keyof LabClusters>(
   lab: Lab,
   operate: (cluster: LabClusters[Lab], n: number, step: number) => unknown,
@@ -59,8 +67,8 @@ function testLab<Lab extends keyof LabClusters>(
     ));
 }
 
-testLab('kv', putAndGet);
-testLab('kvraft', putAndGet);
+testLab('kv', putUnderLock);
+testLab('kvraft', putUnderLock);
 testLab('raft', (cluster, n) => cluster.submit(n));
 testLab('shardkv', (cluster, n) =>
   Promise.all([putAndGet(cluster, n), n % 2 === 0 ? cluster.join('g2') : cluster.leave(2)]),
