@@ -30,8 +30,10 @@ type Step =
 
 type Change = Readonly<Record<'pops' | 'latest' | 'percent', number>>;
 
+/** Each power of two starts another bucket of the queue. */
+const anyPower = fc.nat(52).map((bits) => 2 ** bits);
 // Use few distinct times and tie-breaks, so that all three parts of the sort key matter.
-const anyTime = fc.oneof(fc.nat(5), fc.nat(1000), fc.constantFrom(2 ** 40, 2 ** 52));
+const anyTime = fc.oneof(fc.nat(5), fc.nat(1000), anyPower);
 const anyTie = fc.oneof(fc.constant(0), fc.nat(2), fc.constantFrom(2 ** 31, 2 ** 32 - 1));
 const anyStep: fc.Arbitrary<Step> = fc.oneof(
   {
@@ -117,7 +119,7 @@ describe('the event queue', () => {
       while (queue.size > 0) order.push(queue.pop());
       return order;
     };
-    const anyTimes = fc.array(fc.nat(300), { minLength: 100, maxLength: 200 });
+    const anyTimes = fc.array(fc.oneof(fc.nat(300), anyPower), { minLength: 100, maxLength: 200 });
     fc.assert(
       fc.property(anyTimes, fc.array(anyChange), (times, changes) => {
         expect(orderOf(times, changes, true)).toEqual(orderOf(times, changes, false));
