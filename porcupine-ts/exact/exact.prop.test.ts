@@ -7,6 +7,7 @@ import { checkOperations } from '../check.ts';
 import type { Operation } from '../history/operation.ts';
 import { closedLoop } from '../testing/closed-loop.ts';
 import { distinct } from '../testing/distinct-values.ts';
+import { everyModel, workloadOf } from '../testing/every-workload.ts';
 import { isLinearizable } from '../testing/oracle.ts';
 import { randomSource, type RandomSource } from '../testing/random-source.ts';
 import * as workloads from '../testing/workloads.ts';
@@ -80,13 +81,13 @@ function suspiciousHistory<S, I extends { readonly op: string }, O>(
 }
 
 function agreement<S, I extends { readonly op: string }, O>(
-  workloadOf: () => FaultyWorkload<S, I, O>,
+  create: () => FaultyWorkload<S, I, O>,
   least: MinimumCounts,
 ): void {
   const counts = { ok: 0, illegal: 0, unknown: 0, exact: 0 };
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (seed) => {
-      const workload = workloadOf();
+      const workload = create();
       const history = suspiciousHistory(workload, randomSource(seed));
       const exact = checkOperations(workload.model, history);
       counts[exact.verdict]++;
@@ -131,12 +132,27 @@ const overlapping = (nth: number): string =>
   ['a', 'b', 'ab', 'ba', 'c', 'cab', 'd'][nth] ?? `<${nth}>`;
 const separate = (nth: number): string => `<${nth}>`;
 
+/** The models whose algorithms decide most histories even if values are repeated. */
+const MINIMUM_WITH_REPEATS: Readonly<Record<string, MinimumCounts>> = {
+  'write-once-register': { illegal: 450, exact: 2499 },
+  'cas-register': { illegal: 100, exact: 1500 },
+  queue: { illegal: 100, exact: 1500 },
+  set: { illegal: 100, exact: 1500 },
+  log: { illegal: 500, exact: 2250 },
+};
+
+const withAlgorithm = Object.keys(everyModel).filter((name) => {
+  const { decide, findOrder } = everyModel[name]!;
+  return (decide ?? findOrder) !== undefined;
+});
+
 describe('the exact algorithms agree with the general search', () => {
+  test.each(withAlgorithm)('%s, with repeated values', (name) => {
+    const least = MINIMUM_WITH_REPEATS[name] ?? { illegal: 100, exact: 100 };
+    agreement(() => workloadOf(name, one), least);
+  });
   test('register', () => {
     agreement(() => distinct(workloads.register(two), value), { illegal: 400, exact: 2300 });
-  });
-  test('write-once-register', () => {
-    agreement(() => workloads.writeOnceRegister(one), { illegal: 450, exact: 2499 });
   });
   test('cas-register', () => {
     agreement(() => distinct(workloads.casRegister(one), value), { illegal: 300, exact: 1400 });
@@ -149,17 +165,5 @@ describe('the exact algorithms agree with the general search', () => {
   });
   test('append-list', () => {
     agreement(() => distinct(workloads.appendList(one), value), { illegal: 350, exact: 2200 });
-  });
-  test('queue, with repeated elements', () => {
-    agreement(() => workloads.queue(one), { illegal: 100, exact: 1500 });
-  });
-  test('set, with repeated elements', () => {
-    agreement(() => workloads.set(one), { illegal: 100, exact: 1500 });
-  });
-  test('cas-register, with repeated values', () => {
-    agreement(() => workloads.casRegister(one), { illegal: 100, exact: 1500 });
-  });
-  test('log', () => {
-    agreement(() => workloads.log(one), { illegal: 500, exact: 2250 });
   });
 });

@@ -5,6 +5,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Model } from '../model/model.ts';
 import { casRegisterModel, type CasRegisterInput } from '../models/cas-register.ts';
 import { closedLoop, type LoopOptions } from '../testing/closed-loop.ts';
+import { everyModel, workloadOf } from '../testing/every-workload.ts';
 import { isLinearizable } from '../testing/oracle.ts';
 import { randomSource } from '../testing/random-source.ts';
 import * as workloads from '../testing/workloads.ts';
@@ -117,18 +118,7 @@ function minimalCores<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
 }
 
 describe('the reported operations are illegal, are minimal, and contain the planted error', () => {
-  test('versioned-kv', () => minimalCores(workloads.versionedKv(twoKeys)));
-  test('versioned-kv-lab', () => minimalCores(workloads.versionedKv(twoKeys, 'lab')));
-  test('lock', () => minimalCores(workloads.lock(twoKeys)));
-  test('register', () => minimalCores(workloads.register(twoKeys)));
-  test('cas-register', () => minimalCores(workloads.casRegister(twoKeys)));
-  test('append', () => minimalCores(workloads.append(twoKeys)));
-  test('write-once-register', () => minimalCores(workloads.writeOnceRegister(twoKeys)));
-  test('append-list', () => minimalCores(workloads.appendList(twoKeys)));
-  test('log', () => minimalCores(workloads.log(twoKeys)));
-  test('set', () => minimalCores(workloads.set(twoKeys)));
-  test('queue', () => minimalCores(workloads.queue(twoKeys)));
-  test('counter', () => minimalCores(workloads.counter(twoKeys)));
+  test.each(Object.keys(everyModel))('%s', (name) => minimalCores(workloadOf(name, twoKeys)));
 });
 
 test.each([

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import type { Operation } from '../history/operation.ts';
 import { buildTimeline } from '../history/timeline.ts';
 import { closedLoop } from '../testing/closed-loop.ts';
+import { everyModel, workloadOf } from '../testing/every-workload.ts';
 import { isLinearizable } from '../testing/oracle.ts';
 import { randomSource } from '../testing/random-source.ts';
-import * as workloads from '../testing/workloads.ts';
 import type { FaultyWorkload } from '../testing/workloads.ts';
 import { searchRelaxed } from './relaxed-search.ts';
 
@@ -42,9 +42,5 @@ function agreement<S, I, O>(workload: FaultyWorkload<S, I, O>): void {
 }
 
 describe('with many pending operations, the search agrees with the definition', () => {
-  test('versioned-kv', () => agreement(workloads.versionedKv(oneKey)));
-  test('lock', () => agreement(workloads.lock(oneKey)));
-  test('register', () => agreement(workloads.register(oneKey)));
-  test('cas-register', () => agreement(workloads.casRegister(oneKey)));
-  test('append', () => agreement(workloads.append(oneKey)));
+  test.each(Object.keys(everyModel))('%s', (name) => agreement(workloadOf(name, oneKey)));
 });

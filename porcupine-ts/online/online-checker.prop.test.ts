@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import type { Operation } from '../history/operation.ts';
+import { builtInOf } from '../model/built-in.ts';
 import type { Model } from '../model/model.ts';
 import type {
   VersionedKvInput,
@@ -9,6 +10,7 @@ import type {
   VersionedKvState,
 } from '../exact/versioned-kv/operation.ts';
 import { closedLoop } from '../testing/closed-loop.ts';
+import { everyModel, workloadOf } from '../testing/every-workload.ts';
 import { eventsOf, type HistoryEvent, feedEvent } from '../testing/online-events.ts';
 import { randomSource, type RandomSource } from '../testing/random-source.ts';
 import * as workloads from '../testing/workloads.ts';
@@ -114,7 +116,7 @@ function watch<S, I, O>(
 }
 
 function agreement<S, I, O>(
-  workloadOf: (variety: workloads.Variety) => FaultyWorkload<S, I, O>,
+  create: (variety: workloads.Variety) => FaultyWorkload<S, I, O>,
   options: OnlineOptions = {},
 ): void {
   const counts = { ok: 0, illegal: 0, unknown: 0 };
@@ -123,7 +125,7 @@ function agreement<S, I, O>(
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), fc.constantFrom(...shapes), (seed, shape) => {
       const random = randomSource(seed);
-      const workload = workloadOf(shape.variety);
+      const workload = create(shape.variety);
       const { model } = workload;
       const history = suspiciousHistory(workload, shape, random);
       const events = eventsOf(history, random);
@@ -139,7 +141,10 @@ function agreement<S, I, O>(
       const lacksResult = history.some(
         (one) => one.return !== undefined && one.output === undefined,
       );
-      if (model.name === 'lock' && lacksResult) return;
+      const isLock = Object.values(builtInOf(model)!.shapes).some(
+        ({ result }) => result === 'success',
+      );
+      if (isLock && lacksResult) return;
       // Binary search for the first event after which the history is illegal.
       let [legal, illegal] = [0, events.length];
       while (illegal - legal > 1) {
@@ -185,13 +190,10 @@ function unsureKv(
 }
 
 describe('the online verdict matches the offline one, and is reported in time', () => {
-  test('versioned-kv, exact', () => agreement((v) => workloads.versionedKv(v)));
-  test('versioned-kv with unsure puts, exact', () => agreement(unsureKv));
-  test('versioned-kv, general', () =>
-    agreement((v) => workloads.versionedKv(v), { algorithm: 'search' }));
-  test('versioned-kv-lab', () => agreement((v) => workloads.versionedKv(v, 'lab')));
-  test('lock', () => agreement(workloads.lock));
-  test('register', () => agreement(workloads.register));
-  test('cas-register', () => agreement(workloads.casRegister));
-  test('append', () => agreement(workloads.append));
+  test.each(Object.keys(everyModel))('%s', (name) => agreement((v) => workloadOf(name, v)));
+  test.each(Object.keys(everyModel).filter((name) => everyModel[name]!.online !== undefined))(
+    '%s, with the general algorithm',
+    (name) => agreement((v) => workloadOf(name, v), { algorithm: 'search' }),
+  );
+  test('versioned-kv with unsure puts', () => agreement(unsureKv));
 });

@@ -10,6 +10,7 @@ import { isPending, type Operation } from '../history/operation.ts';
 import { partitionHistory } from '../history/partition.ts';
 import { buildTimeline } from '../history/timeline.ts';
 import { closedLoop } from '../testing/closed-loop.ts';
+import { everyModel, workloadOf } from '../testing/every-workload.ts';
 import { isLinearizable } from '../testing/oracle.ts';
 import { randomSource, type RandomSource } from '../testing/random-source.ts';
 import * as workloads from '../testing/workloads.ts';
@@ -168,13 +169,11 @@ function searchClasses<S, I, O>(
   return outcomes.every((outcome) => outcome === 'ok') ? 'ok' : 'illegal';
 }
 
-function agreement<S, I, O>(
-  workloadOf: (variety: workloads.Variety) => FaultyWorkload<S, I, O>,
-): void {
+function agreement<S, I, O>(create: (variety: workloads.Variety) => FaultyWorkload<S, I, O>): void {
   const counts = { ok: 0, illegal: 0, unknown: 0 };
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 }), fc.constantFrom(...varieties), (seed, v) => {
-      const { model, ...workload } = workloadOf(v);
+      const { model, ...workload } = create(v);
       const history = suspiciousHistory({ model, ...workload }, randomSource(seed));
       const expected = isLinearizable(model, history) ? 'ok' : 'illegal';
       const verbose = seed % 4 === 0;
@@ -223,16 +222,5 @@ test('operations that occupy slots but have no effect do not change a verdict', 
 });
 
 describe('the search agrees with the definition of linearizability', () => {
-  test('versioned-kv', () => agreement((v) => workloads.versionedKv(v)));
-  test('versioned-kv-lab', () => agreement((v) => workloads.versionedKv(v, 'lab')));
-  test('lock', () => agreement(workloads.lock));
-  test('register', () => agreement(workloads.register));
-  test('cas-register', () => agreement(workloads.casRegister));
-  test('append', () => agreement(workloads.append));
-  test('write-once-register', () => agreement(workloads.writeOnceRegister));
-  test('append-list', () => agreement(workloads.appendList));
-  test('log', () => agreement(workloads.log));
-  test('set', () => agreement(workloads.set));
-  test('queue', () => agreement(workloads.queue));
-  test('counter', () => agreement(workloads.counter));
+  test.each(Object.keys(everyModel))('%s', (name) => agreement((v) => workloadOf(name, v)));
 });

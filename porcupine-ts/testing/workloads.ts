@@ -23,6 +23,14 @@ import { logModel, type LogInput, type LogOutput } from '../models/log.ts';
 import { queueModel, type QueueInput, type QueueOutput } from '../models/queue.ts';
 import { type Element, elementAt, type Sequence } from '../models/sequence.ts';
 import { setModel, type SetInput, type SetOutput } from '../models/set.ts';
+import {
+  type Database,
+  type MicroOperation,
+  rwRegisterModel,
+  type TransactionInput,
+  type TransactionModel,
+  type TransactionOutput,
+} from '../models/transactions.ts';
 import { versionedKvModel } from '../models/versioned-kv.ts';
 import {
   writeOnceRegisterModel,
@@ -299,6 +307,38 @@ export function log(variety: Variety): FaultyWorkload<Sequence, LogInput, LogOut
       if (input.op === 'read') return { values: guessList(random, variety) };
       return { value: random.chance(40) ? null : text(random, variety) };
     },
+  };
+}
+
+/** Creates a workload of transactions with up to three steps, half of which are reads. */
+export function transactions(
+  variety: Variety,
+  model: TransactionModel,
+): FaultyWorkload<Database, TransactionInput, TransactionOutput> {
+  const write = model === rwRegisterModel ? 'w' : 'append';
+  const drawStep = (random: RandomSource): MicroOperation =>
+    random.chance(50)
+      ? ['r', key(random, variety), null]
+      : [write, key(random, variety), text(random, variety)];
+  return {
+    model,
+    ask: (random) => ({
+      op: 'txn',
+      value: Array.from({ length: 1 + random.below(3) }, () => drawStep(random)),
+    }),
+    answer: (_random, state, { value: steps }) => ({
+      value: steps.map((step, place) => {
+        if (step[0] !== 'r') return step;
+        const before = model.step(state, { op: 'txn', value: steps.slice(0, place) }, undefined);
+        return ['r', step[1], (before as Database)[JSON.stringify(step[1])] ?? null];
+      }),
+    }),
+    guess: (random, { value: steps }) => ({
+      value: steps.map((step) => {
+        if (step[0] !== 'r') return step;
+        return ['r', step[1], write === 'w' ? text(random, variety) : guessList(random, variety)];
+      }),
+    }),
   };
 }
 

@@ -7,7 +7,9 @@ import {
   NO_ANSWER,
   NO_EFFECT,
 } from '../../framework/harness/core.ts';
-import { checkHistory } from '../../framework/harness/judge/check-history.ts';
+import type { Check } from '../../framework/harness/judge/check.ts';
+import { checkHistory, isTransactional } from '../../framework/harness/judge/check-history.ts';
+import { consistent, isolated } from '../../framework/harness/judge/levels.ts';
 import { asSingleRun, type RunResult } from '../../framework/harness/judge/result.ts';
 import { summarise } from '../../framework/harness/sweep/tally.ts';
 import {
@@ -19,7 +21,12 @@ import {
   OnlineChecker,
   parseHistory,
 } from '../../porcupine-ts/index.ts';
+import { interpretationOf } from '../../porcupine-ts/levels/consistency/effects.ts';
+import type { TransactionModel } from '../../porcupine-ts/models/transactions.ts';
 import { inSequence } from '../../porcupine-ts/testing/build-history.ts';
+import { closedLoop } from '../../porcupine-ts/testing/closed-loop.ts';
+import { everyModel, workloadOf } from '../../porcupine-ts/testing/every-workload.ts';
+import { randomSource } from '../../porcupine-ts/testing/random-source.ts';
 import { judgeHistory } from './judge-history.ts';
 import { makePlan } from '../../framework/harness/run/make-plan.ts';
 import { nodeHost } from '../../framework/harness/run/node-host.ts';
@@ -27,42 +34,41 @@ import { runPlan } from '../../framework/harness/run/run-plan.ts';
 
 type Call = readonly [input: object, output: unknown];
 
-/** For each model, a write, a read, and the right result of the read after the write. */
-const OPERATIONS: Readonly<Record<string, readonly [write: object, read: object, result: object]>> =
-  {
-    register: [{ op: 'write', value: 'a' }, { op: 'read' }, { value: 'a' }],
-    'cas-register': [{ op: 'write', value: 'a' }, { op: 'read' }, { value: 'a' }],
-    'write-once-register': [{ op: 'write', value: 'a' }, { op: 'read' }, { value: 'a' }],
-    append: [{ op: 'append', value: 'a' }, { op: 'get' }, { value: 'a' }],
-    'append-list': [{ op: 'append', value: 'a' }, { op: 'read' }, { values: ['a'] }],
-    log: [{ op: 'append', value: 'a' }, { op: 'get', index: 1 }, { value: 'a' }],
-    set: [{ op: 'add', value: 'a' }, { op: 'read' }, { values: ['a'] }],
-    queue: [{ op: 'enqueue', value: 'a' }, { op: 'dequeue' }, { value: 'a' }],
-    counter: [{ op: 'add', delta: 1 }, { op: 'read' }, { value: 1 }],
-    mutex: [{ op: 'acquire' }, { op: 'release' }, {}],
-    'versioned-kv': [
-      { op: 'put', value: 'a', version: 0 },
-      { op: 'get' },
-      { value: 'a', version: 1, err: 'OK' },
-    ],
-  };
-
-function histories(name: string): fc.Arbitrary<Call[]> {
-  const [write, read, right] = OPERATIONS[name]!;
-  const calls = (input: object, ...outputs: unknown[]): fc.Arbitrary<Call> =>
-    fc.constantFrom(...outputs.map((output): Call => [{ ...input, key: 'k' }, output]));
-  const [bare] = Object.values(right) as unknown[];
-  const writes = calls(write, undefined, null, 'OK', { err: 'OK', ok: true, index: 1 });
-  const reads = calls(read, right, right, bare, undefined, null, 'timeout', {}, { val: bare });
-  const others = fc.array(reads, { minLength: 1, maxLength: 3 });
-  return fc.tuple(writes, others).map(([first, rest]) => [first, ...rest]);
+/** Returns the ways in which a program may record a result, other than the model's own form. */
+function looseForms(right: unknown): unknown[] {
+  const [bare] = Object.values(right as object) as unknown[];
+  const acknowledgements = ['OK', { err: 'OK', ok: true, index: 1 }, { err: 'ErrUnheardOf' }];
+  return [bare, { val: bare }, undefined, undefined, null, 'timeout', {}, ...acknowledgements];
 }
 
-async function inScenario(model: AnyModel, calls: readonly Call[]): Promise<RunResult> {
+/** Draws a few calls of one client. Each result is right, wrong, or recorded loosely. */
+function histories(name: string): fc.Arbitrary<Call[]> {
+  // With many values, hardly any is written twice, which the weaker levels could not check.
+  const workload = workloadOf(name, { keys: 1, values: 1000 });
+  return fc
+    .nat()
+    .map((seed) => {
+      const random = randomSource(seed);
+      const legal = closedLoop(workload, { operations: 1 + random.below(4), clients: 1 }, random);
+      return legal.flatMap(({ input, output }): Call[] => {
+        if (output === undefined) return [];
+        if (random.chance(40)) return [[input, output]];
+        if (random.chance(25)) {
+          const confused = workload.confuse?.(random, input) ?? input;
+          return [[confused, workload.guess(random, confused)]];
+        }
+        const forms = looseForms(output);
+        return [[input, forms[random.below(forms.length)]]];
+      });
+    })
+    .filter((calls) => calls.length > 0);
+}
+
+async function inScenario(check: Check, calls: readonly Call[]): Promise<RunResult> {
   const scenario = defineScenario({
     name: 'recorded',
     description: 'one client records the given results',
-    checks: [linearizable(model)],
+    checks: [check],
     setup(t) {
       t.addClient('c', async (env) => {
         for (const [input, output] of calls)
@@ -89,10 +95,16 @@ function inFile(model: AnyModel, calls: readonly Call[]): string {
     .verdict;
 }
 
+/** Returns the scenario checks of a model's other levels that one client cannot tell apart. */
+function levelChecks(model: AnyModel): Check[] {
+  if (isTransactional(model)) return [isolated(model as TransactionModel, 'strict-serializable')];
+  return hasConsistencyLevels(model) ? [consistent(model, 'sequential')] : [];
+}
+
 const RUN_VERDICTS = { ok: 'pass', illegal: 'violation', unknown: 'vacuous' };
 
-test.each(Object.keys(OPERATIONS))('every entrance agrees on histories of %s', async (name) => {
-  const model = models[name]!;
+test.each(Object.keys(everyModel))('every entrance agrees on histories of %s', async (name) => {
+  const model = everyModel[name]!;
   const seen = new Set<string>();
   const property = fc.asyncProperty(histories(name), async (calls) => {
     const history = inSequence(...calls);
@@ -108,7 +120,7 @@ test.each(Object.keys(OPERATIONS))('every entrance agrees on histories of %s', a
       expect([other.verdict, other.unchecked]).toEqual([verdict, unchecked]);
 
     const matched = judgeHistory(history, model);
-    const run = asSingleRun(await inScenario(model, calls));
+    const run = asSingleRun(await inScenario(linearizable(model), calls));
     expect([matched.isLinearizable, run.verdict]).toEqual([
       verdict === 'ok',
       RUN_VERDICTS[verdict],
@@ -117,26 +129,42 @@ test.each(Object.keys(OPERATIONS))('every entrance agrees on histories of %s', a
     expect(matched.warning !== undefined).toBe(verdict === 'ok' && hasDoubt);
     expect(run.uncheckedResults).toBe(verdict === 'illegal' ? undefined : unchecked?.count);
 
-    // With one client the levels coincide, but the weaker ones do not reject a result for its form.
+    // With one client the levels coincide, but the weaker ones do not reject a result for its form,
+    // and do not check whether a rejected or uncertain write should have taken effect.
+    const isWellFormed = calls.every(
+      ([input, output]) => model.validate!(input, output) === undefined,
+    );
+    const hasOpenWrite = (): boolean =>
+      history.some((operation) => {
+        const { isRejected, isUncertain } = interpretationOf(model)?.effectOf(operation) ?? {};
+        return isRejected === true || isUncertain === true;
+      });
+    const doLevelsAgree = verdict !== 'illegal' || (isWellFormed && !hasOpenWrite());
     for (const level of hasConsistencyLevels(model) ? (['sequential', 'causal'] as const) : []) {
       const weak = checkConsistency(model, history, { level });
-      expect(weak.unchecked?.count === unchecked?.count ? weak.verdict : 'illegal').toBe(verdict);
+      if (doLevelsAgree)
+        expect([weak.verdict, weak.unchecked?.count]).toEqual([verdict, unchecked?.count]);
     }
 
     // A file must have the model's forms, and is also vacuous if its results are merely missing.
-    if (calls.some(([input, output]) => model.validate!(input, output) !== undefined)) return;
+    if (!isWellFormed) return;
     const isEmpty =
       verdict === 'ok' && unchecked !== undefined && unchecked.count === unchecked.needed;
     expect(inFile(model, calls)).toBe(isEmpty ? 'vacuous' : RUN_VERDICTS[verdict]);
+
+    for (const check of doLevelsAgree ? levelChecks(model) : []) {
+      const other = asSingleRun(await inScenario(check, calls));
+      expect([other.verdict, other.uncheckedResults]).toEqual([run.verdict, run.uncheckedResults]);
+    }
   });
-  await fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
   expect([...seen]).toEqual(expect.arrayContaining(['ok', 'illegal']));
 });
 
 test('a sweep is vacuous only if no run has a readable result', async () => {
-  const model = models['cas-register']!;
-  const unreadable = await inScenario(model, [[{ op: 'read' }, 'timeout']]);
-  const readable = await inScenario(model, [[{ op: 'read' }, null]]);
+  const check = linearizable(models['cas-register']!);
+  const unreadable = await inScenario(check, [[{ op: 'read' }, 'timeout']]);
+  const readable = await inScenario(check, [[{ op: 'read' }, null]]);
   expect(summarise('recorded', [unreadable, unreadable], [], false).verdict).toBe('vacuous');
   expect(summarise('recorded', [unreadable, readable], [], false)).toMatchObject({
     verdict: 'pass',
@@ -150,10 +178,9 @@ test.each([
   [NO_ANSWER, 'a', 'pass'],
   [NO_EFFECT, 'a', 'violation'],
 ])('after a write with %s, a read of %s is a %s', async (output, value, verdict) => {
-  const [write, read] = OPERATIONS['register']!;
-  const run = await inScenario(models['register']!, [
-    [write, output],
-    [read, { value }],
+  const run = await inScenario(linearizable(models['register']!), [
+    [{ op: 'write', value: 'a' }, output],
+    [{ op: 'read' }, { value }],
   ]);
   expect(run.verdict).toBe(verdict);
 });
