@@ -18,17 +18,22 @@ const CLIENTS_MAX = 20;
 /** A call that is younger than this share of the run may still have returned in time. */
 export const AGE_MIN = 0.1;
 
+/** A younger call that is still running at the end counts if it has lasted this long, in µs. */
+const WAITED_US = 1_000_000;
+
 /**
  * Returns the oldest pending calls that wait in different places. A call that the check has named
  * comes first. A last entry without steps names the other clients that wait.
  * @param history shows which operations have ended without a result, which a trace does not
  * @param isPart true if the recording has ended before the run, with the same operations pending
+ * @param isDeadlock true if nothing was left that could have ended a wait
  */
 export function pendingCalls(
   graph: DependencyGraph,
   subject: SubjectParts,
   history: readonly HistoryLine[],
   isPart: boolean,
+  isDeadlock: boolean,
 ): PendingCall[] {
   const { index, recording } = graph;
   const crashes = new Map(
@@ -77,7 +82,8 @@ export function pendingCalls(
       const isOld = entry.event.record.timeUs <= oldUntilUs(graph);
       const isLast = steps[0]!.event === graph.steps.at(-1)!.event;
       const isCited = subject.events.includes(entry.event.record.event);
-      return isOld || isLast || isCited ? [{ entry, steps, isCited }] : [];
+      const isStuck = isOld || (isLast && (isDeadlock || hasWaited(graph, entry)));
+      return isStuck || isCited ? [{ entry, steps, isCited }] : [];
     })
     .filter(isFirstReturn())
     .toSorted((a, b) => Number(b.isCited) - Number(a.isCited) || a.entry.order - b.entry.order);
@@ -99,6 +105,12 @@ function isFirstReturn(): (call: { entry: GraphStep; steps: readonly GraphStep[]
 
 function oldUntilUs({ index }: DependencyGraph): number {
   return (index.events.at(-1)?.record.timeUs ?? 0) * (1 - AGE_MIN);
+}
+
+/** A call in a loop that takes no time is as old as the share of the events that it has lasted. */
+function hasWaited({ index }: DependencyGraph, { event: { record } }: GraphStep): boolean {
+  const last = index.events.at(-1)!.record;
+  return last.timeUs - record.timeUs >= WAITED_US || record.event <= last.event * (1 - AGE_MIN);
 }
 
 function describeCalls(

@@ -85,6 +85,9 @@ export function signatureOf(finding: Pick<Finding, 'check' | 'message' | 'kind'>
   return `${storedCheckName(finding.check)}: ${withoutValues(finding.kind ?? finding.message)}`;
 }
 
+/** Part of the signature of a run that has ended because no message or timer was pending. */
+export const DEADLOCK = 'nothing is left to happen, and the scenario still waits';
+
 /** Masks the node names, numbers and quoted values in a string, which vary by seed. */
 export function withoutValues(text: string): string {
   const masked = text
